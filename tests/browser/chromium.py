@@ -218,7 +218,7 @@ def _start(
         server = subprocess.Popen(
             [*command, f"--ServerApp.port={port}"], stdout=log, stderr=log, env=environment
         )
-        if _answers(f"http://127.0.0.1:{port}", server):
+        if starts_answering(f"http://127.0.0.1:{port}", server):
             return server, f"http://127.0.0.1:{port}"
         server.kill()
         server.wait()
@@ -233,7 +233,7 @@ def _free_port() -> int:
         return int(listener.getsockname()[1])
 
 
-def _answers(url: str, server: subprocess.Popen[bytes]) -> bool:
+def starts_answering(url: str, server: subprocess.Popen[bytes]) -> bool:
     """Wait until the server responds at its address; return False if it ends, or after ten
     minutes.
     """

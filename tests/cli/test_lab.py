@@ -16,6 +16,7 @@ from pathlib import Path
 from typing import Any
 
 import pytest
+from browser.chromium import starts_answering
 from click.testing import CliRunner
 
 import k8sedu
@@ -135,7 +136,10 @@ def opened(folder: Path, runtime: Path) -> Iterator[dict[str, str]]:
                 assert process.poll() is None, "JupyterLab did not start"
                 time.sleep(0.1)
             (told,) = runtime.glob("jpserver-*.json")
-            yield json.loads(told.read_text())
+            server = json.loads(told.read_text())
+            # Jupyter writes both files before it listens.
+            assert starts_answering(server["url"].rstrip("/"), process), "JupyterLab ended"
+            yield server
         finally:
             process.terminate()
 
