@@ -122,7 +122,7 @@ class Value:
                 raise TypeError(
                     f"{type(self).__name__} has no field {name!r}; {nearest(name, fields)}"
                 )
-            own[name] = value if type(value) is str or isinstance(value, Value) else freeze(value)
+            own[name] = value if isinstance(value, _IMMUTABLE) else freeze(value)
 
     @classmethod
     def of(cls, document: Mapping[str, Any], path: str = "") -> Self:
@@ -216,6 +216,7 @@ class Value:
 
 
 ValueT = TypeVar("ValueT", bound=Value)
+_IMMUTABLE = (str, Value, int, types.NoneType)
 
 SPELLED = {
     word.capitalize(): word

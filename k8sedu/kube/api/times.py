@@ -159,6 +159,7 @@ def duration_ms(text: str) -> int:
     return round(3_600_000 * hours + 60_000 * minutes + 1000 * seconds + rest)
 
 
+@lru_cache(maxsize=256)  # controllers read the same times in each sync
 def to_ms(text: str) -> int:
     """Return the milliseconds since `EPOCH`.
 

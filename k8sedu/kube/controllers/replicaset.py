@@ -227,7 +227,8 @@ class ReplicaSetController:
             deletions=(pod.metadata.uid for pod in surplus),
             now_ms=now_ms,
         )
-        yield from self.control.create(replicated, [pod_of(replicated)] * missing, now_ms)
+        if missing:
+            yield from self.control.create(replicated, [pod_of(replicated)] * missing, now_ms)
         yield from self.control.delete(replicated, surplus, now_ms)
 
     def _siblings(self, replicated: Replicated) -> list[Pod]:
