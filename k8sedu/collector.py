@@ -31,6 +31,17 @@ def collector_asleep() -> Iterator[None]:
             gc.enable()
 
 
+@contextmanager
+def short_lived() -> Iterator[None]:
+    """Pause the garbage collector inside this block, and then free the cycles that the block has
+    left, such as a simulated cluster. After `collector_asleep` alone, they stay until the next full
+    collection, which a program that only simulates never reaches.
+    """
+    with collector_asleep():
+        yield
+        gc.collect(0)
+
+
 def free_memory() -> None:
     """Collect garbage, and return unused memory to the operating system. On Linux, the C library
     keeps most of it otherwise, so a program that runs for days would never shrink after a peak.

@@ -3,7 +3,7 @@ from __future__ import annotations
 import gc
 import weakref
 
-from k8sedu.collector import collector_asleep, free_memory
+from k8sedu.collector import collector_asleep, free_memory, short_lived
 
 
 def test_the_collector_sleeps_and_wakes() -> None:
@@ -30,3 +30,16 @@ def test_unused_memory_is_freed() -> None:
     with collector_asleep():
         free_memory()
     assert ring() is None
+
+
+def test_what_a_short_block_leaves_is_freed() -> None:
+    """A cycle is freed at the end of the block, even if it was made while the collector slept."""
+
+    class Ring:
+        def __init__(self) -> None:
+            self.itself = self
+
+    with short_lived(), collector_asleep():
+        ring = weakref.ref(Ring())
+    assert ring() is None
+    assert gc.isenabled()

@@ -22,6 +22,7 @@ from hashlib import sha256
 from pathlib import Path
 from typing import Any, ParamSpec, TypeVar
 
+from k8sedu.collector import short_lived
 from k8sedu.course.kept import tools
 from k8sedu.files import write_whole
 from k8sedu.language import language
@@ -81,7 +82,8 @@ def remembered(
             key = sha256(arguments.encode(errors="replace")).hexdigest()
             found = _read(key)
             if found is None:
-                found = json.dumps(simulate(*args, **kwargs), ensure_ascii=False)
+                with short_lived():
+                    found = json.dumps(simulate(*args, **kwargs), ensure_ascii=False)
                 _write(key, found)
             return restore(json.loads(found))
 
