@@ -319,3 +319,17 @@ def test_a_soft_threshold_waits_and_leaves_time_to_end() -> None:
             )
         )
     assert ends == [(50, 52), (80, 90)]
+
+
+@pytest.mark.parametrize("behavior", ["", "app: hangs from 12s to 19s, hangs at 30s"])
+def test_probes_that_change_nothing_can_be_left_out(behavior: str) -> None:
+    """All other steps are the same, at the same times."""
+    whole, brief = (
+        kubelet.simulate(WEB, behavior, frames=False, all_probes=every) for every in (True, False)
+    )
+    assert len(brief.where("probe")) < len(whole.where("probe"))
+    others = [
+        [(step.time_us, step.actor, step.detail) for step in trace if step.kind != "probe"]
+        for trace in (whole, brief)
+    ]
+    assert others[0] == others[1]

@@ -57,6 +57,7 @@ def simulate(
     faults: Iterable[str | Fault] = (),
     seed: int = 0,
     frames: bool = True,
+    all_probes: bool = True,
 ) -> Trace:
     """Run Pods on one node.
 
@@ -81,6 +82,8 @@ def simulate(
             `kube.kubelet.faults`.
         seed: the seed for all random delays.
         frames: whether to record the state after each step, which pictures need.
+        all_probes: whether probes that change nothing are steps, too. Without them, the Pods behave
+            in the same way, and the run takes less time.
 
     Raises:
         ManifestError, ApiError: a Pod is not valid.
@@ -117,6 +120,7 @@ def simulate(
         recorder=recorder,
         files=files,
         settings=read_settings(settings),
+        is_brief=not all_probes,
     )
     first = {
         line.arguments.pod: line.kind

@@ -33,6 +33,7 @@ class NodeRun:
         files: the ConfigMaps and Secrets that the Pods read.
         disk: the size of the disk.
         settings: the eviction settings of the kubelet.
+        is_brief: whether to skip probes that change nothing.
     """
 
     def __init__(
@@ -45,6 +46,7 @@ class NodeRun:
         files: Files | None = None,
         disk: str = "",
         settings: EvictionSettings | None = None,
+        is_brief: bool = False,
     ) -> None:
         rng = stream(recorder.seed, "kubelet")
         workers = PodWorkers(
@@ -53,7 +55,7 @@ class NodeRun:
             memory=memory,
             host_ip="192.168.10.11",
             list_ms=rng.randrange(1_000),
-            is_brief=False,
+            is_brief=is_brief,
             files=files,
             disk=disk,
             settings=settings,

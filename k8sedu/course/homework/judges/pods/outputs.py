@@ -79,7 +79,8 @@ def printed(pods: str, behavior: str, duration_s: int) -> Mapping[str, tuple[Lin
         for name, pod in _pods_in(pods).items()
     }
     lines_by_pod: dict[str, list[Line]] = {name: [] for name in known}
-    for step in simulate(pods, behavior, duration_s=duration_s, frames=False).where("status"):
+    trace = simulate(pods, behavior, duration_s=duration_s, frames=False, all_probes=False)
+    for step in trace.where("status"):
         pod = known[step.actor].evolve(status=PodStatus.of(step.detail.status))
         cells = (str(column.cell(pod, step.time_us // 1_000)) for column in COLUMNS_SHOWN)
         line = Line(step.time_us / 1_000_000, tuple(cells))

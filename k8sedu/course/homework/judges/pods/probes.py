@@ -73,7 +73,9 @@ def pod_of(found: ApiObject) -> str:
 @remembered(lambda life: Life(tuple(life[0]), tuple(map(tuple, life[1]))))
 def lived(pod: str, behavior: str, duration_s: int, seed: int) -> Life:
     """Run a Pod on its own node."""
-    trace = simulate(pod, behavior, duration_s=duration_s, seed=seed, frames=False)
+    trace = simulate(
+        pod, behavior, duration_s=duration_s, seed=seed, frames=False, all_probes=False
+    )
     starts = [step.time_us / 1_000_000 for step in trace.where("call", call="StartContainer")]
     told_ready = (
         (step.time_us / 1_000_000, condition["status"] == "True")
