@@ -4,24 +4,27 @@ requests.
 With the same seed, the cluster behaves exactly as in a complete run, but the run takes less time.
 Its frames contain only these objects, and each change of one adds a frame. Creating an event still
 takes the time of a request and uses up a UID, but the event is not stored. Endpoints are not kept
-up to date, because no component reads them.
+up to date, because no component reads them, and the API server does not validate the status that
+components report.
 
 Left out: the invariants, because they need complete frames.
 """
 
 from __future__ import annotations
 
-from collections.abc import Iterator, Mapping
+from collections.abc import Callable, Iterator, Mapping
 from typing import Any, cast
 
 from k8sedu.etcd.api import KeyValue
 from k8sedu.etcd.mvcc import Store
-from k8sedu.kube.api.objects import Deployment, Event, Pod, Service
+from k8sedu.kube.api.objects import Deployment, EndpointSlice, Event, Pod, Service
 from k8sedu.kube.api.objects.meta import ApiObject
+from k8sedu.kube.apiserver.bodies import same_object
 from k8sedu.kube.apiserver.server import ApiServer
 from k8sedu.kube.apiserver.storage import ObjectT, Storage, with_version
-from k8sedu.kube.apiserver.strategy import new_uid
+from k8sedu.kube.apiserver.strategy import new_uid, with_status_of
 from k8sedu.kube.controllers.endpoints import EndpointsController
+from k8sedu.kube.controllers.endpointslice import EndpointSliceController
 from k8sedu.kube.controllers.events import EventRecorder
 from k8sedu.kube.controllers.registry import Controller
 from k8sedu.kube.sim.cluster import Cluster
@@ -120,10 +123,54 @@ class WithoutEvents(Connection):
 class FirstEndpoints(EndpointsController):
     """Creates the Endpoints of a Service, and does not keep them up to date."""
 
+    def __init__(self, server: ApiServer) -> None:
+        super().__init__(server)
+        self.loop.informers = (self.selected.services, self.endpoints)
+
     def sync(self, key: str, now_ms: int) -> Iterator[str]:
         """Create missing Endpoints, and delete the Endpoints of a deleted Service."""
         if self.endpoints.cache.get(key) is None or self.selected.services.cache.get(key) is None:
             yield from super().sync(key, now_ms)
+
+
+class FirstSlices(EndpointSliceController):
+    """Creates the first EndpointSlice of a Service, and does not keep it up to date."""
+
+    def __init__(self, server: ApiServer) -> None:
+        super().__init__(server)
+        self.loop.informers = (self.selected.services, self.slices)
+
+
+class Trusted(WithoutEvents):
+    """A connection whose updates of a status or an EndpointSlice are stored without validation.
+    Built-in components derive these objects from ones that the API server has validated.
+    """
+
+    def update(self, found: Any, **options: Any) -> Any:
+        """Like `ApiServer.update`."""
+        if type(found) is not EndpointSlice:
+            return super().update(found, **options)
+        return self._write("update", lambda server: _stored(server, found, lambda new, _: new))
+
+    def update_status(self, found: Any) -> Any:
+        """Like `ApiServer.update_status`."""
+        return self._write("status", lambda server: _stored(server, found, with_status_of))
+
+
+def _stored(
+    server: ApiServer, found: ObjectT, merge: Callable[[ObjectT, ObjectT], ObjectT]
+) -> ObjectT | None:
+    """Replace the stored version of an object with the result of `merge(found, stored)`.
+
+    Raises:
+        ConflictError: the object has changed since the client read it.
+        NotFoundError: the object does not exist.
+    """
+    cls, meta = type(found), found.metadata
+    old = server.get(cls, meta.name, namespace=meta.namespace)
+    same_object(cls, {"uid": meta.uid, "resourceVersion": meta.resource_version}, old)
+    new = merge(found, old)
+    return old if new == old else server.storage.replace(old, new)
 
 
 class UnwrittenStorage(Storage):
@@ -166,7 +213,7 @@ class BriefCluster(Cluster):
 
     def connect(self, name: str, *, node: str = "") -> Connection:
         """Return a new connection to the API server for a component."""
-        return (Connection if name == NAME else WithoutEvents)(self, name, node=node)
+        return (Connection if name == NAME else Trusted)(self, name, node=node)
 
     def controllers(self) -> Mapping[str, Make]:
         """Return controller name → function that creates it."""
@@ -193,11 +240,16 @@ class BriefRun(LiveCluster):
 
 
 class RolloutCluster(BriefCluster):
-    """A cluster with only the controllers that a rollout needs."""
+    """A cluster with only the controllers that a rollout needs. If no client sends requests,
+    EndpointSlices are not kept up to date, and their updates do not count as steps.
+    """
 
     def controllers(self) -> Mapping[str, Make]:
         """Return controller name → function that creates it."""
-        return {name: make for name, make in super().controllers().items() if name not in IDLE}
+        makers = {name: make for name, make in super().controllers().items() if name not in IDLE}
+        if not self.settings.requests_per_s:
+            makers["endpointslice-controller"] = lambda server, _: FirstSlices(server)
+        return makers
 
 
 class RolloutRun(BriefRun):

@@ -49,3 +49,20 @@ def test_a_brief_run_has_the_same_pods_and_loses_the_same_requests(
         for trace in (whole, brief)
     ]
     assert changes[0] == changes[1]
+
+
+def test_a_rollout_is_the_same_without_requests() -> None:
+    """Without clients, EndpointSlices are not updated, and the Pods still have the same names and
+    states.
+    """
+    runs = [
+        RolloutRun(Settings(nodes=2, etcd_members=0, requests_per_s=rate), seed=3, files={})
+        for rate in (5, 0)
+    ]
+    for run in runs:
+        run.go_on(ROLLOUT, until_us=25_000_000)
+    asked, quiet = (
+        [(step.time_us, step.expect_frame().pods) for step in run.trace()] for run in runs
+    )
+    assert asked == quiet
+    assert runs[1].cluster.recording.steps_taken < runs[0].cluster.recording.steps_taken

@@ -20,10 +20,9 @@ from typing import Any, NamedTuple
 from k8sedu.course.homework.judges.usual_names import own, renamed
 from k8sedu.errors import K8sEduError
 from k8sedu.kube import views
-from k8sedu.kube.api.fields import plain
+from k8sedu.kube.api.fields import Value, plain
 from k8sedu.kube.api.memoize import memoized
 from k8sedu.kube.api.objects import CronJob, Deployment, Job, ReplicaSet, ReplicationController
-from k8sedu.kube.api.objects.meta import ApiObject
 from k8sedu.kube.kubelet.views import film as node_film
 from k8sedu.kube.sim import LiveCluster
 from k8sedu.kube.sim.brief import BriefRun, RolloutRun
@@ -110,7 +109,7 @@ def go_on(live: LiveCluster, until_s: float, lines: Iterable[Fault] = ()) -> Non
     """
     live.go_on(lines, until_us=live.now_us)
     storage = live.cluster.connect("judge").storage
-    wanted = sum(_wanted(item) for kind in OWNERS for item in storage.all(kind))
+    wanted = sum(_wanted(item.spec) for kind in OWNERS for item in storage.all(kind))
     if wanted > PODS_MAX:
         english = f"makes a cluster request {wanted} Pods, expected an answer that changes little"
         raise TooMuchError(Words(english, f"让集群请求 {wanted} 个 Pod，应为改动很小的答案").in_())
@@ -159,9 +158,9 @@ def film_of_student(page: str, names: Mapping[str, str]) -> str:
 
 
 @memoized
-def _wanted(owner: ApiObject) -> int:
-    """Return the number of Pods that an object should have."""
-    return sum(_numbers(plain(owner).get("spec")))
+def _wanted(spec: Value) -> int:
+    """Return the number of Pods that an object with this spec should have."""
+    return sum(_numbers(plain(spec)))
 
 
 def _numbers(value: Any) -> Iterator[int]:

@@ -81,6 +81,8 @@ class Plan(NamedTuple):
     seconds: int
     """Maximum duration of the rollout."""
     seed: int
+    requests_per_s: int = 5
+    """Requests that each node sends per second. A run without requests takes less time."""
 
     @property
     def names(self) -> dict[str, str]:
@@ -183,7 +185,9 @@ def rolled_out(text: str, plan: Plan, *, is_drawn: bool = False) -> Trace | str:
     """Roll out a version as a manifest specifies, or return a message if the rollout needs too many
     Pods or steps.
     """
-    live = plan.given.begin(seed=plan.seed, is_drawn=is_drawn, only_rolls_out=True)
+    live = plan.given.begin(
+        seed=plan.seed, requests_per_s=plan.requests_per_s, is_drawn=is_drawn, only_rolls_out=True
+    )
     live.files["deployment.yaml"] = text
     try:
         go_on(live, BEGIN_S, [*planned(plan.given.lines), command("apply -f deployment.yaml", 0)])
@@ -247,13 +251,14 @@ def _asked(
     seed: int,
     image: str = "image",
     seconds: int = 0,
+    counts_requests: bool = True,
 ) -> Judge:
     """Return a judge that rolls out a version and then checks one property."""
     plan = Plan(Given.of(scene), scene["app"], scene[image], seconds or scene["seconds"], seed)
     shared = plan._replace(seconds=seconds or max(plan.seconds, SHARED_S))
 
     def ask(found: ApiObject) -> str:
-        cost = cost_of(found, shared)
+        cost = cost_of(found, shared if counts_requests else shared._replace(requests_per_s=0))
         if isinstance(cost, str):
             return cost
         is_late = cost.seconds is not None and cost.seconds >= plan.seconds
@@ -369,4 +374,4 @@ def stops_a_bad_version(scene: Mapping[str, Any], *, seed: int) -> Judge:
             else ""
         )
 
-    return _asked(scene, question, seed=seed, image="bad", seconds=BAD_S)
+    return _asked(scene, question, seed=seed, image="bad", seconds=BAD_S, counts_requests=False)
