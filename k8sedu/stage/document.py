@@ -11,9 +11,11 @@ Left out: sound, and several films in one document. To show films side by side, 
 from __future__ import annotations
 
 from bisect import bisect_right
-from collections.abc import Mapping
+from collections.abc import Callable, Iterable, Iterator, Mapping, Sequence
 from dataclasses import dataclass, field
-from typing import Literal, NamedTuple, TypeAlias
+from functools import cached_property
+from itertools import pairwise
+from typing import Any, Literal, NamedTuple, TypeAlias
 
 from k8sedu.errors import K8sEduError
 from k8sedu.language import Words
@@ -177,7 +179,7 @@ class Document:
     """
 
     title: str | Words
-    frames: tuple[Frame, ...]
+    frames: Sequence[Frame]
     bands: tuple[Band, ...] = ()
     marks: tuple[Mark, ...] = ()
     jumps: tuple[Jump, ...] = ()
@@ -201,19 +203,8 @@ class Document:
         """Raise an error if there are no frames, or if their order or sizes are not valid."""
         if not self.frames:
             raise DocumentError("the document has no frames, expected at least one")
-        for index, (before, after) in enumerate(
-            zip(self.frames, self.frames[1:], strict=False), start=1
-        ):
-            if after.time_us < before.time_us:
-                raise DocumentError(
-                    f"frame {index} is at {after.time_us} µs, before frame {index - 1} at"
-                    f" {before.time_us} µs"
-                )
-            if _paper(after.scene) != _paper(before.scene):
-                raise DocumentError(
-                    f"frame {index} has the size {_paper(after.scene)}, expected"
-                    f" {_paper(before.scene)} as in the frame before"
-                )
+        if not isinstance(self.frames, LazyFrames):
+            _check(self.frames)
 
     @property
     def last_us(self) -> int:
@@ -229,6 +220,62 @@ class Document:
     def frame_at(self, time_us: float) -> Frame:
         """Return the frame that is shown at a given time."""
         return self.frames[self.step_at(time_us)]
+
+
+class LazyFrames(Sequence[Frame]):
+    """Frames that are drawn when the first one is read.
+
+    A page already contains the first film of a laboratory. So its Python does not draw this film,
+    and answers the first click sooner.
+
+    Args:
+        length: the number of frames that `draw` returns.
+        draw: the function that draws the frames.
+    """
+
+    def __init__(self, length: int, draw: Callable[[], Iterable[Frame]]) -> None:
+        """Store the function without calling it."""
+        self._length, self._draw = length, draw
+
+    @cached_property
+    def _frames(self) -> tuple[Frame, ...]:
+        frames = tuple(self._draw())
+        assert len(frames) == self._length, f"drew {len(frames)} frames, not {self._length}"
+        _check(frames)
+        return frames
+
+    def __len__(self) -> int:
+        """Return the number of frames without drawing them."""
+        return self._length
+
+    def __getitem__(self, index: Any) -> Any:
+        """Return a frame, or a tuple of frames for a slice."""
+        return self._frames[index]
+
+    def __iter__(self) -> Iterator[Frame]:
+        """Yield the frames in order."""
+        return iter(self._frames)
+
+    def __eq__(self, other: object) -> bool:
+        """Compare as the tuple of the frames does."""
+        return self._frames == other
+
+    __hash__ = None  # type: ignore[assignment] # a document cannot be hashed either
+
+
+def _check(frames: Sequence[Frame]) -> None:
+    """Raise an error if the order or the sizes of frames are not valid."""
+    for index, (before, after) in enumerate(pairwise(frames), start=1):
+        if after.time_us < before.time_us:
+            raise DocumentError(
+                f"frame {index} is at {after.time_us} µs, before frame {index - 1} at"
+                f" {before.time_us} µs"
+            )
+        if _paper(after.scene) != _paper(before.scene):
+            raise DocumentError(
+                f"frame {index} has the size {_paper(after.scene)}, expected"
+                f" {_paper(before.scene)} as in the frame before"
+            )
 
 
 def _paper(scene: Scene) -> tuple[float, float, float, float]:

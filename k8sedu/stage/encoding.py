@@ -187,7 +187,7 @@ class Encoder:
             written["options"] = [[value, self.text(label)] for value, label in written["options"]]
         return written
 
-    def frames(self, frames: tuple[Frame, ...]) -> Iterator[dict[str, Json]]:
+    def frames(self, frames: Iterable[Frame]) -> Iterator[dict[str, Json]]:
         """Yield each frame as the difference from the previous one."""
         shown: dict[int, Placed] = {}
         present: set[str] = set()

@@ -41,11 +41,11 @@ def page_script() -> str:
 @cache
 def live_script() -> str:
     """Return the script for a page with its own Python in a web worker."""
-    worker = json.dumps(_slim(_read("worker.js")))
+    worker, unpacker = (json.dumps(_slim(_read(f"{name}.js"))) for name in ("worker", "unpacker"))
     parts = "\n".join(_slim(_read(f"{name}.js")) for name in LIVE_PARTS)
     return (
         f"{{\n{_body()}\n{_slim(_read('static.js'))}\n{{\nconst WORKER ="
-        f" {worker};\n{parts}\n}}\n}}\n"
+        f" {worker}, UNPACKER = {unpacker};\n{parts}\n}}\n}}\n"
     )
 
 

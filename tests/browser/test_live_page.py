@@ -286,3 +286,33 @@ def test_a_phone_says_how_large_python_is(watch: Callable[..., Watched], tmp_pat
     page.get_by_role("button", name="Run").tap()
     page.get_by_text("both modules were loaded").wait_for()
     assert loaded == ["small.html", NAME]
+
+
+def test_a_click_comes_before_the_preparation_of_laboratories(
+    watch: Callable[..., Watched], tmp_path: Path
+) -> None:
+    """While Python starts, an action in the second laboratory moves to the front of the queue."""
+    small_page(tmp_path)
+    shown = {"text/html": lab(**RUN).page_part(beside=True)}
+    outputs = ({"output_type": "display_data", "data": shown, "metadata": {}},)
+    cells = tuple(Cell(name, "code", "raft.lab()", {}, outputs) for name in "ab")
+    text, _ = page_of(Notebook(Path("two.ipynb"), cells), around=Surroundings(python=NAME))
+    page, held = watch().page, []
+    page.add_init_script("""
+        window.asked = [];
+        const post = Worker.prototype.postMessage;
+        Worker.prototype.postMessage = function (message, ports) {
+            if (!ports) asked.push(JSON.parse(message));
+            post.call(this, message, ports);
+        };
+        window.requestIdleCallback = (act) => act();""")
+    page.route("**/two.html", lambda route: route.fulfill(body=text, content_type="text/html"))
+    page.route(f"**/{NAME}", lambda route: held.append(route))  # noqa: PLW0108 (Playwright marks the function)
+    page.goto("http://course.invalid/two.html", wait_until="domcontentloaded")
+    second = "document.querySelectorAll('.k8sedu-film > div')[1]?.k8sedu"
+    page.wait_for_function(f"() => !!{second}")
+    page.evaluate(f"{second}.model.send({{control: 'undo'}})")
+    held[0].fulfill(path=tmp_path / NAME)
+    page.wait_for_function("asked.length === 3")
+    asked = page.evaluate("asked.map(([key, , , question]) => [key, question])")
+    assert asked == [["1", {"control": "undo"}], ["0", None], ["1", None]]

@@ -3,6 +3,7 @@ from __future__ import annotations
 import pytest
 
 from k8sedu.stage import Document, DocumentError, Frame, Scene
+from k8sedu.stage.document import LazyFrames
 
 EMPTY = Scene(shapes=())
 
@@ -31,3 +32,13 @@ def test_the_frame_at_an_instant_is_the_last_one_not_after_it() -> None:
         frames=tuple(Frame(time, str(i), "", EMPTY) for i, time in enumerate((0, 5, 5, 9))),
     )
     assert [film.frame_at(time).kind for time in (0, 4, 5, 8, 99)] == ["0", "0", "2", "2", "3"]
+
+
+def test_lazy_frames_are_checked_when_they_are_drawn() -> None:
+    """They equal the tuple of their frames, and follow the same rules."""
+    frames = tuple(Frame(time_us, "", "", Scene(shapes=())) for time_us in (0, 5))
+    assert Document(title="", frames=LazyFrames(2, lambda: frames)).frames == frames
+    backwards = Document(title="", frames=LazyFrames(2, lambda: reversed(frames)))
+    assert len(backwards.frames) == 2
+    with pytest.raises(DocumentError, match="frame 1 is at 0 µs"):
+        backwards.frame_at(0)

@@ -90,8 +90,10 @@ def scripts(pyodide_folder: Path | None = None, *, compiling: bool = True) -> di
     """Return the scripts with Python for a page, by name."""
     runtime = pyodide(pyodide_folder)
     modules = dict(sources()) | numpy_of(runtime["numpy.whl"])
+    library = unpacked(runtime["python_stdlib.zip"]) | _own("sitecustomize.py")
+    runtime |= {"python_stdlib.zip": archive(library)}
     bytecode = compiled(runtime, modules) if compiling else {}
-    standard = archive(replaced(unpacked(runtime["python_stdlib.zip"]), bytecode))
+    standard = archive(replaced(library, bytecode))
     lock = json.dumps(
         json.loads(runtime["pyodide-lock.json"]) | {"packages": {}}
     ).encode()  # a page cannot load other files
@@ -137,7 +139,7 @@ def _script(text: str) -> str:
 
 def sources() -> Iterator[tuple[str, bytes]]:
     """Return the files that Python in the page can import, by path."""
-    yield "anywidget.py", (files("k8sedu.course.live") / "anywidget.py").read_bytes()
+    yield from _own("anywidget.py").items()
     for package in ("k8sedu", *PACKAGES):
         folder = _folder(package)
         for path in sorted(folder.rglob("*")):
@@ -159,6 +161,11 @@ def numpy_of(wheel: bytes) -> dict[str, bytes]:
             if name.endswith((".py", ".so")) and not UNUSED.search(name)
         )
         return {name: packed.read(name) for name in names}
+
+
+def _own(name: str) -> dict[str, bytes]:
+    """Return a file of this folder that a page imports as a top-level module, by name."""
+    return {name: (files("k8sedu.course.live") / name).read_bytes()}
 
 
 def _folder(package: str) -> Path:

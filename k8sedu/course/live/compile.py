@@ -1,26 +1,26 @@
-"""Compile modules inside Pyodide while a site is built: load the modules of the laboratories and
-save their bytecode.
+"""Compile modules inside Pyodide while a site is built: open each laboratory, and save the
+bytecode of the modules that it has loaded.
 
-Left out: modules that laboratories load later. They remain source code, which is half as large.
+Left out: modules that only some actions load. They remain source code, which is half as large.
 """
 
 from __future__ import annotations
 
+import json
 import marshal
 import sys
 import zipfile
 from collections.abc import Iterator
-from importlib import import_module
 from importlib.util import MAGIC_NUMBER
 
-from k8sedu.course.live.laboratories import LABORATORIES
+from k8sedu.course.live.laboratories import LABORATORIES, follow
+from k8sedu.stage.encoding import encode
 
 
 def write(path: str) -> None:
     """Write an archive with the bytecode of all modules that laboratories load."""
     for laboratory in LABORATORIES:
-        package, _, function = laboratory.rpartition(".")
-        getattr(import_module(f"k8sedu.{package}"), function)
+        encode(follow(json.dumps([laboratory, [], {}, "en", []])).film)
     with zipfile.ZipFile(path, "w") as archive:
         for name, data in sorted(_loaded()):
             archive.writestr(name, data)
@@ -28,9 +28,8 @@ def write(path: str) -> None:
 
 def _loaded() -> Iterator[tuple[str, bytes]]:
     """Yield the file and the bytecode of each module that was loaded from source."""
-    for spec in {
-        module.__spec__.name: module.__spec__ for module in sys.modules.values() if module.__spec__
-    }.values():
+    specs = (getattr(module, "__spec__", None) for module in sys.modules.values())
+    for spec in {spec.name: spec for spec in specs if spec}.values():
         if spec.origin is not None and spec.origin.endswith(".py"):
             code = spec.loader.get_code(spec.name)  # type: ignore[union-attr] # loaders of files have it
             file = spec.name.replace(".", "/") + (

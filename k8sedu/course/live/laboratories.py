@@ -16,6 +16,7 @@ from functools import cache
 from importlib import import_module
 from typing import Any, cast
 
+from k8sedu.collector import collector_asleep
 from k8sedu.course.live.cells import run
 from k8sedu.course.live.limits import set_limits
 from k8sedu.errors import K8sEduError
@@ -105,10 +106,11 @@ class Room:
         if question and "show" in question:
             self._show(key, recipe, step)
             return
-        laboratory = self._laboratory(key, recipe, step)
-        if question:
-            laboratory.hear(question)
-            self._tell(key, "recipe", laboratory.recipe)
+        with collector_asleep():
+            laboratory = self._laboratory(key, recipe, step)
+            if question:
+                laboratory.hear(question)
+                self._tell(key, "recipe", laboratory.recipe)
 
     def _show(self, key: str, recipe: str, step: int) -> None:
         """Open a laboratory with the recipe from the page's address. Addresses are untrusted, so if

@@ -37,10 +37,11 @@ NUMPY_SHA512 = (
 FILES = (
     "pyodide.mjs",
     "pyodide.asm.mjs",
-    "pyodide.asm.wasm",
     "pyodide-lock.json",
+    "pyodide.asm.wasm",
     "python_stdlib.zip",
 )
+"""The files of Pyodide, in the order in which it needs them."""
 PATIENCE_S = 600
 OR_FOLDER = "or pass a folder with Pyodide as --pyodide"
 

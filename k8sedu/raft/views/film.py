@@ -10,6 +10,7 @@ election" and "next fault" to skip.
 from __future__ import annotations
 
 from collections.abc import Iterator, Sequence
+from functools import partial
 from typing import Literal
 
 from k8sedu.language import Words
@@ -24,7 +25,7 @@ from k8sedu.raft.views.missing_rules import matters
 from k8sedu.raft.views.moment import Past
 from k8sedu.raft.views.source import heartbeat_us, scenario_text
 from k8sedu.raft.views.words import say
-from k8sedu.stage.document import Document, Frame, Legend
+from k8sedu.stage.document import Document, Frame, LazyFrames, Legend
 from k8sedu.stage.player import player_of
 from k8sedu.trace import Frozen, Trace
 
@@ -56,10 +57,11 @@ def film(
             f" {trace.duration_us / 1000:g} ms."
         )
     end_us = round(end_ms * 1000) if end_ms is not None else trace.duration_us
+    draw = partial(frames, trace, shown, is_live=is_live)
     return Document(
         title=title or default_title(trace),
         spotlight="crown",
-        frames=tuple(frames(trace, shown, is_live=is_live)),
+        frames=LazyFrames(len(shown), draw) if is_live else tuple(draw()),
         bands=bands(shown, end_us=end_us),
         marks=marks(shown, end_us=end_us),
         jumps=jumps(shown, is_live=is_live),

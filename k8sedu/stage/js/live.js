@@ -1,6 +1,6 @@
 // Laboratories in a page that has its own Python: each is a model as anywidget has it, whose kernel is a worker of this page.
-// The film of the beginning is in the page, so there is a picture at once. Python starts when the page is idle, or at the first question,
-// which waits for it. A mobile network is not used for it before that question. Where it cannot start, the films stay, and nothing is said.
+// The film of the beginning is in the page, so there is a picture at once. Python starts with the page, and the first question waits for it.
+// A mobile network is not used for it before that question. Where it cannot start, the films stay, and nothing is said.
 
 const TOLD = {
   starting: ["**Python is starting in this page.** Then it does what you asked for.", "**Python 正在本页中启动。** 随后会执行你的操作。"],
@@ -28,7 +28,7 @@ const showFilm = (key, element, state) => {
     send: async (question) => {
       if (question?.save) return tell("msg:custom", { html: await pageWith(element, state), name: "k8sedu.html" });
       if (question) model.wait();
-      askPython({ ask: () => [key, state.recipe, state.step, question], end: (why) => (why === "asleep" ? sleep() : tell("msg:custom", { error: told(why) })) });
+      askPython({ isIdle: !question, ask: () => [key, state.recipe, state.step, question], end: (why) => (why === "asleep" ? sleep() : tell("msg:custom", { error: told(why) })) });
     },
     hear: (kind, content) => {
       if (kind === "message") return tell("msg:custom", content);
@@ -62,6 +62,7 @@ const showLaboratory = async (element, place) => {
   megabytes().then((number) => (size.textContent = told("size").replace("{}", number)));
 };
 const laboratories = [...document.querySelectorAll('.k8sedu-film[data-mounted="live"]')];
+if (laboratories.length && !isMetered()) startEarly();
 const films = laboratories.map((element, place) => new Promise((done) => inTurn(element, () => showLaboratory(element, place).then(done))));
 document.querySelectorAll(".k8sedu-cell").forEach(showCell);
 Promise.all(films).then(openLink);

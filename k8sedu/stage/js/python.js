@@ -34,29 +34,49 @@ const packedPython = async () => {
   return window.k8seduPython;
 };
 
+const workerOf = (source) => new Worker(`data:text/javascript;charset=utf-8,${encodeURIComponent(source)}`, { type: "module" }); // a blob: does not start from file:
+
 const startPython = async () => {
-  packed ??= await packedPython();
-  const worker = new Worker(`data:text/javascript;charset=utf-8,${encodeURIComponent(WORKER)}`, { type: "module" }); // a blob: does not start from file:
-  await new Promise((ready, broken) => {
-    worker.onerror = broken;
-    worker.onmessage = ({ data }) => {
-      const [key, kind, content] = JSON.parse(data);
-      if (kind === "ready") ready();
-      else if (kind === "broken") broken(content);
-      else if (kind === "answered") answered();
-      else if (kind === "lost") endPython("lost");
-      else places.get(key)?.hear(kind, content);
-    };
-    worker.postMessage(packed);
-  });
+  const [worker, unpacker] = [WORKER, UNPACKER].map(workerOf); // they start while the files load
+  const send = async () => {
+    packed ??= await packedPython();
+    const { port1, port2 } = new MessageChannel();
+    unpacker.postMessage(packed, [port1]);
+    worker.postMessage(Object.keys(packed), [port2]);
+  };
+  try {
+    await new Promise((ready, broken) => {
+      worker.onerror = unpacker.onerror = unpacker.onmessage = broken;
+      worker.onmessage = ({ data }) => {
+        const [key, kind, content] = JSON.parse(data);
+        if (kind === "ready") ready();
+        else if (kind === "broken") broken(content);
+        else if (kind === "answered") answered();
+        else if (kind === "lost") endPython("lost");
+        else places.get(key)?.hear(kind, content);
+      };
+      send().catch(broken);
+    });
+  } catch (error) {
+    worker.terminate();
+    throw error;
+  } finally {
+    unpacker.terminate();
+  }
   document.documentElement.dataset.python = "ready";
   return worker;
 };
 
+// Start Python before there is a question. If it cannot start, the next question finds that out.
+const startEarly = () => void (python = startPython()).catch(() => {});
+
 // A question has an `ask()` that makes the message when its turn comes, `done()`, and an `end(why)` for when no answer will come.
+// One with `isIdle` only prepares a laboratory, so those of the reader come before it.
 const askPython = (question) => {
-  waiting.push(question);
-  if (waiting.length === 1) nextQuestion();
+  const idle = waiting.findIndex((each, place) => each.isIdle && !(running && place === 0));
+  const place = question.isIdle || idle < 0 ? waiting.length : idle;
+  waiting.splice(place, 0, question);
+  if (place === 0) nextQuestion();
 };
 
 const nextQuestion = async () => {
@@ -64,7 +84,7 @@ const nextQuestion = async () => {
   if (!question) return;
   try {
     const worker = await (python ??= startPython());
-    if (question !== waiting[0]) return; // given up while Python was starting
+    if (running || question !== waiting[0]) return; // given up or overtaken while Python was starting
     running = worker;
     const message = question.ask();
     running.postMessage(JSON.stringify(message));
@@ -92,8 +112,7 @@ const endPython = (why) => {
   for (const place of places.values()) place.forget?.();
   first().end(why);
   if (waiting.length) return void nextQuestion();
-  python = startPython(); // so that the next question need not wait
-  python.catch(() => {}); // the next question hears it
+  startEarly();
 };
 
 const giveUp = (question) => {

@@ -1,13 +1,4 @@
-// Python in a worker of the page. Every file that it wants came with the first message, so it asks no network.
-
-const bytesOf = (text) => {
-  if (Uint8Array.fromBase64) return Uint8Array.fromBase64(text);
-  const letters = atob(text), bytes = new Uint8Array(letters.length);
-  for (let i = 0; i < letters.length; i++) bytes[i] = letters.charCodeAt(i);
-  return bytes;
-};
-const unpacked = (text, headers) => new Response(new Response(bytesOf(text)).body.pipeThrough(new DecompressionStream("gzip")), { headers });
-const unpack = async (text) => new Uint8Array(await unpacked(text).arrayBuffer());
+// Python in a worker of the page. Every file that it wants comes from the unpacker, so it asks no network.
 
 // The files of an archive that is not compressed, as path and bytes. Pyodide's own `unpackArchive` runs in Python and takes three times as long.
 function* filesOf(archive) {
@@ -22,35 +13,42 @@ function* filesOf(archive) {
 const KINDS = { wasm: "application/wasm", json: "application/json", zip: "application/zip" };
 const tell = (...message) => self.postMessage(JSON.stringify(message));
 
-// The browser compiles WebAssembly while it is unpacked, and while this worker unpacks the rest.
-async function start(packed) {
+// Name → a promise of the file's content.
+const filesFrom = (unpacker, names) => {
+  const ends = {};
+  unpacker.onmessage = ({ data: [name, content] }) => ends[name](content);
+  return Object.fromEntries(names.map((name) => [name, new Promise((end) => (ends[name] = end))]));
+};
+
+async function start(files) {
+  const text = async (name) => new TextDecoder().decode(await files[name]);
   self.fetch = async (url) => {
     const name = String(url).split("/").pop();
-    return packed[name] ? unpacked(packed[name], { "content-type": KINDS[name.split(".").pop()] }) : Response.error();
+    return files[name] ? new Response(await files[name], { headers: { "content-type": KINDS[name.split(".").pop()] } }) : Response.error();
   };
   // Safari and every browser on an iPhone refuse modules from blob: here, since a worker from a data: address has an origin of its own.
-  const load = async (name) => import(`data:text/javascript;charset=utf-8,${encodeURIComponent(await unpacked(packed[name]).text())}`);
+  const load = async (name) => import(`data:text/javascript;charset=utf-8,${encodeURIComponent(await text(name))}`);
   const [{ loadPyodide }, { default: createPyodideModule }] = await Promise.all(["pyodide.mjs", "pyodide.asm.mjs"].map(load));
-  const here = "https://here.invalid/", lockFileContents = await unpacked(packed["pyodide-lock.json"]).text();
-  const starting = loadPyodide({ indexURL: here, packageBaseUrl: here, lockFileContents, createPyodideModule });
-  const archives = ["k8sedu.zip", "kube.zip"].filter((name) => packed[name]).map((name) => unpack(packed[name]));
-  const python = await starting;
-  for (const archive of archives) {
-    for (const [path, data] of filesOf(await archive)) {
+  const here = "https://here.invalid/", lockFileContents = await text("pyodide-lock.json");
+  const python = await loadPyodide({ indexURL: here, packageBaseUrl: here, lockFileContents, createPyodideModule });
+  for (const archive of ["k8sedu.zip", "kube.zip"].filter((name) => files[name])) {
+    for (const [path, data] of filesOf(new Uint8Array(await files[archive]))) {
       const file = `/lib/k8sedu/${path}`;
       python.FS.mkdirTree(file.slice(0, file.lastIndexOf("/")));
       python.FS.writeFile(file, data, { canOwn: true });
     }
   }
   python.runPython('import sys; sys.path.insert(0, "/lib/k8sedu")');
-  return python.pyimport("k8sedu.course.live.laboratories").connect((text) => self.postMessage(text));
+  const { connect } = python.pyimport("k8sedu.course.live.laboratories");
+  python.runPython("import sitecustomize; sitecustomize.end()");
+  return connect((text) => self.postMessage(text));
 }
 
 let hear;
-self.onmessage = async ({ data }) => {
+self.onmessage = async ({ data, ports: [unpacker] }) => {
   try {
     if (!hear) {
-      hear = await start(data);
+      hear = await start(filesFrom(unpacker, data));
       return tell("", "ready");
     }
     hear(data);

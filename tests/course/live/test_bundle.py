@@ -52,6 +52,28 @@ def test_a_page_has_all_that_its_laboratories_import(tmp_path: Path, about_kube:
     assert json.loads(done.stdout) == [[name, "message", {"done": True}] for name in names]
 
 
+FIRST_CLICK = """
+import json, sys
+sys.path.insert(0, sys.argv[1])
+from k8sedu.course.live.laboratories import connect
+from k8sedu.raft.views.election_scene import Stage
+drawn, draw, said = [], Stage.scene, []
+Stage.scene = lambda *args, **named: drawn.append(1) or draw(*args, **named)
+hear = connect(lambda text: said.append(json.loads(text)))
+stop = {"action": "stop", "shape": "node/n1", "time_us": 1000, "step": 0}
+hear(json.dumps(["0", '["raft.lab", [], {"duration_ms": 300}, "en", []]', 0, stop]))
+print(len(drawn), len(said[0][2]["document"]["frames"]))
+"""
+
+
+def test_a_first_click_draws_only_the_answer(tmp_path: Path) -> None:
+    """The page already has the first film of the Raft laboratory, so Python does not draw it."""
+    (tmp_path / "anywidget.py").write_bytes(next(sources())[1])
+    call = [sys.executable, "-c", FIRST_CLICK, str(tmp_path)]
+    drawn, sent = subprocess.run(call, capture_output=True, text=True, check=True).stdout.split()
+    assert drawn == sent
+
+
 def test_students_get_no_solutions() -> None:
     """An installed package contains homework, but a page includes neither that nor the judges."""
     assert not _is_kept("k8sedu", "notebooks/homework.zip")
