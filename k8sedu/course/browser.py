@@ -29,6 +29,8 @@ FLAGS = (
     "--no-first-run",
     "--disable-background-networking",
     "--disable-component-update",
+    # Chromium would prepare the list below its address bar, which takes as long as a deck
+    "--disable-features=WebUIOmniboxPopup,WebUIOmniboxAimPopup",
 )
 NAMES = (
     "chromium",
