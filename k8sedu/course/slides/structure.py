@@ -4,7 +4,7 @@ The author controls this with JupyterLab's slideshow metadata or with tags: `sli
 start a slide, `fragment` waits for a key, `notes` contains speaker notes, `skip` and `remove-cell`
 leave the cell out, `hide-input` shows the result without its code, and `column` starts a second
 column. In a notebook without any of these, a heading starts a slide, and so does a cell that does
-not fit on the current one.
+not fit on the current one. A film below long code always gets its own slide.
 
 The height of a cell is only estimated here. Later, a browser measures every slide (`fit`).
 
@@ -26,6 +26,9 @@ from k8sedu.stage.theme import Theme
 
 ROOM = 16.0
 """Estimated number of lines that fit on a slide, for notebooks without metadata."""
+
+ABOVE_FILM = 6
+"""Maximum number of lines of code that share a slide with their film."""
 
 LINE_EM = 46.0
 BELOW = {"slideshow": {"slide_type": "subslide"}}
@@ -187,17 +190,29 @@ def _piece(cell: Cell, theme: Theme, folder: Path) -> Piece:
 
 
 def _parted(piece: Piece) -> Iterator[Piece]:
-    """Yield a cell in one piece. If it contains an answer and other outputs, yield two pieces:
-    first the others, then the answer, which gets a slide of its own below.
+    """Yield a cell in pieces. An answer gets a slide of its own below the other outputs, and so
+    does a film below long code, because it would be too small for the last row.
     """
     answers = tuple(block for block in piece.blocks if block.kind == "answer")
     others = tuple(block for block in piece.blocks if block.kind != "answer")
-    if not answers or not others:
+    if not others:
         yield piece
         return
-    yield replace(piece, blocks=others)
-    below = replace(piece.cell, id=f"{piece.cell.id}-answer", metadata=BELOW)
-    yield replace(piece, cell=below, blocks=answers, lines=0, remarks=())
+    code, *results = others
+    lines = piece.cell.source.count("\n") + 1
+    if code.kind == "code" and lines > ABOVE_FILM and any(one.kind == "film" for one in results):
+        yield replace(piece, blocks=(code,), lines=0.7 * lines)
+        yield _below(piece, "film", tuple(results), lines=ROOM)
+    else:
+        yield replace(piece, blocks=others)
+    if answers:
+        yield _below(piece, "answer", answers, lines=0)
+
+
+def _below(piece: Piece, name: str, blocks: tuple[Block, ...], *, lines: float) -> Piece:
+    """Return some blocks of a cell as a subslide."""
+    cell = replace(piece.cell, id=f"{piece.cell.id}-{name}", metadata=BELOW)
+    return replace(piece, cell=cell, blocks=blocks, lines=lines, remarks=())
 
 
 def _bare(source: str) -> str:

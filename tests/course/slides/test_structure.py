@@ -4,9 +4,11 @@ from pathlib import Path
 from typing import Any
 
 import pytest
+from house.specimen import specimen
 
 from k8sedu.course.notebook import Cell, Notebook
 from k8sedu.course.slides.structure import Deck, deck_of
+from k8sedu.stage import Player
 
 
 def prose(name: str, source: str, *tags: str, slide: str = "") -> Cell:
@@ -178,3 +180,12 @@ def test_a_question_in_a_heading_has_its_answer_beside_it() -> None:
     assert (first.question, first.heading) == ("Who leads?", "n5, whose timeout was the shortest")
     assert first.title == first.heading == second.heading
     assert second.question == ""
+
+
+@pytest.mark.parametrize("slide", ["", "slide"], ids=["by headings", "by hand"])
+def test_a_film_below_long_code_has_its_own_slide(slide: str) -> None:
+    """Up to six lines share a slide with their film."""
+    film = {"text/html": Player(specimen()).page_part()}
+    for lines, kinds in ((6, [["code", "film"]]), (7, [["code"], ["film"]])):
+        found = deck(code("a", "\n".join(["x = 1"] * lines), slide=slide, shows=film))
+        assert [[block.kind for block in one.blocks] for one in found.slides] == kinds
