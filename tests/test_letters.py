@@ -15,11 +15,6 @@ from k8sedu.stage.lecture import MOST_STEPS, SMALLEST
 EYE = Eye(0, "light", "en")
 LONGEST = 66
 """Letters of a caption on one line of a slide."""
-WITHOUT_LECTURE = {
-    "mesos ledger",
-    "borg cell",
-}
-"""Films that still have their detailed picture on slides."""
 
 
 @pytest.mark.parametrize("name", FILMS)
@@ -36,9 +31,6 @@ def test_a_slide_can_be_read_from_six_metres(name: str) -> None:
     of 720.
     """
     lecture = film(name).lecture
-    if name in WITHOUT_LECTURE:
-        assert lecture is None, f"{name} has one now: take it off the list"
-        return
     assert lecture is not None, f"{name} has no picture for a slide; see k8sedu.stage.lecture"
     assert not unreadable(lecture)
     sizes = {

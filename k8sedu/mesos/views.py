@@ -13,12 +13,14 @@ from __future__ import annotations
 from collections.abc import Iterator, Mapping, Sequence
 from dataclasses import replace
 from fractions import Fraction
+from itertools import count
 from typing import TYPE_CHECKING, Any, Literal
 
 from k8sedu.language import Words
 from k8sedu.mesos.drf import Allocation, Vector, dominant, dominant_shares, fill
 from k8sedu.stage.box import Box
 from k8sedu.stage.document import Document, Frame, Jump
+from k8sedu.stage.lecture import MOST_STEPS, halo_box, lecture, picture
 from k8sedu.stage.player import player_of
 from k8sedu.stage.scene import Scene
 from k8sedu.stage.shapes import Icon, Label, Line, Rect, Shape
@@ -38,6 +40,9 @@ STEP_US = 1_000_000
 COLUMN, NAMES = 140, 74
 HEIGHT = 330.0
 ROWS = 8
+MOST_BARS, LARGE = 8, 34.0
+"""Maximum number of users and resources on a slide, and the size of its letters."""
+BAR_X, BAR_W = 330.0, 650.0
 
 
 # -- a run -----------------------------------------------------------------------------------------
@@ -284,6 +289,9 @@ def ledger_film(
         end_us=(len(steps) + 1) * STEP_US,
         language=language,
         theme=theme,
+        lecture=lecture(title, list(_slides(capacity, demands, steps)))
+        if len(demands) + len(capacity) <= MOST_BARS
+        else None,
     )
 
 
@@ -459,3 +467,73 @@ def _why(
         f" fits, it had the smallest.{end_en}",
         f"**{step.user} 得到一个任务：** 之前的份额为 {others}，在放得下的用户中它最少。{end_zh}",
     )
+
+
+# -- the ledger on a slide and on a telephone ------------------------------------------------------
+
+
+def _slides(
+    capacity: Vector, demands: Mapping[str, Vector], steps: Sequence[Allocation]
+) -> Iterator[Frame]:
+    """Yield the first tasks and the last one, with only the bars."""
+    for number in sorted({*range(min(len(steps), MOST_STEPS)), len(steps)}):
+        done, user = steps[:number], steps[number - 1].user if number else ""
+        said = Words(
+            f"**{user} gets a task:** its share was the smallest.",
+            f"**{user} 得到一个任务：** 它的份额最小。",
+        )
+        if number == len(steps):
+            said = Words(
+                f"**After {number} tasks, no more fit.**",
+                f"**{number} 个任务之后，再也放不下了。**",
+            )
+        elif not number:
+            said = Words("**No user has a task yet.**", "**目前谁都没有任务。**")
+        elif not _was_smallest(done):
+            said = Words(
+                f"**{user} gets a task:** tasks of users with less do not fit.",
+                f"**{user} 得到一个任务：** 份额更小的用户放不下任务。",
+            )
+        scene = picture(list(_large_bars(capacity, demands, done)), said)
+        yield Frame(number * STEP_US, "give" if number else "start", user, scene)
+
+
+def _was_smallest(steps: Sequence[Allocation]) -> bool:
+    """Return whether no share was smaller than that of the user who got the last task."""
+    return len(steps) < 2 or steps[-2].shares[steps[-1].user] == min(steps[-2].shares.values())
+
+
+def _large_bars(
+    capacity: Vector, demands: Mapping[str, Vector], steps: Sequence[Allocation]
+) -> Iterator[Shape]:
+    """Yield a bar for each user's dominant share, and one for each resource."""
+    role = {user: ROLES[number % len(ROLES)] for number, user in enumerate(demands)}
+    tasks = {user: sum(step.user == user for step in steps) for user in demands}
+    pitch = 540 / (len(demands) + len(capacity) + 2)
+    rows = count(10 + pitch / 2, pitch)
+    large: dict[str, Any] = {"size": LARGE, "weight": 600, "anchor": "start"}
+    yield Label("shares", BAR_X, next(rows), Words("dominant shares", "主导份额"), **large)
+    for (user, share), y in zip(dominant_shares(capacity, demands, tasks).items(), rows):  # noqa: B905 (rows has no end)
+        if steps and user == steps[-1].user:
+            yield halo_box("halo", (BAR_X, y - 20, BAR_W, 40), role[user])
+        yield from _large_bar(f"share/{user}", user, {role[user]: share}, _fraction(share), y)
+    yield Label("used", BAR_X, next(rows), Words("cluster resources in use", "集群已用"), **large)
+    for (name, whole), y in zip(capacity.items(), rows):  # noqa: B905 (rows has no end)
+        held = {role[user]: Fraction(demands[user].get(name, 0)) * tasks[user] for user in demands}
+        parts = {colour: amount / Fraction(whole) for colour, amount in held.items()}
+        text = f"{_fraction(sum(held.values(), Fraction(0)))}/{whole}"
+        yield from _large_bar(f"used/{name}", name, parts, text, y)
+
+
+def _large_bar(
+    key: str, name: str, parts: Mapping[str, Fraction], text: str, y: float
+) -> Iterator[Shape]:
+    """Yield a bar between its name and its value. `parts` has a share for each color role."""
+    yield Label(key, BAR_X - 24, y, fit(name, 190, LARGE), size=LARGE, anchor="end")
+    yield Rect(f"{key}/track", BAR_X, y - 20, BAR_W, 40, r=0, fill="card", stroke="line")
+    x = BAR_X
+    for role, share in parts.items():
+        yield Rect(f"{key}/{role}", x, y - 20, BAR_W * float(share), 40, r=0, fill=role)
+        x += BAR_W * float(share)
+    value = fit(text, 170, LARGE)
+    yield Label(f"{key}/text", BAR_X + BAR_W + 24, y, value, size=LARGE, anchor="start")

@@ -17,6 +17,7 @@ from typing import Any, Literal
 from k8sedu.borg.views.captions import caption
 from k8sedu.borg.views.cell_scene import architecture_scene, still_shapes
 from k8sedu.borg.views.layout import Layout
+from k8sedu.borg.views.lecture import architecture_lecture
 from k8sedu.borg.views.messages import CHAPTERS, messages
 from k8sedu.language import Words
 from k8sedu.stage.document import Document, Frame, Jump, Legend, Mark
@@ -81,7 +82,7 @@ def architecture_film(
         end_us=end_us + 1_000_000,
         language=language,
         theme=theme,
-        **more,
+        **{"lecture": architecture_lecture(more["title"], steps)} | more,
     )
 
 

@@ -1,0 +1,168 @@
+"""Borg's architecture for a slide and a telephone: replicas, link shards and machines in three
+rows, and about ten steps.
+
+Left out: the log, the names of tasks, and messages in transit; the detailed film shows them.
+"""
+
+from __future__ import annotations
+
+from collections.abc import Iterator, Sequence
+
+from k8sedu.borg.views.captions import caption
+from k8sedu.language import Words
+from k8sedu.stage.document import Document, Frame
+from k8sedu.stage.lecture import (
+    WIDTH,
+    Ranking,
+    beginning,
+    halo,
+    halo_box,
+    lecture,
+    most_telling,
+    picture,
+)
+from k8sedu.stage.named_box import TextRow, named_box
+from k8sedu.stage.shapes import Circle, Icon, Label, Line, Rect, Shape
+from k8sedu.trace import Frozen, Step
+
+RANKS = {
+    **dict.fromkeys(("machine_crash", "machine_cut_off", "master_lost", "master_ready"), 0),
+    **dict.fromkeys(("poll", "place", "fetch", "unreachable", "scheduler_down"), 1),
+    **dict.fromkeys(("become_leader", "reject_stale", "kill_duplicate", "replica_up"), 2),
+}
+"""The kinds of steps that a slide shows; lower ranks are more important."""
+
+LETTERS = 30.0
+MACHINES = 8
+LEFT, RIGHT = 310.0, 1240.0
+"""The ends of the row of replicas, which has the scheduler on its left."""
+REPLICA_Y, RADIUS = 110.0, 50.0
+SHARD_Y, SHARD_H = 220.0, 64.0
+MACHINE_Y, MACHINE_H = 390.0, 110.0
+DESK = (40.0, 60.0, 230.0, 100.0)
+
+
+def architecture_lecture(title: str | Words, steps: Sequence[Step]) -> Document:
+    """Return the most important steps as a film with large letters."""
+    ranking = Ranking(RANKS, {"fetch": 1, "place": 2, "poll": 2})
+    telling = [step for step in steps if step.kind != "fetch" or step.detail.changes]
+    chosen = most_telling(telling, lambda step: ranking.of(step.kind)) or steps[:1]
+    return lecture(
+        title,
+        [
+            Frame(step.time_us, step.kind, step.actor, picture(list(_shapes(step)), _said(step)))
+            for step in chosen
+        ],
+    )
+
+
+def _said(step: Step) -> Words:
+    if step.kind != "poll":
+        return beginning(caption(step))
+    shards = step.detail.shards.values()
+    read, passed = (sum(shard[key] for shard in shards) for key in ("lines", "passed_lines"))
+    return Words(
+        f"**Borglets report {read} lines; link shards forward {passed}.**",
+        f"**borglet 上报 {read} 行，链接分片转发 {passed} 行。**",
+    )
+
+
+def _shapes(step: Step) -> Iterator[Shape]:
+    """Yield the cell after a step. The parts that act in it have a halo."""
+    frame = step.expect_frame()
+    acting = {step.actor, step.detail.get("machine")}
+    machines = _centers(list(frame.machines)[:MACHINES], 40, WIDTH - 40)
+    yield from _scheduler(frame, acts=step.kind in {"fetch", "place", "scheduler_down"})
+    yield Label("row/replicas", (LEFT + RIGHT) / 2, 22, "Borgmaster", size=LETTERS, weight=600)
+    shards = Words("link shards", "链接分片")
+    yield Label("row/shards", 40, SHARD_Y + SHARD_H / 2, shards, size=LETTERS, anchor="start")
+    replicas = _centers(list(frame.more.replicas), LEFT, RIGHT)
+    for name, x in replicas.items():
+        yield from _replica(name, x, frame, acts=name in acting)
+        yield from _shard(name, x, frame, machines, is_polling=step.kind == "poll")
+    width = min(200, (WIDTH - 80) / len(machines) - 16)
+    for name, x in machines.items():
+        yield from _machine(name, (x - width / 2, width), frame, acts=name in acting)
+    more = len(frame.machines) - len(machines)
+    below = Words(
+        "machines and their number of tasks" + (f"; {more} not shown" if more else ""),
+        "机器及其任务数" + (f"；另有 {more} 台未画出" if more else ""),
+    )
+    yield Label("row/machines", WIDTH / 2, 536, below, size=LETTERS, fill="muted")
+
+
+def _centers(names: Sequence[str], left: float, right: float) -> dict[str, float]:
+    """Return the centers of parts that share a row equally."""
+    step = (right - left) / len(names)
+    return {name: left + step * (number + 0.5) for number, name in enumerate(names)}
+
+
+def _scheduler(frame: Frozen, *, acts: bool) -> Iterator[Shape]:
+    works, pending = frame.more.scheduler.works, len(frame.queue)
+    if acts:
+        yield halo_box("halo/desk", DESK, "purple")
+    stroke = "purple" if works else "grey"
+    yield from named_box(
+        Rect("desk", *DESK, r=12, fill="card", stroke=stroke, width=3, dashed=not works),
+        TextRow("name", Words("scheduler", "调度器"), 30, weight=600),
+        TextRow("pending", Words(f"{pending} pending", f"{pending} 个等待"), 70),
+        size=LETTERS,
+    )
+
+
+def _replica(name: str, x: float, frame: Frozen, *, acts: bool) -> Iterator[Shape]:
+    replica, leads = frame.more.replicas[name], name == frame.more.ready
+    is_down, own = replica.role == "down", f"replica/{name}"
+    role = "grey" if is_down or not replica.term else f"term-{replica.term}"
+    ink = f"on:{role}" if leads else "ink"
+    if acts:
+        yield halo(f"halo/{name}", x, REPLICA_Y, RADIUS, role)
+    fill = role if leads else "paper"
+    yield Circle(own, x, REPLICA_Y, RADIUS, fill=fill, stroke=role, width=4, dashed=is_down)
+    y = REPLICA_Y + (14 if leads or is_down else 0)
+    yield Label(f"{own}/name", x, y, name, size=LETTERS, weight=600, fill=ink, layer=1)
+    if leads or is_down:
+        sign, colour = ("crown", ink) if leads else ("cross", "bad")
+        yield Icon(f"{own}/{sign}", x, REPLICA_Y - 22, sign, size=30, fill=colour, layer=1)
+
+
+def _shard(
+    name: str, x: float, frame: Frozen, machines: dict[str, float], *, is_polling: bool
+) -> Iterator[Shape]:
+    """Yield a link shard with the lines that it has read and forwarded, and its connections."""
+    if frame.more.replicas[name].role == "down":
+        return
+    shard, stroke = frame.more.shards[name], "blue" if is_polling else "line"
+    yield Line(f"link/{name}", x, REPLICA_Y + RADIUS, x, SHARD_Y, stroke=stroke, width=3)
+    flow = f"{shard.get('lines', 0)}→{shard.get('passed_lines', 0)}"
+    box = Rect(f"shard/{name}", x - 70, SHARD_Y, 140, SHARD_H, r=10, fill="card", stroke="muted")
+    yield from named_box(box, TextRow("flow", flow), size=LETTERS)
+    for machine in (part for part in shard.parts if part in machines):
+        answers = frame.more.borglets[machine].answers
+        yield Line(
+            f"link/{machine}",
+            x,
+            SHARD_Y + SHARD_H,
+            machines[machine],
+            MACHINE_Y,
+            stroke=stroke if answers else "bad",
+            width=3,
+            dashed=not answers,
+        )
+
+
+def _machine(
+    name: str, across: tuple[float, float], frame: Frozen, *, acts: bool
+) -> Iterator[Shape]:
+    (left, width), borglet = across, frame.more.borglets[name]
+    place, stroke = (left, MACHINE_Y, width, MACHINE_H), "muted" if borglet.answers else "bad"
+    if acts:
+        yield halo_box(f"halo/{name}", place, "blue" if borglet.answers else "bad")
+    yield from named_box(
+        Rect(
+            f"machine/{name}", *place, r=12, fill="card", stroke=stroke, dashed=not borglet.answers
+        ),
+        TextRow("name", name, 32, weight=600),
+        TextRow("tasks", str(len(borglet.tasks)) if borglet.works else "×", 78),
+        size=LETTERS,
+    )
