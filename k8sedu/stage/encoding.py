@@ -13,7 +13,7 @@ Left out: decoding in Python. Create the document again from its trace instead.
 from __future__ import annotations
 
 from collections.abc import Iterable, Iterator
-from dataclasses import MISSING, fields
+from dataclasses import MISSING, fields, replace
 from functools import cache
 from typing import Any, TypeAlias
 
@@ -139,7 +139,9 @@ class Encoder:
         if document.lecture:  # a complete film, except for the defaults
             film["lecture"] = {
                 name: value
-                for name, value in Encoder().film(document.lecture).items()
+                for name, value in Encoder()
+                .film(_with_controls(document.lecture, document))
+                .items()
                 if name != "defaults"
             }
         return film | {
@@ -302,6 +304,18 @@ class Encoder:
     def rows(self, details: tuple[Detail, ...]) -> list[list[Json]]:
         """Return the encoded rows of the panel."""
         return [[self.text(label), self.text(value)] for label, value in details]
+
+
+def _with_controls(short: Document, whole: Document) -> Document:
+    """Return the short film with the controls of the whole one, so that a laboratory also works on
+    a telephone and in full screen.
+    """
+    if not whole.controls:
+        return short
+    start = None if whole.start is None else short.step_at(whole.frames[whole.start].time_us)
+    return replace(
+        short, controls=whole.controls, source=whole.source, start=start, plays=whole.plays
+    )
 
 
 def _joined(parts: Iterable[Placed]) -> Placed:

@@ -10,7 +10,7 @@ from house.films import film as house_film
 from house.specimen import specimen
 
 from browser.chromium import Watched
-from k8sedu import raft
+from k8sedu import mesos, raft
 from k8sedu.stage import Player
 from k8sedu.stage.document import Document, Frame
 from k8sedu.stage.encoding import encode
@@ -21,8 +21,6 @@ pytestmark = pytest.mark.browser
 
 HOME = "document.querySelector('.k8sedu-film > div')"
 PLAYER = "document.querySelector('.k8sedu-film > div').k8sedu"
-MOVED_BY_THUMB = {"borg cell", "mesos ledger"}
-"""Films that are wider than a telephone, because they have no short version for slides."""
 Watch = Callable[..., Watched]
 
 
@@ -265,7 +263,26 @@ def test_films_fit_a_telephone(watch: Watch, film: Path) -> None:
         assert letters_px >= 11, name
         if is_cut:
             too_wide.add(name)
-    assert too_wide == MOVED_BY_THUMB
+    assert not too_wide
+
+
+def test_a_laboratory_keeps_its_controls_on_a_telephone(watch: Watch, film: Path) -> None:
+    """The short film has the sliders of the whole one, and begins where that one does."""
+    laboratory = mesos.lab()
+    laboratory.set("cluster/cpu", 40)
+    laboratory.set("cluster/mem_gb", 40)
+    watched = opened(watch, film, width=390, height=844, reduced_motion="reduce")
+    live(watched)
+    watched.page.evaluate(
+        f"(film) => {{ {PLAYER}.model.set('document', film); {PLAYER}.replace() }}",
+        encode(laboratory.film),
+    )
+    at_rest(watched)
+    assert watched.page.evaluate(f"{PLAYER}.isShort")
+    watched.page.get_by_role("slider", name="A: cpu").fill("2")
+    sent = watched.page.wait_for_function("window.sent").json_value()
+    assert (sent["control"], sent["value"]) == ("A/cpu", 2)
+    assert sent["step"] == len(laboratory.film.frames) - 1 > index(watched)
 
 
 def test_a_turned_telephone_stays_at_its_step(watch: Watch, film: Path) -> None:

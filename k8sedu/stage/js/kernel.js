@@ -8,7 +8,8 @@ export function ask(player, question) {
   player.settled(); // before the question: Python would send this place back after its answer, and the new film would stop there
   player.run();
   root.setAttribute("aria-busy", "true");
-  const place = { time_us: Math.round(clock.time), step: clock.index, is_playing: isPlaying };
+  const step = player.isShort ? Math.max(0, model.get("document").frames.findLastIndex(({ t }) => t <= clock.time)) : clock.index; // of the whole film
+  const place = { time_us: Math.round(clock.time), step, is_playing: isPlaying };
   const gone = () => receive(player, { error: player.word("gone") });
   hasKernel(model).then((has) => (has ? model.send({ ...question, ...place }) : setTimeout(gone))); // after this click, which closes boxes
 }
