@@ -21,6 +21,7 @@ from k8sedu.kube.kubelet.shell.interactive import is_interactive, program_of, pr
 from k8sedu.kube.kubelet.shell.running import ASSIGNMENT
 from k8sedu.kube.kubelet.shell.script import (
     Command,
+    Define,
     Do,
     IncompleteError,
     Jump,
@@ -266,6 +267,8 @@ def lasting(line: str, *, fails: bool = False) -> list[str]:
         script = read_script(line)
     except ScriptError:
         return []
+    if all(isinstance(instruction, Define) for instruction in script):
+        return [line]
     runs = [run for run in script if isinstance(run, Do) and len(run.commands) == 1]
     ands = [jump for jump in script if isinstance(jump, Jump) and jump.when == "failure"]
     if len(runs) + len(ands) < len(script) or (fails and ands):

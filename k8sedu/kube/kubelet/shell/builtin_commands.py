@@ -2,17 +2,19 @@
 `exit`, `trap` and `wait`, and nested shells.
 
 Source: POSIX, "Shell Command Language", 2.14.
-Left out: `read`, `shift`, `getopts`.
+Left out: `getopts`; `read` does not wait for a keyboard.
 """
 
 from __future__ import annotations
 
+import re
 from collections.abc import Callable, Mapping
+from itertools import zip_longest
 from typing import Protocol, TypeAlias
 
 from k8sedu.kube.api.times import TimeError
-from k8sedu.kube.kubelet.shell.call_stack import CallStack, Frame
-from k8sedu.kube.kubelet.shell.expansion import Scope, calculate
+from k8sedu.kube.kubelet.shell.call_stack import CallStack, Frame, Input
+from k8sedu.kube.kubelet.shell.expansion import Scope, arguments_of, calculate
 from k8sedu.kube.kubelet.shell.script import read_script
 from k8sedu.kube.kubelet.shell.script_clock import ScriptClock
 from k8sedu.kube.kubelet.shell.shell import Inside, Output
@@ -27,6 +29,8 @@ class Interpreter(Protocol):
     stack: CallStack
     clock: ScriptClock
     signals: Signals
+    input: Input
+    """The standard input of the current command."""
 
     @property
     def frame(self) -> Frame:
@@ -35,6 +39,9 @@ class Interpreter(Protocol):
 
     def exit(self, code: int) -> None:
         """End the innermost shell."""
+
+    def leave(self, code: int) -> None:
+        """End the innermost frame."""
 
     def run(self, words: list[str], inside: Inside) -> Output:
         """Run a command."""
@@ -65,16 +72,11 @@ def _shell(script: Interpreter, inside: Inside, words: list[str]) -> Output:
     if text is None:
         return Output(error=f"sh: can't open '{left[0]}': No such file or directory\n", code=2)
     rest = left[1:] if "c" in letters else left
-    numbered = {str(number): word for number, word in enumerate(rest or [name])} | {
-        "@": " ".join(rest[1:]),
-        "#": str(len(rest[1:])),
-    }
-    script.stack.enter(
-        read_script(text),
-        {**inside.environment, **numbered},
-        set(inside.environment),
-        stops_at_failure="e" in letters,
-    )
+    variables = {**inside.environment, "0": rest[0] if rest else name}
+    frame = Frame(read_script(text), variables, set(inside.environment), "e" in letters)
+    frame.input = script.input if left else Input()
+    frame.set_arguments(rest[1:])
+    script.stack.enter(frame)
     return Output()
 
 
@@ -104,34 +106,115 @@ def _export(script: Interpreter, _: Inside, words: list[str]) -> Output:
     for word in words:
         name, sign, value = word.partition("=")
         script.frame.exported.add(name)
-        if sign:
+        if sign and name.isidentifier():
             script.frame.variables[name] = value
     return Output()
 
 
+def _local(script: Interpreter, _: Inside, words: list[str]) -> Output:
+    function = script.stack.function
+    if function is None:
+        return Output(error="sh: local: not in a function\n", code=2)
+    for name, sign, value in (word.partition("=") for word in words):
+        if name.isidentifier():
+            function.hide([name])
+            function.variables |= {name: value} if sign else {}
+    return Output()
+
+
+def _shift(script: Interpreter, _: Inside, words: list[str]) -> Output:
+    arguments, count = arguments_of(script.frame.variables), _number(words, "1")
+    if count is None or count > len(arguments):
+        return Output(code=1)
+    script.frame.set_arguments(arguments[count:])
+    return Output()
+
+
+def _read(script: Interpreter, inside: Inside, words: list[str]) -> Output:
+    """Split a line of the input into variables; the last one gets the rest of the line. Fail at the
+    end of the input.
+    """
+    names = [
+        word
+        for before, word in zip(["", *words], words, strict=False)
+        if word.isidentifier() and not re.fullmatch(r"-\w*[dnptu]", before)
+    ]
+    line, variables = script.input.line(), script.frame.variables
+    text = line.removesuffix("\n")
+    if not any(re.match(r"-\w*r", word) for word in words):
+        text = re.sub(r"\\(.?)", r"\1", text)
+    separators = inside.environment.get("IFS", variables.get("IFS", " \t\n"))
+    fields = _fields(text, separators, len(names)) if names else [text]
+    variables |= dict(zip_longest(names or ["REPLY"], fields, fillvalue=""))
+    return Output(code=int(not line.endswith("\n")))
+
+
+def _fields(text: str, separators: str, count: int) -> list[str]:
+    """Split a line into at most `count` fields.
+
+    >>> _fields(" a  b c ", " ", 2), _fields("a,,b", ",", 3), _fields(" a", "", 2)
+    (['a', 'b c'], ['a', '', 'b'], [' a'])
+    """
+    blanks = "".join(filter(str.isspace, separators))
+    text = text.strip(blanks)
+    if count == 1 or not separators:
+        return [text]
+    around = f"[{blanks}]*" if blanks else ""
+    return re.split(f"{around}[{re.escape(separators)}]{around}", text, maxsplit=count - 1)
+
+
 def _unset(script: Interpreter, _: Inside, words: list[str]) -> Output:
-    for word in words:
-        script.frame.variables.pop(word, None)
+    known = script.frame.functions if "-f" in words else script.frame.variables
+    for word in filter(str.isidentifier, words):
+        known.pop(word, None)
     return Output()
 
 
 def _set(script: Interpreter, _: Inside, words: list[str]) -> Output:
-    for word in words:
+    for place, word in enumerate(words):
+        if word == "--":
+            script.frame.set_arguments(words[place + 1 :])
+            break
         if "e" in word and word[:1] in {"-", "+"}:
             script.frame.stops_at_failure = word[0] == "-"
     return Output()
 
 
 def _exit(script: Interpreter, _: Inside, words: list[str]) -> Output:
-    code = words[0] if words else script.frame.variables.get("?", "0")
-    script.exit(int(code) % 256 if code.isdecimal() and len(code) < 10 else 2)
+    script.exit(_exit_code(script, words))
     return Output()
+
+
+def _return(script: Interpreter, inside: Inside, words: list[str]) -> Output:
+    function, code = script.stack.function, _exit_code(script, words)
+    if function is None:
+        return _exit(script, inside, words)
+    while script.frame is not function:
+        script.stack.pop()
+    script.leave(code)
+    return Output()
+
+
+def _exit_code(script: Interpreter, words: list[str]) -> int:
+    code = _number(words, script.frame.variables.get("?", "0"))
+    return 2 if code is None else code % 256
+
+
+def _number(words: list[str], default: str) -> int | None:
+    """Return the first argument as a number, or None if it is not a number."""
+    text = words[0] if words else default
+    return int(text) if text.isdecimal() and len(text) < 10 else None
 
 
 def _exec(script: Interpreter, inside: Inside, words: list[str]) -> Output:
     """Replace the shell with the command, so that the rest of the script does not run."""
-    script.frame.place = len(script.frame.code) if words else script.frame.place
-    return script.run(words, inside) if words else Output()
+    if not words:
+        return Output()
+    for frame in reversed(script.stack.frames):
+        frame.place = len(frame.code)
+        if not frame.is_part:
+            break
+    return script.run(words, inside)
 
 
 def _wait(script: Interpreter, _: Inside, __: list[str]) -> Output:
@@ -207,8 +290,11 @@ BUILTINS: Mapping[str, Builtin] = {
     "exit": _exit,
     "export": _export,
     "let": _let,
-    "return": _exit,
+    "local": _local,
+    "read": _read,
+    "return": _return,
     "set": _set,
+    "shift": _shift,
     "source": _source,
     "timeout": _timeout,
     "trap": _trap,

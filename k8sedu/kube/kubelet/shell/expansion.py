@@ -7,7 +7,7 @@ quotation marks.
 
 Source: POSIX, "Shell Command Language", 2.2 and 2.6; GNU Bash manual, "Brace Expansion" and
 "Arrays".
-Left out: `~`, the removal of prefixes and suffixes (`${name%.*}`), and changes of `IFS`.
+Left out: `~`, replacements (`${name/a/b}`), and changes of `IFS` other than for `read`.
 """
 
 from __future__ import annotations
@@ -15,7 +15,7 @@ from __future__ import annotations
 import ast
 import operator
 import re
-from collections.abc import Callable, Iterator, MutableMapping
+from collections.abc import Callable, Iterator, Mapping, MutableMapping
 from fnmatch import fnmatchcase
 from typing import Any, NamedTuple, TypeAlias
 
@@ -23,7 +23,7 @@ from k8sedu.kube.kubelet.shell.script import ScriptError, UnknownFormError, skip
 
 NAME = re.compile(r"\$([A-Za-z_]\w*|[?#$@*!0-9])")
 BRACES = re.compile(
-    r"\$\{(#?)([A-Za-z_]\w*|[?@*0-9])(?:\[(.+?)\])?(?:(:?[-=?+])(.*))?\}", re.DOTALL
+    r"\$\{(#?)([A-Za-z_]\w*|[?@*#]|\d+)(?:\[(.+?)\])?(?:(:?[-=?+]|##?|%%?)(.*))?\}", re.DOTALL
 )
 SEQUENCE = re.compile(r"\{(-?\d+)\.\.(-?\d+)\}")
 STEP = re.compile(
@@ -62,6 +62,8 @@ def expand(word: str, scope: Scope) -> list[str]:
     """
     if not SPECIAL.intersection(word):
         return [word]
+    if word in {'"$@"', '"${@}"'}:
+        return arguments_of(scope.variables)
     if (numbers := SEQUENCE.fullmatch(word)) is not None:
         first, last = int(numbers[1]), int(numbers[2])
         step = 1 if first <= last else -1
@@ -85,6 +87,47 @@ def expand(word: str, scope: Scope) -> list[str]:
 def text_of(word: str, scope: Scope) -> str:
     """Expand a word without splitting it, as for the value of a variable or the name of a file."""
     return "".join(text for text, _ in _pieces(word, scope))
+
+
+def document_of(word: str, scope: Scope) -> str:
+    """Return the text of a here-document, which is expanded unless the word begins with `'`."""
+    return word[1:] if word[0] == "'" else "".join(_inner(word[1:], scope, escaped="$`\\\n"))
+
+
+def arguments_of(variables: Mapping[str, str]) -> list[str]:
+    """Return `$1`, `$2` and so on."""
+    return [variables.get(str(place + 1), "") for place in range(int(variables.get("#", "0")))]
+
+
+def pattern_of(word: str, scope: Scope) -> str:
+    """Expand a pattern. Quoted characters match only themselves.
+
+    >>> pattern_of('"$A"*', Scope({"A": "a?"}, run=str))
+    'a[?]*'
+    """
+    parts, place = [], 0
+    while place < len(word):
+        name = NAME.match(word, place)
+        end = name.end() if name else skip(word, place)
+        text = text_of(word[place:end], scope)
+        parts.append(re.sub(r"[*?[]", r"[\g<0>]", text) if word[place] in "'\"\\" else text)
+        place = end
+    return "".join(parts)
+
+
+def _trimmed(value: str, sign: str, pattern: str) -> str:
+    """Remove the shortest (`#`) or longest (`##`) prefix that matches, or such a suffix (`%`).
+
+    >>> _trimmed("web-db-2", "##", "*-"), _trimmed("web-db-2", "%", "-*")
+    ('2', 'web-db')
+    """
+    places = range(len(value) + 1)
+    for place in places if sign in {"#", "%%"} else reversed(places):
+        cut, kept = value[:place], value[place:]
+        cut, kept = (cut, kept) if sign[0] == "#" else (kept, cut)
+        if fnmatchcase(cut, pattern):
+            return kept
+    return value
 
 
 def _matching(word: str, scope: Scope) -> list[str]:
@@ -117,14 +160,16 @@ def _pieces(word: str, scope: Scope) -> Iterator[Piece]:
         place = end
 
 
-def _inner(text: str, scope: Scope) -> Iterator[str]:
-    """Expand the text between double quotation marks."""
+def _inner(text: str, scope: Scope, escaped: str = '$`"\\\n') -> Iterator[str]:
+    """Expand the text between double quotation marks. A backslash protects the characters in
+    `escaped`.
+    """
     place = 0
     while place < len(text):
         if text[place] in "$`":
             value, place = _value(text, place, scope)
             yield value
-        elif text[place] == "\\" and text[place + 1 : place + 2] in {"$", "`", '"', "\\", "\n"}:
+        elif text[place] == "\\" and text[place + 1 : place + 2] in set(escaped):
             yield text[place + 1].replace("\n", "")
             place += 2
         else:
@@ -162,7 +207,9 @@ def _braces(text: str, scope: Scope) -> str:
         number = calculate(place, scope) if place not in "@*" else 0
         value = value if place in "@*" else listed[number] if number < len(listed) else ""
     is_missing = value is None or (value == "" and (sign or "").startswith(":"))
-    if sign is not None and sign[-1] == "+":
+    if sign is not None and sign[0] in "#%":
+        value = _trimmed(value or "", sign, pattern_of(other, scope))
+    elif sign is not None and sign[-1] == "+":
         value = "" if is_missing else text_of(other, scope)
     elif sign is not None and is_missing:
         value = text_of(other, scope)

@@ -53,7 +53,7 @@ def send(said: Output, files: Iterable[tuple[str, str]], inside: Inside) -> Outp
         which = "12" if sign[0] == "&" else sign[0] if sign[0] in "12" else "1"
         if ">&" in sign:
             to[which] = to[sign[-1]]
-        elif sign != "<":
+        elif sign[0] != "<":
             to.update(dict.fromkeys(which, DEVICES.get(path, path)))
             write(inside, path, "", appends=">>" in sign)
     kept = {OUT: "", ERROR: "", NOWHERE: ""}
@@ -67,6 +67,18 @@ def send(said: Output, files: Iterable[tuple[str, str]], inside: Inside) -> Outp
     return said._replace(
         text=kept[OUT], error=kept[ERROR], preface=said.preface if is_shown else ""
     )
+
+
+def opened(files: Iterable[tuple[str, str]], inside: Inside) -> tuple[tuple[str, str], ...]:
+    """Open the files of a loop or a function. Return the redirections with which each of its
+    commands appends to them.
+
+    Raises:
+        ReadOnlyError: a file is in a read-only volume.
+    """
+    files = [(sign, path and inside.path(path)) for sign, path in files if sign[0] != "<"]
+    send(Output(), files, inside)
+    return tuple((re.sub(">+$", ">>", sign), path) for sign, path in files)
 
 
 def page_file(words: list[str]) -> str:

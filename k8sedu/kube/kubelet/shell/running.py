@@ -15,20 +15,35 @@ Source: POSIX, "Shell Command Language"; what BusyBox's shell prints.
 from __future__ import annotations
 
 import re
+from fnmatch import fnmatchcase
 from shlex import join
+from typing import Literal, TypeAlias
 
 from k8sedu.kube.kubelet.shell import nginx
 from k8sedu.kube.kubelet.shell.agnhost import run_agnhost
 from k8sedu.kube.kubelet.shell.builtin_commands import BUILTINS, SHELLS
-from k8sedu.kube.kubelet.shell.call_stack import CallStack, Frame
-from k8sedu.kube.kubelet.shell.expansion import Scope, calculate, expand, text_of
+from k8sedu.kube.kubelet.shell.call_stack import CallStack, Frame, Input
+from k8sedu.kube.kubelet.shell.expansion import (
+    Scope,
+    calculate,
+    document_of,
+    expand,
+    pattern_of,
+    text_of,
+)
 from k8sedu.kube.kubelet.shell.installed import CLIENTS, SERVER_PROGRAMS, lacks
-from k8sedu.kube.kubelet.shell.redirection import fetched, send
+from k8sedu.kube.kubelet.shell.redirection import fetched, opened, send
 from k8sedu.kube.kubelet.shell.script import (
+    HERE,
+    TRUE,
+    Choose,
     Command,
+    Define,
     Do,
     Each,
-    Group,
+    Instruction,
+    Jump,
+    Match,
     ScriptError,
     Take,
     UnknownFormError,
@@ -47,12 +62,12 @@ from k8sedu.kube.kubelet.volumes import ReadOnlyError
 ASSIGNMENT = re.compile(r"([A-Za-z_]\w*)(\+?)=(.*)", re.DOTALL)
 OUTER = 2
 """The number of frames around the first shell, which belong to the command that started it."""
-MOST_STEPS = 10_000
-"""A script that executes more steps than this without a pause counts as always busy."""
 AT_ONCE_MS = 60_000
 """The maximum simulated time of a command that has to finish at once."""
 LONGEST = 100_000
 """The maximum length of a variable's value."""
+Position: TypeAlias = Literal["alone", "early", "last"]
+"""The position of a command in its pipe."""
 
 
 class Script:
@@ -89,10 +104,14 @@ class Script:
         self.stack, self.signals = CallStack(), Signals()
         self.clock, self.output = ScriptClock(now_ms), ScriptOutput()
         self.unknown = UnknownPrograms(works_ms=works_ms, is_main=is_main)
+        self.input = Input()
+        """The standard input of the current command."""
         self.exit_code: int | None = None
         """The exit code, or None while the script is running."""
         self.killed = ""
         """The container whose process the script has killed."""
+        self._inner_code = 0
+        """The exit code of the latest `$(…)`, which is also that of an assignment."""
 
     @property
     def now_ms(self) -> int:
@@ -131,9 +150,10 @@ class Script:
             return
         if not self.stack.frames:
             command = Command(tuple(join([word]) for word in self.words))
-            environment = inside.environment
-            self.stack.enter((Do((command,)),), dict(environment), set(environment))
-        for _ in range(MOST_STEPS):
+            environment, given = inside.environment, Input(inside.given)
+            code = (Do((command,)),)
+            self.stack.enter(Frame(code, dict(environment), set(environment), input=given))
+        while self.clock.count_step():
             if self.exit_code is not None or not self._step(inside):
                 return
         self.clock.work_on()
@@ -154,11 +174,11 @@ class Script:
     def exit(self, code: int) -> None:
         """End the innermost shell."""
         while self.frame.is_part:
-            self.stack.frames.pop()
+            self.stack.pop()
         self.leave(code)
 
     def leave(self, code: int) -> None:
-        """End the innermost shell. The enclosing shell continues; if there is none, the script has
+        """End the innermost frame. The enclosing one continues; if there is none, the script has
         ended.
         """
         frames, traps = self.stack.frames, self.signals.traps
@@ -166,101 +186,115 @@ class Script:
             self.frame.code = read_script(f"{traps.pop('EXIT')}\nexit {code}")
             self.frame.place = 0
             return
-        frames.pop()
+        left = self.stack.pop()
         if frames:
-            self._judge(code)
+            self._judge(int(not code) if left.is_negated else code, is_tested=left.is_tested)
         else:
             self.exit_code = code
 
     def _step(self, inside: Inside) -> bool:
         """Execute one instruction. Return whether the next one follows without a pause."""
+        try:
+            return self._next(inside)
+        except UnknownFormError as error:
+            return self._report(self._unknown(str(error)), TRUE, self.frame, inside)
+        except (ScriptError, RecursionError) as error:
+            self._print(Output(error=f"sh: {error}\n"), inside)
+            self.exit(2)
+            return True
+
+    def _next(self, inside: Inside) -> bool:
         frame = self.frame
         trap = self.signals.take()
         if trap is not None:
             self.stack.insert(trap)
-            return True
-        if frame.place >= len(frame.code):
+        elif frame.place >= len(frame.code):
             self.leave(int(frame.variables.get("?", "0")))
-            return True
-        instruction = frame.code[frame.place]
-        frame.place += 1
-        if isinstance(instruction, Do):
-            return self._do(instruction, inside)
-        if isinstance(instruction, Group):
-            self.stack.enter(
-                instruction.code,
-                dict(frame.variables),
-                set(frame.exported),
-                stops_at_failure=frame.stops_at_failure,
-            )
-        elif isinstance(instruction, Each):
-            scope = self.scope(inside)
-            frame.lists.append(
-                [
-                    expanded_word
-                    for word in instruction.words
-                    for expanded_word in expand(word, scope)
-                ]
-            )
-        elif isinstance(instruction, Take) and frame.lists[-1]:
-            frame.variables[instruction.name] = frame.lists[-1].pop(0)
-        elif isinstance(instruction, Take):
-            frame.lists.pop()
-            frame.place = instruction.to
-        elif instruction.when == "always" or (instruction.when == "success") is (
-            frame.variables.get("?", "0") == "0"
-        ):
-            frame.place = instruction.to
+        else:
+            instruction = frame.code[frame.place]
+            frame.place += 1
+            if isinstance(instruction, Do):
+                output = self._pipe(instruction.commands, inside)
+                return self._report(output, instruction, frame, inside)
+            self._steer(instruction, inside)
         return True
+
+    def _steer(self, instruction: Instruction, inside: Inside) -> None:
+        """Execute an instruction that is not a command."""
+        frame = self.frame
+        match instruction:
+            case Jump(to, when):
+                is_success = frame.variables.get("?", "0") == "0"
+                if when == "always" or (when == "success") is is_success:
+                    frame.place = to
+            case Each(words):
+                scope = self.scope(inside)
+                frame.lists[frame.place] = [each for word in words for each in expand(word, scope)]
+            case Take(name, _) if frame.lists[frame.place - 1]:
+                frame.variables[name] = frame.lists[frame.place - 1].pop(0)
+            case Take(_, to):
+                frame.place = to
+            case Choose(word):
+                frame.chosen = text_of(word, self.scope(inside))
+            case Match(patterns, to):
+                scope = self.scope(inside)
+                if not any(fnmatchcase(frame.chosen, pattern_of(each, scope)) for each in patterns):
+                    frame.place = to
+            case Define(name, code):
+                frame.functions[name], frame.variables["?"] = code, "0"
 
     # -- commands ----------------------------------------------------------------------------------
 
-    def _do(self, wanted: Do, inside: Inside) -> bool:
-        """Run commands that are joined by `|`. Return whether the script continues without a
-        pause.
+    def _report(self, output: Output, wanted: Do, frame: Frame, inside: Inside) -> bool:
+        """Print the output of a pipe that `frame` has run, and store its exit code. Return whether
+        the script continues without a pause.
         """
-        depth = len(self.stack.frames)
-        try:
-            output = self._pipe(wanted.commands, inside)
-        except UnknownFormError as error:
-            output = self._unknown(str(error))
-        except (ScriptError, RecursionError) as error:
-            self.output.write(f"sh: {error}\n", is_error=True)
-            self.leave(2)
-            return True
-        self.output.write(output.preface, is_error=True)
-        self.output.write(output.text)
-        self.output.write(output.error, is_error=True)
+        self._print(output, inside)
         if wanted.is_behind:
             self.clock.spend_in_background(output.takes_ms)
             output = Output()
         elif output.follows:
             self.output.follow(output.follows, inside)
-        if len(self.stack.frames) == depth:
+        frames = self.stack.frames
+        if frames and frames[-1] is frame:
             code = int(not output.code) if wanted.is_negated else output.code
             self._judge(code, is_tested=wanted.is_tested)
+        elif len(frames) > 1 and frames[-2] is frame:  # the exit code comes from a nested frame
+            self.frame.is_negated, self.frame.is_tested = wanted.is_negated, wanted.is_tested
+            self.frame.stops_at_failure &= not (wanted.is_tested and self.frame.is_part)
         return self.clock.spend(output.takes_ms)
+
+    def _print(self, output: Output, inside: Inside) -> None:
+        """Write to the files of the enclosing loops and functions, and print the rest."""
+        for frame in reversed(self.stack.frames):
+            output = send(output, frame.files, inside) if frame.files else output
+        self.output.write(output.preface, is_error=True)
+        self.output.write(output.text)
+        self.output.write(output.error, is_error=True)
 
     def _pipe(self, commands: tuple[Command, ...], inside: Inside) -> Output:
         """Pass the output of each command to the next one."""
-        output = Output()
-        for command in commands:
-            self.output.write(output.preface + output.error, is_error=True)
-            is_last = command is commands[-1]
-            given = inside._replace(given=output.text, is_terminal=inside.is_terminal and is_last)
-            output = self._command(command, given, is_alone=len(commands) == 1)
-        return output
+        is_terminal = inside.is_terminal and not any(frame.files for frame in self.stack.frames)
+        self.input = self.frame.input
+        if len(commands) == 1:
+            return self._command(commands[0], inside._replace(is_terminal=is_terminal), "alone")
+        for command in commands[:-1]:
+            output = self._command(command, inside._replace(is_terminal=False), "early")
+            self._print(Output(error=output.preface + output.error), inside)
+            self.input = Input(output.text)
+        return self._command(commands[-1], inside._replace(is_terminal=is_terminal), "last")
 
     def _judge(self, code: int, *, is_tested: bool = False) -> None:
         """Store the exit code of a command, and end the shell if `set -e` requires it."""
         self.frame.variables["?"] = str(code)
         if code and self.frame.stops_at_failure and not is_tested:
-            self.leave(code)
+            self.exit(code)
 
-    def _command(self, command: Command, inside: Inside, *, is_alone: bool) -> Output:
+    def _command(self, command: Command, inside: Inside, position: Position) -> Output:
         """Expand the words of a command and run it."""
         scope, frame, raw = self.scope(inside), self.frame, list(command.words)
         given: dict[str, str] = {}
+        self._inner_code = 0
         while raw and (match := ASSIGNMENT.fullmatch(raw[0])) is not None:
             given[match[1]] = (
                 frame.variables.get(match[1], "") * bool(match[2]) + _value(match[3], scope)
@@ -270,27 +304,32 @@ class Script:
             frame.variables.update(given)
         elif raw[0].startswith("(("):
             return Output(code=int(not calculate(raw[0][2:-2], scope)))
-        words = [expanded_word for word in raw for expanded_word in expand(word, scope)]
+        words = _words(raw, scope)
         environment = {
             name: frame.variables[name] for name in frame.variables if name in frame.exported
         } | given
         there = inside._replace(
             environment=environment, folder=frame.variables.get("PWD", inside.folder)
         )
-        files = [(sign, text_of(path, scope)) for sign, path in command.files]
-        if any(sign.startswith((">", "1>", "&>")) for sign, _ in files):
-            there = there._replace(is_terminal=False)
-        for path in [path for sign, path in files if sign == "<"]:
-            there = there._replace(given=there.read(path) or "")
-            if there.read(path) is None:
-                return Output(error=f"sh: can't open {path}: no such file\n", code=1)
+        files = [
+            (sign, document_of(word, scope) if sign == HERE else text_of(word, scope))
+            for sign, word in command.files
+        ]
+        if missing := self._open_input(files, there):
+            return Output(error=f"sh: can't open {missing}: no such file\n", code=1)
+        is_sent = any(sign.startswith((">", "1>", "&>")) for sign, _ in files)
+        there = there._replace(given=self.input.text, is_terminal=there.is_terminal and not is_sent)
         try:
-            result = (
-                self._apart(words, there)
-                if words and (files or not is_alone)
-                else self.run(words, there)
-            )
-            return send(result, files, there)
+            if code := command.code or frame.functions.get(words[0] if words else ""):
+                inner = frame.inner(code, is_apart=command.is_apart or position != "alone")
+                inner.input, inner.files = self.input, opened(files, there)
+                if words:
+                    inner.call(words[1:], given)
+                return self._enter(inner, there, position)
+            if not words:
+                return send(Output(code=self._inner_code), files, there)
+            is_apart = files or position != "alone"
+            return send((self._apart if is_apart else self.run)(words, there), files, there)
         except ReadOnlyError:
             shell = frame.variables.get("0", "sh")
             culprit, program = (files[-1][1], shell) if files else (words[-1], words[0])
@@ -298,14 +337,43 @@ class Script:
                 error=f"{program}: can't create {culprit}: Read-only file system\n", code=1
             )
 
+    def _open_input(self, files: list[tuple[str, str]], inside: Inside) -> str:
+        """Redirect the input of the current command. Return the name of a missing file, if any."""
+        for sign, word in files:
+            if sign[0] == "<":
+                text = inside.read(word) if sign == "<" else word + "\n" * (sign != HERE)
+                if text is None:
+                    return word or '""'
+                self.input = Input(text)
+        return ""
+
+    def _enter(self, frame: Frame, inside: Inside, position: Position) -> Output:
+        """Begin a function, a loop or a group. If a pipe needs its output, it finishes at once."""
+        if position != "early":
+            self.stack.enter(frame)
+            return Output()
+        output = self._at_once([], frame, inside, is_main=self.unknown.is_main)
+        if output.takes_ms is None:
+            raise UnknownFormError("a pipe (|) after commands that run for more than a minute")
+        self.clock.inner_ms += output.takes_ms
+        return output
+
     def _apart(self, words: list[str], inside: Inside) -> Output:
         """Run a command whose complete output is needed. If it is a shell, it finishes at once."""
-        if words[0].rpartition("/")[2] not in SHELLS:
+        is_script = "/" in words[0] and inside.read(words[0]) is not None
+        if words[0].rpartition("/")[2] not in SHELLS and not is_script:
             return self.run(words, inside)
+        return self._at_once(words, None, inside, is_main=self.unknown.is_main)
+
+    def _at_once(
+        self, words: list[str], frame: Frame | None, inside: Inside, *, is_main: bool
+    ) -> Output:
+        """Run a command or a frame to its end, and return all of its output."""
         unknown = self.unknown
-        inner = Script(
-            words, now_ms=inside.now_ms, works_ms=unknown.works_ms, is_main=unknown.is_main
-        )
+        inner = Script(words, works_ms=unknown.works_ms if is_main else None, is_main=is_main)
+        inner.clock = ScriptClock(inside.now_ms, self.clock)
+        if frame is not None:
+            inner.stack.enter(frame)
         output = finish(inner, inside)
         unknown.remarks += inner.unknown.remarks
         unknown.is_unsure = unknown.is_unsure or inner.unknown.is_unsure
@@ -368,12 +436,12 @@ class Script:
         frame = self.frame
 
         def at_once(text: str) -> str:
-            inner = Script([], now_ms=inside.now_ms, is_main=False)
-            inner.stack.enter(read_script(text), dict(frame.variables), set(frame.exported))
-            result = finish(inner, inside._replace(is_terminal=False))
-            self.unknown.is_unsure = self.unknown.is_unsure or inner.unknown.is_unsure
+            inner = frame.inner(read_script(text), is_apart=True)
+            inner.stops_at_failure = False
+            result = self._at_once([], inner, inside._replace(is_terminal=False), is_main=False)
             self.clock.inner_ms += AT_ONCE_MS if result.takes_ms is None else result.takes_ms
-            self.output.write(result.error, is_error=True)
+            self._inner_code = result.code
+            self._print(Output(error=result.error), inside)
             return result.text[:LONGEST]
 
         return Scope(
@@ -381,6 +449,18 @@ class Script:
             at_once,
             lambda folder: [f"{folder}/{name}" for name in inside.names(folder or "/")],
         )
+
+
+def _words(raw: list[str], scope: Scope) -> list[str]:
+    """Expand the words of a command. The values after `export` and `local` are not split."""
+    declares = raw[:1] in (["export"], ["local"])
+    return [
+        expanded
+        for word in raw
+        for expanded in (
+            [text_of(word, scope)] if declares and ASSIGNMENT.match(word) else expand(word, scope)
+        )
+    ]
 
 
 def _value(word: str, scope: Scope) -> str:

@@ -12,7 +12,7 @@ The state of a running script is a single number, the current instruction. So a 
 while time passes, even in the middle of a loop, and you can inspect its state.
 
 Source: POSIX, "Shell Command Language", 2.9 and 2.10.
-Left out: functions, `case`, here-documents (`<<`), and groups in the background.
+Left out: `select`, `for ((…))`, and loops and groups in the background.
 """
 
 from __future__ import annotations
@@ -23,12 +23,19 @@ from typing import Literal, NamedTuple, TypeAlias
 
 from k8sedu.errors import K8sEduError
 
-SIGN = re.compile(r"\n|;;|;|&&|\|\||&>>?|[012]?>&[012]|[012]?>>?|<<<?|<|\||&|\(|\)")
-SENDS = re.compile(r"&>>?|[012]?>>?|<")
-"""Operators that are followed by a file name."""
+SIGN = re.compile(r"\n|;;|;|&&|\|\||&>>?|[012]?>&[012]|[012]?>>?|<<[<-]?|<|\||&|\(|\)")
+SENDS = re.compile(r"&>>?|[012]?>>?|<{1,3}")
+"""Operators that are followed by a file name, or by the text of an input."""
+HERE = "<<"
+"""The operator of a here-document. The word after it is the document, preceded by `'` if it is
+taken literally, and otherwise by `"`.
+"""
+DOCUMENT = re.compile(r"<<(-?)[ \t]*([^\s;&|<>()]+)")
+COMPOUND = frozenset(("while", "until", "for", "if", "case", "{", "("))
+"""The words that begin a command with other commands in it."""
 BREAKS, BLANKS = " \t\n;&|<>()", " \t\n"
 """The characters that end a word, in general and within `[[ … ]]`."""
-ENDS = {"", "do", "done", "then", "elif", "else", "fi", "}", ")"}
+ENDS = {"", "do", "done", "then", "elif", "else", "fi", "}", ")", ";;", "esac"}
 When: TypeAlias = Literal["always", "success", "failure"]
 
 
@@ -50,6 +57,10 @@ class Command(NamedTuple):
     words: tuple[str, ...]
     files: tuple[tuple[str, str], ...] = ()
     """Operators and files that redirect the command's output and input."""
+    code: tuple[Instruction, ...] = ()
+    """Instead of words: a loop or a group that is redirected, or is part of a pipe."""
+    is_apart: bool = False
+    """Whether `code` runs in a separate shell, whose variables are lost at its end: `( … )`."""
 
 
 class Do(NamedTuple):
@@ -83,13 +94,27 @@ class Take(NamedTuple):
     to: int
 
 
-class Group(NamedTuple):
-    """A separate shell for `( … )`, whose variables are lost at its end."""
+class Choose(NamedTuple):
+    """Begin `case` with the word that its patterns are compared with."""
 
+    word: str
+
+
+class Match(NamedTuple):
+    """Enter a branch of `case` if one of its patterns matches; otherwise go to the next branch."""
+
+    patterns: tuple[str, ...]
+    to: int
+
+
+class Define(NamedTuple):
+    """Define a function."""
+
+    name: str
     code: tuple[Instruction, ...]
 
 
-Instruction: TypeAlias = Do | Jump | Each | Take | Group
+Instruction: TypeAlias = Do | Jump | Each | Take | Choose | Match | Define
 TRUE = Do((Command((":",)),))
 
 
@@ -97,18 +122,18 @@ def read_script(text: str) -> tuple[Instruction, ...]:
     """Parse a script.
 
     >>> for instruction in read_script("until test -f /ready; do sleep 2; done"):
-    ...     print(*instruction)
-    (Command(words=('test', '-f', '/ready'), files=()),) False True False
-    4 success
-    (Command(words=('sleep', '2'), files=()),) False False False
-    0 always
+    ...     print(instruction.commands[0].words if isinstance(instruction, Do) else instruction)
+    ('test', '-f', '/ready')
+    Jump(to=4, when='success')
+    ('sleep', '2')
+    Jump(to=0, when='always')
 
     Raises:
         ScriptError: the script has a syntax error.
         UnknownFormError: the script uses a syntax that is not supported.
     """
     reader = _Reader(tokens(text))
-    reader.block()
+    reader.block(may_be_empty=True)
     if reader.token:
         raise ScriptError(f'syntax error: unexpected "{reader.token}"')
     return tuple(reader.code)
@@ -120,7 +145,6 @@ class _Reader:
     def __init__(self, found: Iterator[str]) -> None:
         self.found = found
         self.token = next(found, "")
-        self.depth = 0
         self.code: list[Instruction] = []
         self.loops: list[tuple[int, list[int]]] = []
         """For each enclosing loop, its first instruction and the jumps that leave it."""
@@ -146,20 +170,16 @@ class _Reader:
         for place in jumps:
             self.code[place] = self.code[place]._replace(to=len(self.code))  # type: ignore[call-arg]  # a jump, or the start of a loop
 
-    def block(self) -> None:
-        """Parse commands up to a word that ends the block. Only the outermost block may be
-        empty.
-        """
-        begin, is_outermost = len(self.code), not self.depth
-        self.depth += 1
+    def block(self, *, may_be_empty: bool = False) -> None:
+        """Parse commands up to a word that ends the block."""
+        begin = len(self.code)
         while True:
             while self.token in {";", "\n"}:
                 self.take()
             if self.token in ENDS:
                 break
             self._chain()
-        self.depth -= 1
-        if len(self.code) == begin and not is_outermost:
+        if len(self.code) == begin and not may_be_empty:
             problem = ScriptError if self.token else IncompleteError
             raise problem(f'syntax error: unexpected "{self.token or "end"}"')
 
@@ -169,14 +189,13 @@ class _Reader:
         while self.token in {"&&", "||"}:
             self._mark_tested()
             jump = self.jump("failure" if self.take() == "&&" else "success")
-            while self.token == "\n":
-                self.take()
+            self._skip_lines()
             self._pipeline()
             self.land(jump)
         if self.token == "&":
             self.take()
             last = self.code[-1]
-            if not isinstance(last, Do) or len(last.commands) > 1:
+            if not isinstance(last, Do) or len(last.commands) > 1 or last.commands[0].code:
                 raise UnknownFormError("a loop or a group in the background (&)")
             self.code[-1] = last._replace(is_behind=True)
 
@@ -184,67 +203,101 @@ class _Reader:
         if isinstance(self.code[-1], Do):
             self.code[-1] = self.code[-1]._replace(is_tested=True)
 
-    def _pipeline(self) -> None:
-        forms = {
-            "while": self._loop,
-            "until": self._loop,
-            "for": self._for,
-            "if": self._if,
-            "{": self._group,
-            "(": self._group,
-        }
-        if self.token in forms:
-            forms[self.token]()
-            if self.token in {"|", "<"} or SENDS.fullmatch(self.token):
-                raise UnknownFormError(f"a loop or a group followed by {self.token}")
-            return
-        if self.token in {"case", "function", "select"}:
-            raise UnknownFormError(f'"{self.token}"')
-        is_negated = self.token == "!" and bool(self.take())
-        commands = [self._command()]
-        while self.token == "|":
+    def _skip_lines(self) -> None:
+        while self.token == "\n":
             self.take()
-            commands.append(self._command())
-        word = commands[0].words[:1]
-        if word in {("break",), ("continue",)} and self.loops:
-            begin, leaves = self.loops[-1]
-            self.code.append(Jump(begin))
-            leaves += [len(self.code) - 1] if word == ("break",) else []
+
+    def _pipeline(self) -> None:
+        if self.token == "select":
+            raise UnknownFormError('"select"')
+        if self.token == "function":
+            self.take()
+            self._function(self.take())
             return
-        self.code.append(Do(tuple(commands), is_negated, is_tested=is_negated))
+        is_negated = self.token == "!" and bool(self.take())
+        if self.token in COMPOUND - {"("}:
+            begin = self._compound()
+            if not (is_negated or self.token == "|" or _is_file_sign(self.token)):
+                return
+            commands = [self._cut(begin)]
+        else:
+            commands = [self._command()]
+        words = commands[0].words
+        if self.token == "(" and len(words) == 1:
+            self._function(words[0])
+        elif words[:1] in {("break",), ("continue",)} and self.loops:
+            self._leave_round(words)
+        else:
+            while self.token == "|":
+                self.take()
+                self._skip_lines()
+                commands.append(self._command())
+            self.code.append(Do(tuple(commands), is_negated, is_tested=is_negated))
+
+    def _leave_round(self, words: tuple[str, ...]) -> None:
+        """Add the jump for `break` or `continue`, which may name an outer loop by its number."""
+        number = int(words[1]) if re.fullmatch(r"[1-9]", "".join(words[1:])) else 1
+        begin, leaves = self.loops[-min(number, len(self.loops))]
+        self.code += [TRUE, Jump(begin)]
+        leaves += [len(self.code) - 1] if words[0] == "break" else []
 
     def _command(self) -> Command:
-        words, files = list[str](), list[tuple[str, str]]()
-        while self.token and not (SIGN.fullmatch(self.token) and not _is_file_sign(self.token)):
-            sign = self.take()
-            if SENDS.fullmatch(sign):
-                files.append((sign, self.take()))
-            elif SIGN.fullmatch(sign):
-                files.append((sign, ""))
-            else:
-                words.append(sign)
-        if self.token == "(" and words:
-            raise UnknownFormError("a function")
+        if self.token in COMPOUND:
+            is_apart = self.token == "("
+            return self._cut(self._compound())._replace(is_apart=is_apart)
+        words, files = list[str](), self._files()
+        while self.token and not SIGN.fullmatch(self.token):
+            words.append(self.take())
+            files += self._files()
         if not words and not files:
             raise ScriptError(f'syntax error: unexpected "{self.token.strip() or "newline"}"')
-        return Command(tuple(words), tuple(files))
+        return Command(tuple(words), files)
+
+    def _files(self) -> tuple[tuple[str, str], ...]:
+        """Parse the redirections at this point."""
+        files = []
+        while _is_file_sign(self.token):
+            sign = self.take()
+            files.append((sign, self.take() if SENDS.fullmatch(sign) else ""))
+        return tuple(files)
 
     # -- forms with several parts ------------------------------------------------------------------
 
+    def _compound(self) -> int:
+        """Parse a command with other commands in it. Return the place of its first instruction."""
+        begin = len(self.code)
+        forms = {"for": self._for, "if": self._if, "case": self._case}
+        forms |= {"while": self._loop, "until": self._loop, "{": self._group, "(": self._group}
+        forms[self.token]()
+        return begin
+
+    def _cut(self, begin: int) -> Command:
+        """Turn the instructions from `begin` on into one command, with its redirections."""
+        code: list[Instruction] = []
+        for instruction in self.code[begin:]:
+            if not isinstance(instruction, Jump | Take | Match):
+                code.append(instruction)
+            elif instruction.to < begin:
+                raise UnknownFormError("break or continue in a pipe or a redirected group")
+            else:
+                code.append(instruction._replace(to=instruction.to - begin))
+        del self.code[begin:]
+        return Command((), self._files(), tuple(code))
+
     def _group(self) -> None:
-        if self.take() == "{":
-            self.block()
-            self.take("}")
-            return
-        outer, loops = self.code, self.loops
-        self.code, self.loops = [], []
+        end, loops = "}" if self.take() == "{" else ")", self.loops
+        self.loops = loops if end == "}" else []
         self.block()
-        self.take(")")
-        self.code, self.loops = [*outer, Group(tuple(self.code))], loops
+        self.take(end)
+        self.loops = loops
 
     def _condition(self) -> None:
+        begin = len(self.code)
         self.block()
-        self._mark_tested()
+        self.code[begin:] = [
+            each._replace(is_tested=True) if isinstance(each, Do) else each
+            for each in self.code[begin:]
+        ]
 
     def _body(self, begin: int, leave: int) -> None:
         """Parse the body of a loop."""
@@ -268,9 +321,12 @@ class _Reader:
         name, words = self.take(), list[str]()
         if not name.isidentifier():
             raise UnknownFormError(f"for {name}")
-        self.take("in")
-        while self.token not in {";", "\n", ""}:
-            words.append(self.take())
+        if self.token == "in":
+            self.take()
+            while self.token not in {";", "\n", ""}:
+                words.append(self.take())
+        else:
+            words.append('"$@"')
         while self.token in {";", "\n"}:
             self.take()
         self.code += [Each(tuple(words)), Take(name, -1)]
@@ -297,11 +353,53 @@ class _Reader:
         self.land(done)
         self.take("fi")
 
+    def _case(self) -> None:
+        self.take()
+        self.code.append(Choose(self.take()))
+        self._skip_lines()
+        self.take("in")
+        self._skip_lines()
+        ends = []
+        while self.token not in {"esac", ""}:
+            self.code.append(Match(self._patterns(), -1))
+            missed = len(self.code) - 1
+            self.block(may_be_empty=True)
+            ends.append(self.jump())
+            self.land(missed)
+            if self.token != "esac":
+                self.take(";;")
+                self._skip_lines()
+        self.code.append(TRUE)
+        self.land(*ends)
+        self.take("esac")
+
+    def _patterns(self) -> tuple[str, ...]:
+        """Parse the patterns of one branch of `case`: `start|run)`."""
+        if self.token == "(":
+            self.take()
+        patterns = [self.take()]
+        while self.token == "|":
+            self.take()
+            patterns.append(self.take())
+        self.take(")")
+        return tuple(patterns)
+
+    def _function(self, name: str) -> None:
+        """Parse the definition of a function, from the end of its name."""
+        if self.token == "(":
+            self.take()
+            self.take(")")
+        self._skip_lines()
+        if self.token not in COMPOUND:
+            self.take("{")
+        loops, self.loops = self.loops, []
+        body = Do((self._command(),))
+        self.loops = loops
+        self.code.append(Define(name, (body,)))
+
 
 def _is_file_sign(token: str) -> bool:
-    if token.startswith("<<"):
-        raise UnknownFormError(f'"{token}"')
-    return SENDS.fullmatch(token) is not None or ">&" in token
+    return SENDS.fullmatch(token) is not None or (">&" in token and bool(SIGN.fullmatch(token)))
 
 
 # -- characters ------------------------------------------------------------------------------------
@@ -319,6 +417,10 @@ def tokens(text: str) -> Iterator[str]:
             place += 1 + (text[place] == "\\")
         elif text[place] == "#":
             place = (text + "\n").index("\n", place)
+        elif not asks and (here := DOCUMENT.match(text, place)):
+            document, text = _here_document(text, here)
+            yield from (HERE, document)
+            place = here.end()
         else:
             sign = (
                 SIGN.match(text, place) if not asks and not text.startswith("((", place) else None
@@ -338,6 +440,19 @@ def tokens(text: str) -> Iterator[str]:
                 asks and text[place:end] != "]]"
             )  # within `[[ … ]]`, operators are words
             place = max(end, place + 1)
+
+
+def _here_document(text: str, here: re.Match[str]) -> tuple[str, str]:
+    """Return the document that begins on the next line, and the script without it."""
+    begin, end_word = _word_end(text, here.end(), "\n") + 1, re.sub(r"['\"\\]", "", here[2])
+    lines = text[begin:].split("\n")
+    kept = [line.lstrip("\t") for line in lines] if here[1] else lines
+    if end_word not in kept:
+        raise IncompleteError(f'syntax error: unexpected end (expecting "{end_word}")')
+    count = kept.index(end_word)
+    quote = '"' if end_word == here[2] else "'"
+    document = quote + "".join(f"{line}\n" for line in kept[:count])
+    return document, text[:begin] + "\n".join(lines[count + 1 :])
 
 
 def _word_end(text: str, place: int, breaks: str) -> int:

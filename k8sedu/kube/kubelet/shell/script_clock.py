@@ -9,6 +9,10 @@ BUSY_MS, MOST_DOUBLED = 1_000, 20
 pause is twice as long as the last one, with at most `MOST_DOUBLED` doublings. So an endless loop
 cannot block the simulation.
 """
+MOST_STEPS = 10_000
+"""A script that executes more steps than this without a pause counts as always busy."""
+MOST_INNER_STEPS = 6 * MOST_STEPS
+"""After this number of steps without a pause, even the scripts inside a command are stopped."""
 
 
 class ScriptClock:
@@ -20,7 +24,11 @@ class ScriptClock:
     (True, False, 7000)
     """
 
-    def __init__(self, now_ms: int) -> None:
+    def __init__(self, now_ms: int, outer: ScriptClock | None = None) -> None:
+        self.outermost: ScriptClock = outer.outermost if outer else self
+        """For a script inside a command, as in `$(…)`: the clock of the script that pauses."""
+        self.steps = 0
+        """The number of steps since the last pause, including those of inner scripts."""
         self.now_ms = now_ms
         self.next_ms: int | None = now_ms
         """The time when the script continues, or None if it does not continue by itself."""
@@ -33,7 +41,12 @@ class ScriptClock:
 
     def begin(self, now_ms: int) -> None:
         """Continue the script at `now_ms`."""
-        self.now_ms, self.next_ms = now_ms, None
+        self.now_ms, self.next_ms, self.steps = now_ms, None, 0
+
+    def count_step(self) -> bool:
+        """Count a step. Return whether the script may execute it before it pauses."""
+        self.outermost.steps += 1
+        return self.outermost.steps <= (MOST_STEPS if self.outermost is self else MOST_INNER_STEPS)
 
     def spend(self, takes_ms: int | None) -> bool:
         """Add the duration of a command, or None if it never ends. Return whether the next command

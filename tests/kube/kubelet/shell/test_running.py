@@ -19,7 +19,8 @@ PIECES = (
     "{", "}", "$(", "$((1+", "))", "'", '"', "`", "$x", "${x", "}", ">", "< /no", "2>&1", "exit",
     "sleep 1", "break", "!", "\n", "x=1", "for i in a b", "trap 'echo b' EXIT", "wait", "[ -f",
     "tail -f /etc/hosts", "exec", "cd /no", "set -e", "false", "((i++))", "timeout 1", "cp a",
-    "seq 3", "head -n", "date +%q",
+    "seq 3", "head -n", "date +%q", "f()", "f", "case a in", "a)", ";;", "esac", "read x", "return",
+    "<<E\n", "\nE\n", "<<<", "local y", "shift", "${x##*}", "function", "done < /etc/hosts",
 )  # fmt: skip
 """Parts of scripts, valid and invalid."""
 
@@ -103,7 +104,7 @@ def test_what_is_not_understood_is_said(inside: Inside) -> None:
     """An unknown program keeps running, or ends as such programs usually do, and always prints a
     message.
     """
-    for text in ("echo a; python train.py; echo b", "case $FRUIT in apple) ;; esac"):
+    for text in ("echo a; python train.py; echo b", "select x in a b; do :; done"):
         script = Script(["sh", "-c", text])
         followed(script, inside)
         assert script.exit_code is None
