@@ -75,7 +75,9 @@ def program(container: Container) -> str:
 
 
 def inside(worker: PodWorker, container: str, fetch: Fetch | None = None) -> Inside:
-    """Return what a command can see inside a running container."""
+    """Return what a command can see inside a container. The container may just have terminated,
+    since the kubelet learns of that only later.
+    """
     specs = {spec.name: spec for spec in all_containers(worker.pod)}
     records = {
         record.name: record
@@ -85,7 +87,8 @@ def inside(worker: PodWorker, container: str, fetch: Fetch | None = None) -> Ins
     seen = processes(worker.pod, {name: specs[name] for name in records}, container)
     environment = worker.runtime.environments.get(container, {"HOSTNAME": worker.pod.name})
     spec = with_sub_paths(specs[container], environment)
-    site = Site(worker.pod, spec, records[container].id)
+    own = records.get(container) or worker.runtime.seen.find(container)
+    site = Site(worker.pod, spec, own.id if own is not None else "")
     asks = partial(fetch, _with_address(worker)) if fetch is not None else None
     return Inside(
         site,
