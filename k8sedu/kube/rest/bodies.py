@@ -27,6 +27,7 @@ from k8sedu.kube.rest.resources import Resource
 from k8sedu.kube.rest.versions import to_storage_version
 from k8sedu.kube.validation.custom_resources import pruned
 from k8sedu.kube.validation.defaults import with_defaults
+from k8sedu.kube.validation.order import in_order
 from k8sedu.kube.validation.validation import problems_of
 
 Document = dict[str, Any]
@@ -287,69 +288,5 @@ def _all_wrong(cls: type[ApiObject], document: Document, error: ChoiceError) -> 
         except FieldError:
             return choices
     fields = {problem.field for problem in choices}
-    ordered = [problem for problem in others if problem.field not in fields]
-    for choice in choices:
-        rank = _rank(choice.field)
-        place = next(
-            (place for place, other in enumerate(ordered) if _rank(other.field) > rank),
-            len(ordered),
-        )
-        ordered.insert(place, choice)
-    return ordered
-
-
-CHECKED = [
-    "metadata",
-    "spec",
-    "schedule",
-    "concurrencyPolicy",
-    "replicas",
-    "selector",
-    "template",
-    "jobTemplate",
-    "labels",
-    "volumes",
-    "containers",
-    "initContainers",
-    "ephemeralContainers",
-    "name",
-    "image",
-    "lifecycle",
-    "livenessProbe",
-    "readinessProbe",
-    "startupProbe",
-    "terminationMessagePolicy",
-    "ports",
-    "port",
-    "containerPort",
-    "hostPort",
-    "protocol",
-    "env",
-    "envFrom",
-    "volumeMounts",
-    "volumeDevices",
-    "imagePullPolicy",
-    "resources",
-    "securityContext",
-    "restartPolicy",
-    "dnsPolicy",
-    "strategy",
-    "updateStrategy",
-    "type",
-]
-"""Fields in the order in which the API server checks them."""
-
-
-def _rank(path: str) -> list[tuple[int, int]]:
-    """Return the sort key of a field, which sorts fields in the order in which the API server
-    checks them.
-
-    >>> _rank("spec.containers[1].image") < _rank("spec.restartPolicy") < _rank("spec.other")
-    True
-    """
-    words = (re.fullmatch(r"([^\[]*)(?:\[(\d+)\])?.*", word) for word in path.split("."))
-    return [
-        (CHECKED.index(word[1]) if word[1] in CHECKED else len(CHECKED), int(word[2] or 0))
-        for word in words
-        if word is not None
-    ]
+    others = [problem for problem in others if problem.field not in fields]
+    return in_order([*others, *choices], cls.BUILT_IN)

@@ -148,6 +148,8 @@ def _replication_controller(document: Document) -> None:
     labels = (spec["template"].get("metadata") or {}).get("labels")
     if labels and not spec.get("selector"):
         spec["selector"] = dict(labels)
+    if labels and not part_of(document, "metadata").get("labels"):
+        document["metadata"]["labels"] = dict(labels)
 
 
 def _deployment(document: Document) -> None:
@@ -360,7 +362,6 @@ SPEC_DEFAULTS: dict[str, Callable[[Document], None]] = {
     "Pod": pod_defaults,
     "Service": _service,
     "ReplicaSet": _replica_set,
-    "ReplicationController": _replication_controller,
     "Deployment": _deployment,
     "StatefulSet": _stateful_set,
     "DaemonSet": _daemon_set,
@@ -374,6 +375,7 @@ depend only on the spec.
 """
 DEFAULTS: dict[str, Callable[[Document], None]] = {
     **SPEC_DEFAULTS,
+    "ReplicationController": _replication_controller,
     "ValidatingWebhookConfiguration": _webhooks,
     "MutatingWebhookConfiguration": _webhooks,
     "RoleBinding": _role_binding,

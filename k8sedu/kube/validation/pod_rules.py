@@ -6,7 +6,7 @@ change more, create a new Pod.
 
 Source: kubernetes 1.35, pkg/apis/core/validation/validation.go (ValidatePodSpec,
 ValidatePodUpdate).
-Left out: rules for fields that no model here uses (security contexts, DNS).
+Left out: rules for fields that no model here uses (most of security contexts and DNS).
 """
 
 from __future__ import annotations
@@ -14,7 +14,7 @@ from __future__ import annotations
 import json
 import re
 from collections.abc import Iterator, Mapping
-from typing import cast
+from typing import Any, cast
 
 from k8sedu.kube.api import names
 from k8sedu.kube.api.errors import Problem, duplicate, forbidden, invalid, required, unsupported
@@ -33,6 +33,7 @@ WHOLE_NUMBER = re.compile("0|[1-9][0-9]{0,9}|-[0-9]{1,20}")
 SYSCTL = re.compile(r"([a-z0-9]([-_a-z0-9]*[a-z0-9])?[\./])*[a-z0-9]([-_a-z0-9]*[a-z0-9])?")
 """The names of kernel parameters."""
 LONGEST_SYSCTL = 253
+MESSAGE_POLICIES = ("File", "FallbackToLogsOnError")
 
 
 def labels_problems(labels: Mapping[str, str], field: str) -> Problems:
@@ -42,6 +43,13 @@ def labels_problems(labels: Mapping[str, str], field: str) -> Problems:
             yield invalid(field, key, problem)
         if problem := names.label_value_problem(value):
             yield invalid(field, value, problem)
+
+
+def annotations_problems(annotations: Mapping[str, str], field: str) -> Problems:
+    """Yield the errors in the keys of annotations."""
+    for key in annotations:
+        if problem := names.qualified_name_problem(key.lower()):
+            yield invalid(field, key, problem)
 
 
 def pod_problems(found: ApiObject) -> Problems:
@@ -57,6 +65,7 @@ def pod_template_problems(
 ) -> Problems:
     """Yield the errors in a Pod template, including a restart policy that is not allowed."""
     yield from labels_problems(template.metadata.labels, f"{field}.labels")
+    yield from annotations_problems(template.metadata.annotations, f"{field}.annotations")
     yield from pod_spec_problems(template.spec, f"{field}.spec")
     if template.spec.restart_policy == "Always" and "Always" not in restart:
         yield required(
@@ -99,6 +108,8 @@ def _pod_spec(spec: PodSpec, field: str) -> Problems:
             taken[container.name] = where
     yield from labels_problems(spec.node_selector, f"{field}.nodeSelector")
     yield from _tolerations(spec, field)
+    yield from _names(spec, field)
+    yield from _ids(spec.security_context or {}, f"{field}.securityContext")
     for place, entry in enumerate((spec.security_context or {}).get("sysctls") or ()):
         name = str(entry.get("name", ""))
         if SYSCTL.fullmatch(name) is None or len(name) > LONGEST_SYSCTL:
@@ -124,6 +135,25 @@ def _pod_spec(spec: PodSpec, field: str) -> Problems:
         )
 
 
+def _names(spec: PodSpec, field: str) -> Problems:
+    """Check the names of the Pod's host, and of the objects that the Pod refers to."""
+    for part, name, problem_of in (
+        ("serviceAccountName", spec.service_account_name, names.subdomain_problem),
+        ("nodeName", spec.node_name, names.subdomain_problem),
+        ("hostname", spec.hostname, names.label_problem),
+        ("subdomain", spec.subdomain, names.label_problem),
+    ):
+        if name and (problem := problem_of(name)):
+            yield invalid(f"{field}.{part}", name, problem)
+
+
+def _ids(context: Mapping[str, Any], field: str) -> Problems:
+    """Check the numbers of users and groups in a security context."""
+    for part in ("fsGroup", "runAsUser", "runAsGroup"):
+        if isinstance(number := context.get(part), int) and not 0 <= number < 2**31:
+            yield invalid(f"{field}.{part}", number, "must be between 0 and 2147483647, inclusive")
+
+
 def _container(container: Container, field: str) -> Problems:
     if not container.name:
         yield required(f"{field}.name")
@@ -135,7 +165,10 @@ def _container(container: Container, field: str) -> Problems:
         yield invalid(
             f"{field}.image", container.image, "must not have leading or trailing whitespace"
         )
+    if (policy := container.termination_message_policy) and policy not in MESSAGE_POLICIES:
+        yield unsupported(f"{field}.terminationMessagePolicy", policy, MESSAGE_POLICIES)
     yield from _ports(container, f"{field}.ports")
+    yield from _ids(container.security_context or {}, f"{field}.securityContext")
     yield from container_problems(container.resources, f"{field}.resources")
 
 

@@ -5,7 +5,7 @@ collected and reported together with their fields, so that you can fix them all 
 
 Source: kubernetes 1.35, pkg/apis/core/validation/validation.go, pkg/apis/apps/validation,
 pkg/apis/batch/validation, pkg/apis/policy.
-Left out: rules for fields that no model here uses (security contexts, DNS).
+Left out: rules for fields that no model here uses (most of security contexts and DNS).
 """
 
 from __future__ import annotations
@@ -67,8 +67,10 @@ from k8sedu.kube.validation.job_rules import (
     job_update_problems,
 )
 from k8sedu.kube.validation.network_rules import ingress_problems, policy_problems
+from k8sedu.kube.validation.order import FIELDS, in_order
 from k8sedu.kube.validation.pod_rules import (
     Problems,
+    annotations_problems,
     labels_problems,
     not_negative,
     pod_problems,
@@ -106,7 +108,8 @@ def problems_of(found: ApiObject) -> list[Problem]:
     """
     check = CHECKS.get(type(found)) or BY_NAME.get(found.BUILT_IN)
     own = custom_resources.problems(found.document(), found.SCHEMA) if found.SCHEMA else ()
-    return [*_metadata(found), *own, *(check(found) if check else ())]
+    problems = [*_metadata(found), *own, *(check(found) if check else ())]
+    return in_order(problems, found.BUILT_IN) if found.BUILT_IN in FIELDS else problems
 
 
 def problems_of_update(found: ApiObject, old: ApiObject) -> list[Problem]:
@@ -141,9 +144,7 @@ def _metadata(found: ApiObject) -> Problems:
     elif problem := problem_of(meta.name):
         yield invalid("metadata.name", meta.name, problem)
     yield from labels_problems(meta.labels, "metadata.labels")
-    for key in meta.annotations:
-        if problem := names.qualified_name_problem(key.lower()):
-            yield invalid("metadata.annotations", key, problem)
+    yield from annotations_problems(meta.annotations, "metadata.annotations")
     yield from _owners(meta)
     for place, finalizer in enumerate(() if found.IS_CUSTOM else meta.finalizers):
         if problem := names.qualified_name_problem(finalizer):

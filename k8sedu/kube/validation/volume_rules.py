@@ -50,8 +50,8 @@ def volume_problems(spec: PodSpec, field: str) -> tuple[list[Problem], set[str]]
     right: set[str] = set()
     for place, volume in enumerate(spec.volumes):
         own = [
-            *_volume_name(volume.name, f"{field}[{place}].name", right),
             *_source(volume.document(), f"{field}[{place}]"),
+            *_volume_name(volume.name, f"{field}[{place}].name", right),
         ]
         problems += own
         right |= set() if own else {volume.name}
