@@ -44,6 +44,7 @@ SELECTABLE: dict[str, tuple[str, ...]] = {
         "involvedObject.fieldPath",
         "reason",
         "reportingComponent",
+        "source",
         "type",
     ),
     "Secret": ("type",),
@@ -53,6 +54,8 @@ SELECTABLE: dict[str, tuple[str, ...]] = {
     "Job": ("status.successful",),
 }
 """Kind → selectable fields besides metadata.name and metadata.namespace."""
+OTHER_NAMES = {"status.successful": "status.succeeded", "source": "source.component"}
+"""Name in a selector → the field that it means, if that is different."""
 
 
 class Selection(NamedTuple):
@@ -111,7 +114,7 @@ def field_text(found: ApiObject, path: str) -> str:
     ... )
     ('n1', 'false')
     """
-    value = _getter(path)(found)
+    value = _getter(OTHER_NAMES.get(path, path))(found)
     if value is None:
         return ""
     return str(value).lower() if isinstance(value, bool) else str(value)

@@ -57,7 +57,8 @@ class NoResourceError(CommandError):
 
 def user_of(call: Call) -> User:
     """Return the user who runs the command."""
-    from k8sedu.kube.rest.access import AUTHENTICATED, User
+    from k8sedu.kube.rest.access import User
+    from k8sedu.kube.rest.roles import AUTHENTICATED
 
     name, groups = call.text("as"), call.flags.get("as-group", ())
     return User(name, tuple(dict.fromkeys((*groups, AUTHENTICATED))), "") if name else User()

@@ -44,6 +44,7 @@ class Impersonated:
 
     def _guarded(self, verb: str, call: Callable[..., Any]) -> Callable[..., Any]:
         from k8sedu.kube.rest.access import Attributes
+        from k8sedu.kube.rest.escalation import check_grant
 
         def guarded(found: Any, name: str = "", *args: Any, **options: Any) -> Any:
             cls, place = self._about(found)
@@ -56,6 +57,9 @@ class Impersonated:
                 found.name if isinstance(found, ApiObject) and verb == "update" else ""
             )
             self._access.check(self._user, Attributes(verb, group(cls), cls.RESOURCE, place, named))
+            if verb in {"create", "update"}:
+                document = found.document() if isinstance(found, ApiObject) else found
+                check_grant(self._access, self._user, document, place)
             return call(found, *((name, *args) if name else ()), **options)
 
         return guarded

@@ -11,6 +11,9 @@ Left out: the Pods of the control plane, which is outside the nodes, as in a man
 
 from __future__ import annotations
 
+import json
+
+from k8sedu.kube.rest.roles import system_bindings, system_roles
 from k8sedu.kube.sim.served import ServedCluster
 
 FILE = "kube-system.yaml"
@@ -180,6 +183,7 @@ ports: [{name: https, port: 6443, protocol: TCP}]
 
 
 def install(served: ServedCluster, *, metrics: bool) -> None:
-    """Create the programs in a served cluster, as a line of its run."""
-    served.live.files[FILE] = DNS + PROXY + API_ENDPOINTS + METRICS * metrics
+    """Create the programs and the system's roles in a served cluster, as a line of its run."""
+    roles = "".join(f"---\n{json.dumps(each)}\n" for each in (*system_roles(), *system_bindings()))
+    served.live.files[FILE] = DNS + PROXY + API_ENDPOINTS + METRICS * metrics + roles
     served.do(f"apply -f {FILE}")

@@ -6,8 +6,6 @@ granted rules together.
 
 Source: kubernetes, pkg/registry/rbac/validation/rule.go,
 plugin/pkg/auth/authorizer/rbac/{rbac,bootstrappolicy/policy}.go.
-Left out: the roles of system components, except the ones that let every user read information about
-the server.
 """
 
 from __future__ import annotations
@@ -23,7 +21,13 @@ from k8sedu.kube.api.fields import EMPTY
 from k8sedu.kube.api.objects.meta import ApiObject
 from k8sedu.kube.rest.messages import Request
 from k8sedu.kube.rest.resources import Catalog
-from k8sedu.kube.rest.roles import first_roles
+from k8sedu.kube.rest.roles import (
+    AUTHENTICATED,
+    MASTERS,
+    first_roles,
+    system_bindings,
+    system_roles,
+)
 from k8sedu.kube.rest.routes import Place, place_of
 from k8sedu.kube.validation.role_rules import RBAC
 
@@ -33,16 +37,6 @@ REMOTE_USER, REMOTE_GROUPS, REMOTE_UID = "x-remote-user", "x-remote-group", "x-r
 EXTRA = "impersonate-extra-"
 SEPARATOR = "\n"
 """Separates the values of a header that is sent several times."""
-MASTERS, AUTHENTICATED = "system:masters", "system:authenticated"
-INFO = ("/healthz", "/livez", "/readyz", "/version", "/version/")
-DISCOVERY = ("/api", "/api/*", "/apis", "/apis/*", *INFO[:2], "/openapi", "/openapi/*", *INFO[2:])
-ISSUER = (
-    "/.well-known/openid-configuration",
-    "/.well-known/openid-configuration/",
-    "/openid/v1/jwks",
-    "/openid/v1/jwks/",
-)
-"""The paths that describe the issuer of tokens; every service account may read them."""
 Document = Mapping[str, Any]
 
 
@@ -201,40 +195,40 @@ class Access:
         """Yield every rule that applies to a user in a namespace."""
         return (rule for rule, _ in self._granted(user, namespace))
 
+    def role(self, ref: Document, namespace: str) -> Document | None:
+        """Return the role that a binding in a namespace refers to, or None if it does not exist."""
+        if ref.get("kind") == "ClusterRole":
+            return (DEFAULT_ROLES | _by_name(self._all("clusterroles"))).get(ref.get("name", ""))
+        return _by_name(self._all("roles", namespace)).get(ref.get("name", ""))
+
+    def _bindings(self, user: User, namespace: str) -> Iterator[tuple[Document, Document]]:
+        """Yield the bindings that apply to a user in a namespace, with the matching subject."""
+        everywhere = DEFAULT_BINDINGS | _by_name(self._all("clusterrolebindings"))
+        own = self._all("rolebindings", namespace) if namespace else ()
+        for binding in (*everywhere.values(), *own):
+            meant = [each for each in binding.get("subjects") or () if _is_meant(each, user)]
+            yield from ((binding, subject) for subject in meant[:1])
+
     def _granted(self, user: User, namespace: str) -> Iterator[tuple[Document, str]]:
         """Yield the rules that apply to a user in a namespace, and the binding that grants each."""
-        if MASTERS in user.groups:
-            yield {"verbs": ["*"], "apiGroups": ["*"], "resources": ["*"]}, ""
-            yield {"verbs": ["*"], "nonResourceURLs": ["*"]}, ""
-        if AUTHENTICATED in user.groups:
-            for rule in AUTHENTICATED_RULES:
-                role = "discovery" if "nonResourceURLs" in rule else "basic-user"
-                yield rule, _grant("ClusterRoleBinding", f"system:{role}", "ClusterRole", EVERYBODY)
-        if user.name.startswith(ACCOUNTS):
-            role = "system:service-account-issuer-discovery"
-            rule = {"verbs": ["get"], "nonResourceURLs": list(ISSUER)}
-            yield rule, _grant("ClusterRoleBinding", role, "ClusterRole", ALL_ACCOUNTS)
-        roles = {
-            role["metadata"]["name"]: role for role in (*first_roles(), *self._all("clusterroles"))
-        }
-        own = (
-            {role["metadata"]["name"]: role for role in self._all("roles", namespace)}
-            if namespace
-            else {}
+        for binding, subject in self._bindings(user, namespace):
+            ref, meta = binding["roleRef"], binding["metadata"]
+            place = "/".join(filter(None, (meta["name"], meta.get("namespace"))))
+            why = _grant(binding["kind"], place, ref["kind"], subject, ref["name"])
+            yield from (
+                (rule, why) for rule in (self.role(ref, namespace) or {}).get("rules") or ()
+            )
+
+    def _missing_roles(self, user: User, namespace: str) -> str:
+        """Return the note about a user's bindings whose roles do not exist, or ""."""
+        refs = (binding["roleRef"] for binding, _ in self._bindings(user, namespace))
+        notes = dict.fromkeys(
+            f'{ref["kind"].lower()}.{RBAC} "{ref["name"]}" not found'
+            for ref in refs
+            if self.role(ref, namespace) is None
         )
-        bindings = [
-            *self._all("clusterrolebindings"),
-            *(self._all("rolebindings", namespace) if namespace else ()),
-        ]
-        for binding in bindings:
-            subjects = binding.get("subjects") or ()
-            subject = next((subject for subject in subjects if _is_meant(subject, user)), None)
-            if subject is not None:
-                ref, meta = binding["roleRef"], binding["metadata"]
-                place = "/".join(filter(None, (meta["name"], meta.get("namespace"))))
-                why = _grant(binding["kind"], place, ref["kind"], subject, ref["name"])
-                granted = (roles if ref["kind"] == "ClusterRole" else own).get(ref["name"], {})
-                yield from ((rule, why) for rule in granted.get("rules") or ())
+        text = ", ".join(notes)
+        return text and (f"RBAC: [{text}]" if len(notes) > 1 else f"RBAC: {text}")
 
     def allows(self, user: User, wanted: Attributes) -> bool:
         """Return whether a rule allows the user's request."""
@@ -242,8 +236,10 @@ class Access:
 
     def _reason(self, user: User, wanted: Attributes) -> str | None:
         """Return the binding that allows the user's request, or None if it is forbidden."""
+        if MASTERS in user.groups:
+            return ""
         granted = self._granted(user, wanted.namespace)
-        return next((why for rule, why in granted if _covers(rule, wanted)), None)
+        return next((why for rule, why in granted if covers(rule, wanted)), None)
 
     def check(self, user: User, wanted: Attributes) -> None:
         """Check that a rule allows the user's request.
@@ -251,7 +247,7 @@ class Access:
         Raises:
             ForbiddenError: no rule allows it.
         """
-        if MASTERS in user.groups or self.allows(user, wanted):
+        if self.allows(user, wanted):
             return
         if wanted.path:
             raise ForbiddenError(
@@ -267,6 +263,7 @@ class Access:
             f'User "{user.name}" cannot {wanted.verb} resource "{wanted.resource}" in API group'
             f' "{wanted.group}" {where}'
         )
+        why = ": ".join(filter(None, (why, self._missing_roles(user, wanted.namespace))))
         details = {"name": wanted.name, "group": wanted.group, "kind": plain}
         raise ForbiddenError(
             f"{qualified} {outcome}: {why}",
@@ -284,8 +281,10 @@ class Access:
             return {**document, "status": self._rules_status(user, spec.get("namespace", ""))}
         if "user" in spec or "groups" in spec:
             user = User(spec.get("user", ""), tuple(spec.get("groups") or ()), "")
-        reason = self._reason(user, _wanted(spec))
-        status = {"allowed": reason is not None} | ({"reason": reason} if reason else {})
+        wanted = _wanted(spec)
+        reason = self._reason(user, wanted)
+        note = self._missing_roles(user, wanted.namespace) if reason is None else reason
+        status = {"allowed": reason is not None} | ({"reason": note} if note else {})
         return {**document, "status": status}
 
     def _rules_status(self, user: User, namespace: str) -> dict[str, Any]:
@@ -297,11 +296,15 @@ class Access:
         }
 
 
-EVERYBODY: Document = {"kind": "Group", "name": AUTHENTICATED}
-ALL_ACCOUNTS: Document = {"kind": "Group", "name": "system:serviceaccounts"}
+def _by_name(documents: Iterable[Document]) -> dict[str, Document]:
+    return {document["metadata"]["name"]: document for document in documents}
 
 
-def _grant(kind: str, name: str, role_kind: str, subject: Document, role: str = "") -> str:
+DEFAULT_ROLES = _by_name((*first_roles(), *system_roles()))
+DEFAULT_BINDINGS = _by_name(system_bindings())
+
+
+def _grant(kind: str, name: str, role_kind: str, subject: Document, role: str) -> str:
     """Return why a request is allowed: the binding that grants the permission, its role, and its
     subject.
 
@@ -310,26 +313,7 @@ def _grant(kind: str, name: str, role_kind: str, subject: Document, role: str = 
     """
     place = "/".join(filter(None, (subject["name"], subject.get("namespace"))))
     who = f'{subject["kind"]} "{place}"'
-    return f'RBAC: allowed by {kind} "{name}" of {role_kind} "{role or name}" to {who}'
-
-
-AUTHENTICATED_RULES: tuple[Document, ...] = (
-    {
-        "verbs": ["create"],
-        "apiGroups": ["authorization.k8s.io"],
-        "resources": ["selfsubjectaccessreviews", "selfsubjectrulesreviews"],
-    },
-    {
-        "verbs": ["create"],
-        "apiGroups": ["authentication.k8s.io"],
-        "resources": ["selfsubjectreviews"],
-    },
-    {"verbs": ["get"], "nonResourceURLs": list(DISCOVERY)},
-    {"verbs": ["get"], "nonResourceURLs": list(INFO)},
-)
-"""The rules for every authenticated user: review your own permissions, and read which resources
-exist.
-"""
+    return f'RBAC: allowed by {kind} "{name}" of {role_kind} "{role}" to {who}'
 
 
 def _wanted(spec: Document) -> Attributes:
@@ -361,13 +345,13 @@ def _is_meant(subject: Document, user: User) -> bool:
     return False
 
 
-def _covers(rule: Document, wanted: Attributes) -> bool:
+def covers(rule: Document, wanted: Attributes) -> bool:
     """Return whether a rule allows the request.
 
     >>> rule = {"verbs": ["get"], "apiGroups": [""], "resources": ["pods"]}
     >>> (
-    ...     _covers(rule, Attributes("get", "", "pods")),
-    ...     _covers(rule, Attributes("get", "", "pods/log")),
+    ...     covers(rule, Attributes("get", "", "pods")),
+    ...     covers(rule, Attributes("get", "", "pods/log")),
     ... )
     (True, False)
     """

@@ -21,6 +21,7 @@ from __future__ import annotations
 
 import json
 from collections.abc import Callable, Iterable, Mapping
+from functools import partial
 from typing import Any, cast
 
 from k8sedu.kube.api.errors import ApiError, BadRequestError
@@ -43,8 +44,16 @@ from k8sedu.kube.rest.access import (
 from k8sedu.kube.rest.bodies import document_of
 from k8sedu.kube.rest.changes import Changes
 from k8sedu.kube.rest.credentials import Credentials, check_token_request
-from k8sedu.kube.rest.forms import EventWriter, in_form, list_in_form, whole, whole_list
-from k8sedu.kube.rest.health import health
+from k8sedu.kube.rest.escalation import check_grant
+from k8sedu.kube.rest.forms import (
+    EventWriter,
+    in_form,
+    list_in_form,
+    scale_in_form,
+    whole,
+    whole_list,
+)
+from k8sedu.kube.rest.health import CHECKS, health
 from k8sedu.kube.rest.logs import FollowedLog, line_of, lines_of, runs
 from k8sedu.kube.rest.messages import PEOPLE, Answer, Request, Stream, Upgrade, refusal, written
 from k8sedu.kube.rest.policies import Policies
@@ -198,7 +207,7 @@ class RestApi:
     def _about(self, request: Request, words: list[str]) -> Any:
         """Return the response to a request for discovery, API descriptions or health."""
         path = "/".join(words)
-        if path in {"healthz", "livez", "readyz"}:
+        if words[0] in {"healthz", "livez", "readyz"} and "/".join(words[1:]) in {"", *CHECKS}:
             return Answer(200, health(path, is_verbose="verbose" in request.query).encode(), TEXT)
         if path in {"api", "apis"} and "apidiscovery" in request.header("accept"):
             document = discovery.aggregated(self.catalog, core=path == "api")
@@ -330,7 +339,8 @@ class RestApi:
     # -- writing -----------------------------------------------------------------------------------
 
     def _write(self, request: Request, place: Place, now_ms: int) -> Any:
-        changes = Changes(self.server, place, request, now_ms)
+        guard = partial(check_grant, self.access, user_of(request), namespace=place.namespace)
+        changes = Changes(self.server, place, request, now_ms, guard=guard)
         if request.method == "DELETE":
             return self._delete(changes)
         if (request.method == "POST") == bool(place.name):
@@ -383,7 +393,8 @@ class RestApi:
         changes = Changes(self.server, place, request, now_ms)
         match place.subresource:
             case "scale":
-                return 200, subresources.scale(changes), changes.warnings
+                scale = subresources.scale(changes)
+                return 200, scale_in_form(request, scale, now_ms), changes.warnings
             case "eviction":
                 return 201, subresources.evict(changes), ()
             case "binding":
@@ -391,7 +402,8 @@ class RestApi:
             case "token":
                 return 201, self._token(changes), ()
             case "exec" | "attach" | "portforward":
-                changes.old()  # raises an error if the object does not exist
+                if not cast(Pod, changes.old()).spec.node_name:
+                    raise BadRequestError(f"pod {place.name} does not have a host assigned")
                 return Upgrade(place)
             case "log":
                 return self._log(changes)

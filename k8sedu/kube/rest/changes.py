@@ -10,7 +10,7 @@ from __future__ import annotations
 
 import json
 import re
-from collections.abc import Iterator, Mapping
+from collections.abc import Callable, Iterator, Mapping
 from contextlib import contextmanager
 from typing import Any, cast
 
@@ -46,10 +46,17 @@ from k8sedu.kube.rest.bodies import (
     object_of,
 )
 from k8sedu.kube.rest.cel import NoCelError
-from k8sedu.kube.rest.component_fields import stored_entries
+from k8sedu.kube.rest.component_fields import component_entries, stored_entries
 from k8sedu.kube.rest.go_errors import not_convertible
 from k8sedu.kube.rest.go_form import without_zeros
-from k8sedu.kube.rest.managers import Manager, applied, ceded_by_client_side_apply, written
+from k8sedu.kube.rest.managers import (
+    Manager,
+    applied,
+    ceded_by_client_side_apply,
+    managers_of,
+    timeless,
+    written,
+)
 from k8sedu.kube.rest.messages import Request
 from k8sedu.kube.rest.routes import Place
 from k8sedu.kube.rest.rules import RULES, broken_rules, wrong_rules
@@ -95,10 +102,20 @@ POD_PARTS: Mapping[str, Subresource] = {
 
 
 class Changes:
-    """A write request of a client."""
+    """A write request of a client. `guard` is called with the object before it is stored, and may
+    reject it.
+    """
 
-    def __init__(self, server: Any, place: Place, request: Request, now_ms: int) -> None:
-        self.server = cast(ApiServer, server)
+    def __init__(
+        self,
+        server: Any,
+        place: Place,
+        request: Request,
+        now_ms: int,
+        *,
+        guard: Callable[[Document], None] = lambda _: None,
+    ) -> None:
+        self.server, self.guard = cast(ApiServer, server), guard
         self.place, self.request, self.now_ms = place, request, now_ms
         self.warnings: list[str] = []
 
@@ -114,10 +131,13 @@ class Changes:
         subresource = (
             self.place.subresource if self.place.subresource in {"status", "scale"} else ""
         )
-        is_timeless = subresource == "scale" and self.place.resource.cls.IS_CUSTOM
-        time = "" if is_timeless else to_text(self.now_ms)
+        time = "" if subresource == "scale" else to_text(self.now_ms)
         version = self.place.resource.version
         return Manager(name, operation, version, frozenset(), time, subresource)
+
+    def recorded(self, old: Document, new: Document) -> Document:
+        """Return an updated object in which this request's manager owns the changed fields."""
+        return written(old, new, by=self.manager(), schema=self.place.resource.schema)
 
     @contextmanager
     def _trying(self) -> Iterator[None]:
@@ -133,7 +153,7 @@ class Changes:
         """Create an object."""
         document = self._validated(document_of(self.request, self.place.resource.kind))
         named = self._complete(document)
-        return self._store(written({"metadata": {}}, named, by=self.manager()))
+        return self._store(self.recorded({"metadata": {}}, named))
 
     def _complete(self, document: Document) -> Document:
         """Return a document with the fields that the server sets. The namespace comes from the path
@@ -150,22 +170,26 @@ class Changes:
         """Return the validated document, and record warnings about it."""
         validated, warnings = checked(document, self.place.resource, self.request)
         self.warnings += warnings
-        if self.place.resource.schema:
-            validated = completed(validated, self.place.resource.schema)
-            refuse(
-                object_of(validated, self.place.resource),
-                list(problems(validated, self.place.resource.schema)),
-            )
+        return self._decoded(validated)
+
+    def _decoded(self, document: Document) -> Document:
+        """Return a whole object as the server stores it. A custom resource gets the defaults of its
+        schema, and is checked against it.
+        """
         resource = self.place.resource
+        if resource.schema:
+            document = completed(document, resource.schema)
+            refuse(object_of(document, resource), list(problems(document, resource.schema)))
         if resource.cls.IS_CUSTOM:
-            return validated
-        cleaned: Document = without_zeros(validated, type_of(resource.version, resource.kind))
+            return document
+        cleaned: Document = without_zeros(document, type_of(resource.version, resource.kind))
         return cleaned
 
     def _store(self, document: Document) -> ApiObject:
         if self.place.resource.kind == "CustomResourceDefinition":
             refuse(object_of(document, self.place.resource), list(definition_problems(document)))
         new = object_of(document, self.place.resource)
+        self.guard(document)
         self._check_policy(new, document)
         self._check_rules(new, document, None)
         self._warn(new)
@@ -238,7 +262,7 @@ class Changes:
         self._check_place(document["metadata"])
         old = self.shown(self.old())
         new = self._with_owners(self._complete(document), old)
-        return self._change(old, written(old, self._own_half(new, old), by=self.manager()))
+        return self._change(old, self.recorded(old, self._own_half(new, old)))
 
     def _check_place(self, metadata: Mapping[str, Any]) -> None:
         """Check the namespace and the version of an object that replaces the stored one. Some kinds
@@ -297,15 +321,14 @@ class Changes:
         same_object(
             type(updated), {"uid": meta.uid, "resourceVersion": meta.resource_version}, stored
         )
-        if _said(new) == _said(old) and new["metadata"].get("managedFields") == old["metadata"].get(
-            "managedFields"
-        ):
+        if timeless(new) == timeless(old):
             return stored
         if (
             self.place.resource.kind == "CustomResourceDefinition"
             and self.place.subresource != "status"
         ):
             refuse(updated, list(definition_problems(new)))
+        self.guard(new)
         self._check_policy(updated, new)
         self._check_rules(updated, new, old)
         if self.place.subresource != "status":
@@ -374,7 +397,7 @@ class Changes:
             self._check_types(new, patch)
         new = self._validated_patch({**new, "metadata": {**new["metadata"]}})
         new = self._own_half(self._with_owners(self._complete(new), old), old)
-        return self._change(old, written(old, new, by=self.manager())), False
+        return self._change(old, self.recorded(old, new)), False
 
     def _decoded_patch(self, patch_type: str) -> Any:
         """Return the patch in the body of the request."""
@@ -422,7 +445,7 @@ class Changes:
             raise _invalid_patch(shown.replace('"', '\\"'), start + why) from None
 
     def _typed(self, document: Any) -> Document:
-        """Check the types in an applied document, and return the validated document."""
+        """Check the types in an applied document, which may be only a part of an object."""
         resource, namespace = self.place.resource, self.place.namespace
         if not isinstance(document, Mapping):
             return self._validated(document)
@@ -431,7 +454,7 @@ class Changes:
         if (document.get("metadata") or {}).get("managedFields") is not None:
             raise BadRequestError("metadata.managedFields must be nil")
         try:
-            return self._validated(document)
+            typed, warnings = checked(document, resource, self.request)
         except BadRequestError as error:
             _, cannot, why = error.message.partition(f"cannot be handled as a {resource.kind}: ")
             if not cannot or "no kind" in why or "unknown conversion" in why:
@@ -441,6 +464,17 @@ class Changes:
                 f"failed to convert new object ({title(named, namespace)}) to proper version: unable"
                 f" to convert unstructured object to {kind}: {why}"
             ) from None
+        self.warnings += warnings
+        return typed
+
+    def _appliable(self, document: Document) -> Document:
+        """Return the part of an applied document that this endpoint may change: the status, or
+        everything else.
+        """
+        if "status" not in self.place.resource.subresources:
+            return document
+        left_out = "spec" if self.place.subresource == "status" else "status"
+        return {name: value for name, value in document.items() if name != left_out}
 
     def _apply(self) -> tuple[ApiObject, bool]:
         """Run a server-side apply."""
@@ -450,27 +484,34 @@ class Changes:
                 " for apply patch"
             )
             raise BadRequestError(why)
-        document = self._typed(document_of(self.request, self.place.resource.kind))
-        by, force = (
-            self.manager("Apply"),
-            (self.request.has_flag("force") if "force" in self.request.query else False),
-        )
+        sent = self._typed(document_of(self.request, self.place.resource.kind))
+        document, schema = self._appliable(sent), self.place.resource.schema
+        by = self.manager("Apply")
+        force = "force" in self.request.query and self.request.has_flag("force")
         try:
-            old = self.shown(self.old())
+            stored = self.old()
         except NotFoundError:
-            named = {
-                **document,
-                "metadata": {**document.get("metadata", {}), "name": self.place.name},
-            }
-            return self._store(applied(None, named, by=by, force=force)), True
-        sent = document["metadata"].get("resourceVersion")
-        if sent and sent != old["metadata"]["resourceVersion"]:
+            metadata = {**document.get("metadata", {}), "name": self.place.name}
+            new = applied(
+                None, document | {"metadata": metadata}, by=by, force=force, schema=schema
+            )
+            return self._store(self._decoded(new)), True
+        old = self.shown(stored)
+        version = document["metadata"].get("resourceVersion")
+        if version and version != old["metadata"]["resourceVersion"]:
             raise ConflictError.of(self.place.resource.cls, self.place.name)
-        ceded = ceded_by_client_side_apply(old) if by.name == "kubectl" else frozenset()
-        new = applied(old, document, by=by, force=force, ceded=ceded)
+        new = applied(
+            old,
+            document,
+            by=by,
+            force=force,
+            ceded=ceded_by_client_side_apply(old, schema) if by.name == "kubectl" else frozenset(),
+            components=managers_of({"metadata": {"managedFields": component_entries(stored)}}),
+            schema=schema,
+        )
         if by.name == "kubectl":
-            new = _remembering(new, document)
-        return self._change(old, self._own_half(new, old)), False
+            new = _remembering(new, sent)
+        return self._change(old, self._own_half(self._complete(self._decoded(new)), old)), False
 
     # -- delete ------------------------------------------------------------------------------------
 
@@ -541,16 +582,6 @@ def _remembering(new: Document, sent: Document) -> Document:
         return new
     text = json.dumps(sent, sort_keys=True, separators=(",", ":"), ensure_ascii=False) + "\n"
     return {**new, "metadata": {**new["metadata"], "annotations": {**notes, LAST_APPLIED: text}}}
-
-
-def _said(document: Document) -> Document:
-    """Return a document without `metadata.managedFields`."""
-    return {
-        **document,
-        "metadata": {
-            name: value for name, value in document["metadata"].items() if name != "managedFields"
-        },
-    }
 
 
 def program_of(user_agent: str) -> str:

@@ -18,7 +18,7 @@ from typing import Any
 from k8sedu.kube.api.memoize import memoized
 from k8sedu.kube.api.objects.meta import ApiObject
 from k8sedu.kube.controllers.revisions import REVISION
-from k8sedu.kube.rest.field_sets import Fields, Path, changed, from_tree, to_tree
+from k8sedu.kube.rest.field_sets import Fields, changed, from_tree, to_tree
 from k8sedu.kube.rest.versions import to_requested_version
 
 Document = dict[str, Any]
@@ -41,6 +41,13 @@ WRITERS = {"Pod": "kubelet"} | dict.fromkeys(
     MANAGER,
 )
 """Kind → the component that writes the status of its objects."""
+CREATED = frozenset(("ControllerRevision", "EndpointSlice", "Endpoints"))
+"""Kinds without a status whose objects controllers create."""
+MANAGED_BY = "endpoints.kubernetes.io/managed-by"
+OPTIONAL_COUNTS = frozenset(
+    ("collisionCount", "ready", "terminating", "terminatingReplicas", "uncountedTerminatedPods")
+)
+"""Fields of a status that start unset, so that even writing zero is a change."""
 NOTES = ("f:metadata", "f:annotations")
 ADMITTED = frozenset(
     (
@@ -90,7 +97,7 @@ def component_entries(found: ApiObject) -> tuple[Document, ...]:
     >>> [(each["manager"], each["fieldsV1"]) for each in component_entries(Pod.of(web))]
     [('kubelet', {'f:status': {'f:observedGeneration': {}, 'f:startTime': {}}})]
     """
-    if found.BUILT_IN not in WRITERS:
+    if found.BUILT_IN not in WRITERS and found.BUILT_IN not in CREATED:
         return ()
     return tuple(_entries(to_requested_version(found.document(), found.API_VERSION, found.KIND)))
 
@@ -100,9 +107,12 @@ def _entries(document: Document) -> Iterator[Document]:
     since = metadata.get("creationTimestamp") or ""
     owners = metadata.get("ownerReferences") or ()
     known = metadata.get("managedFields") or ()
-    if not known and any(owner.get("controller") for owner in owners):
+    is_created = MANAGED_BY in (metadata.get("labels") or {}) or any(
+        owner.get("controller") for owner in owners
+    )
+    if is_created and not known:
         yield _entry(MANAGER, document, since, _created(document))
-    if not _is_reported(kind, document.get("status") or {}):
+    if kind in CREATED or not _is_reported(kind, document.get("status") or {}):
         return
     fields = _status_fields(document)
     if kind == "Deployment" and REVISION in (metadata.get("annotations") or {}):
@@ -140,21 +150,16 @@ def _created(document: Document) -> Fields:
     """Return the fields that a controller set when it created the object."""
     fields, _ = changed({}, {name: part for name, part in document.items() if name != "status"})
     is_pod = document["kind"] == "Pod"
-    return frozenset(_of_owner(path) for path in fields if not (is_pod and ADMITTED & set(path)))
-
-
-def _of_owner(path: Path) -> Path:
-    """Return the path. For a part of an owner reference, return the path of the whole reference,
-    which is owned as one value.
-    """
-    return path[:3] if path[:2] == ("f:metadata", "f:ownerReferences") else path
+    return frozenset(path for path in fields if not (is_pod and ADMITTED & set(path)))
 
 
 def _status_fields(document: Document) -> Fields:
     status = document.get("status") or {}
+    kind = {name: document[name] for name in ("apiVersion", "kind")}
     if document["kind"] != "Pod":
-        return changed({}, {"status": status})[0]
+        status = {name: part for name, part in status.items() if part or name in OPTIONAL_COUNTS}
+        return changed({}, {**kind, "status": status})[0]
     conditions = [each for each in status.get("conditions") or () if each["type"] != "PodScheduled"]
     status = {name: part for name, part in status.items() if name not in {"conditions", "qosClass"}}
     status |= {"conditions": conditions} if conditions else {}
-    return changed({}, {"status": status})[0] - {("f:status", "f:conditions")}
+    return changed({}, {**kind, "status": status})[0] - {("f:status", "f:conditions")}

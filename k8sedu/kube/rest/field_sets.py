@@ -4,14 +4,8 @@ Several clients write to the same object: a user changes the image, an autoscale
 API server records which fields each client owns. A path identifies a list item by its key, not its
 index (`k:{"name":"web"}`), so it stays correct when the list changes.
 
->>> owned = fields_of(
-...     {
-...         "spec": {
-...             "replicas": 2,
-...             "template": {"spec": {"containers": [{"name": "web", "image": "web:1"}]}},
-...         }
-...     }
-... )
+>>> spec = {"replicas": 2, "template": {"spec": {"containers": [{"name": "web"}]}}}
+>>> owned = fields_of({"apiVersion": "apps/v1", "kind": "Deployment", "spec": spec})
 >>> [".".join(path) for path in sorted(owned)][:2]
 ['f:spec.f:replicas', 'f:spec.f:template.f:spec.f:containers.k:{"name":"web"}']
 
@@ -24,61 +18,11 @@ import json
 from collections.abc import Iterable, Iterator, Mapping
 from typing import Any, TypeAlias
 
-from k8sedu.kube.api.errors import BadRequestError
-from k8sedu.kube.api.resources import listed
+from k8sedu.kube.rest.layouts import Custom, Layout, Schema, item_path, layout_of
 
 Path: TypeAlias = tuple[str, ...]
 Fields: TypeAlias = frozenset[Path]
 
-LIST_KEYS: Mapping[str, tuple[str, ...]] = {
-    "containers": ("name",),
-    "initContainers": ("name",),
-    "ephemeralContainers": ("name",),
-    "volumes": ("name",),
-    "env": ("name",),
-    "volumeMounts": ("mountPath",),
-    "volumeDevices": ("devicePath",),
-    "imagePullSecrets": ("name",),
-    "hostAliases": ("ip",),
-    "secrets": ("name",),
-    "topologySpreadConstraints": ("topologyKey", "whenUnsatisfiable"),
-    "schedulingGates": ("name",),
-    "resourceClaims": ("name",),
-    "conditions": ("type",),
-    "ownerReferences": ("uid",),
-    "podIPs": ("ip",),
-    "addresses": ("type",),
-    "webhooks": ("name",),
-    "matchConditions": ("name",),
-    "variables": ("name",),
-}
-"""List → the fields that identify its items. A list that is not here is owned as one value."""
-PORT_KEYS = {"spec": ("port", "protocol")} | dict.fromkeys(
-    ("containers", "initContainers"), ("containerPort", "protocol")
-)
-"""Service ports and container ports have different keys; other lists called `ports` are owned as
-one value.
-"""
-KEY_DEFAULTS: Mapping[str, Any] = {"protocol": "TCP", "port": 0, "containerPort": 0}
-"""Key field → its default in an item that omits it. For other key fields, the default is the empty
-string.
-"""
-WHOLE = frozenset(
-    (
-        "selector",
-        "nodeSelector",
-        "configMapKeyRef",
-        "secretKeyRef",
-        "fieldRef",
-        "resourceFieldRef",
-        "roleRef",
-        "claimRef",
-        "involvedObject",
-    )
-)
-"""Mappings that are owned as one value."""
-SETS = frozenset(("finalizers",))
-"""Lists that are sets: each manager owns the strings that it adds."""
 NOT_OWNED = frozenset(
     (
         "name",
@@ -108,108 +52,62 @@ ALWAYS_THERE = frozenset(
 """Parts that Go always writes, even when they are empty. No manager owns such a part as a whole. In
 a custom resource, this applies only to the metadata.
 """
-ATOMIC_ITEMS = frozenset(("ownerReferences",))
-"""Lists whose items are owned as one value each."""
 
 
-CUSTOM = "custom"
-"""Replaces the name of the containing field (`holder`) for all fields of a custom resource outside
-its metadata. Their lists are owned as one value.
-"""
-
-
-def holder_of(document: Mapping[str, Any]) -> str:
-    """Return the `holder` for the top-level fields of a document: `CUSTOM` for a custom resource,
-    "" for all other kinds.
-    """
-    place = document.get("apiVersion", ""), document.get("kind", "")
-    return CUSTOM if place[0] and place not in listed() else ""
-
-
-def within(holder: str, name: str) -> str:
-    """Return the `holder` for the fields inside the field `name`."""
-    return CUSTOM if holder == CUSTOM and name != "metadata" else name
-
-
-def keys_of(name: str, holder: str) -> tuple[str, ...]:
-    """Return the key fields of the items of the list `name` in the field `holder`; () for a list
-    that is owned as one value.
-
-    >>> keys_of("ports", "containers"), keys_of("ports", "spec"), keys_of("tolerations", "spec")
-    (('containerPort', 'protocol'), ('port', 'protocol'), ())
-    """
-    if holder == CUSTOM:
-        return ()
-    return PORT_KEYS.get(holder, ()) if name == "ports" else LIST_KEYS.get(name, ())
-
-
-def item_path(item: Any, keys: Iterable[str]) -> str:
-    """Return the path element of a list item. A missing key has its default value.
-
-    >>> item_path({"port": 80}, ("port", "protocol")), item_path({}, ("name",))
-    ('k:{"port":80,"protocol":"TCP"}', 'k:{"name":""}')
-
-    Raises:
-        BadRequestError: the item is not a mapping.
-    """
-    if not isinstance(item, Mapping):
-        raise BadRequestError(
-            f"got {item!r} in a list of objects, expected a mapping with {', '.join(keys)}"
-        )
-    key_values = {key: item.get(key, KEY_DEFAULTS.get(key, "")) for key in keys}
-    return f"k:{json.dumps(key_values, separators=(',', ':'), sort_keys=True)}"
-
-
-def fields_of(document: Mapping[str, Any]) -> Fields:
+def fields_of(document: Mapping[str, Any], schema: Schema | None = None) -> Fields:
     """Return the fields in a document. The manager that applies it owns them."""
-    return frozenset(path for path, _ in leaves(document))
+    return frozenset(path for path, _ in leaves(document, schema))
 
 
-def leaves(document: Mapping[str, Any]) -> Iterator[tuple[Path, Any]]:
+def leaves(document: Mapping[str, Any], schema: Schema | None = None) -> Iterator[tuple[Path, Any]]:
     """Yield the path and value of every field that is a single value. A list item has a path of its
-    own, in addition to the paths of its fields.
+    own, in addition to the paths of its fields. `schema` is that of a custom resource.
     """
-    for name, value in document.items():
-        if name == "metadata" and isinstance(value, Mapping):
-            owned = {part: item for part, item in value.items() if part not in NOT_OWNED}
-            yield from _mapping(owned, ("f:metadata",), "metadata") if owned else ()
-        elif name not in {"apiVersion", "kind"}:
-            yield from _value(value, (f"f:{name}",), name, holder_of(document))
+    owned = {name: value for name, value in document.items() if name not in {"apiVersion", "kind"}}
+    if isinstance(metadata := owned.pop("metadata", None), Mapping):
+        notes = {name: value for name, value in metadata.items() if name not in NOT_OWNED}
+        owned |= {"metadata": notes} if notes else {}
+    return _mapping(owned, (), layout_of(document, schema))
 
 
-def _mapping(found: Mapping[str, Any], path: Path, holder: str) -> Iterator[tuple[Path, Any]]:
+def _mapping(found: Mapping[str, Any], path: Path, layout: Layout) -> Iterator[tuple[Path, Any]]:
     for name, value in found.items():
-        yield from _value(value, (*path, f"f:{name}"), name, holder)
+        yield from _value(value, (*path, f"f:{name}"), layout.field(name))
 
 
-def _value(value: Any, path: Path, name: str, holder: str) -> Iterator[tuple[Path, Any]]:
-    if isinstance(value, Mapping) and value and name not in WHOLE:
-        yield from _mapping(value, path, within(holder, name))
-    elif isinstance(value, list | tuple) and name in SETS:
-        yield from (((*path, f"v:{json.dumps(item)}"), item) for item in value)
-    elif isinstance(value, list | tuple) and (keys := keys_of(name, holder)):
+def _value(value: Any, path: Path, layout: Layout) -> Iterator[tuple[Path, Any]]:
+    if isinstance(value, Mapping) and value and not layout.is_whole:
+        yield from _mapping(value, path, layout)
+    elif isinstance(value, list | tuple) and (layout.keys or layout.is_set):
+        is_whole = layout.is_set or layout.item.is_whole
         for item in value:
-            place = (*path, item_path(item, keys))
-            yield place, item if name in ATOMIC_ITEMS else None
-            yield from _mapping(item, place, name) if name not in ATOMIC_ITEMS else ()
+            place = (*path, item_path(item, layout))
+            yield place, item if is_whole else None
+            yield from () if is_whole else _mapping(item, place, layout.item)
     else:
         yield path, value
 
 
-def changed(old: Mapping[str, Any], new: Mapping[str, Any]) -> tuple[Fields, Fields]:
+def changed(
+    old: Mapping[str, Any], new: Mapping[str, Any], schema: Schema | None = None
+) -> tuple[Fields, Fields]:
     """Return the fields that an update has added or changed, and those that it has removed.
 
     >>> written, gone = changed({"data": {"a": "1", "b": "1"}}, {"data": {"a": "2", "c": "1"}})
     >>> sorted(written), sorted(gone)
     ([('f:data', 'f:a'), ('f:data', 'f:c')], [('f:data', 'f:b')])
     """
-    before, after = dict(leaves(old)), dict(leaves(new))
-    written = {path for path, value in after.items() if path not in before or before[path] != value}
+    before, after = dict(leaves(old, schema)), dict(leaves(new, schema))
+    always = {"f:metadata"} if isinstance(layout_of(new, schema), Custom) else ALWAYS_THERE
+    written = {
+        path
+        for path, value in after.items()
+        if (path not in before or before[path] != value) and (value != {} or path[-1] not in always)
+    }
     held, still = (
         {path[:depth] for path in paths for depth in range(1, len(path))}
         for paths in (before, after)
     )
-    always = {"f:metadata"} if holder_of(new) == CUSTOM else ALWAYS_THERE
     for path in tuple(written):
         for depth in range(1, len(path)):
             above = path[:depth]

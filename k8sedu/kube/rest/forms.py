@@ -17,7 +17,7 @@ from k8sedu.kube.apiserver.watching import WatchEvent
 from k8sedu.kube.rest.component_fields import with_components
 from k8sedu.kube.rest.messages import Request, written
 from k8sedu.kube.rest.resources import Resource
-from k8sedu.kube.rest.tables import PARTIAL, table
+from k8sedu.kube.rest.tables import PARTIAL, SCALE_COLUMNS, table
 from k8sedu.kube.validation.custom_resources import completed
 
 Document = dict[str, Any]
@@ -64,6 +64,14 @@ def list_in_form(
         kind = "PartialObjectMetadataList"
         return {**PARTIAL, "kind": kind, "metadata": metadata, "items": items}
     return whole_list(resource, found, metadata)
+
+
+def scale_in_form(request: Request, scale: Document, now_ms: int) -> Document:
+    """Return the subresource `scale` as it is, or as a table."""
+    if form_of(request) != "Table":
+        return scale
+    rows = table([ApiObject.of(scale)], "Scale", now_ms=now_ms, own=SCALE_COLUMNS)
+    return {"kind": "Table", "apiVersion": "meta.k8s.io/v1", "metadata": {}, **rows}
 
 
 def whole(resource: Resource, found: ApiObject) -> Document:

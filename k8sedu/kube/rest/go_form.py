@@ -44,6 +44,10 @@ def as_written(document: Document, version: str, kind: str) -> Document:
         return {**EVENT, **document}
     if kind in {"Role", "ClusterRole"}:
         return {"rules": None, **document}
+    if kind == "Endpoints":
+        return {name: part for name, part in document.items() if part or name != "subsets"}
+    if kind == "EndpointSlice":
+        return document | {name: document.get(name) or None for name in ("endpoints", "ports")}
     parts = by_word(type_of(version, kind))
     if "status" not in parts:
         return document

@@ -21,21 +21,16 @@ from typing import Any, NamedTuple
 from k8sedu.kube.api.errors import BadRequestError, ConflictError
 from k8sedu.kube.controllers.revisions import LAST_APPLIED
 from k8sedu.kube.rest.field_sets import (
-    SETS,
-    WHOLE,
     Fields,
     changed,
     fields_of,
     from_tree,
-    holder_of,
-    item_path,
-    keys_of,
     leaves,
     path_order,
     path_text,
     to_tree,
-    within,
 )
+from k8sedu.kube.rest.layouts import Layout, Schema, item_path, layout_of
 
 BEFORE = "before-first-apply"
 """The owner of all fields that existed before the first apply."""
@@ -110,11 +105,21 @@ def with_managers(document: Mapping[str, Any], managers: Sequence[Manager]) -> D
     return {**document, "metadata": metadata | ({"managedFields": entries} if entries else {})}
 
 
-def written(old: Mapping[str, Any], new: Document, *, by: Manager) -> Document:
+def timeless(document: Mapping[str, Any]) -> Document:
+    """Return the object without the times of its managers. A write that changes only these times
+    is not stored.
+    """
+    return with_managers(document, [each._replace(time="") for each in managers_of(document)])
+
+
+def written(
+    old: Mapping[str, Any], new: Document, *, by: Manager, schema: Schema | None = None
+) -> Document:
     """Return the object after an update: the client owns the fields that it has changed, and other
     managers lose them.
 
-    An object without managers gets none until the first apply.
+    An object without managers gets none until the first apply. `schema` is that of a custom
+    resource.
     """
     if old["metadata"].get("uid") and not managers_of(old):
         return new
@@ -123,7 +128,7 @@ def written(old: Mapping[str, Any], new: Document, *, by: Manager) -> Document:
     if managers_of(new) != managers_of(old) and "managedFields" in new.get("metadata", {}):
         return new  # the client has changed the managers themselves
     try:
-        fresh, gone = changed(old, new)
+        fresh, gone = changed(old, new, schema)
     except BadRequestError:
         return new  # an item without its key: validation reports it later
     fresh = (
@@ -152,6 +157,8 @@ def applied(
     by: Manager,
     force: bool,
     ceded: Fields = frozenset(),
+    components: Sequence[Manager] = (),
+    schema: Schema | None = None,
 ) -> Document:
     """Return the object after a client has applied a document.
 
@@ -172,27 +179,29 @@ def applied(
         by: the client.
         force: whether to take fields from other managers.
         ceded: fields that the client may take over even without `force`.
+        components: the managers that are not stored in the object, such as its controller.
+        schema: the schema of a custom resource.
 
     Raises:
         ConflictError: a field that would change has another owner, and `force` is not set.
     """
-    wanted = fields_of(patch)
+    wanted = fields_of(patch, schema)
     if old is None:
         return with_managers(patch, [by._replace(fields=wanted)])
     owners = managers_of(old)
-    if not any(manager.operation == "Apply" for manager in owners) and not owners:
-        owners = [Manager(BEFORE, "Update", by.version, fields_of(old))]
-    holder = holder_of(old)
+    if not owners and not components:
+        owners = [Manager(BEFORE, "Update", by.version, changed({}, old, schema)[0], by.time)]
+    layout = layout_of(old, schema)
     others = [manager for manager in owners if manager.key != by.key]
     earlier = next((manager for manager in owners if manager.key == by.key), by._replace(time=""))
-    new = merged(old, patch, "", holder)
-    owned = wanted.union(*(manager.fields for manager in others))
+    new = merged(old, patch, layout)
+    owned = wanted.union(*(manager.fields for manager in (*others, *components)))
     for path in _dropped(earlier.fields, owned):
-        new = without(new, path, "", holder)
-    fresh, gone = changed(old, new)
+        new = without(new, path, layout)
+    fresh, gone = changed(old, new, schema)
     conflicts = [
         (manager, path)
-        for manager in others
+        for manager in (*others, *components)
         for path in sorted(manager.fields & fresh, key=path_order)
         if path not in ceded
     ]
@@ -244,81 +253,89 @@ def _conflict(conflicts: list[tuple[Manager, tuple[str, ...]]]) -> ConflictError
     return ConflictError(text, details={"causes": causes})
 
 
-def ceded_by_client_side_apply(old: Mapping[str, Any]) -> Fields:
+def ceded_by_client_side_apply(old: Mapping[str, Any], schema: Schema | None = None) -> Fields:
     """Return the fields that a client-side apply has set, and that no client has changed since. The
     first server-side apply of kubectl takes them over.
     """
     text = (old["metadata"].get("annotations") or {}).get(LAST_APPLIED)
     if not text:
         return frozenset()
-    now = dict(leaves(old))
+    now = dict(leaves(old, schema))
     return frozenset(
-        path for path, value in leaves(json.loads(text)) if path in now and now[path] == value
+        path
+        for path, value in leaves(json.loads(text), schema)
+        if path in now and now[path] == value
     )
 
 
 # -- merging documents -----------------------------------------------------------------------------
 
 
-def merged(old: Any, patch: Any, name: str, holder: str = "") -> Any:
+def merged(old: Any, patch: Any, layout: Layout) -> Any:
     """Merge an applied document into an object. List items are matched by their keys.
 
-    >>> merged(
-    ...     [{"name": "a", "image": "a:1"}],
-    ...     [{"name": "b"}, {"name": "a", "image": "a:2"}],
-    ...     "containers",
-    ... )
-    [{'name': 'a', 'image': 'a:2'}, {'name': 'b'}]
+    >>> from k8sedu.kube.rest.layouts import BuiltIn
+    >>> old = [{"name": "a", "image": "a:1"}, {"name": "x"}]
+    >>> merged(old, [{"name": "b"}, {"name": "a"}], BuiltIn("[Container]"))
+    [{'name': 'b'}, {'name': 'a', 'image': 'a:1'}, {'name': 'x'}]
     """
-    if isinstance(patch, Mapping) and isinstance(old, Mapping) and name not in WHOLE:
+    if isinstance(patch, Mapping) and isinstance(old, Mapping) and not layout.is_whole:
         kept = {part: value for part, value in old.items() if patch.get(part, value) is not None}
         given = {
-            part: merged(old.get(part), value, part, within(holder, name))
+            part: merged(old.get(part), value, layout.field(part))
             for part, value in patch.items()
             if value is not None
         }
         return {**kept, **given}
-    if isinstance(patch, list) and isinstance(old, list | tuple):
-        if name in SETS:
-            return [*old, *(item for item in patch if item not in old)]
-        if keys := keys_of(name, holder):
-            items = {item_path(item, keys): item for item in old}
-            for item in patch:
-                place = item_path(item, keys)
-                items[place] = (
-                    merged(items.get(place, {}), item, "", name) if place in items else item
-                )
-            return list(items.values())
+    if isinstance(patch, list) and isinstance(old, list | tuple) and (layout.keys or layout.is_set):
+        before, after = ({item_path(item, layout): item for item in each} for each in (old, patch))
+        return [
+            merged(before.get(place), after[place], layout.item)
+            if place in after
+            else before[place]
+            for place in _interleaved(list(before), list(after))
+        ]
     return patch
 
 
-def without(document: Any, path: tuple[str, ...], name: str, holder: str = "") -> Any:
+def _interleaved(old: list[str], new: list[str]) -> list[str]:
+    """Return the order of a merged list. The applied items keep their order, and the other items
+    stay as near to their places as possible.
+
+    >>> (
+    ...     "".join(_interleaved(list("cba"), list("ab"))),
+    ...     "".join(_interleaved(list("axb"), list("anb"))),
+    ... )
+    ('cab', 'axnb')
+    """
+    order, done, known = list[str](), 0, set(old)
+    positions = {place: number for number, place in enumerate(new)}
+    for place in old:
+        if place not in positions:
+            order.append(place)
+        elif place == next((each for each in new[done:] if each in known), None):
+            order += new[done : positions[place] + 1]
+            done = positions[place] + 1
+    return order + new[done:]
+
+
+def without(document: Any, path: tuple[str, ...], layout: Layout) -> Any:
     """Return a document without the field at a path.
 
-    >>> without({"data": {"a": "1", "b": "2"}}, ("f:data", "f:a"), "")
+    >>> without({"data": {"a": "1", "b": "2"}}, ("f:data", "f:a"), layout_of({}))
     {'data': {'b': '2'}}
     """
-    part, *rest = path
-    kind, _, text = part.partition(":")
-    if isinstance(document, Mapping) and kind == "f":
-        if text not in document:
-            return document
+    part, rest = path[0], path[1:]
+    kind, _, name = part.partition(":")
+    if isinstance(document, Mapping) and kind == "f" and name in document:
         if not rest:
-            return {key: value for key, value in document.items() if key != text}
-        return {**document, text: without(document[text], tuple(rest), text, within(holder, name))}
+            return {key: value for key, value in document.items() if key != name}
+        return {**document, name: without(document[name], rest, layout.field(name))}
     if isinstance(document, list):
-        keys = keys_of(name, holder)
-        items = [
-            (item_path(item, keys) if kind == "k" else f"v:{_quoted(item)}", item)
-            for item in document
-        ]
+        items = [(item_path(item, layout), item) for item in document]
         return [
-            item if place != part else without(item, tuple(rest), "", name)
+            item if place != part else without(item, rest, layout.item)
             for place, item in items
             if place != part or rest
         ]
     return document
-
-
-def _quoted(value: Any) -> str:
-    return f'"{value}"'

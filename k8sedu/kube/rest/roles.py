@@ -1,4 +1,5 @@
-"""The default roles of a cluster: view, edit, admin and cluster-admin.
+"""The default roles of a cluster: view, edit, admin and cluster-admin, and the roles and bindings
+that every user needs.
 
 A binding grants one of these roles to a user in a namespace
 (`kubectl create rolebinding … --clusterrole=view`). `edit` includes all rules from `view`, and
@@ -9,7 +10,8 @@ A binding grants one of these roles to a user in a namespace
 
 Source: kubernetes 1.35, plugin/pkg/auth/authorizer/rbac/bootstrappolicy/policy.go; the rules as
 `kubectl get clusterroles` shows them.
-Left out: the roles of system components.
+Left out: the roles of the control plane's components and of kubelets, which need no permissions
+here.
 """
 
 from __future__ import annotations
@@ -102,10 +104,8 @@ EDIT: tuple[Rule, ...] = (
     ("networking.k8s.io", "ingresses networkpolicies", WRITE),
     ("coordination.k8s.io", "leases", ALL),
     ("resource.k8s.io", "resourceclaims resourceclaimtemplates", WRITE),
-    *VIEW,
 )
 ADMIN: tuple[Rule, ...] = (
-    *EDIT,
     ("authorization.k8s.io", "localsubjectaccessreviews", "create"),
     (RBAC, "rolebindings roles", ALL),
 )
@@ -113,39 +113,94 @@ EVERYTHING: list[Document] = [
     {"apiGroups": ["*"], "resources": ["*"], "verbs": ["*"]},
     {"nonResourceURLs": ["*"], "verbs": ["*"]},
 ]
+MASTERS, AUTHENTICATED = "system:masters", "system:authenticated"
+INFO = ("/healthz", "/livez", "/readyz", "/version", "/version/")
+DISCOVERY = ("/api", "/api/*", "/apis", "/apis/*", *INFO[:2], "/openapi", "/openapi/*", *INFO[2:])
+ISSUER = (
+    "/.well-known/openid-configuration",
+    "/.well-known/openid-configuration/",
+    "/openid/v1/jwks",
+    "/openid/v1/jwks/",
+)
+"""The paths that describe the issuer of tokens; every service account may read them."""
+BASIC: tuple[Rule, ...] = (
+    ("authorization.k8s.io", "selfsubjectaccessreviews selfsubjectrulesreviews", "create"),
+    ("authentication.k8s.io", "selfsubjectreviews", "create"),
+)
+DELEGATOR: tuple[Rule, ...] = (
+    ("authentication.k8s.io", "tokenreviews", "create"),
+    ("authorization.k8s.io", "subjectaccessreviews", "create"),
+)
+BOUND = {
+    "cluster-admin": (MASTERS,),
+    "system:basic-user": (AUTHENTICATED,),
+    "system:discovery": (AUTHENTICATED,),
+    "system:public-info-viewer": (AUTHENTICATED, "system:unauthenticated"),
+    "system:service-account-issuer-discovery": ("system:serviceaccounts",),
+}
+"""Role → the groups that a binding with the same name grants it to."""
 
 
-def _role(name: str, rules: list[Document], *, part_of: str = "", is_sum: bool = True) -> Document:
+def _default(kind: str, name: str, part_of: str = "", **fields: Any) -> Document:
     labels = {"kubernetes.io/bootstrapping": "rbac-defaults"} | (
         {f"{RBAC}/aggregate-to-{part_of}": "true"} if part_of else {}
     )
-    metadata = {
-        "name": name,
-        "labels": labels,
-        "annotations": {"rbac.authorization.kubernetes.io/autoupdate": "true"},
-    }
-    role = {
-        "apiVersion": f"{RBAC}/v1",
-        "kind": "ClusterRole",
-        "metadata": metadata,
-        "rules": rules,
-    }
-    selector = {"matchLabels": {f"{RBAC}/aggregate-to-{name}": "true"}}
-    return role | ({"aggregationRule": {"clusterRoleSelectors": [selector]}} if is_sum else {})
+    notes = {"rbac.authorization.kubernetes.io/autoupdate": "true"}
+    metadata = {"name": name, "labels": labels, "annotations": notes}
+    return {"apiVersion": f"{RBAC}/v1", "kind": kind, "metadata": metadata, **fields}
+
+
+def _rules(rules: tuple[Rule, ...]) -> list[Document]:
+    return [
+        {"apiGroups": [group], "resources": resources.split(), "verbs": verbs.split()}
+        for group, resources, verbs in rules
+    ]
 
 
 def first_roles() -> list[Document]:
-    """Return the roles as documents."""
-    sums = (("view", VIEW, "edit"), ("edit", EDIT, "admin"), ("admin", ADMIN, ""))
+    """Return the roles for people, as documents."""
+    sums = (
+        ("view", VIEW, "edit"),
+        ("edit", EDIT + VIEW, "admin"),
+        ("admin", EDIT + VIEW + ADMIN, ""),
+    )
     made = [
-        _role(
-            name,
-            [
-                {"apiGroups": [group], "resources": resources.split(), "verbs": verbs.split()}
-                for group, resources, verbs in rules
-            ],
-            part_of=above,
-        )
+        _default("ClusterRole", name, above, rules=_rules(rules))
+        | {"aggregationRule": {"clusterRoleSelectors": [_selector(name)]}}
         for name, rules, above in sums
     ]
-    return [*made, _role("cluster-admin", EVERYTHING, is_sum=False)]
+    return [*made, _default("ClusterRole", "cluster-admin", rules=EVERYTHING)]
+
+
+def _selector(name: str) -> Document:
+    return {"matchLabels": {f"{RBAC}/aggregate-to-{name}": "true"}}
+
+
+def system_roles() -> list[Document]:
+    """Return the roles whose names begin with `system:`. They apply even if they are not stored."""
+    parts = {"view": VIEW, "edit": EDIT, "admin": ADMIN}
+    paths: dict[str, tuple[str, ...]] = {"discovery": DISCOVERY, "public-info-viewer": INFO}
+    paths |= {"service-account-issuer-discovery": ISSUER}
+    rules = {"basic-user": _rules(BASIC), "auth-delegator": _rules(DELEGATOR)} | {
+        name: [{"nonResourceURLs": list(urls), "verbs": ["get"]}] for name, urls in paths.items()
+    }
+    return [
+        *(
+            _default("ClusterRole", f"system:aggregate-to-{name}", name, rules=_rules(part))
+            for name, part in parts.items()
+        ),
+        *(_default("ClusterRole", f"system:{name}", rules=own) for name, own in rules.items()),
+    ]
+
+
+def system_bindings() -> list[Document]:
+    """Return the default bindings. They apply even if they are not stored."""
+    return [
+        _default(
+            "ClusterRoleBinding",
+            name,
+            roleRef={"apiGroup": RBAC, "kind": "ClusterRole", "name": name},
+            subjects=[{"apiGroup": RBAC, "kind": "Group", "name": group} for group in groups],
+        )
+        for name, groups in BOUND.items()
+    ]

@@ -19,7 +19,6 @@ from k8sedu.kube.api.objects.meta import ApiObject
 from k8sedu.kube.apiserver.printing.jsonpath import find
 from k8sedu.kube.rest.bodies import UnsupportedMediaTypeError, document_of
 from k8sedu.kube.rest.changes import PATCH_TYPES, Changes
-from k8sedu.kube.rest.managers import written
 from k8sedu.kube.validation.patches import PATCHES, merge, patch_at
 
 Document = dict[str, Any]
@@ -93,7 +92,7 @@ def scale(changes: Changes) -> Document:
     )
     wanted_size = patch_at(places[0].split("."), replicas)
     new = merge(document, {**wanted_size, "metadata": {"resourceVersion": version}})
-    return scale_of(changes._change(document, written(document, new, by=changes.manager())), places)
+    return scale_of(changes._change(document, changes.recorded(document, new)), places)
 
 
 def evict(changes: Changes) -> Document:

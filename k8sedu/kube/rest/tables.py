@@ -16,7 +16,7 @@ from typing import Any
 from k8sedu.kube.api.memoize import memoized
 from k8sedu.kube.api.objects.meta import ApiObject
 from k8sedu.kube.api.times import age, to_ms
-from k8sedu.kube.apiserver.printing.columns import Column, columns_of
+from k8sedu.kube.apiserver.printing.columns import AGE, NAME, Column, columns_of
 from k8sedu.kube.apiserver.printing.jsonpath import find, shown
 
 PARTIAL = {"kind": "PartialObjectMetadata", "apiVersion": "meta.k8s.io/v1"}
@@ -32,6 +32,12 @@ SPELT = {name.upper(): name for name in MIXED.split()}
 """Title in capital letters → name of the column, for names such as `StorageClass`."""
 TYPES = {"CREATED AT": "date"} | dict.fromkeys(
     ("ACTIVE", "ALLOWED DISRUPTIONS", "VALUE", "WEBHOOKS", "VALIDATIONS", "DRIVERS"), "integer"
+)
+SCALE_COLUMNS = (
+    NAME,
+    Column("DESIRED", lambda scale, _: scale.document()["spec"].get("replicas", 0)),
+    Column("AVAILABLE", lambda scale, _: scale.document()["status"]["replicas"]),
+    AGE,
 )
 
 

@@ -21,9 +21,9 @@ from typing import Any, NamedTuple
 from k8sedu.kube.api.errors import ApiError, go_text
 from k8sedu.kube.api.schema.table import fields, kinds
 from k8sedu.kube.api.schema.unknown import is_amount
-from k8sedu.kube.rest.field_sets import SETS, item_path, keys_of, path_text
+from k8sedu.kube.rest.field_sets import path_text
+from k8sedu.kube.rest.layouts import Layout, Schema, item_path, layout_of
 
-Schema = Mapping[str, Any]
 OPEN = "x-kubernetes-preserve-unknown-fields"
 RESOURCE = {"apiVersion": "", "kind": "", "metadata": "ObjectMeta"}
 """The fields that every object has, including an object that is embedded in a custom resource."""
@@ -46,9 +46,6 @@ class Shape(NamedTuple):
     """The type of the items of a list or map."""
     fields: Mapping[str, Any] = {}
     """The types of the fields of a struct."""
-    keys: tuple[str, ...] = ()
-    """The fields that identify the items of a list."""
-    is_set: bool = False
     is_open: bool = False
     """Whether a struct can have undeclared fields."""
 
@@ -90,21 +87,20 @@ def type_errors(document: Mapping[str, Any], schema: Schema | None = None) -> It
     if schema:
         properties = {**(schema.get("properties") or {}), **RESOURCE}
         shape = Shape("struct", fields=properties, is_open=bool(schema.get(OPEN)))
-        yield from _errors(document, shape, "", "")
+        yield from _errors(document, shape, "", layout_of(document, schema))
     elif listed is not None:
-        yield from _errors(document, _shape(listed.holds, "", "", ""), "", "")
+        yield from _errors(document, _shape(listed.holds, ""), "", layout_of(document))
 
 
-def _shape(held: Any, name: str, holder: str, path: str, *, is_open: bool = False) -> Shape:
-    """Return the type of the field `name`, as defined in the list of API types or in a schema."""
+def _shape(held: Any, path: str, *, is_open: bool = False) -> Shape:
+    """Return the type of a field, as defined in the list of API types or in a schema."""
     if isinstance(held, Mapping):
         return _shape_in_schema(held, is_open=is_open or bool(held.get(OPEN)))
     if held[:1].isupper():
         known = {field: listed.holds for field, listed in fields(held).items()}
         return Shape("struct", fields=known) if known else Shape()
     kind = "" if held == "" and is_amount(path) else KINDS.get(held[:1], "")
-    keys = keys_of(name, holder) if kind == "list" else ()
-    return Shape(kind, held[1:-1], keys=keys, is_set=name in SETS)
+    return Shape(kind, held[1:-1])
 
 
 def _shape_in_schema(schema: Schema, *, is_open: bool) -> Shape:
@@ -112,11 +108,9 @@ def _shape_in_schema(schema: Schema, *, is_open: bool) -> Shape:
     if schema.get("x-kubernetes-int-or-string"):
         return Shape()
     if schema.get("type") != "object":
-        order = schema.get("x-kubernetes-list-type")
-        keys = tuple(schema.get("x-kubernetes-list-map-keys") or ()) if order == "map" else ()
         kind = SCHEMA_KINDS.get(schema.get("type", ""), "")
         items = schema.get("items") or {}
-        return Shape(kind, items, keys=keys, is_set=order == "set", is_open=is_open)
+        return Shape(kind, items, is_open=is_open)
     known = {**(schema.get("properties") or {})}
     known |= RESOURCE if schema.get("x-kubernetes-embedded-resource") else {}
     if known:
@@ -125,7 +119,7 @@ def _shape_in_schema(schema: Schema, *, is_open: bool) -> Shape:
     return Shape("map", others if isinstance(others, Mapping) else {}, is_open=is_open)
 
 
-def _errors(value: Any, shape: Shape, path: str, name: str) -> Iterator[str]:
+def _errors(value: Any, shape: Shape, path: str, layout: Layout) -> Iterator[str]:
     """Yield the errors in a value. An undeclared field ends the check of its mapping."""
     if value is None or not shape.kind:
         return
@@ -141,40 +135,40 @@ def _errors(value: Any, shape: Shape, path: str, name: str) -> Iterator[str]:
                 yield f"{place}: field not declared in schema"
                 return
             held = shape.fields[part] if shape.kind == "struct" else shape.item
-            inner_shape = _shape(held, part, name, place, is_open=shape.is_open)
-            yield from _errors(inner, inner_shape, place, part)
+            inner_shape = _shape(held, place, is_open=shape.is_open)
+            yield from _errors(inner, inner_shape, place, layout.field(part))
     elif shape.kind == "list":
         if isinstance(value, list):
-            yield from _errors_in_list(value, shape, path, name)
+            yield from _errors_in_list(value, shape, path, layout)
         else:
             yield f"{path}: expected list, got &{{{go_text(value)}}}"
     elif why := _wrong_scalar(value, shape.kind):
         yield f"{path}: {why}"
 
 
-def _errors_in_list(items: list[Any], shape: Shape, path: str, name: str) -> Iterator[str]:
+def _errors_in_list(items: list[Any], shape: Shape, path: str, layout: Layout) -> Iterator[str]:
     seen = set()
     for number, item in enumerate(items):
         place = f"[{number}]"
-        if shape.keys and not isinstance(item, Mapping):
+        if layout.keys and not isinstance(item, Mapping):
             yield f"{path}: element {number}: associative list with keys may not have non-map elements"
             return
-        if shape.keys:
-            if isinstance(shape.item, Mapping) and not any(key in item for key in shape.keys):
-                keys = json.dumps(shape.keys, separators=(" ", ":"))
+        if layout.keys:
+            if isinstance(shape.item, Mapping) and not any(key in item for key in layout.keys):
+                keys = json.dumps(layout.keys, separators=(" ", ":"))
                 why = (
                     f"an element that omits all key fields {keys} (and doesn't have default values"
                 )
                 yield f"{path}: element {number}: associative list with keys has {why} for any key fields)"
                 return
-            place = path_text((item_path(item, shape.keys),))
-        elif shape.is_set:
+            place = path_text((item_path(item, layout),))
+        elif layout.is_set:
             place = f"[={json.dumps(item)}]"
         if place in seen:
             yield f"{path}: duplicate entries for key {place}"
         seen.add(place)
-        inner_shape = _shape(shape.item, "", name, f"{path}{place}", is_open=shape.is_open)
-        yield from _errors(item, inner_shape, path + place, name)
+        inner_shape = _shape(shape.item, f"{path}{place}", is_open=shape.is_open)
+        yield from _errors(item, inner_shape, path + place, layout.item)
 
 
 def _wrong_scalar(value: Any, kind: str) -> str:

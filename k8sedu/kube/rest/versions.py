@@ -30,6 +30,7 @@ _EVENT = (
     ("involvedObject", "regarding"),
     ("message", "note"),
     ("source", "deprecatedSource"),
+    ("reportingComponent", "reportingController"),
     *_PLAIN,
 )
 
@@ -94,7 +95,7 @@ CONVERSIONS: Mapping[
     ("autoscaling/v1", "HorizontalPodAutoscaler"): (_scaler_in, _scaler_out),
     ("events.k8s.io/v1", "Event"): (
         lambda document: _renamed(document, {new: old for old, new in _EVENT}),
-        lambda document: _renamed(document, dict(_EVENT)),
+        lambda document: {"eventTime": None, **_renamed(document, dict(_EVENT))},
     ),
 }
 """(version, kind) → the conversions to and from the storage version."""

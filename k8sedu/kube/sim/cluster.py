@@ -40,7 +40,7 @@ from k8sedu.kube.controllers.registry import (
 from k8sedu.kube.kubelet.words import Scenario
 from k8sedu.kube.rest.policies import Policies
 from k8sedu.kube.rest.resources import Catalog
-from k8sedu.kube.rest.roles import first_roles
+from k8sedu.kube.rest.roles import first_roles, system_roles
 from k8sedu.kube.sim.clients import Clients
 from k8sedu.kube.sim.component import Component, ErrorHandler, Listener
 from k8sedu.kube.sim.component_statuses import component_statuses
@@ -67,8 +67,9 @@ FOR_CUSTOM_KINDS = ("garbage-collector-controller", "namespace-controller")
 """Controllers that delete objects of every kind, including custom resources."""
 FOR_ALL_KINDS = (*FOR_CUSTOM_KINDS, "resourcequota-controller")
 """Controllers that handle objects of every kind in a served cluster."""
+AGGREGATION = Descriptor("role_aggregation.RoleAggregationController")
 MIRRORING = Descriptor("endpointslice_mirroring.EndpointSliceMirroringController")
-"""A controller that runs only in served clusters."""
+"""Controllers that run only in served clusters."""
 SERVED = SnapshotPolicy(snapshot_count=500, catch_up_entries=100)
 """How often the etcd of a served cluster truncates its log, and how many entries remain. The
 cluster may run for days, and each entry contains whole objects.
@@ -265,6 +266,8 @@ class Cluster:
             cron_jobs = CONTROLLERS["cronjob-controller"].make
             makers["cronjob-controller"] = partial(cron_jobs, clock_ms=self.clock_ms)
             makers["endpointslicemirroring-controller"] = MIRRORING.make
+            aggregation = partial(AGGREGATION.make, built_in=system_roles())
+            makers["clusterrole-aggregation-controller"] = aggregation
             publisher = "root-ca-certificate-publisher-controller"
             if publisher in makers:
                 publish = CONTROLLERS[publisher].make

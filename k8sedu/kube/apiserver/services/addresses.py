@@ -372,6 +372,15 @@ def keep(spec: Document, before: Mapping[str, Any]) -> None:
         elif port.get("nodePort") == old:
             port.pop("nodePort", None)
     _keep_health_check(spec, before)
+    _drop_load_balancer(spec, before)
+
+
+def _drop_load_balancer(spec: Document, before: Mapping[str, Any]) -> None:
+    """Remove the unchanged settings of a load balancer if the Service no longer has one."""
+    if before.get("type") == "LoadBalancer" and spec.get("type") != "LoadBalancer":
+        for name in ("allocateLoadBalancerNodePorts", "loadBalancerClass"):
+            if spec.get(name) == before.get(name):
+                spec.pop(name, None)
 
 
 def _keep_health_check(spec: Document, before: Mapping[str, Any]) -> None:
