@@ -88,7 +88,7 @@ _LANGUAGES = tuple(re.compile(form) for form in _NAMES.values())
 
 
 def code_pages(data: bytes, latin_pages: Sequence[str] = LATIN) -> tuple[str, ...]:
-    """Return the possible code pages of a text that is not UTF-8, with the best match first."""
+    """Return the possible code pages of text that is not UTF-8, with the best match first."""
     chinese, latin = _chinese(data), _latin(data, latin_pages)
     return (*chinese, *latin) if any(map(_is_foreign, _WORDS.findall(data))) else (*latin, *chinese)
 

@@ -30,8 +30,8 @@ from k8sedu.text_input import (
 )
 
 MOST_BYTES = 1 << 30
-"""Maximum size of a text. Larger files are rejected at once, because processing them would take too
-long in a lecture.
+"""Maximum size of a text file. Larger files are rejected at once, because processing them would
+take too long in a lecture.
 """
 GZIP = b"\x1f\x8b"
 
@@ -62,7 +62,7 @@ def read_text(path: Path, *, most_bytes: int = MOST_BYTES) -> str:
     if data.startswith(GZIP):
         data = _unpacked_whole(data, name, most_bytes)
     if max(len(data), size) > most_bytes:
-        raise TextInputError(f"{name} has more than {most_bytes >> 20} MiB, which is the limit")
+        raise TextInputError(f"{name} exceeds the limit of {most_bytes >> 20} MiB")
     return decode(data, name)
 
 
@@ -73,7 +73,7 @@ def _unpacked_whole(data: bytes, name: str, most_bytes: int) -> bytes:
     try:
         return gzip.GzipFile(fileobj=io.BytesIO(data)).read(most_bytes + 1)
     except (gzip.BadGzipFile, EOFError, zlib.error) as error:
-        raise TextInputError(f"{name}: {error}, expected a whole file packed with gzip") from None
+        raise TextInputError(f"{name}: not a complete gzip file ({error})") from None
 
 
 @contextmanager
@@ -102,9 +102,7 @@ def text_lines(path: Path) -> Iterator[Iterator[str]]:
     except UnicodeDecodeError:
         raise damaged(path.name, encoding) from None
     except (gzip.BadGzipFile, EOFError, zlib.error) as error:
-        raise TextInputError(
-            f"{path.name}: {error}, expected a whole file packed with gzip"
-        ) from None
+        raise TextInputError(f"{path.name}: not a complete gzip file ({error})") from None
 
 
 def _unpacked(raw: io.BufferedReader) -> io.BufferedReader | gzip.GzipFile:

@@ -57,8 +57,8 @@ class HttpServer(ThreadingHTTPServer):
         except OSError as error:
             host, port = address
             raise ListenError(
-                f"cannot listen on {host}:{port}: {error.strerror or error}, expected a free port"
-                " on this computer."
+                f"cannot listen on {host}:{port}: {error.strerror or error}; choose a free port on"
+                " this computer."
             ) from error
 
     @property
@@ -113,7 +113,7 @@ class Handler(BaseHTTPRequestHandler):
         length = self.headers.get("Content-Length", "0")
         if not length.isdecimal():
             self.close_connection = True
-            raise BodyError(f"got the Content-Length {length[:40]!r}, expected a number")
+            raise BodyError(f"got Content-Length {length[:40]!r}, expected a number")
         if int(length) > self.most_bytes:
             self.close_connection = True
             raise BodyTooLargeError(
@@ -133,9 +133,7 @@ class Handler(BaseHTTPRequestHandler):
             total += size
             if total > self.most_bytes:
                 self.close_connection = True
-                raise BodyTooLargeError(
-                    f"got a body of more than {self.most_bytes} bytes, which is the maximum"
-                )
+                raise BodyTooLargeError(f"the body exceeds the limit of {self.most_bytes} bytes")
             if not size:
                 break
             yield self.rfile.read(size)

@@ -137,7 +137,7 @@ def unlabelled(value: Any) -> Any:
     if kind == "table":
         return dict(zip(map(str, content["columns"]), unlabelled(content["values"]), strict=True))
     if kind:
-        raise NoPlainFormError(f"got a value of the kind {kind!r}, expected a plain one")
+        raise NoPlainFormError(f"got a value of kind {kind!r}, expected a plain value")
     return {key: unlabelled(item) for key, item in value.items()}
 
 

@@ -35,14 +35,14 @@ class AmbiguousNumberError(K8sEduError, ValueError):
 
     def __init__(self, text: str, readings: tuple[str, str]) -> None:
         super().__init__(
-            f"the number {text!r} can mean {readings[0]} or {readings[1]}, expected it without a"
+            f"the number {text!r} can mean {readings[0]} or {readings[1]}; write it without a"
             " thousands separator"
         )
         self.readings = readings
 
 
 def read(text: str, *, point_is_decimal: bool | None = None) -> Decimal | None:
-    """Return the number that a text represents, or None if the text is not a number.
+    """Return the number that a string represents, or None if it is not a number.
 
     >>> [
     ...     int(read(text))
@@ -53,7 +53,7 @@ def read(text: str, *, point_is_decimal: bool | None = None) -> Decimal | None:
     (Decimal('1234.5'), Decimal('1234.5'), Decimal('4000'), None)
     >>> read("4.000")
     Traceback (most recent call last):
-    k8sedu.numerals.AmbiguousNumberError: the number '4.000' can mean 4 or 4000, expected it without
+    k8sedu.numerals.AmbiguousNumberError: the number '4.000' can mean 4 or 4000; write it without
     a thousands separator
 
     Args:

@@ -53,7 +53,7 @@ Given = TypeVar("Given")
 `concurrent.futures.Executor`.
 """
 
-_LOST = "a worker process ended during its work: it was killed, or there was not enough memory"
+_LOST = "a worker process died unexpectedly: it was killed, or there was not enough memory"
 
 
 class PoolError(K8sEduError, RuntimeError):
@@ -361,7 +361,7 @@ def _make_a_call(pipe: Connection) -> bool:
     except OSError:
         return False
     except Exception as error:  # what cannot be pickled
-        pipe.send((False, TypeError(f"a worker's answer cannot be sent: {error}")))
+        pipe.send((False, TypeError(f"a worker's result cannot be sent: {error}")))
     return True
 
 

@@ -63,7 +63,7 @@ _UNSEEN = dict.fromkeys(
 )
 """Zero-width characters, which are often copied from emails and web pages."""
 _KEPT = re.compile(r'''(?<![^,;\t|])(?:"=""([^"\n]*)"""|="([^"\n]*)")(?=[,;\t|\s]|$)''')
-"""Matches a text written as a formula, ="0012", which prevents a spreadsheet from converting it to
+"""Matches a value written as a formula, ="0012", which prevents a spreadsheet from converting it to
 a number.
 """
 
@@ -71,7 +71,7 @@ Row: TypeAlias = dict[str, str]
 
 
 class TableError(K8sEduError, ValueError):
-    """Raised for a text that is not a table or lacks a required column."""
+    """Raised for input that is not a table or lacks a required column."""
 
 
 class CellError(K8sEduError, ValueError):
@@ -158,8 +158,8 @@ class Table:
         if lacking := _lacking(columns, self._places):
             met = ", ".join(filter(None, self.header))
             raise TableError(
-                f"{where}, line {self.header_line}: the column {lacking!r} is missing, got only"
-                f" {met}"
+                f"{where}, line {self.header_line}: the column {lacking!r} is missing; the header"
+                f" has only {met}"
             )
         self._refuse_twins()
         here = [column for column in columns if column.name in self._places]
@@ -182,8 +182,8 @@ class Table:
             meant = nearest(name, absent) if name and place not in self._places.values() else ""
             if meant and abs(len(folded(meant)) - len(folded(name))) <= MOST_LETTERS_OFF:
                 raise TableError(
-                    f"{self.where}, line {self.header_line}: got the column {name!r}, expected"
-                    f" {meant!r}"
+                    f"{self.where}, line {self.header_line}: unknown column {name!r}; did you mean"
+                    f" {meant!r}?"
                 )
 
     def _refuse_twins(self) -> None:
@@ -194,7 +194,7 @@ class Table:
                     f"{self.where}, line {self.header_line}: the column {self.header[place]!r}"
                     " appears twice"
                 )
-                raise TableError(f"{met}, expected each column once")
+                raise TableError(f"{met}; column names must be unique")
 
     def __iter__(self) -> Iterator[tuple[int, Row | CellError]]:
         """Yield each row with the number of its first line. Missing columns have empty fields."""
@@ -252,7 +252,7 @@ class Table:
             return CellError(
                 str(len(self.header) + 1),
                 f"{len(fields)} fields",
-                f"{self._width}; quote texts that contain a separator",
+                f"{self._width}; quote values that contain a separator",
             )
         return fields
 
@@ -301,7 +301,7 @@ class Table:
 
 def _plain(line: str) -> str:
     """Normalize a line: compose accents, remove zero-width characters, and convert formulas that
-    contain only a text.
+    contain only text.
     """
     if '="' in line:
         line = _KEPT.sub(lambda found: f'"{found[1] or found[2] or ""}"', line)

@@ -22,8 +22,8 @@ from k8sedu.language import Words
 
 
 def values_of(template: str, text: str) -> dict[str, str] | None:
-    """Return the values that a text contains in the fields of a template, or None if the text does
-    not match. A value ends where the next literal text of the template begins.
+    """Return the values that a string contains in the fields of a template, or None if the string
+    does not match. A value ends where the next literal text of the template begins.
 
     >>> values_of(
     ...     'volume "{name}" exceeds the limit "{size}"', 'volume "a" exceeds the limit "1Ki"'
@@ -37,7 +37,7 @@ def values_of(template: str, text: str) -> dict[str, str] | None:
 
 
 def in_words(text: str, table: Mapping[str, Words]) -> Words | None:
-    """Translate a text with a table of templates. Return None if the text does not match any
+    """Translate a string with a table of templates. Return None if the string does not match any
     template in the table.
 
     >>> in_words(

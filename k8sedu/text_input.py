@@ -26,7 +26,7 @@ _MARKS = (
     (codecs.BOM_UTF16_BE, "utf-16"),
 )
 _OTHERS = (
-    (b"\x1f\x8b", "packed with gzip; unpack it first"),
+    (b"\x1f\x8b", "compressed with gzip; decompress it first"),
     (b"PK\x03\x04", "a workbook or a ZIP archive; save the sheet as “CSV UTF-8”, or unpack it"),
     (b"\xd0\xcf\x11\xe0", "an older workbook (.xls) or document; save the sheet as “CSV UTF-8”"),
     (b"%PDF", "a PDF"),
@@ -91,8 +91,8 @@ def refuse_others(start: bytes, name: str) -> None:
         .startswith((b"<!doctype html", b"<html"))
     ):
         raise TextInputError(
-            f"{name} is a web page; save the text itself, on GitHub with the button “Download raw"
-            " file”."
+            f"{name} is a web page; save the text itself, for example with GitHub's “Download raw"
+            " file” button."
         )
 
 
@@ -119,12 +119,12 @@ def decode(data: bytes, name: str) -> str:
         line = len(re.findall(rb"\r\n|\r|\n", error.object[: error.start])) + 1
         raise foreign_letter(name, line, error.object[error.start]) from None
     if "\0" in text:
-        raise TextInputError(f"{name} is not text: it contains zero bytes")
+        raise TextInputError(f"{name} is not text: it contains null bytes")
     return plain_lines(text.removeprefix("\ufeff"))
 
 
 def checked_lines(lines: Iterable[str], name: str) -> Iterator[str]:
-    r"""Yield the lines of a text that is too large for memory, and check each of them.
+    r"""Yield the lines of a file that is too large for memory, and check each of them.
 
     They were decoded with `errors="surrogateescape"`, which marks invalid bytes.
 
@@ -143,7 +143,7 @@ def checked_lines(lines: Iterable[str], name: str) -> Iterator[str]:
             raise foreign_letter(name, number, ord(mark[0]) - 0xDC00)
         if "\0" in line:
             raise TextInputError(
-                f"{name}, line {number}: this is not text, because it contains zero bytes"
+                f"{name}, line {number}: this is not text, because it contains null bytes"
             )
         yield _COLOURS.sub("", line) if "\x1b" in line else line
 
@@ -156,7 +156,7 @@ def foreign_letter(name: str, line: int, byte: int) -> TextInputError:
 
 
 def damaged(name: str, encoding: str) -> TextInputError:
-    """Return the error for a text with invalid bytes in its detected encoding."""
+    """Return the error for a file with invalid bytes in its detected encoding."""
     return TextInputError(
         f"{name} starts as {encoding.upper()} but contains invalid bytes; save the file as UTF-8"
     )

@@ -44,5 +44,5 @@ def test_a_text_over_the_limit_is_refused_at_once(tmp_path: Path) -> None:
     path = tmp_path / "large.txt"
     with path.open("wb") as file:
         file.truncate(1 << 40)  # a sparse file, which uses no disk space
-    with pytest.raises(TextInputError, match=r"large\.txt has more than 1 MiB, which is the limit"):
+    with pytest.raises(TextInputError, match=r"large\.txt exceeds the limit of 1 MiB"):
         read_text(path, most_bytes=1 << 20)

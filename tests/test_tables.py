@@ -141,7 +141,7 @@ EITHER = "got '4.000', expected 4 or 4000: remove the ambiguous separator"
         (TEXT.replace("pod-2,16384", "pod-2"), "3: column score: got only 2 fields, expected 3"),
         (
             TEXT.replace("250", "250,7,x"),
-            "4: column 4: got 5 fields, expected 3; quote texts that contain a separator",
+            "4: column 4: got 5 fields, expected 3; quote values that contain a separator",
         ),
         (TEXT.replace(",", ";").replace("4000", "4.000"), f"2: column cpu_milli: {EITHER}"),
         (TEXT.replace("4000", "4.000"), f"2: column cpu_milli: {EITHER}"),
@@ -166,17 +166,20 @@ def test_a_row_that_cannot_be_read_is_told(text: str, sentence: str) -> None:
         (" \n\n", r"a\.csv is empty"),
         (
             "Title\nname;memory\n",
-            r"a\.csv, line 2: the column 'cpu_milli' is missing, got only name, memory",
+            r"a\.csv, line 2: the column 'cpu_milli' is missing; the header has only name, memory",
         ),
         (
             "name,cpu_milli,name\n",
-            r"a\.csv, line 1: the column 'name' appears twice, expected each column once",
+            r"a\.csv, line 1: the column 'name' appears twice; column names must be unique",
         ),
-        ("name,cpu_mili\n", r"a\.csv, line 1: got the column 'cpu_mili', expected 'cpu_milli'"),
-        ("name,cpu_milli,Scores\n", r"a\.csv, line 1: got the column 'Scores', expected 'score'"),
+        ("name,cpu_mili\n", r"a\.csv, line 1: unknown column 'cpu_mili'; did you mean 'cpu_milli'"),
+        (
+            "name,cpu_milli,Scores\n",
+            r"a\.csv, line 1: unknown column 'Scores'; did you mean 'score'",
+        ),
         (
             "system raft\nsize 3\n",
-            r"a\.csv, line 1: the column 'name' is missing, got only system raft",
+            r"a\.csv, line 1: the column 'name' is missing; the header has only system raft",
         ),
     ],
 )

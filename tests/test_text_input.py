@@ -39,9 +39,9 @@ def test_a_code_page_is_refused_with_its_line(encoding: str) -> None:
     ("data", "told"),
     [
         (b"PK\x03\x04...", "a workbook"),
-        (b"\x1f\x8b\x08...", "packed with gzip"),
+        (b"\x1f\x8b\x08...", "compressed with gzip"),
         (b"\x89PNG\r\n", "a picture"),
-        (b"a\0\0b" * 9, "contains zero bytes"),
+        (b"a\0\0b" * 9, "contains null bytes"),
     ],
 )
 def test_what_is_no_text_is_called_by_its_name(data: bytes, told: str) -> None:

@@ -25,7 +25,7 @@ State: TypeAlias = Literal["running", "finished", "failed"]
 
 
 class BorgletError(K8sEduError, ValueError):
-    """Raised for an order that the borglet cannot carry out."""
+    """Raised for a command that the borglet cannot carry out."""
 
 
 class Running(NamedTuple):

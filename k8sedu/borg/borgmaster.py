@@ -118,7 +118,7 @@ class CellState:
         carry_out = CHANGES.get(fields.get("do"))
         if carry_out is None:
             raise ChangeError(
-                f"got the change {fields.get('do')!r}, expected one of {', '.join(CHANGES)}"
+                f"unknown change {fields.get('do')!r}, expected one of {', '.join(CHANGES)}"
             )
         self.changes += 1
         return carry_out(self, fields)

@@ -143,10 +143,7 @@ class Cell:
         """
         at = self.number(machine)
         if task in self._where:
-            raise CellError(
-                f"{task.name} already runs on {self.names[self._where[task]]}, expected a task that"
-                " is not running"
-            )
+            raise CellError(f"{task.name} already runs on {self.names[self._where[task]]}")
         limit, priority, *_ = task.requirement
         if not self.up[at] or any(map(gt, limit, self.free_capacity.free(at, self.base(priority)))):
             lacking = self.lacking(task, at)
@@ -167,8 +164,8 @@ class Cell:
         at = self.number(machine)
         if task in self._where or not self.up[at]:
             raise CellError(
-                f"cannot add {task.name} to {self.names[at]}, expected a machine that is up and a"
-                " task that is not running"
+                f"cannot add {task.name} to {self.names[at]}: the machine is down, or the task is"
+                " already running"
             )
         self.free_capacity.take(at, self._share(task.priority, task.limit))
         self._book(task, at)
@@ -184,8 +181,8 @@ class Cell:
         """
         if task in self._where or alloc not in self._where or not self.allocs.has_room(task, alloc):
             raise CellError(
-                f"{task.name} cannot run in {alloc.name}, expected a task that is not running and"
-                " an alloc with room for it"
+                f"{task.name} cannot run in {alloc.name}: the task is already running, or the"
+                " alloc is not running or has no room"
             )
         self.allocs.put(task, alloc)
         self._book(task, self._where[alloc])
@@ -201,10 +198,7 @@ class Cell:
         if at < 0:
             raise CellError(f"cannot remove {task.name}, because it is not running")
         if self.allocs.inside(task):
-            raise CellError(
-                f"{task.name} is an alloc in which tasks run, expected an empty one: remove them"
-                " first"
-            )
+            raise CellError(f"{task.name} is an alloc that still has tasks; remove them first")
         self.free_capacity.give(at, self._share_now(task))
         del self._where[task]
         self.allocs.leave(task)
@@ -226,8 +220,8 @@ class Cell:
         at = self._where.get(task, -1)
         if at < 0 or min(reservation) < 0:
             raise CellError(
-                f"{task.name} cannot reserve {reservation}, expected a running task and amounts of"
-                " 0 or more"
+                f"{task.name} cannot reserve {reservation}: the task is not running, or an amount"
+                " is negative"
             )
         self.free_capacity.give(at, self._share_now(task))
         self._reserved[task] = reservation

@@ -1,10 +1,11 @@
 """Examine machines for a class of tasks: check feasibility, compute the score, and count the
-examinations.
+checks.
 
-The time in seconds depends on the computer; the number of examinations does not. So every
-comparison of schedulers counts examinations: one feasibility check for each machine, and one
-scoring for each feasible machine. It makes no difference whether machines are examined one by one
-or as columns: the counts are the same, and the scores are equal to the last bit.
+The time in seconds depends on the computer; the number of checks does not. So every
+comparison of schedulers counts these checks, as `examinations`: one feasibility check for each
+machine, and one scoring for each feasible machine. It makes no difference whether machines are
+examined one by one or as columns: the counts are the same, and the scores are equal to the last
+bit.
 
 Source: Verma et al., EuroSys 2015, sections 3.2 and 3.4.
 """
@@ -31,7 +32,7 @@ OUT = float("-inf")
 
 
 class Examiner:
-    """An examiner for the machines of one cell, which counts the examinations.
+    """Checks and scores the machines of one cell, and counts the checks.
 
     >>> from k8sedu.borg.jobs import Requirement
     >>> from k8sedu.workload.jobs import Machine
@@ -168,7 +169,7 @@ class Examiner:
 
     def explain(self, group: Group, at: int) -> dict[str, float]:
         """Return the parts of a feasible machine's score by weight, for lessons and pictures. This
-        does not count as an examination.
+        is not counted in `examinations`.
         """
         free, weights = self.cell.free_capacity.free(at, group.base), self.weights
         soft = sum(column[at] == wanted for column, wanted in group.soft) / max(len(group.soft), 1)

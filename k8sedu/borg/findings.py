@@ -1,5 +1,5 @@
 """Results of the experiments: the number of machines needed in each trial, and the number of
-examinations.
+machine checks.
 
 The experiments are simulations (`borg.sim.experiments`). Their results are plain values for charts,
 tables and files.
@@ -47,7 +47,7 @@ class Compaction(NamedTuple):
 
 
 class SwitchCount(NamedTuple):
-    """The number of examinations for one setting of the switches, in the first pass and in later
+    """The number of machine checks for one setting of the switches, in the first pass and in later
     passes, and how well the first pass packed the cell.
     """
 

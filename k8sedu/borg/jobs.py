@@ -118,8 +118,8 @@ class BorgJob(NamedTuple):
         if strays or len(dict(self.overrides)) < len(self.overrides):
             met = [index for index, _ in self.overrides]
             raise JobError(
-                f"job {self.name!r} overrides the tasks {met}, expected numbers from 0 to"
-                f" {self.tasks - 1}, each at most once"
+                f"job {self.name!r} overrides tasks {met}; the indexes must be from 0 to"
+                f" {self.tasks - 1} and unique"
             )
         return self
 

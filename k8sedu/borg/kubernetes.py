@@ -75,7 +75,7 @@ ROWS = (
         "job",
         "labels and selectors",
         Words(
-            "a task belongs to one job; selectors find Pods by any label",
+            "a task belongs to one job; selectors match Pods by any label",
             "任务只属于一个作业；pod 可带任意标签，谁都能选",
         ),
         "[task.name for task in jobs.tasks_of(web)]",

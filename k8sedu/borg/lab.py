@@ -139,7 +139,7 @@ def _controls(plan: Plan, draft: Draft) -> Iterator[Control]:
     yield Choice("priority", Words("priority", "优先级"), BANDS, str(draft.priority))
     yield Slider(
         "cores",
-        Words("cores of each task", "每个任务的核数"),
+        Words("cores per task", "每个任务的核数"),
         low=1,
         high=8,
         step=1,

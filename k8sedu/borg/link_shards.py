@@ -126,7 +126,9 @@ def share_out(
         ShardError: there are no shards.
     """
     if not shards:
-        raise ShardError(f"got {len(machines)} borglets but no link shard, expected at least one")
+        raise ShardError(
+            f"got {len(machines)} borglets but no link shards; at least one is required"
+        )
     count = len(shards)
     return {
         shard: tuple(machines[(place - election) % count :: count])

@@ -154,7 +154,7 @@ class Sample(Table):
         )
 
     def _look_again(self, place: int, at: int, crowd: float) -> None:
-        """Examine the best machine again if it has changed since its last examination."""
+        """Examine the best machine again if it has changed since it was last checked."""
         score = self.examiner.examine_one(self.group, at)
         self.feasible -= score == OUT
         self.top = -1

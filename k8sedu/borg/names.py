@@ -67,7 +67,7 @@ class NameService:
         name = bns_name(self.cell, user, job, index)
         places = self._range(name)
         if name not in places:
-            raise BnsError(f"no task runs as {name}, expected the name of a running task")
+            raise BnsError(f"no running task is named {name}")
         return places[name]
 
     def tasks(self, user: str, job: str) -> dict[str, str]:

@@ -77,7 +77,7 @@ class PendingQueue:
             QueueError: the task is already in the queue.
         """
         if task in self._waiting:
-            raise QueueError(f"{task.name} is already in the queue, expected a new task")
+            raise QueueError(f"{task.name} is already in the queue")
         self._waiting[task] = None
         self._lines.setdefault(task.job.priority, {}).setdefault(
             self.line_of(task), deque()
@@ -95,7 +95,7 @@ class PendingQueue:
             QueueError: the task is not in the queue.
         """
         if task not in self._waiting:
-            raise QueueError(f"{task.name} is not in the queue, expected a pending task")
+            raise QueueError(f"{task.name} is not in the queue")
         del self._waiting[task]
         lines, user = self._lines[task.job.priority], self.line_of(task)
         lines[user].remove(task)

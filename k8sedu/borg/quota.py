@@ -63,7 +63,7 @@ class Quota:
             QuotaError: the job requests more than is left, or is already admitted.
         """
         if job.name in self._jobs:
-            raise QuotaError(f"job {job.name!r} is already admitted, expected a new name")
+            raise QuotaError(f"job {job.name!r} is already admitted; choose a different name")
         refusal = self.why_not(job, now_s=now_s)
         if refusal:
             raise QuotaError(refusal)

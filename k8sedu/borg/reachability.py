@@ -47,8 +47,8 @@ class Reachability:
     ) -> None:
         if missed_max < 1 or drain_every_ms < 0:
             raise ReachabilityError(
-                f"missed_max is {missed_max} and drain_every_ms is {drain_every_ms}, expected at"
-                " least 1 and at least 0"
+                f"missed_max is {missed_max} and drain_every_ms is {drain_every_ms}, but they must"
+                " be at least 1 and 0, respectively"
             )
         self.missed_max, self.drain_every_ms = missed_max, drain_every_ms
         self.counts: dict[str, int] = {}

@@ -2,7 +2,7 @@
 and evicts victims if necessary.
 
 A naive scheduler examines every machine for every task: a hundred thousand tasks and ten thousand
-machines take a billion examinations. Three ideas save nearly all of them, and you can switch off
+machines take a billion checks. Three ideas save nearly all of them, and you can switch off
 each:
 
 - *equivalence classes*: the result for one task is valid for all tasks with the same requirements

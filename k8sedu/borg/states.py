@@ -47,7 +47,7 @@ def next_state(state: State, event: str) -> State:
     if (state, event) not in TRANSITIONS:
         possible = ", ".join(allowed for begin, allowed in TRANSITIONS if begin == state)
         raise TransitionError(
-            f"{event!r} cannot happen to a task that is {state or 'new'!r}, expected one of:"
+            f"{event!r} cannot happen to a task that is {state or 'new'!r}; possible events:"
             f" {possible}"
         )
     return TRANSITIONS[state, event]

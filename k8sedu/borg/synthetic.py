@@ -108,7 +108,7 @@ def make_cell(rng: Random, assumptions: Assumptions = Assumptions()) -> Syntheti
             " tasks"
         )
         raise SyntheticCellError(
-            f"got {met}, expected at least one machine, one job, and a task for each job"
+            f"got {met}, expected at least one machine, one job, and one task per job"
         )
     machines = tuple(_machine(number, rng, assumptions) for number in range(assumptions.machines))
     sizes = _sizes(rng, assumptions)

@@ -91,7 +91,7 @@ def together(*options: Callable[..., Any]) -> Callable[[CommandT], CommandT]:
     return decorate
 
 
-# -- what a command writes -------------------------------------------------------------------------
+# -- output options --------------------------------------------------------------------------------
 
 
 def output_option(
@@ -140,7 +140,7 @@ def theme_option(text: str, *themes: str) -> Callable[[CommandT], CommandT]:
 unmeasured_option = click.option(
     "--unmeasured",
     is_flag=True,
-    help="Skip the check that every slide fits; use it without a browser.",
+    help="Skip the check that every slide fits; use this if no browser is installed.",
 )
 live_options = together(
     click.option(

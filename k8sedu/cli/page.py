@@ -20,8 +20,8 @@ from k8sedu.cli.options import (
 
 @click.command()
 @click.argument("notebook", type=click.Path(path_type=Path, exists=True, dir_okay=False))
-@output_option(OUTPUT_FILE, "The HTML file; by default, NOTEBOOK with .html.")
-@theme_option("The background.", "auto", "light", "dark")
+@output_option(OUTPUT_FILE, "The HTML file; by default, NOTEBOOK with the extension .html.")
+@theme_option("The colour theme.", "auto", "light", "dark")
 @language_option("Use the notebook's translation into this language.")
 @live_options
 def command(

@@ -28,9 +28,9 @@ from k8sedu.course.runs import player_of, run_of
 
 @click.command()
 @click.argument("file", type=InputFile(path_type=Path, exists=True, dir_okay=False))
-@output_option(OUTPUT_FILE, "The HTML file; by default, FILE with .html.")
-@language_option("Initial language of the captions; the page can switch it.")
-@theme_option("Initial colours; the page can switch them.", "auto", "light", "dark")
+@output_option(OUTPUT_FILE, "The HTML file; by default, FILE with the extension .html.")
+@language_option("Initial language of the captions; readers can change it on the page.")
+@theme_option("Initial colour theme; readers can change it on the page.", "auto", "light", "dark")
 @click.option(
     "--view",
     help=(

@@ -17,8 +17,8 @@ from k8sedu.kube.lab.practice.task import GROUPS, LEVELS, Group
 from k8sedu.language import Words, speaking
 
 MOST_SEEDS = 10_000
-BEGIN = Words("Begin with: k8sedu practice NAME", "开始：k8sedu practice 名称")
-TIME_IS_UP = Words("The time is up.", "时间到。")
+BEGIN = Words("To start, run: k8sedu practice NAME", "开始：k8sedu practice 名称")
+TIME_IS_UP = Words("Time is up.", "时间到。")
 LEFT = Words("Task {} of {}, {} left", "第 {} 题，共 {} 题，剩余 {}")
 
 
@@ -42,20 +42,20 @@ def _minutes(
 @click.option(
     "--seed",
     type=click.IntRange(0),
-    help="Draws names, numbers and causes; by default, a new one each time.",
+    help="Seed for the names, numbers and causes in a task; by default, a new seed each time.",
 )
 @click.option(
     "--exam",
     metavar="DURATION",
     callback=_minutes,
-    help="Draw tasks for an exam of this length, such as 60m.",
+    help="Pick tasks for an exam of this length, such as 60m.",
 )
 @click.option(
     "--curriculum",
     type=click.Choice(list(WEIGHTS)),
     default="cka",
     show_default=True,
-    help="The exam whose weights count.",
+    help="The certification whose topic weights are used to pick tasks.",
 )
 @language_option("Language of the tasks.", default="en")
 def command(
@@ -67,7 +67,7 @@ def command(
     with a task of your own.
     """
     if task is not None and exam is not None:
-        raise click.UsageError("an exam draws its own tasks; leave out TASK or --exam.")
+        raise click.UsageError("an exam picks its own tasks; pass either TASK or --exam, not both.")
     seed = round(time.time()) % MOST_SEEDS if seed is None else seed
     with speaking(language):
         if exam is not None:

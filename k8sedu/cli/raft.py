@@ -119,7 +119,7 @@ def wan(failed: tuple[int, ...], logs: str, seed: int, target: str | None, **opt
     "--l-max",
     "latency_max",
     type=float,
-    help="Maximum latency in the counted elections; messages take between --l and this.",
+    help="Maximum latency in the simulated elections; message delays range from --l to this value.",
 )
 @_run_options(trials=10_000)
 def split(
@@ -139,14 +139,14 @@ def split(
 def _split_text(measured: Any) -> str:
     model, counted = measured.model, measured.elections.mean_ms
     rows = (
-        ("votes split, by formula", f"{model.split_probability:.2%}"),
+        ("split votes, by formula", f"{model.split_probability:.2%}"),
         (
-            "votes split, counted",
+            "split votes, simulated",
             f"{measured.rate:.2%} (± {measured.standard_error:.2%}, {measured.trials} first terms)",
         ),
         ("terms until a leader, by formula", f"{model.terms_mean:.2f}"),
         ("crash to leader, by formula", f"{model.election_mean:.3f} timeout ranges"),
-        ("crash to leader, counted", "-" if counted is None else f"{counted:.3f} timeout ranges"),
+        ("crash to leader, simulated", "-" if counted is None else f"{counted:.3f} timeout ranges"),
     )
     return "\n".join(f"{label:<34}{value}" for label, value in rows)
 

@@ -103,7 +103,7 @@ def openb(
 ) -> None:
     """Pack Alibaba's GPU trace and measure how many GPUs can be allocated.
 
-    Pods arrive in random order until they have requested --load per cent of all GPUs, and they
+    Pods arrive in random order until they have requested --load percent of all GPUs, and they
     never terminate. `all` means the six policies of the published results. kube-least-allocated and
     kube-most-allocated score nodes by CPU and memory, as kube-scheduler does.
     """
@@ -209,7 +209,9 @@ def _packing_json(curves: list[Curve], means: dict[str, Mean], reading: Reading)
     help="The workload files; the same as WORKLOAD.",
 )
 @click.option(
-    "--managers", metavar="NAME,…", help="Cluster managers to compare; by default, the usual four."
+    "--managers",
+    metavar="NAME,…",
+    help="Cluster managers to compare; by default, swarm-spread, swarm-binpack, mesos and borg.",
 )
 @seed_option
 @click.option(
@@ -347,9 +349,7 @@ def _unplaceable(workload: Workload) -> list[str]:
 
     jobs = list(misfits(workload).values())
     if len(jobs) == len(workload.jobs):
-        raise WorkloadError(
-            f"{jobs[0]}; expected at least one job that can run, got {len(jobs)} that cannot"
-        )
+        raise WorkloadError(f"{jobs[0]}; no job in the workload can run")
     more = (
         [f"{len(jobs) - MISFITS_TOLD} more jobs cannot run either"]
         if len(jobs) > MISFITS_TOLD
@@ -399,4 +399,4 @@ def _expect_jobs(reading: Reading, what: str) -> None:
 
     if not reading.workload.jobs:
         why = f"{reading.bad[0]}; " if reading.bad else ""
-        raise WorkloadError(f"{why}no {what}, expected at least one")
+        raise WorkloadError(f"{why}no {what}")

@@ -1,7 +1,7 @@
 """`k8sedu slides NOTEBOOK`: convert a notebook to slides in one HTML file that needs no network;
 also to PDF and PowerPoint.
 
-For a finished deck, give its name instead of a file: `k8sedu slides raft`. If a slide overflows,
+For a built-in deck, give its name instead of a file: `k8sedu slides raft`. If a slide overflows,
 the command names it and exits with 1.
 """
 
@@ -28,21 +28,24 @@ PATH = click.Path(path_type=Path, dir_okay=False)
 
 @click.command()
 @click.argument("notebook", required=False, metavar="[NOTEBOOK|NAME]")
-@output_option(OUTPUT_FILE, "The HTML file; by default, NOTEBOOK with .html in the current folder.")
+@output_option(
+    OUTPUT_FILE,
+    "The HTML file; by default, NOTEBOOK with the extension .html, in the current folder.",
+)
 @click.option("--pdf", type=PATH, help="Also write a PDF with one page per slide.")
 @click.option(
     "--pptx",
     type=PATH,
     help="Also write a PowerPoint file: titles and notes as text, the rest as images.",
 )
-@theme_option("The background.", "light", "dark")
+@theme_option("The colour theme.", "light", "dark")
 @language_option("Use the notebook's translation into this language.")
 @click.option("--no-notes", is_flag=True, help="Omit the speaker notes, for a handout.")
 @unmeasured_option
-@click.option("--list", "listed", is_flag=True, help="List the finished decks.")
+@click.option("--list", "listed", is_flag=True, help="List the built-in decks.")
 @json_flag()
 def command(notebook: str | None, listed: bool, as_json: bool, **options: Any) -> None:
-    """Build slides from a notebook, or a finished deck by name.
+    """Build slides from a notebook, or a built-in deck by name.
 
     In the deck, the right arrow, space or a clicker steps through a film and then moves to the next
     slide. N moves there at once, S opens the speaker view, F toggles full screen, Esc shows all
@@ -59,7 +62,7 @@ def command(notebook: str | None, listed: bool, as_json: bool, **options: Any) -
         return
     if notebook is None:
         raise click.UsageError(
-            "expected a notebook or the name of a finished deck; --list shows all decks"
+            "expected a notebook or the name of a built-in deck; --list shows all decks"
         )
     summary = build(catalogue.found(notebook, options["language"]), notebook, **options)
     remarks = cast(list[str], summary["remarks"])

@@ -71,7 +71,7 @@ def executable() -> str:
     if path is None or not Path(path).exists():
         place = f"no Chromium at {path}" if path else "no Chromium or Chrome was found"
         remedy = "install one (apt-get install chromium), or set K8SEDU_CHROMIUM to its path"
-        raise BrowserError(f"{place}, which measures and prints slides: {remedy}")
+        raise BrowserError(f"{place}; it is needed to measure and print slides: {remedy}")
     return path
 
 
@@ -152,8 +152,8 @@ class Visit:
         """
         if self.outside:
             raise BrowserError(
-                f"{name}: the page requests {self.outside[0]} from the network, expected everything"
-                " inside the file"
+                f"{name}: the page requests {self.outside[0]} from the network, but it must be"
+                " self-contained"
             )
         if self.errors:
             raise BrowserError(f"{name}: a script in the page failed: {self.errors[0]}")

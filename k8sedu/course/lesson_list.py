@@ -78,7 +78,7 @@ LESSONS = (
         "raft.find_violation",
         minutes=45,
         asks=Words(
-            "Which of Raft's rules could you leave out without anybody noticing?",
+            "Which of Raft's rules could you leave out without anyone noticing?",
             "Raft 的规则里，有没有哪一条去掉了也没人发现？",
         ),
     ),
@@ -258,8 +258,8 @@ LESSONS = (
         "kube.scheduler.lab",
         minutes=35,
         asks=Words(
-            "The cluster is full, and an important Pod arrives. Which Pods have to leave?",
-            "集群已满，又来了一个重要的 Pod。哪些 Pod 要离开？",
+            "The cluster is full, and an important Pod arrives. Which Pods are evicted?",
+            "集群已满，又来了一个重要的 Pod。哪些 Pod 会被驱逐？",
         ),
     ),
     Lesson(
@@ -270,7 +270,8 @@ LESSONS = (
         "",
         minutes=40,
         asks=Words(
-            "Pods come and go, and the address stays. What keeps the list behind it?",
+            "Pods come and go, but the address stays the same. What keeps track of the Pods behind"
+            " it?",
             "Pod 来来去去，地址不变。地址后面的名单由谁维护？",
         ),
     ),
@@ -330,7 +331,8 @@ LESSONS = (
         "kube.lab",
         minutes=35,
         asks=Words(
-            "You replace four Pods with a new version, and it crashes. How many still answer?",
+            "You replace four Pods with a new version, and it crashes. How many still serve"
+            " requests?",
             "你把四个 Pod 换成新版本，而新版本会崩溃。还有几个能应答？",
         ),
     ),
@@ -366,7 +368,7 @@ LESSONS = (
         "kube.pod_lab",
         minutes=40,
         asks=Words(
-            "A node runs out of memory. Which Pod has to go first?",
+            "A node runs out of memory. Which Pod is evicted first?",
             "节点的内存用完了。哪个 Pod 先被驱逐？",
         ),
     ),
@@ -402,7 +404,7 @@ LESSONS = (
         "kube.lab",
         minutes=40,
         asks=Words(
-            "A machine dies when a job is half done. Which half is done again?",
+            "A machine dies when a job is half done. Which half runs again?",
             "作业做到一半，机器坏了。哪一半要重做？",
         ),
     ),

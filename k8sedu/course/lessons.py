@@ -159,7 +159,7 @@ class _Current:
 
 
 def say(english: str, chinese: str) -> str:
-    """Return a text in the lesson's language, such as a table heading.
+    """Return a string in the lesson's language, such as a table heading.
 
     >>> say("lost", "丢失")
     'lost'
@@ -228,8 +228,8 @@ def home() -> Path:
         return checkout
     if not (package / "notebooks").is_dir():
         raise LessonsError(
-            f"no lessons in {package / 'notebooks'}, expected those that come with the package:"
-            " install k8sedu again"
+            f"the lessons that come with the package are missing from {package / 'notebooks'};"
+            " reinstall k8sedu"
         )
     return package / "notebooks"
 

@@ -238,7 +238,7 @@ def found(name: str) -> Manager:
     """
     if name not in MANAGERS:
         raise UnknownManagerError(
-            f"got the manager {name!r}, expected one of {', '.join(MANAGERS)}"
+            f"unknown manager {name!r}, expected one of {', '.join(MANAGERS)}"
         )
     return MANAGERS[name]
 

@@ -98,9 +98,7 @@ def read(path: Path) -> Notebook:
     try:
         data = json.loads(path.read_text(encoding="utf-8"))
     except ValueError as error:
-        raise NotebookError(
-            f"{path}: not a notebook, expected JSON as Jupyter saves it ({error})"
-        ) from error
+        raise NotebookError(f"{path}: not a valid Jupyter notebook ({error})") from error
     return of_json(data, path)
 
 
@@ -111,9 +109,7 @@ def of_json(found: Any, path: Path) -> Notebook:
         or found.get("nbformat") != 4
         or not isinstance(found.get("cells"), list)
     ):
-        raise NotebookError(
-            f"{path}: not a notebook of format 4; open it in JupyterLab and save it"
-        )
+        raise NotebookError(f"{path}: not in notebook format 4; open it in JupyterLab and save it")
     return Notebook(path, tuple(_cell(number, cell) for number, cell in enumerate(found["cells"])))
 
 
@@ -129,7 +125,7 @@ def _cell(number: int, cell: Mapping[str, Any]) -> Cell:
 
 
 def joined(text: str | list[str]) -> str:
-    """Return a text as one string. The format also allows a list of lines.
+    """Return a text field as one string. The format also allows a list of lines.
 
     >>> joined(["a ", "b"])
     'a b'

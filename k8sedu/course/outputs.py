@@ -39,7 +39,7 @@ TERMINAL_COLOUR = re.compile("\x1b" + r"\[[0-9;]*m")
 
 
 class Shown(NamedTuple):
-    """One output as HTML: a film, a picture, a table, a text or other HTML. `alt` is the
+    """One output as HTML: a film, a picture, a table, plain text or other HTML. `alt` is the
     alternative text of a picture.
 
     An output can also be a step of a lesson: a question, a task or an answer. After an output of

@@ -33,8 +33,7 @@ from k8sedu.stage.source import live_script, page_script
 
 Paper: TypeAlias = Literal["auto", "light", "dark"]
 NOTEBOOK = Words(
-    "This page is the notebook {}, run from top to bottom. Open it with k8sedu lab to change"
-    " things.",
+    "This page is the notebook {}, run from top to bottom. Open it with k8sedu lab to experiment.",
     "本页是笔记本 {} 从头到尾运行的结果。想动手修改，请用 k8sedu lab 打开它。",
 )
 

@@ -133,7 +133,7 @@ class Prediction:
 
     @property
     def answer(self) -> Answer | None:
-        """The answer: a choice, a text, a number, or the choices in order; None if there is no
+        """The answer: a choice, a string, a number, or the choices in order; None if there is no
         answer yet.
         """
         return self._answer
@@ -143,7 +143,7 @@ class Prediction:
         """Store a new answer; None deletes it."""
         if answer is not None and not _is_answer(self.question, answer):
             raise PredictionError(
-                f"{answer!r} does not answer {self.question.text.en!r}, expected"
+                f"{answer!r} is not a valid answer to {self.question.text.en!r}, expected"
                 f" {_expected(self.question)}"
             )
         self._answer = answer
@@ -221,8 +221,8 @@ def display(*forms: Any, **how: Any) -> Any:
 
 
 def _plain(happened: object) -> Answer:
-    """Convert a result to the same form as an answer. A pair of texts becomes one text in the
-    current language.
+    """Convert a result to the same form as an answer. A pair of translations becomes one string in
+    the current language.
     """
     if isinstance(happened, Words):
         return happened.in_()
@@ -235,7 +235,7 @@ def _expected(question: Question) -> str:
     names = ", ".join(choice.en for choice in question.choices)
     return {
         "choice": f"one of {names}",
-        "order": f"all of {names}, in an order",
+        "order": f"all of {names}, in any order",
         "number": "a number",
         "words": "a text",
     }[question.kind]
@@ -261,10 +261,10 @@ def question_of(
     question: Text, choices: Sequence[Text] = (), *, kind: Kind | None = None, unit: str = ""
 ) -> Question:
     """Create a question from the arguments in a lesson. With choices, the answer is one of them;
-    otherwise it is a text.
+    otherwise it is free text.
 
     Raises:
-        PredictionError: fewer than two different choices, or choices for a number or a text.
+        PredictionError: fewer than two different choices, or choices for a number or free text.
     """
     options = tuple(_words(choice) for choice in choices)
     kind = kind or ("choice" if options else "words")
@@ -276,7 +276,7 @@ def question_of(
         )
     if options and not takes_choices:
         raise PredictionError(
-            f"the question {_words(question).en!r} asks for {kind}, expected no choices"
+            f"the question {_words(question).en!r} is of kind {kind!r}, so it cannot have choices"
         )
     return Question(_words(question), kind, options, unit)
 

@@ -69,8 +69,8 @@ class Prose(mistune.HTMLRenderer):
             return url
         if "://" in url or url.startswith("//"):
             raise NotebookError(
-                f"the picture {url} is on a server, expected a file in the notebook's folder,"
-                " because a deck must work offline"
+                f"the picture {url} is on a server; put it in the notebook's folder, because a"
+                " deck must work offline"
             )
         if url.startswith("attachment:"):
             kind, data = next(
@@ -149,8 +149,8 @@ def coloured(code: str, language: str = "python") -> str:
 
 
 def heading_of(markdown: str) -> tuple[int, str, str]:
-    """Split a text that begins with a heading into level, heading and rest. Without a heading, the
-    level is 0.
+    """Split Markdown that begins with a heading into level, heading and rest. Without a heading,
+    the level is 0.
 
     >>> heading_of("## Why a majority?")
     (2, 'Why a majority?', '')
@@ -178,8 +178,8 @@ def without_network(html: str) -> str:
     )
     if match:
         raise NotebookError(
-            f"a cell loads {match[1]} from the network, expected everything in the notebook,"
-            " because a deck must work offline"
+            f"a cell loads {match[1]} from the network; embed it in the notebook, because a deck"
+            " must work offline"
         )
     return html
 

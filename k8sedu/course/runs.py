@@ -82,7 +82,7 @@ _OTHERS = (
     (r'\s*\{[^\0]*"nbformat"', "a notebook; open it with “k8sedu lab”"),
     (
         r'\s*\{[^\0]*"(?:collection_id|machine_id)"',
-        "a list of events of Google's trace; “k8sedu schedule compare” reads it",
+        "a list of events from Google's cluster trace; “k8sedu schedule compare” reads it",
     ),
     (r"\s*<(?:svg|\?xml)", "a picture; open it in a browser"),
     (r'\s*\[\d+,\d+,"', "a saved run without its first line, which names the system"),
@@ -95,7 +95,7 @@ _OTHERS = (
         r"(?:.*\n)*?(?:apiVersion|kind):",
         "a manifest; “k8sedu kube schedule” and “k8sedu kube route” read it",
     ),
-    (r"(?:.*\n){0,5}?.*\bcpu_milli\b", "a table of a cluster's trace; “k8sedu schedule” reads it"),
+    (r"(?:.*\n){0,5}?.*\bcpu_milli\b", "a table from a cluster trace; “k8sedu schedule” reads it"),
 )
 """Files that users pass by mistake, recognized by their text."""
 _OF_ETCD = "a file of an etcd member; “k8sedu etcd inspect” reads its directory, or a snapshot"
@@ -144,7 +144,9 @@ def run_scenario(plan: Scenario, file: Path | None = None) -> Trace:
         known = ", ".join(
             name for name, system in SYSTEMS.items() if system.has_scenarios or system.manager
         )
-        raise PlayError(f"{plan.name}: {plan.system!r} has no scenarios, expected one of {known}")
+        raise PlayError(
+            f"{plan.name}: {plan.system!r} does not support scenarios; use one of {known}"
+        )
     return _managed(plan, None)
 
 
@@ -173,7 +175,7 @@ def system_of(name: str) -> System:
     return SYSTEMS[name]
 
 
-# -- what a file is --------------------------------------------------------------------------------
+# -- file type detection ---------------------------------------------------------------------------
 
 
 def _begins_as_trace(file: Path) -> bool:
@@ -237,11 +239,13 @@ def _managed(plan: Scenario, workload: Workload | None) -> Trace:
     for name, value in settings.items():
         if name not in {"seed", "duration_ms"}:
             more = f"; other settings are arguments of {manager.package}.simulate"
-            raise PlayError(f"{plan.name} sets {name!r}, expected seed or duration_ms{more}")
+            raise PlayError(
+                f"{plan.name} sets {name!r}, but only seed and duration_ms can be set here{more}"
+            )
         if type(value) is not int or (name == "duration_ms" and value < 1):
             raise PlayError(
                 f"{plan.name}: {name} is {value!r}, expected a whole"
-                f" number{' from 1 on' if name == 'duration_ms' else ''}"
+                f" number{' of at least 1' if name == 'duration_ms' else ''}"
             )
     return manager.simulate(
         workload,

@@ -73,8 +73,8 @@ PATHS = (
                 Words("a cluster at work", "工作中的集群"),
                 AT_WORK,
             ),
-            Stage(Words("what it stands on", "它的基础"), (1, 2, 3, 34, 4, 5, 6, 7, 8, 9)),
-            Stage(Words("what was there before", "它的前身"), (10, 11, 12, 13, 14, 21)),
+            Stage(Words("what it is built on", "它的基础"), (1, 2, 3, 34, 4, 5, 6, 7, 8, 9)),
+            Stage(Words("what came before", "它的前身"), (10, 11, 12, 13, 14, 21)),
         ),
     ),
     Path(

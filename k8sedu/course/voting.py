@@ -62,11 +62,11 @@ class Poll(NamedTuple):
             VotingError: there is no question, or there are too few, too many or duplicate choices.
         """
         if not self.question.strip():
-            raise VotingError("the question is empty, expected a sentence")
+            raise VotingError("the question is empty")
         if not 2 <= len(set(self.choices)) == len(self.choices) <= MOST_CHOICES:
             raise VotingError(
-                f"got {len(self.choices)} choices ({len(set(self.choices))} different), expected 2"
-                f" to {MOST_CHOICES} different ones"
+                f"got {len(self.choices)} choices ({len(set(self.choices))} distinct), expected 2"
+                f" to {MOST_CHOICES} distinct choices"
             )
         return self
 

@@ -145,7 +145,7 @@ def _named(name: str, line: str) -> str:
 
 
 def _unreadable(line: str, expected: str) -> CommandError:
-    return CommandError(f"got the command {line!r}, expected {expected}")
+    return CommandError(f"invalid command {line!r}, expected {expected}")
 
 
 def is_address(text: str) -> bool:

@@ -192,7 +192,7 @@ class Laboratory(Explorer):
             Choice("to", Words("to", "到"), _options(goals), self.picks["to"]),
             Choice(
                 "publish",
-                Words("publish at host port", "发布到宿主机端口"),
+                Words("publish on host port", "发布到宿主机端口"),
                 _published_options(ports),
                 self.picks["publish"],
             ),

@@ -57,7 +57,7 @@ class Published(NamedTuple):
         match = _SPOKEN.fullmatch(text)
         if match is None:
             raise PortError(
-                f"-p {text!r} is not valid, expected for example '8080:80', '80' or"
+                f"invalid port mapping -p {text!r}, expected a form such as '8080:80', '80' or"
                 " '127.0.0.1:53:53/udp'"
             )
         host, container = int(match["host"] or 0), int(match["container"])

@@ -31,12 +31,12 @@ def read_saved(data: bytes, *, name: str = "snapshot.db") -> tuple[Bolt, str]:
     if rest == HASH_BYTES:
         met, expected = sha256(pages).hexdigest(), data[-HASH_BYTES:].hex()
         changed = (
-            f"{name} has the SHA-256 {met[:16]}…, expected {expected[:16]}…: it was modified or"
+            f"{name} has SHA-256 {met[:16]}…, expected {expected[:16]}…: it was modified or"
             " damaged after it was saved"
         )
         return bolt, "" if met == expected else changed
     missing = (
-        f"{name} has {len(data)} bytes, expected whole pages of {bolt.page_bytes} and optionally a"
-        " SHA-256: it is truncated"
+        f"{name} is truncated: it has {len(data)} bytes, expected whole pages of {bolt.page_bytes}"
+        " bytes and an optional SHA-256"
     )
     return bolt, missing if rest or len(data) < bolt.meta.high_water * bolt.page_bytes else ""

@@ -121,7 +121,7 @@ class Bolt:
         self.metas = tuple(self._metas())
         if not self.metas:
             raise BoltError(
-                f"{name}: found no valid meta page in {len(data)} bytes, expected a bbolt database."
+                f"{name}: not a bbolt database: no valid meta page in {len(data)} bytes."
             )
         self.meta = max(self.metas, key=lambda meta: meta.transaction)
         self.page_bytes = self.meta.page_bytes
@@ -161,14 +161,13 @@ class Bolt:
         offset = number * self.page_bytes
         if not 0 <= number < self.meta.high_water or offset + self.page_bytes > len(self.data):
             raise BoltError(
-                f"{self.name}: got page {number}, expected one of the {self._pages()} pages of the"
-                " file."
+                f"{self.name}: page {number} is out of range: the file has {self._pages()} pages."
             )
         stored, flags, count, overflow = HEADER.unpack_from(self.data, offset)
         if stored != number or flags not in KINDS or overflow > self.meta.high_water:
             raise BoltError(
-                f"{self.name}, page {number}, offset {offset}: got page {stored} with flags"
-                f" {flags:#x}, expected an undamaged page."
+                f"{self.name}, page {number}, offset {offset}: the page is corrupt: its header"
+                f" says page {stored}, flags {flags:#x}."
             )
         return PageHead(number, KINDS[flags], count, overflow)
 
@@ -192,8 +191,7 @@ class Bolt:
             number = waiting.pop()
             if number in seen:
                 raise BoltError(
-                    f"{self.name}, page {number}: found this page twice in one tree, expected it"
-                    " once."
+                    f"{self.name}, page {number}: the page appears twice in the same tree."
                 )
             seen.add(number)
             head = self.head(number)
@@ -235,8 +233,8 @@ class Bolt:
             room -= LEAF_ELEMENT.size + key_bytes + value_bytes
             if end > len(data) or room < 0:
                 raise BoltError(
-                    f"{self.name}, page {number}, offset {offset}: got an element up to {end},"
-                    f" expected at most {len(data)}."
+                    f"{self.name}, page {number}, offset {offset}: an element does not fit into"
+                    f" the page (it ends at byte {end} of {len(data)})."
                 )
             yield Element(
                 data[start : start + key_bytes],
@@ -274,16 +272,16 @@ class Bolt:
         inline = element.value[BUCKET.size :]
         if len(inline) < HEADER.size:
             raise BoltError(
-                f"{self.name}, page {element.page}: got an inline bucket of {len(inline)} bytes,"
-                " expected more."
+                f"{self.name}, page {element.page}: the inline bucket is too short ({len(inline)}"
+                " bytes)."
             )
         yield from self._elements(inline, HEADER.unpack_from(inline)[2], element.page)
 
     def _root_of(self, bucket: Element) -> int:
         if len(bucket.value) < BUCKET.size:
             raise BoltError(
-                f"{self.name}, page {bucket.page}: got a bucket of {len(bucket.value)} bytes,"
-                " expected more."
+                f"{self.name}, page {bucket.page}: the bucket is too short ({len(bucket.value)}"
+                " bytes)."
             )
         root: int = BUCKET.unpack_from(bucket.value)[0]
         return root

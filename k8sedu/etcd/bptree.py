@@ -88,7 +88,7 @@ class BPlusTree(Generic[Record]):
         if page_records < 1 or branch_keys < 2:
             raise PageSizeError(
                 f"pages hold {page_records} records and {branch_keys} keys, expected at least 1"
-                " and 2."
+                " record and 2 keys."
             )
         self.page_records, self.branch_keys = page_records, branch_keys
         self.events: list[TreeEvent] | None = [] if traced else None
@@ -190,7 +190,7 @@ class BPlusTree(Generic[Record]):
         keys = page.keys
         if keys and keys[-1] >= revision:
             raise RevisionOrderError(
-                f"got revision {revision} after {keys[-1]}, expected a larger one."
+                f"got revision {revision} after {keys[-1]}, but revisions must increase."
             )
         if len(keys) + len(page.holes) < self.page_records:
             keys.append(revision)

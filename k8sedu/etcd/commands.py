@@ -75,7 +75,7 @@ class CommandError(K8sEduError, ValueError):
 
 
 def commands_in(lines: str | Iterable[str]) -> Iterator[str]:
-    """Yield the commands in a text or in its lines, without comments and empty lines."""
+    """Yield the commands in a string or a sequence of lines, without comments and empty lines."""
     for line in lines.splitlines() if isinstance(lines, str) else lines:
         command = line.partition("#")[0].strip()
         if command:
@@ -91,7 +91,7 @@ def parse(line: str) -> Any:
     >>> parse("put a")
     Traceback (most recent call last):
         ...
-    k8sedu.etcd.commands.CommandError: got the command 'put a', expected 'put KEY VALUE [lease ID]'.
+    k8sedu.etcd.commands.CommandError: invalid command 'put a', expected 'put KEY VALUE [lease ID]'.
 
     Raises:
         CommandError: the line does not match any of `FORMS`.
@@ -99,15 +99,13 @@ def parse(line: str) -> Any:
     words = _WORD.findall(line)
     verb = words.pop(0) if words else ""
     if verb not in FORMS:
-        raise CommandError(
-            f"got the command {line!r}, expected one that begins with {', '.join(FORMS)}."
-        )
+        raise CommandError(f"unknown command {line!r}, expected one of {', '.join(FORMS)}.")
     try:
         request = _READERS[verb](words)
     except (LookupError, ValueError):
         words = ["too", "much"]
     if words:
-        raise CommandError(f"got the command {line!r}, expected {FORMS[verb]!r}.")
+        raise CommandError(f"invalid command {line!r}, expected {FORMS[verb]!r}.")
     return request
 
 

@@ -72,8 +72,8 @@ def load(folder: Path | str, *, release: str = "") -> Member:
             ]
             saved = f"; {files[0]} may be a snapshot, which you can pass directly" if files else ""
             raise MemberError(
-                f"{root}: found no folder {needed.relative_to(root)}, expected the directory of an"
-                f" etcd member{saved}."
+                f"{root}: not the data directory of an etcd member: the folder"
+                f" {needed.relative_to(root)} is missing{saved}."
             )
     database = inner / "snap" / "db"
     snapshots = {
@@ -88,8 +88,7 @@ def load(folder: Path | str, *, release: str = "") -> Member:
         )
     if identify(NoDatabase(), log.metadata, {}).member_id not in MODEL_MEMBERS:
         raise MemberError(
-            f"{root}: found no file {database.relative_to(root)}, expected the database of an etcd"
-            " member."
+            f"{root}: the member's database, {database.relative_to(root)}, is missing."
         )
     return assemble_served(name, log, snapshots, release=release)
 
@@ -99,24 +98,24 @@ def _load_file(path: Path, release: str) -> Member:
     for ending, description in PARTS.items():
         if path.name.endswith(ending):
             raise MemberError(
-                f"{path} is {description}, expected the member's whole directory, or a snapshot saved by"
-                " etcdctl."
+                f"{path} is {description}; pass the member's whole directory, or a snapshot saved"
+                " by etcdctl."
             )
     data = path.read_bytes()
     if data.startswith(GZIP):
         try:
             data = gzip.decompress(data)
         except (OSError, EOFError, zlib.error) as error:
-            raise MemberError(f"{path}: {error}, expected a complete gzip file.") from None
+            raise MemberError(f"{path}: not a complete gzip file ({error}).") from None
     if data[TAR_AT : TAR_AT + len(TAR)] == TAR:
         raise MemberError(
-            f"{path} is a tar archive, expected its contents: a member's directory, or a snapshot."
+            f"{path} is a tar archive; extract it, and pass the member's directory or the snapshot."
         )
     try:
         bolt, fault = read_saved(data, name=str(path))
     except BoltError as error:
         raise MemberError(
-            f"{str(error).removesuffix('.')}, as written by “etcdctl snapshot save”."
+            f"{str(error).removesuffix('.')}; pass a file written by “etcdctl snapshot save”."
         ) from None
     try:
         return assemble_saved(path.name, bolt, fault=fault, release=release)

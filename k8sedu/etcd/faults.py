@@ -134,11 +134,11 @@ def check_line(fault: Fault, *, clients: tuple[str, ...]) -> None:
     verb, _, rest = line.partition(" ")
     if is_client and verb in OF_CLIENTS:
         if verb in ("keep", "leave") and not rest.isdecimal():
-            raise commands.CommandError(f"got the command {line!r}, expected '{verb} ID'.")
+            raise commands.CommandError(f"invalid command {line!r}, expected '{verb} ID'.")
         return
     commands.parse(line)
     if not is_client and verb in ("get", "watch", "time_to_live"):
         raise commands.CommandError(
-            f"got the command {line!r} without a client to receive the answer, expected a command"
-            " that writes."
+            f"the command {line!r} needs a client to receive the response; only writes can be sent"
+            " without one."
         )

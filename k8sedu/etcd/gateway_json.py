@@ -106,7 +106,7 @@ def read_request(path: str, data: Any) -> Any:
     """
     name = route(path)
     if name is None or name == "watch":
-        raise BadRequestError(f"got the path {path!r}, expected a path of etcd's gateway")
+        raise BadRequestError(f"{path!r} is not an endpoint of etcd's gateway")
     return _read(ROUTES[name], _object(data))
 
 
@@ -126,8 +126,7 @@ def read_watch(data: Any) -> Any:
         if name in fields:
             return _read(kind, _object(fields[name]))
     raise BadRequestError(
-        "got a watch request without create_request, cancel_request or progress_request, expected"
-        " one of them"
+        "a watch request needs one of create_request, cancel_request or progress_request"
     )
 
 
@@ -247,8 +246,7 @@ def _operation(item: Any) -> Any:
         if kind is not None:
             return _read(kind, _object(data))
     raise BadRequestError(
-        "got an operation without request_put, request_range, request_delete_range or request_txn,"
-        " expected one"
+        "an operation needs one of request_put, request_range, request_delete_range or request_txn"
     )
 
 
@@ -291,9 +289,7 @@ def _bytes(item: Any) -> bytes:
     try:
         return b64decode(item, validate=True)
     except (binascii.Error, ValueError) as error:
-        raise BadRequestError(
-            f"illegal base64 data in {item[:40]!r}, expected a base64 string"
-        ) from error
+        raise BadRequestError(f"illegal base64 data in {item[:40]!r}") from error
 
 
 _READERS: dict[type, Callable[[Any], Any]] = {int: _integer, bool: _boolean, bytes: _bytes}

@@ -204,7 +204,7 @@ class Group:
         """
         self._named(name)
         if name in self.running:
-            raise MemberNameError(f"{name} is already running, expected a stopped member.")
+            raise MemberNameError(f"{name} is already running.")
         self._boot(name)
         self.settle()
 
@@ -217,7 +217,7 @@ class Group:
         self._named(name)
         replica = self.running.pop(name, None)
         if replica is None:
-            raise MemberNameError(f"{name} is already stopped, expected a running member.")
+            raise MemberNameError(f"{name} is already stopped.")
         if why:
             self.problems[name] = why
         replica.end()
@@ -237,7 +237,7 @@ class Group:
     def _named(self, name: str) -> None:
         if name not in self.disks:
             raise MemberNameError(
-                f"got the member {name!r}, expected one of {', '.join(self.disks)}."
+                f"unknown member {name!r}, expected one of {', '.join(self.disks)}."
             )
 
     def _boot(self, name: str) -> None:

@@ -118,8 +118,7 @@ def one_byte_each(text: str) -> bytes:
         return text.encode("latin-1")
     except UnicodeEncodeError as error:
         raise FormError(
-            f"got the character {text[error.start]!r} in {text[:40]!r}, expected one of the 256 of"
-            " Latin-1."
+            f"the character {text[error.start]!r} in {text[:40]!r} is not in Latin-1."
         ) from None
 
 
@@ -143,7 +142,7 @@ def from_json(
     for name, item in data.items():
         if name not in fields:
             raise FormError(
-                f"got the field {name!r} in a {kind.__name__}, expected one of {', '.join(fields)}."
+                f"unknown field {name!r} in a {kind.__name__}, expected one of {', '.join(fields)}."
             )
         values[name] = _read(name, item, fields[name], to_bytes)
     return kind(**values)
@@ -174,7 +173,7 @@ def _read_op(item: Any, to_bytes: Callable[[str], bytes]) -> Any:
     )
     if name not in REQUEST_OPS or not isinstance(data, dict):
         raise FormError(
-            f"got the operation {item!r}, expected an object with one of {', '.join(REQUEST_OPS)}."
+            f"invalid operation {item!r}, expected an object with one of {', '.join(REQUEST_OPS)}."
         )
     return from_json(REQUEST_OPS[name], data, to_bytes=to_bytes)
 

@@ -98,7 +98,8 @@ class KeyIndex:
         """
         if revision <= self.modified:
             raise KeyIndexError(
-                f"{self.key!r} is put at {revision}, expected a revision after {self.modified}."
+                f"cannot put {self.key!r} at revision {revision}: it was last modified at"
+                f" {self.modified}."
             )
         if self.newest is None:
             self.created, self.version = revision, 0
@@ -117,7 +118,9 @@ class KeyIndex:
             KeyIndexError: the key is already deleted.
         """
         if self.newest is None:
-            raise KeyIndexError(f"{self.key!r} is deleted at {revision}, expected an existing key.")
+            raise KeyIndexError(
+                f"cannot delete {self.key!r} at revision {revision}: the key does not exist."
+            )
         self.put(revision)
         self.ended = self.ended or []
         self.ended.append(self._present())

@@ -92,8 +92,8 @@ class LiveGroup:
     ) -> None:
         if members not in SIZES:
             raise GroupSizeError(
-                f"got {members} members, expected {', '.join(map(str, SIZES))}: an even number does"
-                " not tolerate more failures."
+                f"got {members} members, expected {', '.join(map(str, SIZES))}: an even number"
+                " adds no fault tolerance."
             )
         names = tuple(f"n{number}" for number in range(1, members + 1))
         self.journal, self.tick_ms, self.timeout_ms = journal, tick_ms, timeout_ms
@@ -366,7 +366,7 @@ def _disks(folder: Path | None, names: tuple[str, ...], cluster_id: int) -> dict
     if (single and len(names) > 1) or (several and len(names) == 1):
         stored, wanted = ("several members", "one") if several else ("one member", "several")
         raise MemberError(
-            f"{folder}: the folder contains the data of {stored}, expected {wanted}: use the same"
+            f"{folder}: the folder contains the data of {stored}, not {wanted}; use the same"
             " --members as when you first started the cluster."
         )
     places = {name: folder / name if len(names) > 1 else folder for name in names}

@@ -228,10 +228,7 @@ def read_state(
         try:
             server.restore(json.loads(snapshots[newest].data), now_ms=0)
         except (ValueError, LookupError, TypeError, AttributeError):
-            raise MemberError(
-                f"{newest}: found no state of the model, expected a snapshot written by “k8sedu"
-                " etcd serve”."
-            ) from None
+            raise MemberError(f"{newest}: not a snapshot written by “k8sedu etcd serve”.") from None
     return server
 
 

@@ -107,8 +107,8 @@ class MemberFolder:
             raise MemberError(f"{self.wal_folder}: {error}") from error
         if storage.entries and storage.entries[0].index != storage.snapshot.index + 1:
             raise MemberError(
-                f"{self.wal_folder}: the log continues with {storage.entries[0].index}, expected"
-                f" {storage.snapshot.index + 1}."
+                f"{self.wal_folder}: the log continues with entry {storage.entries[0].index},"
+                f" expected entry {storage.snapshot.index + 1}."
             )
         storage.hard_state = state_from_log(contents.hard_state)
         return storage
@@ -148,8 +148,8 @@ class MemberFolder:
             )
             expected = f"that of member {self.owner.NodeID} of cluster {self.owner.ClusterID:x}"
             raise MemberError(
-                f"{self.folder}: the folder contains the data of {met}, expected {expected}: use"
-                " the same --members as when you first started the cluster."
+                f"{self.folder}: the folder contains the data of {met}, not {expected}; use the"
+                " same --members as when you first started the cluster."
             )
 
     # -- writing -----------------------------------------------------------------------------------

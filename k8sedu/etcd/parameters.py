@@ -77,7 +77,7 @@ class Clients(NamedTuple):
                 " <= max."
             )
         if min(self.timeout_ms, self.ping_ms) <= 0 or self.ttl_s < 1:
-            raise ClientsError("timeout_ms and ping_ms must be above 0, and ttl_s at least 1.")
+            raise ClientsError("timeout_ms and ping_ms must be positive, and ttl_s at least 1.")
         ratios = (self.reads_ratio, self.deletes_ratio, self.txns_ratio)
         if min(ratios) < 0 or sum(ratios) > 1 or not self.keys:
             raise ClientsError(
@@ -141,7 +141,7 @@ class Parameters(NamedTuple):
         expect(self.spares >= 0, f"spares is {self.spares}", "0 or more")
         expect(self.quota_bytes >= 0, f"quota_bytes is {self.quota_bytes}", "0 or more")
         expect(
-            self.duration_us > 0, f"duration_ms is {self.duration_us / 1000:g}", "a time above 0"
+            self.duration_us > 0, f"duration_ms is {self.duration_us / 1000:g}", "a positive number"
         )
         expect(self.tick_us >= 1, f"tick_us is {self.tick_us}", "at least 1")
         expect(
@@ -184,7 +184,7 @@ class Parameters(NamedTuple):
             )
         elif fault.kind not in FAULTS.kinds:
             raise FaultError(
-                f"{fault.format()!r} is not a fault of a cluster, expected one of"
+                f"{fault.format()!r} is not a cluster fault, expected one of"
                 f" {', '.join(FAULTS.kinds)}"
             )
 

@@ -140,7 +140,7 @@ def fields(data: bytes) -> Iterator[tuple[int, int, Any, int]]:
         tag, offset = read_varint(data, offset)
         number, wire = tag >> 3, tag & 7
         if not number:
-            raise ProtobufError(f"got the field number 0 at offset {offset}, expected 1 or more.")
+            raise ProtobufError(f"got field number 0 at offset {offset}, expected 1 or more.")
         item: int | bytes
         if wire == VARINT:
             item, offset = read_varint(data, offset)
@@ -153,12 +153,10 @@ def fields(data: bytes) -> Iterator[tuple[int, int, Any, int]]:
             item, offset = data[offset : offset + size], offset + size
             if offset > len(data):
                 raise ProtobufError(
-                    f"got {len(data)} bytes, expected {offset}: field {number} is truncated."
+                    f"field {number} is truncated: got {len(data)} bytes, expected {offset}."
                 )
         else:
-            raise ProtobufError(
-                f"got the wire type {wire} at offset {offset}, expected 0, 1, 2 or 5."
-            )
+            raise ProtobufError(f"got wire type {wire} at offset {offset}, expected 0, 1, 2 or 5.")
         yield number, wire, item, offset
 
 
@@ -171,25 +169,20 @@ def read_varint(data: bytes, offset: int) -> tuple[int, int]:
     number = 0
     for place in range(10):
         if offset >= len(data):
-            raise ProtobufError(
-                f"got the end of the bytes at offset {offset}, expected the rest of a number."
-            )
+            raise ProtobufError(f"the data ends in the middle of a varint, at offset {offset}.")
         byte = data[offset]
         offset += 1
         number |= (byte & 0x7F) << 7 * place
         if byte < 0x80:
             return number % UINT64, offset
-    raise ProtobufError(
-        f"got a number of more than 10 bytes before offset {offset}, expected at most 10."
-    )
+    raise ProtobufError(f"the varint before offset {offset} is longer than 10 bytes.")
 
 
 def _decode_field(field: Field, wire: int, item: Any, offset: int) -> Any:
     kind = field.kind
     if wire != (BYTES if isinstance(kind, Message) or kind in ("bytes", "text") else VARINT):
         raise ProtobufError(
-            f"got the wire type {wire} before offset {offset}, which is not valid for the field"
-            f" {field.name!r}."
+            f"wire type {wire} before offset {offset} is not valid for the field {field.name!r}."
         )
     if isinstance(kind, Message):
         return decode(kind, item)

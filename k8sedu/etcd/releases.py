@@ -48,7 +48,7 @@ class Release(NamedTuple):
         """
         match = re.fullmatch(r"(\d{1,6})\.(\d{1,6})(?:\.(\d{1,6}))?", text)
         if match is None:
-            raise ReleaseError(f"got the release {text!r}, expected one like '3.5.16'.")
+            raise ReleaseError(f"invalid release {text!r}, expected a version such as '3.5.16'.")
         return cls(int(match[1]), int(match[2]), int(match[3] or 0))
 
     def __str__(self) -> str:
@@ -61,7 +61,7 @@ class Release(NamedTuple):
 
     @property
     def adds_with_a_member_down(self) -> bool:
-        """Whether a member can join while another one is down, if the majority stays safe."""
+        """Whether a member can join while another is down, if the majority stays safe."""
         return self[:2] == (3, 5) and self.patch >= 30  # the release that fixed this
 
     @property

@@ -158,7 +158,8 @@ class Remote:
                     return
                 if response.get("canceled"):
                     raise self._error(
-                        str(response.get("cancel_reason", "it ends the watch")), "watch"
+                        str(response.get("cancel_reason", "the server cancelled the watch")),
+                        "watch",
                     )
                 self._take(response)
 
@@ -231,9 +232,7 @@ class Remote:
             if "etcdserver" in met
             else f"no etcd at {self.url}"
         )
-        return RemoteError(
-            f"{problem} ({' '.join(met.split())[:200]}), expected one that answers /v3/{path}{hint}."
-        )
+        return RemoteError(f"{problem} (/v3/{path}: {' '.join(met.split())[:200]}){hint}.")
 
 
 def _refusal(error: urllib.error.HTTPError) -> str:

@@ -241,7 +241,7 @@ class Replica:
         if ready.committed:
             self._committed += [(entry, now_ms) for entry in ready.committed]
             if self.proposed or self._etcd.hub.watchers:
-                self.etcd  # noqa: B018 (applies them: somebody waits for answers or changes)
+                self.etcd  # noqa: B018 (applies them: a client waits for responses or events)
         for read in ready.reads:
             self.confirmed += [(read.index, ticket) for ticket in self.asked.pop(read.context, ())]
         if self.confirmed:

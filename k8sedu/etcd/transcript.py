@@ -86,9 +86,7 @@ def replay(lines: Iterable[str], *, name: str = "transcript") -> Iterator[Step]:
 def _release(line: str, where: str) -> str:
     header = _object(line, where)
     if header.get("format") != FORMAT:
-        raise TranscriptError(
-            f"{where}: got the format {header.get('format')!r}, expected {FORMAT!r}."
-        )
+        raise TranscriptError(f"{where}: got format {header.get('format')!r}, expected {FORMAT!r}.")
     try:
         return str(Release.parse(str(header.get("etcd"))))
     except ReleaseError as error:
@@ -110,13 +108,11 @@ def _step(server: Server, number: int, line: str, where: str) -> Step:
     op, request = data.get("op"), data.get("request", {})
     if op not in REQUESTS or not isinstance(request, dict):
         raise TranscriptError(
-            f"{where}: got the operation {op!r}, expected one of {', '.join(REQUESTS)} with an"
-            " object as request."
+            f"{where}: invalid operation {op!r}, expected one of {', '.join(REQUESTS)} with a"
+            " request object."
         )
     if not isinstance(data.get("response", data.get("error")), dict):
-        raise TranscriptError(
-            f"{where}: found no response, expected an object 'response' or 'error'."
-        )
+        raise TranscriptError(f"{where}: the line needs a 'response' or an 'error' object.")
     try:
         value = from_json(REQUESTS[op], request)
     except FormError as error:

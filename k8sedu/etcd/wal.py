@@ -235,9 +235,7 @@ class _Reader:
     def read_segment(self, name: str, data: bytes, *, is_last: bool) -> Torn | None:
         """Read one segment; if it is torn, return the position."""
         if not data and not is_last:
-            raise WalError(
-                f"{name}, offset 0: found an empty segment, expected only the last one to be empty."
-            )
+            raise WalError(f"{name}, offset 0: the segment is empty, but it is not the last one.")
         offset = 0
         while offset < len(data):
             frame = _frame_at(name, data, offset, is_last=is_last)
@@ -257,8 +255,7 @@ class _Reader:
                 if is_last and _has_empty_sector(data, offset + HEADER_BYTES, end):
                     return Torn(name, offset)
                 raise WalError(
-                    f"{name}, offset {offset}: found a record with a wrong checksum, expected an"
-                    " undamaged one."
+                    f"{name}, offset {offset}: the record is corrupt: its checksum does not match."
                 )
             record = Record(
                 name, offset, KINDS.get(form.type, ""), form.crc, form.data, end - offset, padding
@@ -281,8 +278,8 @@ class _Reader:
             not self.records and form.type != CRC
         ):
             raise WalError(
-                f"{place}: found a record of kind {record.kind!r}, expected a log that starts with"
-                " crc and metadata."
+                f"{place}: found a record of kind {record.kind!r}, but a log must start with crc"
+                " and metadata."
             )
         if form.type == CRC:
             if form.data or (self.records and form.crc != self.crc):
@@ -305,7 +302,7 @@ class _Reader:
     def _metadata(self, data: bytes, place: str) -> None:
         if self.metadata is not None and data != self.metadata:
             raise WalError(
-                f"{place}: found the metadata of another member, expected the same in all segments."
+                f"{place}: the metadata belongs to a different member than in earlier segments."
             )
         self.metadata = data
 
@@ -345,7 +342,7 @@ class _Reader:
         state = _exact(HARD_STATE, data, place)
         if state.term < max(self.state.term, self.highest_term) or state.commit < self.state.commit:
             raise WalError(
-                f"{place}: found term {state.term} and commit {state.commit}, expected neither to"
+                f"{place}: found term {state.term} and commit {state.commit}, but neither may"
                 " decrease."
             )
         self.state = state
@@ -385,10 +382,7 @@ def _exact(message: Message, data: bytes, place: str) -> Any:
     """
     value = decode(message, data)
     if encode(message, value) != data:
-        raise WalError(
-            f"{place}: found a record whose data does not match its type, expected data of that"
-            " type."
-        )
+        raise WalError(f"{place}: the record's data does not match its type.")
     return value
 
 
@@ -423,8 +417,8 @@ def _frame_at(
         return Torn(name, offset)
     left = len(data) - offset
     raise WalError(
-        f"{name}, offset {offset}: found a frame of {size} bytes, expected a complete record in the"
-        f" remaining {left} bytes."
+        f"{name}, offset {offset}: found a frame of {size} bytes, but the remaining {left} bytes"
+        " do not hold a complete record."
     )
 
 

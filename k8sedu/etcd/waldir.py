@@ -46,13 +46,13 @@ def segments(folder: Path) -> list[Segment]:
     ]
     if not files:
         raise WalError(
-            f"{folder}: found no segments of a log, expected files such as"
-            " 0000000000000000-0000000000000000.wal."
+            f"{folder}: found no log segments (files such as"
+            " 0000000000000000-0000000000000000.wal)."
         )
     for number, segment in enumerate(files, start=files[0].sequence):
         if segment.sequence != number:
             raise WalError(
-                f"{folder}: found segment {segment.path.name}, expected one that starts with"
+                f"{folder}: found segment {segment.path.name}, expected a name that starts with"
                 f" {number:016x}."
             )
     return files
@@ -112,7 +112,7 @@ class WalFolder:
         """
         folder.mkdir(parents=True, exist_ok=True)
         if any(folder.glob("*.wal")):
-            raise WalError(f"{folder}: found a log, expected an empty folder.")
+            raise WalError(f"{folder}: the folder already contains a log.")
         encoder = Encoder()
         file = _begin(folder, sequence=0, first_index=0, data=encoder.start(metadata))
         return cls(folder, encoder, file, sequence=0, last_index=0, segment_bytes=segment_bytes)

@@ -134,7 +134,7 @@ def check_demands(capacity: Vector, demands: Mapping[str, Vector]) -> None:
         )
         if unknown is not None:
             raise FairnessError(
-                f"user {user!r} requests {unknown!r}, which the cluster does not have, expected"
+                f"user {user!r} requests unknown resource {unknown!r}; the cluster has"
                 f" {', '.join(capacity)}"
             )
         if min(demand.values(), default=0) < 0 or not any(demand.values()):

@@ -166,7 +166,7 @@ class Master:
         needed = Resources()
         for name, request in tasks.items():
             if name in self.running:
-                raise MesosError(f"task {name!r} is already running, expected a new name")
+                raise MesosError(f"task {name!r} is already running; choose a different name")
             needed = needed.plus(request)
         lacking = needed.lacking(offer.resources)
         if lacking:

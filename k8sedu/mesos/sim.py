@@ -106,14 +106,14 @@ def simulate(
 
 def _check(workload: Workload, faults: tuple[Fault, ...], duration_ms: int) -> None:
     if duration_ms <= 0:
-        raise MesosRunError(f"duration_ms is {duration_ms}, expected a time above 0")
+        raise MesosRunError(f"duration_ms is {duration_ms}, expected a positive number")
     known = {MASTER, *(machine.name for machine in workload.machines)}
     for fault in faults:
         node = fault.arguments.get("node")
         if fault.kind not in {"crash", "restart"} or node not in known:
             raise MesosRunError(
-                f"got the fault {fault.format()!r}, expected 'crash' or 'restart' of an agent or of"
-                " 'master'"
+                f"invalid fault {fault.format()!r}, expected 'crash' or 'restart' of an agent"
+                " or of 'master'"
             )
 
 

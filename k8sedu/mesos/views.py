@@ -219,7 +219,7 @@ MASTER = {
         "**A new master is elected.** Agents and frameworks report their state to it.",
         "**选出新的主控。** 代理和框架向它报告当前状态。",
     ),
-    "end": Words("**The end of the run.**", "**运行结束。**"),
+    "end": Words("**The run ends.**", "**运行结束。**"),
 }
 
 
@@ -459,9 +459,7 @@ def _why(
         (steps[-2].shares if len(steps) > 1 else dict.fromkeys(demands, Fraction(0))),
     )
     others = ", ".join(f"{user} {_fraction(share)}" for user, share in before.items())
-    end_en, end_zh = (
-        (" Now no more tasks fit.", "之后再也放不下任何任务。") if is_last else ("", "")
-    )
+    end_en, end_zh = (" No more tasks fit.", "之后再也放不下任何任务。") if is_last else ("", "")
     return Words(
         f"**{step.user} gets a task:** the shares were {others}, and among the users whose task"
         f" fits, it had the smallest.{end_en}",

@@ -281,7 +281,7 @@ class Adversary:
     # -- messages ----------------------------------------------------------------------------------
 
     def _exchange(self, side: list[str], *, kinds: Container[str] = MESSAGE_NAMES) -> None:
-        """Deliver messages within a side: usually all of them, sometimes only a few."""
+        """Deliver messages within one side of the partition: usually all, sometimes only a few."""
         random, group = self.random, self.group
         amounts = self._flavour.exchange
         left = amounts[self._below(len(amounts))]

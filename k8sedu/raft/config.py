@@ -64,7 +64,7 @@ class Config(NamedTuple):
     when the entry is applied.
     """
     change_before_own_entry: bool = False
-    """Let a new leader change the members before an entry of its own term is committed, as the
+    """Let a new leader change the membership before an entry of its own term is committed, as the
     thesis did until its correction in 2015. With `changes_when_written`, committed entries can be
     lost.
     """
@@ -114,8 +114,8 @@ class Config(NamedTuple):
             )
         if self.lease_reads and not (self.check_quorum or self.leader_stickiness):
             raise ConfigError(
-                "lease_reads is on without check_quorum and leader_stickiness, expected one of them,"
-                " or the others could elect a new leader before the lease ends."
+                "lease_reads requires check_quorum or leader_stickiness; otherwise the other"
+                " servers could elect a new leader before the lease ends."
             )
         if self.heartbeat_ticks >= self.election_ticks_min and self.election_ticks_min > 1:
             raise ConfigError(

@@ -137,14 +137,14 @@ class Group:
             action = Action.parse(action)
         if action.node and action.node not in self.hosts:
             raise GroupError(
-                f"got the server {action.node!r} in {str(action)!r}, expected one of"
+                f"unknown server {action.node!r} in {str(action)!r}, expected one of"
                 f" {', '.join(self.names)}."
             )
         self.actions.append(action)
         handler = HANDLERS.get(action.kind)
         if handler is None:
             raise ActionError(
-                f"got the action {action.kind!r}, expected one of {', '.join(HANDLERS)}."
+                f"unknown action {action.kind!r}, expected one of {', '.join(HANDLERS)}."
             )
         happened = handler(self, action)
         if not happened:
@@ -185,7 +185,7 @@ class Group:
     def _unsafe_disk(self, action: Action) -> bool:
         if not action.text.isdecimal():
             raise ActionError(
-                f"got the action {str(action)!r}, expected a number of writes after the server."
+                f"the action {str(action)!r} needs a number of writes after the server name."
             )
         self.hosts[action.node].storage.confirm_early(int(action.text))
         self.listener("unsafe_disk", action.node, {"writes": int(action.text)})
@@ -360,7 +360,7 @@ class Group:
         for name in (name for link in links for name in link):
             if name not in self.hosts:
                 raise GroupError(
-                    f"got the server {name!r} on a link, expected one of {', '.join(self.names)}."
+                    f"unknown server {name!r} on a link, expected one of {', '.join(self.names)}."
                 )
         news = {link: True for link in links if link not in self.blocked}
         self.blocked.update(news)
@@ -514,9 +514,7 @@ class Group:
         self.do(Action("timeout", name))
         self.deliver_all(only=None if voters is None else (name, *voters))
         if self.nodes[name].role != "leader":
-            raise GroupError(
-                f"{name} is {self.nodes[name].role} after its election, expected leader."
-            )
+            raise GroupError(f"{name} did not win its election: it is a {self.nodes[name].role}.")
 
     def isolate(self, name: str) -> None:
         """Cut a server off from all others."""

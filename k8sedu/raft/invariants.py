@@ -47,7 +47,8 @@ class Invariant(NamedTuple):
 
     name: str
     says: Words
-    """The statement. A found violation records it, so a change would alter the run's digest."""
+    """The statement. It is recorded with each violation, so changing it would alter the run's
+    digest."""
     source: str
     predicate: Callable[[History, Change], str]
     watches: int = 0
@@ -540,6 +541,6 @@ def known_names(names: Sequence[str] | None) -> tuple[str, ...]:
     for name in names:
         if name not in INVARIANTS:
             raise UnknownInvariantError(
-                f"got the invariant name {name!r}, expected one of {', '.join(INVARIANTS)}."
+                f"unknown invariant {name!r}, expected one of {', '.join(INVARIANTS)}."
             )
     return tuple(name for name in INVARIANTS if name in names)

@@ -175,7 +175,7 @@ def scene(name: str) -> tuple[Trace, Words]:
     """Return a predefined scene as a run with its title."""
     ready = scenes()
     if name not in ready:
-        raise SceneNameError(f"got the scene {name!r}, expected one of {', '.join(ready)}.")
+        raise SceneNameError(f"unknown scene {name!r}, expected one of {', '.join(ready)}.")
     scenario = read_scene(ready[name])
     return run_scenario(scenario), scenario.title
 

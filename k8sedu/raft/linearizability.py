@@ -78,7 +78,9 @@ def first_anomaly(history: Sequence[Operation]) -> Operation | None:
     ):
         if not is_linearizable(as_seen_at(history, operation.answered or 0)):
             return operation
-    raise AssertionError("a history that fails as a whole fails at some answer")
+    raise AssertionError(
+        "unreachable: a non-linearizable history must have a non-linearizable prefix"
+    )
 
 
 def as_seen_at(history: Iterable[Operation], now: int) -> list[Operation]:

@@ -54,11 +54,11 @@ class Command(NamedTuple):
         match = _COMMAND.fullmatch(text)
         if not match:
             raise CommandError(
-                f"got the command {text!r}, expected 'key=value', 'key+=number' or 'key?'."
+                f"invalid command {text!r}, expected 'key=value', 'key+=number' or 'key?'."
             )
         verb, value = match["verb"] or "?", match["value"] or ""
         if verb == "+=" and not re.fullmatch(r"-?\d+", value):
-            raise CommandError(f"got the command {text!r}, expected a whole number after '+='.")
+            raise CommandError(f"invalid command {text!r}, expected a whole number after '+='.")
         return cls(match["key"], verb, value, match["client"] or "", int(match["serial"] or 0))
 
     @property

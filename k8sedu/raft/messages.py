@@ -147,7 +147,7 @@ def read_line(line: str) -> Message:
     """
     match = _LINE.fullmatch(line)
     if match is None:
-        raise LineError(f"got {line!r}, expected the line of a message")
+        raise LineError(f"got {line!r}, expected a line that describes a message")
     part = match.groupdict()
     return Message(
         _KINDS[part["kind"]],

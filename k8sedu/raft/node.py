@@ -48,7 +48,7 @@ class NotLeaderError(K8sEduError, RuntimeError):
 
     def __init__(self, name: str, leader: str | None) -> None:
         super().__init__(
-            f"{name} does not accept commands, expected the"
+            f"{name} does not accept commands; send them to the"
             f" leader{f' {leader}' if leader else ' (none is known)'}."
         )
         self.leader = leader

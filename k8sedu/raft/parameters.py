@@ -63,7 +63,7 @@ class Clients(NamedTuple):
                 " <= max."
             )
         if self.retry_ms <= 0:
-            raise ClientsError(f"retry_ms is {self.retry_ms}, expected more than 0.")
+            raise ClientsError(f"retry_ms is {self.retry_ms}, expected a positive number.")
         if (
             min(self.reads_ratio, self.adds_ratio) < 0
             or self.reads_ratio + self.adds_ratio > 1
@@ -115,7 +115,7 @@ class Parameters(NamedTuple):
         )
         expect(self.spares >= 0, f"spares is {self.spares}", "0 or more")
         expect(
-            self.duration_us > 0, f"duration_ms is {self.duration_us / 1000:g}", "a time above 0"
+            self.duration_us > 0, f"duration_ms is {self.duration_us / 1000:g}", "a positive number"
         )
         expect(self.tick_us >= 1, f"tick_us is {self.tick_us}", "at least 1")
         expect(

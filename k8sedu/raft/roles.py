@@ -55,7 +55,7 @@ TRANSITIONS = (
         "pre_candidate",
         "candidate",
         "pre_votes_won",
-        Words("a majority would vote", "多数愿意投票"),
+        Words("wins PreVote", "多数愿意投票"),
     ),
     Transition(
         "pre_candidate",
@@ -119,6 +119,4 @@ def check_transition(source: str, target: str) -> None:
         RoleError: the table does not contain this role change.
     """
     if source != target and (source, target) not in ALLOWED:
-        raise RoleError(
-            f"{source} cannot become {target}, expected one of the transitions in TRANSITIONS."
-        )
+        raise RoleError(f"{source} cannot become {target}: this transition is not in TRANSITIONS.")

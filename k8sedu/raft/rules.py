@@ -68,7 +68,7 @@ class Rules:
         for name in off:
             if name not in RULES:
                 raise UnknownRuleError(
-                    f"got the rule name {name!r}, expected one of {', '.join(RULES)}."
+                    f"unknown rule {name!r}, expected one of {', '.join(RULES)}."
                 )
         self._off = tuple(name for name in RULES if name in off)
         for name in RULES:

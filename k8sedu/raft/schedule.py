@@ -76,13 +76,11 @@ class Action(NamedTuple):
             )
         if kind not in NODE_ACTIONS:
             known = ", ".join((*NODE_ACTIONS, *GROUP_ACTIONS))
-            raise ActionError(
-                f"got the action {line.strip()!r}, expected it to begin with one of {known}."
-            )
+            raise ActionError(f"unknown action {line.strip()!r}, expected one of {known}.")
         node, _, text = rest.strip().partition(" ")
         if not node:
             raise ActionError(
-                f"got the action {line.strip()!r}, expected the name of a server after {kind!r}."
+                f"incomplete action {line.strip()!r}, expected a server name after {kind!r}."
             )
         return cls(kind, node, text.strip())
 
@@ -131,7 +129,7 @@ def pick(text: str) -> tuple[str, str, str, int]:
     sender, arrow, receiver = way.strip().partition("->")
     if not arrow or not (position.isdecimal() or not position):
         raise ActionError(
-            f"got the message {text!r}, expected a form such as 'append_entries n1->n2' or"
+            f"invalid message {text!r}, expected a form such as 'append_entries n1->n2' or"
             " 'append_entries n1->n2 #2'."
         )
     return kind, sender, receiver, int(position or 1) - 1

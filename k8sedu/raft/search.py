@@ -218,8 +218,7 @@ def explain(search: Search, number: int, *, further: int = FURTHER) -> Trace:
     first = next(findings, None)
     if first is None or first.number != number:
         raise SearchError(
-            f"schedule {number} of seed {search.seed} violates no invariant, expected one that"
-            " does."
+            f"schedule {number} of seed {search.seed} does not violate any invariant."
         )
     best = min(
         (first, *islice(findings, FINDINGS_MAX - 1)), key=lambda finding: len(finding.schedule)

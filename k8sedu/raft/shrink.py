@@ -37,7 +37,7 @@ def shrink(schedule: Sequence[Action], attempt: Attempt) -> Schedule:
     """
     best = attempt(schedule)
     if best is None:
-        raise ValueError("got a schedule that violates no invariant, expected one that does.")
+        raise ValueError("cannot shrink a schedule that violates no invariant.")
     while True:
         shorter = without_pairs(without_pieces(best, attempt), attempt)
         simpler = _simplified(shorter, attempt)

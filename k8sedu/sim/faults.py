@@ -100,8 +100,7 @@ def check_faults(faults: Iterable[Fault], *, nodes: Sequence[str], duration_us: 
     for fault in faults:
         if fault.at_us > duration_us:
             raise FaultError(
-                f"{fault.format()!r} is after the end of the run, expected a time up to"
-                f" {format_ms(duration_us)} ms"
+                f"{fault.format()!r} is after the end of the run ({format_ms(duration_us)} ms)"
             )
         for name in fault.names():
             if name not in nodes:

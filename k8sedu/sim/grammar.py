@@ -48,10 +48,7 @@ def words(line: str) -> list[str]:
     while position < len(line):
         match = _WORD.match(line, position)
         if match is None:
-            raise FaultError(
-                f"{line[position:].strip()!r} has an unclosed quotation mark, expected"
-                ' words or "quoted words"'
-            )
+            raise FaultError(f"{line[position:].strip()!r} has an unclosed quotation mark")
         parts.append(match[1])
         position = match.end()
     return parts
@@ -73,7 +70,7 @@ def unquote(word: str) -> str:
     try:
         return str(json.loads(word))
     except ValueError:
-        raise FaultError(f"{word} is not a valid quoted string, expected JSON escapes") from None
+        raise FaultError(f"{word} is not a valid JSON string") from None
 
 
 def format_ms(time_us: int) -> str:
@@ -150,7 +147,7 @@ def exact_us(time_ms: object) -> int:
     time_us = round(time_ms * 1000)
     if abs(time_us - time_ms * 1000) > max(1e-6, time_us * 1e-15):
         raise FaultError(
-            f"the time is {time_ms!r} ms, expected whole microseconds: at most three decimals"
+            f"the time is {time_ms!r} ms, expected at most three decimals (whole microseconds)"
         )
     return time_us
 

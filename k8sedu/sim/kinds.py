@@ -118,7 +118,7 @@ class Kind:
             FaultError: the system does not support this fault.
         """
         if self.action is None:
-            raise FaultError(f"got the fault {self.name!r}, expected one that this system supports")
+            raise FaultError(f"this system does not support the fault {self.name!r}")
         self.action(world, **arguments)
 
     def usage(self) -> str:
@@ -190,23 +190,20 @@ class Kind:
         names, keywords = self.names(fault), {part.keyword for part in self.parts}
         if keywords.intersection(names):
             raise FaultError(
-                f"{self.write(fault)!r} has a node whose name is a keyword, expected a different"
-                " name"
+                f"{self.write(fault)!r} has a node whose name is a keyword; choose a different name"
             )
         if arguments.get("until_us") is not None and arguments["until_us"] <= at_us:
             raise FaultError(
-                f"{self.write(fault)!r} ends before it begins, expected a later 'until'"
+                f"{self.write(fault)!r} ends before it begins; choose a later time for 'until'"
             )
         if arguments.get("max_us", math.inf) < arguments.get("min_us", 0):
             raise FaultError(
-                f"{self.write(fault)!r} has a range that ends before it begins, expected the shorter"
+                f"{self.write(fault)!r} has a range that ends before it begins; put the shorter"
                 " time first"
             )
         if len(set(names)) < len(names):
             twice = next(name for name in names if names.count(name) > 1)
-            raise FaultError(
-                f"{self.write(fault)!r} names {twice!r} twice, expected each node once"
-            )
+            raise FaultError(f"{self.write(fault)!r} names {twice!r} twice")
         return fault
 
     def _signature(self) -> Signature:
@@ -273,7 +270,7 @@ class Kinds:
             return cast("Kinds", vocabulary_of(self.beyond))[name]
         if name not in self.names:
             raise FaultError(
-                f"no fault is called {name!r}, expected"
+                f"unknown fault {name!r}, expected"
                 f" {nearest(name, self.names) or 'one of ' + ', '.join(self.kinds)}"
             )
         return self.names[name]

@@ -72,8 +72,7 @@ class Reruns(NamedTuple):
         early = next((fault for fault in added if fault.at_us < at_us), None)
         if early is not None:
             raise SimulationError(
-                f"{early.format(self.system)!r} is before the fork, expected {at_us / 1000:g} ms or"
-                " later."
+                f"{early.format(self.system)!r} is before the fork at {at_us / 1000:g} ms."
             )
         old = self.thaw(trace.parameters)
         kept = tuple(fault for fault in old.faults if fault.at_us <= at_us)

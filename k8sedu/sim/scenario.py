@@ -106,7 +106,9 @@ def read(path: str | os.PathLike[str]) -> Scenario:
     try:
         return parse(read_text(path), where=path.name)
     except TextInputError as error:
-        raise ScenarioError(f"{str(error).removesuffix('.')}, expected a scenario") from None
+        raise ScenarioError(
+            f"{str(error).removesuffix('.')}; a scenario file is required"
+        ) from None
 
 
 def parse(text: str, *, where: str = "scenario") -> Scenario:
@@ -162,7 +164,7 @@ def _put(settings: dict[str, Any], line: str) -> None:
     group, _, member = key.partition(".")
     place = settings.setdefault(group, {}) if member else settings
     if not isinstance(place, dict) or (member or group) in place:
-        raise ScenarioError(f"{key!r} appears twice, expected one value")
+        raise ScenarioError(f"{key!r} appears twice")
     place[member or group] = _title_value(value) if group == "title" else _value(value)
 
 
@@ -181,8 +183,8 @@ def _assembled(settings: dict[str, Any], faults: tuple[Fault, ...], where: str) 
 
 
 def _unknown(system: str) -> str:
-    problem = f"no system is called {system!r}" if system else "no line names the system"
-    return f"{problem}, expected one like 'system raft'"
+    problem = f"unknown system {system!r}" if system else "no line names the system"
+    return f"{problem}; write a line such as 'system raft'"
 
 
 def _without_comment(line: str) -> str:
@@ -202,7 +204,8 @@ def _flat(parameters: Mapping[str, Any]) -> Iterator[tuple[str, Any]]:
     for key, value in parameters.items():
         if key in _TAKEN:
             raise ScenarioError(
-                f"a parameter is called {key!r}, expected a name other than {', '.join(_TAKEN)}"
+                f"a parameter cannot be named {key!r}; these names are reserved:"
+                f" {', '.join(_TAKEN)}"
             )
         if isinstance(value, dict) and value:
             yield from ((f"{key}.{member}", inner) for member, inner in value.items())
@@ -213,7 +216,7 @@ def _flat(parameters: Mapping[str, Any]) -> Iterator[tuple[str, Any]]:
 def _value_text(key: str, value: Any) -> str:
     if not _KEY.fullmatch(key) or isinstance(value, dict):
         raise ScenarioError(
-            f"the parameter is {key!r} with {value!r}, expected a name, at most one dot, and a"
+            f"invalid parameter {key!r} = {value!r}, expected a name with at most one dot, and a"
             " plain value or a list"
         )
     if isinstance(value, tuple | list):

@@ -49,7 +49,7 @@ class Vocabulary(Protocol):
         """
 
     def write(self, fault: Fault, /) -> str:
-        """Format the whole line, from `at` on; `read` returns an equal fault."""
+        """Format the whole line, starting with `at`; `read` returns an equal fault."""
 
 
 def register(system: str, vocabulary: Vocabulary | str) -> None:

@@ -207,7 +207,7 @@ def _shuffled(candidates: list[Engine], rng: Random | None) -> list[Engine]:
     room.
     """
     if rng is None:
-        raise SwarmError("the strategy 'random' needs a random generator, expected rng=")
+        raise SwarmError("the strategy 'random' needs a random generator; pass rng=")
     shuffled = list(candidates)
     for last in range(len(shuffled) - 1, 0, -1):
         other = rng.randrange(last + 1)

@@ -169,7 +169,7 @@ INVARIANTS = {
         ),
         Invariant(
             "states_go_forward",
-            Words("A task's state never goes back.", "任务的状态从不倒退。"),
+            Words("A task's state never moves backwards.", "任务的状态从不倒退。"),
             states_go_forward,
         ),
         Invariant(

@@ -73,7 +73,7 @@ def patch(old: Any, changes: Difference) -> Any:
 def _patched(old: Any, changes: Mapping[str, Any]) -> Frozen:
     if not isinstance(old, dict):
         raise DifferenceError(
-            f"the keys {', '.join(changes)} cannot change in {old!r}, expected a mapping"
+            f"cannot update the keys {', '.join(changes)}: {old!r} is not a mapping"
         )
     new = dict(old)
     for key, change in changes.items():

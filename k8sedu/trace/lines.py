@@ -241,7 +241,7 @@ class _Reader:
                     )
             case {"sha256": str()}:
                 raise self.error(
-                    line, f"{line - 2} steps are above", f"{rows_expected}, as line 1 says"
+                    line, f"the file has {line - 2} steps", f"{rows_expected}, as line 1 says"
                 )
             case _:
                 raise self.error(line, "the file ends here", "a last line with the checksum")

@@ -25,7 +25,7 @@ def cut(workload: Workload, *, machines: int | None = None, jobs: int | None = N
         WorkloadError: `machines` is less than 1.
     """
     if machines is not None and machines < 1:
-        raise WorkloadError(f"got {machines} machines to keep, expected at least 1")
+        raise WorkloadError(f"the number of machines to keep is {machines}, expected at least 1")
     return Workload(
         workload.machines[:machines], workload.jobs[: None if jobs is None else max(jobs, 0)]
     )

@@ -29,8 +29,8 @@ def misfits(workload: Workload) -> dict[str, str]:
     ... ]
     >>> for sentence in misfits(Workload.of([machine], jobs)).values():
     ...     print(sentence)
-    the job 'web' fits on no machine: none has memory
-    the job 'db' fits on no machine: none has zone=b, but a
+    the job 'web' does not fit on any machine: none has any memory
+    the job 'db' does not fit on any machine: none has zone=b (values found: a)
     """
     kinds = list(
         {(machine.capacity, machine.attributes): machine for machine in workload.machines}.values()
@@ -41,7 +41,7 @@ def misfits(workload: Workload) -> dict[str, str]:
         if kind not in known:
             known[kind] = _lacking(job, kinds)
     return {
-        job.name: f"the job {job.name!r} fits on no machine: {why}"
+        job.name: f"the job {job.name!r} does not fit on any machine: {why}"
         for job in workload.jobs
         for why in [known[job.request, job.constraints]]
         if why
@@ -59,7 +59,7 @@ def _lacking(job: Job, kinds: Sequence[Machine]) -> str:
     for name, wanted, largest in zip(NAMES, job.request, most, strict=True):
         if wanted > largest:
             where = " of the machines that it may run on" if job.constraints else ""
-            return f"none{where} has {'enough ' if largest else ''}{name}"
+            return f"none{where} has {'enough' if largest else 'any'} {name}"
     return "no machine has enough of every resource"
 
 
@@ -74,7 +74,7 @@ def _unknown_word(job: Job, kinds: Sequence[Machine]) -> str:
                 f", did you mean {meant!r}?" if meant else ""
             )
         if not set(str(value).split("|")) & set(there):
-            return f"none has {key}={value}, but {', '.join(there[:5])}"
+            return f"none has {key}={value} (values found: {', '.join(there[:5])})"
     return (
         f"none has all of {', '.join(f'{key}={value}' for key, value in job.constraints.items())}"
     )

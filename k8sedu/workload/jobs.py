@@ -85,7 +85,7 @@ class Workload(NamedTuple):
     ... )
     Traceback (most recent call last):
         ...
-    k8sedu.workload.jobs.WorkloadError: the job 'b' exists twice, expected unique names
+    k8sedu.workload.jobs.WorkloadError: the job 'b' is defined twice; names must be unique
     """
 
     machines: tuple[Machine, ...]
@@ -128,7 +128,7 @@ def _refuse_twins(what: str, names: list[str]) -> None:
     seen: set[str] = set()
     for name in names:
         if name in seen:
-            raise WorkloadError(f"the {what} {name!r} exists twice, expected unique names")
+            raise WorkloadError(f"the {what} {name!r} is defined twice; names must be unique")
         seen.add(name)
 
 
@@ -137,18 +137,18 @@ def _check_job(job: Job) -> None:
         raise WorkloadError(f"the job {job.name!r} has {job.tasks} tasks, expected at least 1")
     if min(job.request) < 0:
         raise WorkloadError(
-            f"the job {job.name!r} requests {job.request.named}, expected no negative amounts"
+            f"the job {job.name!r} requests {job.request.named}, but amounts cannot be negative"
         )
     if job.arrival_ms < 0 or (job.duration_ms is not None and job.duration_ms <= 0):
         raise WorkloadError(
             f"the job {job.name!r} arrives at {job.arrival_ms} ms and runs for {job.duration_ms}"
-            " ms, expected times of 0 or more"
+            " ms; the arrival must be 0 or later, and the duration positive"
         )
 
 
 def _check_machines(machines: tuple[Machine, ...]) -> None:
     if not machines:
-        raise WorkloadError("the workload has no machine, expected at least one")
+        raise WorkloadError("the workload has no machines")
     for machine in machines:
         if min(machine.capacity) < 0 or not any(machine.capacity):
             raise WorkloadError(

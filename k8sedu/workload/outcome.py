@@ -61,7 +61,7 @@ def outcome(trace: Trace) -> Outcome:
     """
     if "machines" not in trace.parameters or "jobs" not in trace.parameters:
         raise OutcomeError(
-            f"the trace of {trace.system!r} has no workload in its parameters, expected a run of a"
+            f"the trace of {trace.system!r} has no workload in its parameters; pass the run of a"
             " cluster manager"
         )
     books = _Totals(trace)

@@ -127,9 +127,7 @@ def amount(text: str, kind: str) -> int:
     """
     match = _AMOUNT.fullmatch(text)
     if match is None:
-        raise ResourcesError(
-            f"the amount {text!r} is not a number with a unit, expected one such as '250m' or '1Gi'"
-        )
+        raise ResourcesError(f"invalid quantity {text!r}, expected a value such as '250m' or '1Gi'")
     number, unit = match.groups()
     if unit not in _UNITS[kind]:
         known = ", ".join(name for name in _UNITS[kind] if name)
@@ -140,7 +138,7 @@ def amount(text: str, kind: str) -> int:
     if whole.denominator != 1:
         smallest = "byte" if kind == "bytes" else "thousandth"
         raise ResourcesError(
-            f"the amount {text!r} is a fraction of a {smallest}, expected a whole number of them"
+            f"the amount {text!r} is fractional, expected a whole number of {smallest}s"
         )
     return int(whole)
 

@@ -176,7 +176,7 @@ def test_the_size_of_a_state_is_machines_and_tasks() -> None:
 def test_a_line_that_is_no_change_is_refused() -> None:
     """The error lists the valid lines."""
     with pytest.raises(
-        ChangeError, match=f"got the change 'dance', expected one of {', '.join(CHANGES)}"
+        ChangeError, match=f"unknown change 'dance', expected one of {', '.join(CHANGES)}"
     ):
         CellState([]).apply(change("dance"))
 

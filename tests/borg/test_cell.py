@@ -126,7 +126,7 @@ def test_an_alloc_holds_its_room() -> None:
     assert here.free_capacity.free(0, BY_LIMIT)[0] == 1_000
     here.place_inside(web, pair)
     assert here.free_capacity.free(0, BY_LIMIT)[0] == 1_000
-    with pytest.raises(CellError, match="pair/0 is an alloc in which tasks run"):
+    with pytest.raises(CellError, match="pair/0 is an alloc that still has tasks"):
         here.remove(pair)
     with pytest.raises(CellError, match=r"more/0 cannot run in pair/0"):
         here.place_inside(task("more", 2, 200, alloc_set="pair"), pair)

@@ -27,5 +27,5 @@ def test_jobs_with_alike_names_are_apart() -> None:
 
 def test_nothing_is_found_where_nothing_runs() -> None:
     """The error contains the requested name."""
-    with pytest.raises(BnsError, match="no task runs as /bns/cc/ubar/jfoo/7"):
+    with pytest.raises(BnsError, match="no running task is named /bns/cc/ubar/jfoo/7"):
         NameService("cc").find("ubar", "jfoo", 7)

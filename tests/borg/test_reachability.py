@@ -65,5 +65,5 @@ def test_a_new_master_begins_to_count_anew_and_knows_who_was_given_up() -> None:
 @pytest.mark.parametrize(("missed_max", "drain_every_ms"), [(0, 0), (3, -1)])
 def test_numbers_without_sense_are_refused(missed_max: int, drain_every_ms: int) -> None:
     """At least one missed poll is required, and the pause must not be negative."""
-    with pytest.raises(ReachabilityError, match="expected at least 1 and at least 0"):
+    with pytest.raises(ReachabilityError, match="must be at least 1 and 0"):
         Reachability(missed_max=missed_max, drain_every_ms=drain_every_ms)

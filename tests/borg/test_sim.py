@@ -380,12 +380,15 @@ def test_reclamation_lends_what_production_does_not_use(seed: int) -> None:
 @pytest.mark.parametrize(
     ("settings", "sentence"),
     [
-        ({"faults": ["at 10 crash m9"]}, "got the fault 'at 10 crash m9', expected 'crash'"),
-        ({"faults": ["at 10 partition m1 | m2"]}, "got the fault"),
+        (
+            {"faults": ["at 10 crash m9"]},
+            "invalid fault 'at 10 crash m9': machines support 'crash'",
+        ),
+        ({"faults": ["at 10 partition m1 | m2"]}, "invalid fault"),
         ({"faults": ["at 99000 crash m1"]}, "is after the end of the run"),
         ({"scorer": "luck"}, "scorer is 'luck', expected one of epvm, best_fit, hybrid"),
         ({"order": "alphabet"}, "order is 'alphabet'"),
-        ({"poll_every_ms": 0}, "poll_every_ms is 0, expected more than 0"),
+        ({"poll_every_ms": 0}, "poll_every_ms is 0, expected a positive number"),
         ({"think_ms": -1}, "think_ms is -1, expected 0 or more"),
         ({"extras": {"nobody": {}}}, "unknown job 'nobody'"),
         ({"crashes": {"web": ("m9",)}}, "unknown machine 'm9' in crashes"),

@@ -195,7 +195,7 @@ def test_other_runs_and_empty_times_are_refused(trace: Trace) -> None:
     for show in (views.film, views.architecture_film):
         with pytest.raises(ScheduleError, match=r"expected a trace from borg\.simulate"):
             show(other)
-    with pytest.raises(ScheduleError, match="the run has no step from 99000 to 99001 ms"):
+    with pytest.raises(ScheduleError, match="the run has no steps from 99000 to 99001 ms"):
         views.architecture_film(trace, start_ms=99_000, end_ms=99_001)
 
 

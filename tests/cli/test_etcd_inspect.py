@@ -87,7 +87,7 @@ def test_a_term_without_an_entry_is_told() -> None:
     """A member that was an unsuccessful candidate has a higher term than its last entry."""
     output = run(CONFORMANCE / "cluster/m3")[1]
     assert "revision 132, nothing compacted, term 16" in output
-    assert "  16  none                reached by elections" in output
+    assert "  16  none                reached in elections" in output
     found = json.loads(run(CONFORMANCE / "cluster/m3", "--json")[1])
     assert (found["raft_term"], found["last_term"]) == (16, 7)
 
@@ -110,7 +110,7 @@ def test_the_release_is_an_option() -> None:
     assert run(CONFORMANCE / "datadir", "--release", "3.4.34")[0] == 0
     code, _, error = run(CONFORMANCE / "datadir", "--release", "newest")
     assert code == 1
-    assert "got the release 'newest'" in error
+    assert "invalid release 'newest'" in error
 
 
 def test_several_members_are_compared() -> None:
@@ -144,7 +144,7 @@ def test_a_folder_that_is_no_member(tmp_path: Path) -> None:
     """
     code, output, error = run(tmp_path)
     assert (code, output) == (1, "")
-    assert error.startswith(f"Error: {tmp_path}: found no folder member/wal, expected")
+    assert error.startswith(f"Error: {tmp_path}: not the data directory of an etcd member")
     assert run()[0] == run(tmp_path / "nothing")[0] == 2
 
 
@@ -158,7 +158,7 @@ def test_random_bytes_as_a_database(tmp_path: Path) -> None:
     database.write_bytes(bytes(range(256)) * 50)
     code, _, error = run(tmp_path)
     assert code == 1
-    assert f"{database}: found no valid meta page in 12800 bytes" in error
+    assert f"{database}: not a bbolt database: no valid meta page in 12800 bytes" in error
 
 
 def test_a_folder_of_members(tmp_path: Path) -> None:
@@ -168,7 +168,7 @@ def test_a_folder_of_members(tmp_path: Path) -> None:
     assert output == run(*(CONFORMANCE / "cluster" / name for name in ("m1", "m2", "m3")))[1]
     code, _, told = run(tmp_path)
     assert code == 1
-    assert "found no folder member/wal, expected the directory of an etcd member" in told
+    assert "etcd member: the folder member/wal is missing" in told
 
 
 @pytest.mark.parametrize("size", [1, 3])
@@ -261,15 +261,12 @@ def test_a_damaged_snapshot_is_told(tmp_path: Path) -> None:
     path.write_bytes(SAVED[:place] + b"/K1/a" + SAVED[place + 5 :])
     code, output, error = run(path)
     assert (code, "snapshot.db: revision 43" in output) == (1, True)
-    assert f"{path} has the SHA-256 " in error
+    assert f"{path} has SHA-256 " in error
     assert "it was modified or damaged after it was saved" in error
     path.write_bytes(SAVED[:-3000])
     code, _, error = run(path)
-    assert (code, f"{path} has {len(SAVED) - 3000} bytes" in error, "it is truncated" in error) == (
-        1,
-        True,
-        True,
-    )
+    assert code == 1
+    assert f"{path} is truncated: it has {len(SAVED) - 3000} bytes" in error
 
 
 @pytest.mark.parametrize(
@@ -278,26 +275,23 @@ def test_a_damaged_snapshot_is_told(tmp_path: Path) -> None:
         (
             "0000000000000000-0000000000000000.wal",
             b"x",
-            "is a segment of a member's log, expected the member's whole directory",
+            "is a segment of a member's log; pass the member's whole directory",
         ),
         (
             "0000000000000004-0000000000000052.snap",
             b"x",
-            (
-                "is a marker for the state of a member's database, expected the member's whole"
-                " directory"
-            ),
+            ("is a marker for the state of a member's database; pass the member's whole directory"),
         ),
         (
             "keys.txt",
             b"a 1\n",
             (
-                "found no valid meta page in 4 bytes, expected a bbolt database, as written by"
+                "not a bbolt database: no valid meta page in 4 bytes; pass a file written by"
                 " “etcdctl snapshot save”"
             ),
         ),
-        ("empty.db", b"", "found no valid meta page in 0 bytes"),
-        ("torn.db.gz", gzip.compress(SAVED, mtime=0)[:-9], "expected a complete gzip file"),
+        ("empty.db", b"", "no valid meta page in 0 bytes"),
+        ("torn.db.gz", gzip.compress(SAVED, mtime=0)[:-9], "not a complete gzip file"),
     ],
 )
 def test_other_files_are_told(name: str, data: bytes, told: str, tmp_path: Path) -> None:
@@ -334,7 +328,7 @@ def test_a_guarded_database() -> None:
     code, output, error = run(Path(__file__).parents[1] / "etcd/guarded.db.gz")
     assert (code, error) == (0, "")
     assert (
-        "authentication is enabled, every request needs a user: ann (no role), root (root)"
+        "authentication is enabled, so every request needs a user: ann (no role), root (root)"
         in output
     )
     assert "alarm NOSPACE of member 2e1259d415f2a040: puts are refused" in output
@@ -359,7 +353,4 @@ def test_a_long_history(tmp_path: Path) -> None:
 def test_an_archive(tmp_path: Path) -> None:
     """An archive is reported as such, compressed or not."""
     shutil.make_archive(str(tmp_path / "member"), "gztar", CONFORMANCE / "datadir")
-    assert (
-        "member.tar.gz is a tar archive, expected its contents"
-        in run(tmp_path / "member.tar.gz")[2]
-    )
+    assert "member.tar.gz is a tar archive; extract it" in run(tmp_path / "member.tar.gz")[2]

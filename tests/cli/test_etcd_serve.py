@@ -159,5 +159,5 @@ def test_a_number_of_members_that_is_none(tmp_path: Path) -> None:
     )
     assert result.exit_code == 1
     assert result.stderr.startswith(
-        f"Error: {tmp_path}: the folder contains the data of several members, expected one"
+        f"Error: {tmp_path}: the folder contains the data of several members, not one"
     )

@@ -298,7 +298,7 @@ def test_a_node_without_a_name(folder: Path) -> None:
     result = schedule(POD)
     assert (
         result.exit_code,
-        "a Node of the cluster has no name, expected metadata.name" in result.stderr,
+        "a Node in the cluster has no metadata.name" in result.stderr,
     ) == (1, True)
 
 

@@ -184,7 +184,7 @@ def test_a_pipe_and_a_folder(shop: Path) -> None:
             "the cluster's DNS has no record for 'db' (looked up from namespace shop)",
         ),
         (["--from", "somebody", "--to", "web"], 1, "'somebody' is not a client, expected pod/NAME"),
-        (["--from", "pod/shop/client"], 2, "expected --from and --to"),
+        (["--from", "pod/shop/client"], 2, "the target with --from and --to"),
         (["--from", "world", "--to", "ftp://web"], 1, "begins with ftp://, expected one of http"),
         (
             ["--from", "pod/shop/client", "--to", "web:nothing"],
@@ -209,7 +209,7 @@ def test_files_that_are_none(shop: Path, tmp_path: Path) -> None:
     dump.write_text("*nat\nCOMMIT\n", encoding="utf-8")
     other.write_text("*nat\nCOMMIT\n", encoding="utf-8")
     call: list[Any] = ["--from", "10.0.0.1", "--to", "10.0.0.2:80"]
-    assert "--mode is ipvs, expected iptables" in run(dump, *call, "--mode", "ipvs")[2]
+    assert "--mode is ipvs, but an iptables-save dump" in run(dump, *call, "--mode", "ipvs")[2]
     assert "is a second iptables dump" in run(dump, other, *call)[2]
     assert "--address: 'x' does not appear to be" in run(dump, *call, "--address", "x")[2]
     other.write_bytes(b"\x7fELF\0\0")

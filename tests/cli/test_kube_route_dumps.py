@@ -238,7 +238,7 @@ def test_a_dump_that_is_too_large(tmp_path: Path) -> None:
     result = CliRunner().invoke(main, ["kube", "route", str(path), *POD])
     assert (result.exit_code, result.stderr) == (
         1,
-        f"Error: {path} has more than 256 MiB, which is the limit\n",
+        f"Error: {path} exceeds the limit of 256 MiB\n",
     )
 
 
@@ -532,13 +532,12 @@ def test_who_asks_in_a_dump(route: Route) -> None:
     """
     asked = ("--to", "10.43.1.2:80", "--address", "192.168.1.10/24")
     assert (
-        "expected the Pod's address, or manifests with the dump"
+        "pass the Pod's address, or add the manifests"
         in route(NAT, "--from", "pod/client", *asked)[2]
     )
     assert ended(route(NAT, "--from", "node/any", *asked, "--json")) == DELIVERED
     assert (
-        "expected --address with the node's address"
-        in route(NAT, "--from", "node/any", *asked[:2])[2]
+        "pass --address with the node's address" in route(NAT, "--from", "node/any", *asked[:2])[2]
     )
 
 

@@ -77,7 +77,7 @@ def asked(folder: Path, text: str, source: str, target: str) -> tuple[int, str]:
             ),
         ),
         (IPVS, "world", "192.168.10.11:30081", 1, "kube-proxy runs in IPVS mode"),
-        (IPVS, "10.32.0.9", "http://web", 1, "no rule names a Service, expected an address"),
+        (IPVS, "10.32.0.9", "http://web", 1, "because no rule names a Service"),
     ],
 )
 def test_one_table(  # noqa: PLR0917 (a row of the table)

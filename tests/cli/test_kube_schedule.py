@@ -186,7 +186,7 @@ def test_who_would_have_to_go_is_told() -> None:
             ["web.yaml"],
             2,
             (
-                "the cluster has no nodes, expected --nodes FILE with the output of 'kubectl get"
+                "the cluster has no nodes; pass --nodes FILE with the output of 'kubectl get"
                 " nodes -o yaml'."
             ),
         ),

@@ -38,4 +38,4 @@ def test_what_is_no_notebook_ends_with_1(tmp_path: Path) -> None:
     (tmp_path / "bad.ipynb").write_text("{}")
     answer = CliRunner().invoke(main, ["page", str(tmp_path / "bad.ipynb")])
     assert answer.exit_code == 1
-    assert "not a notebook of format 4" in answer.output
+    assert "not in notebook format 4" in answer.output

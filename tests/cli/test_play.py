@@ -78,12 +78,15 @@ def test_a_part_of_a_system_plays_its_own_runs(opened: list[str]) -> None:
         ("system rafft\nsize 3\n", "did you mean 'raft'?"),
         (
             "system kube.apiserver\n",
-            "'kube.apiserver' has no scenarios, expected one of raft, etcd, docker",
+            "'kube.apiserver' does not support scenarios; use one of raft, etcd, docker",
         ),
-        ("system borg\nthink_ms 5\n", "wrong sets 'think_ms', expected seed or duration_ms"),
+        (
+            "system borg\nthink_ms 5\n",
+            "wrong sets 'think_ms', but only seed and duration_ms can be set",
+        ),
         (
             "system mesos\nduration_ms soon\n",
-            "duration_ms is 'soon', expected a whole number from 1 on",
+            "duration_ms is 'soon', expected a whole number of at least 1",
         ),
         ("system swarm\nat 100 crash nobody\n", "nobody"),
         (
@@ -92,7 +95,7 @@ def test_a_part_of_a_system_plays_its_own_runs(opened: list[str]) -> None:
         ),
         (
             "seed 3\nmachine m1 cpu=4\njob web cpu=1\nat 5 crahs m1\n",
-            "wrong.file, line 4: no fault is called 'crahs', expected crash",
+            "wrong.file, line 4: unknown fault 'crahs', expected crash",
         ),
         ("<!doctype html>\n<html></html>\n", "wrong.file is a web page"),
         (
@@ -109,7 +112,7 @@ def test_a_part_of_a_system_plays_its_own_runs(opened: list[str]) -> None:
         ("apiVersion: v1\nkind: Pod\n", "wrong.file is a manifest; “k8sedu kube schedule”"),
         (
             "name,cpu_milli,memory_mib,num_gpu\na,1,1,0\n",
-            "wrong.file is a table of a cluster's trace; “k8sedu schedule” reads it",
+            "wrong.file is a table from a cluster trace; “k8sedu schedule” reads it",
         ),
     ],
 )
@@ -246,7 +249,7 @@ def test_a_manager_runs_workloads_only() -> None:
     )
     Path("a.workload").write_text("machine m1 cpu=4\njob web cpu=1\n")
     assert (
-        "got the manager 'nomad', expected one of swarm-spread"
+        "unknown manager 'nomad', expected one of swarm-spread"
         in call("a.workload", "--manager", "nomad").stderr
     )
 

@@ -33,5 +33,5 @@ def test_an_exam_ends_when_its_time_is_up(monkeypatch: pytest.MonkeyPatch) -> No
     assert answer.exit_code == 0, answer.output
     assert begun == ["undo", "undo"]
     assert "Task 2 of 3, 10:00 left" in answer.output
-    assert answer.output.count("The time is up.") == 1
+    assert answer.output.count("Time is up.") == 1
     assert answer.output.splitlines()[-1].startswith("1/3  ")

@@ -84,11 +84,11 @@ def test_the_same_seed_writes_the_same_file() -> None:
             "the folder 'no/such/folder' does not exist",
             2,
         ),
-        ("wan --failed 3", "3 of 5 servers fail, expected 0 to 2", 1),
+        ("wan --failed 3", "3 of 5 servers fail, but the number must be from 0 to 2", 1),
         ("wan --failed two", "got 'two', expected numbers of servers such as 0,1,2", 2),
         ("wan --logs odd", "the logs are 'odd', expected 'same' or 'diff'", 1),
         ("split --l 0", "the latency is 0 times the timeout range", 1),
-        ("split --s 2", "2 of 5 servers are up, expected 3 to 5", 1),
+        ("split --s 2", "2 of 5 servers are up, but a majority (3 to 5) is required", 1),
     ],
 )
 def test_wrong_input_is_one_sentence(arguments: str, sentence: str, code: int) -> None:

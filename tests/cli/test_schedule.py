@@ -168,7 +168,7 @@ def test_a_trace_is_packed_alike_however_it_was_saved(
     [
         (
             "name,cpu_milli,memory_mib,num_gpu\n",
-            "pods.csv: no row follows the header, so no pod is left; expected at least one",
+            "pods.csv: the table has only a header; at least one pod is required",
         ),
         (
             "name,cpu_milli,memory_mib,num_gpu\na,x,1,1\n",
@@ -184,7 +184,7 @@ def test_a_trace_is_packed_alike_however_it_was_saved(
         (
             "<!DOCTYPE html>\n<html>",
             (
-                "pods.csv is a web page; save the text itself, on GitHub with the button “Download"
+                "pods.csv is a web page; save the text itself, for example with GitHub's “Download"
                 " raw file”"
             ),
         ),
@@ -297,7 +297,7 @@ def test_compare_makes_a_workload_where_none_is_given() -> None:
 @pytest.mark.parametrize(
     ("arguments", "code", "told"),
     [
-        (["--managers", "nomad"], 1, "got the manager 'nomad', expected one of swarm-spread"),
+        (["--managers", "nomad"], 1, "unknown manager 'nomad', expected one of swarm-spread"),
         (["--managers", "mesos", "--fault", "at 3 crash nobody"], 1, "at 3 crash nobody"),
         (["--managers", "mesos", "--fault", "soon"], 1, "soon"),
         (["/nowhere.workload"], 2, "does not exist"),
@@ -320,18 +320,18 @@ def test_a_wrong_comparison_is_a_sentence(arguments: list[str], code: int, told:
         (
             "machine m1 cpu=4\njob web cpu=1 memory=1Gi\n",
             (
-                "the job 'web' fits on no machine: none has memory; expected at least one job that"
-                " can run"
+                "the job 'web' does not fit on any machine: none has any memory; no job in the"
+                " workload can run"
             ),
         ),
         (
             "machine m1 cpu=4 zone=a\njob web needs.zon=a\n",
             "no machine has the attribute 'zon', did you mean 'zone'?",
         ),
-        ("machine m1 cpu=4\n", "no job is left to run, expected at least one"),
+        ("machine m1 cpu=4\n", "no job is left to run"),
         (
             "machine m1 cpu=4\njob web cpu=1\nat 9 crahs m1\n",
-            "'at 9 crahs m1': no fault is called 'crahs', expected crash",
+            "'at 9 crahs m1': unknown fault 'crahs', expected crash",
         ),
         ("", "a.workload is empty, expected a workload"),
     ],
@@ -385,7 +385,7 @@ def test_some_jobs_that_fit_nowhere_are_told(tmp_path: Path) -> None:
         "-",
     )
     assert (result.exit_code, json.loads(result.stdout)["managers"]["mesos"]["finished"]) == (0, 1)
-    assert result.stderr.count("fits on no machine: none has enough cpu") == 3
+    assert result.stderr.count("does not fit on any machine: none has enough cpu") == 3
     assert "2 more jobs cannot run either" in result.stderr
 
 
@@ -419,4 +419,4 @@ def test_a_model_that_no_machine_has(tmp_path: Path) -> None:
     (tmp_path / "pods.csv").write_text("\n".join([lines[0], *rows, ""]), encoding="utf-8")
     result = call("openb", "--nodes", NODES, "--pods", str(tmp_path / "pods.csv"))
     assert result.exit_code == 1
-    assert "fits on no machine: none has model=H100" in result.stderr
+    assert "does not fit on any machine: none has model=H100" in result.stderr

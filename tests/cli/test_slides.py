@@ -51,7 +51,7 @@ def test_without_a_name_the_call_is_at_fault() -> None:
     """Without a name, the call is invalid, and the message lists the possible names."""
     answer = CliRunner().invoke(main, ["slides"])
     assert answer.exit_code == 2
-    assert "expected a notebook or the name of a finished deck" in answer.output
+    assert "expected a notebook or the name of a built-in deck" in answer.output
 
 
 def test_an_unknown_name_is_told(tmp_path: Path) -> None:
@@ -60,7 +60,7 @@ def test_an_unknown_name_is_told(tmp_path: Path) -> None:
     """
     answer = CliRunner().invoke(main, ["slides", "paxos"])
     assert answer.exit_code == 1
-    assert "neither a file nor a finished deck" in answer.output
+    assert "neither a file nor a built-in deck" in answer.output
 
 
 @pytest.mark.browser

@@ -29,7 +29,7 @@ def test_a_missing_browser_is_told_with_its_remedy(
     monkeypatch.setattr("k8sedu.course.browser.PLACES", ())
     with pytest.raises(
         BrowserError,
-        match="no Chromium or Chrome was found, which measures and prints slides: install one",
+        match="no Chromium or Chrome was found; it is needed to measure and print slides: install one",
     ):
         executable()
 

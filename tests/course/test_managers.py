@@ -151,7 +151,7 @@ def test_names_are_told_and_titles_are_in_two_languages() -> None:
     """
     with pytest.raises(
         UnknownManagerError,
-        match="got the manager 'nomad', expected one of swarm-spread, swarm-binpack",
+        match="unknown manager 'nomad', expected one of swarm-spread, swarm-binpack",
     ):
         compare(CELL, managers=["nomad"])
     runs = compare(CELL, managers=USUAL, duration_ms=1_000)

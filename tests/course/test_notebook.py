@@ -32,7 +32,7 @@ def test_what_is_no_notebook_is_told_in_a_sentence(tmp_path: Path, text: str) ->
     """The error names the damaged or unrelated file and says what was expected."""
     path = tmp_path / "bad.ipynb"
     path.write_text(text)
-    with pytest.raises(NotebookError, match=r"bad\.ipynb: not a notebook"):
+    with pytest.raises(NotebookError, match=r"bad\.ipynb: not (a valid Jupyter|in) notebook"):
         read(path)
 
 

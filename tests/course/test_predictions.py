@@ -102,7 +102,7 @@ def test_a_folder_that_takes_no_file_does_not_stop_the_lesson(tmp_path: Path) ->
 )
 def test_a_question_that_cannot_be_answered_is_refused(given: dict[str, Any]) -> None:
     """An invalid question raises an error for the author."""
-    with pytest.raises(PredictionError, match="expected"):
+    with pytest.raises(PredictionError, match=r"expected|cannot have choices"):
         question_of(WHO, **given)
 
 

@@ -81,7 +81,7 @@ def test_a_question_that_nobody_can_answer_is_refused(
     question: str, choices: tuple[str, ...]
 ) -> None:
     """The error is raised before the vote starts."""
-    with pytest.raises(VotingError, match="expected"):
+    with pytest.raises(VotingError, match=r"expected|the question is empty"):
         Poll(question, choices).checked()
 
 

@@ -44,7 +44,7 @@ def test_what_was_cut_off_is_told(size: int) -> None:
 
 def test_what_is_no_database_is_refused() -> None:
     """This includes text of the right size."""
-    with pytest.raises(BoltError, match="found no valid meta page in 512 bytes"):
+    with pytest.raises(BoltError, match="no valid meta page in 512 bytes"):
         read_saved(b"x" * 512)
 
 

@@ -46,7 +46,7 @@ def test_a_real_database(conformance_path: Path) -> None:
 @given(st.binary(max_size=9000))
 def test_random_bytes_are_no_database(data: bytes) -> None:
     """Random bytes are rejected with one sentence."""
-    with pytest.raises(BoltError, match="expected a bbolt database"):
+    with pytest.raises(BoltError, match="not a bbolt database"):
         Bolt(data, name="db")
 
 
@@ -104,7 +104,7 @@ def test_elements_cannot_claim_more_than_their_page() -> None:
     data[offset + 10 : offset + 12] = count.to_bytes(2, "little")
     for place in range(count):
         struct.pack_into("<IIII", data, offset + 16 + 16 * place, 0, 0, 17, 800)
-    with pytest.raises(BoltError, match=r"page 2, offset \d+: got an element"):
+    with pytest.raises(BoltError, match=r"page 2, offset \d+: an element does not fit"):
         list(Bolt(bytes(data)).items("key"))
 
 
@@ -115,7 +115,7 @@ def test_a_tree_that_bites_its_tail_is_refused() -> None:
     bolt = Bolt(bytes(data))
     branch = next(use.number for use in bolt.page_map() if use.use == "branch")
     data[branch * 4096 + 16 + 8 : branch * 4096 + 16 + 16] = branch.to_bytes(8, "little")
-    with pytest.raises(BoltError, match="twice in one tree"):
+    with pytest.raises(BoltError, match="twice in the same tree"):
         list(Bolt(bytes(data)).items("key"))
 
 

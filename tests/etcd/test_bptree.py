@@ -105,7 +105,7 @@ def test_a_nearly_empty_page_is_merged() -> None:
 
 def test_what_cannot_be_is_refused() -> None:
     """Pages without space, and revisions that are not the highest, are rejected."""
-    with pytest.raises(PageSizeError, match="expected at least 1 and 2"):
+    with pytest.raises(PageSizeError, match="expected at least 1 record and 2 keys"):
         BPlusTree(page_records=0)
     with pytest.raises(RevisionOrderError, match=r"got revision 3\.0 after 3\.0"):
         tree_of(2).append(Revision(3), 3)

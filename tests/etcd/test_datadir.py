@@ -98,10 +98,10 @@ def test_a_damaged_directory_is_told_by_file(copies: list[Path]) -> None:
     with pytest.raises(WalError, match=rf"{log.name}, offset \d+"):
         load(copies[0])
     (copies[1] / "member/snap/db").unlink()
-    with pytest.raises(MemberError, match="no file member/snap/db"):
+    with pytest.raises(MemberError, match="member/snap/db, is missing"):
         load(copies[1])
     shutil.rmtree(copies[2] / "member/wal")
-    with pytest.raises(MemberError, match="no folder member/wal"):
+    with pytest.raises(MemberError, match="the folder member/wal is missing"):
         load(copies[2])
 
 
@@ -178,7 +178,7 @@ def test_the_release_can_be_told() -> None:
     """
     assert load(CONFORMANCE / "datadir").server.store.release[:2] == (3, 4)
     assert load(CONFORMANCE / "datadir", release="3.4.34").server.store.release.keeps_tombstone
-    with pytest.raises(MemberError, match="got the release 'newest', expected one like"):
+    with pytest.raises(MemberError, match="invalid release 'newest', expected a version such as"):
         load(CONFORMANCE / "datadir", release="newest")
 
 

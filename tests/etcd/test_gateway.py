@@ -232,7 +232,7 @@ def test_the_journal_is_told_everything() -> None:
 def test_a_taken_port_is_told(gateway: Gateway) -> None:
     """The error says that the port is already in use."""
     with pytest.raises(
-        ListenError, match=r"cannot listen on 127\.0\.0\.1:\d+: .*, expected a free port"
+        ListenError, match=r"cannot listen on 127\.0\.0\.1:\d+: .*; choose a free port"
     ):
         Gateway(port=int(gateway.url.rpartition(":")[2]))
 
@@ -289,7 +289,7 @@ def test_generous_reading() -> None:
 )
 def test_wrong_types_are_refused(data: Any) -> None:
     """A value of the wrong type is rejected instead of converted."""
-    with pytest.raises(BadRequestError, match="expected"):
+    with pytest.raises(BadRequestError, match=r"expected|illegal base64"):
         read_request("/v3/kv/put", data)
 
 

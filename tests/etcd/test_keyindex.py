@@ -151,9 +151,9 @@ def test_since() -> None:
 
 def test_changes_that_cannot_be() -> None:
     """A revision that is not higher, and the deletion of a missing key, are rejected."""
-    with pytest.raises(KeyIndexError, match="expected a revision after"):
+    with pytest.raises(KeyIndexError, match="it was last modified at"):
         index_of("4").put(Revision(4))
-    with pytest.raises(KeyIndexError, match="expected an existing key"):
+    with pytest.raises(KeyIndexError, match="the key does not exist"):
         index_of("2", "3t").tombstone(Revision(4))
 
 

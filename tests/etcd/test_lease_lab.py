@@ -172,7 +172,7 @@ def test_what_cannot_be_done_is_told() -> None:
         laboratory.ask("dance")
     with pytest.raises(FaultError):
         laboratory.crash("n9")
-    with pytest.raises(LaboratoryError, match="got the plan"):
+    with pytest.raises(LaboratoryError, match="unknown plan"):
         etcd.lease_lab(scene="nothing")
     assert laboratory.trace is before
     laboratory.crash("c1")

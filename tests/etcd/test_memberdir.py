@@ -181,9 +181,7 @@ def test_the_data_of_another_are_refused(tmp_path: Path) -> None:
     disk.load()
     disk.close()
     for owner in (LogOwner(2, 9), LogOwner(1, 8)):
-        with pytest.raises(
-            MemberError, match=r"contains the data of member 1 of cluster 9, expected"
-        ):
+        with pytest.raises(MemberError, match=r"contains the data of member 1 of cluster 9, not"):
             folder_of(tmp_path, owner=owner).load()
     start(tmp_path)
 

@@ -116,7 +116,7 @@ def test_a_cut_message_is_refused_or_a_beginning(value: Outer, data: st.DataObje
     if size in ends:
         decode(OUTER, raw[:size])
     else:
-        with pytest.raises(ProtobufError, match="expected"):
+        with pytest.raises(ProtobufError, match=r"expected|middle of a varint"):
             decode(OUTER, raw[:size])
 
 
@@ -141,9 +141,9 @@ def test_random_bytes_are_a_message_or_refused(data: bytes) -> None:
     [
         (b"\x00", "field number 0"),
         (b"\x0b", "wire type 3"),
-        (b"\x0a\x05ab", "expected 7: field 1 is truncated"),
-        (b"\x08", "the end of the bytes"),
-        (b"\x08" + b"\xff" * 10, "more than 10 bytes"),
+        (b"\x0a\x05ab", "field 1 is truncated: got 4 bytes, expected 7"),
+        (b"\x08", "ends in the middle of a varint"),
+        (b"\x08" + b"\xff" * 10, "longer than 10 bytes"),
         (b"\x0a\x00", "is not valid for the field"),
         (b"\x08\x09", "expected 0 to 2"),
         (b"\x29" + b"8 bytes!", "is not valid for the field"),

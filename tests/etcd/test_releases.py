@@ -38,7 +38,7 @@ def test_a_release_is_written_as_it_is_read(major: int, minor: int, patch: int) 
 )
 def test_other_texts_are_refused(text: str) -> None:
     """Invalid text is rejected with an example."""
-    with pytest.raises(ReleaseError, match=r"expected one like '3\.5\.16'"):
+    with pytest.raises(ReleaseError, match=r"expected a version such as '3\.5\.16'"):
         Release.parse(text)
 
 

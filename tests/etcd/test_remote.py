@@ -113,7 +113,7 @@ def test_a_broken_connection_loses_nothing(tmp_path: Path) -> None:
 )
 def test_where_no_etcd_is(url: str) -> None:
     """If there is no response, the error contains the address."""
-    with pytest.raises(RemoteError, match="expected one that answers"):
+    with pytest.raises(RemoteError, match=r"no etcd at .* \(/v3/maintenance/status: "):
         Remote(url)
 
 

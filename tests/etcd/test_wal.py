@@ -236,7 +236,7 @@ def test_a_missing_segment_is_named(tmp_path: Path) -> None:
         wal.save((LogEntry(Term=1, Index=index),), None)
     wal.close()
     (tmp_path / "wal" / f"{1:016x}-{2:016x}.wal").unlink()
-    with pytest.raises(WalError, match="expected one that starts with 0000000000000001"):
+    with pytest.raises(WalError, match="expected a name that starts with 0000000000000001"):
         read_folder(tmp_path / "wal")
 
 

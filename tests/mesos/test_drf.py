@@ -116,7 +116,7 @@ def test_lying_does_not_pay(demands: dict[str, Vector], data: st.DataObject) -> 
 @pytest.mark.parametrize(
     ("demand", "says"),
     [
-        ({"gpu": 1}, "which the cluster does not have"),
+        ({"gpu": 1}, "requests unknown resource"),
         ({"cpu": 0}, "expected at least one positive amount"),
         ({"cpu": 1, "mem_gb": -1}, "no negative ones"),
     ],

@@ -80,7 +80,7 @@ def test_the_ledger_has_a_scene_per_task_and_bars_as_long_as_shares() -> None:
         assert isinstance(bar, Rect)
         assert isinstance(track, Rect)
         assert float(bar.w) / float(track.w) == pytest.approx(2 / 3)  # type: ignore[arg-type]  # neither moves
-    assert "Now no more tasks fit." in last.caption[0]
+    assert "No more tasks fit." in last.caption[0]
 
 
 def test_the_chart_has_a_line_for_each_framework(trace: Trace) -> None:

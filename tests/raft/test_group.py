@@ -277,7 +277,7 @@ def test_elect_tells_when_it_fails():
     """If the server cannot win the election, `elect` raises an error."""
     group = Group(3)
     group.isolate("n1")
-    with pytest.raises(GroupError, match="n1 is candidate after its election, expected leader"):
+    with pytest.raises(GroupError, match="n1 did not win its election: it is a candidate"):
         group.elect("n1")
 
 

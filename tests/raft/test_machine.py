@@ -87,7 +87,7 @@ def test_unknown_commands(text):
     with pytest.raises(
         CommandError,
         match=re.escape(
-            f"got the command {text!r}, expected 'key=value', 'key+=number' or 'key?'."
+            f"invalid command {text!r}, expected 'key=value', 'key+=number' or 'key?'."
         ),
     ):
         Machine().apply(text)

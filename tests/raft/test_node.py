@@ -99,12 +99,12 @@ def test_proposals_need_a_leader(table):
     group = table()
     with pytest.raises(
         NotLeaderError,
-        match=r"n2 does not accept commands, expected the leader \(none is known\)\.",
+        match=r"n2 does not accept commands; send them to the leader \(none is known\)\.",
     ):
         group.propose("n2", "x=1")
     group.elect("n1")
     with pytest.raises(
-        NotLeaderError, match=r"n2 does not accept commands, expected the leader n1\."
+        NotLeaderError, match=r"n2 does not accept commands; send them to the leader n1\."
     ) as caught:
         group.propose("n2", "x=1")
     assert caught.value.leader == "n1"
@@ -115,7 +115,7 @@ def test_no_proposals_while_handing_over(table):
     group = table()
     group.elect("n1")
     group.do("n1", lambda node: node.transfer_leadership("n2"))
-    with pytest.raises(NotLeaderError, match="expected the leader n2"):
+    with pytest.raises(NotLeaderError, match="send them to the leader n2"):
         group.propose("n1", "x=1")
 
 

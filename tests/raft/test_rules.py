@@ -34,7 +34,7 @@ def test_unknown_rule():
     """The error for an unknown rule quotes its name and lists all rules."""
     with pytest.raises(
         UnknownRuleError,
-        match=r"got the rule name 'elections', expected one of vote_persistence, .*commit_index\.",
+        match=r"unknown rule 'elections', expected one of vote_persistence, .*commit_index\.",
     ):
         Rules.without("elections")
 

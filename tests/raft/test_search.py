@@ -269,7 +269,7 @@ def test_wrong_searches_are_refused():
         find_violation("majority_size")
     with pytest.raises(UnknownInvariantError, match="'safety'"):
         find_violation(invariants=("safety",))
-    with pytest.raises(SearchError, match="schedule 0 of seed 0 violates no invariant"):
+    with pytest.raises(SearchError, match="schedule 0 of seed 0 does not violate any invariant"):
         explain(Search(ALL_RULES), 0)
 
 

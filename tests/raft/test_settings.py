@@ -67,7 +67,7 @@ def test_a_scenario_gives_the_same_run(name: str, tmp_path: Path) -> None:
         ("system raft\nsize three\n", r"size is 'three', expected a whole number"),
         (
             "system raft\nwithout gravity\n",
-            r"rule name 'gravity', expected one of vote_persistence",
+            r"unknown rule 'gravity', expected one of vote_persistence",
         ),
         ("system raft\nclients.count 2\nclients.mood happy\n", r"setting of the wrong type"),
     ],

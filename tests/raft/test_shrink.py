@@ -146,5 +146,5 @@ def test_client_asks_the_right_server_at_once():
 
 def test_nothing_to_shorten_is_refused():
     """A schedule without a violation is rejected."""
-    with pytest.raises(ValueError, match="expected one that does"):
+    with pytest.raises(ValueError, match="cannot shrink a schedule that violates no invariant"):
         shrink(parse_schedule("heal"), needs("crash n1"))

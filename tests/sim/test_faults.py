@@ -168,7 +168,7 @@ def test_impossible_times_are_refused(time_ms: Any) -> None:
         (lambda: crash("", at_ms=0), "'' is not a valid name"),
         (
             lambda: pause("n1", at_ms=5, until_ms=5),
-            "'at 5 pause n1 until 5' ends before it begins, expected a later 'until'",
+            "'at 5 pause n1 until 5' ends before it begins; choose a later time for 'until'",
         ),
         (
             lambda: set_timeout("n1", min_ms=9, max_ms=5, at_ms=0),
@@ -181,7 +181,7 @@ def test_impossible_times_are_refused(time_ms: Any) -> None:
         (lambda: partition([], at_ms=0), "a group is empty"),
         (
             lambda: partition("n1 | n2 n1", at_ms=0),
-            "'at 0 partition n1 | n2 n1' names 'n1' twice, expected each node once",
+            "'at 0 partition n1 | n2 n1' names 'n1' twice",
         ),
         (
             lambda: block(sender="n1", receiver="n1", at_ms=0),
@@ -220,7 +220,7 @@ def test_impossible_times_are_refused(time_ms: Any) -> None:
         (lambda: Fault.parse('at 5 request "x'), "'\"x' has an unclosed quotation mark"),
         (
             lambda: Fault.parse('at 5 request "\\q"'),
-            '\'at 5 request "\\\\q"\': "\\q" is not a valid quoted string, expected JSON escapes',
+            '\'at 5 request "\\\\q"\': "\\q" is not a valid JSON string',
         ),
         (
             lambda: loss(1.5, at_ms=5),
@@ -282,7 +282,7 @@ def test_impossible_faults_are_refused(make: Callable[[], Fault], sentence: str)
         ),
         (
             heal(at_ms=5.001),
-            "'at 5.001 heal' is after the end of the run, expected a time up to 5 ms",
+            "'at 5.001 heal' is after the end of the run (5 ms)",
         ),
     ],
 )

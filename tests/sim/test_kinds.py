@@ -57,17 +57,13 @@ def test_a_kind_looks_like_a_function() -> None:
 
 def test_a_word_of_another_system_is_unknown() -> None:
     """The error lists the system's faults."""
-    with pytest.raises(
-        FaultError, match="no fault is called 'partition', expected one of crash, flood"
-    ):
+    with pytest.raises(FaultError, match="unknown fault 'partition', expected one of crash, flood"):
         Kinds(crash, flood).read("partition n1 | n2", 0)
 
 
 def test_what_a_system_does_not_do_is_refused() -> None:
     """A fault without an action can be written, but a run rejects it."""
-    with pytest.raises(
-        FaultError, match="got the fault 'crash', expected one that this system supports"
-    ):
+    with pytest.raises(FaultError, match="this system does not support the fault 'crash'"):
         Kinds(crash, flood).do({}, crash("n1", at_ms=5))
 
 

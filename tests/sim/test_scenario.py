@@ -96,11 +96,11 @@ def test_one_title_serves_both_languages() -> None:
     [
         (
             "size 5",
-            "t.scenario: no line names the system, expected one like 'system raft'",
+            "t.scenario: no line names the system; write a line such as 'system raft'",
         ),
         (
             "system kubernetes\nat 0s apply web.yaml",
-            "t.scenario: no system is called 'kubernetes', expected one like 'system raft'",
+            "t.scenario: unknown system 'kubernetes'; write a line such as 'system raft'",
         ),
         (
             "system raft\nsize",
@@ -111,9 +111,9 @@ def test_one_title_serves_both_languages() -> None:
         ),
         (
             "system raft\nsize 3\nsize 5",
-            "t.scenario, line 3: 'size' appears twice, expected one value",
+            "t.scenario, line 3: 'size' appears twice",
         ),
-        ("drift 2\ndrift.n1 3", "t.scenario, line 2: 'drift.n1' appears twice, expected one value"),
+        ("drift 2\ndrift.n1 3", "t.scenario, line 2: 'drift.n1' appears twice"),
         (
             "system raft\n\n# x\nat 9.1234 crash n1",
             "t.scenario, line 4: the time is '9.1234', expected 0 or more milliseconds",
@@ -128,7 +128,7 @@ def test_one_title_serves_both_languages() -> None:
         ),
         (
             "at 9 explode n1",
-            "t.scenario, line 1: no fault is called 'explode', expected one of crash, restart",
+            "t.scenario, line 1: unknown fault 'explode', expected one of crash, restart",
         ),
         (
             "delay 1,,2",
@@ -168,7 +168,7 @@ def test_bytes_are_no_scenario(tmp_path: Path) -> None:
     path = tmp_path / "picture.scenario"
     path.write_bytes(b"\x89PNG\xff\xfe")
     with pytest.raises(
-        ScenarioError, match=r"picture\.scenario is a picture; .*, expected a scenario"
+        ScenarioError, match=r"picture\.scenario is a picture; .*; a scenario file is required"
     ):
         read(path)
 
@@ -187,5 +187,5 @@ def test_bytes_are_no_scenario(tmp_path: Path) -> None:
 def test_values_that_a_line_cannot_hold_are_refused(parameters: dict[str, object]) -> None:
     """Values that would be read back differently cannot be written to a scenario."""
     scenario = Scenario("raft", Frozen(parameters))
-    with pytest.raises(ScenarioError, match="expected"):
+    with pytest.raises(ScenarioError, match=r"expected|names are reserved"):
         scenario.format()

@@ -195,7 +195,7 @@ def test_random_asks_nobody_whether_there_is_room(engines: list[Engine], seed: i
 
 @pytest.mark.parametrize(
     ("strategy", "says"),
-    [("fastest", "expected one of spread, binpack, random"), ("random", "expected rng=")],
+    [("fastest", "expected one of spread, binpack, random"), ("random", "pass rng=")],
 )
 def test_what_is_no_strategy_is_refused(strategy: str, says: str) -> None:
     """The error lists the valid strategies."""

@@ -359,7 +359,7 @@ def test_whatever_goes_wrong_the_promises_hold_and_the_wish_comes_true(seed: int
         ({"managers": 3}, "unknown setting 'managers'"),
         ({"faults": ["at 10 crash m9"]}, "expected 'crash' or 'restart' of one of manager, m1"),
         ({"faults": ["at 10 pause m1"]}, "expected 'crash' or 'restart'"),
-        ({"duration_ms": 0}, "expected a time above 0"),
+        ({"duration_ms": 0}, "expected a positive number"),
         ({"mode": "swarm", "managers": 0}, "expected 1 or more"),
     ],
 )

@@ -121,8 +121,8 @@ def test_an_update_shows_its_slots_and_how_many_serve(services: Trace) -> None:
         assert number_at(bar.w, 0) <= number_at(rim.w, 0) + 1e-6
     assert [band.text[0] for band in drawn.bands][:3] == ["updating", "paused", "rolling back"]
     said = on_a_slide(drawn)
-    assert said[0] == "4 tasks of web run. Now comes a new version."
-    stops = said.index("The update stops: a new task has failed.")
+    assert said[0] == "web runs 4 tasks. A new version is next."
+    stops = said.index("The update pauses: a new task has failed.")
     assert stops < said.index("Back to the old version.") < len(said) - 1
 
 

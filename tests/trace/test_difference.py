@@ -103,5 +103,5 @@ def test_a_difference_that_does_not_fit_is_refused(old: Any, changes: Any) -> No
     """A difference for a different value, and an invalid one, raise an error and are not partly
     applied.
     """
-    with pytest.raises(DifferenceError, match="expected"):
+    with pytest.raises(DifferenceError, match=r"expected|is not a mapping"):
         patch(old, changes)

@@ -192,7 +192,7 @@ def forged(path: Path, *lines: Any) -> Path:
         ([HEADER, b"[0,0,"], "line 2: this is not JSON: '[0,0,', expected step 0 as a JSON array"),
         ([HEADER, b'[0,0,"start","",{"x":NaN},{}]'], "line 2: this is not JSON: "),
         ([HEADER, b"[" * 100_000], "line 2: this is not JSON: '[[["),
-        ([HEADER], "line 2: 0 steps are above, expected 1, as line 1 says"),
+        ([HEADER], "line 2: the file has 0 steps, expected 1, as line 1 says"),
         ([HEADER, START], "line 1: the digest is -, expected "),
     ],
 )

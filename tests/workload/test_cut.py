@@ -20,7 +20,7 @@ def test_a_part_is_the_first(seed: int) -> None:
     part = cut(whole, machines=4, jobs=7)
     assert (part.machines, part.jobs) == (whole.machines[:4], whole.jobs[:7])
     assert cut(whole, machines=99, jobs=999) == whole == cut(whole)
-    with pytest.raises(WorkloadError, match="got 0 machines to keep"):
+    with pytest.raises(WorkloadError, match="machines to keep is 0"):
         cut(whole, machines=0)
 
 

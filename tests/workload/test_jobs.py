@@ -41,19 +41,23 @@ def test_the_capacity_is_that_of_all_machines() -> None:
 @pytest.mark.parametrize(
     ("machines", "jobs", "says"),
     [
-        ([], [], "no machine"),
-        ([MACHINE, MACHINE], [], "'m1' exists twice"),
-        ([MACHINE._replace(capacity=Resources())], [], "'m1' has {}"),
-        ([MACHINE], [Job("a", "ann", ONE, tasks=0)], "0 tasks"),
-        ([MACHINE], [Job("a", "ann", Resources(cpu_millicores=-1))], "no negative amounts"),
-        ([MACHINE], [Job("a", "ann", ONE, arrival_ms=-1)], "-1 ms"),
-        ([MACHINE], [Job("a", "ann", ONE, duration_ms=0)], "0 ms"),
+        ([], [], "has no machines"),
+        ([MACHINE, MACHINE], [], "'m1' is defined twice; names must be unique"),
+        (
+            [MACHINE._replace(capacity=Resources())],
+            [],
+            "'m1' has {}, expected at least one resource",
+        ),
+        ([MACHINE], [Job("a", "ann", ONE, tasks=0)], "0 tasks, expected at least 1"),
+        ([MACHINE], [Job("a", "ann", Resources(cpu_millicores=-1))], "amounts cannot be negative"),
+        ([MACHINE], [Job("a", "ann", ONE, arrival_ms=-1)], "-1 ms and runs for"),
+        ([MACHINE], [Job("a", "ann", ONE, duration_ms=0)], "runs for 0 ms; the arrival"),
     ],
 )
 def test_a_workload_that_cannot_be_is_refused(
     machines: list[Machine], jobs: list[Job], says: str
 ) -> None:
     """The error contains the machine or job, and what was expected."""
-    with pytest.raises(WorkloadError, match="expected") as caught:
+    with pytest.raises(WorkloadError) as caught:
         Workload.of(machines, jobs)
     assert says in str(caught.value)

@@ -10,7 +10,7 @@ Read in this order:
 6. `failover`, `plans`: how long a cell is without a master; runs that a reader changes step by step
 
 Only committed changes take effect: a placement by the scheduler becomes a line of the log, and when
-a majority of the five replicas has stored it, an order to a borglet.
+a majority of the five replicas has stored it, a command to a borglet.
 
 Source: Verma et al., EuroSys 2015, sections 3 and 4.
 Left out: the installation of packages, names and health checks.

@@ -1,4 +1,4 @@
-"""The machines in simulated time: borglets carry out orders, tasks end, machines fail or become
+"""The machines in simulated time: borglets execute commands, tasks end, machines fail or become
 unreachable.
 
 This module contains the actual state. The master finds out about changes only later, through polls,
@@ -6,7 +6,7 @@ and may be wrong until then: a task may finish while there is no master, and tas
 behind a broken switch keep running.
 
 Left out: the time to install packages, which is most of a task's startup time (25 s in the paper).
-Here, an order takes one millisecond.
+Here, a command takes one millisecond.
 """
 
 from __future__ import annotations
@@ -59,7 +59,7 @@ class Machines:
         """Poll a machine; return its full state, or None if it does not answer."""
         return self.borglets[name].report() if self.answers(name) else None
 
-    # -- orders, which are lost if the machine does not answer -------------------------------------
+    # -- commands, which are lost if the machine does not respond ----------------------------------
 
     def start(self, task: str, job: Job, machine: str, used: Resources) -> None:
         """Order a machine to start a task."""

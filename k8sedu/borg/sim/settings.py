@@ -76,7 +76,7 @@ class Settings(NamedTuple):
         )
         for name in positive:
             if getattr(self, name) <= 0:
-                raise BorgRunError(f"{name} is {getattr(self, name)}, expected more than 0")
+                raise BorgRunError(f"{name} is {getattr(self, name)}, expected a positive number")
         for name in ("drain_every_ms", "think_ms", "fetch_every_ms", "ports"):
             if getattr(self, name) < 0:
                 raise BorgRunError(f"{name} is {getattr(self, name)}, expected 0 or more")
@@ -153,13 +153,10 @@ def _check_faults(workload: Workload, faults: tuple[Fault, ...], duration_ms: in
         }
         if not (of_machine or of_replica):
             raise BorgRunError(
-                f"got the fault {fault.format()!r}, expected 'crash', 'restart', 'pause' or"
-                " 'resume' of a machine, or 'crash', 'restart', 'partition' or 'heal' of"
-                f" {', '.join(REPLICAS)}; 'crash' and 'restart' also of 'master', 'masters' or"
-                " 'scheduler'"
+                f"invalid fault {fault.format()!r}: machines support 'crash', 'restart',"
+                f" 'pause' and 'resume'; {', '.join(REPLICAS)} support 'crash', 'restart',"
+                " 'partition' and 'heal'; 'master', 'masters' and 'scheduler' support 'crash' and"
+                " 'restart'"
             )
         if fault.at_us > duration_ms * 1_000:
-            raise BorgRunError(
-                f"{fault.format()!r} is after the end of the run, expected a time up to"
-                f" {duration_ms} ms"
-            )
+            raise BorgRunError(f"{fault.format()!r} is after the end of the run ({duration_ms} ms)")

@@ -3,7 +3,7 @@ recorder of the trace.
 
 The replicated log connects these components. To change something, a component proposes a line. When
 a majority has stored the line, the change takes effect here exactly once: in the bookkeeping, as
-orders to borglets, and as a step of the trace. So a run does not depend on which replica is the
+commands to borglets, and as a step of the trace. So a run does not depend on which replica is the
 leader.
 """
 

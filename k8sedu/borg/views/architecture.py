@@ -64,8 +64,8 @@ def architecture_film(
     ]
     if not steps:
         raise ScheduleError(
-            f"the run has no step from {start_ms} to {end_us / 1_000:g} ms, expected a time within"
-            " the run"
+            f"the run has no steps from {start_ms} to {end_us / 1000:g} ms; choose a time range"
+            " within the run"
         )
     first = trace[0].frame
     layout = Layout(list(first.more.replicas), list(first.machines))
@@ -115,7 +115,7 @@ def _marks(steps: list[Step]) -> tuple[Mark, ...]:
     icons = {
         "machine_crash": ("cross", Words("machine fails", "机器失效")),
         "master_lost": ("cross", Words("master lost", "主控丢失")),
-        "master_ready": ("flag", Words("a master serves", "主控就绪")),
+        "master_ready": ("flag", Words("master ready", "主控就绪")),
         "checkpoint": ("snapshot", Words("checkpoint", "检查点")),
         "reject_stale": ("alert", Words("stale assignment refused", "过时的分配被拒")),
     }

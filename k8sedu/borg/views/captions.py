@@ -172,7 +172,7 @@ SENTENCES: dict[str, Say] = {
     "refuse_job": _refuse_job,
     "machine_crash": _crash,
     "machine_restart": _plain(
-        "**{actor} is switched on again** without tasks.", "**{actor} 重新开机，** 上面是空的。"
+        "**{actor} is back up,** with no tasks.", "**{actor} 重新开机，** 上面没有任务。"
     ),
     "machine_cut_off": _cut,
     "machine_reconnected": _reconnected,
@@ -180,8 +180,8 @@ SENTENCES: dict[str, Say] = {
     "kill_duplicate": _duplicate,
     "task_ended": _ended,
     "election_timeout": _plain(
-        "**{actor} receives no messages from a leader** and asks the others.",
-        "**{actor} 没有收到领导者的消息，** 于是询问其他副本。",
+        "**{actor} receives no messages from a leader** and starts a PreVote.",
+        "**{actor} 没有收到领导者的消息，** 于是发起 PreVote。",
     ),
     "become_candidate": _plain(
         "**{actor} stands for election** in term {term}.", "**{actor} 在 term {term} 参选。**"
@@ -223,6 +223,6 @@ SENTENCES: dict[str, Say] = {
         "**The scheduler now scores machines with {scorer}.**",
         "**从现在起用 {scorer} 给机器打分。**",
     ),
-    "end": _plain("**The end of the run.**", "**运行结束。**"),
+    "end": _plain("**The run ends.**", "**运行结束。**"),
 }
 """Kind of step → function that returns its caption."""

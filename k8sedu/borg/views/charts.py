@@ -171,7 +171,7 @@ def head_of_line(
     ax = charts.axes(
         ax,
         title=Words(
-            "One tick per placement: whose tasks wait behind others",
+            "One tick per placement: which user waits for which",
             "每次放置一个刻度：谁排在谁后面",
         ).in_(language),
         theme=theme,

@@ -1,5 +1,5 @@
 """Charts of Borg's experiments: the number of machines needed, with error bars, and the number of
-examinations.
+machine checks.
 
 Left out: one dot per trial. The bar shows the 90th percentile, and the whisker goes from the best
 to the worst trial, as in the paper.
@@ -54,7 +54,7 @@ def compaction_chart(
             language
         ),
         x=Words(
-            f"of the original cell (%), {trials} trials", f"占原 cell 的比例（%），{trials} 次试验"
+            f"% of the original cell, {trials} trials", f"占原 cell 的比例（%），{trials} 次试验"
         ).in_(language),
         size=(7.6, 1.3 + 0.55 * len(found)),
         theme=theme,
@@ -89,7 +89,7 @@ def switches_chart(
     language: str | None = None,
     theme: Theme = "light",
 ) -> Axes:
-    """Draw the number of examinations for each setting of the switches, from scratch and in later
+    """Draw the number of machine checks for each setting of the switches, from scratch and in later
     passes, on a logarithmic scale.
     """
     ax = charts.axes(

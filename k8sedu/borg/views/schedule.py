@@ -1,4 +1,4 @@
-"""A Borg run as the common film of a schedule, with additions that are specific to Borg.
+"""Animate a Borg run in the shared scheduling view, with Borg-specific additions.
 
 The common picture shows the recorded state. The additions are: the five replicas at the top right
 with their roles, a column for ports if the run counts them, and below a machine the tasks that its
@@ -29,11 +29,11 @@ from k8sedu.workload.views.scene import LETTERS, MACHINES, WIDTH, machine_boxes
 DULL = frozenset(
     {"poll", "fetch", "grant_vote", "become_candidate", "checkpoint", "restore_snapshot"}
 )
-"""Kinds of steps that the film of a schedule does not show."""
+"""Kinds of steps that the scheduling film does not show."""
 
 MARKS = {
     "master_lost": ("cross", Words("master lost", "主控丢失")),
-    "master_ready": ("flag", Words("a master serves", "主控就绪")),
+    "master_ready": ("flag", Words("master ready", "主控就绪")),
     "reject_stale": ("alert", Words("stale assignment refused", "过时的分配被拒")),
     "kill_duplicate": ("bolt", Words("duplicate killed", "杀掉重复任务")),
 }
@@ -203,12 +203,12 @@ def _truth(name: str, frame: Frozen, box: Box) -> Iterator[Shape]:
     """
     borglet, machine = frame.more.borglets[name], frame.machines[name]
     if borglet.answers and machine.up:
-        return  # an order takes a millisecond, so this difference is not worth a note
+        return  # a command takes only a millisecond, so the mismatch is not shown
     count = len(borglet.tasks)
     if borglet.answers:
         text = Words(f"actually runs {count}", f"实际在运行 {count} 个")
     elif count:
-        text = Words(f"no answer; runs {count}", f"没有回答；运行着 {count} 个")
+        text = Words(f"no response; runs {count}", f"没有响应；运行着 {count} 个")
     else:
-        text = Words("no answer", "没有回答")
+        text = Words("no response", "没有响应")
     yield from remark(f"machine/{name}/truth", box, text, "vermillion")

@@ -139,7 +139,9 @@ def _guards(member: Member) -> Iterator[str]:
         users = ", ".join(
             f"{user.name} ({', '.join(user.roles) or 'no role'})" for user in guards.users
         )
-        yield f"authentication is enabled, every request needs a user: {users or 'no users exist'}"
+        yield (
+            f"authentication is enabled, so every request needs a user: {users or 'no users exist'}"
+        )
     for alarm in guards.alarms:
         yield (
             f"alarm {alarm.alarm} of member {alarm.memberID:x}:"
@@ -195,8 +197,8 @@ def _terms(member: Member) -> Iterator[str]:
         )
     if member.raft_term > member.last_term:
         yield (
-            f"{member.raft_term:>4}  none                reached by elections; no entry has this"
-            " term"
+            f"{member.raft_term:>4}  none                reached in elections; the log has no"
+            " entry from this term"
         )
 
 

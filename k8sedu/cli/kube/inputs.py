@@ -113,7 +113,7 @@ class Reader:
         self._names = Random(0)
 
     def objects(self, name: str, text: str, *, is_wanted: bool = True) -> Iterator[ApiObject]:
-        """Yield the objects in a text.
+        """Yield the objects in the text of a manifest.
 
         Args:
             name: name of the text in error messages.
@@ -140,7 +140,7 @@ class Reader:
                 for error in twice
             ]
         if not count and len(self.faults) == before:
-            self.faults.append(f"{name} contains no objects, expected a manifest in YAML or JSON")
+            self.faults.append(f"{name} contains no objects; provide a manifest in YAML or JSON")
 
     def finish(self) -> None:
         """Print warnings and skipped objects; raise an error if a file is invalid.
@@ -183,7 +183,7 @@ class Reader:
                 str(
                     found.fault(
                         "metadata",
-                        f"a {found.object.kind} of the cluster has no name, expected metadata.name",
+                        f"a {found.object.kind} in the cluster has no metadata.name",
                     )
                 )
             )

@@ -153,8 +153,8 @@ def _plan(
     there, wanted = _objects(manifests, dumps, Reader(validate=validate, release=release_option()))
     if not any(item.kind == "Node" for item in (*there, *wanted)):
         raise click.UsageError(
-            "the cluster has no nodes, expected --nodes FILE with the output of 'kubectl get nodes"
-            " -o yaml'."
+            "the cluster has no nodes; pass --nodes FILE with the output of 'kubectl get nodes -o"
+            " yaml'."
         )
     creators = (Pod, CronJob, *WITH_TEMPLATE)
     if not pending and not any(isinstance(item, creators) for item in wanted):
@@ -263,7 +263,7 @@ def _why(found: Placement, language: str | None) -> str:
     if found.score is None:
         return "the only node where it fits"
     more = ", ".join(f"{plugin.plugin} +{plugin.difference:.4g}" for plugin in found.contributors)
-    return f"score {found.score}" + (f" (above the average: {more})" if more else "")
+    return f"score {found.score}" + (f" (above average: {more})" if more else "")
 
 
 def _sum_up(placements: list[Placement], missing: int) -> None:

@@ -68,7 +68,7 @@ def preemption(language: str) -> str:
     return still(
         frame.scene,
         frame.time_us,
-        title=Words("Production tasks replace batch tasks", "生产任务取代批处理"),
+        title=Words("Production tasks preempt batch tasks", "生产任务抢占批处理任务"),
         language=language,
     )
 
@@ -104,7 +104,7 @@ FIGURES = {
         "Borg 架构：共用一份日志的五个副本、链接分片、borglet", partial(architecture, "zh")
     ),
     "borg-preemption.svg": titled(
-        "A production task replaces batch work", partial(preemption, "en")
+        "A production task preempts batch work", partial(preemption, "en")
     ),
     "borg-preemption-zh.svg": titled("生产任务取代批处理任务", partial(preemption, "zh")),
     "borg-polling.svg": titled(

@@ -400,7 +400,7 @@ FIGURES: dict[str, Draw] = {
         lambda: charts.svg(views.watch_lanes(cluster(), language="en")),
     ),
     "etcd-lease.svg": titled(
-        "Keys are attached to leases; a keep-alive renews one lease, another one expires",
+        "Keys are attached to leases; a keep-alive renews one lease, the other expires",
         partial(lease, "en"),
     ),
     "etcd-lease-zh.svg": titled(

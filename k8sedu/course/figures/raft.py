@@ -39,7 +39,7 @@ TRIALS = 1_000
 
 @cache
 def election() -> Trace:
-    """Return a run of five servers in which the leader crashes and another one is elected."""
+    """Return a run of five servers in which the leader crashes and a new one is elected."""
     return raft.simulate(size=5, seed=7, duration_ms=1_300, faults=["at 900 crash n5"])
 
 

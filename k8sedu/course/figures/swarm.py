@@ -92,7 +92,7 @@ FIGURES: dict[str, Draw] = {
     ),
     "swarm-update-zh.svg": titled("在第一次失败时暂停的滚动更新", partial(paused, "zh")),
     "swarm-mesh.svg": titled(
-        "A request enters the routing mesh at a node that forwards it to another",
+        "A request enters the routing mesh at one node and is forwarded to another",
         partial(mesh, "en"),
     ),
     "swarm-mesh-zh.svg": titled(

@@ -92,8 +92,8 @@ CLUSTER = (
                 RIGHT,
                 "kube_scheduler",
                 Words(
-                    "It filters, scores and binds, but starts nothing. The node chosen for one Pod,"
-                    " and the reason why another Pod has none:",
+                    "It filters, scores and binds, but starts nothing. Here is the node chosen for"
+                    " one Pod, and the reason why another Pod cannot be scheduled:",
                     "它过滤、打分、绑定，自己不启动任何东西。一个 Pod 去了哪里，或者为什么哪里都去不了：",
                 ),
                 """

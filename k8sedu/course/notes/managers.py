@@ -31,7 +31,7 @@ BEFORE = (
         (
             Claim(
                 Words(
-                    "`-p` maps a port of the host to one of the container",
+                    "`-p` maps a host port to a container port",
                     "`-p 宿主机端口:容器端口`",
                 ),
                 RIGHT,
@@ -123,7 +123,7 @@ BEFORE = (
         (
             Claim(
                 Words(
-                    "Swarm turns many hosts into a virtual one",
+                    "Swarm turns many hosts into one virtual host",
                     "将一群 Docker 宿主机变成一个单一的虚拟主机",
                 ),
                 RIGHT,
@@ -226,9 +226,9 @@ BEFORE = (
                 RIGHT,
                 "borg",
                 Words(
-                    "Most of this time is waiting: first until the old leader counts as failed,"
-                    " then until the new one has read the state.",
-                    "大部分时间在等：先等旧领导者的沉默被认定，再等状态读完。",
+                    "Most of this time is waiting: first until the old leader is considered"
+                    " failed, then until the new one has read the state.",
+                    "大部分时间在等：先等旧领导者被判定为失效，再等状态读完。",
                 ),
                 """
                 >>> times = failover(seed=1)

@@ -29,7 +29,7 @@ NODES = (
                 RIGHT,
                 "kubelet",
                 Words(
-                    "The calls to the container runtime until a Pod is running.",
+                    "The calls to the container runtime that start a Pod.",
                     "Pod 运行起来之前，它向容器运行时提出的请求。",
                 ),
                 """

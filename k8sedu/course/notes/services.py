@@ -282,7 +282,7 @@ SERVICES = (
         """,
         (
             Claim(
-                Words("A heading without a sentence", "只有标题，没有内容"),
+                Words("A heading with no text", "只有标题，没有内容"),
                 ANSWERED,
                 "kube_proxy_modes",
                 Words(

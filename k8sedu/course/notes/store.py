@@ -52,7 +52,7 @@ STORE = (
             ),
             Claim(
                 Words(
-                    "When the leader fails, another one is elected",
+                    "When the leader fails, a new one is elected",
                     "leader 出现故障后会自动选取另一个",
                 ),
                 RIGHT,
@@ -143,13 +143,14 @@ STORE = (
         (
             Claim(
                 Words(
-                    "The term rises by one with each new leader", "Leader 切换，term 的值就会 +1"
+                    "The term increases by one with each new leader",
+                    "Leader 切换，term 的值就会 +1",
                 ),
                 CORRECTED,
                 "term_and_revision",
                 Words(
-                    "It rises with every candidacy. After a split vote the term of the next leader"
-                    " is higher by more than one.",
+                    "It increases with every candidacy. After a split vote the term of the next"
+                    " leader is higher by more than one.",
                     "每次尝试参选都会 +1。选票分散之后，下一位领导者的 term 会高出不止 1。",
                 ),
                 """
@@ -160,14 +161,14 @@ STORE = (
             ),
             Claim(
                 Words(
-                    "The revision rises by one with each change",
+                    "The revision increases by one with each change",
                     "创建、修改、删除，revision 都会 +1",
                 ),
                 CORRECTED,
                 "term_and_revision",
                 Words(
-                    "It rises by one with each request that changes something. A transaction with"
-                    " three puts is one revision; deleting a missing key is none.",
+                    "It increases by one with each request that changes something. A transaction"
+                    " with three puts creates one revision; deleting a missing key creates none.",
                     "准确地说，每个有改动的请求 +1。含三次 put 的事务只占一个 revision；什么也没删的删除不占。",
                 ),
                 """
@@ -212,7 +213,7 @@ STORE = (
             ),
             Claim(
                 Words(
-                    "A B+ tree leads from revisions to values, a B-tree from keys to revisions",
+                    "A B+ tree maps revisions to values, and a B-tree maps keys to revisions",
                     "b+tree：revision 到 value；btree：key 到 revision",
                 ),
                 RIGHT,
@@ -267,9 +268,9 @@ STORE = (
                 CORRECTED,
                 "watch_and_txn",
                 Words(
-                    "At any revision that has not been compacted. From revision 2 on, the watch"
-                    " receives old and new changes. From a compacted revision it fails, and the"
-                    " response contains the first available revision.",
+                    "At any revision that has not been compacted. Starting at revision 2, the"
+                    " watch receives old and new changes. Starting at a compacted revision, it"
+                    " fails, and the response contains the first available revision.",
                     "没有被压缩的才行。从 2 开始，旧的和新的变更都能收到；从已压缩的开始会被拒绝，"
                     "并被告知可以从哪里开始。",
                 ),

@@ -134,7 +134,7 @@ WORKLOADS = (
                 RIGHT,
                 "statefulset",
                 Words(
-                    "A file written before the Pod was deleted, read in its replacement:",
+                    "A file written before the Pod was deleted, read from its replacement:",
                     "删除 Pod 之前写入的，在接替它的 Pod 里读到：",
                 ),
                 """

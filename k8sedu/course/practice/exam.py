@@ -56,6 +56,9 @@ def drawn(names: Sequence[str], minutes: float, *, exam: str, seed: int) -> tupl
         chosen.append(name)
     if not chosen:
         shortest = min(summary_of(name).minutes for name in names)
-        raise TaskError(f"{minutes:g} minutes are too short, expected at least {shortest}")
+        raise TaskError(
+            f"{minutes:g} minutes is too short for an exam; the shortest task takes {shortest}"
+            " minutes"
+        )
     random.shuffle(chosen)
     return tuple(chosen)

@@ -32,11 +32,11 @@ from k8sedu.sim.grammar import FaultError, parse_time
 from k8sedu.text_input import decode
 
 HELP = Words(
-    "check: does it hold?   hint   solution   film: your session beside a good one\n"
-    "skip 30s: let time pass   again: start over   quit   anything else: a command, such as"
-    " kubectl get pods",
-    "check：检查结果   hint：提示   solution：解法   film：你的操作与好的操作对照\n"
-    "skip 30s：快进   again：重新开始   quit：退出   其他输入都当作命令执行，例如 kubectl get pods",
+    "check: is it solved?   hint   solution   film: your session next to a model solution\nskip"
+    " 30s: let time pass   again: start over   quit   anything else: a command, such as kubectl"
+    " get pods",
+    "check：检查结果   hint：提示   solution：解法   film：你的操作与参考解法对照\nskip 30s：快进 "
+    "  again：重新开始   quit：退出   其他输入都当作命令执行，例如 kubectl get pods",
 )
 EXAM_HELP = Words(
     "next: hand this task in, and go to the next one   skip 30s: let time pass   anything else: a"
@@ -52,7 +52,7 @@ class TaskTerminal:
         name: the task's name, under which the time is recorded.
         task: the task.
         seed: the seed of the task and of its cluster.
-        say: prints a text.
+        say: prints a message.
         is_exam: whether checks, hints and solutions are unavailable until the end.
     """
 

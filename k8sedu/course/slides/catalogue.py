@@ -43,8 +43,8 @@ LECTURES = (
     Lecture(
         "services",
         Words(
-            "Services: who answers at an address that nobody has?",
-            "Service：谁也没有的地址，谁来应答？",
+            "Services: who answers at an address that no machine has?",
+            "Service：不属于任何机器的地址，谁来应答？",
         ),
         60,
     ),
@@ -94,7 +94,7 @@ def found(name: str, language: str | None = None) -> Path:
     }
     if name not in known:
         raise NotebookError(
-            f"{name!r} is neither a file nor a finished deck, expected a notebook or one of"
+            f"{name!r} is neither a file nor a built-in deck; pass a notebook or one of"
             f" {', '.join(names())}"
         )
     return in_language(lessons.home() / known[name], language)

@@ -36,7 +36,7 @@ BELOW = {"slideshow": {"slide_type": "subslide"}}
 
 @dataclass(frozen=True, slots=True)
 class Block:
-    """One element of a slide: prose, code, a film, a picture, a table or a text."""
+    """One element of a slide: prose, code, a film, a picture, a table or plain text."""
 
     kind: str
     html: str

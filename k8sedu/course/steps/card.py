@@ -26,13 +26,13 @@ WIDGET = "application/vnd.jupyter.widget-view+json"
 
 WORDS = {
     "commit": Words("This is my answer", "就选这个"),
-    "show": Words("Show me without guessing", "不猜了，直接看"),
+    "show": Words("Skip the guess and show me", "不猜了，直接看"),
     "yours": Words("Your answer", "你的答案"),
     "answered": Words("You have answered.", "你已经作答。"),
     "again": Words("Answer again", "重新作答"),
     "next": Words("Run the next cells to see what happens.", "运行下面的单元格，看看结果。"),
     "locked": Words(
-        "Answer the question above. Then you see here what happens.",
+        "Answer the question above to see what happens.",
         "先回答上面的问题，结果会出现在这里。",
     ),
     "fold": Words("See what happens", "看看结果"),

@@ -60,7 +60,7 @@ def form_of(text: str | Marked) -> Form:
     }
     used = [kind for kind, items in kinds.items() if items]
     if len(used) > 1:
-        raise StepError(f"the question {_start(marked)} has marks of {' and '.join(used)}")
+        raise StepError(f"the question {_start(marked)} mixes answer types: {' and '.join(used)}")
     kind = used[0] if used else "words"
     makers = {"choice": _choice, "order": _order, "number": _number, "rows": _rows}
     form = makers[kind](marked) if kind in makers else {}
@@ -87,7 +87,9 @@ def _order(marked: Marked) -> Form:
     """Return the items to order, and an initial order for the screen that is not the right one."""
     items = [item for item in marked.items if re.fullmatch(r"\d+\.", item.mark)]
     if len(items) < 3:
-        raise StepError(f"the question {_start(marked)} orders {len(items)} things, expected 3")
+        raise StepError(
+            f"the question {_start(marked)} has {len(items)} items to order, expected at least 3"
+        )
     shown = list(range(len(items)))
     order = random.Random(marked.body)  # the same on every screen
     while shown == sorted(shown):
@@ -109,7 +111,7 @@ def _number(marked: Marked) -> Form:
     item = marked.under("=")[0]
     match = NUMBER.fullmatch(item.text.strip())
     if match is None:
-        raise StepError(f"{item.text!r} is not a number, expected for example '600 to 700 ms'")
+        raise StepError(f"{item.text!r} is not a number or a range such as '600 to 700 ms'")
     low = float(match["low"].replace(",", ""))
     high = float((match["high"] or match["low"]).replace(",", ""))
     return {"low": low, "high": high, "unit": match["unit"] or "", **_replies(marked)}

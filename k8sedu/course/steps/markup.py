@@ -41,7 +41,7 @@ ROW = re.compile(r"(?P<text>\S.* -> .*)")
 
 
 class Item(NamedTuple):
-    """One marked part of a text."""
+    """One marked part of a cell's text."""
 
     mark: str
     """The mark without its colon, such as `(x)`, `2.` or `hint`; `->` for a row."""
@@ -73,7 +73,7 @@ class Marked(NamedTuple):
 
 
 def parts(text: str) -> Marked:
-    r"""Split a text at its marks.
+    r"""Split `text` at its marks.
 
     >>> parts('''
     ... Who chooses a node?

@@ -23,10 +23,10 @@ if TYPE_CHECKING:
     from k8sedu.course.steps.tasks import Task
 
 TASK_FIRST = Words(
-    "Finish the task above. Then you see the answer here.", "先完成上面的任务，答案会出现在这里。"
+    "Finish the task above to see the answer.", "先完成上面的任务，答案会出现在这里。"
 )
 CHANGED = Words(
-    "You have changed the experiment, and in your run it came out differently.",
+    "You changed the experiment, so your run had a different result.",
     "你改动了实验，所以这次运行的结果不一样。",
 )
 FORMS_PER_OUTPUT = 2
@@ -53,7 +53,7 @@ class Question:
     @property
     def answer(self) -> Any:
         """Return the answer in the form in which the browser stores it: the number of a choice, a
-        number, a text, or a list of numbers for an order or for rows; None if there is no answer.
+        number, a string, or a list of numbers for an order or for rows; None if there is no answer.
         """
         return self.card.state.get("answer")
 

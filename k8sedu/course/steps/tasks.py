@@ -132,10 +132,10 @@ class Task:
         """Return the problems of the task, after trying it once as a reader would."""
         found = [] if items_of(self._text, "hint") else [f"{self.name!r} has no hint"]
         if self.judge().is_done:
-            found.append(f"{self.name!r} is done before the reader begins")
+            found.append(f"{self.name!r} is already solved before the reader begins")
         self.solve()
         if not self.judge().is_done:
-            found.append(f"{self.name!r} is not done after its solution")
+            found.append(f"{self.name!r} is not solved by its own solution")
         return found
 
 

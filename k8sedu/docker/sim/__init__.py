@@ -86,7 +86,7 @@ def simulate(
             else commands_of_users(stream(seed, "crowd").choice, containers=containers)
         )
     if every_ms <= 0:
-        raise DockerRunError(f"every_ms is {every_ms}, expected a time above 0")
+        raise DockerRunError(f"every_ms is {every_ms}, expected a positive number")
     typed = tuple(
         request(line, at_ms=every_ms * number) for number, line in enumerate(commands, start=1)
     )
@@ -118,8 +118,8 @@ def run_scenario(scenario: Scenario | str | Path, *, frames: bool = True) -> Tra
             else f"the system {given.system!r}"
         )
         raise DockerRunError(
-            f"scenario {given.name!r} has {problem}, expected docker with"
-            f" {', '.join(Setting._fields)}, seed, duration_ms"
+            f"scenario {given.name!r}: {problem} is not supported; the system must be docker, and"
+            f" the valid settings are {', '.join(Setting._fields)}, seed, duration_ms"
         )
     return _simulate(
         given.faults, Setting(**settings), seed=seed, duration_ms=duration_ms, frames=frames
@@ -145,7 +145,7 @@ def _simulate(
     last_ms = -(-max((fault.at_us for fault in ordered), default=0) // 1_000)
     whole_ms = last_ms + AFTER_MS if duration_ms is None else duration_ms
     if whole_ms <= 0:
-        raise DockerRunError(f"duration_ms is {duration_ms}, expected a time above 0")
+        raise DockerRunError(f"duration_ms is {duration_ms}, expected a positive number")
     parameters = {
         **setting._asdict(),
         "duration_ms": whole_ms,

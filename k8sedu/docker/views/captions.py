@@ -83,7 +83,7 @@ PLACES = {
 }
 PLAIN = {
     "boot": Words(
-        "**A host with Docker:** the bridge docker0 has {bridge}, and no container yet.",
+        "**A host with Docker:** the bridge docker0 has {bridge}, and there are no containers yet.",
         "**一台装有 Docker 的宿主机：** 网桥 docker0 的地址是 {bridge}，还没有容器。",
     ),
     "run": Words(
@@ -103,7 +103,7 @@ PLAIN = {
         "**{name} 被删除：** 名字、地址和端口都空了出来。",
     ),
     "conflict": Words(
-        "**Conflict:** {text}. Each port of the host can be published only once.",
+        "**Conflict:** {text}. Each host port can be published only once.",
         "**冲突：** {text}。宿主机的每个端口只能分配一次。",
     ),
     "host_down": Words(
@@ -115,7 +115,7 @@ PLAIN = {
         "**宿主机恢复。** 设有重启策略的容器启动，顺序不定。",
     ),
     "end": Words(
-        "**The end of the run.**",
+        "**The run ends.**",
         "**运行结束。**",
     ),
 }

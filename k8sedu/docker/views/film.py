@@ -114,7 +114,7 @@ def _jumps(trace: Trace) -> tuple[Jump, ...]:
 
 LEGEND = (
     Legend(Words("packet in transit", "途中的数据包"), letter="?", role="blue"),
-    Legend(Words("an answer", "回应"), icon="plus", role="green", hollow=True),
+    Legend(Words("a reply", "回应"), icon="plus", role="green", hollow=True),
     Legend(Words("refused or lost", "被拒绝或丢失"), icon="cross", role="vermillion", hollow=True),
     Legend(
         Words("address rewritten at this hop", "在这里被改写的地址"),

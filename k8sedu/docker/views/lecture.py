@@ -161,27 +161,27 @@ def _started(step: Step) -> Words:
     ports = step.detail.get("ports", ())
     if not ports:
         return Words(
-            f"**{step.actor} starts.** No port of the host leads to it.",
-            f"**{step.actor} 启动。**主机没有端口通向它。",
+            f"**{step.actor} starts.** It has no published port.",
+            f"**{step.actor} 启动。**它没有发布端口。",
         )
     port = str(ports[0]).partition(":")[0]
     return Words(
-        f"**{step.actor} starts:** port {port} of the host leads to it.",
-        f"**{step.actor} 启动：**主机的端口 {port} 通向它。",
+        f"**{step.actor} starts:** host port {port} maps to it.",
+        f"**{step.actor} 启动：**主机的端口 {port} 映射到它。",
     )
 
 
 SENTENCES = {
     "boot": Words(
-        "**One machine, one address:** {host}. No container yet.",
+        "**One machine, one address:** {host}. No containers yet.",
         "**一台机器，一个地址：**{host}。还没有容器。",
     ),
     "asks": Words(
         "**A client calls the machine,** not the container.", "**客户端访问的是机器，**不是容器。"
     ),
     "rewritten": Words(
-        "**One rule fits:** it writes {container}'s address on the packet.",
-        "**一条规则匹配：**把 {container} 的地址写到数据包上。",
+        "**A rule matches:** it redirects the packet to {container}.",
+        "**一条规则匹配：**把数据包转发给 {container}。",
     ),
     "answered": Words(
         "**The reply comes from {host}.** {container} stays hidden.",
@@ -196,11 +196,11 @@ SENTENCES = {
         "**{origin} 直接访问 {container}：**不用规则，也不用端口。",
     ),
     "leaves": Words(
-        "**{origin} calls the world,** which sees only the machine.",
+        "**{origin} calls a server outside,** which sees only the host.",
         "**{origin} 访问外部，**对方只看到这台机器。",
     ),
-    "refused": Words("**Refused:** nothing answers there.", "**被拒绝：**那里无人应答。"),
-    "dropped": Words("**Lost:** the packet gets no answer.", "**丢失：**这个数据包得不到应答。"),
+    "refused": Words("**Refused:** nothing listens there.", "**被拒绝：**没有程序监听该端口。"),
+    "dropped": Words("**Lost:** the packet gets no reply.", "**丢失：**这个数据包得不到应答。"),
 }
 """The sentence for each kind of moment."""
 
@@ -284,7 +284,7 @@ def _unpublished(step: Step, frame: Frozen) -> Iterator[Shape]:
         rule = Rule("none", Words("no rule needed", "不需要规则"), state="idle")
     else:
         sender = Words(f"from {frame.host.address}", f"来自 {frame.host.address}")
-        rule = Rule("sender", Words("new sender", "新的发送方"), "", sender, "fits")
+        rule = Rule("sender", Words("new source", "新的源地址"), "", sender, "fits")
     yield from rules((rule,))
 
 

@@ -273,7 +273,7 @@ def row_middle(line: int) -> float:
 def _row_details(row: Frozen) -> tuple[tuple[str | Words, str], ...]:
     return (
         (Words("asked", "访问端口"), f"{row.address}:{row.host_port}/{row.protocol}"),
-        (Words("leads to", "转发到"), f"{row.container_address}:{row.container_port}"),
+        (Words("maps to", "转发到"), f"{row.container_address}:{row.container_port}"),
         (Words("container", "容器"), row.container),
     )
 

@@ -158,10 +158,7 @@ class LeaseLaboratory(Explorer):
     def _told(self, command: str, client: str, now_ms: float) -> Fault:
         """Return the fault that lets a client run a command; the client must be running."""
         if client in stopped_at(self.trace, now_ms):
-            raise LaboratoryError(
-                f"{client} is stopped at {now_ms:g} ms, expected a running client: restart it"
-                " first."
-            )
+            raise LaboratoryError(f"{client} is stopped at {now_ms:g} ms; restart it first.")
         return make.request(command, node=client, at_ms=now_ms)
 
     def _change(self, faults: list[Fault]) -> None:
@@ -249,7 +246,7 @@ def lease_lab(
     if trace is not None:
         return LeaseLaboratory(trace)
     if scene is not None and scene not in SCENES:
-        raise LaboratoryError(f"got the plan {scene!r}, expected one of {', '.join(SCENES)}.")
+        raise LaboratoryError(f"unknown plan {scene!r}, expected one of {', '.join(SCENES)}.")
     name = scene or "own"
     return LeaseLaboratory(opened(SCENES[name][1], size=size, seed=seed), scene=name)
 
@@ -285,9 +282,7 @@ def leader_at(trace: Trace, now_ms: float) -> str:
     """
     member = counting(trace.at_ms(now_ms).frame or Frozen(nodes=Frozen()))
     if member is None:
-        raise LaboratoryError(
-            f"there is no leader at {now_ms:g} ms, expected one: wait until one is elected."
-        )
+        raise LaboratoryError(f"there is no leader at {now_ms:g} ms; wait until one is elected.")
     return str(member["id"])
 
 

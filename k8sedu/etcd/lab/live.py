@@ -60,7 +60,7 @@ class Growing(Player):
         """Start with the current store."""
         self._frame = frame
         start = Words(
-            f"**While this notebook runs, {url} answers requests:** try it with curl.",
+            f"**While this notebook runs, {url} serves requests:** try it with curl.",
             f"**笔记本运行期间，{url} 会响应请求：** 请用 curl 试一试。",
         )
         self._frames = [Frame(0, "start", "store", two_trees(frame, caption=start))]
@@ -84,7 +84,7 @@ class Growing(Player):
 
     def _film(self) -> Document:
         return Document(
-            title=Words("A store, served", "正在服务的存储"),
+            title=Words("A live store", "正在服务的存储"),
             frames=tuple(self._frames),
             pace="step",
         )

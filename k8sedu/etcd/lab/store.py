@@ -27,7 +27,7 @@ VALUES = ("up", "down", "v1", "v2")
 SCENES: dict[str, tuple[Words, tuple[str, ...]]] = {
     "own": (Words("your commands", "自己的操作"), ()),
     "past": (
-        Words("reading the past", "读取历史"),
+        Words("reading old revisions", "读取历史"),
         (
             "put /nodes/a up",
             "put /nodes/a down",

@@ -165,7 +165,7 @@ class Member(Server):
         """
         if self.etcd.consistent_index != self.node.last_applied:
             raise CompactedError(
-                f"{self.name} has applied {self.etcd.consistent_index}, expected"
+                f"{self.name} has applied entry {self.etcd.consistent_index}, expected entry"
                 f" {self.node.last_applied}."
             )
         snapshot = self.node.compact(

@@ -99,7 +99,7 @@ class _Writer:
             raise LogStoryError(f"{command!r}: got {word!r}, expected one of {', '.join(FORMS)}.")
         if self.is_torn and word != "repair":
             raise LogStoryError(
-                f"{command!r}: the log is torn, expected `repair` before any other command."
+                f"{command!r}: the log is torn; run `repair` before any other command."
             )
         try:
             detail = self._acts[word](rest)
@@ -171,14 +171,16 @@ class _Writer:
         last = take_apart(self.segments)[-1]
         if not 0 < kept < len(last.raw):
             raise LogStoryError(
-                f"got {kept} bytes, expected 1 to {len(last.raw) - 1} of the last record's"
-                f" {len(last.raw)}."
+                f"cannot keep {kept} of the last record's {len(last.raw)} bytes; keep 1 to"
+                f" {len(last.raw) - 1}."
             )
         name, data = self.segments[-1]
         self.segments[-1] = name, data[: last.offset + kept]
         self.is_torn = read(self.segments).torn is not None
         if not self.is_torn:
-            raise LogStoryError(f"the record is complete after {kept} bytes, expected fewer.")
+            raise LogStoryError(
+                f"keeping {kept} bytes leaves the record complete; keep fewer to tear it."
+            )
         return {"bytes": kept, "of": len(last.raw)}
 
     def _repair(self, words: list[str]) -> dict[str, object]:
@@ -187,7 +189,7 @@ class _Writer:
             raise LogStoryError(f"expected {FORMS['repair']}.")
         contents = read(self.segments)
         if contents.torn is None:
-            raise LogStoryError("the log is intact, expected a torn one before `repair`.")
+            raise LogStoryError("the log is intact, so there is nothing to repair.")
         name, data = self.segments[-1]
         self.segments[-1] = name, data[: contents.torn.offset]
         self.encoder = Encoder(contents.crc)

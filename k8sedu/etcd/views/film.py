@@ -90,7 +90,7 @@ def play(
     name: str = view or next(iter(films))
     if name not in films:
         raise ViewError(
-            f"got the view {name!r} for a trace of {trace.system!r}, expected one of"
+            f"unknown view {name!r} for a trace of {trace.system!r}, expected one of"
             f" {', '.join(films)}."
         )
     refused = stretch.keys() - STRETCHES.get(name, frozenset())

@@ -72,7 +72,7 @@ def _wish(m: Moment) -> Words:
 
 def _gives_up(m: Moment) -> Words:
     return Words(
-        f"**{m.actor} gives up on** {m.detail['command']}: it received no answer, so it does not"
+        f"**{m.actor} gives up on** {m.detail['command']}: it received no response, so it does not"
         " know whether the request took effect.",
         f"**{m.actor} 放弃** {m.detail['command']}：没有收到答复，不知道是否生效。",
     )
@@ -274,7 +274,7 @@ SENTENCES: dict[str, Callable[[Moment], Words]] = {
         f"**{m.actor} 得知租约 {m.detail['lease']} 已不存在**，其上的键也都没了。",
     ),
     "pause": lambda m: Words(
-        f"**{m.actor} is paused;** real time continues.", f"**{m.actor} 暂停；** 真实时间仍在流逝。"
+        f"**{m.actor} is paused;** time keeps passing.", f"**{m.actor} 暂停；** 真实时间仍在流逝。"
     ),
     "resume": lambda m: Words(f"**{m.actor} resumes.**", f"**{m.actor} 恢复运行。**"),
     "partition": lambda _: Words(

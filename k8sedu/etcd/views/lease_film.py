@@ -95,8 +95,7 @@ def _between(
     shown = tuple(moment for moment in everything if low <= moment.time_us <= high)
     if not shown:
         raise LeaseFilmError(
-            f"nothing happens from {start_ms} to {end_ms} ms, expected times between 0 and the end"
-            " of the run."
+            f"nothing happens from {start_ms} to {end_ms} ms; choose a time range within the run."
         )
     return shown
 
@@ -245,7 +244,7 @@ LEGEND = (
     ),
     Legend(Words("client request", "客户端的请求"), letter="R", role="yellow"),
     Legend(
-        Words("leader: only it counts down", "leader：只有它在倒计时"),
+        Words("leader: runs the countdowns", "leader：只有它在倒计时"),
         icon="crown",
         role="blue",
     ),

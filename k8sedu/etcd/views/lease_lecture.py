@@ -179,23 +179,23 @@ def caption(moment: Moment, client: str) -> Words:
             f"**{client} 续约：**重新开始倒计时。",
         ),
         "client_crash": Words(
-            f"**{who} stops:** nobody renews its lease.", f"**{who} 停止了：**没有谁再续约。"
+            f"**{who} stops:** its lease is not renewed.", f"**{who} 停止了：**不再续约。"
         ),
         "lease_expired": Words(
-            f"**The time is up:** {client} has not renewed.", f"**时间到：**{client} 没有续约。"
+            f"**The lease expires:** {client} did not renew it.", f"**时间到：**{client} 没有续约。"
         ),
         "lease_revoke": Words(
             f"**{count} keys are deleted** at one revision.",
             f"**{count} 个键**在同一个 revision **被删除。**",
         ),
         "crash": Words(
-            f"**{who} stops.** Without a leader, no lease ends.",
+            f"**{who} stops.** Without a leader, no lease expires.",
             f"**{who} 停止了。**没有 leader，租约不会到期。",
         ),
         "lessor_promoted": Words(
-            f"**{who} leads** and starts each countdown again.",
+            f"**{who} leads** and restarts every countdown.",
             f"**{who} 成为 leader，**倒计时重新开始。",
         ),
         "client_restart": Words(f"**{who} is back.**", f"**{who} 回来了。**"),
-        "restart": Words(f"**{who} is back** and follows.", f"**{who} 回来了，**成为 follower。"),
+        "restart": Words(f"**{who} is back** as a follower.", f"**{who} 回来了，**成为 follower。"),
     }[moment.kind]

@@ -96,7 +96,7 @@ def _keep_alive(actor: str, d: Frozen) -> Words:
 def _promoted(actor: str, d: Frozen) -> Words:
     count = len(d["leases"])
     return Words(
-        f"**{actor} now counts down the leases**, each from its full TTL: {count}.",
+        f"**{actor} now counts down the leases**, each from its full TTL ({count} in total).",
         f"**{actor} 开始为租约倒计时**，全部从头计时：共 {count} 个。",
     )
 
@@ -146,11 +146,11 @@ def _alarm(actor: str, d: Frozen) -> Words:
 def _sent_late(actor: str, d: Frozen) -> Words:
     if "to" in d:
         return Words(
-            f"**{actor} knows a leader now:** it forwards the write that has waited to {d['to']}.",
+            f"**{actor} now knows the leader:** it forwards the pending write to {d['to']}.",
             f"**{actor} 现在知道谁是 leader 了：** 把一直在等待的写入转给 {d['to']}。",
         )
     return Words(
-        f"**{actor} is leader now:** the write that has waited becomes entry {d['index']}.",
+        f"**{actor} is now leader:** the pending write becomes entry {d['index']}.",
         f"**{actor} 成为 leader：** 一直在等待的写入成为第 {d['index']} 条日志。",
     )
 
@@ -190,15 +190,17 @@ SENTENCES: dict[str, Say] = {
         f"**{actor} 保存租约 {d['lease']} 的剩余时间**，作为日志条目。",
     ),
     "member_change": lambda actor, d: Words(
-        f"**{actor} applies a change of the members:** {d['change']}.",
+        f"**{actor} applies a membership change:** {d['change']}.",
         f"**{actor} 应用成员变更：** {d['change']}。",
     ),
     "client_pause": lambda actor, _: Words(
-        f"**{actor} is paused**, like a process in a long garbage collection. It renews no lease.",
+        f"**{actor} is paused**, like a process in a long garbage collection. It stops renewing"
+        " leases.",
         f"**{actor} 暂停**，好比进程在做很长的 GC；不再续约。",
     ),
     "client_resume": lambda actor, _: Words(
-        f"**{actor} resumes.** For it, no time has passed: it believes that it still has its leases.",
+        f"**{actor} resumes.** It is unaware of the pause and believes that it still holds its"
+        " leases.",
         f"**{actor} 恢复运行。** 对它来说时间没有流逝：它以为租约都还在。",
     ),
     "lease_lost": lambda actor, d: Words(
@@ -226,7 +228,7 @@ SENTENCES: dict[str, Say] = {
         f"**{actor} 的 watch 已建立**，从 revision {d['start_revision']} 开始。",
     ),
     "watch_reconnect": lambda actor, d: Words(
-        f"**{actor} moves its watch to {d['to']}** and continues where it was.",
+        f"**{actor} moves its watch to {d['to']}** and resumes where it left off.",
         f"**{actor} 把 watch 转到 {d['to']}**，从断点继续。",
     ),
     "watch_canceled": lambda actor, d: Words(

@@ -48,7 +48,7 @@ def member_film(
         )
     names = tuple(trace[0].frame["nodes"])
     if member not in names:
-        raise MemberFilmError(f"got the member {member!r}, expected one of {', '.join(names)}.")
+        raise MemberFilmError(f"unknown member {member!r}, expected one of {', '.join(names)}.")
     low, high = (start_ms or 0) * 1000, float("inf") if end_ms is None else end_ms * 1000
     shown = [
         (step, way)

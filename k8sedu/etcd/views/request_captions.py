@@ -30,7 +30,7 @@ def _asks(actor: str, d: Frozen) -> Words:
         return Words(f"**{actor} receives a request:** {line}.", f"**{actor} 收到请求：** {line}。")
     again = (" again", "再次") if d["attempt"] > 1 else ("", "")
     return Words(
-        f"**{actor} asks {d['to']}{again[0]}:** {line}.",
+        f"**{actor} sends a request to {d['to']}{again[0]}:** {line}.",
         f"**{actor} {again[1]}请求 {d['to']}：** {line}。",
     )
 
@@ -44,7 +44,7 @@ def _takes(actor: str, d: Frozen) -> Words:
         )
     if d.get("waits"):
         return Words(
-            f"**{actor} knows no leader**, so {client}'s request waits: {line}.",
+            f"**{actor} has no leader**, so {client}'s request waits: {line}.",
             f"**{actor} 不知道谁是 leader**，{client} 的请求先等待：{line}。",
         )
     if "to" in d:
@@ -55,8 +55,8 @@ def _takes(actor: str, d: Frozen) -> Words:
         )
     if "index" in d:
         return Words(
-            f"**{actor} is leader:** it appends {client}'s request as entry {d['index']} and sends"
-            f" it to all: {line}.",
+            f"**{actor} is leader:** it appends {client}'s request as entry {d['index']} and"
+            f" replicates it: {line}.",
             f"**{actor} 是 leader：** 把 {client} 的请求追加为第 {d['index']} 条日志，"
             f"并发给所有成员：{line}。",
         )
@@ -121,8 +121,8 @@ SENTENCES: dict[str, Callable[[str, Frozen], Words]] = {
     "receive_propose": _proposed,
     "client_reply": _answered,
     "client_gives_up": lambda actor, d: Words(
-        f"**{actor} gives up on {_line(d)}**: there was no answer, so it is unknown whether it took"
-        " effect.",
+        f"**{actor} gives up on {_line(d)}**: there was no response, so it is unknown whether it"
+        " took effect.",
         f"**{actor} 放弃 {_line(d)}**：没有答复，是否生效未知。",
     ),
 }

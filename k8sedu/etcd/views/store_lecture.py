@@ -251,10 +251,10 @@ def caption(step: Step, frame: Frozen) -> Words:
     if step.kind == "refused":
         if "compacted" in step.detail["message"]:
             return Words(
-                "**The store refuses:** this past was compacted.",
+                "**Rejected:** this revision has been compacted.",
                 "**存储拒绝：**这段历史已被压缩。",
             )
-        return Words("**The store refuses this request.**", "**存储拒绝了这个请求。**")
+        return Words("**The store rejects this request.**", "**存储拒绝了这个请求。**")
     return SENTENCES.get(step.detail["verb"], _other)(step.detail, frame)
 
 
@@ -276,8 +276,8 @@ def _delete(_: Frozen, frame: Frozen) -> Words:
         )
     key = frame["walk"]["key"]
     return Words(
-        f"**Revision {revision} deletes {key}.** Its past stays.",
-        f"**revision {revision} 删除 {key}。**它的过去还在。",
+        f"**Revision {revision} deletes {key}.** Its history remains.",
+        f"**revision {revision} 删除 {key}。**历史版本还在。",
     )
 
 
@@ -286,7 +286,7 @@ def _txn(detail: Frozen, frame: Frozen) -> Words:
     if not detail["succeeded"]:
         return Words("**The condition fails:** nothing is written.", "**条件不成立：**什么也没写。")
     return Words(
-        f"**The condition holds:** all is written at revision {revision}.",
+        f"**The condition holds:** all writes get revision {revision}.",
         f"**条件成立：**全部写入 revision {revision}。",
     )
 
@@ -294,7 +294,7 @@ def _txn(detail: Frozen, frame: Frozen) -> Words:
 def _compaction(_: Frozen, frame: Frozen) -> Words:
     kept = frame["compact_revision"]
     return Words(
-        f"**Older values go,** but revision {kept} can still be read.",
+        f"**Older values are removed;** revision {kept} stays readable.",
         f"**旧值被清理，**revision {kept} 仍然可读。",
     )
 
@@ -304,7 +304,7 @@ def _get(detail: Frozen, frame: Frozen) -> Words:
     if not count:
         return Words(f"**{key} did not exist then.**", f"**那时 {key} 不存在。**")
     if count > 1 or "value" not in detail:
-        return Words(f"**{count} keys** are found.", f"**找到 {count} 个键。**")
+        return Words(f"**{count} keys** found.", f"**找到 {count} 个键。**")
     value, written = detail["value"], detail["mod_revision"]
     verb, theirs = ("was", "当时是") if " at " in frame["walk"]["command"] else ("is", "是")
     return Words(

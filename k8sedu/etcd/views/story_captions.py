@@ -59,9 +59,9 @@ def _key_found(detail: Frozen, _: Frozen) -> Words:
         )
     several = len(detail["revisions"]) > 1
     return Words(
-        f"**The index answers with {'numbers' if several else 'a number'}**, not with"
+        f"**The index returns {'revisions' if several else 'a revision'}**, not"
         f" {'values' if several else 'the value'}: {revisions}.",
-        f"**索引给出的是编号而不是值：** {revisions}。",
+        f"**索引返回的是 revision，而不是值：** {revisions}。",
     )
 
 
@@ -76,7 +76,7 @@ def _key_missing(detail: Frozen, _: Frozen) -> Words:
 def _store_walk(detail: Frozen, _: Frozen) -> Words:
     pages = ", ".join(detail["pages"])
     return Words(
-        f"**From the revision to the record:** through the pages {pages}.",
+        f"**From the revision to the record:** via pages {pages}.",
         f"**由 revision 找到记录：** 经过第 {pages} 页。",
     )
 

@@ -105,7 +105,7 @@ LEGEND = (
     ),
     Legend(Words("the path of the current request", "当前请求经过的路径"), role="orange"),
     Legend(
-        Words("a hole that compaction left (dashed)", "压缩留下的空洞（虚线）"),
+        Words("a hole left by compaction (dashed)", "压缩留下的空洞（虚线）"),
         role="grey",
         hollow=True,
     ),

@@ -116,7 +116,7 @@ def _title(points_shown: tuple[Point, ...]) -> Words:
     terms = len({point.term for point in points_shown})
     last = points_shown[-1].revision if points_shown else 1
     return Words(
-        f"Through {terms} term{'' if terms == 1 else 's'} the revision only grows, to {last}\n",
+        f"Across {terms} term{'' if terms == 1 else 's'} the revision only grows, to {last}\n",
         f"经过 {terms} 个 term，revision 只增不减，直到 {last}\n",
     )
 
@@ -234,5 +234,5 @@ def _reconnects(axes: Axes, trace: Trace, clients: list[str], theme: Theme) -> N
 
 
 def in_language(words: Words, language: str | None) -> str:
-    """Return a text in the given language, by default that of the session."""
+    """Return a string in the given language, by default that of the session."""
     return words.in_(language) if language else words.in_()

@@ -162,8 +162,8 @@ def page_floors(pages: Frozen) -> list[list[str]]:
 
 
 def tail(text: str, width: float, size: float = LETTERS) -> str:
-    """Cut off the beginning of a text that is too long, because keys with the same prefix differ at
-    their end.
+    """Cut off the beginning of a label that is too long, because keys with the same prefix differ
+    at their end.
 
     >>> tail("/registry/pods/web-7", 90)
     '…ods/web-7'

@@ -4,7 +4,7 @@ At the top are the comparisons, each with the expected value, the actual value a
 wrote it; a check mark or a cross shows whether it holds. All comparisons see the same revision of
 the store, including nested ones, so the choice of the branch is consistent. Below are both
 branches: the one that runs is highlighted, with a result after each operation; the other one is
-dashed and pale. At the bottom is the change of the revision.
+dashed and pale. At the bottom is the revision change.
 
 Left out: the results that the other branch would have had.
 """

@@ -67,9 +67,7 @@ def txn_film(
     """
     transactions = _told(source)
     if not transactions:
-        raise NoTransactionError(
-            "got a run without transactions, expected at least one applied transaction."
-        )
+        raise NoTransactionError("no transaction was applied in this run.")
     height = max(card_height(account) for _, account in transactions)
     frames: list[Frame] = []
     bands: list[Band] = []

@@ -174,7 +174,7 @@ def _segment_words(name: str, number: int, width: float) -> Words:
     if len(stem) == 16 and first:
         index = int(first, 16)
         pair = Words(
-            f"segment {int(stem, 16)}, from entry {index} on",
+            f"segment {int(stem, 16)}, starting at entry {index}",
             f"段 {int(stem, 16)}，自条目 {index} 起",
         )
     else:

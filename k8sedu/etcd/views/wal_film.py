@@ -76,7 +76,7 @@ def wal_film(
         )
     frames = tuple(frame for frame, _, _ in steps)
     if not frames:
-        raise LogFilmError(f"there are no records from {first} to {last}, expected at least one.")
+        raise LogFilmError(f"there are no records from {first} to {last}.")
     end_us = frames[-1].time_us + STEP_US
     return Document(
         title=name,

@@ -36,7 +36,7 @@ def current_leader(world: World) -> Server | None:
 
 
 def waits_for_disk(server: Server | None, order: Callable[[], object]) -> bool:
-    """If the server is writing to its disk, postpone an order until the write is complete, and
+    """If the server is writing to its disk, postpone a command until the write is complete, and
     return True.
     """
     if server is None or server.status != "up" or server.is_free:
@@ -46,7 +46,7 @@ def waits_for_disk(server: Server | None, order: Callable[[], object]) -> bool:
 
 
 def _refuse(world: World, server: Server | None, command: str, *, node: str = "") -> None:
-    """Record that no server can accept an order now."""
+    """Record that no server can accept a command now."""
     why = "no leader" if server is None else BUSY.format(server=server.name, status=server.status)
     world.record("client_request", node, command=command, accepted=False, why=why)
 
@@ -150,6 +150,5 @@ def check_command(fault: Fault) -> None:
         command = Command.parse(fault.arguments.data)
         if command.is_read:
             raise CommandError(
-                f"got the request {fault.arguments.data!r}, expected a write; only clients can"
-                " read."
+                f"the request {fault.arguments.data!r} is not a write; only clients can read."
             )

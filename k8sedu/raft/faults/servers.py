@@ -84,7 +84,7 @@ def resume(world: World, *, node: str) -> None:
 @Kind(
     "slow_disk",
     (NODE, Part("write_us", "time", "takes"), UNTIL),
-    Words("the disk of {n} becomes slow", "{n} 的磁盘变慢"),
+    Words("{n}’s disk slows down", "{n} 的磁盘变慢"),
     icon="disk",
     explanation=Words(
         "**{n}’s disk becomes slow:** each write takes {write_ms:g} ms, and the server does nothing"
@@ -103,7 +103,7 @@ def slow_disk(world: World, *, node: str, write_us: int, until_us: int | None = 
 @Kind(
     "unsafe_disk",
     (NODE, Part("writes", "number", "loses")),
-    Words("the disk of {n} confirms too early", "{n} 的磁盘过早确认"),
+    Words("{n}’s disk confirms too early", "{n} 的磁盘过早确认"),
     icon="disk",
     explanation=Words(
         "**{n}’s disk confirms writes before they are stored.** A crash will lose the last {writes}"
@@ -122,11 +122,11 @@ def unsafe_disk(world: World, *, node: str, writes: int) -> None:
 @Kind(
     "force_new_cluster",
     (NODE,),
-    Words("{n} becomes a group of its own", "{n} 自成一个新集群"),
+    Words("{n} forms a new group", "{n} 自成一个新集群"),
     icon="restart",
     explanation=Words(
-        "**{n} restarts as a group of its own:** it keeps its data and forgets all other members. What"
-        " only they had is lost.",
+        "**{n} restarts as a single-server group:** it keeps its data and forgets all other"
+        " members. Entries that only they had are lost.",
         "**{n} 重新启动，自成一个新集群：**保留自己的数据，忘掉其他所有成员。只有它们才有的数据会丢失。",
     ),
 ).does
@@ -152,7 +152,7 @@ def force_new_cluster(world: World, *, node: str) -> None:
 @Kind(
     "clock_drift",
     (NODE, Part("ppm", "ppm")),
-    Words("the clock of {n} drifts", "{n} 的时钟漂移"),
+    Words("{n}’s clock drifts", "{n} 的时钟漂移"),
     icon="bolt",
 ).does
 def clock_drift(world: World, *, node: str, ppm: int) -> None:

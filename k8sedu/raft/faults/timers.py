@@ -29,7 +29,7 @@ def timeout(world: World, *, node: str) -> None:
 @Kind(
     "set_timer",
     (NODE, Part("in_us", "time", "in")),
-    Words("the timer of {n} is set", "设置 {n} 的计时器"),
+    Words("{n}’s timer is set", "设置 {n} 的计时器"),
     explanation=Words(
         "**{n}’s election timer is set by hand:** it will expire in {in_ms:g} ms.",
         "**手动设置 {n} 的选举定时器：**{in_ms:g} 毫秒后到期。",
@@ -44,14 +44,14 @@ def set_timer(world: World, *, node: str, in_us: int) -> None:
 @Kind(
     "set_timeout",
     (NODE, Part("min_us", "time", "from"), Part("max_us", "time", "to")),
-    Words("the election timeout of {n} is set", "设置 {n} 的选举超时"),
+    Words("{n}’s election timeout is set", "设置 {n} 的选举超时"),
     explanation=Words(
-        "**{n} has an election timeout of its own:** from now on, {min_ms:g} to {max_ms:g} ms.",
+        "**{n} has its own election timeout:** from now on, {min_ms:g} to {max_ms:g} ms.",
         "**{n} 有自己的选举超时：**从现在起为 {min_ms:g} 到 {max_ms:g} 毫秒。",
     ),
 ).does
 def set_timeout(world: World, *, node: str, min_us: int, max_us: int) -> None:
-    """Give the node an election timeout of its own, chosen at random between these times."""
+    """Give the node its own election timeout, chosen at random between these times."""
     server = world.servers[node]
     shortest = max(min_us // server.tick_us, 1)
     server.config = server.config._replace(
@@ -66,10 +66,10 @@ def set_timeout(world: World, *, node: str, min_us: int, max_us: int) -> None:
 @Kind(
     "set_priority",
     (NODE, Part("priority", "number", "to")),
-    Words("the priority of {n} is set", "设置 {n} 的优先级"),
+    Words("{n}’s priority is set", "设置 {n} 的优先级"),
     explanation=Words(
-        "**{n} has priority {priority}:** it votes for a candidate of lower priority only if that has"
-        " a longer log.",
+        "**{n} has priority {priority}:** it votes for a candidate of lower priority only if the"
+        " candidate’s log is longer.",
         "**{n} 的优先级是 {priority}：**优先级较低的候选人只有日志更长，才能得到它的票。",
     ),
 ).does

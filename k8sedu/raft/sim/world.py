@@ -293,7 +293,7 @@ class World(Agenda):
             )
         )
 
-    # -- what follows a call of the core -----------------------------------------------------------
+    # -- handling the output of the core -----------------------------------------------------------
 
     def carry_out(self, server: Server, ready: Ready, cause: str, detail: dict[str, Any]) -> None:
         """Write, send, apply, set the alarm, and write the trace."""

@@ -97,8 +97,8 @@ class Canvas:
         last_ms = trace.duration_us / 1000
         if not 0 <= start_ms < (last_ms if end_ms is None else min(end_ms, last_ms)):
             raise StretchError(
-                f"the time range is {start_ms:g} to {end_ms} ms, expected ascending times from 0 to"
-                f" {last_ms:g} ms."
+                f"the time range is {start_ms:g} to {end_ms} ms, expected a start before the end,"
+                f" both from 0 to {last_ms:g} ms."
             )
         canvas = cls(
             ax,
@@ -224,7 +224,7 @@ class Canvas:
         indent: float = 4,
         **style: Any,
     ) -> bool:
-        """Write the first of these texts that fits between two times, indented by `indent` points;
+        """Write the first of these labels that fits between two times, indented by `indent` points;
         return False if none fits.
         """
         text = self._first_that_fits(texts, (end - start) * self.points_per_x - indent - 2)
@@ -245,7 +245,7 @@ class Canvas:
     def text_across(
         self, start: float, end: float, y: float, texts: Sequence[Words | str], *, role: str
     ) -> bool:
-        """Write the first of these texts that fits in the middle of a line or a hatched band;
+        """Write the first of these labels that fits in the middle of a line or a hatched band;
         return False if none fits.
         """
         text = self._first_that_fits(texts, (end - start) * self.points_per_x - 12)
@@ -508,7 +508,7 @@ class Canvas:
         return self.ax
 
     def _set_margins(self, top_in: float) -> None:
-        """Set the height of the figure so that the chart and its texts fit."""
+        """Set the height of the figure so that the chart and its labels fit."""
         figure = self.ax.get_figure(root=True)
         assert figure is not None
         total_in = BOTTOM_IN + self.height_in + top_in

@@ -122,8 +122,7 @@ def client_request(m: Moment) -> Words:
             s=m.get("serial"),
         )
     return say(
-        "**{n} accepts the request {c}:** it appends it to its log at index {i} and sends it to"
-        " all.",
+        "**{n} accepts the request {c}:** it appends it to its log at index {i} and replicates it.",
         "**{n} 接受请求 {c}：**写入自己 log 的 index {i}，并发给所有节点。",
         n=m.actor,
         c=wanted,
@@ -148,9 +147,9 @@ def receive_client_request(m: Moment) -> Words:
     if not m.get("accepted", True):
         leader = m.node["leader"]
         advice = (
-            say("it names {l}", "它告诉客户端去找 {l}", l=leader)
+            say("the leader is {l}", "它告诉客户端去找 {l}", l=leader)
             if leader
-            else Words("it knows no leader", "它也不知道谁是 leader")
+            else Words("the leader is unknown", "它也不知道谁是 leader")
         )
         return say(
             "**{n} redirects {c}:** only the leader accepts requests; {whom}.",
@@ -161,8 +160,8 @@ def receive_client_request(m: Moment) -> Words:
         )
     if wanted.endswith("?") and m.node["role"] != "leader":
         return say(
-            "**{n} asks the leader {l} for its commit index:** it answers {r} when it has applied"
-            " everything up to there.",
+            "**{n} asks the leader {l} for its commit index:** it answers {r} once it has applied"
+            " everything up to that index.",
             "**{n} 向 leader {l} 询问提交到了哪里：**自己也应用到那里之后，才回答 {r}。",
             n=m.actor,
             l=m.node["leader"] or "?",
@@ -193,7 +192,7 @@ def receive_client_request(m: Moment) -> Words:
             r=wanted,
         )
     return say(
-        "**{n} accepts {r} from {c}:** it appends it to its log at index {i} and sends it to all.",
+        "**{n} accepts {r} from {c}:** it appends it to its log at index {i} and replicates it.",
         "**{n} 接受 {c} 的 {r}：**写入自己 log 的 index {i}，并发给所有节点。",
         n=m.actor,
         r=wanted,

@@ -118,7 +118,7 @@ def _says(message: Frozen) -> Text:
     if kind == "append_entries_reply":
         if message["reject"]:
             return say("no; try from index {h}", "不行；从 index {h} 试起", h=hint(message))
-        return say("stored to index {i}", "已存到 index {i}", i=index)
+        return say("stored up to index {i}", "已存到 index {i}", i=index)
     if kind in ("request_vote", "pre_vote"):
         return (
             say("my log ends at {i} (term {t})", "我的 log 到 {i}（term {t}）", i=index, t=term)
@@ -129,7 +129,7 @@ def _says(message: Frozen) -> Text:
 
 
 def shortened(text: str, limit: int = 40) -> str:
-    """Shorten a text to fit one row."""
+    """Shorten a string to fit one row."""
     return text if len(text) <= limit else text[: limit - 1] + "…"
 
 

@@ -53,7 +53,7 @@ def film(
     shown = between(events(trace), start_ms=start_ms, end_ms=end_ms)
     if not shown:
         raise FramesError(
-            f"nothing happens from {start_ms} to {end_ms} ms, expected times between 0 and"
+            f"nothing happens from {start_ms} to {end_ms} ms; choose times between 0 and"
             f" {trace.duration_us / 1000:g} ms."
         )
     end_us = round(end_ms * 1000) if end_ms is not None else trace.duration_us
@@ -155,7 +155,7 @@ LEGEND = (
         letter="A",
         role="blue",
     ),
-    Legend(Words("heartbeat of the leader", "leader 的心跳"), letter="H", role="sky"),
+    Legend(Words("leader’s heartbeat", "leader 的心跳"), letter="H", role="sky"),
     Legend(Words("InstallSnapshot", "InstallSnapshot：发送快照"), letter="S", role="blue"),
     Legend(Words("TimeoutNow: take over", "TimeoutNow：请立即接任"), letter="T", role="blue"),
     Legend(Words("client request", "客户端的请求"), letter="R", role="yellow"),
@@ -168,7 +168,7 @@ LEGEND = (
     ),
     Legend(
         Words(
-            "in the logs: stored, as confirmed to the leader",
+            "in the logs: the leader’s match index",
             "日志下方：leader 确知已存到这里 (match)",
         ),
         icon="dot",

@@ -149,7 +149,7 @@ def _votes(m: Moment) -> Words:
             t=m.node["term"],
         )
     return say(
-        "**{n} votes for {c}:** it has one vote in each term.",
+        "**{n} votes for {c}:** it has one vote per term.",
         "**{n} 投给 {c}：**每个 term 它只有一票。",
         n=m.actor,
         c=m.get("to"),
@@ -159,7 +159,7 @@ def _votes(m: Moment) -> Words:
 def _refuses(m: Moment) -> Words:
     why = {
         "voted for another": Words("it has already voted.", "它已经投过票了。"),
-        "log is behind": Words("the other log lacks entries.", "对方的 log 缺少内容。"),
+        "log is behind": Words("that log is out of date.", "对方的 log 缺少内容。"),
         "has a leader": Words("it has a leader.", "它已经有 leader。"),
         "stale term": Words("that term is over.", "那个 term 已经过去。"),
     }.get(str(m.get("why")), Words("a rule forbids it.", "规则不允许。"))
@@ -211,14 +211,14 @@ def _receives(m: Moment) -> Words | None:
         )
     if written.endswith("?"):
         return say(
-            "**{n} must answer {v}:** first it asks whether it still leads.",
+            "**{n} must answer {v}:** first it checks that it still leads.",
             "**{n} 要回答 {v}：**先确认自己仍是 leader。",
             n=m.actor,
             v=written,
         )
     return say(
-        "**{n} writes {v} to its log.** Nobody else has it yet.",
-        "**{n} 把 {v} 写进自己的 log。**别人还没有。",
+        "**{n} writes {v} to its log.** No other server has it.",
+        "**{n} 把 {v} 写进自己的 log。**其他节点还没有。",
         n=m.actor,
         v=written,
     )
@@ -259,10 +259,14 @@ def _drops(m: Moment) -> Words | None:
 
 def _stops(m: Moment) -> Words:
     if len(m.after["nodes"]) == 1:
-        return say("**{n} stops.** Nobody answers.", "**{n} 停止了。**没有谁能回答。", n=m.actor)
+        return say(
+            "**{n} stops.** No server is left.", "**{n} 停止了。**没有节点可用了。", n=m.actor
+        )
     if m.old["role"] == "leader":
-        return say("**{n} stops.** Nobody leads.", "**{n} 停止了。**没有 leader 了。", n=m.actor)
-    return say("**{n} stops.** The others go on.", "**{n} 停止了。**其余节点继续。", n=m.actor)
+        return say(
+            "**{n} stops.** There is no leader.", "**{n} 停止了。**没有 leader 了。", n=m.actor
+        )
+    return say("**{n} stops.** The others continue.", "**{n} 停止了。**其余节点继续。", n=m.actor)
 
 
 def _returns(m: Moment) -> Words:
@@ -271,13 +275,13 @@ def _returns(m: Moment) -> Words:
 
 def _parts(_: Moment) -> Words:
     return Words(
-        "**The network is cut.** Each side reaches only itself.",
-        "**网络断开。**每一边只联系得到自己人。",
+        "**The network splits.** No message crosses the gap.",
+        "**网络断开。**两边无法通信。",
     )
 
 
 def _heals(_: Moment) -> Words:
-    return Words("**The network is whole again.**", "**网络恢复了。**")
+    return Words("**The network is restored.**", "**网络恢复了。**")
 
 
 def _breaks(m: Moment) -> Words:
@@ -306,7 +310,7 @@ BROKEN = {
         "**Two logs differ** where they must agree.", "**两份 log** 在必须一致处**不同。**"
     ),
     "linearizability": Words("**A client reads a wrong value.**", "**客户端读到了错误的值。**"),
-    "": Words("**A promise of Raft is broken.**", "**Raft 的一个保证被打破了。**"),
+    "": Words("**A Raft guarantee is violated.**", "**Raft 的一个保证被打破了。**"),
 }
 """Invariant → the visible effect of its violation; the empty name is for all other invariants."""
 

@@ -63,7 +63,7 @@ def _what_is_before(old: Frozen, index: int, term: int) -> Words:
     """
     if not index:
         return Words(
-            "the log begins here, so nothing can be missing before.",
+            "the log begins here, so no earlier entry can be missing.",
             "log 就从这里开始，前面不会缺什么。",
         )
     own = entry_at(old, index)
@@ -88,7 +88,7 @@ def _span(sent: list[tuple[int, int]]) -> Words:
     return (
         say(" at index {a}", "（index {a}）", a=first)
         if first == last
-        else say(" at index {a} to {b}", "（index {a} 到 {b}）", a=first, b=last)
+        else say(" at indexes {a} to {b}", "（index {a} 到 {b}）", a=first, b=last)
     )
 
 
@@ -319,7 +319,7 @@ def _majority_stores(m: Moment, index: int) -> Words:
         )
     if m.past.loses_entries:
         return say(
-            "{stored}. With all rules of Raft, it could no longer be lost.",
+            "{stored}. With all of Raft’s rules on, it could never be lost.",
             "{stored}。如果 Raft 的规则都在，它就不会再丢失。",
             stored=_stored(group, have),
         )

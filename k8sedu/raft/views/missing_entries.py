@@ -68,7 +68,7 @@ def what(data: str) -> Words:
 @explained(
     Words(
         "**{n} keeps its own entry at index {i},** of term {own}. The leader’s is of term"
-        " {theirs}, and {n} confirms it all the same: the rule to replace it is switched off.",
+        " {theirs}, and {n} confirms it anyway: the rule to replace it is switched off.",
         "**{n} 保留自己在 index {i} 的条目**（term {own}）。leader 的条目属于 term {theirs}，"
         "{n} 却照样确认：替换冲突条目的规则被关闭了。",
     ),
@@ -188,7 +188,7 @@ def commits_without_majority(m: Moment) -> Facts | None:
         "**{n} 提议第二个变更：**{change}。前一个变更 {first} 还没有执行。“等它先执行”的规则被关闭了。",
     ),
     Words(
-        "**{n} changes the members again,** too soon.",
+        "**{n} changes the membership again,** too soon.",
         "**{n} 又一次变更成员，**太早了。",
     ),
 )
@@ -254,7 +254,7 @@ def reads_memory(m: Moment) -> Facts | None:
     newer = newer_leader(m, m.actor)
     known = (
         say(
-            " {l} leads term {t} by now.",
+            " {l} now leads term {t}.",
             "而 {l} 早已是 term {t} 的 leader。",
             l=newer["id"],
             t=newer["term"],
@@ -273,11 +273,11 @@ def newer_leader(m: Moment, name: str) -> Frozen | None:
 
 @explained(
     Words(
-        "**{c} reads an old value:** {server} says that {k} is {a}, but {l} has written {v}.",
+        "**{c} reads a stale value:** {server} says that {k} is {a}, but {l} has written {v}.",
         "**{c} 读到了旧值：**{server} 说 {k} 是 {a}，而 {l} 已经写入 {v}。",
     ),
     Words(
-        "**{c} reads an old value** from {server}.",
+        "**{c} reads a stale value** from {server}.",
         "**{c} 从 {server} 读到旧值。**",
     ),
 )
@@ -304,7 +304,7 @@ def learns_old_value(m: Moment) -> Facts | None:
 
 @explained(
     Words(
-        "**{n} executes {r} twice:** {c} sent this request again, because it had no answer. The"
+        "**{n} executes {r} twice:** {c} sent this request again, because it got no reply. The"
         " rule to execute it only once is switched off.",
         "**{n} 把 {r} 执行了两次：**{c} 没有收到答复，就重发了同一个请求。“只执行一次”的规则被关闭了。",
     ),

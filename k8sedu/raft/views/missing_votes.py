@@ -11,7 +11,7 @@ from k8sedu.language import Words
 from k8sedu.raft.views.moment import Facts, Moment, content, explained, last_entry, log_position
 from k8sedu.raft.views.words import say
 
-# -- what a crash erases ---------------------------------------------------------------------------
+# -- state lost in a crash -------------------------------------------------------------------------
 
 
 @explained(
@@ -34,8 +34,8 @@ def loses_vote(m: Moment) -> Facts | None:
 
 @explained(
     Words(
-        "**{n} restarts without its vote:** it knows that it is in term {t}, but not that it"
-        " has voted for {c} there.",
+        "**{n} restarts without its vote:** it knows that it is in term {t}, but not that it voted"
+        " for {c} in that term.",
         "**{n} 重新启动，却忘了投过票：**它知道自己在 term {t}，但不知道已经投给了 {c}。",
     ),
     Words(
@@ -71,8 +71,8 @@ def loses_term(m: Moment) -> Facts | None:
 
 @explained(
     Words(
-        "**{n} restarts in term {now}:** it was in term {was} before the crash, and its vote"
-        " there is forgotten, too.",
+        "**{n} restarts in term {now}:** it was in term {was} before the crash, and it has"
+        " forgotten its vote, too.",
         "**{n} 重新启动后回到 term {now}：**崩溃前它在 term {was}，在那里投的票也一起忘了。",
     ),
     Words(
@@ -138,8 +138,8 @@ def loses_log(m: Moment) -> Facts | None:
 
 @explained(
     Words(
-        "**{n} restarts with a shorter log:** it ends at index {now}, although {n} has"
-        " confirmed entries up to index {was}.",
+        "**{n} restarts with a shorter log:** it ends at index {now}, although {n} had confirmed"
+        " entries up to index {was}.",
         "**{n} 重新启动，log 变短了：**只到 index {now}，而它曾确认已存到 index {was}。",
     ),
     Words(
@@ -187,7 +187,7 @@ def end(position: tuple[int, int]) -> Words:
 @explained(
     Words(
         "**{n} becomes leader of term {t} with {got} of {size} votes.** This is not a majority,"
-        " but the rule that asks for one is switched off.",
+        " but the rule that requires one is switched off.",
         "**{n} 只凭 {size} 票中的 {got} 票就成为 term {t} 的 leader。**这不是多数，"
         "但要求多数的规则被关闭了。",
     ),
@@ -206,7 +206,7 @@ def wins_without_majority(m: Moment) -> Facts | None:
 
 @explained(
     Words(
-        "**{n} sees term {t} and remains {role}:** its votes are of term {was}, so it should"
+        "**{n} sees term {t} and remains {role}:** its votes are from term {was}, so it should"
         " step down. This rule is switched off.",
         "**{n} 看到 term {t}，仍然当 {role}：**它的选票属于 term {was}，本应退位。这条规则被关闭了。",
     ),
@@ -234,7 +234,7 @@ def stays_in_office(m: Moment) -> Facts | None:
         "“忽略旧答复”的规则被关闭了。",
     ),
     Words(
-        "**{n} counts an old {asked}** of term {was}.",
+        "**{n} counts an old {asked}** from term {was}.",
         "**{n} 把 term {was} 的旧{asked}**也算数。",
     ),
 )

@@ -142,7 +142,7 @@ def _changed(event: Event) -> Words:
             n=event.step.actor,
         )
     return say(
-        "**All {s} servers run again.** They need a leader.",
+        "**All {s} servers are up again.** They need a leader.",
         "**{s} 个节点又都在运行。**它们需要一个 leader。",
         s=len(framed(event.last)["nodes"]),
     )

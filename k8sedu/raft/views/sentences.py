@@ -61,7 +61,7 @@ def of_messages(flown: Sequence[Flight]) -> Words:
         f"{len(flown)} 条消息，途中通常耗时 {took_ms} ms" if arrived else f"{len(flown)} 条消息"
     )
     if not lost:
-        return Words(f"{english}; none is lost", f"{chinese}；无一丢失")
+        return Words(f"{english}; none lost", f"{chinese}；无一丢失")
     return Words(
         f"{english}; {lost} {'is' if lost == 1 else 'are'} lost", f"{chinese}；丢失 {lost} 条"
     )
@@ -115,7 +115,7 @@ def of_elections(curves: Sequence[Curve]) -> Words:
     """Compare the median elections of the fastest and the slowest range of timeouts."""
     known = [curve for curve in curves if curve.median_ms is not None]
     if not known:
-        return Words("No election is completed", "没有一次选举完成")
+        return Words("No election completes", "没有一次选举完成")
     fast, slow = (pick(known, key=lambda curve: curve.median_ms or 0.0) for pick in (min, max))
     fast_ms, slow_ms = (milliseconds((curve.median_ms or 0.0) * 1000) for curve in (fast, slow))
     english = f"Median election: {fast_ms} ms with timeouts {fast.name}"

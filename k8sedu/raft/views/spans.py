@@ -63,7 +63,7 @@ def framed(trace: Trace) -> tuple[Step, ...]:
         NoFramesError: the run has no frames, or no steps at all.
     """
     if not trace.steps:
-        raise NoFramesError(f"{trace!r} has no steps, expected a run with frames=True.")
+        raise NoFramesError(f"{trace!r} has no steps; simulate the run with frames=True.")
     trace[0].expect_frame()
     return trace.steps
 

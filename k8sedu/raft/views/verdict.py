@@ -32,7 +32,7 @@ def verdict(examination: Examined) -> Player | Sentence:
 
     >>> from k8sedu.raft.written.examination import Examination
     >>> verdict(Examination(None, None, 300))
-    No promise was broken in 300 random runs.
+    No invariant was violated in 300 random runs.
     """
     if examination.trace is None:
         return Sentence(examination.words)

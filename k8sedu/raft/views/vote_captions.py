@@ -114,7 +114,7 @@ def grant_vote(m: Moment) -> Words:
     if m.get("pre"):
         return say(
             "**{n} would vote for {c}:** {c}’s log ({theirs}) is at least as up to date as its own"
-            " ({own}), and {n} knows no leader.",
+            " ({own}), and {n} knows of no leader.",
             "**{n} 愿意投给 {c}：**{c} 的 log（{theirs}）至少和自己的（{own}）一样新，而且 {n}"
             " 现在不知道有 leader。",
             n=m.actor,
@@ -317,12 +317,12 @@ def become_leader(m: Moment) -> Words:
     wrote = last is not None and last[2] == "no_op" and last[0] == node["term"]
     after = (
         say(
-            " It writes an empty entry at index {i} and sends it to all.",
+            " It writes an empty entry at index {i} and replicates it.",
             "它在 index {i} 写入一个空条目并发给所有节点。",
             i=last[1],
         )
         if wrote and last is not None
-        else say(" It informs all others immediately.", "它立刻通知所有节点。")
+        else say(" It notifies the others immediately.", "它立刻通知所有节点。")
     )
     if wrote and last is not None and len(node["match_index"]) <= 1:
         after = say(

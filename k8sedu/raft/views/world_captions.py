@@ -85,7 +85,7 @@ def violation(m: Moment) -> Words:
     return say(
         "**{name} is violated:** {message}{missing}",
         "**违反了 {name}（{promise}）：**{message}{missing}",
-        name=name.replace("_", " ").capitalize() or "A promise",
+        name=name.replace("_", " ").capitalize() or "An invariant",
         promise=promise,
         message=in_both(str(m.get("message", ""))),
         missing=(
@@ -118,7 +118,7 @@ def crash(m: Moment) -> Words:
         else Words("", "")
     )
     writing = (
-        Words(" So is what it was writing to the disk.", "正在写盘的内容也丢失了。")
+        Words(" That includes the write in progress.", "正在写盘的内容也丢失了。")
         if m.old["disk_busy_until_us"] is not None
         else Words("", "")
     )
@@ -223,7 +223,7 @@ def pause(m: Moment) -> Words:
 def resume(m: Moment) -> Words:
     """Explain that a paused server resumes."""
     return say(
-        "**{n} resumes:** for it, no time has passed, so it still acts as {role} of term {t}.",
+        "**{n} resumes:** it is unaware of the pause, so it still acts as {role} of term {t}.",
         "**{n} 恢复运行：**对它来说时间没有流逝，它仍以为自己是 term {t} 的 {role}。",
         n=m.actor,
         role=Words(*[m.node["role"].replace("_", "-")] * 2),
@@ -314,7 +314,7 @@ def _who_decides(m: Moment, groups: tuple[tuple[str, ...], ...]) -> Words:
             size=len(voters),
         )
     return say(
-        "Only {side} can make decisions: they are {need} or more of {size}.",
+        "Only {side} can make decisions: they have a quorum ({need} of {size}).",
         "只有 {side} 这边能做决定：{size} 个中达到了 {need} 个。",
         side=joined(able),
         need=need,
@@ -359,7 +359,7 @@ def network(m: Moment) -> Words:
 
 
 _TUNED: dict[str, Callable[[float], Words]] = {
-    "loss": lambda v: say("{p:g} % of the messages are lost", "{p:g}% 的消息会丢失", p=100 * v),
+    "loss": lambda v: say("{p:g} % of messages are lost", "{p:g}% 的消息会丢失", p=100 * v),
     "duplication": lambda v: say("{p:g} % arrive twice", "{p:g}% 会重复到达", p=100 * v),
     "reordering": lambda v: (
         Words("messages may overtake each other", "消息可能乱序")
@@ -400,7 +400,7 @@ def message_duplicated(m: Moment) -> Words:
     """Explain that the network delivers a message twice."""
     message = m.message
     return say(
-        "**The network copies a message:** {kind} from {a} to {b} will arrive twice.",
+        "**The network duplicates a message:** {kind} from {a} to {b} will arrive twice.",
         "**网络复制了一条消息：**{a} 发给 {b} 的 {kind}会到达两次。",
         kind=MESSAGE_WORDS.get(message["kind"] if message else "", Words("a message", "消息")),
         a=message["sender"] if message else "?",

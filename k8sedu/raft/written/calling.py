@@ -144,7 +144,7 @@ def _limited(function: Callable[[Server, Any], Any], server: Server, request: An
         sys.settrace(before)
 
 
-# -- what is wrong ---------------------------------------------------------------------------------
+# -- error reports ---------------------------------------------------------------------------------
 
 
 def _wrong(name: str, english: str, chinese: str) -> CodeError:
@@ -155,7 +155,7 @@ def _endless(name: str, function: Any, error: BaseException) -> CodeError:
     place = _place(function, error)
     return _wrong(
         name,
-        f"does not end: it is still in {place.en} after {LINES_MAX:,} steps.",
+        f"does not finish: it is still in {place.en} after {LINES_MAX:,} steps.",
         f"没有结束：执行了 {LINES_MAX:,} 步，还停在{place.zh}。",
     )
 
@@ -185,7 +185,7 @@ def _stopped(name: str, function: Any, error: BaseException) -> CodeError:
             + (f"是不是想写 {what}.{similar}？" if similar else f"可用的有 {'、'.join(known)}。"),
         )
     reason = f"{type(error).__name__}{f': {error}' if str(error) else ''}"
-    return _wrong(name, f"stops in {place.en}, with {reason}.", f"在{place.zh}出错停止：{reason}。")
+    return _wrong(name, f"fails in {place.en} with {reason}.", f"在{place.zh}出错停止：{reason}。")
 
 
 def _own_lines(function: Any, error: BaseException) -> list[int]:
@@ -221,13 +221,14 @@ def _decision(name: str, state: State, server: Server, reply: Any) -> Decision:
     if reply is None:
         raise _wrong(
             name,
-            "returns nothing, expected True or False. Does every path end with return?",
+            "returns nothing instead of True or False. Does every path end with a return"
+            " statement?",
             "没有返回值，应当返回 True 或 False。是不是有的分支漏了 return？",
         )
     if type(reply) is not bool:
         raise _wrong(
             name,
-            f"returns {reply!r}, expected True or False.",
+            f"returns {reply!r} instead of True or False.",
             f"返回了 {reply!r}，应当返回 True 或 False。",
         )
     if server.current_term != state.current_term or server.name != state.name:
@@ -254,7 +255,7 @@ def _decision(name: str, state: State, server: Server, reply: Any) -> Decision:
 def _left(name: str, field: str, value: Any, expected: Words) -> CodeError:
     return _wrong(
         name,
-        f"leaves server.{field} as {value!r}, expected {expected.en}.",
+        f"leaves server.{field} as {value!r}, but it must be {expected.en}.",
         f"把 server.{field} 改成了 {value!r}，应为{expected.zh}。",
     )
 
@@ -267,7 +268,7 @@ def _log(name: str, log: Any) -> tuple[Entry, ...]:
     if log[:1] != [BEFORE_FIRST]:
         raise _wrong(
             name,
-            "removes log[0], the place before the first entry. The first entry is log[1].",
+            "removes log[0], the placeholder before the first entry. The first entry is log[1].",
             "删掉了 log[0]，也就是第一个条目之前的占位。第一个条目是 log[1]。",
         )
     return tuple(

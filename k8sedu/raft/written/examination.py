@@ -54,14 +54,14 @@ class Examination(NamedTuple):
     mistake: Words | None
     trace: Trace | None
     schedules: int
-    """The number of schedules that were played, up to the first broken promise."""
+    """The number of schedules that were played, up to the first violation."""
 
     @property
     def words(self) -> Words:
         """The result in one sentence."""
         return self.mistake or Words(
-            f"**No promise was broken** in {self.schedules} random runs.",
-            f"**{self.schedules} 次随机运行，**没有一个保证被打破。",
+            f"**No invariant was violated** in {self.schedules} random runs.",
+            f"**{self.schedules} 次随机运行，**没有违反任何不变式。",
         )
 
     def __str__(self) -> str:
@@ -180,6 +180,6 @@ def _heals(make: Any, actions: tuple[Action, ...], count: int) -> bool:
 
 
 SEVERAL = Words(
-    "**Several answers together break this run:** correcting one of them is not enough.",
-    "**这次运行里有几处回答一起出了错，**只改其中一处还不够。",
+    "**Several wrong decisions combine to break this run:** fixing one of them is not enough.",
+    "**这次运行里有几处判断一起出了错，**只改其中一处还不够。",
 )

@@ -109,8 +109,8 @@ def _wrong_vote(state: State, request: VoteRequest, decision: Decision) -> Words
     why = refusal(state, request)
     if not decision.accepts and not why:
         return Words(
-            f"**{name} refuses its vote to {candidate},** although nothing is against it: it has"
-            f" not voted for another server in term {term}, and {candidate}’s log is not older.",
+            f"**{name} denies {candidate} its vote** for no reason: it has not voted for another"
+            f" server in term {term}, and {candidate}’s log is not older.",
             f"**{name} 不投给 {candidate}，**其实没有理由拒绝：它在 term {term} 没有投给别人，"
             f"{candidate} 的 log 也不比它旧。",
         )
@@ -128,7 +128,7 @@ def _wrong_vote(state: State, request: VoteRequest, decision: Decision) -> Words
         )
     reasons = {
         "stale term": Words(
-            f"although {candidate} asks for the old term {request.term}.",
+            f"although {candidate} is still in the old term {request.term}.",
             f"而 {candidate} 请求的是旧的 term {request.term}。",
         ),
         "voted for another": Words(
@@ -154,7 +154,7 @@ def _wrong_append(
     if decision.accepts and why:
         reasons = {
             "stale term": Words(
-                f"although {leader} leads only the old term {request.term}.",
+                f"although {leader} is the leader of the old term {request.term}.",
                 f"而 {leader} 只是旧的 term {request.term} 的 leader。",
             ),
             "entry is missing": Words(
@@ -180,7 +180,7 @@ def _wrong_append(
         return _wrong_log(state, request, decision, right)
     if decision.voted_for != right.voted_for:
         return Words(
-            f"**{name} changes its vote** when it only receives entries.",
+            f"**{name} changes its vote** although the message only carries entries.",
             f"**{name} 改动了自己的投票，**而它只是收到了条目。",
         )
     if decision.commit_index > right.commit_index:
@@ -222,7 +222,7 @@ def _wrong_log(state: State, request: AppendRequest, decision: Decision, right: 
             f"**{name} 保留了自己在 index {place} 的条目，**而 {request.leader_id} 在那里的条目不同。",
         )
     return Words(
-        f"**{name} stores a wrong entry at index {place}:** the order of its log is not that of"
-        f" {request.leader_id}.",
+        f"**{name} stores a wrong entry at index {place}:** its log is not in the same order as"
+        f" {request.leader_id}’s.",
         f"**{name} 在 index {place} 存错了条目：**它的 log 和 {request.leader_id} 的顺序不一样。",
     )

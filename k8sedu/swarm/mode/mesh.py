@@ -202,8 +202,8 @@ class Mesh:
     def _direct(self, node: str, packet: Packet, published: Published, backend: Backend) -> Route:
         to_task = packet._replace(destination=backend.address, destination_port=published.target)
         says = Words(
-            f"**Host mode:** the port belongs to {node} alone and leads to the task there.",
-            f"**host 模式：** 端口属于 {node} 自己，直接通向那里的任务。",
+            f"**Host mode:** the port belongs to {node} alone and maps to the task there.",
+            f"**host 模式：** 端口属于 {node} 自己，直接映射到那里的任务。",
         )
         hops = (
             Hop(
@@ -240,8 +240,8 @@ def _ingress_of(node: str, nodes: dict[str, str]) -> str:
 
 def _down(node: str) -> Words:
     return Words(
-        f"**{node} is down:** no answer. Any other node would have accepted the request.",
-        f"**{node} 已失效：** 没有回答。换一个节点就能到达。",
+        f"**{node} is down:** no response. Any other node would have accepted the request.",
+        f"**{node} 已失效：** 没有响应。换一个节点就能到达。",
     )
 
 
@@ -270,7 +270,7 @@ def _enters(node: str, published: Published) -> Words:
 
 def _chosen(backend: Backend, count: int) -> Words:
     return Words(
-        f"**The load balancer chooses {backend.name},** the next of {count} in turn.",
+        f"**The load balancer chooses {backend.name},** the next of {count} (round robin).",
         f"**负载均衡器选中 {backend.name}，** {count} 个任务轮流到它。",
     )
 

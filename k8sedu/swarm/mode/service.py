@@ -142,7 +142,8 @@ class Service(NamedTuple):
                 )
         if not self.name or "/" in self.name or "@" in self.name:
             raise SwarmError(
-                f"the service name {self.name!r} is not valid, expected one without '/' and '@'"
+                f"the service name {self.name!r} is not valid: it must not be empty or contain '/'"
+                " or '@'"
             )
         if self.replicas < 0:
             raise SwarmError(

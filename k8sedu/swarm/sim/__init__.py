@@ -3,7 +3,7 @@ updated while managers and nodes fail.
 
 1. `simulate`: runs a workload, in the same format as for all cluster managers of this course
 2. `classic`: a stateless manager, and users who retry
-3. `orders`, `simulate_services`: runs services with commands of a user: update, roll back, scale,
+3. `orders`, `simulate_services`: runs services with user commands: update, roll back, scale,
    drain
 4. `services`, `agents`, `ledger`: the managers on Raft, the nodes, and the recording of the run
 

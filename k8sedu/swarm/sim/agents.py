@@ -1,8 +1,8 @@
-"""A node of swarm mode: it starts and stops containers according to its latest orders, reports
+"""A node of swarm mode: it starts and stops containers according to its latest assignments, reports
 their states, and sends a heartbeat every five seconds.
 
-A node needs managers only for new orders. Without a leader, it keeps its containers running, stores
-its reports, and looks for a leader. The next leader gets all stored reports.
+A node needs managers only for new assignments. Without a leader, it keeps its containers running,
+stores its reports, and looks for a leader. The next leader gets all stored reports.
 
 Source: moby/swarmkit, agent/agent.go, session.go (backoff) and manager/dispatcher (heartbeats every
 5 s ± 0.5 s).
@@ -98,7 +98,7 @@ class Agent:
             self.unsent = {}
             self.around.kick(self.rng.randint(*REPLY_US))
 
-    # -- orders ------------------------------------------------------------------------------------
+    # -- assignments -------------------------------------------------------------------------------
 
     def told(self, task: Task) -> None:
         """Handle a new desired state for a task on this node."""

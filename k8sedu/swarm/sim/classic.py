@@ -103,11 +103,11 @@ def check_faults(faults: tuple[Fault, ...], *, known: list[str], duration_ms: in
         SwarmError: the kind is not crash or restart, the name is unknown, or the duration is 0.
     """
     if duration_ms <= 0:
-        raise SwarmError(f"duration_ms is {duration_ms}, expected a time above 0")
+        raise SwarmError(f"duration_ms is {duration_ms}, expected a positive number")
     for fault in faults:
         if fault.kind not in {"crash", "restart"} or fault.arguments.get("node") not in known:
             raise SwarmError(
-                f"got the fault {fault.format()!r}, expected 'crash' or 'restart' of one of"
+                f"invalid fault {fault.format()!r}, expected 'crash' or 'restart' of one of"
                 f" {', '.join(known)}"
             )
 

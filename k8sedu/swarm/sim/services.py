@@ -2,10 +2,10 @@
 containers, and user commands.
 
 Each batch of decisions becomes one log entry and takes effect when a majority has stored it. Only
-then do the nodes get their orders. So without a majority, there are no new decisions, but existing
-containers keep running, because nodes need managers only for new orders. When a majority is back,
-the new leader has the full state in its copy of the log, waits for the nodes' heartbeats, and
-continues.
+then do the nodes get their assignments. So without a majority, there are no new decisions, but
+existing containers keep running, because nodes need managers only for new assignments. When a
+majority is back, the new leader has the full state in its copy of the log, waits for the nodes'
+heartbeats, and continues.
 
 Here, managers are separate machines without tasks (availability drain, as recommended for larger
 clusters).
@@ -379,7 +379,7 @@ class World:
         self.frames.mark(self)
         self.ledger.ended(self.now_us, task, state)
 
-    # -- orders and faults -------------------------------------------------------------------------
+    # -- commands and faults -----------------------------------------------------------------------
 
     def obey(self, order: Order) -> Any:
         """Send a user's command to the leader, and retry until it is committed."""

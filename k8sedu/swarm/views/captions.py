@@ -90,16 +90,16 @@ def _manager_down(detail: Frozen, actor: str) -> Words:
             f"**管理者失效。** {detail.running} 个容器照常运行，但 docker run 得不到响应。",
         )
     left = (
-        Words("A majority is left.", "仍有多数派。")
+        Words("A majority remains.", "仍有多数派。")
         if detail.quorum
-        else Words("No majority is left.", "不再有多数派。")
+        else Words("The majority is lost.", "不再有多数派。")
     )
     return Words(f"**{actor} fails.** {left.en}", f"**{actor} 失效。** {left.zh}")
 
 
 def _no_answer(detail: Frozen, _: str) -> Words:
     return Words(
-        f"**{detail.tasks} × docker run fail:** {detail.message}",
+        f"**{detail.tasks} × docker run failed:** {detail.message}",
         f"**{detail.tasks} 次 docker run 失败：** {detail.message}",
     )
 
@@ -219,11 +219,11 @@ STATUS = {
 }
 STATES = {
     "new": Words("has been created.", "已创建。"),
-    "pending": Words("waits for a node.", "等待节点。"),
+    "pending": Words("is waiting for a node.", "等待节点。"),
     "assigned": Words("is assigned.", "已分配。"),
     "accepted": Words("is accepted by its node.", "已被节点接受。"),
     "preparing": Words("is being prepared: the node pulls the image.", "正在准备：拉取镜像。"),
-    "ready": Words("is ready and waits for the start command.", "已就绪，等待启动的指令。"),
+    "ready": Words("is ready and is waiting for the start command.", "已就绪，等待启动的指令。"),
     "starting": Words("starts.", "正在启动。"),
     "running": Words("is running.", "报告正在运行。"),
     "complete": Words("has finished.", "已完成工作。"),
@@ -243,7 +243,7 @@ NODE_UNKNOWN = Words(
 DESIRED = {
     "shutdown": Words("must stop.", "被要求停止。"),
     "running": Words("may start.", "被要求运行。"),
-    "ready": Words("must get ready.", "被要求就绪。"),
+    "ready": Words("must become ready.", "被要求就绪。"),
 }
 SENTENCES: dict[str, Say] = {
     "submit": _submit,
@@ -268,6 +268,6 @@ SENTENCES: dict[str, Say] = {
     "order_refused": _refused_order,
     "scale": _scale,
     "start": lambda _, __: Words("**The managers and nodes start.**", "**管理者和节点启动。**"),
-    "end": lambda _, __: Words("**The end of the run.**", "**运行结束。**"),
+    "end": lambda _, __: Words("**The run ends.**", "**运行结束。**"),
 }
 """Kind of step → function that returns its caption."""

@@ -181,8 +181,7 @@ def task_table(trace: Trace, service: str, *, at_ms: float | None = None) -> pd.
     step = trace[-1] if at_ms is None else trace.at_ms(at_ms)
     if step.frame is None or step.frame.more.get("mode") != "swarm":
         raise ScheduleError(
-            "the trace is not a run of swarm mode or has no frames, expected a trace with frames"
-            " from swarm.simulate_services"
+            "the trace is not a swarm mode run with frames; use swarm.simulate_services"
         )
     tasks = [
         (task_id, task)
@@ -218,10 +217,7 @@ def _mode(trace: Trace) -> str:
 
 def _pictured(trace: Trace) -> list[Step]:
     if trace.system != "swarm" or not len(trace) or trace[0].frame is None:
-        raise ScheduleError(
-            f"got a trace of {trace.system!r} or without frames, expected a run of Swarm with"
-            " frames"
-        )
+        raise ScheduleError(f"got a trace of {trace.system!r}, expected a Swarm run with frames")
     return [step for step in trace if step.frame is not None]
 
 

@@ -94,10 +94,7 @@ def mesh_of(frame: Frozen) -> Mesh:
         ScheduleError: the frame is not from a run of swarm mode.
     """
     if frame.more.get("mode") != "swarm":
-        raise ScheduleError(
-            "the frame is not from a run of swarm mode, expected a frame of a run from"
-            " swarm.simulate_services"
-        )
+        raise ScheduleError("the frame is not from a swarm mode run; use swarm.simulate_services")
     mesh = Mesh(list(frame.machines))
     for name, service in frame.more.services.items():
         running = [
@@ -141,7 +138,7 @@ def _scenes(
         return
     answered[route.backend.name] = answered.get(route.backend.name, 0) + 1
     back = Words(
-        f"**The answer goes back the same way.** For the client it comes from {route.entered}.",
+        f"**The reply takes the same path back.** To the client, it comes from {route.entered}.",
         f"**应答原路返回。** 在客户端看来，它来自 {route.entered}。",
     )
     yield "answer", _scene(mesh, back, (WIDTH / 2, CLIENT_Y + 30), last, answered, is_answer=True)
@@ -261,7 +258,7 @@ def _network(mesh: Mesh) -> Iterator[Shape]:
         stroke="sky",
         layer=1,
     )
-    text = Words("network ingress (VXLAN)", "ingress 网络（VXLAN）")
+    text = Words("ingress network (VXLAN)", "ingress 网络（VXLAN）")
     yield Label(
         "ingress/text",
         left + 14,
@@ -328,7 +325,7 @@ def _node(mesh: Mesh, name: str, x: float, width: float, *, is_up: bool) -> Iter
 
 LEGEND = (
     Legend(Words("a request", "请求"), role="vermillion"),
-    Legend(Words("the answer", "应答"), icon="plus", role="green", hollow=True),
+    Legend(Words("the reply", "应答"), icon="plus", role="green", hollow=True),
     Legend(
         Words("a published port, on every node", "发布的端口，每个节点都有"),
         letter=":",

@@ -35,12 +35,12 @@ ranks. Each repetition adds 1 to the rank.
 STATUS = {
     "updating": Words("**The update begins,** slot by slot.", "**更新开始，**一个槽位接一个。"),
     "paused": Words(
-        "**The update stops:** a new task has failed.", "**更新暂停：**有一个新任务失败了。"
+        "**The update pauses:** a new task has failed.", "**更新暂停：**有一个新任务失败了。"
     ),
     "completed": Words("**The update is complete.**", "**更新完成。**"),
     "rollback_started": Words("**Back to the old version.**", "**退回旧版本。**"),
-    "rollback_paused": Words("**The way back stops, too.**", "**回滚也暂停了。**"),
-    "rollback_completed": Words("**The old version runs again.**", "**又在运行旧版本。**"),
+    "rollback_paused": Words("**The rollback pauses, too.**", "**回滚也暂停了。**"),
+    "rollback_completed": Words("**The old version is running again.**", "**又在运行旧版本。**"),
 }
 """The sentence for each status of an update."""
 
@@ -103,7 +103,7 @@ def _running(frame: Frozen, service: str) -> Counter[int]:
 def _opening(step: Step, service: str) -> Words:
     total = sum(_running(step.expect_frame(), service).values())
     return Words(
-        f"**{total} tasks of {service} run.** Now comes a new version.",
+        f"**{service} runs {total} tasks.** A new version is next.",
         f"**{service} 有 {total} 个任务在运行。**现在来了新版本。",
     )
 
@@ -124,7 +124,7 @@ def _says(step: Step, service: str) -> Words:
     english = " and ".join(f"{count} of version {version}" for version, count in running)
     chinese = "，".join(f"版本 {version} 有 {count} 个" for version, count in running)
     return Words(
-        f"**In the end, these run:** {english or 'none'}.", f"**最后在运行的：**{chinese or '无'}。"
+        f"**Running at the end:** {english or 'none'}.", f"**最后在运行的：**{chinese or '无'}。"
     )
 
 
@@ -154,7 +154,7 @@ def _picture(step: Step, service: str, slots: Sequence[Slot]) -> Iterator[Shape]
         if step.kind == "task_state" and task.name == step.detail.task:
             role = _role(task) if _moment(step) == "running" else "vermillion"
             yield halo_box("halo", (x - wide / 2, TOP, wide, HIGH), role)
-    words = Words(f"{running} of {total} run", f"{total} 个中有 {running} 个在运行")
+    words = Words(f"{running} of {total} running", f"{total} 个中有 {running} 个在运行")
     yield from tally("running", (WIDTH / 2, 460), (running, total), words, role="green")
 
 

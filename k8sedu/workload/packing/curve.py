@@ -132,14 +132,14 @@ class Experiment:
     def __init__(self, workload: Workload, more: Mapping[str, Callable[[], Policy]] = {}) -> None:
         self.workload, self.more = workload, more
         if not workload.jobs:
-            raise PackingError("there are no Pods to pack, expected at least one")
+            raise PackingError("there are no Pods to pack")
         machines = Machines(workload.machines)
         pods = sorted(workload.jobs, key=lambda job: job.name)
         self.kinds, self.kind_of = kinds_of(pods, machines)
         self.capacity = machines.gpu_milli
         if not self.capacity or not int(self.kinds.gpu[self.kind_of].sum()):
             raise PackingError(
-                "got a workload without GPUs, expected machines with GPUs and Pods that request"
+                "the workload has no GPUs; packing needs machines with GPUs and Pods that request"
                 " them"
             )
         self.usual: TypicalPods = typical_pods(self.kinds, self.kind_of)
@@ -190,7 +190,7 @@ class Experiment:
             PackingError: the policy does not exist, or the load is not positive.
         """
         if load <= 0:
-            raise PackingError(f"the load is {load} per cent, expected more than 0")
+            raise PackingError(f"the load is {load} %, expected a positive number")
         machines = Machines(self.workload.machines)
         packer = Packer(machines, self.kinds, self.policy(policy, chance))
         arriving = stretched(

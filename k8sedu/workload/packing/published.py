@@ -21,7 +21,7 @@ TRACE = "openb_pod_list_default"
 
 
 class PublishedError(K8sEduError, ValueError):
-    """Raised for a text that does not contain the published curves."""
+    """Raised for input that does not contain the published curves."""
 
 
 def parse(text: str, *, trace: str = TRACE, where: str = "the published curves") -> dict[str, Mean]:

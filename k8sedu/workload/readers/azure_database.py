@@ -71,7 +71,7 @@ def azure(
     with path.open("rb") as opened:  # SQLite would create a missing file
         if opened.read(16) != b"SQLite format 3\0":
             raise ReadingError(
-                f"{path.name} is not an SQLite database, expected one with the tables vm and vmType"
+                f"{path.name} is not an SQLite database with the tables vm and vmType"
             )
     with closing(sqlite3.connect(f"{path.resolve().as_uri()}?mode=ro", uri=True)) as database:
         try:
@@ -80,8 +80,8 @@ def azure(
             )
         except sqlite3.Error as error:
             raise ReadingError(
-                f"{path.name}: {error}, expected a complete SQLite database with the tables vm and"
-                " vmType"
+                f"{path.name}: not a complete SQLite database with the tables vm and vmType"
+                f" ({error})"
             ) from None
 
 
@@ -105,8 +105,7 @@ def _read(
         types[number] = size if mine else types.get(number)
     if not any(types.values()):
         raise ReadingError(
-            f"{file}: no type of VM can run on machines of kind {kind}, expected a different"
-            " machineId"
+            f"{file}: no VM type can run on machines of kind {kind}; choose a different machineId"
         )
     elsewhere: list[int] = []
     jobs = sieve.sift(
@@ -115,7 +114,10 @@ def _read(
     have = [
         Machine(f"m{number}", machine, Frozen(kind=str(kind))) for number in range(1, machines + 1)
     ]
-    notes = [f"{machines} machines of the kind {kind}: the trace does not contain their number"]
+    notes = [
+        f"{machines} machines of kind {kind} are assumed, because the trace does not say how many"
+        " there are"
+    ]
     if elsewhere:
         notes.append(
             f"{len(elsewhere)} VMs are skipped because their types run only on other kinds of"
@@ -176,7 +178,7 @@ def _job(
     def make(row: dict[str, Any]) -> Job | None:
         number, priority = whole(row, "vmTypeId"), whole(row, "priority")
         if number not in types:
-            raise BadValueError("vmTypeId", str(number), "a type of the table vmType")
+            raise BadValueError("vmTypeId", str(number), "a type listed in the table vmType")
         if priority > 1:
             raise BadValueError("priority", str(priority), "0 (high) or 1 (low)")
         arrival_ms, duration_ms = _times(row)
@@ -205,8 +207,6 @@ def _times(row: dict[str, Any]) -> tuple[int, int | None]:
     if not isinstance(start, int | float):
         raise BadValueError("starttime", shown(start), "a number of days")
     if end is not None and (not isinstance(end, int | float) or end < start or end < 0):
-        raise BadValueError(
-            "endtime", shown(end), f"NULL, or a number of days from {max(start, 0):g} on"
-        )
+        raise BadValueError("endtime", shown(end), f"NULL, or at least {max(start, 0):g} days")
     arrival_ms = round(max(start, 0) * DAY_MS)
     return arrival_ms, None if end is None else max(1, round(end * DAY_MS) - arrival_ms)

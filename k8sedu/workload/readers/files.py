@@ -45,7 +45,7 @@ def read(*paths: Path | str) -> Reading:
         met = ", ".join(f"{file.name} ({form})" for file, form in forms.items()) or "no file"
         raise ReadingError(
             f"got {met}, expected the files of one workload: two CSV files, event files, one"
-            " database, or one text"
+            " database, or one text file"
         )
     if kinds == ["google"]:
         return google(*files)

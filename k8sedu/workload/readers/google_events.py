@@ -87,7 +87,7 @@ def parse(files: Iterable[tuple[str, Iterable[str]]], *, largest: Resources = LA
 
 
 def is_json(head: Iterable[str]) -> bool:
-    r"""Return whether the first lines of a text look like a list of events.
+    r"""Return whether the first lines of a file look like a list of events.
 
     >>> is_json(["# exported\n", "[\n", '{"time": 0}'])
     True

@@ -88,9 +88,9 @@ def parse(
     ):
         if not rows:
             raise ReadingError(
-                f"{file}: no row follows the header, so no {kind} is left; expected at least one"
+                f"{file}: the table has only a header; at least one {kind} is required"
             )
-    assumed = "the user of a Pod is its quality of service, which also determines its priority"
+    assumed = "a Pod's QoS class is used as its user, and also determines its priority"
     return sieve.reading(
         machines, jobs, notes=(assumed, *(note for table in tables for note in table.notes))
     )

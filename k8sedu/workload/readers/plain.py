@@ -143,7 +143,7 @@ def format(workload: Workload, faults: Iterable[str] = ()) -> str:  # noqa: A001
     ):
         if not _NAME.fullmatch(word):
             raise ReadingError(
-                f"the name {word!r} is not valid, expected one without spaces and = # | /"
+                f"the name {word!r} is not valid: it must not be empty or contain spaces or = # | /"
             )
     machines = (
         f"machine {machine.name} {_pairs(machine.capacity)}{_words(machine.attributes)}"

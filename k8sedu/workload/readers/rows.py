@@ -112,9 +112,7 @@ class RowCollector:
             ReadingError: no machine is valid; the message names the first bad row.
         """
         if not machines and self.bad:
-            raise ReadingError(
-                f"{self.bad[0]}; none of {self.rows} rows is a valid machine, expected at least one"
-            )
+            raise ReadingError(f"{self.bad[0]}; no row is a valid machine")
         return Reading(Workload.of(machines, jobs), self.rows, tuple(self.bad), **more)
 
 
@@ -134,7 +132,7 @@ class UniqueNames:
         if not name:
             raise BadValueError(self.column, "nothing", "a name")
         if name in self.seen:
-            raise BadValueError(self.column, f"{name!r} again", "each name once")
+            raise BadValueError(self.column, f"{name!r} again", "a unique name")
         self.seen[name] = None
         return name
 

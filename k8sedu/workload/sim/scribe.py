@@ -125,7 +125,7 @@ class Scribe:
         )
 
     def preempt(self, time_us: int, task: str, *, by: str) -> Placed:
-        """Preempt a task for a more important one; the preempted task becomes pending again."""
+        """Preempt a task for a higher-priority task; the preempted task becomes pending again."""
         placed = self._take_off(task, state="pending")
         self.queue.append(task)
         self._record(

@@ -38,7 +38,7 @@ def utilisation_timeline(
         title=Words(
             f"{trace.system}: {resource} requested", f"{trace.system}：被请求的 {resource}"
         ).in_(language),
-        y=Words("% of all machines", "占全部机器资源（%）").in_(language),
+        y=Words("% of total capacity", "占全部机器资源（%）").in_(language),
         theme=theme,
     )
     with charts.style(theme):

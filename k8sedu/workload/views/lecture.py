@@ -83,10 +83,11 @@ def _state(step: Step) -> Words:
     running = sum(len(machine["tasks"]) for machine in step.frame["machines"].values())
     if not waiting:
         return Words(
-            f"**All {running} run.** Nobody waits.", f"**{running} 个都在运行。**没有谁在等。"
+            f"**All {running} are running.** None is waiting.",
+            f"**{running} 个都在运行。**没有任务在等待。",
         )
     return Words(
-        f"**{running} run,** and {waiting} wait.", f"**{running} 个在运行，**{waiting} 个在等。"
+        f"**{running} running,** {waiting} waiting.", f"**{running} 个在运行，**{waiting} 个在等。"
     )
 
 

@@ -84,7 +84,7 @@ def utilisation_lines(
     ax = charts.axes(
         ax,
         title=Words(f"{name} in use over time", f"{name} 占用随时间的变化").in_(language),
-        y=Words("% of all machines", "占全部机器资源（%）").in_(language),
+        y=Words("% of total capacity", "占全部机器资源（%）").in_(language),
         theme=theme,
     )
     end_us = max(trace.duration_us for trace in runs.values())
@@ -338,4 +338,4 @@ def _priorities(runs: Mapping[str, Trace]) -> list[int]:
 
 def _refuse_none(runs: Mapping[str, Trace]) -> None:
     if not runs:
-        raise ComparisonError("got no run, expected at least one")
+        raise ComparisonError("at least one run is required")

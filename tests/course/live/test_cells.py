@@ -46,7 +46,7 @@ def test_a_file_that_a_cell_writes_reaches_the_reader() -> None:
     [
         ("\nif", "line 2: SyntaxError: invalid syntax"),
         ("def f():\n    return {}['a']\nf()", "line 2: KeyError: 'a'"),
-        ("raft.lab(scenario='x')", "line 1: got the scene 'x', expected one of"),
+        ("raft.lab(scenario='x')", "line 1: unknown scene 'x', expected one of"),
         ("broken", "in the lesson, line 3: ZeroDivisionError: division by zero"),
         ("exit()", "line 1: "),
         ("\n%pip install pandas", "line 2: a page cannot run Jupyter's own commands"),

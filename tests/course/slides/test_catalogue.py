@@ -81,6 +81,6 @@ def test_a_file_is_found_by_its_path(tmp_path: Path) -> None:
 def test_an_unknown_name_is_told_with_the_known_ones() -> None:
     """The error lists the known names."""
     known = "raft, etcd, scheduler, services, workloads, pods, scaling, 00_map"
-    expected = rf"'paxos' is neither a file nor a finished deck, expected .* one of {known}"
+    expected = rf"'paxos' is neither a file nor a built-in deck; pass .* one of {known}"
     with pytest.raises(NotebookError, match=expected):
         catalogue.found("paxos")

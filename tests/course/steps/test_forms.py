@@ -41,7 +41,7 @@ NUMBER = "How long?\n\n= 600 to 700 ms\n\nright: Right.\nless: Longer.\nmore: Sh
 )
 def test_a_question_without_one_right_answer_is_refused(text: str) -> None:
     """An error tells the author in one sentence what is missing."""
-    with pytest.raises(StepError, match=r"expected|marks of|is not one of"):
+    with pytest.raises(StepError, match=r"expected|not a number|mixes answer types|is not one of"):
         form_of(text)
 
 

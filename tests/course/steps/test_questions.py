@@ -153,7 +153,7 @@ def test_a_task_is_rehearsed(tmp_path: Path) -> None:
     stopped.engines = 0
     assert "before the reader begins" in Task(JOB, is_stopped, stopped, progress).problems[0]
     running = Task(JOB.replace("    stop", "    wait"), is_stopped, Machine(), progress)
-    assert "not done after its solution" in running.problems[0]
+    assert "not solved by its own solution" in running.problems[0]
 
 
 def test_a_check_that_fails_says_why(cell: list[Place], tmp_path: Path) -> None:

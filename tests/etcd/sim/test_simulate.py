@@ -232,11 +232,11 @@ def test_every_scenario_runs_to_its_end(path: Path) -> None:
         ({"clients": "two"}, "clients is 'two', expected a value of type Clients"),
         ({"faults": ["at 5 crash n9"]}, "names node 'n9'"),
         ({"faults": ["at 5 request put"]}, "expected 'put KEY VALUE"),
-        ({"faults": ['at 5 request "get a"']}, "without a client"),
+        ({"faults": ['at 5 request "get a"']}, "needs a client"),
         ({"faults": ["at 5 change n1 n4"]}, "names node 'n4'"),
         ({"clients": Clients(guests=1), "faults": ["at 5 snapshot c1"]}, "names the client 'c1'"),
         ({"clients": Clients(ttl_s=0)}, "ttl_s"),
-        ({"release": "new"}, "got the release"),
+        ({"release": "new"}, "invalid release"),
     ],
 )
 def test_wrong_parameters_are_refused_in_a_sentence(

@@ -181,7 +181,7 @@ def test_what_cannot_be_shown_is_refused(run: Trace) -> None:
     """An unknown member, a run without frames, and an interval without events are rejected with one
     sentence.
     """
-    with pytest.raises(MemberFilmError, match="got the member 'n9', expected one of n1, n2, n3"):
+    with pytest.raises(MemberFilmError, match="unknown member 'n9', expected one of n1, n2, n3"):
         member_film(run, "n9")
     with pytest.raises(MemberFilmError, match="nothing happens inside n1"):
         member_film(run, start_ms=99_000)

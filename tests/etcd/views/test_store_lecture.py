@@ -31,5 +31,5 @@ def test_a_path_leads_to_the_value_of_its_revision() -> None:
 def test_a_compacted_past_is_refused() -> None:
     """No path leads to a value that is gone."""
     scene = lecture(*STORY, "get dinner at 2").frames[-1].scene
-    assert "refuses" in str(scene.caption)
+    assert "Rejected" in str(scene.caption)
     assert not [shape for shape in scene.shapes if isinstance(shape, Line)]

@@ -42,7 +42,7 @@ def test_the_chart_shows_every_point(run: Trace) -> None:
     assert sum(len(line.get_xdata()) - 1 for line in axes.lines) == len(found)  # type: ignore[arg-type]  # a list of numbers
     assert (
         axes.get_title(loc="left").strip()
-        == f"Through {len(axes.lines)} terms the revision only grows, to {found[-1].revision}"
+        == f"Across {len(axes.lines)} terms the revision only grows, to {found[-1].revision}"
     )
     assert all(tick == round(tick) for tick in axes.get_yticks()), "a revision is a whole number"
     assert (

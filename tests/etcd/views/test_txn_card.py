@@ -171,7 +171,7 @@ def test_a_story_and_a_cluster_are_played_as_cards() -> None:
     txns = {step.detail["index"] for step in run.where("txn")}
     assert len(etcd.views.play(run, "txn").film.bands) == len(txns) > 3
     assert len(etcd.views.play(accounts()[2]).film.frames) == 4
-    with pytest.raises(NoTransactionError, match="without transactions"):
+    with pytest.raises(NoTransactionError, match="no transaction was applied"):
         txn_film(etcd.run_commands("put a 1"))
 
 

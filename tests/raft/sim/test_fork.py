@@ -74,5 +74,5 @@ def test_an_unknown_step_is_refused() -> None:
 def test_a_fault_before_the_fork_is_refused() -> None:
     """A fault before the time of the fork is rejected, because the past cannot change."""
     trace = raft.simulate(size=3, seed=1, duration_ms=500)
-    with pytest.raises(SimulationError, match=r"'at 100 crash n1' is before the fork, expected"):
+    with pytest.raises(SimulationError, match=r"'at 100 crash n1' is before the fork at"):
         raft.fork(trace, trace.at_ms(300), [crash("n1", at_ms=100)])

@@ -20,7 +20,7 @@ WRONG: dict[str, tuple[Any, str]] = {
     "negative spares": (lambda: raft.simulate(spares=-1), "spares is -1, expected 0 or more"),
     "negative duration": (
         lambda: raft.simulate(duration_ms=-5),
-        "duration_ms is -5, expected a time above 0",
+        "duration_ms is -5, expected a positive number",
     ),
     "duration a text": (
         lambda: raft.simulate(duration_ms="3s"),
@@ -36,14 +36,14 @@ WRONG: dict[str, tuple[Any, str]] = {
     ),
     "after the end": (
         lambda: raft.simulate(duration_ms=100, faults=[crash("n1", at_ms=200)]),
-        "is after the end of the run, expected a time up to 100 ms",
+        "is after the end of the run (100 ms)",
     ),
     "no fault": (lambda: raft.simulate(faults=["at 5 explode n1"]), "explode"),
     "no command": (
         lambda: raft.simulate(faults=[request("hello world", at_ms=5)]),
         "'hello world', expected 'key=value'",
     ),
-    "a read": (lambda: raft.simulate(faults=[request("x?", at_ms=5)]), "expected a write"),
+    "a read": (lambda: raft.simulate(faults=[request("x?", at_ms=5)]), "is not a write"),
     "unknown rule": (
         lambda: raft.Rules.without("gravity"),
         "'gravity', expected one of vote_persistence",

@@ -31,5 +31,7 @@ def test_spread_moves_nothing_that_has_room(places: list[int]) -> None:
 def test_a_stretch_outside_the_run_is_refused(start_ms: float, end_ms: float | None) -> None:
     """The error for an interval outside the run contains the duration of the run."""
     trace = raft.simulate(size=3, seed=1, duration_ms=300)
-    with pytest.raises(StretchError, match="expected ascending times from 0 to 300 ms"):
+    with pytest.raises(
+        StretchError, match="expected a start before the end, both from 0 to 300 ms"
+    ):
         raft.views.term_timeline(trace, start_ms=start_ms, end_ms=end_ms)

@@ -142,5 +142,5 @@ def test_a_saved_trace_plays_like_the_run(story: Trace, tmp_path: Path) -> None:
 )
 def test_nothing_to_show_is_said(story: Trace, make: Callable[[Trace], object]) -> None:
     """An empty interval, or a run without frames, is rejected with one sentence."""
-    with pytest.raises(FramesError, match=r"expected|frames=True"):
+    with pytest.raises(FramesError, match=r"choose times between|frames=True"):
         make(story)

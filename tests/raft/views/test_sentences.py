@@ -33,7 +33,7 @@ def test_the_title_of_terms_names_the_leaders() -> None:
 def test_the_title_of_messages_counts_losses() -> None:
     """The titles for no messages, no lost messages and some lost messages differ."""
     assert sentences.of_messages(()).en == "No messages are sent"
-    assert sentences.of_messages(flights(crashes())).en.endswith("none is lost")
+    assert sentences.of_messages(flights(crashes())).en.endswith("none lost")
     lost = sum(flight.is_lost for flight in flights(crashes(900)))
     assert f"{lost} are lost" in sentences.of_messages(flights(crashes(900))).en
 

@@ -42,7 +42,7 @@ def test_right_functions_pass():
     """Random runs break no promise, and the result says how many were played."""
     found = examine(vote, append, schedules=60)
     assert (found.mistake, found.trace, found.schedules) == (None, None, 60)
-    assert str(found) == "No promise was broken in 60 random runs."
+    assert str(found) == "No invariant was violated in 60 random runs."
 
 
 def votes_twice(server, request):
@@ -73,7 +73,7 @@ def keeps_conflicts(server, request):
     [
         ((votes_twice, None), "although it has already voted for"),
         ((None, cuts_always), "A late message must not delete newer entries"),
-        ((None, accepts_old_terms), "leads only the old term"),
+        ((None, accepts_old_terms), "is the leader of the old term"),
         ((None, keeps_conflicts), "keeps its own entry at index"),
     ],
 )
@@ -143,18 +143,18 @@ def removes_the_first_place(server, _request):
 @pytest.mark.parametrize(
     ("functions", "says"),
     [
-        ((endless, None), "`on_request_vote` does not end: it is still in line"),
-        ((returns_nothing, None), "returns nothing, expected True or False"),
+        ((endless, None), "`on_request_vote` does not finish: it is still in line"),
+        ((returns_nothing, None), "returns nothing instead of True or False"),
         ((misspells, None), "Did you mean server.voted_for?"),
         ((reads_too_far, None), "with IndexError: list index out of range"),
         ((None, changes_entries), "`on_append_entries` changes the request"),
         ((changes_request, None), "`on_request_vote` changes the request"),
         ((has_one_argument, None), "cannot be called with two arguments"),
         ((yields, None), "contains yield or async"),
-        ((None, ruins_the_log), "leaves server.log as 'x=4', expected a list of entries"),
+        ((None, ruins_the_log), "leaves server.log as 'x=4', but it must be a list of entries"),
         ((None, takes_back), "lowers commit_index from 0 to -1"),
         ((None, removes_the_first_place), "removes log[0]"),
-        ((lambda _server, _request: 1, None), "returns 1, expected True or False"),
+        ((lambda _server, _request: 1, None), "returns 1 instead of True or False"),
         ((3, None), "`on_request_vote` is 3, expected a function"),
         ((None, ""), "`on_append_entries` is '', expected a function"),
     ],

@@ -49,7 +49,7 @@ def test_a_rollback_goes_one_step_and_no_further() -> None:
         ),
         ({"update": Update(max_failure_ratio=2.0)}, "expected numbers from 0 to 1"),
         ({"replicas": -1}, "has -1 replicas"),
-        ({"name": "a/b"}, "expected one without '/' and '@'"),
+        ({"name": "a/b"}, "must not be empty or contain '/' or '@'"),
     ],
 )
 def test_what_docker_does_not_take_is_refused(changes: dict[str, object], says: str) -> None:

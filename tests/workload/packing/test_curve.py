@@ -72,9 +72,9 @@ def test_what_cannot_be_is_a_sentence() -> None:
     """An unknown policy, an empty load and a cluster without GPUs raise an error."""
     with pytest.raises(PackingError, match=r"the policy is 'worst', expected one of random, .*fgd"):
         packing.trials(SMALL, policies=["worst"])
-    with pytest.raises(PackingError, match="the load is 0 per cent"):
+    with pytest.raises(PackingError, match="the load is 0 %"):
         packing.run(SMALL, load=0)
-    with pytest.raises(PackingError, match="without GPUs"):
+    with pytest.raises(PackingError, match="has no GPUs"):
         Experiment(Workload.of([Machine("m", Resources.of(cpu="1"))], SMALL.jobs))
 
 

@@ -74,14 +74,17 @@ def test_vms_of_other_machines_are_counted_and_are_no_fault(tmp_path: Path) -> N
 @pytest.mark.parametrize(
     ("row", "told"),
     [
-        ((2, 4, 9, 0, 0.5, None), "column vmTypeId: got 9, expected a type of the table vmType"),
+        (
+            (2, 4, 9, 0, 0.5, None),
+            "column vmTypeId: got 9, expected a type listed in the table vmType",
+        ),
         ((2, 4, 0, 3, 0.5, None), "column priority: got 3, expected 0 (high) or 1 (low)"),
         ((2, 4, 0, 0, "noon", None), "column starttime: got 'noon', expected a number of days"),
         (
             (2, 4, 0, 0, 0.5, 0.25),
-            "column endtime: got 0.25, expected NULL, or a number of days from 0.5 on",
+            "column endtime: got 0.25, expected NULL, or at least 0.5 days",
         ),
-        ((1, 4, 0, 0, 0.5, None), "column vmId: got '1' again, expected each name once"),
+        ((1, 4, 0, 0, 0.5, None), "column vmId: got '1' again, expected a unique name"),
         (
             (None, 4, 0, 0, 0.5, None),
             "column vmId: got nothing, expected a whole number of 0 or more",
@@ -117,10 +120,10 @@ def test_what_is_no_such_database_is_a_sentence(tmp_path: Path) -> None:
     with pytest.raises(ReadingError, match="the table vm has no column 'tenantId', only vmId"):
         azure(tmp_path / "other")
     path = database(tmp_path, [GOOD] * 200)
-    with pytest.raises(ReadingError, match="no type of VM can run on machines of kind 99"):
+    with pytest.raises(ReadingError, match="no VM type can run on machines of kind 99"):
         azure(path, machine_id=99)
     path.write_bytes(path.read_bytes()[:3000])
-    with pytest.raises(ReadingError, match=r"azure\.sqlite: .*expected a complete SQLite database"):
+    with pytest.raises(ReadingError, match=r"azure\.sqlite: not a complete SQLite database"):
         azure(path)
     with pytest.raises(FileNotFoundError):
         azure(tmp_path / "none")

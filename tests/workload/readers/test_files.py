@@ -66,5 +66,5 @@ def test_what_is_no_text_is_a_sentence(tmp_path: Path) -> None:
     ):
         readers.read(tmp_path / "bytes")
     (tmp_path / "torn.gz").write_bytes(gzip.compress(b"machine m1 cpu=4\n" * 50)[:-9])
-    with pytest.raises(ReadingError, match=r"torn\.gz: .*expected a whole file packed with gzip"):
+    with pytest.raises(ReadingError, match=r"torn\.gz: not a complete gzip file"):
         readers.read(tmp_path / "torn.gz")

@@ -103,13 +103,13 @@ def test_pods_have_what_their_columns_say() -> None:
         (
             "p,1,1,0,,,LS,Running,0,,,,x",
             (
-                "pods.csv, line 3, column 12: got 13 fields, expected 11; quote texts that contain"
+                "pods.csv, line 3, column 12: got 13 fields, expected 11; quote values that contain"
                 " a separator"
             ),
         ),
         (
             "ok,1,1,0,,,LS,Running,0,,",
-            "pods.csv, line 3, column name: got 'ok' again, expected each name once",
+            "pods.csv, line 3, column name: got 'ok' again, expected a unique name",
         ),
         (",1,1,0,,,LS,Running,0,,", "pods.csv, line 3, column name: got nothing, expected a name"),
         (
@@ -146,7 +146,7 @@ def test_a_missing_column_ends_the_reading() -> None:
     """Without it, the result would be wrong."""
     with pytest.raises(
         ReadingError,
-        match=r"pods\.csv, line 1: the column 'memory_mib' is missing, got only name, cpu_milli",
+        match=r"pods\.csv, line 1: the column 'memory_mib' is missing; the header has only name, cpu_milli",
     ):
         openb_tables.parse(NODES, ["name,cpu_milli"], where=("nodes.csv", "pods.csv"))
     with pytest.raises(
@@ -155,13 +155,13 @@ def test_a_missing_column_ends_the_reading() -> None:
     ):
         openb_tables.parse([], [HEADER], where=("nodes.csv", "pods.csv"))
     with pytest.raises(
-        ReadingError, match=r"nodes\.csv: no row follows the header, so no machine is left"
+        ReadingError, match=r"nodes\.csv: the table has only a header; at least one machine"
     ):
         openb_tables.parse(
             NODES[:1], [HEADER, "p,1,1,0,,,LS,Running,0,,"], where=("nodes.csv", "pods.csv")
         )
     with pytest.raises(
-        ReadingError, match=r"pods\.csv: no row follows the header, so no pod is left"
+        ReadingError, match=r"pods\.csv: the table has only a header; at least one pod"
     ):
         openb_tables.parse(NODES, [HEADER], where=("nodes.csv", "pods.csv"))
 

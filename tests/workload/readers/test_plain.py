@@ -103,11 +103,11 @@ def test_many_machines_are_one_line() -> None:
                 " needs.WORD"
             ),
         ),
-        ("job web cpu=lots", "column cpu: got 'lots', expected one such as '250m' or '1Gi'"),
+        ("job web cpu=lots", "column cpu: got 'lots', expected a value such as '250m' or '1Gi'"),
         ("job web tasks=0", "column tasks: got '0', expected a whole number of 1 or more"),
         ("job web for=0", "column for: got '0', expected a whole number of 1 or more"),
         ("job a/b cpu=1", "column NAME: got 'a/b', expected a name without = # | /"),
-        ("job ok cpu=1", "column NAME: got 'ok' again, expected each name once"),
+        ("job ok cpu=1", "column NAME: got 'ok' again, expected a unique name"),
         (
             "machine m9 zone=a",
             "column cpu: got nothing, expected machine NAME cpu=8 memory=32Gi zone=a",
@@ -145,7 +145,7 @@ def test_a_file_of_something_else_is_told_by_its_first_line() -> None:
     """The message quotes the first line instead of reporting missing machines."""
     with pytest.raises(
         ReadingError,
-        match=r"line 1, .*got 'vm', expected one of machine.*none of 1 rows is a valid machine",
+        match=r"line 1, .*got 'vm', expected one of machine.*no row is a valid machine",
     ):
         plain.parse(["vm"])
 

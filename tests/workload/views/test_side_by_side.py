@@ -100,7 +100,7 @@ def test_no_run_is_a_sentence() -> None:
         views.utilisation_lines,
         views.waits_by_priority,
     ):
-        with pytest.raises(ComparisonError, match="got no run"):
+        with pytest.raises(ComparisonError, match="at least one run is required"):
             chart({})
 
 

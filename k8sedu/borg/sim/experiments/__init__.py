@@ -3,7 +3,7 @@
 1. `packing`: cell compaction: pack a workload from scratch onto fewer and fewer machines
 2. `variants`: the machines needed with different scorers, segregation, smaller cells and rounded
    requests
-3. `switches`: the examinations that the ideas of section 3.4 save
+3. `switches`: the machine checks that the ideas of section 3.4 save
 
 The results are values from `k8sedu.borg.findings`.
 

@@ -50,7 +50,7 @@ class Policy(NamedTuple):
 
 
 class Packed(NamedTuple):
-    """The result of packing: the pass, the cell, and the number of examinations."""
+    """The result of packing: the pass, the cell, and the number of machine checks."""
 
     result: Pass
     cell: Cell
@@ -115,7 +115,7 @@ def compact(
                 " machines"
             )
             raise CompactionError(
-                f"{met}, expected smaller tasks, or constraints that some machine meets"
+                f"{met}; use smaller tasks, or constraints that some machine meets"
             )
     while high - low > 1:
         middle = (low + high) // 2

@@ -1,4 +1,4 @@
-"""Count the examinations that each idea of section 3.4 saves.
+"""Count the machine checks that each idea of section 3.4 saves.
 
 The cell is packed from scratch and then runs for a few more passes: some tasks end and are
 submitted again, and tasks that could not be placed are tried again. Equivalence classes and relaxed
@@ -49,7 +49,7 @@ def switches(
     executor: Executor | None = None,
     progress: bool | None = None,
 ) -> list[SwitchCount]:
-    """Count the examinations of every setting, on the same cell.
+    """Count the machine checks of every setting, on the same cell.
 
     >>> found = switches(passes=1, assumptions=Assumptions(machines=30, jobs=30, tasks=150))
     >>> found[0].name, found[-1].name, found[0].scratch > 3 * found[-1].scratch

@@ -104,13 +104,13 @@ __all__ = ["Request", "RouteError", "command"]
     type=click.IntRange(1, 60_000),
     default=1,
     show_default=True,
-    help="Number of requests to send; the answering endpoints are counted.",
+    help="Number of requests to send; responses are counted per endpoint.",
 )
 @seed_option
 @click.option(
     "--explain", is_flag=True, help="Show every rule that was checked, and why it did not match."
 )
-@json_flag("Print JSON: outcome, endpoint, every step there and back.")
+@json_flag("Print JSON: outcome, endpoint, and every step of the request and the reply.")
 @click.option(
     "--iptables-save",
     "as_dump",
@@ -149,8 +149,7 @@ def command(
         return
     if not options.source or not options.target:
         raise click.UsageError(
-            "expected --from and --to, the client and the target of the request (or"
-            " --iptables-save)."
+            "specify the client and the target with --from and --to, or use --iptables-save."
         )
     try:
         request = request_of(inputs, options)

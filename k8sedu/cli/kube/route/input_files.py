@@ -70,7 +70,7 @@ def read(files: tuple[Path, ...], *, validate: str = "strict") -> Files:
             )
         if not LETTER.search(text[:BEGINNING]):
             raise RouteError(
-                f"the format of {name} is unknown, expected manifests or the output of"
+                f"the format of {name} is not recognized; provide manifests or the output of"
                 " `iptables-save`"
             )
         if is_sets(text):
@@ -84,7 +84,9 @@ def read(files: tuple[Path, ...], *, validate: str = "strict") -> Files:
         for ruleset in dump.rulesets:
             family = "IPv6" if ruleset.is_ipv6 else "IPv4"
             if family in rulesets:
-                raise RouteError(f"{name} is a second iptables dump, expected the dump of one node")
+                raise RouteError(
+                    f"{name} is a second iptables dump; pass the dump of only one node"
+                )
             rulesets[family] = ruleset
     reader.finish()
     return Files(tuple(objects), rulesets, sets, tuple(notes))

@@ -144,7 +144,7 @@ def request_of(files: Files, options: RouteOptions) -> Request:
     """
     if not files.objects and not files.rulesets:
         raise RouteError(
-            "the files contain no objects, expected at least a Pod and a Service, or the output of"
+            "the files contain no objects; provide at least a Pod and a Service, or the output of"
             " `iptables-save`"
         )
     cluster = ProxyCluster(
@@ -182,7 +182,7 @@ def request_of(files: Files, options: RouteOptions) -> Request:
         return _in_dump(ruleset, files, options, Asked(client, target, cluster, NetworkPolicies()))
     if ":" in target.ip:
         raise RouteError(
-            f"{target.ip} is an IPv6 address, which manifests do not support; expected the output"
+            f"{target.ip} is an IPv6 address, which manifests do not support; provide the output"
             " of `ip6tables-save` from a node"
         )
     target = target if options.via else through_the_load_balancer(client, target, cluster)
@@ -235,8 +235,8 @@ def _client_of_dump(options: RouteOptions, cluster: ProxyCluster) -> Client:
             "--address with the node's address" if kind.startswith("n") else "the Pod's address"
         )
         raise RouteError(
-            f"--from is {options.source!r}, but a dump does not contain names: expected {needed},"
-            " or manifests with the dump"
+            f"--from is {options.source!r}, but a dump does not contain names: pass {needed}, or"
+            " add the manifests"
         )
     return client_of(options.source, cluster)
 
@@ -253,15 +253,17 @@ def _named(files: Files, options: RouteOptions) -> tuple[Service, ...]:
     why = next(filter(None, map(blind_spot, rulesets)), None) if not services else None
     if why is not None:
         raise RouteError(
-            f"--to is {options.target!r}, but no rule names a Service, expected an address, or"
-            f" manifests as well: {why.en}"
+            f"cannot resolve --to {options.target!r}, because no rule names a Service ({why.en});"
+            " pass an IP address, or add the manifests"
         )
     return services
 
 
 def _in_dump(ruleset: Ruleset, files: Files, options: RouteOptions, asked: Asked) -> Request:
     if options.mode != "iptables":
-        raise RouteError(f"--mode is {options.mode}, expected iptables for a dump of iptables-save")
+        raise RouteError(
+            f"--mode is {options.mode}, but an iptables-save dump requires --mode iptables"
+        )
     client, cluster = asked.client, asked.cluster
     node_data = Told(options.addresses, _routes(options, client.ip), files.sets)
     is_described = bool(cluster.pods or cluster.nodes) and not options.addresses

@@ -192,7 +192,7 @@ def _limit_us(low_us: int, high_us: int, limit_ms: float | None) -> int:
     if limit_ms is not None:
         if not 0 < limit_ms < math.inf:
             raise ExperimentError(
-                f"the limit of a trial is {limit_ms:g} ms, expected more than 0 ms."
+                f"the time limit per trial is {limit_ms:g} ms, expected more than 0 ms."
             )
         return round(limit_ms * 1000)
     return LIVELOCK_LIMIT_MS * 1000 if low_us == high_us else TIMEOUTS_MAX * high_us

@@ -68,8 +68,8 @@ class SplitModel(NamedTuple):
         least = majority(self.size)
         if not least <= self.available <= self.size:
             raise ExperimentError(
-                f"{self.available} of {self.size} servers are up, expected {least} to {self.size}:"
-                " a majority."
+                f"{self.available} of {self.size} servers are up, but a majority ({least} to"
+                f" {self.size}) is required."
             )
         if not 0 < self.latency <= 1:
             raise ExperimentError(

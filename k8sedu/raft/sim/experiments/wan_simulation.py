@@ -77,8 +77,8 @@ def wan(
     for count in failed:
         if not 0 <= count <= SIZE // 2:
             raise ExperimentError(
-                f"{count} of {SIZE} servers fail, expected 0 to {SIZE // 2}, because a majority"
-                " must be up."
+                f"{count} of {SIZE} servers fail, but the number must be from 0 to {SIZE // 2},"
+                " because a majority must be up."
             )
     for word in logs:
         if word not in LOGS:

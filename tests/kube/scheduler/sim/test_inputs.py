@@ -67,7 +67,7 @@ def test_a_pod_is_a_job_of_one_task() -> None:
 
 def test_names_and_annotations_must_make_sense() -> None:
     """Two Pods with the same name, and a duration that is not a number, are rejected."""
-    with pytest.raises(WorkloadError, match="the job 'p' exists twice"):
+    with pytest.raises(WorkloadError, match="the job 'p' is defined twice"):
         of_objects([node("n1"), pod("p")], [(0, pod("p"))])
     strange = pod("p").evolve(
         metadata=pod("p").metadata.evolve(annotations={"k8sedu/runs-ms": "soon"})

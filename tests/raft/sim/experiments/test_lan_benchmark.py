@@ -157,7 +157,7 @@ def test_a_name_that_is_no_range_is_refused(name: str) -> None:
     ("arguments", "sentence"),
     [
         ({"trials": 0}, "the number of trials is 0, expected at least 1"),
-        ({"limit_ms": 0}, "the limit of a trial is 0 ms, expected more than 0 ms"),
+        ({"limit_ms": 0}, "the time limit per trial is 0 ms, expected more than 0 ms"),
         ({"lan": Lan(size=1)}, "the group has 1 servers, expected at least 2"),
     ],
 )

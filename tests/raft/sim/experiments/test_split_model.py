@@ -110,7 +110,7 @@ def test_messages_as_slow_as_timeouts_never_elect_anybody() -> None:
 @pytest.mark.parametrize(
     ("arguments", "sentence"),
     [
-        ((5, 2, 0.1), "2 of 5 servers are up, expected 3 to 5: a majority"),
+        ((5, 2, 0.1), "2 of 5 servers are up, but a majority .3 to 5. is required"),
         ((5, 6, 0.1), "6 of 5 servers are up"),
         ((0, 0, 0.1), "the group has 0 servers, expected at least 1"),
         (

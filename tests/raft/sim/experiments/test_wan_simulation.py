@@ -101,7 +101,10 @@ def test_failures_and_different_logs_cost_time() -> None:
 @pytest.mark.parametrize(
     ("arguments", "sentence"),
     [
-        ({"failed": [3]}, "3 of 5 servers fail, expected 0 to 2, because a majority must be up"),
+        (
+            {"failed": [3]},
+            "3 of 5 servers fail, but the number must be from 0 to 2, because a majority must be up",
+        ),
         ({"failed": [-1]}, "-1 of 5 servers fail"),
         ({"logs": ["equal"]}, "the logs are 'equal', expected 'same' or 'diff'"),
         ({"trials": 0}, "the number of trials is 0, expected at least 1"),
