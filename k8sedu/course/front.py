@@ -51,9 +51,9 @@ class Action(NamedTuple):
 
 STOP = Words("Stop the leader", "停止 leader")
 ACTIONS = (
-    Action(STOP, Words("Who leads then?", "接下来谁领导？")),
+    Action(STOP, Words("Who leads next?", "接下来谁领导？")),
     Action(STOP, Words("Does it work again?", "还能再选出一个吗？")),
-    Action(STOP, Words("Two servers are left then.", "这样只剩两个节点。")),
+    Action(STOP, Words("That leaves two servers.", "这样只剩两个节点。")),
     Action(
         Words("Start all servers", "启动所有节点"), Words("Do they agree?", "它们能达成一致吗？")
     ),
@@ -81,7 +81,7 @@ WAYS = (
         '<circle cx="50" cy="50" r="39" class="ring"/>'
         '<rect x="20" y="36" width="60" height="28" rx="5" class="blue"/>'
         '<text x="50" y="55.5" class="on-blue">pizza</text>',
-        Words("Begin small:", "从小处开始："),
+        Words("Start small:", "从小处开始："),
         Words("one server and one value.", "一个节点，一个值。"),
     ),
     Way(
@@ -101,7 +101,7 @@ WAYS = (
         '<path d="M50 64V82M33 82H67M42 39H58" class="ring"/>'
         '<circle cx="33" cy="39" r="9" class="blue"/><circle cx="67" cy="39" r="9" class="ring"/>',
         Words("Teach a class:", "给一个班上课："),
-        Words("every lesson has its slides.", "每一课都有幻灯片。"),
+        Words("every lesson has slides.", "每一课都有幻灯片。"),
     ),
 )
 
@@ -109,14 +109,14 @@ CAN = (
     (
         Words("Break things", "随便弄坏"),
         Words(
-            "Stop servers, cut cables, fill disks. A click on “undo” repairs everything.",
+            "Stop servers, cut cables, fill disks. One click on “undo” repairs everything.",
             "停止节点，切断网线，写满磁盘。点一下“撤销”，一切恢复原样。",
         ),
     ),
     (
         Words("Write code", "动手写代码"),
         Words(
-            "Each lesson has cells for Python. Your code runs on the page.",
+            "Each lesson has Python cells. Your code runs on the page.",
             "每一课都有 Python 单元格，代码就在网页里运行。",
         ),
     ),

@@ -51,11 +51,11 @@ HOME = Words("Contents", "目录")
 SLIDES = Words("Slides", "幻灯片")
 PLANNED = Words("planned", "筹备中")
 OTHER = Words("中文", "English")
-SKIP = Words("Skip to the text", "跳到正文")
+SKIP = Words("Skip to content", "跳到正文")
 LESSON_LIST = Words("All lessons", "全部课程")
 CLASS = Words("For a class", "给一个班上课")
 EACH_HOUR = Words(
-    "Lectures of an hour each. Every lesson has slides, too: the link is at its top.",
+    "One-hour lectures. Every lesson has slides, too: the link is at its top.",
     "每场讲座一小时。每一课也有幻灯片，链接在页面顶部。",
 )
 

@@ -308,7 +308,7 @@ def save(ax: Axes | Figure, path: str | Path) -> Path:
 def _root(ax: Axes) -> Figure:
     figure = ax.get_figure(root=True)
     if figure is None:
-        raise ChartError("the axes do not belong to a figure, expected axes that were not removed")
+        raise ChartError("the axes have been removed from their figure")
     return figure
 
 

@@ -40,7 +40,7 @@ from k8sedu.stage.theme import Theme
 if TYPE_CHECKING:
     from ipywidgets import DOMWidget
 
-SAVES = '`.save("film.html")` of the player writes one file that needs nothing else.'
+SAVES = 'The player\'s `.save("film.html")` writes one self-contained file.'
 Given = ParamSpec("Given")
 WIDGET = "application/vnd.jupyter.widget-view+json"
 PAGE = """<!doctype html>

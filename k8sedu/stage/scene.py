@@ -80,12 +80,12 @@ class Scene:
         for shape in walk((*self.shapes, *self.card)):
             if shape.id in seen:
                 raise SceneError(
-                    f"two shapes of one scene have the id {shape.id!r}, expected different ids"
+                    f"two shapes of one scene have the id {shape.id!r}; ids must be unique"
                 )
             if (shape.details or shape.menu) and not shape.label:
                 raise SceneError(
-                    f"the shape {shape.id!r} can be clicked but has no label, expected one for"
-                    " screen readers"
+                    f"the shape {shape.id!r} can be clicked but has no label; screen readers need"
+                    " one"
                 )
             seen.add(shape.id)
 

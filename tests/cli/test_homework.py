@@ -87,7 +87,7 @@ def test_a_term_from_release_to_export(here: Path) -> None:
         (here / "manual.csv").read_text().replace("ada,q5-why,,4,,", "ada,q5-why,3.5,4,good,", 1)
     )
     assert (
-        "1 students have new points, 0 answers are not graded yet"
+        "points changed for 1 students, 0 answers are not graded yet"
         in call("manual", "in", "grades.csv", "manual.csv").output
     )
     assert "3 pages" in call("feedback", "grades.csv").output
@@ -195,7 +195,7 @@ def test_check_tells_what_is_left(here: Path) -> None:
 @pytest.mark.parametrize(
     ("words", "code", "reason"),
     [
-        (("release", "nothing"), 1, "there is neither a file nor an assignment 'nothing'"),
+        (("release", "nothing"), 1, "'nothing' is neither a file nor an assignment"),
         (("release", "class.csv"), 1, "broken JSON"),
         (("grade", "nowhere"), 2, "does not exist"),
         (("grade", "empty"), 1, "there is no notebook to grade"),
@@ -270,7 +270,7 @@ def test_another_secret_ends_grading(here: Path) -> None:
     call("release", "etcd", "--student", "ada", "-o", "in")
     call("release", "etcd", "--student", "ada", "-o", "other", "--secret", "other.secret")
     said = call("grade", "in", "--secret", "other.secret", *WALLS)
-    assert (said.exit_code, "expected the secret from their release" in said.output) == (1, True)
+    assert (said.exit_code, "pass the secret file from their release" in said.output) == (1, True)
     assert not (here / "grades.csv").exists()
 
 

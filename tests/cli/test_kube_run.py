@@ -203,7 +203,7 @@ def test_the_command_survives_an_interruption(lab: Lab) -> None:
         lab.served.do("start kube-apiserver")
         for server in lab.served.live.cluster.api_servers.running.values():
             server.compact()
-        running.reach({"neighbour": lambda *_: "answers again" in str(lines)})
+        running.reach({"neighbour": lambda *_: "is responding again" in str(lines)})
         lab.change(place, size=1)
         running.reach(CHANGED)
     assert str(lines).count("trying again") == 1

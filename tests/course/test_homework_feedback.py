@@ -126,11 +126,11 @@ def test_a_grader_need_not_know_whose_answer_it_is(store: Store) -> None:
 @pytest.mark.parametrize(
     ("cells", "reason"),
     [
-        ({"points": "4"}, "expected a number from 0 to 3"),
-        ({"points": "-1"}, "expected a number from 0 to 3"),
-        ({"points": "good"}, "expected a number from 0 to 3"),
-        ({"points": "nan"}, "expected a number from 0 to 3"),
-        ({"student": "eve", "points": "1"}, "got the student 'eve'"),
+        ({"points": "4"}, "must be a number from 0 to 3"),
+        ({"points": "-1"}, "must be a number from 0 to 3"),
+        ({"points": "good"}, "must be a number from 0 to 3"),
+        ({"points": "nan"}, "must be a number from 0 to 3"),
+        ({"student": "eve", "points": "1"}, "no result for the student 'eve'"),
         ({"question": "q1", "points": "1"}, "has no answer 'q1'"),
         ({"mark": "000", "points": "1"}, "has changed since the table was exported"),
         ({"question": "q5-why", "points": "1"}, "appears twice|since the table was exported"),

@@ -52,7 +52,7 @@ def test_what_may_differ_may_differ() -> None:
         (f"{GIVEN}---\n{GIVEN}", "contains Service, Service, expected one Service"),
         (
             GIVEN.replace("port: 81", "port: 82"),
-            "changes spec.ports[1].port, expected only selector, targetPort to differ",
+            "changes spec.ports[1].port, but only selector, targetPort may change",
         ),
         (GIVEN.replace("name: web", "name: wed"), "changes metadata.name"),
         (GIVEN.replace("spec:\n", "spec:\n  type: NodePort\n"), "changes spec.type"),
@@ -76,7 +76,7 @@ def test_each_reader_is_told_in_their_language() -> None:
         english = judge.fault(value)
     with speaking("zh"):
         chinese = judge.fault(value)
-    assert english.startswith("changes spec.ports[0].port, expected")
+    assert english.startswith("changes spec.ports[0].port, but only")
     assert chinese == "改动了 spec.ports[0].port，只允许改动 selector、targetPort"
 
 

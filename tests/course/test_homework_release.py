@@ -215,7 +215,7 @@ def metadata(**switches: Any) -> dict[str, Any]:
         ),
         (
             {"source": "### BEGIN SOLUTION\nx = 1", "metadata": metadata(solution=True)},
-            "expected END SOLUTION after it",
+            "no END SOLUTION follows it",
         ),
         (
             {
@@ -226,7 +226,7 @@ def metadata(**switches: Any) -> dict[str, Any]:
         ),
         (
             {"source": "### END SOLUTION", "metadata": metadata(solution=True)},
-            "expected BEGIN SOLUTION before it",
+            "no BEGIN SOLUTION comes before it",
         ),
         (
             {
@@ -316,9 +316,9 @@ def test_the_rehearsal_finds_what_the_metadata_do_not_show(source: str, reason: 
         (b"\xff\xfe\x00", "expected a notebook"),
         (b"[" * 100_000, "broken JSON"),
         (b'{"a": ' + b"9" * 10_000 + b"}", "broken JSON"),
-        (b"[]", "not a notebook of format 4"),
-        (b'{"nbformat": 3, "worksheets": []}', "not a notebook of format 4"),
-        (b'{"nbformat": 4, "cells": 3}', "not a notebook of format 4"),
+        (b"[]", "not in notebook format 4"),
+        (b'{"nbformat": 3, "worksheets": []}', "not in notebook format 4"),
+        (b'{"nbformat": 4, "cells": 3}', "not in notebook format 4"),
         (b'{"nbformat": 4, "cells": [3]}', "cell 1 has the type"),
         (
             b'{"nbformat": 4, "cells": [{"cell_type": "code", "source": 3}]}',

@@ -72,7 +72,10 @@ def command(
         f"{target}: {_number(written, len(returned.names), 'file')} files for {platform.title()}"
     )
     if returned.left_out:
-        met = f"{platform.title()}'s download has no notebook from them: {', '.join(returned.left_out)}"
+        met = (
+            f"{platform.title()}'s download has no notebook from these students:"
+            f" {', '.join(returned.left_out)}"
+        )
         click.echo(f"left out: {met}; without --for, `feedback` also writes their pages", err=True)
 
 

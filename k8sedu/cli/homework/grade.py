@@ -85,7 +85,7 @@ def _folder(_: click.Context, __: click.Parameter, path: Path) -> Path:
 @click.option(
     "--due",
     metavar="DATE",
-    help="The deadline, such as 2026-12-01T18:00+01:00; none removes all deadlines.",
+    help="The deadline, such as 2026-12-01T18:00+01:00; `none` removes all deadlines.",
 )
 @zone_option("this machine's")
 @click.option(
@@ -93,14 +93,17 @@ def _folder(_: click.Context, __: click.Parameter, path: Path) -> Path:
     nargs=2,
     multiple=True,
     metavar="STUDENT DATE",
-    help="Later deadline for one student; none: no deadline; class: that of the class.",
+    help=(
+        "Later deadline for one student; `none` removes their deadline, `class` restores the class"
+        " deadline."
+    ),
 )
 @click.option(
     "--handed-in",
     nargs=2,
     multiple=True,
     metavar="STUDENT DATE",
-    help="Time of one student's submission, or none; can be repeated.",
+    help="Submission time of one student, or the word `none`; can be repeated.",
 )
 @click.option(
     "--late-per-day",
@@ -146,7 +149,7 @@ def _folder(_: click.Context, __: click.Parameter, path: Path) -> Path:
 @click.option(
     "--unsandboxed",
     is_flag=True,
-    help="Run students' code without a sandbox. Every result is marked.",
+    help="Run students' code without a sandbox. Every result is flagged.",
 )
 def command(
     folder: Path,
@@ -318,7 +321,7 @@ def _student_id(name: str, people: Sequence[Student]) -> str:
         if matches
         else f"no submission from a student {name!r}"
     )
-    raise click.UsageError(f"{met}, expected the id or name of a student")
+    raise click.UsageError(f"{met}; pass a student's id or name")
 
 
 def _to_regrade(
@@ -358,15 +361,15 @@ def _assignment(options: dict[str, Any], found: Sequence[Entry], store: Store) -
     source = options["source"]
     if not source and (gone := editions.gone(store)):
         click.echo(
-            f"note: {gone} no longer exists, so its copy from the last call is used; for a different"
-            " notebook, use --assignment",
+            f"note: {gone} no longer exists, so the copy from the last run is used; for a"
+            " different notebook, use --assignment",
             err=True,
         )
     notebooks = [notebook.path for entry in found for notebook in entry.notebooks if notebook.path]
     owners = list(roster.owners(found))
     loaded = editions.find(store, source, owners, notebooks)
     if not source and (other := editions.unused(loaded)):
-        click.echo(f"note: {other} is not used; for this, add --assignment {other}", err=True)
+        click.echo(f"note: {other} is not used; to use it, add --assignment {other}", err=True)
     options["notebook"] = editions.place(store, loaded, source)
     is_first = not source and not store.assignment
     if is_first and options["notebook"] and editions.has_changed(loaded, owners):
@@ -382,20 +385,20 @@ def _prepare(store: Store, output: Path, loaded: Assignment, *, is_whole: bool) 
     from k8sedu.course.homework.marking import editions
 
     if store.assignment not in ("", loaded.name):
-        advice = f"expected a separate table for {loaded.name!r}, such as -o {loaded.name}.csv"
+        advice = f"so use a separate table for {loaded.name!r}, such as -o {loaded.name}.csv"
         raise click.ClickException(f"{output} contains the marks of {store.assignment!r}, {advice}")
     if output.exists():
         _keep_edited(output, store)
     store.folder.mkdir(parents=True, exist_ok=True)
     if previous := editions.keep(store, loaded):
         again = (
-            "so everything is graded again"
+            ", so everything is graded again"
             if is_whole
-            else "call `grade` without --student and --question to grade everything again"
+            else "; run `grade` without --student and --question to grade everything again"
         )
         click.echo(
-            f"note: {loaded.notebook.name} is not the version of the last call, {again}; for the"
-            f" previous version, use --assignment {previous}",
+            f"note: {loaded.notebook.name} is not the version used in the last run{again}; for"
+            f" the previous version, use --assignment {previous}",
             err=True,
         )
 
@@ -501,6 +504,6 @@ def _executor(address: str | None) -> Iterator[Executor | None]:
         client = cast("Any", Client)(address, timeout=CONNECTING_S)
     except (OSError, ValueError) as error:
         met = f"no Dask scheduler responds at {address!r} ({str(error).splitlines()[0][:120]})"
-        raise click.ClickException(f"{met}, expected an address such as tcp://host:8786") from None
+        raise click.ClickException(f"{met}; pass an address such as tcp://host:8786") from None
     with client:
         yield client.get_executor()

@@ -105,7 +105,7 @@ def bring_in(grades: Path, filled: Path, students: Path | None, by: str) -> None
     commented = sum((result.points, result.open) == before[result.student] for result in changed)
     comments = f"{commented} have only new comments, " if commented else ""
     click.echo(
-        f"{grades}: {len(changed) - commented} students have new points, {comments}{waiting}"
+        f"{grades}: points changed for {len(changed) - commented} students, {comments}{waiting}"
         " answers are not graded yet"
     )
 
@@ -141,7 +141,7 @@ def set_points(grades: Path, student: str, question: str, points: str, why: str,
     matched = people.find(student)
     if matched is None and student != EVERYONE:
         raise click.UsageError(
-            f"{grades} has no student {student!r}, expected a student's id or name, or {EVERYONE!r}"
+            f"{grades} has no student {student!r}; pass a student's id or name, or {EVERYONE!r}"
         )
     is_auto = points == hands.AUTO
     chosen = [
@@ -165,7 +165,7 @@ def set_points(grades: Path, student: str, question: str, points: str, why: str,
             store.set_for_everyone(name, example.changes.get(name))
         later = len(results) - len(changes)
         more = f"; those without a submission ({later}) get them when they hand in" if later else ""
-        click.echo(f"{grades}: {len(changes)} students have new points{more}")
+        click.echo(f"{grades}: points changed for {len(changes)} students{more}")
 
 
 def _known(student: str) -> Student:

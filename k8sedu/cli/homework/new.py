@@ -9,7 +9,7 @@ import click
 from k8sedu.cli.options import INPUT_FILE
 
 
-@click.command("new", short_help="Create your own assignment from a text.")
+@click.command("new", short_help="Create your own assignment from Markdown.")
 @click.argument("text", type=INPUT_FILE)
 def command(text: Path) -> None:
     """Create the instructor's notebook from a Markdown TEXT, in the same folder: rain.ipynb from
@@ -24,12 +24,12 @@ def command(text: Path) -> None:
     target = text.with_suffix(".ipynb")
     if target == text:
         raise click.ClickException(
-            f"{text} is a notebook, expected a Markdown text such as mine.md"
+            f"{text} is a notebook, expected a Markdown file such as mine.md"
         )
     if target.exists() and drafts.is_edited(notebook.read(target).data):
         raise click.ClickException(
-            f"{target} was edited after it was created, expected changes in only one of the two"
-            " files; rename it to create a new one"
+            f"{target} was edited after it was created, so it is not overwritten; rename it to"
+            " create a new one"
         )
     data = drafts.notebook(text.read_text(encoding="utf-8-sig"))
     write_whole(target, notebook.to_text(data))

@@ -66,7 +66,7 @@ def command(
     path = sources.find(notebook, language=language)
     if path.suffix == ".md":
         raise click.ClickException(
-            f"{path} is a text, expected a notebook: create it with k8sedu homework new {path}"
+            f"{path} is a text file, not a notebook; convert it with k8sedu homework new {path}"
         )
     if check:
         _expect_no_faults(path, _all_faults(path))
@@ -156,7 +156,8 @@ def _faults(loaded: Assignment, path: Path) -> list[str]:
             raise
     if same := sorted(mistakes.same_for_all(loaded)):
         click.echo(
-            f"note: all students have the same answers in {', '.join(same)}, without `given`"
+            f"note: all students have the same answers in {', '.join(same)}, because they do not"
+            " depend on `given`"
         )
     wrong += _public_faults(loaded)
     if not wrong:

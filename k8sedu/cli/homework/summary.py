@@ -74,7 +74,7 @@ def _print_changed(output: Path, results: Sequence[Result], now: str) -> None:
     ]
     if changed:
         more = (
-            f". The columns `change` and `changed` in {output.name} have all of them"
+            f". The columns `change` and `changed` in {output.name} list all changes"
             if changed[CHANGED_MOST:]
             else ""
         )
@@ -119,7 +119,7 @@ def _print_unknown_times(graded: Graded, policy: LatePolicy) -> None:
         click.echo(f"{met}: a file's timestamp is the time of the download.")
         click.echo(
             "To set the times, pass Moodle's grading worksheet as --students, or --handed-in for"
-            " single students."
+            " individual students."
         )
 
 

@@ -13,7 +13,7 @@ from k8sedu.cli.options import OUTPUT_FILE, language_option, output_option
 
 @click.command("vary", short_help="Change the rules of some questions.")
 @click.argument("name")
-@click.option("--seed", metavar="WORD", help="Chooses among the changes; by default, at random.")
+@click.option("--seed", metavar="WORD", help="Seed that selects the changes; random by default.")
 @output_option(OUTPUT_FILE, "The new notebook; by default, NAME-SEED.ipynb.")
 @language_option("Language of the notebook.", default="en")
 def command(name: str, seed: str | None, output: Path | None, language: str) -> None:
@@ -35,7 +35,9 @@ def command(name: str, seed: str | None, output: Path | None, language: str) -> 
     made = variants.varied(name, seed=seed, language=language)
     target = output or Path(f"{name}-{seed}.ipynb")
     if target.exists():
-        raise click.ClickException(f"{target} exists already, expected a new file; use --output")
+        raise click.ClickException(
+            f"{target} already exists; choose a different file with --output"
+        )
     made.data["metadata"]["k8sedu"]["homework"]["name"] = target.stem  # `grade` looks for this file
     write_whole(target, notebook.to_text(made.data))
     click.echo(f"{target}: {len(made.rules)} questions of {name} have a new rule")

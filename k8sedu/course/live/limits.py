@@ -72,7 +72,7 @@ def set_limits() -> None:
     """
     for name, name_of_call in CALLS.items():
         module, _, path = name.partition(":")
-        if find_spec(module):  # a page about Raft has no Kubernetes
+        if find_spec(module):  # a Raft page does not ship the Kubernetes modules
             *owners, function = path.split(".")
             setattr(
                 reduce(getattr, owners, import_module(module)), function, _refusing(name_of_call)

@@ -1,4 +1,4 @@
-"""The additional parts of a page with Python: laboratories and code cells.
+"""The additional parts of a live page: laboratories and code cells.
 
 Before a film becomes a laboratory, the laboratory is opened once from its recipe. If the laboratory
 does not show the same film as the page, the page keeps the film. So the reader and Python in the
@@ -66,8 +66,8 @@ def cell(code: str) -> str:
 
 
 def completed(cells: Sequence[Cell], parts: Sequence[str], language: str) -> list[str]:
-    """Return the parts of a lesson's page, one for each cell, with the code cells that a page with
-    Python adds.
+    """Return the parts of a lesson's page, one per cell, including the code cells that a live page
+    adds.
     """
     lesson = [cell.source for cell in cells if cell.kind == "code"]
     following = [*cells[1:], None]

@@ -33,7 +33,7 @@ MANY = 20
 """After this many consecutive calls that write something, the function will probably never stop
 writing.
 """
-HINT = "does the function write although nothing has changed?"
+HINT = "does the function write even when nothing has changed?"
 
 
 class Source:
@@ -163,7 +163,7 @@ class Runner:
         if problem and not before:
             self.say(f"{problem}; trying again")
         elif before and not problem:
-            self.say("the API server answers again")
+            self.say("the API server is responding again")
 
     def _wait(self, most_ms: int) -> None:
         """Wait for a change, or until the next delayed object is due."""
@@ -178,7 +178,7 @@ class Runner:
         due = self.queue.next_ms
         return 60_000 if due is None else min(due - _now_ms(), 60_000)
 
-    # -- what the function knows -------------------------------------------------------------------
+    # -- values available to the reconcile function ------------------------------------------------
 
     @property
     def now_us(self) -> int:

@@ -106,7 +106,7 @@ class RemoteWatch:
         self.told("")
         for line in self._lines():
             event = json.loads(line)
-            if event["type"] == "ERROR":  # listing all objects again solves every problem
+            if event["type"] == "ERROR":  # recover from any watch error by relisting
                 raise ExpiredError(error_of(event["object"]).message)
             found = read(self.cls, event["object"])
             self.version = found.metadata.resource_version

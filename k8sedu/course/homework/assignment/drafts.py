@@ -51,8 +51,8 @@ def notebook(text: str) -> dict[str, Any]:
     cells = list(_cells(text))
     if not any(cell["metadata"].get("nbgrader", {}).get("grade") for cell in cells):
         raise AssignmentError(
-            "the text has no questions, because no code block has a name and points, expected for"
-            " example ```python q1-tests 4 points or ```text q1-why 2 points"
+            "no questions found: a code block needs a name and points, for example ```python"
+            " q1-tests 4 points or ```text q1-why 2 points"
         )
     names = [cell["id"] for cell in cells]
     has_checks = any(name.endswith(CHECKS) for name in names)
@@ -102,7 +102,7 @@ def _cells(text: str) -> Iterator[dict[str, Any]]:
 def _prose(text: str, start: int, end: int, *, name: str) -> Iterator[dict[str, Any]]:
     if block := OPEN.search(text, start, end):
         line = text.count("\n", 0, block.start()) + 1
-        raise AssignmentError(f"{block[0]} on line {line} does not end, expected a line with ```")
+        raise AssignmentError(f"{block[0]} on line {line} is not closed; end it with ```")
     if prose := text[start:end].strip():
         yield _cell("markdown", name, prose)
 
@@ -112,14 +112,14 @@ def _named(language: str, head: str, source: str, *, line: int) -> dict[str, Any
     match = HEAD.fullmatch(head.strip())
     if match is None or language not in KINDS:
         raise AssignmentError(
-            f"line {line} is ```{language} {head}, expected for example ```python q1, ```python"
+            f"line {line} is ```{language} {head}, expected a form such as ```python q1, ```python"
             " q1-tests 4 points or ```text q1-why 2 points"
         )
     name, points, locked = match.groups()
     is_test, is_fixed = name.endswith(CHECKS), bool(locked) or name == "setup"
     if is_test and not points:
         raise AssignmentError(
-            f"line {line}: {name} has no points, expected for example ```python {name} 4 points"
+            f"line {line}: {name} has no points; write, for example, ```python {name} 4 points"
         )
     source = source.rstrip("\n")
     if is_test and "earned(" not in source:

@@ -278,7 +278,7 @@ def _in_rows(met: _Table, expected: _Table, tolerance: float) -> Words | None:
         (at, own) for at, (own, other) in enumerate(pairs) if not is_same(own, other, tolerance)
     )
     return _words(
-        "gave different labels (index) for the rows: the first wrong one is {}, of row {}",
+        "gave wrong row labels (index): the first is {}, in row {}",
         "给出的行标签（index）不对：第一个不对的是 {}，在第 {} 行",
         label,
         at,
@@ -330,9 +330,9 @@ def _in_cells(met: _Table, expected: _Table, tolerance: float) -> Words:
         for label, cell, other in zip(met.rows, cells, others, strict=True):
             if not is_same(cell, other, tolerance):
                 if met.is_column:
-                    english = "gave a wrong value in the row {}: {}"
+                    english = "gave a wrong value in row {}: {}"
                     return _words(english, "行 {} 的值不对：{}", label, cell)
-                english = "gave a wrong value in the column {}, row {}: {}"
+                english = "gave a wrong value in column {}, row {}: {}"
                 return _words(english, "列 {}、行 {} 的值不对：{}", column, label, cell)
     return Words("gave a table with different values", "给出的表格里的值不对")
 

@@ -276,16 +276,16 @@ def judge_of(expected: Any, tolerance: float | None = None) -> Judge:
     if isinstance(expected, Judge):
         if tolerance is not None:
             raise JudgeError(
-                "a judge has its own rule, expected tolerance only with a value; for one number,"
-                " write close_to(value, within=…)"
+                "a tolerance applies only to a value, not to a judge; for one number, write"
+                " close_to(value, within=…)"
             )
         return expected
     if tolerance is None:
         tolerance = TOLERANCE
     elif type(tolerance) not in (int, float) or not 0 <= tolerance < 1:
         raise JudgeError(
-            f"got the tolerance {tolerance!r}, expected a number from 0 (exact) to below 1, such as"
-            " 1e-6 for one part in a million"
+            f"the tolerance must be at least 0 (exact) and less than 1, got {tolerance!r}; use a"
+            " value such as 1e-6 for one part in a million"
         )
     try:
         return Equals(expected, tolerance)

@@ -42,8 +42,8 @@ def faults_of_limits(notebook: Notebook) -> Iterator[str]:
     for key, number in _set_in(notebook).items():
         if not _is_valid(key, number):
             yield (
-                f"the cell 'setup' sets the limit {key!r} to {number!r}, expected a number above 0"
-                f" for one of {', '.join(LIMITS)}"
+                f"the cell 'setup' sets the limit {key!r} to {number!r}, expected a positive"
+                f" number for one of {', '.join(LIMITS)}"
             )
 
 

@@ -177,7 +177,7 @@ def read_bytes(path: Path, *, bytes_max: int = BYTES_MAX) -> bytes:
     with os.fdopen(opened, "rb") as file:
         if status.st_size > bytes_max:
             size = f"{status.st_size / 1e6:.0f} MB, expected at most {bytes_max / 1e6:.0f} MB"
-            raise NotebookError(f"{path.name} has {size}: clear its outputs or shrink its pictures")
+            raise NotebookError(f"{path.name} is {size}: clear its outputs or shrink its pictures")
         return file.read(bytes_max + 1)
 
 
@@ -229,7 +229,7 @@ def _check_notebook(data: object, name: str) -> None:
         or not isinstance(data.get("cells"), list)
     ):
         raise NotebookError(
-            f"{name} is JSON but not a notebook of format 4, expected one saved by a current"
+            f"{name} is JSON but not in notebook format 4; save it with a current version of"
             " Jupyter"
         )
     if len(data["cells"]) > CELLS_MAX:
@@ -311,18 +311,18 @@ def region_lines(source: str, region: Region) -> Iterator[range]:
         if region.begin in line:
             if start:
                 raise NotebookError(
-                    f"{region.begin} appears again on line {number}, expected {region.end} first"
+                    f"{region.begin} appears again on line {number}, before {region.end}"
                 )
             start = number
         elif region.end in line:
             if not start:
                 raise NotebookError(
-                    f"{region.end} is on line {number}, expected {region.begin} before it"
+                    f"{region.end} is on line {number}, but no {region.begin} comes before it"
                 )
             yield range(start, number + 1)
             start = 0
     if start:
-        raise NotebookError(f"{region.begin} is on line {start}, expected {region.end} after it")
+        raise NotebookError(f"{region.begin} is on line {start}, but no {region.end} follows it")
 
 
 @lru_cache(maxsize=512)  # every submission needs the assignment's own cells

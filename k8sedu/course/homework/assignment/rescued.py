@@ -60,7 +60,7 @@ def rescued(content: bytes, name: str) -> Any:
     ]
     if list(_said(sides[0])) != list(_said(sides[-1])):
         met = f"{name} contains two versions of a cell, left over from a git merge"
-        raise UnreadableError(f"{met}, expected only one version")
+        raise UnreadableError(f"{met}; keep only one version")
     return sides[0]
 
 

@@ -53,11 +53,11 @@ def read_secret(path: Path) -> bytes:
     try:
         secret = path.read_bytes().strip()
     except OSError as error:
-        wanted = "expected the file written by `release`; use --secret for a different location"
+        wanted = "but `release` should have written it; use --secret if it is elsewhere"
         raise SecretError(f"{path} cannot be read ({error.strerror}), {wanted}") from None
     if len(secret) < BYTES_MIN:
         raise SecretError(
-            f"{path} contains {len(secret)} bytes, expected at least {BYTES_MIN} random ones"
+            f"{path} contains {len(secret)} bytes, expected at least {BYTES_MIN} random bytes"
         )
     return secret
 

@@ -115,7 +115,7 @@ def _promise(kind: str, names: str) -> Callable[[Document, Any], bool]:
         return set(owned) <= set(expected) and all(api.get(kind, name) for name in expected)
 
     has_its_objects.__doc__ = told(
-        f"Each shop has exactly its own {kind}s.", f"每个商店恰好有自己的 {kind}。"
+        f"Each shop owns the expected {kind}s and no others.", f"每个商店恰好拥有应有的 {kind}。"
     )
     return has_its_objects
 
@@ -321,7 +321,7 @@ def _last_event(outcome: Outcome) -> Words:
     number = re.search(r"before write (\d+)", " ".join(outcome.lines))
     if number:
         return Words(
-            f"if a person deletes the shop immediately before write {number[1]} of the controller",
+            f"if a user deletes the shop just before the controller's write {number[1]}",
             f"如果有人恰好在控制器第 {number[1]} 次写入之前删除商店",
         )
     commands = [step.detail.text for step in outcome.steps if step.kind == "command"]

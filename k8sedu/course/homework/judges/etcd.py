@@ -115,7 +115,7 @@ def carry_out(lines: Iterable[str]) -> Story:
 @lru_cache(maxsize=256)  # several judges check the same commands
 def _story(text: str, before: tuple[str, ...], after: tuple[str, ...]) -> Story | Words:
     if len(text) > CHARACTERS_MAX or text.count("\n") > LINES_MAX:
-        english = f"is longer than {LINES_MAX} lines, expected a list that a person can follow"
+        english = f"is longer than {LINES_MAX} lines; keep it short enough to follow"
         return Words(english, f"超过 {LINES_MAX} 行，应为人能看懂的命令")
     try:
         return carry_out((*before, *text.split("\n"), *after))
@@ -212,9 +212,7 @@ def has(key: str, *, before: Iterable[str] = (), **fields: int) -> Judge:
     def question(story: Story) -> str:
         stored = story.value(key)
         if stored is None:
-            return told(
-                f"ends without the key {key}, expected it to exist", f"最后没有键 {key}，应当有"
-            )
+            return told(f"ends without the key {key}", f"最后没有键 {key}，应当有")
         for name in (name for name, wanted in fields.items() if getattr(stored, name) != wanted):
             met, wanted = getattr(stored, name), fields[name]
             return told(
@@ -294,7 +292,7 @@ class Revision(Judge):
     def fault(self, value: Any) -> str:
         """Check that the answer is an integer above 0."""
         wrong = told(
-            f"is {shown(value)}, expected a whole number above 0",
+            f"is {shown(value)}, expected a positive whole number",
             f"是 {shown(value)}，应为大于 0 的整数",
         )
         return "" if type(value) is int and value > 0 else wrong

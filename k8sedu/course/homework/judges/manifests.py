@@ -112,14 +112,14 @@ def _read(
     if not difference(plain(original), plain(objects[0])):
         return Unreadable(
             Words(
-                "is the unchanged manifest, expected a change",
+                "is the unchanged manifest",
                 "还是原来给出的清单，应当有所改动",
             ).in_()
         )
     changed = difference(fixed(original, may_change), fixed(objects[0], may_change))
     if changed:
         free = list(dict.fromkeys(path.rpartition(".")[2] for path in may_change))
-        english = f"changes {changed}, expected only {', '.join(free)} to differ"
+        english = f"changes {changed}, but only {', '.join(free)} may change"
         return Unreadable(Words(english, f"改动了 {changed}，只允许改动 {'、'.join(free)}").in_())
     return objects[0]
 

@@ -88,7 +88,7 @@ class Unreadable(NamedTuple):
 def play(text: str, table: Table) -> Played | Unreadable:
     """Run a schedule, or return why it cannot run."""
     if len(text) > CHARACTERS_MAX or text.count("\n") > LINES_MAX:
-        english = f"is longer than {LINES_MAX} lines, expected a schedule that a person can follow"
+        english = f"is longer than {LINES_MAX} lines; keep it short enough to follow"
         return Unreadable(Words(english, f"超过 {LINES_MAX} 行，应为人能看懂的日程"))
     try:
         actions = parse_schedule(text)
@@ -159,7 +159,7 @@ def acts(
             if action.kind == "crash" and crashes and action.node != crashes
         ]
         if others:
-            english = f"crashes {others[0]}, expected only {crashes} to crash"
+            english = f"crashes {others[0]}, but only {crashes} may crash"
             return told(english, f"让 {others[0]} 崩溃，除 {crashes} 外不应有别的服务器崩溃")
         count = len(played.actions)
         too_many = told(
@@ -196,7 +196,7 @@ def breaks(invariant: str, *, size: int, without: str | Sequence[str]) -> Judge:
     def question(played: Played) -> str:
         met = [step.detail.invariant for step in played.trace.where("violation")]
         none = told(
-            f"breaks no invariant, expected a run that breaks {invariant}",
+            f"breaks no invariant, but must break {invariant}",
             f"没有违反任何承诺，应当违反 {invariant}",
         )
         return "" if met == [invariant] else none
@@ -229,7 +229,7 @@ def leads(node: str, *, size: int, term: int | None = None) -> Judge:
             return ""
         of_term = Words("", "") if term is None else Words(f" in term {term}", f"任期 {term} 的")
         return told(
-            f"never makes {node} leader{of_term.en}, expected it to be elected",
+            f"never makes {node} leader{of_term.en}",
             f"没有让 {node} 成为{of_term.zh}领导者",
         )
 
@@ -259,10 +259,7 @@ def heals(node: str, *, size: int) -> Judge:
         different = [name for name in logs if logs[name] != logs[node]]
         if not different:
             return ""
-        english = (
-            f"ends with different logs on {node} and {different[0]}, expected all logs to be the"
-            " same"
-        )
+        english = f"ends with different logs on {node} and {different[0]}, but all logs must match"
         return told(english, f"结束时 {node} 与 {different[0]} 的日志不同，所有日志应当相同")
 
     return Schedule(Table(size), question)
@@ -298,10 +295,7 @@ def commits_after_losing(old: str, new: str, *, size: int) -> Judge:
             None,
         )
         if elected is None:
-            english = (
-                f"never makes {new} leader while {old} still believes it is the leader, expected"
-                " both at the same time"
-            )
+            english = f"never makes {new} leader while {old} still believes it is the leader"
             return told(english, f"没有让 {new} 在 {old} 仍自认为领导者时成为领导者")
         before = _commit_index(elected, old)
         later = (step for step in played.trace.steps[elected.index :] if _leads(step, old))

@@ -52,7 +52,7 @@ def find(
     except K8sEduError as error:
         if not kept.is_file() or path == kept:
             raise
-        advice = f"correct it, or grade with the copy from the last call: --assignment {kept}"
+        advice = f"correct it, or grade with the copy from the last run: --assignment {kept}"
         raise AssignmentError(f"{error}; {advice}") from None
     if not kept.is_file():
         return loaded
@@ -74,7 +74,7 @@ def _load(path: Path) -> Assignment:
     if student := loaded.notebook.homework.get("student"):
         raise AssignmentError(
             f"{path.name} is the notebook of {str(student)[:60]!r}, without solutions and hidden"
-            " checks, expected the instructor's notebook"
+            " checks; pass the instructor's notebook"
         )
     return loaded
 
@@ -117,8 +117,8 @@ def gone(store: Store) -> str:
 
 
 def place(store: Store, loaded: Assignment, source: str | None) -> str:
-    """Return the instructor's notebook, as a path from the folder of results, so that the whole
-    course can move. Return the path from the last call if a copy was used.
+    """Return the path of the instructor's notebook relative to the results folder, so that the
+    course folder can be moved. Return the path from the last run if a copy was used.
     """
     files = [Path(name) for name in (source, f"{loaded.name}.ipynb") if name]
     for path in files:

@@ -89,7 +89,8 @@ def read_groups(path: Path, students: Sequence[Student]) -> dict[str, tuple[str,
                 else f"no student of the class is called {names[0]!r}"
             )
             raise RosterError(
-                f"{path.name}, line {line}: {met}, expected each student of the class in one group"
+                f"{path.name}, line {line}: {met}; list only students of the class, each in one"
+                " group"
             )
         seen.add(student.id)
         groups[
@@ -126,13 +127,13 @@ def _expect_one_each(path: Path, groups: Iterable[str]) -> None:
         for part in map(str.strip, name.split(",")):
             if other := seen.get(part):
                 raise RosterError(
-                    f"{path.name} lists the group {part!r} in {other!r} and in {name!r}, expected"
-                    " one group in each row"
+                    f"{path.name} lists the group {part!r} in {other!r} and in {name!r}; list one"
+                    " group per row"
                 )
             seen[part] = name
     if not seen:
         raise RosterError(
-            f"{path.name} assigns no student to a group, expected a student and a group in each row"
+            f"{path.name} assigns no student to a group; each row needs a student and a group"
         )
 
 

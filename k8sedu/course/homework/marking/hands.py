@@ -68,9 +68,9 @@ def changed(result: Result, question: str, points: str, *, why: str = "", by: st
     if old and (old.points, old.why) == (given, why or old.why):
         return result
     if not why:
-        met = f"{name} of {result.student} has new points without a reason"
+        met = f"the points of {result.student} for {name} were changed without a reason"
         raise HandError(
-            f"{met}, expected one (--why, or a comment in the table): students may ask months later"
+            f"{met}; give one (--why, or a comment in the table): students may ask months later"
         )
     return _put(
         result, name, HandMark(given, why, by, datetime.now(UTC).isoformat(timespec="seconds"))
@@ -115,7 +115,7 @@ def number_in(text: str, least: float, most: float) -> float:
         if number is not None and least <= sign * number <= most
     ]
     if len(fitting) != 1:
-        raise HandError(f"got the points {text!r}, expected a number from {least:g} to {most:g}")
+        raise HandError(f"points must be a number from {least:g} to {most:g}, got {text!r}")
     return fitting[0]
 
 

@@ -57,8 +57,7 @@ class LatePolicy(NamedTuple):
             )
         if self.due is not None and self.due.tzinfo is None:
             raise LateError(
-                f"the date is {self.due.isoformat()}, expected one with a time zone, such as"
-                " 2026-12-01T18:00+01:00"
+                f"the date {self.due.isoformat()} needs a time zone, as in 2026-12-01T18:00+01:00"
             )
         return self
 

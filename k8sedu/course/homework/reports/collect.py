@@ -105,7 +105,7 @@ def collect(
     """
     if output.is_dir() and any(output.iterdir()):
         raise RosterError(
-            f"{output} already contains files, expected an empty folder, such as -o"
+            f"{output} already contains files; choose an empty folder, such as -o"
             f" {_another(output)}"
         )
     with TemporaryDirectory(prefix="k8sedu-") as place:

@@ -55,8 +55,7 @@ def finished(results: Iterable[Result], *, open_as_zero: bool) -> list[Result]:
     failed = [result.student for result in complete if result.status == "failed"]
     if failed:
         raise ExportError(
-            f"the grader failed for {', '.join(failed[:3])}, expected every submission to be"
-            " graded; run grade again, or grade them by hand"
+            f"the grader failed for {', '.join(failed[:3])}; run grade again, or grade them by hand"
         )
     return complete
 

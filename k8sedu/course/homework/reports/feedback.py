@@ -66,12 +66,12 @@ WORDS = {
         "还有 {} 个回答等待人工批阅，分数尚未最终确定。",
     ),
     "other": Words(
-        "They test other cases than the checks in your notebook.",
+        "They test different cases from the checks in your notebook.",
         "它们检查的情况与笔记本里的检查不同。",
     ),
     "later": Words(
-        "They test other cases than the checks in your notebook, and a function that is right only"
-        " for these earns nothing. Their points follow after the last deadline ({}).",
+        "They test different cases from the checks in your notebook, and a function that is right"
+        " only for these earns nothing. Their points follow after the last deadline ({}).",
         "它们检查的情况与笔记本里的检查不同；只对笔记本里的情况正确的函数不得分。"
         "得分在最后的截止时间（{}）之后公布。",
     ),

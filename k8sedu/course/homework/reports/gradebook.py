@@ -42,8 +42,7 @@ def write(results: Iterable[Result], url: str, *, students: Sequence[Student] = 
                     f" ({str(error)[:80]})"
                 )
                 raise ExportError(
-                    f"{met}, expected the assignment that nbgrader generate_assignment creates from"
-                    " the same notebook"
+                    f"{met}; run nbgrader generate_assignment on the same notebook"
                 ) from None
             count += 1
     return count

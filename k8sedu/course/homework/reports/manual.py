@@ -273,7 +273,7 @@ def bring_in(text: str, store: Store, *, name: str = "table", by: str = "") -> l
         question = _question(row["question"], results[student])
         if (student, question) in seen:
             raise ManualError(
-                f"{where}: {question} of {student} appears twice, expected one row per answer"
+                f"{where}: {question} of {student} appears twice; use one row per answer"
             )
         seen.add((student, question))
         if row["points"] or row["comment"]:
@@ -331,7 +331,7 @@ def _rows(text: str, name: str) -> Iterator[tuple[str, Row]]:
         if not (is_sum(row["student"]) and is_sum(row["question"]) and not row["mark"]):
             yield f"{name}, line {line}", row
     if is_empty:
-        raise ManualError(f"{name} has no rows, expected one per answer")
+        raise ManualError(f"{name} has no rows; it needs one row per answer")
 
 
 def _student(row: Row, known: _Class, where: str) -> str:
@@ -354,9 +354,7 @@ def _student(row: Row, known: _Class, where: str) -> str:
     if cell in known.codes:
         return known.codes[cell]
     if person is None:
-        raise ManualError(
-            f"{where}: got the student {row['student']!r}, expected one with a result"
-        )
+        raise ManualError(f"{where}: there is no result for the student {row['student']!r}")
     return person.id
 
 
@@ -429,8 +427,8 @@ def _with_points(result: Result, question: str, row: Row, where: str, by: str) -
     if not row["mark"] and question in (BONUS, *(question.id for question in result.questions)):
         if not row["points"]:
             raise ManualError(
-                f"{where}: {question} of {result.student} has a comment but no points, expected"
-                " both; only written answers can have a comment alone"
+                f"{where}: {question} of {result.student} has a comment but no points; only"
+                " written answers can have a comment alone"
             )
         most = next(
             (old_question.max for old_question in result.questions if old_question.id == question),

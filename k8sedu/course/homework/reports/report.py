@@ -39,12 +39,12 @@ anyway.
 
 WORDS = {
     "summary": Words("{} handed in, {} of {} points on average", "{} 人提交，平均 {} / {} 分"),
-    "full": Words("all points", "满分"),
+    "full": Words("full marks", "满分"),
     "some": Words("some", "部分得分"),
     "none": Words("none", "零分"),
     "missed": Words("{1} of {2} missed: {0}", "{1} / {2} 人出错：{0}"),
     "hidden": Words("a hidden check", "一项隐藏检查"),
-    "words": Words("in words: {} / {}", "文字部分：{} / {}"),
+    "words": Words("written: {} / {}", "文字部分：{} / {}"),
     "unread": Words("{} written answers are not included yet", "{} 个文字回答尚未计入"),
     "minutes": Words("took {} min", "用时 {} 分钟"),
 }

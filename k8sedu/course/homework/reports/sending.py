@@ -124,7 +124,7 @@ def hand_out(
             else "there is no class list"
         )
         raise SendingError(
-            f"{met}, expected the assignment's grading worksheet from Moodle, as --students"
+            f"{met}; pass the assignment's grading worksheet from Moodle as --students"
         )
     packed = io.BytesIO()
     with zipfile.ZipFile(packed, "w", zipfile.ZIP_DEFLATED) as archive:

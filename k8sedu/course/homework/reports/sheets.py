@@ -183,9 +183,7 @@ def target(sheet: Sheet, wanted: str, *, most: float, scale: bool = False) -> Ta
             f"{sheet.form.title()} has a maximum of {possible:g} points for {known[places[0]]!r},"
             f" but these marks have a maximum of {most:g}"
         )
-        raise ExportError(
-            f"{met}, expected the same maximum; change it there, or convert the marks with --scale"
-        )
+        raise ExportError(f"{met}; change it there, or convert the marks with --scale")
     return Target(places[0], possible, possible / most)
 
 

@@ -29,8 +29,8 @@ from k8sedu.course.homework.marking.results import Result
 from k8sedu.course.homework.reports.packed_code import runs_a_text
 from k8sedu.errors import K8sEduError
 
-PACKED = "code packed in a text"
-SAME = "the same long texts as the reference solutions produce"
+PACKED = "code hidden in a string"
+SAME = "the same long strings as the reference solutions produce"
 QUOTED = "sentences of the reference answer"
 TYPED = "long results without a calculation"
 

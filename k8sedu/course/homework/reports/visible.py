@@ -84,7 +84,7 @@ def owner(submitted: Notebook) -> tuple[str, int]:
         return str(student), int(seed)
     except (ValueError, SyntaxError, TypeError):
         met = f"{submitted.name}: the line with STUDENT and SEED is {source[:60]!r}"
-        raise AssignmentError(f"{met}, expected the original line") from None
+        raise AssignmentError(f"{met}; restore the original line") from None
 
 
 def lines(question: QuestionResult) -> Iterator[str]:

@@ -115,8 +115,7 @@ def _unpacked(archive: Path, folder: Path, most_bytes: int) -> Iterator[Path]:
         LZMAError,
     ) as error:
         raise ArchiveError(
-            f"{archive.name} cannot be unpacked ({error}), expected the platform's original ZIP"
-            " archive"
+            f"{archive.name} cannot be unpacked ({error}); use the platform's original ZIP archive"
         ) from None
 
 

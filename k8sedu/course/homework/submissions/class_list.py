@@ -108,7 +108,7 @@ def read_class(path: Path) -> ClassList:
         elif passed_over != EMPTY:
             notes.append(f"{where}: {passed_over}")
     if not lines:
-        raise RosterError(f"{path.name} contains no students, expected a row for each student")
+        raise RosterError(f"{path.name} contains no students; it needs one row per student")
     lines = _known_by_more(lines)
     _expect_each_once(path, lines)
     return ClassList(
@@ -309,7 +309,7 @@ def _expect_each_once(path: Path, lines: Mapping[int, Student]) -> None:
     for line, student in lines.items():
         if student.id.casefold() in listed:
             raise RosterError(
-                f"{path.name}, line {line} lists {student.id!r} again, expected each student once"
+                f"{path.name}, line {line} lists {student.id!r} again; list each student only once"
             )
         listed.add(student.id.casefold())
 

@@ -180,8 +180,8 @@ def _expect_id(called: str, where: str) -> str:
     """
     if not called:
         raise RosterError(
-            f"{where} has no student number, login or email address, expected one of them for each"
-            " student"
+            f"{where} has no student number, login or email address; each student needs one of"
+            " these"
         )
     if SHORTENED.fullmatch(called):
         raise RosterError(
@@ -199,7 +199,7 @@ def _expect_id(called: str, where: str) -> str:
             " login or email address"
         )
     if called.startswith("="):
-        advice = "expected its result; open the file in a spreadsheet and save it again"
+        advice = "not its result; open the file in a spreadsheet and save it again"
         raise RosterError(f"{where}: a student's id is the formula {called[:60]!r}, {advice}")
     try:
         return known_student(called)

@@ -110,9 +110,7 @@ def expect_secret(
             f"{where} did not generate {len(strange)} of {len(seeded)} notebooks (such as that of"
             f" {strange[0].student!r})"
         )
-        raise SecretError(
-            f"{met}, expected the secret from their release; give its file as --secret"
-        )
+        raise SecretError(f"{met}; pass the secret file from their release as --secret")
 
 
 def expect_first_secret(secret: Path, released: Path) -> None:

@@ -167,7 +167,8 @@ def entries(folder: Path, *, zone: tzinfo | None = None) -> list[Entry]:
     """
     if not folder.is_dir():
         raise RosterError(
-            f"{folder} is not a folder, expected one with a notebook or a folder per student"
+            f"{folder} is not a folder; pass a folder that has one notebook or subfolder per"
+            " student"
         )
     noted, names = gradescope(_small_text(folder / METADATA)), notes.read(folder).sent
     all_entries = []

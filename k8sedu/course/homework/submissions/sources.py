@@ -66,7 +66,7 @@ def find(name: str, *, language: str = "en") -> Path:
     own_path = own().get(name)
     if own_path is None:
         raise AssignmentError(
-            f"there is neither a file nor an assignment {name!r}, expected one of"
+            f"{name!r} is neither a file nor an assignment, expected one of"
             f" {', '.join(['a notebook file', *own()])}"
         )
     chinese = own_path.parent / "zh" / own_path.name
@@ -124,7 +124,7 @@ def of_owners(
     names = list(owners)
     if not names:
         raise AssignmentError(
-            "there is no notebook to grade, expected a notebook or a folder per student"
+            "there is no notebook to grade; provide one notebook or folder per student"
         )
     named = Counter((owner.assignment, owner.edition) for owner in names if owner.assignment)
     if not named:

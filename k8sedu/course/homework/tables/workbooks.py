@@ -63,8 +63,8 @@ def read_workbook(path: Path, columns: Sequence[Column]) -> Sheet:
     different = list({sheet.text: sheet for sheet in reversed(shown_ones)}.values())[::-1]
     if not sheets:
         raise TextInputError(
-            f"{path.name} contains no table, expected one, or a CSV; a portal sends such a page if"
-            " you are not logged in"
+            f"{path.name} contains no table; a portal may send a page like this if you are not"
+            " logged in"
         )
     if not different:
         return max(sheets, key=lambda sheet: _found(sheet, columns))
@@ -74,9 +74,7 @@ def read_workbook(path: Path, columns: Sequence[Column]) -> Sheet:
     names = ", ".join(repr(sheet.name) for sheet in others)
     if _found(others[0], columns) == _found(best, columns):
         met = f"{path.name} has such a table on the sheet {best.name!r} and on {names}"
-        raise TextInputError(
-            f"{met}, expected one; hide the others, or save the right one as a separate file"
-        )
+        raise TextInputError(f"{met}; hide the others, or save the right one as a separate file")
     return best._replace(
         notes=(*best.notes, f"{path.name}: the sheet {best.name!r} was read, not {names}")
     )

@@ -69,11 +69,11 @@ def test_a_notebook_that_was_edited_is_not_replaced(tmp_path: Path) -> None:
 @pytest.mark.parametrize(
     ("block", "reason"),
     [
-        ("```python q1 tests\n```", "line 3 is ```python q1 tests, expected for example"),
+        ("```python q1 tests\n```", "line 3 is ```python q1 tests, expected a form such as"),
         ("```python q1-tests four points\n```", "line 3 is ```python q1-tests four points, exp"),
-        ("```sql q1\n```", "line 3 is ```sql q1, expected for example"),
-        ("```python q1-tests\n```", "line 3: q1-tests has no points, expected for example"),
-        ("```python q1\nx = 1", "```python q1 on line 3 does not end, expected a line with ```"),
+        ("```sql q1\n```", "line 3 is ```sql q1, expected a form such as"),
+        ("```python q1-tests\n```", "line 3: q1-tests has no points; write, for example,"),
+        ("```python q1\nx = 1", "```python q1 on line 3 is not closed; end it with ```"),
     ],
 )
 def test_a_block_that_is_not_valid_is_named(block: str, reason: str) -> None:
@@ -85,8 +85,8 @@ def test_a_block_that_is_not_valid_is_named(block: str, reason: str) -> None:
 def test_a_text_and_its_notebook_are_not_confused(example: Path) -> None:
     """Each command says what it expects."""
     before = example.read_text()
-    assert "is a notebook, expected a Markdown text" in call("new", "rain.ipynb")
-    assert "create it with k8sedu homework new rain.md" in call("release", "rain.md")
+    assert "is a notebook, expected a Markdown file" in call("new", "rain.ipynb")
+    assert "convert it with k8sedu homework new rain.md" in call("release", "rain.md")
     assert example.read_text() == before
 
 

@@ -194,9 +194,9 @@ def test_the_same_is_equal_at_home_and_when_graded(rows: list[tuple[Any, Any, bo
         (RAIN.iloc[::-1], "gave the rows in a different order"),
         (RAIN[:2], "gave the wrong number of rows: 2, expected 3"),
         (RAIN[1:].reset_index(), "gave a table with the additional column"),
-        (RAIN.fillna(7), 'gave a wrong value in the column "mm", row 1: 7'),
-        (RAIN.assign(mm=[None, None, 3]), 'in the column "mm", row 0: an empty cell'),
-        (RAIN.set_index("mm", drop=False), "the first wrong one is 1.5, of row 0"),
+        (RAIN.fillna(7), 'gave a wrong value in column "mm", row 1: 7'),
+        (RAIN.assign(mm=[None, None, 3]), 'in column "mm", row 0: an empty cell'),
+        (RAIN.set_index("mm", drop=False), "the first is 1.5, in row 0"),
         ([1, 2], "did not give a table (DataFrame)"),
         (pd.DataFrame({"x": range(10**6)}), "has 1000000 cells, expected at most 40000"),
     ],
@@ -221,9 +221,9 @@ def test_a_check_can_set_its_tolerance() -> None:
 @pytest.mark.parametrize("tolerance", [-1, 1, "1e-6", NAN, True])
 def test_a_tolerance_that_makes_no_sense_is_refused(tolerance: Any) -> None:
     """A negative one would reject every answer, and a large one would accept every answer."""
-    with pytest.raises(JudgeError, match="expected a number from 0"):
+    with pytest.raises(JudgeError, match="the tolerance must be at least 0"):
         check("it", lambda: 1, 1, tolerance=tolerance)
-    with pytest.raises(JudgeError, match="a judge has its own rule"):
+    with pytest.raises(JudgeError, match="not to a judge"):
         check("it", lambda: 1, one_of(1, 2), tolerance=0)
 
 

@@ -114,7 +114,9 @@ def test_a_corrected_check_counts_from_the_next_call() -> None:
     assert marks() == ["4.0"] * 4
     write(("half(7), 4", "half(7), 3"))
     told = grade()
-    assert "mini.ipynb is not the version of the last call, so everything is graded again" in told
+    assert (
+        "mini.ipynb is not the version used in the last run, so everything is graded again" in told
+    )
     assert "changed points: ada (4 → 6), bo (4 → 6), chen (4 → 6), dara (4 → 6)" in told
     assert (marks(), marks("change")) == (["6.0"] * 4, ["6 instead of 4"] * 4)
     previous = told.partition("use --assignment ")[2].split()[0]
@@ -142,7 +144,7 @@ def test_one_student_can_be_graded_with_the_correction_first() -> None:
     """The others follow with the next call."""
     grade()
     write(("half(7), 4", "half(7), 3"))
-    assert "call `grade` without --student and --question" in grade("--student", "bo")
+    assert "run `grade` without --student and --question" in grade("--student", "bo")
     assert marks() == ["4.0", "6.0", "4.0", "4.0"]
     grade()
     assert marks() == ["6.0"] * 4

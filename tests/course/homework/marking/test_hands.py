@@ -165,7 +165,7 @@ def test_a_mark_for_everyone_is_for_those_who_hand_in(grades: Path, ada: Result)
     store.write_class("etcd", list(store.all()))
     grades.write_text(grade.table(store.latest()))
     told = call("set", grades, "everyone", "Q5", "1", "--why", "ambiguous")
-    assert "3 students have new points; those without a submission (1) get them" in told
+    assert "points changed for 3 students; those without a submission (1) get them" in told
     assert points(grades)["zoe"] == 0
     store.write_class("etcd", list(store.all()))  # as the next `grade` does
     (mark,) = with_marks_for_everyone(absent, store.for_everyone).changes.values()
@@ -177,7 +177,7 @@ def test_a_mark_for_everyone_is_for_those_who_hand_in(grades: Path, ada: Result)
 @pytest.mark.parametrize(
     ("words", "code", "told"),
     [
-        (("ada", "q1", "9", "--why", "x"), 1, "expected a number from 0 to 8"),
+        (("ada", "q1", "9", "--why", "x"), 1, "must be a number from 0 to 8"),
         (("ada", "q9", "1", "--why", "x"), 1, "expected one of q1"),
         (("ada", "q1", "3"), 1, "without a reason"),
         (("zoe", "q1", "3", "--why", "x"), 2, "has no student 'zoe'"),
@@ -207,9 +207,11 @@ def test_marks_are_set_in_the_table(grades: Path, ada: Result) -> None:
     table = manual.to_table(store.latest())
     assert "bob,bonus,'-1.5,,handed in on paper,,," in table
     assert manual.bring_in(table, store, by="nobody") == []
-    with pytest.raises(ManualError, match="line 2: q1 of ada has new points without a reason"):
+    with pytest.raises(
+        ManualError, match="line 2: the points of ada for q1 were changed without a reason"
+    ):
         manual.bring_in("student,question,points,comment,mark\nada,q1,2,,\n", store)
-    with pytest.raises(HandError, match="expected a number"):
+    with pytest.raises(HandError, match="must be a number"):
         changed(ada, "bonus", "many", why="x")
 
 

@@ -177,7 +177,7 @@ def test_an_archive_stays_in_its_folder(tmp_path: Path) -> None:
     with pytest.raises(ArchiveError, match="expected at most"):
         unpack(zipped(tmp_path, {"a": b"0" * 1000}), tmp_path / "out", most_bytes=999)
     (tmp_path / "download.zip").write_bytes(b"no archive")
-    with pytest.raises(ArchiveError, match="expected the platform's original ZIP archive"):
+    with pytest.raises(ArchiveError, match="use the platform's original ZIP archive"):
         unpack(tmp_path / "download.zip", tmp_path / "out")
 
 

@@ -148,8 +148,8 @@ def test_points_may_say_more_than_a_number(
     ("typed", "comment", "reason"),
     [
         ("2-Jan", "", "converted the points to the date '2-Jan'"),
-        ("2/10", "", "got the points '2/10', expected a number from 0 to 3"),
-        ("33%", "", "got the points '33%'"),
+        ("2/10", "", "points must be a number from 0 to 3, got '2/10'"),
+        ("33%", "", "from 0 to 3, got '33%'"),
         ("=A1+B1", "", "are the formula '=A1[+]B1'"),
         ("2", "#NAME?", "read the comment as a formula"),
     ],

@@ -76,7 +76,7 @@ def test_answers_that_nobody_has_read_count_for_nobody(
     )
     assert (row(4, 1).mean, row(4, 1).max, row(4, 1).words) == (4.5, 6, (2.5, 4))
     assert "1 written answers are not included yet" in next(report.lines([row(4, None)]))
-    assert "in words: 2.5 / 4" in next(report.lines([row(4, 1)]))
+    assert "written: 2.5 / 4" in next(report.lines([row(4, 1)]))
 
 
 @pytest.mark.parametrize("language", ["en", "zh"])

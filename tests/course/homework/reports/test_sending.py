@@ -74,4 +74,4 @@ def test_moodle_hands_everybody_their_own_notebook(
         f"王伟_{number}_assignsubmission_file/etcd.ipynb": f"0{number - 6}" for number in (7, 8)
     }
     told = run(main, ["homework", "release", "etcd", "--student", "ada", "--for", "moodle"])
-    assert "expected the assignment's grading worksheet" in told.output
+    assert "pass the assignment's grading worksheet" in told.output

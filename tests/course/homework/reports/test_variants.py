@@ -75,7 +75,7 @@ def test_the_command_writes_a_notebook_and_check_tests_it(
         return CliRunner().invoke(main, ["homework", *words]).output
 
     assert "q4b: the changes of a key begin with the newest" in call("vary", "etcd", "--seed", "me")
-    assert "exists already" in call("vary", "etcd", "--seed", "me")
+    assert "already exists" in call("vary", "etcd", "--seed", "me")
     assert "expected a word" in call("vary", "etcd", "--seed", "../x")
     assert "there is no assignment 'rafts', expected one of controllers" in call("vary", "rafts")
     said = call("release", "etcd-me.ipynb", "--check")

@@ -195,7 +195,9 @@ def test_a_workbook_says_what_it_shows(tmp_path: Path) -> None:
     other = book.copy_worksheet(book.active)
     other["A3"] = 4321
     book.save(tmp_path / "class.xlsx")
-    with pytest.raises(RosterError, match="on the sheet 'Sheet' and on 'Sheet Copy', expected one"):
+    with pytest.raises(
+        RosterError, match="on the sheet 'Sheet' and on 'Sheet Copy'; hide the others"
+    ):
         read_class(tmp_path / "class.xlsx")
     other.sheet_state = "hidden"
     book.save(tmp_path / "class.xlsx")
@@ -290,11 +292,11 @@ def test_who_teaches_is_no_student(tmp_path: Path, role: str) -> None:
         ("student,name\n", "contains no students"),
         ("Student,ID,SIS Login ID,Section\nAda,1.23E+16,ada,A\n", "has shortened"),
         ("student,name\na/b,Ada\n", "line 2: the student's id is"),
-        ("studnet,name\na,b\n", "expected"),
+        ("studnet,name\na,b\n", "did you mean 'student'"),
         ("student,name\n202612345678901000,Ada\n", "has shortened"),
         ("student,name\n4-Mar,Ada\n", "converted a student's id to the date '4-Mar'"),
         ("student,name\nada,Ada\nADA,Ada\n", "line 3 lists 'ADA' again"),
-        ("student,name\na1,Lovelace, Ada\n", "quote texts"),
+        ("student,name\na1,Lovelace, Ada\n", "quote values"),
         ("<html><body>Please log in</body></html>", "contains no table"),
         ('ID;PSCALC3\nC;Y1;X1;K"student"\n', "is a table in an old form"),
     ],
@@ -348,7 +350,7 @@ def test_a_formula_may_have_no_result(tmp_path: Path) -> None:
     book.active["A2"] = "=B2"
     book.save(tmp_path / "class.xlsx")
     with pytest.raises(
-        RosterError, match="line 2: a student's id is the formula '=B2', expected its result"
+        RosterError, match="line 2: a student's id is the formula '=B2', not its result"
     ):
         read_class(tmp_path / "class.xlsx")
 

@@ -74,8 +74,8 @@ def read(text: str) -> list[Fault] | str:
     lines = [line.strip() for line in text.splitlines() if line.strip()]
     if len(lines) > LINES_MAX or len(text) > CHARACTERS_MAX:
         english = (
-            f"has more than {LINES_MAX} lines or {CHARACTERS_MAX} characters, expected a repair"
-            " that a person could type"
+            f"has more than {LINES_MAX} lines or {CHARACTERS_MAX} characters; keep it short enough"
+            " to type"
         )
         return told(
             english, f"超过 {LINES_MAX} 行或 {CHARACTERS_MAX} 个字符，应为人能手工输入的修复"

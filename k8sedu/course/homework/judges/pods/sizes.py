@@ -50,7 +50,7 @@ class Program(NamedTuple):
 
     @property
     def nodes(self) -> tuple[dict[str, int], dict[str, int]]:
-        """Return two nodes with room for all copies, but not for another one. Memory limits the
+        """Return two nodes with room for all replicas, but no more. Memory limits the
         first node, CPU the second.
         """
         memory = round(self.copies * self.needs_mi * SPARE * 2**20)
@@ -181,7 +181,7 @@ def _wrong(outcome: Outcome, known: Program) -> str:
                 ("more", "放了更多") if met > known.copies else (f"only {met}", f"只放了 {met} 个")
             )
             english_fault = (
-                f"brings {number[0]} Pods to a node with enough {english} for {known.copies}"
+                f"fits {number[0]} Pods on a node with enough {english} for {known.copies}"
             )
             return told(english_fault, f"在{chinese}够 {known.copies} 个 Pod 用的节点上{number[1]}")
     died = outcome.killed + outcome.evicted

@@ -110,8 +110,8 @@ def _node(scene: NodeScene) -> Node:
 
 
 def sets_places(scene: Mapping[str, Any]) -> Judge:
-    """Return a judge that checks whether the manifest differs from the given one only in the rules
-    for nodes and updates.
+    """Return a judge that checks that only the scheduling rules and the update strategy were
+    changed.
     """
     return Manifest(scene["manifest"], MAY_CHANGE)
 
@@ -172,7 +172,8 @@ def updates_half(scene: Mapping[str, Any]) -> Judge:
             ""
             if [each.unavailable for each in bounds] == [(count + 1) // 2, count + 1]
             else told(
-                f"updates {met} of {count} nodes at a time, expected half of any number of nodes",
+                f"updates {met} of {count} nodes at a time, but must update half, whatever the"
+                " number of nodes",
                 f"每次更新 {count} 个节点中的 {met} 个，应当总是一半",
             )
         )

@@ -133,7 +133,7 @@ class Takes(Judge):
         if met == wanted:
             return ""
         return Words(
-            f"sends the Pod to {met}, expected it on {wanted}", f"把 Pod 送到 {met}，应为 {wanted}"
+            f"sends the Pod to {met} instead of {wanted}", f"把 Pod 送到 {met}，应为 {wanted}"
         ).in_()
 
     def picture(self, value: Any) -> str:

@@ -42,7 +42,7 @@ def wishes_only(given: str) -> Judge:
 
 
 GIVEN_UP = Words(
-    "no longer selects any kind of node, expected the rule to be corrected, not removed",
+    "no longer selects any kind of node; correct the rule instead of removing it",
     "不再要求节点的种类；应当改对要求，而不是去掉它",
 )
 

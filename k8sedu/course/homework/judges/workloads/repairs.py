@@ -252,8 +252,8 @@ class Mended(Judge):
             return UNANSWERED.in_()
         if len(value) > CHARACTERS_MAX or len(lines_of(value)) > LINES_MAX:
             english = (
-                f"has more than {LINES_MAX} lines or {CHARACTERS_MAX} characters, expected a repair"
-                " that a person could type"
+                f"has more than {LINES_MAX} lines or {CHARACTERS_MAX} characters; keep it short"
+                " enough to type"
             )
             return told(
                 english,
