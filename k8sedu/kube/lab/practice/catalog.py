@@ -63,7 +63,7 @@ def _from_file(path: Path) -> Make:
     except Exception as error:
         raise TaskError(f"{path.name} cannot be run: {type(error).__name__}: {error}") from error
     if not callable(found):
-        raise TaskError(f"{path.name} defines no function `task`, expected task(random) -> Task")
+        raise TaskError(f"{path.name} does not define a function task(random) -> Task")
     return cast(Make, found)
 
 

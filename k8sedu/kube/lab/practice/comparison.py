@@ -55,7 +55,7 @@ def _film(title: Words, trace: Trace, task: Task) -> str:
 
 
 YOURS = Words("Your session", "你的操作")
-GOOD = Words("A good session", "一次好的操作")
+GOOD = Words("A model solution", "参考解法")
 CLICK = Words(
     "Play or step through both. Click a Pod to see why it exists.",
     "两部影片都可以播放或逐步查看。点击 Pod，可以看到它为什么存在。",

@@ -1,4 +1,4 @@
-"""Checks that many tasks need. If a check fails, its message names the wrong number or object."""
+"""Checks that many tasks need. If a check fails, its message says which number or object is wrong."""
 
 from __future__ import annotations
 
@@ -64,11 +64,11 @@ def runs_image(app: str, image: str, count: int, namespace: str = "default") -> 
 def nothing_is_lost(
     service: str, since: Literal["begin", "end"] = "begin", namespace: str = "default"
 ) -> Check:
-    """Check that a Service has lost no request since the student began, or since the cluster
+    """Check that a Service has lost no requests since the student began, or since the cluster
     settled.
     """
     names = {
-        "begin": Words(f"{service} loses no request", f"{service} 不丢请求"),
+        "begin": Words(f"{service} loses no requests", f"{service} 不丢请求"),
         "end": Words(f"{service} answers every request", f"{service} 能回应每个请求"),
     }
 
@@ -79,11 +79,11 @@ def nothing_is_lost(
             return None
         if since == "begin":
             return Words(
-                f"Requests to {service} that were lost since you began: {lost}.",
+                f"Requests to {service} lost since you started: {lost}.",
                 f"你开始操作之后，发给 {service} 的请求丢了 {lost} 个。",
             )
         return Words(
-            f"Requests to {service} that are still lost: {lost}.",
+            f"Requests to {service} are still being lost: {lost} in this check.",
             f"发给 {service} 的请求仍然丢了 {lost} 个。",
         )
 
@@ -103,7 +103,7 @@ def keeps_ip_address(service: str) -> Check:
         if old == new:
             return None
         return Words(
-            f"The IP address of {service} was {old}, and is {new or 'gone'} now.",
+            f"The IP address of {service} was {old}, and is now {new or 'gone'}.",
             f"{service} 的 IP 地址原来是 {old}，现在{f'变成了 {new}' if new else '没有了'}。",
         )
 

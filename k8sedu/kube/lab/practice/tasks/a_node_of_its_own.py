@@ -1,4 +1,4 @@
-"""A machine that is reserved for one program."""
+"""A node that is dedicated to one app."""
 
 from __future__ import annotations
 
@@ -12,7 +12,7 @@ from k8sedu.language import Words
 
 
 def task(random: Random) -> Task:
-    """Return the task: run one program on the node, and keep all others away from it."""
+    """Return the task: run one app on the node, and keep all others away from it."""
     guest, app = random.choice((("film", "web"), ("model", "shop"), ("maps", "mail")))
     node, pods = random.choice(("node-2", "node-3", "node-4")), random.choice((6, 8))
 
@@ -20,13 +20,13 @@ def task(random: Random) -> Task:
         away = [pod for pod, at in attempt.after.nodes(f"{guest}-").items() if at != node]
         if not away:
             return None
-        return Words(f"{away[0]} does not run on {node}.", f"{away[0]} 没有在 {node} 上运行。")
+        return Words(f"{away[0]} is not running on {node}.", f"{away[0]} 没有在 {node} 上运行。")
 
     def alone(attempt: Attempt) -> Words | None:
         others = [pod for pod, at in attempt.after.nodes(f"{app}-").items() if at == node]
         if not others:
             return None
-        return Words(f"{others[0]} runs on {node}, too.", f"{others[0]} 也在 {node} 上运行。")
+        return Words(f"{others[0]} is also running on {node}.", f"{others[0]} 也在 {node} 上运行。")
 
     toleration = {"key": "only", "operator": "Equal", "value": guest, "effect": "NoSchedule"}
     selector = {"nodeSelector": {"only": guest}}
@@ -37,15 +37,15 @@ def task(random: Random) -> Task:
         level="medium",
         minutes=8,
         story=Words(
-            f"From today on, `{node}` belongs to `{guest}`: the machine has the big graphics card, and"
-            f" the contract says that nothing else runs there. At the moment, Pods of `{app}` do, and"
+            f"Starting today, `{node}` belongs to `{guest}`: it has the big GPU, and the contract"
+            f" says that nothing else may run there. Right now, Pods of `{app}` run there, and"
             f" `{guest}` runs wherever there was room.",
             f"从今天起，`{node}` 归 `{guest}` 专用：大显卡就在这台机器上，合同里写着上面不能跑别的。眼下 `{app}` "
             f"的 Pod 也在上面，而 `{guest}` 则是哪里有空就在哪里。",
         ),
         goal=Words(
-            f"Both Pods of `{guest}` run on `{node}`, and no Pod of `{app}` does, even after the next"
-            f" release of both. `{app}` keeps its {pods} Pods and loses no request.",
+            f"Run both Pods of `{guest}` on `{node}`, and keep `{app}` off it, even after the next"
+            f" rollout of each. `{app}` must keep its {pods} Pods and lose no requests.",
             f"让 `{guest}` 的两个 Pod 都在 `{node}` 上运行，`{app}` 的一个也不能在那里；两者下次发布之后也是如"
             f"此。`{app}` 仍有 {pods} 个 Pod，一个请求也不丢。",
         ),
@@ -71,7 +71,7 @@ def task(random: Random) -> Task:
         ),
         hints=(
             Words(
-                "Two things are missing: one that keeps other Pods out, and one that brings the right"
+                "You need two things: one that keeps other Pods out, and one that brings the right"
                 " Pods in. What are they called?",
                 "缺两样东西：一样把别的 Pod 挡在外面，一样把对的 Pod 带进来。它们叫什么？",
             ),
@@ -82,8 +82,8 @@ def task(random: Random) -> Task:
                 f"`nodeSelector` 会把 `{guest}` 带进来。",
             ),
             Words(
-                f"`NoSchedule` does not move Pods that already run. `kubectl rollout restart"
-                f" deployment/{app}` does.",
+                "`NoSchedule` does not move Pods that are already running. `kubectl rollout"
+                f" restart deployment/{app}` does.",
                 f"`NoSchedule` 不会挪走已经在运行的 Pod，`kubectl rollout restart deployment/{app}` 会。",
             ),
         ),
@@ -97,7 +97,7 @@ def task(random: Random) -> Task:
         mistakes=(
             Mistake(
                 Words(
-                    "Only the taint. Now no Pod runs there, and the expensive card is idle.",
+                    "Add only the taint. Now no Pod runs there, and the expensive GPU is idle.",
                     "只打污点。现在那里一个 Pod 也没有，昂贵的显卡闲着。",
                 ),
                 f"""
@@ -107,7 +107,7 @@ def task(random: Random) -> Task:
             ),
             Mistake(
                 Words(
-                    f"Only the label. {guest} is there, and {app} has not left.",
+                    f"Add only the label. {guest} moves there, but {app} does not leave.",
                     f"只打标签。{guest} 来了，{app} 却没走。",
                 ),
                 f"""
@@ -117,8 +117,8 @@ def task(random: Random) -> Task:
             ),
         ),
         lesson=Words(
-            "Remember: a taint keeps Pods away, a `nodeSelector` brings them in. A reserved machine needs"
-            " both.",
+            "Remember: a taint keeps Pods away, a `nodeSelector` brings them in. A dedicated node"
+            " needs both.",
             "记住：污点把 Pod 挡在外面，`nodeSelector` 把 Pod 带进来。专用的机器两样都要有。",
         ),
     )

@@ -1,4 +1,4 @@
-"""Three replicas that share one machine."""
+"""Three replicas that share one node."""
 
 from __future__ import annotations
 
@@ -24,7 +24,7 @@ affinity:
 
 
 def task(random: Random) -> Task:
-    """Return the task: spread the replicas, because any machine may fail at any time."""
+    """Return the task: spread the replicas, because any node may fail at any time."""
     app, other = random.choice((("login", "reports"), ("pay", "films"), ("door", "music")))
     node = random.choice(("node-1", "node-2", "node-3"))
     rest = " ".join(name for name in ("node-1", "node-2", "node-3") if name != node)
@@ -51,15 +51,15 @@ def task(random: Random) -> Task:
         level="medium",
         minutes=6,
         story=Words(
-            f'"We have three replicas, so a machine may fail", says the plan for `{app}`. Last night one'
-            f" machine failed, and nobody could log in. `{other}` fills most of the other machines, and"
-            " belongs to a customer.",
+            f'"We have three replicas, so we can lose a node," says the plan for `{app}`. Last'
+            f" night one node failed, and users could not log in. `{other}`, which belongs to a"
+            " customer, fills most of the other nodes.",
             f"`{app}` 的方案里写着：“我们有三个副本，坏一台机器没关系。”昨晚坏了一台机器，结果谁也登录不了。"
             f"`{other}` 占了其他机器的大部分资源，它是客户的。",
         ),
         goal=Words(
-            f"Whichever machine fails, 2 Pods of `{app}` stay ready, today and after each release."
-            f" `{other}` is left alone. A machine fails as soon as you have finished.",
+            f"Keep 2 Pods of `{app}` ready whichever node fails, today and after every rollout."
+            f" Leave `{other}` alone. A node will fail as soon as you have finished.",
             f"无论坏哪台机器，`{app}` 都还有 2 个就绪的 Pod；今天如此，以后每次发布也如此。`{other}` 不要动。等你做"
             "完，就会有一台机器坏掉。",
         ),
@@ -90,16 +90,16 @@ def task(random: Random) -> Task:
         ),
         hints=(
             Words(
-                "`kubectl get pods -o wide` shows where they are.",
+                "`kubectl get pods -o wide` shows where the Pods are running.",
                 "`kubectl get pods -o wide` 会显示它们在哪里。",
             ),
             Words(
-                "Why are they close together? Look at `affinity` in the template.",
-                "它们为什么聚在一起？看看模板里的 `affinity`。",
+                "Why are they on the same node? Look at `affinity` in the Pod template.",
+                "它们为什么在同一个节点上？看看 Pod 模板里的 `affinity`。",
             ),
             Words(
-                "`topologySpreadConstraints` with `topologyKey: kubernetes.io/hostname` and"
-                " `whenUnsatisfiable: DoNotSchedule`, or an anti-affinity.",
+                "Use `topologySpreadConstraints` with `topologyKey: kubernetes.io/hostname` and"
+                " `whenUnsatisfiable: DoNotSchedule`, or Pod anti-affinity.",
                 "用 `topologySpreadConstraints`，其中 `topologyKey: kubernetes.io/hostname`、"
                 "`whenUnsatisfiable: DoNotSchedule`；反亲和性也可以。",
             ),
@@ -113,7 +113,7 @@ def task(random: Random) -> Task:
         mistakes=(
             Mistake(
                 Words(
-                    "Restart the Deployment and hope. The Pods get together on one node again.",
+                    "Restart the Deployment and hope. The Pods end up on one node again.",
                     "重启 Deployment，碰碰运气。Pod 又聚到了一起。",
                 ),
                 f"at 10s rollout restart deployment/{app}",
@@ -121,16 +121,16 @@ def task(random: Random) -> Task:
             ),
             Mistake(
                 Words(
-                    f"Make room: move {other} away. It belongs to a customer.",
-                    f"腾地方：把 {other} 挪走。那是客户的。",
+                    f"Scale {other} down to make room. But it belongs to a customer.",
+                    f"把 {other} 缩容来腾地方。可那是客户的。",
                 ),
                 f"at 10s scale deployment/{other} --replicas=0\nat 30s rollout restart deployment/{app}",
                 ("no harm to the customer",),
             ),
         ),
         lesson=Words(
-            "Remember: replicas protect you from a machine that fails only if they are on different"
-            " machines.",
+            "Remember: replicas protect you from a node failure only if they run on different"
+            " nodes.",
             "记住：副本在不同的机器上，才防得住机器故障。",
         ),
     )

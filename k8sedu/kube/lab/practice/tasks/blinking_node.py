@@ -21,8 +21,9 @@ def task(random: Random) -> Task:
         if closed == [node]:
             return None
         return Words(
-            f"Nodes that take no Pods: {', '.join(closed) or 'none'}, expected only the faulty one.",
-            f"不接收 Pod 的节点：{'、'.join(closed) or '没有'}；应当只有出问题的那台。",
+            f"Cordoned nodes: {', '.join(closed) or 'none'}. The faulty node must be cordoned, and"
+            " no other.",
+            f"不可调度的节点：{'、'.join(closed) or '没有'}；应当只有出问题的那台。",
         )
 
     return Task(
@@ -31,15 +32,15 @@ def task(random: Random) -> Task:
         level="hard",
         minutes=9,
         story=Words(
-            f"Every few minutes, some customers of `{app}` get no answer for a while. Each time"
-            " somebody looks, all nodes are `Ready`, all Pods are `Running`, and the logs are"
-            " clean. A technician is in the building this afternoon, and wants to know where to go.",
+            f"Every few minutes, some customers of `{app}` get no response for a while. Whenever"
+            " you look, all nodes are `Ready`, all Pods are `Running`, and the logs are clean. A"
+            " technician is on site this afternoon and wants to know which machine to check.",
             f"每隔几分钟，`{app}` 就有一部分顾客有一阵子得不到响应。可每次去看，节点全是 `Ready`，Pod 全是 "
             "`Running`，日志也干干净净。今天下午技术员在楼里，想知道该去看哪台机器。",
         ),
         goal=Words(
-            f"Make every request to `{app}` succeed, with {pods} ready Pods. The machine that causes the"
-            " trouble takes no Pods, and the others do.",
+            f"Make every request to `{app}` succeed, with {pods} ready Pods. The faulty node must"
+            " accept no new Pods; the others must stay schedulable.",
             f"让发给 `{app}` 的请求全部成功，{pods} 个 Pod 就绪。出问题的那台机器不接收 Pod，其他机器照常接收。",
         ),
         files={
@@ -55,22 +56,21 @@ def task(random: Random) -> Task:
         checks=(
             nothing_is_lost(app, since="end"),
             pods_are_ready(app, pods),
-            Check(Words("only the faulty node takes no Pods", "只有出问题的节点不接收 Pod"), waits),
+            Check(Words("only the faulty node is cordoned", "只有出问题的节点不可调度"), waits),
         ),
         hints=(
             Words(
-                "At the moment, all is well. What does the cluster still know about the last hour?"
+                "Right now, all is well. What has the cluster recorded about the last hour?"
                 " `kubectl get events`",
                 "眼下一切正常。过去一小时发生过什么，集群还记得哪些？`kubectl get events`",
             ),
             Words(
-                "`NodeNotReady` names the machine. `kubectl describe node` shows since when it is"
+                "`NodeNotReady` names the node. `kubectl describe node` shows when it last became"
                 " `Ready`.",
                 "`NodeNotReady` 会指出是哪台机器。`kubectl describe node` 会显示它从什么时候开始 `Ready`。",
             ),
             Words(
-                "`kubectl drain NODE --ignore-daemonsets` moves the Pods away, and the node takes no new"
-                " ones.",
+                "`kubectl drain NODE --ignore-daemonsets` cordons the node and evicts its Pods.",
                 "`kubectl drain 节点名 --ignore-daemonsets` 会移走 Pod，并把节点标记为不可调度。",
             ),
         ),
@@ -83,15 +83,15 @@ def task(random: Random) -> Task:
         mistakes=(
             Mistake(
                 Words(
-                    "Restart all Pods. Some of them come back to the same machine.",
+                    "Restart all Pods. Some of the new ones land on the same node.",
                     "重启所有 Pod。有几个又回到了那台机器上。",
                 ),
                 f"at 10s rollout restart deployment/{app}",
-                (f"{app} answers every request", "only the faulty node takes no Pods"),
+                (f"{app} answers every request", "only the faulty node is cordoned"),
             ),
             Mistake(
                 Words(
-                    "Only cordon the machine. The Pods that are there stay there.",
+                    "Only cordon the node. The Pods that are already on it stay there.",
                     "只标记为不可调度。已经在上面的 Pod 还留在那里。",
                 ),
                 f"at 10s cordon {node}",
@@ -99,8 +99,8 @@ def task(random: Random) -> Task:
             ),
         ),
         lesson=Words(
-            "Faster: if all is well whenever you look, ask for the events of the last hour, not for the"
-            " state.",
+            "Faster: if all is well whenever you look, check the last hour's events, not the"
+            " current state.",
             "更快：每次去看都正常，就别看状态了，看最近一小时的事件。",
         ),
     )

@@ -52,16 +52,16 @@ def task(random: Random) -> Task:
         level="easy",
         minutes=5,
         story=Words(
-            f"The Deployment `{old}` runs version 20 of `{app}`. Version 21 is prepared as `{new}`,"
-            f" with no Pods yet. It takes {starts_s} seconds to start, and listens on port"
-            f" {new_port} instead of {old_port}.",
+            f"The Deployment `{old}` runs version 20 of `{app}`. Version 21 is already set up as"
+            f" `{new}`, with no Pods yet. It takes {starts_s} seconds to start, and listens on"
+            f" port {new_port} instead of {old_port}.",
             f"Deployment `{old}` 运行着 `{app}` 的第 20 版。第 21 版已经备好，叫 `{new}`，目前没有 "
             f"Pod。它启动需要 {starts_s} 秒，监听的端口是 {new_port}，不再是 {old_port}。",
         ),
         goal=Words(
-            f"Send all requests of the Service `{app}` to `{new}`, with {pods} ready Pods and without"
-            f" losing a request. The {pods} Pods of `{old}` keep running, in case you have to go"
-            " back tonight.",
+            f"Send all traffic for the Service `{app}` to `{new}`, with {pods} ready Pods and"
+            f" without losing a request. Keep the {pods} Pods of `{old}` running, in case you have"
+            " to switch back tonight.",
             f"把 Service `{app}` 的请求全部切换到 `{new}`：{pods} 个就绪的 Pod，一个请求也不能丢。"
             f"`{old}` 的 {pods} 个 Pod 继续运行，万一今晚要切回来。",
         ),
@@ -89,8 +89,9 @@ def task(random: Random) -> Task:
                 "如果 Service 选中的 Pod 都还没有就绪，请求会怎么样？",
             ),
             Words(
-                "The selector and the target port have to change. What happens between two commands?",
-                "选择算符和目标端口都要改。两条命令之间会发生什么？",
+                "The selector and the target port both have to change. What happens if you change"
+                " them with two separate commands?",
+                "选择算符和目标端口都要改。如果分两条命令来改，中间会发生什么？",
             ),
             Words(
                 f"Wait for `kubectl rollout status deployment/{new}`. Then change both fields at"
@@ -114,11 +115,11 @@ def task(random: Random) -> Task:
                 f"""
                 at 5s scale deployment/{new} --replicas={pods}
                 at 10s {switch}""",
-                (f"{app} loses no request",),
+                (f"{app} loses no requests",),
             ),
             Mistake(
                 Words(
-                    f"Change one field after the other. In between, requests reach {new} on the old"
+                    f"Change one field at a time. In between, requests reach {new} on the old"
                     " port.",
                     f"两个字段先后修改。中间这段时间，请求发到了 {new} 的旧端口上。",
                 ),
@@ -126,12 +127,12 @@ def task(random: Random) -> Task:
                 at 5s scale deployment/{new} --replicas={pods}
                 at 50s set selector service {app} app={app},colour={new}
                 at 60s {switch}""",
-                (f"{app} loses no request",),
+                (f"{app} loses no requests",),
             ),
         ),
         lesson=Words(
-            "Safer: both versions name their port `http`. With `targetPort: http` in the Service, one word"
-            " switches to the new version, and one word switches back.",
+            "Safer: both versions name their port `http`. With `targetPort: http` in the Service,"
+            " you change a single word to switch to the new version, or back.",
             "更稳妥：两个版本的端口都叫 `http`。Service 里写 `targetPort: http`，改一个词就能切过去，"
             "再改一个词就能切回来。",
         ),

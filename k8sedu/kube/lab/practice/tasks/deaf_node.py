@@ -53,12 +53,12 @@ def task(random: Random) -> Task:
         taints = attempt.after.get(f"Node {node}", "spec", "taints", default=[])
         if not any(taint["key"] == key and taint["effect"] == "NoSchedule" for taint in taints):
             return Words(
-                f"{node} has lost its taint, so anything can run there.",
+                f"{node} has lost its taint, so any Pod can be scheduled there.",
                 f"{node} 的污点没有了，什么 Pod 都能调度过去。",
             )
         if node not in attempt.after.nodes("shop-").values():
             return None
-        return Words(f"The shop runs on {node}.", f"商店的 Pod 跑到了 {node} 上。")
+        return Words(f"The shop is running on {node}.", f"商店的 Pod 跑到了 {node} 上。")
 
     toleration = {"key": key, "operator": "Equal", "value": value, "effect": "NoSchedule"}
     return Task(
@@ -67,15 +67,15 @@ def task(random: Random) -> Task:
         level="medium",
         minutes=6,
         story=Words(
-            f"Nothing arrives from `{node}`, which was added last week: the agent `{agent}`"
-            " runs on every node but this one. `kubectl get daemonset` says that all is well. The"
+            f"No data arrives from `{node}`, which was added last week: the `{agent}` agent runs"
+            " on every node but this one. `kubectl get daemonset` says that all is well. The"
             f" research group has reserved `{node}` with a taint.",
             f"`{node}` 是上周新加的，它那边一点消息也没有：`{agent}` 代理在每个节点上都有，唯独这里没有。"
             f"`kubectl get daemonset` 却说一切正常。研究组用污点预留了 `{node}`。",
         ),
         goal=Words(
-            f"The DaemonSet `{agent}` has a ready Pod on every node. `{node}` stays reserved: its"
-            " taint remains, and the shop, which grows this evening, does not run there.",
+            f"Get a ready Pod of the DaemonSet `{agent}` onto every node. `{node}` must stay"
+            " reserved: keep its taint, and keep the shop, which scales up this evening, off it.",
             f"让 DaemonSet `{agent}` 在每个节点上都有一个就绪的 Pod。`{node}` 仍然是预留的：污点不变，商店"
             "今晚扩容，也不会跑到那里。",
         ),
@@ -112,8 +112,8 @@ def task(random: Random) -> Task:
                 f"`kubectl describe node {node}` 会列出它的污点。",
             ),
             Words(
-                "A Pod that tolerates the taint may run there. The template of the DaemonSet has a"
-                " field for it: `tolerations`.",
+                "A Pod that tolerates the taint may run there. The DaemonSet's Pod template has a"
+                " field for that: `tolerations`.",
                 "容忍这个污点的 Pod 可以在那里运行。DaemonSet 的模板里有对应的字段：`tolerations`。",
             ),
         ),
@@ -125,23 +125,24 @@ def task(random: Random) -> Task:
         mistakes=(
             Mistake(
                 Words(
-                    "Remove the taint. The agent comes, and so does the shop.",
-                    "去掉污点。代理来了，商店也来了。",
+                    "Remove the taint. The agent is scheduled on the node, but so is the shop.",
+                    "去掉污点。代理调度上去了，商店的 Pod 也上去了。",
                 ),
                 f"at 10s taint nodes {node} {key}-",
                 (f"{node} stays reserved",),
             ),
             Mistake(
                 Words(
-                    "Start the missing Pod by hand. Nobody will start it again.",
-                    "手动启动缺的那个 Pod。它以后坏了，没有谁会再启动它。",
+                    "Create the missing Pod by hand. No controller will replace it.",
+                    "手动创建缺的那个 Pod。它没了以后，不会有控制器来补。",
                 ),
                 "at 10s apply -f extra.yaml",
                 (f"{agent} runs on every node",),
             ),
         ),
         lesson=Words(
-            "Remember: `DESIRED` of a DaemonSet counts the nodes that its Pods tolerate, not all nodes.",
-            "记住：DaemonSet 的 `DESIRED` 只算 Pod 能容忍的节点，不是全部节点。",
+            "Remember: a DaemonSet's `DESIRED` counts only the nodes whose taints its Pods"
+            " tolerate.",
+            "记住：DaemonSet 的 `DESIRED` 只算 Pod 能容忍其污点的节点，不是全部节点。",
         ),
     )

@@ -24,7 +24,7 @@ spec:
 
 
 def task(random: Random) -> Task:
-    """Return the task: drain a node without losing a request or a long calculation."""
+    """Return the task: drain a node without losing a request or a long-running import."""
     app, pods = random.choice(("cart", "login", "chat")), random.choice((2, 3))
     node = random.choice(("node-1", "node-2", "node-3"))
     rest = " ".join(name for name in ("node-1", "node-2", "node-3") if name != node)
@@ -41,32 +41,33 @@ def task(random: Random) -> Task:
         if attempt.after.cordoned == [node]:
             return None
         return Words(
-            f"{node} should be the only node that takes no new Pods.",
+            f"{node} must be cordoned, and no other node.",
             f"不可调度的节点应该只有 {node}。",
         )
 
     def imported(attempt: Attempt) -> Words | None:
         if attempt.was(job, "Completed"):
             return None
-        return Words("The import of finance did not finish.", "财务组的导入没有跑完。")
+        return Words("The finance team's import did not finish.", "财务组的导入没有跑完。")
 
     return Task(
-        title=Words("Empty the node", "腾空节点"),
+        title=Words("Drain the node", "腾空节点"),
         group="cluster",
         level="hard",
         minutes=12,
         story=Words(
-            f"`{node}` gets a new power supply in half an hour. The other nodes had theirs this"
-            f" morning, so everything runs on `{node}` now. Each Pod of `{app}` takes 15 seconds to"
-            f" become ready, and the shop team guards them with a PodDisruptionBudget. `{job}`"
-            " belongs to finance; it ends by itself in a few minutes, and cannot be repeated.",
+            f"`{node}` gets a new power supply in half an hour. The other nodes got theirs this"
+            f" morning, so everything is now running on `{node}`. Each Pod of `{app}` takes 15"
+            " seconds to become ready, and the shop team protects them with a PodDisruptionBudget."
+            f" `{job}` belongs to finance; it will finish in a few minutes, and cannot be rerun.",
             f"半小时后 `{node}` 要换电源。别的节点今天早上已经换过，所以现在所有 Pod 都挤在 `{node}` "
             f"上。`{app}` 的 Pod 要 15 秒才能就绪，商店组用 PodDisruptionBudget 保护着它们。`{job}` "
             "是财务组的，再过几分钟会自己结束，而且不能重来。",
         ),
         goal=Words(
-            f"Empty `{node}` and leave it unschedulable. `{app}` ends with {pods} ready Pods and"
-            " loses no request, the import finishes, and the PodDisruptionBudget stays as it is.",
+            f"Drain `{node}` and leave it cordoned. `{app}` must end up with {pods} ready Pods and"
+            " lose no requests, the import must finish, and the PodDisruptionBudget must not"
+            " change.",
             f"腾空 `{node}`，并让它保持不可调度。`{app}` 最后有 {pods} 个就绪的 Pod，一个请求也不丢；导入"
             "要跑完；PodDisruptionBudget 保持原样。",
         ),
@@ -93,7 +94,7 @@ def task(random: Random) -> Task:
             at 30s uncordon {rest}""",
         begin_s=60,
         checks=(
-            Check(Words(f"{node} is empty and takes no Pods", f"{node} 已腾空，不接收 Pod"), empty),
+            Check(Words(f"{node} is drained and cordoned", f"{node} 已腾空，不可调度"), empty),
             pods_are_ready(app, pods),
             nothing_is_lost(app),
             Check(Words("the import has finished", "导入已跑完"), imported),
@@ -101,17 +102,19 @@ def task(random: Random) -> Task:
         ),
         hints=(
             Words(
-                "`kubectl drain` stops for two different reasons. Which Pod does each message name?",
+                "`kubectl drain` gets stuck for two different reasons. Which Pod does each message"
+                " name?",
                 "`kubectl drain` 因为两个不同的原因停下。每句话说的是哪个 Pod？",
             ),
             Words(
-                "The budget limits evictions. How else can the Pods of a Deployment get to other nodes?",
+                "The budget limits evictions. How else can you move a Deployment's Pods to other"
+                " nodes?",
                 "预算限制的是驱逐。Deployment 的 Pod 还能怎样换到别的节点？",
             ),
             Words(
-                f"After `kubectl cordon {node}`, a `kubectl rollout restart deployment/{app}` starts"
-                " each new Pod elsewhere before it deletes an old one. `kubectl wait` waits for the"
-                " import.",
+                f"After `kubectl cordon {node}`, `kubectl rollout restart deployment/{app}` starts"
+                " each new Pod elsewhere before it deletes an old one. Use `kubectl wait` to wait"
+                " for the import.",
                 f"先 `kubectl cordon {node}`，再 `kubectl rollout restart deployment/{app}`：新 Pod "
                 "会先在别处启动，然后旧 Pod 才终止。等导入结束可以用 `kubectl wait`。",
             ),
@@ -127,25 +130,26 @@ def task(random: Random) -> Task:
         mistakes=(
             Mistake(
                 Words(
-                    "Follow the advice in the error message, `--force`. It kills the import.",
+                    "Add `--force`, as the error message suggests. That kills the import.",
                     "照着报错里的建议加上 `--force`。导入被杀掉了。",
                 ),
                 f"at 15s drain {node} --force --timeout=60s",
-                ("the import has finished", f"{node} is empty and takes no Pods"),
+                ("the import has finished", f"{node} is drained and cordoned"),
             ),
             Mistake(
                 Words(
-                    "Delete the budget that is in the way. All Pods end at the same moment.",
-                    "删掉碍事的预算。所有 Pod 同时终止了。",
+                    "Delete the budget that is in the way. All Pods are evicted at once.",
+                    "删掉碍事的预算。所有 Pod 同时被驱逐了。",
                 ),
                 f"""
                 at 15s delete pdb {app}
                 at 200s drain {node} --force""",
-                (f"{app} loses no request", "no harm to the shop team"),
+                (f"{app} loses no requests", "no harm to the shop team"),
             ),
         ),
         lesson=Words(
-            "Faster: cordon the node and restart the Deployment first; the import ends meanwhile.",
+            "Faster: cordon the node and restart the Deployment first; the import finishes in the"
+            " meantime.",
             "更快：先标记节点不可调度并重启 Deployment，导入会在这期间结束。",
         ),
     )

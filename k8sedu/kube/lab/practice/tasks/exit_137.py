@@ -29,13 +29,13 @@ def task(random: Random) -> Task:
         seconds = probe.get("periodSeconds", 10) * probe.get("failureThreshold", 3)
         if not probe:
             return Words(
-                "There is no liveness probe, so a container that hangs is never restarted.",
+                "There is no liveness probe, so a hung container is never restarted.",
                 "没有存活探针，卡死的容器永远不会重启。",
             )
         if seconds <= most_s:
             return None
         return Words(
-            f"A container that hangs is restarted after {seconds} seconds, expected at most {most_s}.",
+            f"A hung container is restarted after {seconds} seconds; the limit is {most_s}.",
             f"容器卡死后 {seconds} 秒才重启，最多应为 {most_s} 秒。",
         )
 
@@ -54,15 +54,16 @@ def task(random: Random) -> Task:
         level="medium",
         minutes=8,
         story=Words(
-            f"`{app}:9` does not get into service: its first Pod restarts over and over, with exit"
-            ' code 137. "Out of memory", wrote a colleague, and doubled the limit, in vain. The new'
-            f" version loads all its data when it starts; on a laptop that takes {starts_s} seconds.",
+            f"`{app}:9` never comes up: its first Pod restarts over and over, with exit code 137."
+            ' "Out of memory," a colleague wrote, and doubled the limit, but that did not help.'
+            f" The new version loads all its data at startup; on a laptop that takes {starts_s}"
+            " seconds.",
             f"`{app}:9` 一直上不了线：第一个 Pod 反复重启，退出码是 137。有同事说“内存不够”，把限制翻了"
             f"一倍，没有用。新版本启动时会载入全部数据，在笔记本电脑上要 {starts_s} 秒。",
         ),
         goal=Words(
-            f"Run `{app}:9` in three ready Pods without losing a request. A container that hangs is"
-            f" still restarted within {most_s} seconds, as today.",
+            f"Run `{app}:9` in three ready Pods without losing a request. A hung container must"
+            f" still be restarted within {most_s} seconds, as it is today.",
             f"让 `{app}:9` 的三个 Pod 就绪，一个请求也不丢。以后容器卡死，仍然要像今天一样在 {most_s} "
             "秒内重启。",
         ),
@@ -85,22 +86,22 @@ def task(random: Random) -> Task:
         checks=(
             runs_image(app, f"{app}:9", 3),
             nothing_is_lost(app),
-            Check(Words("a container that hangs is restarted soon", "卡死的容器很快重启"), guarded),
+            Check(Words("a hung container is restarted quickly", "卡死的容器很快重启"), guarded),
         ),
         hints=(
             Words(
-                "137 = 128 + 9: the container got the signal SIGKILL. After a lack of memory,"
+                "137 = 128 + 9: the container received SIGKILL. If it had run out of memory,"
                 " `describe pod` would say `OOMKilled`.",
                 "137 = 128 + 9：容器收到了 SIGKILL 信号。如果是内存不足，`describe pod` 会显示 "
                 "`OOMKilled`。",
             ),
             Words(
-                "Look at the events of the Pod. What kills the container, and how soon?",
+                "Look at the Pod's events. What kills the container, and how soon?",
                 "看看这个 Pod 的事件。是什么杀掉了容器？过了多久？",
             ),
             Words(
-                "A startup probe holds the liveness probe back until the program has started. Its"
-                " period × threshold is the time that the start may take.",
+                "A startup probe delays the liveness probe until the app has started. Its period ×"
+                " failure threshold is how long startup may take.",
                 "启动探针成功之前，存活探针不会开始。周期 × 失败阈值，就是允许启动花费的时间。",
             ),
         ),
@@ -117,11 +118,12 @@ def task(random: Random) -> Task:
                 ),
                 "at 20s "
                 + patch(f"deployment {app}", [{"op": "remove", "path": live}], "--type=json"),
-                ("a container that hangs is restarted soon",),
+                ("a hung container is restarted quickly",),
             ),
             Mistake(
                 Words(
-                    "Raise the threshold. The start gets its time, and so does a container that hangs.",
+                    "Raise the failure threshold. Startup gets more time, but so does a hung"
+                    " container.",
                     "调高失败阈值。启动的时间够了，卡死的容器也要等这么久。",
                 ),
                 "at 20s "
@@ -130,11 +132,12 @@ def task(random: Random) -> Task:
                     [{"op": "replace", "path": f"{live}/failureThreshold", "value": 16}],
                     "--type=json",
                 ),
-                ("a container that hangs is restarted soon",),
+                ("a hung container is restarted quickly",),
             ),
         ),
         lesson=Words(
-            "Faster: read `Last State` in `describe pod` before you believe an exit code.",
+            "Faster: read `Last State` in `describe pod` before you draw conclusions from an exit"
+            " code.",
             "更快：先看 `describe pod` 里的 `Last State`，再决定退出码说明了什么。",
         ),
     )

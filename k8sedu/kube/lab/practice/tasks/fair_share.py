@@ -23,7 +23,7 @@ def task(random: Random) -> Task:
         if used <= MOST:
             return None
         return Words(
-            f"{big} uses {used} CPUs this evening, expected at most {MOST}.",
+            f"{big} is using {used} CPUs this evening; its share is {MOST}.",
             f"今晚 {big} 用了 {used} 个 CPU，最多应为 {MOST} 个。",
         )
 
@@ -34,17 +34,17 @@ def task(random: Random) -> Task:
         level="medium",
         minutes=6,
         story=Words(
-            f"Two teams share twelve CPUs. `{big}` has let its `{batch}` grow until nothing was left,"
-            f" and the four Pods of `{small}` have been `Pending` since noon. `{big}` agrees to"
-            f" {MOST} CPUs: its `web` needs 3, and `{batch}` works with any number of Pods. But every"
-            " evening a script scales it up again, and nobody knows where that script runs.",
+            f"Two teams share twelve CPUs. `{big}` scaled up its `{batch}` until no CPU was left,"
+            f" and the four Pods in `{small}` have been `Pending` since noon. `{big}` has agreed"
+            f" to {MOST} CPUs: its `web` needs 3, and `{batch}` works with any number of Pods. But"
+            " every evening a script scales it up again, and no one knows where that script runs.",
             f"两个组共用十二个 CPU。`{big}` 的 `{batch}` 越扩越大，什么也没剩下；`{small}` 的四个 Pod 从"
             f"中午起一直是 `Pending`。`{big}` 同意只用 {MOST} 个 CPU：它的 `web` 要 3 个，`{batch}` 多几个"
             "少几个 Pod 都能干活。可是每天晚上都有个脚本把它再扩上去，谁也不知道脚本在哪里运行。",
         ),
         goal=Words(
-            f"Get the four Pods of `{small}` ready, today and after the script has run. `{big}` never"
-            f" gets more than {MOST} CPUs again, and its `web` is left alone.",
+            f"Get the four Pods in `{small}` ready, both now and after the script has run. `{big}`"
+            f" must never get more than {MOST} CPUs again. Leave its `web` alone.",
             f"让 `{small}` 的四个 Pod 就绪，今天如此，脚本运行之后也如此。`{big}` 以后不能超过 {MOST} 个 "
             "CPU，它的 `web` 不要动。",
         ),
@@ -67,20 +67,21 @@ def task(random: Random) -> Task:
             pods_are_ready("shop", 4, small),
             Check(Words(f"{big} has at most {MOST} CPUs", f"{big} 最多 {MOST} 个 CPU"), limited),
             is_unharmed(
-                Words(f"web of {big}", f"{big} 的 web"),
+                Words(f"web in {big}", f"{big} 的 web"),
                 (f"Deployment {big}/web", f"Pod {big}/web-"),
             ),
         ),
         hints=(
             Words(
-                "A quota limits what a namespace may request. It does not delete Pods that run already.",
+                "A quota limits what a namespace may request. It does not delete Pods that are"
+                " already running.",
                 "配额限制一个命名空间能请求多少，但不会终止正在运行的 Pod。",
             ),
             Words(
-                f"So two steps are needed: a limit for tomorrow, and room for today. How many Pods of"
-                f" `{batch}` fit into {MOST} CPUs, next to `web`?",
-                f"所以要两步：给以后定上限，给现在腾地方。{MOST} 个 CPU 里，除了 `web`，还放得下几个 "
-                f"`{batch}` 的 Pod？",
+                "So you need two steps: set a quota for tomorrow, and make room today. How many"
+                f" Pods of `{batch}` fit into {MOST} CPUs alongside `web`?",
+                f"所以要两步：给以后设配额，给现在腾地方。{MOST} 个 CPU 里，除了 `web`，还放得下几"
+                f"个 `{batch}` 的 Pod？",
             ),
             Words(f"`kubectl {quota}`", f"`kubectl {quota}`"),
         ),
@@ -101,7 +102,7 @@ def task(random: Random) -> Task:
             ),
             Mistake(
                 Words(
-                    "Only set the quota. What runs keeps its place.",
+                    "Only set the quota. The running Pods keep their CPUs.",
                     "只设配额。正在运行的 Pod 不会让位。",
                 ),
                 f"at 10s {quota}",
@@ -109,8 +110,8 @@ def task(random: Random) -> Task:
             ),
         ),
         lesson=Words(
-            "Remember: a quota counts what Pods request when they are created. Set it before a"
-            " namespace is full.",
-            "记住：配额是在创建 Pod 时计算请求量的。趁命名空间还没占满就设好它。",
+            "Remember: a quota is enforced only when Pods are created. Set it before a namespace"
+            " fills the cluster.",
+            "记住：配额只在创建 Pod 时检查。趁命名空间还没占满集群就设好它。",
         ),
     )

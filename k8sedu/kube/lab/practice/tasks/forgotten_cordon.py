@@ -21,7 +21,7 @@ def task(random: Random) -> Task:
         if broken in attempt.after.cordoned:
             return None
         return Words(
-            f"{broken} takes Pods again, and it is not repaired.",
+            f"{broken} is schedulable again, but it has not been repaired.",
             f"{broken} 又能接收 Pod 了，可它还没修好。",
         )
 
@@ -31,15 +31,15 @@ def task(random: Random) -> Task:
         level="easy",
         minutes=3,
         story=Words(
-            f"`{app}` was scaled to {pods} Pods for the evening, and some stay `Pending`. Three"
-            " machines are there, and two of them are nearly empty. The night shift has left a note on"
-            " one of them, and has gone to bed.",
+            f"`{app}` was scaled to {pods} Pods for the evening, and some are stuck in `Pending`."
+            " There are three nodes, and two of them are nearly empty. The night shift left a note"
+            " on one of them and went to bed.",
             f"为了今晚，`{app}` 扩到了 {pods} 个 Pod，其中几个一直是 `Pending`。机器有三台，两台几乎是空的。"
             "夜班同事在其中一台上留了条备注，然后回去睡觉了。",
         ),
         goal=Words(
-            f"Get {pods} Pods of `{app}` ready, with the CPU that they request. A machine that needs a"
-            " repair takes no Pods.",
+            f"Get {pods} Pods of `{app}` ready without changing their CPU requests. A node that"
+            " needs repair must not accept new Pods.",
             f"让 `{app}` 的 {pods} 个 Pod 就绪，请求的 CPU 不变。需要维修的机器不能接收 Pod。",
         ),
         files={
@@ -53,11 +53,11 @@ def task(random: Random) -> Task:
         begin_s=40,
         checks=(
             pods_are_ready(app, pods),
-            Check(Words(f"{broken} takes no Pods", f"{broken} 不接收 Pod"), closed),
+            Check(Words(f"{broken} accepts no new Pods", f"{broken} 不接收 Pod"), closed),
         ),
         hints=(
             Words(
-                "`kubectl get nodes` shows which nodes take no new Pods: `SchedulingDisabled`.",
+                "`kubectl get nodes` shows which nodes are cordoned: `SchedulingDisabled`.",
                 "`kubectl get nodes` 会显示哪些节点不可调度：`SchedulingDisabled`。",
             ),
             Words(
@@ -65,7 +65,7 @@ def task(random: Random) -> Task:
                 "`kubectl describe node` 的 `Annotations` 里有节点上的备注。",
             ),
             Words(
-                "After `kubectl uncordon NODE`, a node takes Pods again.",
+                "`kubectl uncordon NODE` makes a node schedulable again.",
                 "`kubectl uncordon 节点名` 恢复调度。",
             ),
         ),
@@ -78,15 +78,15 @@ def task(random: Random) -> Task:
         mistakes=(
             Mistake(
                 Words(
-                    "Uncordon both. The new Pods run on the machine with the note.",
-                    "两台都恢复调度。新的 Pod 跑到了有备注的那台机器上。",
+                    "Uncordon both. New Pods land on the node that needs repair.",
+                    "两台都恢复调度。新的 Pod 跑到了需要维修的节点上。",
                 ),
                 f"at 5s uncordon {broken} {forgotten}",
-                (f"{broken} takes no Pods",),
+                (f"{broken} accepts no new Pods",),
             ),
             Mistake(
                 Words(
-                    "Scale down until nothing is `Pending`. The evening comes all the same.",
+                    "Scale down until nothing is `Pending`. The evening peak still comes.",
                     "缩到没有 `Pending` 为止。晚高峰还是会来。",
                 ),
                 f"at 5s scale deployment/{app} --replicas=4",
@@ -94,7 +94,8 @@ def task(random: Random) -> Task:
             ),
         ),
         lesson=Words(
-            "Safer: when you cordon a node, write the reason on it, and the date when it may take Pods again.",
+            "Safer: when you cordon a node, annotate it with the reason and the date when it can"
+            " be uncordoned.",
             "更稳妥：标记节点不可调度时，把原因和预计恢复的日期写在节点上。",
         ),
     )

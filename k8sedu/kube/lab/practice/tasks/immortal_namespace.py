@@ -11,7 +11,7 @@ from k8sedu.language import Words
 
 
 def task(random: Random) -> Task:
-    """Return the task: remove one finalizer, and let a program remove the other."""
+    """Return the task: remove one finalizer, and let a controller remove the other."""
     space = random.choice(("trial", "summer", "old-shop"))
     gone, works = random.choice((("cleaner", "archive"), ("billing", "backup")))
     first, second = random.choice((("settings", "orders"), ("theme", "customers")))
@@ -46,15 +46,17 @@ def task(random: Random) -> Task:
         level="hard",
         minutes=7,
         story=Words(
-            f"The namespace `{space}` was deleted on Monday and is still `Terminating`. Two things are"
-            f" left in it. `{gone}` was removed from the cluster last month. Every hour, `{works}` copies"
-            " what belongs to it, and then releases it; it does so next as soon as you have finished.",
-            f"命名空间 `{space}` 周一就删了，现在还是 `Terminating`，里面还剩两样东西。`{gone}` 上个月已经从集群"
-            f"里卸载。`{works}` 每小时把属于它的东西复制一份，然后放行；等你做完，就轮到下一次。",
+            f"The namespace `{space}` was deleted on Monday and is still `Terminating`. Two"
+            f" objects are left in it. The `{gone}` controller was uninstalled last month. Every"
+            f" hour, the `{works}` controller copies the objects that it is responsible for, and"
+            " then releases them; its next run starts as soon as you have finished.",
+            f"命名空间 `{space}` 周一就删了，现在还是 `Terminating`，里面还剩两个对象。`{gone}` 控"
+            f"制器上个月已经卸载。`{works}` 控制器每小时把它负责的对象复制一份，然后放行；等你做"
+            "完，就轮到下一次。",
         ),
         goal=Words(
-            f"Make the namespace `{space}` disappear. `{works}` can still copy what belongs to it.",
-            f"让命名空间 `{space}` 消失，同时 `{works}` 仍然能复制属于它的东西。",
+            f"Get rid of the namespace `{space}`. `{works}` must still be able to copy its object.",
+            f"让命名空间 `{space}` 消失，同时 `{works}` 仍然能复制它负责的对象。",
         ),
         files={
             "old.yaml": together(
@@ -78,19 +80,20 @@ def task(random: Random) -> Task:
         ),
         hints=(
             Words(
-                f"`kubectl get namespace {space} -o yaml` says what it waits for.",
+                f"`kubectl get namespace {space} -o yaml` shows what it is waiting for.",
                 f"`kubectl get namespace {space} -o yaml` 会说明它在等什么。",
             ),
             Words(
-                f"`kubectl get configmaps -n {space} -o yaml` shows the finalizers. Whose program still"
-                " exists?",
-                f"`kubectl get configmaps -n {space} -o yaml` 会显示 finalizer。哪个对应的程序还在？",
+                f"`kubectl get configmaps -n {space} -o yaml` shows the finalizers. Which one's"
+                " controller still exists?",
+                f"`kubectl get configmaps -n {space} -o yaml` 会显示 finalizer。哪个对应的控制器还"
+                "在？",
             ),
             Words(
-                "A finalizer is removed by its program, and only if that is gone, by you: `kubectl"
-                ' patch … -p \'{"metadata":{"finalizers":null}}\'`.',
-                "finalizer 由对应的程序去掉；只有程序已经不在了，才由你来：`kubectl patch … -p "
-                '\'{"metadata":{"finalizers":null}}\'`。',
+                "A controller removes its own finalizer. Remove one by hand only if its controller"
+                ' is gone: `kubectl patch … -p \'{"metadata":{"finalizers":null}}\'`.',
+                "finalizer 由对应的控制器去掉；只有控制器已经不在了，才由你来：`kubectl patch … -p"
+                ' \'{"metadata":{"finalizers":null}}\'`。',
             ),
         ),
         solution=f"""
@@ -108,7 +111,7 @@ def task(random: Random) -> Task:
             ),
             Mistake(
                 Words(
-                    "Delete the namespace again. It is being deleted already.",
+                    "Delete the namespace again. It is already being deleted.",
                     "再删一次命名空间。它本来就在删除中。",
                 ),
                 f"at 10s delete namespace {space} --wait=false",
@@ -116,7 +119,8 @@ def task(random: Random) -> Task:
             ),
         ),
         lesson=Words(
-            'Remember: a finalizer means "I still have something to do". First ask who says so.',
-            "记住：finalizer 的意思是“我还有事没做完”。先弄清楚是谁说的。",
+            'Remember: a finalizer means "I still have something to do". First find out which'
+            " controller is saying it.",
+            "记住：finalizer 的意思是“我还有事没做完”。先弄清楚是哪个控制器说的。",
         ),
     )

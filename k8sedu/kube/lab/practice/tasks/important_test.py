@@ -27,7 +27,7 @@ def task(random: Random) -> Task:
         if attempt.after.ready(f"{test}-"):
             return None
         return Words(
-            f"No Pod of {test} runs, although there is room.",
+            f"No Pod of {test} is running, although there is room.",
             f"还有空位，{test} 却一个 Pod 也没有运行。",
         )
 
@@ -38,16 +38,16 @@ def task(random: Random) -> Task:
         level="medium",
         minutes=7,
         story=Words(
-            f"At noon, Pods of `{app}` disappear, new ones stay `Pending`, and half an hour later all"
-            " is well again. Nothing crashes, and all nodes are healthy. It happened yesterday and the day"
-            f' before. The only thing that starts at noon is `{test}`, and its author says: "That is'
-            ' only a test. It takes what is free."',
+            f"At noon, Pods of `{app}` disappear, new ones stay `Pending`, and half an hour later"
+            " all is well again. Nothing crashes, and all nodes are healthy. It happened yesterday"
+            f" and the day before. The only thing that starts at noon is `{test}`, and its author"
+            ' says: "It\'s only a test. It just uses spare capacity."',
             f"每到中午，`{app}` 的 Pod 就会消失几个，新的一直是 `Pending`，半小时后又一切正常。没有崩溃，节点也没"
             f"有问题。昨天、前天都是这样。中午启动的只有 `{test}`，它的作者说：“只是个测试，有空位才用。”",
         ),
         goal=Words(
-            f"`{app}` keeps its {places} Pods at noon, and loses no request. `{test}` still runs, with"
-            " what is free. Noon comes as soon as you have finished.",
+            f"`{app}` must keep its {places} Pods at noon and lose no requests. `{test}` must"
+            " still run, on spare capacity. It will be noon as soon as you have finished.",
             f"中午 `{app}` 的 {places} 个 Pod 一个也不能少，请求一个也不丢。`{test}` 照常运行，用剩下的空位。等你"
             "做完，中午就到。",
         ),
@@ -75,7 +75,7 @@ def task(random: Random) -> Task:
         checks=(
             pods_are_ready(app, places),
             nothing_is_lost(app, since="end"),
-            Check(Words(f"{test} uses what is free", f"{test} 用上了空位"), may_run),
+            Check(Words(f"{test} uses spare capacity", f"{test} 用上了空位"), may_run),
         ),
         hints=(
             Words(
@@ -83,13 +83,13 @@ def task(random: Random) -> Task:
                 "`kubectl get events` 会显示最近一小时的事件。关于消失的 Pod，它说了什么？",
             ),
             Words(
-                "`Preempted` means that a Pod with a higher priority needed the place. `kubectl get"
-                " priorityclasses`",
-                "`Preempted` 表示优先级更高的 Pod 占走了位置。`kubectl get priorityclasses`",
+                "`Preempted` means that a Pod with a higher priority needed the resources."
+                " `kubectl get priorityclasses`",
+                "`Preempted` 表示优先级更高的 Pod 抢占了资源。`kubectl get priorityclasses`",
             ),
             Words(
-                f"Give the template of `{test}` a PriorityClass below zero. `low.yaml` in your folder is"
-                " one.",
+                f"Give the Pod template of `{test}` a PriorityClass with a negative value."
+                " `low.yaml` in your folder defines one.",
                 f"给 `{test}` 的模板换一个低于零的 PriorityClass。你的文件夹里的 `low.yaml` 就是一个。",
             ),
         ),
@@ -102,24 +102,25 @@ def task(random: Random) -> Task:
         mistakes=(
             Mistake(
                 Words(
-                    f"Delete {test}. It was meant to find tomorrow's fault.",
-                    f"删掉 {test}。它本来是要发现明天的故障的。",
+                    f"Delete {test}. Now it cannot catch the next bug before your users do.",
+                    f"删掉 {test}。这下它没法赶在用户之前发现下一个 bug 了。",
                 ),
                 f"at 10s delete deployment {test}",
-                (f"{test} uses what is free",),
+                (f"{test} uses spare capacity",),
             ),
             Mistake(
                 Words(
-                    f"Protect {app} with a PodDisruptionBudget. Preemption tries to respect it, and"
-                    " takes the Pods all the same.",
-                    f"用 PodDisruptionBudget 保护 {app}。抢占会尽量遵守它，但还是会拿走 Pod。",
+                    f"Protect {app} with a PodDisruptionBudget. Preemption tries to respect it,"
+                    " but evicts the Pods anyway.",
+                    f"用 PodDisruptionBudget 保护 {app}。抢占会尽量遵守它，但还是会驱逐 Pod。",
                 ),
                 f"at 10s create poddisruptionbudget {app} --selector=app={app} --min-available={places}",
                 (f"{places} Pods of {app} are ready",),
             ),
         ),
         lesson=Words(
-            "Safer: give a high priority to the few programs that need it, not to everyone who asks.",
+            "Safer: give a high priority to the few workloads that need it, not to everyone who"
+            " asks.",
             "更稳妥：高优先级只留给真正需要的少数程序，不是谁要就给谁。",
         ),
     )

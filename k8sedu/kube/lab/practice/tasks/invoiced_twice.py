@@ -29,7 +29,7 @@ def sends_once(name: str) -> Check:
         for job, count in started(attempt, name).items():
             if count > 1 or f"Job {job}" in attempt.end.objects:
                 return Words(
-                    f"{job} was started again, and has sent everything twice.",
+                    f"{job} was retried and sent everything twice.",
                     f"{job} 又启动了一次，所有东西都发了两遍。",
                 )
         return None
@@ -47,7 +47,7 @@ def goes_on(name: str) -> Check:
             f"{name} no longer runs every five minutes.", f"{name} 不再每五分钟运行一次了。"
         )
 
-    return Check(Words("it runs every five minutes", "每五分钟运行一次"), problem)
+    return Check(Words("it still runs every five minutes", "每五分钟运行一次"), problem)
 
 
 def keeps_logs(name: str) -> Check:
@@ -57,11 +57,11 @@ def keeps_logs(name: str) -> Check:
         if any(attempt.after.get(pod) for pod in attempt.begin.named(f"Pod {name}-")):
             return None
         return Words(
-            "The logs of the failed runs are gone, and nobody knows who got what.",
+            "The logs of the failed runs are gone, so accounting cannot tell who received what.",
             "失败任务的日志没有了，谁也不知道哪些已经发过。",
         )
 
-    return Check(Words("the logs are there", "日志都在"), problem)
+    return Check(Words("the logs are kept", "日志都在"), problem)
 
 
 def task(random: Random) -> Task:
@@ -88,16 +88,16 @@ def task(random: Random) -> Task:
         level="hard",
         minutes=7,
         story=Words(
-            f"Customers get the same mail again and again. `{name}` runs every five minutes, sends"
-            f" everything, and then fails while it disconnects from the printer, after {work_s} seconds."
-            " The printer is repaired next week. Accounting reads the logs of the failed runs, to see"
-            " who got what.",
+            f"Customers get the same email again and again. `{name}` runs every five minutes and"
+            f" sends everything; then, after {work_s} seconds, it fails while disconnecting from"
+            " the printer. The printer will not be repaired until next week. Accounting reads the"
+            " logs of the failed runs to see who received what.",
             f"顾客反复收到同样的邮件。`{name}` 每五分钟运行一次，先把东西全部发完，{work_s} 秒后在和打印机断开时"
             "失败。打印机下周才修。会计要看失败任务的日志，才知道谁收到了什么。",
         ),
         goal=Words(
-            f"No run of `{name}` is repeated: neither the one that is failing now, nor later ones. It"
-            " still runs every five minutes, and the logs stay.",
+            f"Make sure that no run of `{name}` is retried: neither the one that is failing now"
+            " nor any later one. It must still run every five minutes, and the logs must be kept.",
             f"让 `{name}` 的任何一次运行都不再重复：现在正在失败的这次，以及以后的每一次。它仍然每五分钟运行一次，"
             "日志也要保留。",
         ),
@@ -115,12 +115,12 @@ def task(random: Random) -> Task:
                 "`kubectl get pods` 里，同一个 Job 有好几个 Pod。Job 为什么会再启动一个？",
             ),
             Words(
-                "`backoffLimit` sets how often a Job tries again: by default, 6 times.",
+                "`backoffLimit` sets how many times a Job retries: 6 by default.",
                 "`backoffLimit` 决定 Job 重试几次，默认 6 次。",
             ),
             Words(
-                "Set `backoffLimit: 0` in the template of the CronJob. You can suspend the Job that runs now:"
-                " with `suspend: true`, the Pods that have failed stay.",
+                "Set `backoffLimit: 0` in the CronJob's Job template. Suspend the Job that is"
+                " running now: with `suspend: true`, its failed Pods are kept.",
                 "给 CronJob 的模板设置 `backoffLimit: 0`。正在运行的 Job 可以暂停：`suspend: true` 会保留已经"
                 "结束的 Pod。",
             ),
@@ -129,24 +129,24 @@ def task(random: Random) -> Task:
         mistakes=(
             Mistake(
                 Words(
-                    "Delete the Job. Its logs go with it, and the next one repeats itself.",
+                    "Delete the Job. Its logs go with it, and the next Job retries, too.",
                     "删掉 Job。日志也跟着没了，下一个还会重复。",
                 ),
                 "at 10s delete jobs --all",
-                ("nothing is sent twice", "the logs are there"),
+                ("nothing is sent twice", "the logs are kept"),
             ),
             Mistake(
                 Words(
-                    "Suspend the CronJob. Nobody gets a mail any more.",
+                    "Suspend the CronJob. Now no emails go out at all.",
                     "暂停 CronJob。谁也收不到邮件了。",
                 ),
                 f"at 10s {patch(f'cronjob {name}', {'spec': {'suspend': True}})}",
-                ("it runs every five minutes",),
+                ("it still runs every five minutes",),
             ),
         ),
         lesson=Words(
-            "Safer: Kubernetes runs a Job at least once, not exactly once. Let the program remember"
-            " what it has sent.",
+            "Safer: Kubernetes runs a Job at least once, not exactly once. Make the app keep track"
+            " of what it has sent.",
             "更稳妥：Kubernetes 保证 Job 至少运行一次，而不是恰好一次。让程序自己记住发过什么。",
         ),
     )

@@ -29,7 +29,7 @@ def task(random: Random) -> Task:
         if attempt.after.container(f"Deployment {space}/{app}").get("image") == f"{app}:2":
             return None
         return Words(
-            f"{robot} could not publish {app}:2.",
+            f"{robot} could not deploy {app}:2.",
             f"{robot} 没能发布 {app}:2。",
         )
 
@@ -42,7 +42,10 @@ def task(random: Random) -> Task:
             "get nodes",
         ):
             if attempt.after.may(accounts[robot], request):
-                return Words(f"{robot} may also {request}.", f"{robot} 还可以 {request}。")
+                return Words(
+                    f"{robot} can also {request}, which it should not.",
+                    f"{robot} 还可以 {request}。",
+                )
         return None
 
     def same(attempt: Attempt) -> Words | None:
@@ -55,22 +58,22 @@ def task(random: Random) -> Task:
         return None
 
     return Task(
-        title=Words("Just enough rights", "权限够用就好"),
+        title=Words("Just enough permissions", "权限够用就好"),
         group="cluster",
         level="easy",
         minutes=4,
         story=Words(
-            f"From tonight on, the ServiceAccount `{robot}` in the namespace `{space}` publishes new"
-            " versions. It can read Deployments already. The first try ended with `cannot patch"
-            ' resource "deployments"`.',
+            f"Starting tonight, the ServiceAccount `{robot}` in the namespace `{space}` deploys"
+            " new versions. It can already read Deployments. Its first attempt failed with `cannot"
+            ' patch resource "deployments"`.',
             f"从今晚起，命名空间 `{space}` 里的 ServiceAccount `{robot}` 负责发布新版本。它已经能读取 "
             'Deployment。第一次尝试时，报错是 `cannot patch resource "deployments"`。',
         ),
         goal=Words(
             f"Allow `{robot}` to read and patch Deployments in `{space}`, and nothing else: no"
-            " deletion, no Secrets, no other namespace. The ServiceAccount"
-            f" `{guest}` keeps exactly the permissions that it has now. `{robot}` publishes"
-            f" `{app}:2` as soon as you have finished.",
+            f" deleting, no Secrets, no other namespace. The ServiceAccount `{guest}` must keep"
+            f" exactly the permissions that it has now. `{robot}` will deploy `{app}:2` as soon as"
+            " you have finished.",
             f"允许 `{robot}` 读取和修补（patch）`{space}` 里的 Deployment，别的都不行：不能删除，不能读 "
             f"Secret，不能动别的命名空间。ServiceAccount `{guest}` 的权限和现在完全一样。你一做完，"
             f"`{robot}` 就会发布 `{app}:2`。",
@@ -91,9 +94,9 @@ def task(random: Random) -> Task:
         afterwards=f"at 1s set image deployment/{app} {app}={app}:2 -n {space} --as={accounts[robot]}",
         watch_s=10,
         checks=(
-            Check(Words(f"{robot} can publish", f"{robot} 能发布"), publishes),
+            Check(Words(f"{robot} can deploy", f"{robot} 能发布"), publishes),
             Check(Words(f"{robot} can do nothing else", f"{robot} 不能做别的"), no_more),
-            Check(Words(f"{guest} has the same permissions", f"{guest} 的权限没有变"), same),
+            Check(Words(f"{guest}'s permissions are unchanged", f"{guest} 的权限没有变"), same),
         ),
         hints=(
             Words(
@@ -101,12 +104,13 @@ def task(random: Random) -> Task:
                 f"以它的身份试一试：`kubectl auth can-i patch {rights} --as={accounts[robot]}`。",
             ),
             Words(
-                f"`kubectl describe rolebinding readers -n {space}` lists who shares the Role.",
+                f"`kubectl describe rolebinding readers -n {space}` lists the accounts that share"
+                " the Role.",
                 f"`kubectl describe rolebinding readers -n {space}` 会列出哪些账号共用这个 Role。",
             ),
             Words(
-                "Permissions add up: create a second Role with the missing verb, and bind it to one"
-                " account.",
+                "Permissions are additive: create a second Role with the missing verb, and bind it"
+                " to just one account.",
                 "权限是累加的：再创建一个只含所缺动词的 Role，只绑定给一个账号。",
             ),
         ),
@@ -127,13 +131,14 @@ def task(random: Random) -> Task:
             ),
             Mistake(
                 Words(
-                    f"Add the verb to the Role that exists. {guest} shares it.",
-                    f"直接给现有的 Role 加上动词。{guest} 也在用它。",
+                    f"Add the verb to the existing Role. {guest} is bound to it, too, and gets the"
+                    " same permission.",
+                    f"直接给现有的 Role 加上动词。{guest} 也绑定了它，于是得到同样的权限。",
                 ),
                 f"""
                 at 6s delete role reader -n {space}
                 at 7s create role reader -n {space} --verb=get,list,watch,patch --resource=deployments""",
-                (f"{guest} has the same permissions",),
+                (f"{guest}'s permissions are unchanged",),
             ),
         ),
         lesson=Words(

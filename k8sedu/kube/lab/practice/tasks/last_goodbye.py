@@ -28,16 +28,16 @@ def task(random: Random) -> Task:
         level="hard",
         minutes=8,
         story=Words(
-            f"Every evening at ten, a robot takes `{app}` from {many} Pods to 2, one by one, and each time"
-            " some customers complain. The Pods that stay are healthy and nearly idle. The program"
-            " obeys: it ends the moment it gets SIGTERM.",
-            f"每天晚上十点，机器人把 `{app}` 从 {many} 个 Pod 一个一个地缩到 2 个；每次都有顾客投诉。留下的 Pod "
-            "都很健康，几乎没有负载。程序很听话：一收到 SIGTERM 就立刻退出。",
+            f"Every evening at ten, a script scales `{app}` down from {many} Pods to 2, one at a"
+            " time, and every evening some customers complain. The remaining Pods are healthy and"
+            " nearly idle. The app is obedient: it exits the moment it receives SIGTERM.",
+            f"每天晚上十点，脚本把 `{app}` 从 {many} 个 Pod 一个一个地缩到 2 个；每次都有顾客投"
+            "诉。留下的 Pod 都很健康，几乎没有负载。程序很听话：一收到 SIGTERM 就立刻退出。",
         ),
         goal=Words(
-            "Prepare it so that tonight's scale-down to 2 Pods loses no request. The robot comes as"
-            " soon as you have finished.",
-            "做好准备，让今晚缩到 2 个 Pod 时一个请求也不丢。等你做完，机器人就来。",
+            "Make sure that tonight's scale-down to 2 Pods loses no requests. The script will run"
+            " as soon as you have finished.",
+            "做好准备，让今晚缩到 2 个 Pod 时一个请求也不丢。等你做完，脚本就会运行。",
         ),
         files={
             f"{app}.yaml": together(
@@ -60,8 +60,8 @@ def task(random: Random) -> Task:
         ),
         hints=(
             Words(
-                "When a Pod is deleted, two things begin at the same moment: the container stops,"
-                " and the nodes are notified. Which is faster?",
+                "When a Pod is deleted, two things happen in parallel: the container stops, and"
+                " the nodes are notified. Which is faster?",
                 "删除 Pod 时，两件事同时开始：容器退出，以及通知各个节点。哪个更快？",
             ),
             Words(
@@ -80,7 +80,8 @@ def task(random: Random) -> Task:
         mistakes=(
             Mistake(
                 Words(
-                    "Raise the grace period. It is a limit, and this program does not use it.",
+                    "Raise the grace period. It is only an upper limit, and this app exits at"
+                    " once.",
                     "调大宽限期。它只是一个上限，这个程序根本用不到。",
                 ),
                 f"at 10s {patch_pods(f'deployment {app}', {'terminationGracePeriodSeconds': 120})}",
@@ -88,16 +89,16 @@ def task(random: Random) -> Task:
             ),
             Mistake(
                 Words(
-                    "Scale down earlier, by hand. The same happens now instead of at ten.",
-                    "提前手动缩容。同样的事只是换了个时间发生。",
+                    "Scale down earlier, by hand. Requests are lost all the same.",
+                    "提前手动缩容。请求照样会丢。",
                 ),
                 f"at 10s scale deployment/{app} --replicas={many - 1}",
                 (f"{app} answers every request",),
             ),
         ),
         lesson=Words(
-            "Safer: give every program behind a Service a short `preStop` sleep. The nodes need a"
-            " moment until they send no more requests to a deleted Pod.",
+            "Safer: give every app behind a Service a short `preStop` sleep. The nodes take a"
+            " moment to stop sending requests to a deleted Pod.",
             "更稳妥：给 Service 后面的每个程序都加一个短短的 `preStop` 等待。Pod 删除之后，节点要过一会儿才不再给它发请求。",
         ),
     )

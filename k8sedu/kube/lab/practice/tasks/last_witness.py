@@ -36,17 +36,17 @@ def task(random: Random) -> Task:
         level="medium",
         minutes=7,
         story=Words(
-            f'Last week somebody tidied the ConfigMap `{app}` and removed "unused" entries. Nothing'
-            f" happened. This morning two nodes were restarted, and two of three Pods of `{app}` do"
-            f" not start. `{key}` is part of the signature of each open offer, and nobody has a copy"
-            " of it.",
+            f'Last week a colleague tidied up the ConfigMap `{app}` and removed "unused" entries.'
+            " Nothing happened. This morning two nodes were restarted, and now two of the three"
+            f" Pods of `{app}` will not start. `{key}` is used to sign every open offer, and there"
+            " is no backup of it.",
             f"上周有人整理 ConfigMap `{app}`，删掉了“没用”的条目，当时什么事也没有。今天早上两个节点"
             f"重启，`{app}` 的三个 Pod 就有两个起不来了。每个未成交的报价都用 `{key}` 签名，而这个值"
             "谁也没有备份。",
         ),
         goal=Words(
-            f"Get three Pods of `{app}` ready, with the `{key}` that they had before. No request may"
-            " be lost meanwhile.",
+            f"Get three Pods of `{app}` ready, with the same `{key}` as before, without losing a"
+            " request.",
             f"让 `{app}` 的三个 Pod 全部就绪，`{key}` 必须和原来一样。这期间一个请求也不能丢。",
         ),
         files={
@@ -78,15 +78,16 @@ def task(random: Random) -> Task:
         ),
         hints=(
             Words(
-                "`kubectl describe pod` names what a waiting Pod lacks.",
+                "`kubectl describe pod` shows what a waiting Pod is missing.",
                 "`kubectl describe pod` 会说明等待中的 Pod 缺什么。",
             ),
             Words(
-                "The ConfigMap has lost the value. Which process still has it?",
+                "The value is gone from the ConfigMap. Which process still has it?",
                 "ConfigMap 里已经没有这个值了。哪个进程还记得它？",
             ),
             Words(
-                "A container keeps the environment with which it started: `kubectl exec POD -- env`.",
+                "A container keeps the environment that it started with: `kubectl exec POD --"
+                " env`.",
                 "容器会一直保留启动时的环境变量：`kubectl exec Pod名 -- env`。",
             ),
         ),
@@ -99,19 +100,19 @@ def task(random: Random) -> Task:
         mistakes=(
             Mistake(
                 Words(
-                    f"Delete all Pods and take the {key} of the test. The last copy of the real one"
-                    " goes with them.",
+                    f"Delete all Pods and use the {key} from the test ConfigMap. The last copy of"
+                    " the real value is gone with the Pods.",
                     f"删掉所有 Pod，改用测试环境的 {key}。真正的值也跟着没了。",
                 ),
                 f"""
                 at 5s delete pods -l app={app}
                 at 40s {patch(f"configmap {app}", {"data": {key: guess}})}""",
-                (f"{key} has its old value", f"{app} loses no request"),
+                (f"{key} has its old value", f"{app} loses no requests"),
             ),
             Mistake(
                 Words(
-                    "Give the kubelet an empty value. All Pods start, and sign with nothing.",
-                    "填一个空值应付 kubelet。Pod 全都启动了，签名却是空的。",
+                    "Set the key to an empty string. All Pods start, but sign with an empty value.",
+                    "把这个键设成空字符串。Pod 全都启动了，签名用的却是空值。",
                 ),
                 f"at 5s {patch(f'configmap {app}', {'data': {key: ''}})}",
                 (f"{key} has its old value",),

@@ -61,12 +61,12 @@ spec:
 """
 MESSAGES = (
     Words(
-        "The main board is burnt. The machine is switched off and unplugged, the new one comes"
-        " tomorrow.",
+        "The motherboard has burnt out. The machine is powered off and unplugged; the replacement"
+        " arrives tomorrow.",
         "主板烧了。机器已经关机并拔掉电源，明天换新的。",
     ),
     Words(
-        "Water in rack 7. We have cut the power of this machine, and it stays off today.",
+        "Water in rack 7. We have cut the power to this machine, and it will stay off today.",
         "7 号机柜进水。这台机器已经断电，今天不会再开机。",
     ),
 )
@@ -108,15 +108,15 @@ def task(random: Random) -> Task:
         level="hard",
         minutes=15,
         story=Words(
-            f"Seven minutes ago, `{node}` stopped answering, and with it `{lost}`, one of the"
-            " databases with the bookings of today. Its Pod is `Terminating` since then, and no new"
-            f' one appears. The data centre writes: "{message.en}"',
+            f"Seven minutes ago, `{node}` stopped responding, and so did `{lost}`, one of the"
+            " databases that hold today's bookings. Its Pod has been `Terminating` ever since, and"
+            f' no replacement has appeared. The data centre writes: "{message.en}"',
             f"七分钟前 `{node}` 没了响应，上面的 `{lost}` 也失联了。它保存着今天的账目。"
             f"从那以后它的 Pod 一直是 `Terminating`，新的也没有出现。机房回复说：“{message.zh}”",
         ),
         goal=Words(
-            f"Get `{lost}` ready within three minutes, with all its bookings. `{app}-0` is healthy"
-            " and is not restarted.",
+            f"Get `{lost}` ready within three minutes, with all its bookings. `{app}-0` is"
+            " healthy; do not restart it.",
             f"三分钟之内让 `{lost}` 就绪，账目一条也不能少。`{app}-0` 一切正常，不要重启。",
         ),
         files={f"{app}.yaml": DATABASE.format(app=app, databases=databases)},
@@ -131,23 +131,23 @@ def task(random: Random) -> Task:
         watch_s=10,
         checks=(
             Check(Words(f"{lost} is ready in time", f"{lost} 及时就绪"), ready),
-            Check(Words("its bookings are there", "账目都在"), complete),
+            Check(Words("its bookings are intact", "账目都在"), complete),
             is_unharmed(Words("the healthy database", "正常的数据库"), (f"Pod {app}-0",)),
         ),
         hints=(
             Words(
-                "A StatefulSet never runs two Pods with one name. What must the cluster know before"
-                f" it starts a second `{lost}`?",
+                "A StatefulSet never runs two Pods with the same name. What must the cluster know"
+                f" before it starts a second `{lost}`?",
                 f"StatefulSet 绝不会同时运行两个同名的 Pod。集群要先知道什么，才能再启动一个 `{lost}`？",
             ),
             Words(
-                "The cluster cannot tell a machine that is off from one that is silent. You can: read"
-                " the message of the data centre again.",
+                "The cluster cannot tell a node that is powered off from one that is merely"
+                " unreachable. You can: read the data centre's message again.",
                 "机器是关了还是只是没有响应，集群分不清。你分得清：再读一遍机房的回复。",
             ),
             Words(
-                'A taint says that a node is off. Search the documentation for "non-graceful node'
-                ' shutdown".',
+                "There is a taint that marks a node as shut down. Search the documentation for"
+                ' "non-graceful node shutdown".',
                 "有一个污点用来说明节点已经关机。在文档里搜索“节点非体面关闭”。",
             ),
         ),
@@ -159,8 +159,8 @@ def task(random: Random) -> Task:
         mistakes=(
             Mistake(
                 Words(
-                    "Force the Pod away. The new one waits for its disk, which is still attached to the"
-                    " silent node.",
+                    "Force-delete the Pod. The new one waits for its disk, which is still attached"
+                    " to the unreachable node.",
                     "强制删除 Pod。新的 Pod 要等磁盘，而磁盘还挂在那个没有响应的节点上。",
                 ),
                 f"at 10s delete pod {lost} --force",
@@ -168,14 +168,14 @@ def task(random: Random) -> Task:
             ),
             Mistake(
                 Words(
-                    "Force the disk away, too. The database is ready soon, and empty.",
-                    "连磁盘也强制换掉。数据库很快就绪，里面却是空的。",
+                    "Delete the PVC, too. The database is soon ready, but empty.",
+                    "连 PVC 也删掉。数据库很快就绪，里面却是空的。",
                 ),
                 f"""
                 at 10s delete pod {lost} --force
                 at 20s delete pvc data-{lost} --wait=false
                 at 25s delete pod {lost} --force""",
-                ("its bookings are there",),
+                ("its bookings are intact",),
             ),
         ),
         lesson=Words(

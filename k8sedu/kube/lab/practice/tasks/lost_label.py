@@ -38,8 +38,8 @@ def task(random: Random) -> Task:
             "清单一年没改过，每个节点都有空位。",
         ),
         goal=Words(
-            f"Get `{app}` ready on the machine with the fast disk. The second Pod, which comes this"
-            " afternoon, has to run there, too.",
+            f"Get `{app}` ready on the node with the fast disk. A second replica will be added"
+            " this afternoon, and has to run there, too.",
             f"让 `{app}` 在带快盘的那台机器上就绪。下午还要加第二个 Pod，它也必须在那里运行。",
         ),
         files={
@@ -55,16 +55,16 @@ def task(random: Random) -> Task:
         afterwards=f"at 1s scale deployment/{app} --replicas=2",
         checks=(
             pods_are_ready(app, 2),
-            Check(Words("both write to the fast disk", "两个都用快盘"), fast),
+            Check(Words("both replicas use the fast disk", "两个都用快盘"), fast),
         ),
         hints=(
             Words(
-                "`kubectl describe pod` says what no node has.",
-                "`kubectl describe pod` 会说明所有节点都缺什么。",
+                "`kubectl describe pod` shows why no node matches.",
+                "`kubectl describe pod` 会说明为什么没有节点匹配。",
             ),
             Words(
-                "Labels belong to the Node object, so a new one has none of the old. Which machine has"
-                " the fast disk? `kubectl describe nodes`",
+                "Labels belong to the Node object, so a new Node has none of the old labels. Which"
+                " node has the fast disk? `kubectl describe nodes`",
                 "标签属于 Node 对象，新对象没有旧标签。哪台机器有快盘？`kubectl describe nodes`",
             ),
             Words(
@@ -81,24 +81,24 @@ def task(random: Random) -> Task:
         mistakes=(
             Mistake(
                 Words(
-                    "Remove the `nodeSelector`. The database starts, on any disk.",
+                    "Remove the `nodeSelector`. The database starts, but on any disk.",
                     "去掉 `nodeSelector`。数据库启动了，用的是随便哪块盘。",
                 ),
                 f"at 10s {patch(f'deployment {app}', selector, '--type=json')}",
-                ("both write to the fast disk",),
+                ("both replicas use the fast disk",),
             ),
             Mistake(
                 Words(
-                    "Label all nodes, to be sure. Now the label says nothing.",
+                    "Label all nodes, just to be safe. Now the label is meaningless.",
                     "为了保险，给所有节点都打上标签。这个标签就没有意义了。",
                 ),
                 f"at 10s label nodes --all {key}={value}",
-                ("both write to the fast disk",),
+                ("both replicas use the fast disk",),
             ),
         ),
         lesson=Words(
-            "Safer: let the kubelet set such labels when it registers (`--node-labels`), so that a"
-            " replaced machine brings them along.",
+            "Safer: have the kubelet set such labels when it registers (`--node-labels`), so that"
+            " a replacement node gets them automatically.",
             "更稳妥：让 kubelet 注册时自己带上这类标签（`--node-labels`），换了机器也不会丢。",
         ),
     )

@@ -31,15 +31,15 @@ def task(random: Random) -> Task:
         level="medium",
         minutes=5,
         story=Words(
-            f"`{app}:2` was released an hour ago, and customers still see version 1. Nothing"
-            f" crashes; `rollout status` just waits. You share the namespace with `{other}`, and its"
-            " team pays for it.",
+            f"`{app}:2` was released an hour ago, and customers still see version 1. Nothing is"
+            f" crashing; `rollout status` just hangs. You share the namespace with `{other}`,"
+            " whose team pays for it.",
             f"`{app}:2` 一小时前就发布了，顾客看到的还是第 1 版。没有崩溃，`rollout status` 只是一直在"
             f"等。你们和 `{other}` 共用一个命名空间，费用由他们组出。",
         ),
         goal=Words(
-            f"Run `{app}:2` in {pods} ready Pods, without losing a request. The quota and `{other}`"
-            " stay as they are.",
+            f"Run `{app}:2` in {pods} ready Pods, without losing a request. Do not change the"
+            f" quota or `{other}`.",
             f"让 `{app}:2` 的 {pods} 个 Pod 就绪，一个请求也不丢。配额和 `{other}` 保持原样。",
         ),
         files={
@@ -70,7 +70,8 @@ def task(random: Random) -> Task:
         ),
         hints=(
             Words(
-                f"`kubectl describe deployment {app}` names the new ReplicaSet. Why has it no Pods?",
+                f"`kubectl describe deployment {app}` names the new ReplicaSet. Why does it have"
+                " no Pods?",
                 f"`kubectl describe deployment {app}` 会列出新的 ReplicaSet。它为什么没有 Pod？",
             ),
             Words(
@@ -79,7 +80,7 @@ def task(random: Random) -> Task:
                 "滚动更新先启动一个新 Pod，再终止一个旧 Pod。如果放不下两个呢？",
             ),
             Words(
-                "`maxSurge: 0` with `maxUnavailable: 1` turns the order around.",
+                "`maxSurge: 0` with `maxUnavailable: 1` reverses the order.",
                 "`maxSurge: 0` 加上 `maxUnavailable: 1`，顺序就反过来了。",
             ),
         ),
@@ -92,24 +93,24 @@ def task(random: Random) -> Task:
         mistakes=(
             Mistake(
                 Words(
-                    "Delete the quota. It was there for somebody else.",
-                    "删掉配额。它是为别人设的。",
+                    "Delete the quota. But the other team relies on it.",
+                    "删掉配额。可另一组还要靠它。",
                 ),
                 "at 10s delete resourcequota room",
                 ("no harm to the other team",),
             ),
             Mistake(
                 Words(
-                    "Use the strategy `Recreate`. All old Pods end before a new one starts.",
+                    "Use the `Recreate` strategy. All old Pods terminate before a new one starts.",
                     "改用 `Recreate` 策略。旧 Pod 全部终止之后，新 Pod 才启动。",
                 ),
                 f"at 10s {strategy({'type': 'Recreate', 'rollingUpdate': None})}",
-                (f"{app} loses no request",),
+                (f"{app} loses no requests",),
             ),
         ),
         lesson=Words(
-            "Faster: if a rollout waits and nothing crashes, look at the events of the ReplicaSet,"
-            " not of the Pods.",
+            "Faster: if a rollout is stuck and nothing is crashing, look at the ReplicaSet's"
+            " events, not the Pods'.",
             "更快：上线停住了却没有崩溃，先看 ReplicaSet 的事件，而不是 Pod 的。",
         ),
     )

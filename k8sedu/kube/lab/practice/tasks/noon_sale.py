@@ -1,4 +1,4 @@
-"""An autoscaler that cannot compute, because one container requests no CPU."""
+"""An autoscaler that cannot compute utilization, because one container requests no CPU."""
 
 from __future__ import annotations
 
@@ -33,7 +33,7 @@ MOST_LOST = 100
 
 
 def task(random: Random) -> Task:
-    """Return the task: let the autoscaler work before the rush."""
+    """Return the task: get the autoscaler working before the rush."""
     app = random.choice(("booking", "tickets", "checkout"))
     side, what = random.choice(
         (
@@ -48,7 +48,7 @@ def task(random: Random) -> Task:
         if lost <= MOST_LOST:
             return None
         return Words(
-            f"Requests that were lost in the rush: {lost}, expected at most {MOST_LOST}.",
+            f"{lost} requests were lost in the rush; the limit is {MOST_LOST}.",
             f"高峰期丢了 {lost} 个请求，最多应为 {MOST_LOST} 个。",
         )
 
@@ -58,8 +58,8 @@ def task(random: Random) -> Task:
         if status.get("currentMetrics") and pods >= 5:
             return None
         return Words(
-            f"The autoscaler did not add Pods: {pods} are ready at the end of the rush.",
-            f"自动扩缩器没有增加 Pod：高峰结束时有 {pods} 个就绪。",
+            f"The autoscaler did not scale up enough. Ready Pods at the end of the rush: {pods}.",
+            f"自动扩缩器没有扩出足够的 Pod：高峰结束时有 {pods} 个就绪。",
         )
 
     def agreed(attempt: Attempt) -> Words | None:
@@ -70,7 +70,7 @@ def task(random: Random) -> Task:
         if all(now.get(limit) == before[limit] for limit in ("minReplicas", "maxReplicas")):
             return None
         return Words(
-            "The autoscaler is gone, or its limits have changed.",
+            "The autoscaler is gone, or its minimum or maximum has changed.",
             "自动扩缩器不见了，或者它的上下限被改动了。",
         )
 
@@ -83,17 +83,17 @@ def task(random: Random) -> Task:
         minutes=8,
         story=Words(
             f"Concert tickets go on sale at noon: {rush} requests a second instead of 30. `{app}`"
-            " has an autoscaler, and last year it did its job. Since then, each Pod has a second"
-            f' container, which {what.en}. `kubectl get hpa` prints `<unknown>`; "wait a minute",'
-            " said the chat an hour ago.",
+            " has an autoscaler, and last year it did its job. Since then, each Pod has gained a"
+            f' second container, which {what.en}. `kubectl get hpa` prints `<unknown>`; "give it a'
+            ' minute," a colleague said an hour ago.',
             f"演唱会门票中午开售：每秒的请求会从 30 个涨到 {rush} 个。`{app}` 有自动扩缩器，去年一切"
             f"顺利。后来每个 Pod 里多了一个容器，用来{what.zh}。现在 `kubectl get hpa` 显示 "
             "`<unknown>`；群里说“等一分钟就好”，那是一小时前的事。",
         ),
         goal=Words(
             f"Prepare `{app}` so that its autoscaler adds Pods during the rush, and at most"
-            f" {MOST_LOST} requests are lost. Its limits, 2 and 10 Pods, are agreed; leave them. The"
-            " sale begins after you have finished.",
+            f" {MOST_LOST} requests are lost. Do not change the agreed range of 2 to 10 replicas."
+            " The sale will begin as soon as you have finished.",
             f"做好准备，让 `{app}` 的自动扩缩器在高峰期增加 Pod，丢失的请求不超过 {MOST_LOST} 个。最少 "
             "2 个、最多 10 个 Pod 是商量好的，不要改。等你做完，门票才开售。",
         ),
@@ -113,15 +113,16 @@ def task(random: Random) -> Task:
         checks=(
             Check(Words("the customers get their tickets", "顾客买到了票"), served),
             Check(Words("the autoscaler adds Pods", "自动扩缩器增加了 Pod"), scaled),
-            Check(Words("its limits are the same", "上下限没有变"), agreed),
+            Check(Words("its replica range is unchanged", "上下限没有变"), agreed),
         ),
         hints=(
             Words(
-                f"`kubectl describe hpa {app}` says why it has no number.",
-                f"`kubectl describe hpa {app}` 会说明为什么算不出数字。",
+                f"`kubectl describe hpa {app}` shows why the metric is `<unknown>`.",
+                f"`kubectl describe hpa {app}` 会说明指标为什么是 `<unknown>`。",
             ),
             Words(
-                "60 % of what? It compares the CPU that a Pod uses with what its containers request.",
+                "60 % of what? The autoscaler compares a Pod's CPU usage with what its containers"
+                " request.",
                 "60% 是相对什么？它拿 Pod 用掉的 CPU 和各容器请求的 CPU 相比。",
             ),
             Words(
@@ -137,26 +138,28 @@ def task(random: Random) -> Task:
         mistakes=(
             Mistake(
                 Words(
-                    "Scale by hand. Four Pods are twice as many, and overloaded after two minutes.",
-                    "手动扩容。四个 Pod 是原来的两倍，两分钟后还是满了。",
+                    "Scale to four Pods by hand. Two minutes into the sale, they are overloaded,"
+                    " too.",
+                    "手动扩到四个 Pod。开售两分钟后，它们照样过载。",
                 ),
                 f"at 10s scale deployment/{app} --replicas=4",
                 ("the customers get their tickets", "the autoscaler adds Pods"),
             ),
             Mistake(
                 Words(
-                    "Replace the autoscaler by ten Pods. They also run when nobody buys a ticket.",
+                    "Replace the autoscaler with ten fixed replicas. They keep running even when"
+                    " no tickets are on sale.",
                     "用十个 Pod 代替自动扩缩器。没人买票的时候，它们也一直在运行。",
                 ),
                 f"""
                 at 10s delete hpa {app}
                 at 15s scale deployment/{app} --replicas=10""",
-                ("its limits are the same",),
+                ("its replica range is unchanged",),
             ),
         ),
         lesson=Words(
-            "Safer: a metric of the type `ContainerResource` looks at one container, so the next"
-            " sidecar cannot stop the autoscaler.",
+            "Safer: a `ContainerResource` metric looks at just one container, so the next sidecar"
+            " cannot break the autoscaler.",
             "更稳妥：`ContainerResource` 类型的指标只看一个容器，以后再加边车容器也不会影响自动扩缩。",
         ),
     )

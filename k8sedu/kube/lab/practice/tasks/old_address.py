@@ -36,7 +36,7 @@ endpoints:
 
 
 def task(random: Random) -> Task:
-    """Return the task: let the Service find its Pods by itself."""
+    """Return the task: make the Service find its Pods automatically."""
     app, label = random.choice((("printer", "copy"), ("scanner", "office"), ("phone", "desk")))
     node, pods = random.choice((0, 1, 2)), random.choice((2, 3))
 
@@ -51,15 +51,16 @@ def task(random: Random) -> Task:
         level="medium",
         minutes=6,
         story=Words(
-            f"Nobody reaches `{app}` since its server moved into this cluster. The Deployment `server`"
-            " is healthy. The Service is older than anybody here, `describe` shows an endpoint, and the"
-            " machines in the hall have its IP address burnt in.",
+            f"`{app}` has been unreachable since its server moved into this cluster. The"
+            " Deployment `server` is healthy. The Service has been here longer than any of us,"
+            " `describe` shows an endpoint, and its IP address is hard-coded in the devices in the"
+            " lobby.",
             f"`{app}` 的服务器搬进这个集群以后，谁也访问不到了。Deployment `server` 一切正常。这个 Service 比在座"
             "的各位资历都老，`describe` 里有端点，大厅里的机器把它的 IP 地址写死了。",
         ),
         goal=Words(
-            f"Make every request to `{app}` succeed, and keep it so when the Pods are replaced tonight."
-            " The Service keeps its IP address.",
+            f"Make every request to `{app}` succeed, even after the Pods are replaced tonight. The"
+            " Service must keep its IP address.",
             f"让发给 `{app}` 的请求全部成功；今晚 Pod 更换之后也要如此。Service 的 IP 地址不变。",
         ),
         files={
@@ -78,16 +79,17 @@ def task(random: Random) -> Task:
         ),
         hints=(
             Words(
-                "Compare the endpoint of the Service with `kubectl get pods -o wide`.",
+                "Compare the Service's endpoint with `kubectl get pods -o wide`.",
                 "把 Service 的端点和 `kubectl get pods -o wide` 对一对。",
             ),
             Words(
-                "A Service without a selector has only the addresses that people write into its EndpointSlice.",
-                "没有选择算符的 Service，只用别人写进 EndpointSlice 里的地址。",
+                "A Service without a selector has only the addresses that were added to its"
+                " EndpointSlice by hand.",
+                "没有选择算符的 Service，只用手动写进 EndpointSlice 里的地址。",
             ),
             Words(
-                f"`kubectl set selector service {app} role={label}`, and delete the slice that was"
-                " written by hand.",
+                f"Run `kubectl set selector service {app} role={label}`, and delete the"
+                " hand-written EndpointSlice.",
                 f"`kubectl set selector service {app} role={label}`，再删掉手写的那个 EndpointSlice。",
             ),
         ),
@@ -100,7 +102,7 @@ def task(random: Random) -> Task:
         mistakes=(
             Mistake(
                 Words(
-                    "Write the address of a Pod by hand. It holds until tonight.",
+                    "Enter a Pod's address by hand. That works until tonight.",
                     "手写一个 Pod 的地址。撑不过今晚。",
                 ),
                 by_hand,
@@ -108,7 +110,7 @@ def task(random: Random) -> Task:
             ),
             Mistake(
                 Words(
-                    "Only set the selector. A part of the requests still goes to the old address.",
+                    "Only set the selector. Some requests still go to the old address.",
                     "只设选择算符。一部分请求还是发到旧地址。",
                 ),
                 f"at 10s set selector service {app} role={label}",
@@ -116,7 +118,7 @@ def task(random: Random) -> Task:
             ),
         ),
         lesson=Words(
-            "Remember: a new Pod has a new IP address, and the same labels.",
+            "Remember: a replacement Pod has a new IP address, but the same labels.",
             "记住：新的 Pod 有新的 IP 地址，标签却和原来一样。",
         ),
     )

@@ -77,16 +77,16 @@ def task(random: Random) -> Task:
         minutes=8,
         story=Words(
             f"Since the audit, a NetworkPolicy protects `{db}`: nothing gets in. That includes"
-            f" `{app}`, which has been showing an empty page for ten minutes. Its Pods are ready, the"
-            f" name `{db}` is resolved, and the Service has an endpoint.",
+            f" `{app}`, which has been showing an empty page for ten minutes. Its Pods are ready,"
+            f" the name `{db}` resolves, and the Service has an endpoint.",
             f"审计之后，有一条 NetworkPolicy 保护着 `{db}`：什么都进不去，`{app}` 也一样，它已经十分钟只显示"
             f"空白页了。它的 Pod 是就绪的，`{db}` 这个名字能解析，Service 也有端点。",
         ),
         goal=Words(
-            f"Let `{app}` reach `{db}`. `{guest}` runs the code of strangers, and must not reach it. The"
-            " policy `wall` belongs to the auditors and stays as it is.",
-            f"让 `{app}` 能连上 `{db}`。`{guest}` 运行的是外人的代码，不能连上。策略 `wall` 是审计组的，"
-            "保持原样。",
+            f"Let `{app}` reach `{db}`. `{guest}` runs untrusted code and must not reach it. The"
+            " policy `wall` belongs to the auditors and must not change.",
+            f"让 `{app}` 能连上 `{db}`。`{guest}` 运行的是不可信的代码，不能连上。策略 `wall` 是审"
+            "计组的，保持原样。",
         ),
         files={
             "all.yaml": together(
@@ -107,22 +107,24 @@ def task(random: Random) -> Task:
         afterwards=f"at 1s {call(app)}\nat 5s {call(guest)}",
         watch_s=15,
         checks=(
-            Check(Words(f"{app} reaches {db}", f"{app} 能连上 {db}"), inside),
-            Check(Words(f"{guest} does not reach {db}", f"{guest} 连不上 {db}"), outside),
+            Check(Words(f"{app} can reach {db}", f"{app} 能连上 {db}"), inside),
+            Check(Words(f"{guest} cannot reach {db}", f"{guest} 连不上 {db}"), outside),
             is_unharmed(Words("the auditors", "审计组"), ("NetworkPolicy wall",)),
         ),
         hints=(
             Words(
-                "`kubectl describe networkpolicy wall` says which Pods it selects, and what it allows.",
+                "`kubectl describe networkpolicy wall` shows which Pods it selects, and what it"
+                " allows.",
                 "`kubectl describe networkpolicy wall` 会说明它选中哪些 Pod，允许什么。",
             ),
             Words(
-                "Policies add up: a connection is allowed if one of them allows it.",
+                "Policies are additive: a connection is allowed if any one of them allows it.",
                 "策略是累加的：只要有一条允许，连接就是允许的。",
             ),
             Words(
-                f"A second policy selects the Pods of `{db}` too, and has `ingress` with `from` and a"
-                f" `podSelector` for `{app}`. `door.yaml` in your folder is one.",
+                f"Add a second policy that also selects the Pods of `{db}`, with an `ingress` rule"
+                f" whose `from` has a `podSelector` for `{app}`. `door.yaml` in your folder does"
+                " that.",
                 f"再写一条同样选中 `{db}` 的策略，在 `ingress` 的 `from` 里用 `podSelector` 选中 "
                 f"`{app}`。你的文件夹里的 `door.yaml` 就是这样一条。",
             ),
@@ -135,11 +137,11 @@ def task(random: Random) -> Task:
         mistakes=(
             Mistake(
                 Words(
-                    "Delete the wall. Everybody comes in, and the next audit fails.",
-                    "把墙拆掉。谁都能进来了，下一次审计也过不了。",
+                    "Delete the policy `wall`. Now any Pod can connect, and the next audit fails.",
+                    "删掉策略 `wall`。任何 Pod 都能连上了，下一次审计也过不了。",
                 ),
                 "at 10s delete networkpolicy wall",
-                (f"{guest} does not reach {db}", "no harm to the auditors"),
+                (f"{guest} cannot reach {db}", "no harm to the auditors"),
             ),
             Mistake(
                 Words(
@@ -147,12 +149,12 @@ def task(random: Random) -> Task:
                     "允许命名空间里的所有流量。门开得和墙一样宽。",
                 ),
                 "at 10s apply -f open.yaml",
-                (f"{guest} does not reach {db}",),
+                (f"{guest} cannot reach {db}",),
             ),
         ),
         lesson=Words(
-            "Remember: a NetworkPolicy can only allow. As soon as one selects a Pod, connections to it"
-            " that none allows are blocked.",
+            "Remember: a NetworkPolicy can only allow traffic. Once a policy selects a Pod, any"
+            " connection that no policy allows is blocked.",
             "记住：NetworkPolicy 只能允许。一旦有策略选中了某个 Pod，没有被任何策略允许的连接就会被挡住。",
         ),
     )

@@ -35,7 +35,7 @@ def task(random: Random) -> Task:
         if count == 1:
             return None
         return Words(
-            f"{count} runs of {export} are active, expected 1.",
+            f"{count} runs of {export} are active; there should be 1.",
             f"有 {count} 个 {export} 任务在运行，应为 1 个。",
         )
 
@@ -44,7 +44,9 @@ def task(random: Random) -> Task:
         pod = next(iter(attempt.begin.named(f"Pod {first}-")))
         if attempt.after.get(pod) is not None:
             return None
-        return Words(f"The oldest {export} has lost its work.", f"最早的 {export} 前功尽弃了。")
+        return Words(
+            f"The oldest run of {export} has lost its progress.", f"最早的 {export} 前功尽弃了。"
+        )
 
     def on(attempt: Attempt) -> Words | None:
         spec = attempt.after.get(f"CronJob {export}", "spec", default={})
@@ -68,18 +70,18 @@ def task(random: Random) -> Task:
         level="medium",
         minutes=10,
         story=Words(
-            f"`{export}` starts every minute. It took ten seconds, until somebody added the pictures;"
-            f" now a run takes twenty minutes. For the evening, `{app}` was scaled to 8 Pods, and"
-            f" some of them stay `Pending`. `{bills}` belongs to finance and has been computing since"
-            " morning.",
+            f"`{export}` starts every minute. A run used to take ten seconds; since pictures were"
+            f" added, it takes twenty minutes. `{app}` was scaled to 8 Pods for the evening, and"
+            f" some of them are stuck in `Pending`. `{bills}` belongs to finance and has been"
+            " running since this morning.",
             f"`{export}` 每分钟启动一次。原来十秒就能做完，后来有人把图片也加了进去，现在一次要二十分钟。"
             f"为了应付晚高峰，`{app}` 扩到了 8 个 Pod，其中几个一直是 `Pending`。`{bills}` 是财务组的，从"
             "早上算到现在。",
         ),
         goal=Words(
-            f"Get all 8 Pods of `{app}` ready. From now on, only one `{export}` runs at a time; the"
-            " oldest one has come furthest, so let it finish. The schedule stays switched on, every"
-            f" minute, and `{bills}` is left alone.",
+            f"Get all 8 Pods of `{app}` ready. From now on, only one `{export}` may run at a time;"
+            f" the oldest run is furthest along, so let it finish. `{export}` must stay scheduled"
+            f" every minute. Leave `{bills}` alone.",
             f"让 `{app}` 的 8 个 Pod 全部就绪。以后同一时间只有一个 `{export}` 在运行；最早的那个进度最快，"
             f"让它做完。定时任务保持开启，仍然每分钟一次；`{bills}` 不要动。",
         ),
@@ -107,22 +109,23 @@ def task(random: Random) -> Task:
         checks=(
             pods_are_ready(app, 8),
             Check(Words(f"one {export} runs at a time", f"同一时间只有一个 {export}"), one),
-            Check(Words("it is the oldest one", "是最早的那个"), oldest),
-            Check(Words("the schedule is switched on", "定时任务仍然开启"), on),
+            Check(Words("the oldest run continues", "最早的那个继续运行"), oldest),
+            Check(Words("the schedule is still active", "定时任务仍然开启"), on),
             is_unharmed(Words("finance", "财务组"), (f"Job {bills}", f"Pod {bills}-")),
         ),
         hints=(
             Words(
-                "`kubectl describe pod` says what a `Pending` Pod waits for. Which Pods use it?",
+                "`kubectl describe pod` shows which resource a `Pending` Pod is waiting for. Which"
+                " Pods are using it?",
                 "`kubectl describe pod` 会说明 `Pending` 的 Pod 在等什么。被哪些 Pod 占着？",
             ),
             Words(
-                "If you delete a Pod of a Job, the Job creates a new one.",
+                "If you delete a Job's Pod, the Job creates a new one.",
                 "删掉 Job 的 Pod，Job 会再创建一个。",
             ),
             Words(
-                "First stop the supply: `concurrencyPolicy: Forbid` in the CronJob. Then delete the"
-                " Jobs that are too many; `kubectl get jobs` shows their age.",
+                "First stop new runs from piling up: set `concurrencyPolicy: Forbid` in the"
+                " CronJob. Then delete the extra Jobs; `kubectl get jobs` shows their age.",
                 "先断源头：在 CronJob 里设置 `concurrencyPolicy: Forbid`。再删掉多余的 Job，`kubectl "
                 "get jobs` 会显示它们的存在时间。",
             ),
@@ -131,25 +134,26 @@ def task(random: Random) -> Task:
         mistakes=(
             Mistake(
                 Words(
-                    f"Suspend the CronJob. Tomorrow, the {export} of today is missing.",
-                    f"暂停 CronJob。明天就缺了今天的 {export}。",
+                    f"Suspend the CronJob. Now {export} never runs again.",
+                    f"暂停 CronJob。{export} 从此不再运行。",
                 ),
                 f"at 10s {patch(f'cronjob {export}', {'spec': {'suspend': True}})}",
-                ("the schedule is switched on",),
+                ("the schedule is still active",),
             ),
             Mistake(
                 Words(
-                    f"Delete all Jobs. The oldest run starts from scratch, and {bills} is gone, too.",
+                    f"Delete all Jobs. The oldest run's progress is lost, and {bills} is gone,"
+                    " too.",
                     f"删掉所有 Job。最早的那个前功尽弃，{bills} 也没了。",
                 ),
                 f"""
                 at 10s {patch(f"cronjob {export}", {"spec": {"concurrencyPolicy": "Forbid"}})}
                 at 15s delete jobs --all""",
-                ("it is the oldest one", "no harm to finance"),
+                ("the oldest run continues", "no harm to finance"),
             ),
         ),
         lesson=Words(
-            "Safer: give a CronJob `concurrencyPolicy: Forbid` from the beginning, unless its runs may"
+            "Safer: give a CronJob `concurrencyPolicy: Forbid` from the start, unless its runs may"
             " overlap.",
             "更稳妥：除非任务可以同时运行，否则一开始就给 CronJob 设置 `concurrencyPolicy: Forbid`。",
         ),

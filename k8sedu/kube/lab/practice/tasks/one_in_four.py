@@ -28,16 +28,16 @@ def task(random: Random) -> Task:
         level="medium",
         minutes=6,
         story=Words(
-            f"Since lunch, one request in {part.en} to `{shop}` fails. All of its Pods are `Running`"
-            " and ready, and a colleague has restarted them twice; the errors stay. Finance works in"
-            f" the same namespace, and its `{report}` has to be finished today.",
+            f"Since lunch, one in {part.en} requests to `{shop}` has been failing. All of its Pods"
+            " are `Running` and ready. A colleague has restarted them twice, but the errors"
+            f" persist. Finance uses the same namespace, and its `{report}` has to finish today.",
             f"午饭后，发给 `{shop}` 的请求每{part.zh}个就有一个失败。它的 Pod 全都是 `Running`，"
             f"也都就绪；同事已经重启过两遍，错误还在。财务组用的是同一个命名空间，他们的 `{report}` "
             "今天必须完成。",
         ),
         goal=Words(
-            f"Make every request to the Service `{shop}` succeed. It keeps its name and its IP"
-            " address, and nothing that belongs to finance is changed, restarted or deleted.",
+            f"Make every request to the Service `{shop}` succeed. It must keep its name and IP"
+            " address. Do not change, restart or delete anything that belongs to finance.",
             f"让发给 Service `{shop}` 的请求全部成功。它的名字和 IP 地址不变；财务组的东西不能改动、"
             "重启或删除。",
         ),
@@ -69,7 +69,7 @@ def task(random: Random) -> Task:
         ),
         hints=(
             Words(
-                "Every Pod of the shop is fine. Do all requests reach one of them?",
+                "All of the shop's Pods are fine. But does every request go to one of them?",
                 "商店的 Pod 都没有问题。那么，请求是不是都到了它们那里？",
             ),
             Words(
@@ -91,7 +91,7 @@ def task(random: Random) -> Task:
         mistakes=(
             Mistake(
                 Words(
-                    "More Pods. The errors become rarer, but do not stop.",
+                    "Add more Pods. The errors become rarer, but do not stop.",
                     "多开几个 Pod。错误变少了，却没有消失。",
                 ),
                 f"at 10s scale deployment/{shop} --replicas=9",

@@ -1,4 +1,4 @@
-"""A rollout that is stuck because of a typo in the name of an image."""
+"""A rollout that is stuck because of a typo in an image name."""
 
 from __future__ import annotations
 
@@ -22,11 +22,11 @@ def task(random: Random) -> Task:
         level="easy",
         minutes=3,
         story=Words(
-            f"Version {tag} of `{app}` was announced for this morning. The release program reported"
-            f" `image updated` and was content. Customers still see version {tag - 1}; at least, all of"
-            " them do.",
-            f"`{app}` 的第 {tag} 版说好今天早上上线。发布程序报告 `image updated`，然后就满意地退出了。顾客看到"
-            f"的还是第 {tag - 1} 版，好在大家看到的都一样。",
+            f"Version {tag} of `{app}` was due this morning. The pipeline reported `image updated`"
+            f" and called it a day. Customers still see version {tag - 1}, but at least they all"
+            " see the same one.",
+            f"`{app}` 的第 {tag} 版说好今天早上上线。发布流水线报告 `image updated`，然后就满意地"
+            f"退出了。顾客看到的还是第 {tag - 1} 版，好在大家看到的都一样。",
         ),
         goal=Words(
             f"Run `{app}:{tag}` in {pods} ready Pods, without losing a request.",
@@ -49,7 +49,7 @@ def task(random: Random) -> Task:
                 "`kubectl get pods` 里有一个 Pod 和别的不一样。",
             ),
             Words(
-                "`kubectl describe pod` shows the name of the image. Read it letter by letter.",
+                "`kubectl describe pod` shows the image name. Read it letter by letter.",
                 "`kubectl describe pod` 会显示镜像的名字。一个字母一个字母地读。",
             ),
             Words(
@@ -65,7 +65,7 @@ def task(random: Random) -> Task:
         mistakes=(
             Mistake(
                 Words(
-                    "Delete the Pods. The new ones look for the same images.",
+                    "Delete the Pods. Their replacements use the same images.",
                     "删掉这些 Pod。新的 Pod 要找的还是同样的镜像。",
                 ),
                 f"at 10s delete pods -l app={app}",
@@ -73,16 +73,17 @@ def task(random: Random) -> Task:
             ),
             Mistake(
                 Words(
-                    "Undo the rollout. All is quiet, and all is old.",
-                    "撤销上线。一切安静了，一切也还是旧的。",
+                    "Undo the rollout. The errors stop, but the new version is still not out.",
+                    "撤销上线。报错没有了，新版本还是没上线。",
                 ),
                 f"at 10s rollout undo deployment/{app}",
                 (f"{pods} Pods run {app}:{tag}",),
             ),
         ),
         lesson=Words(
-            "Faster: `updated` means that the new image was stored. `kubectl rollout status` says whether"
-            " it runs.",
-            "更快：`updated` 只表示新镜像已经保存；有没有运行起来，要看 `kubectl rollout status`。",
+            "Faster: `updated` only means that the change was stored. `kubectl rollout status`"
+            " shows whether the new image is running.",
+            "更快：`updated` 只表示修改已经保存；新镜像有没有运行起来，要看 `kubectl rollout"
+            " status`。",
         ),
     )

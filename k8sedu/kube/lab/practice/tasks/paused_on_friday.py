@@ -21,7 +21,7 @@ def task(random: Random) -> Task:
         if not attempt.after.get(f"Deployment {app}", "spec", "paused"):
             return None
         return Words(
-            f"{app} is still paused: the next release will wait, too.",
+            f"{app} is still paused: the next rollout will get stuck, too.",
             f"{app} 仍处于暂停状态，下一次发布也会停住。",
         )
 
@@ -31,17 +31,17 @@ def task(random: Random) -> Task:
         level="medium",
         minutes=4,
         story=Words(
-            f"Monday morning: some customers see version {tag} of `{app}`, others the one before. On"
-            " Friday somebody stopped the rollout to have a closer look, and went home. The tests of"
-            f" version {tag} are all green by now. A trainee has tried something on `{app}` since,"
-            ' "but it had no effect".',
+            f"Monday morning: some customers see version {tag} of `{app}`, others the previous"
+            " one. On Friday a colleague stopped the rollout to take a closer look, and went home."
+            f" Version {tag} has since passed all its tests. Meanwhile, a trainee tried something"
+            f' on `{app}`, "but it had no effect".',
             f"周一早上：一部分顾客看到 `{app}` 的第 {tag} 版，另一部分看到的还是上一版。周五有人为了仔细"
             f"看看，停住了上线，然后就下班了。第 {tag} 版的测试现在全部通过。实习生后来在 `{app}` 上试过"
             "什么，“不过没有效果”。",
         ),
         goal=Words(
-            f"All {pods} Pods of `{app}` run `{wanted}` and are ready, no request is lost, and the"
-            " next release does not get stuck again.",
+            f"Get all {pods} Pods of `{app}` running `{wanted}` and ready, without losing a"
+            " request. The next rollout must not get stuck.",
             f"让 `{app}` 的 {pods} 个 Pod 全部运行 `{wanted}` 并且就绪，一个请求也不丢；下一次发布不会再"
             "停住。",
         ),
@@ -64,17 +64,17 @@ def task(random: Random) -> Task:
         ),
         hints=(
             Words(
-                f"`kubectl get deployment {app} -o wide` shows the image that the template asks for."
-                " Is it the one that you want?",
+                f"`kubectl get deployment {app} -o wide` shows the image in the Pod template. Is"
+                " it the one that you want?",
                 f"`kubectl get deployment {app} -o wide` 会显示模板里的镜像。这是你想要的那个吗？",
             ),
             Words(
-                "While a Deployment is paused, changes of its template only wait. What happens when"
-                " you resume it?",
-                "Deployment 暂停时，对模板的修改只是在等待。恢复以后会发生什么？",
+                "While a Deployment is paused, changes to its Pod template are not rolled out."
+                " What happens when you resume it?",
+                "Deployment 暂停时，对 Pod 模板的修改不会上线。恢复以后会发生什么？",
             ),
             Words(
-                f"First set the right image, then `kubectl rollout resume deployment/{app}`.",
+                f"First set the right image, then run `kubectl rollout resume deployment/{app}`.",
                 f"先把镜像改对，再运行 `kubectl rollout resume deployment/{app}`。",
             ),
         ),
@@ -87,7 +87,7 @@ def task(random: Random) -> Task:
         mistakes=(
             Mistake(
                 Words(
-                    "Just resume. That also releases what the trainee has tried.",
+                    "Just resume. That also rolls out the trainee's experiment.",
                     "直接恢复。实习生试的东西也跟着上线了。",
                 ),
                 f"at 10s rollout resume deployment/{app}",
@@ -95,7 +95,7 @@ def task(random: Random) -> Task:
             ),
             Mistake(
                 Words(
-                    "Delete the old Pods. Their ReplicaSet creates them again.",
+                    "Delete the old Pods. Their ReplicaSet recreates them.",
                     "删掉旧的 Pod。ReplicaSet 又把它们创建出来了。",
                 ),
                 f"at 10s delete pods -l app={app}",
@@ -103,8 +103,8 @@ def task(random: Random) -> Task:
             ),
         ),
         lesson=Words(
-            "Safer: before you resume, compare the template with what runs: `kubectl get replicasets"
-            " -o wide`.",
+            "Safer: before you resume, compare the template with what is running: `kubectl get"
+            " replicasets -o wide`.",
             "更稳妥：恢复之前，先把模板和正在运行的版本对一对：`kubectl get replicasets -o wide`。",
         ),
     )

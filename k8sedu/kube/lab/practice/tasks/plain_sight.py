@@ -42,15 +42,16 @@ def task(random: Random) -> Task:
         level="medium",
         minutes=6,
         story=Words(
-            f"`kubectl get deployment {app} -o yaml` prints the password of the database. Forty"
-            " colleagues may read Deployments, ReplicaSets and Pods; only you may read Secrets. The"
-            " password cannot be changed before Monday.",
+            f"`kubectl get deployment {app} -o yaml` prints the database password. Forty"
+            " colleagues can read Deployments, ReplicaSets and Pods; only you can read Secrets."
+            " The password cannot be changed until Monday.",
             f"`kubectl get deployment {app} -o yaml` 会把数据库的密码直接显示出来。四十位同事都能读取 "
             "Deployment、ReplicaSet 和 Pod；能读 Secret 的只有你。密码要到周一才能换。",
         ),
         goal=Words(
-            f"The password is in a Secret, and no Deployment, ReplicaSet or Pod shows it. `{app}`"
-            " still has it in the environment variable `PASSWORD`, and loses no request.",
+            "Move the password into a Secret, so that no Deployment, ReplicaSet or Pod shows it."
+            f" `{app}` must still get it in the environment variable `PASSWORD`, and lose no"
+            " requests.",
             f"把密码放进 Secret，Deployment、ReplicaSet 和 Pod 里都看不到它。`{app}` 仍然能从环境变量 "
             "`PASSWORD` 得到它，一个请求也不丢。",
         ),
@@ -70,7 +71,7 @@ def task(random: Random) -> Task:
         afterwards=f"at 1s exec deploy/{app} -- env",
         watch_s=10,
         checks=(
-            Check(Words("nobody sees the password", "谁也看不到密码"), hidden),
+            Check(Words("the password is hidden", "谁也看不到密码"), hidden),
             Check(Words(f"{app} still has it", f"{app} 仍然能得到它"), known),
             nothing_is_lost(app),
         ),
@@ -101,18 +102,19 @@ def task(random: Random) -> Task:
         mistakes=(
             Mistake(
                 Words(
-                    "Stop after the Deployment. Its old ReplicaSet shows the password to everybody.",
+                    "Fix only the Deployment. Its old ReplicaSet still shows the password.",
                     "改完 Deployment 就收工。旧的 ReplicaSet 还在向所有人展示密码。",
                 ),
                 f"""
                 at 5s {secret}
                 at 10s set env deployment/{app} PASSWORD-
                 at 10s set env deployment/{app} --from=secret/{app}""",
-                ("nobody sees the password",),
+                ("the password is hidden",),
             ),
             Mistake(
                 Words(
-                    "Remove the variable. Nobody sees the password, and the program does not either.",
+                    "Remove the variable. The password is now hidden from everyone, including the"
+                    " app.",
                     "直接去掉这个变量。谁也看不到密码了，程序也一样。",
                 ),
                 f"""
@@ -122,7 +124,8 @@ def task(random: Random) -> Task:
             ),
         ),
         lesson=Words(
-            "Safer: a password that forty people could read is known. Change it as soon as you can.",
+            "Safer: treat a password that forty people could read as leaked. Change it as soon as"
+            " you can.",
             "更稳妥：四十个人都能读到的密码，就当已经泄露了。尽快换掉它。",
         ),
     )

@@ -19,7 +19,7 @@ def task(random: Random) -> Task:
     def alive(attempt: Attempt) -> Words | None:
         if attempt.after.get(f"Deployment {eater}", "spec", "replicas"):
             return None
-        return Words(f"{eater} is switched off.", f"{eater} 被关掉了。")
+        return Words(f"{eater} is no longer running.", f"{eater} 不再运行了。")
 
     def evicted(attempt: Attempt) -> Words | None:
         before, now = (
@@ -37,20 +37,21 @@ def task(random: Random) -> Task:
 
     limits = f"set resources deployment/{eater} --requests=memory=6Gi --limits=memory=7Gi"
     return Task(
-        title=Words("The quiet eater", "悄悄吃内存的"),
+        title=Words("The quiet memory hog", "悄悄吃内存的程序"),
         group="troubleshooting",
         level="hard",
         minutes=10,
         story=Words(
-            f"Every few minutes a Pod of `{app}` is `Evicted`, and the next one comes. `{app}` has been"
-            " the same program for a year. The monitoring says that a node is short of memory, and"
-            " then, a moment later, that all is well. Somebody has suggested more machines.",
+            f"Every few minutes a Pod of `{app}` is `Evicted` and replaced. `{app}` has not"
+            " changed for a year. Monitoring reports that a node is low on memory, and a moment"
+            " later that all is well. A colleague has suggested adding nodes.",
             f"每隔几分钟，就有一个 `{app}` 的 Pod 变成 `Evicted`，然后又来一个新的。`{app}` 这个程序一年没变"
             "过。监控说某个节点内存不足，过一会儿又说一切正常。有人提议加机器。",
         ),
         goal=Words(
-            f"For the next seven minutes, no Pod is evicted, and `{app}:3` loses no request in 3 ready Pods."
-            f" `{eater}` keeps running; it may restart now and then, its author knows about it.",
+            f"For the next seven minutes, no Pod may be evicted, and `{app}:3` must have 3 ready"
+            f" Pods and lose no requests. `{eater}` must keep running, but may restart now and"
+            " then; its author knows about that.",
             f"接下来七分钟，没有 Pod 被驱逐；`{app}:3` 有 3 个 Pod 就绪，请求一个也不丢。`{eater}` 继续运行；它偶尔重启没关系，作"
             "者知道这个问题。",
         ),
@@ -77,13 +78,14 @@ def task(random: Random) -> Task:
         ),
         hints=(
             Words(
-                "`kubectl top pods` shows who uses how much. Look twice, half a minute apart.",
+                "`kubectl top pods` shows how much each Pod uses. Run it twice, half a minute"
+                " apart.",
                 "`kubectl top pods` 会显示各用了多少内存。隔半分钟，看两次。",
             ),
             Words(
-                "A node that is short of memory evicts Pods that use more than they request. A program"
-                " with a limit is stopped before that.",
-                "节点内存不足时，会驱逐用量超过请求的 Pod。设了限制的程序在那之前就会被终止。",
+                "A node that is low on memory evicts Pods that use more than they request. A"
+                " container with a memory limit is killed before it comes to that.",
+                "节点内存不足时，会驱逐用量超过请求的 Pod。设了内存限制的容器在那之前就会被终止。",
             ),
             Words(f"`kubectl {limits}`", f"`kubectl {limits}`"),
         ),
@@ -96,23 +98,23 @@ def task(random: Random) -> Task:
         mistakes=(
             Mistake(
                 Words(
-                    f"Switch {eater} off. Its work is missing tomorrow.",
-                    f"关掉 {eater}。明天就少了它的结果。",
+                    f"Scale {eater} to zero. Now its work does not get done.",
+                    f"把 {eater} 缩到零。它的工作就没人做了。",
                 ),
                 f"at 10s scale deployment/{eater} --replicas=0",
                 (f"{eater} keeps running",),
             ),
             Mistake(
                 Words(
-                    "Restart it. In three minutes it is as big as before.",
-                    "重启它。三分钟后又和原来一样大。",
+                    f"Restart {eater}. Three minutes later it uses as much memory as before.",
+                    f"重启 {eater}。三分钟后，它占用的内存又和原来一样多。",
                 ),
                 f"at 10s rollout restart deployment/{eater}",
                 ("nothing is evicted",),
             ),
         ),
         lesson=Words(
-            "Safer: a memory limit makes a leak the problem of the program that has it.",
+            "Safer: with a memory limit, a leak hurts only the container that has it.",
             "更稳妥：有了内存限制，谁泄漏，就由谁自己承担后果。",
         ),
     )

@@ -1,4 +1,4 @@
-"""Helpers who may view two namespaces, but not change anything."""
+"""A support user who may view two namespaces, but not change anything."""
 
 from __future__ import annotations
 
@@ -21,7 +21,7 @@ def task(random: Random) -> Task:
             for request in ("list pods", "get pods --subresource=log", "get deployments"):
                 if not attempt.after.may(user, f"{request} -n {space}"):
                     return Words(
-                        f"{user} may not {request} in {space}.",
+                        f"{user} cannot {request} in {space}.",
                         f"{user} 不能在 {space} 里 {request}。",
                     )
         return None
@@ -35,27 +35,29 @@ def task(random: Random) -> Task:
             "list nodes",
         ):
             if attempt.after.may(user, request):
-                return Words(f"{user} may also {request}.", f"{user} 还可以 {request}。")
+                return Words(
+                    f"{user} can also {request}, which it should not.", f"{user} 还可以 {request}。"
+                )
         return None
 
     def bind(space: str, role: str = "view") -> str:
         return f"create rolebinding {user} -n {space} --clusterrole={role} --user={user}"
 
     return Task(
-        title=Words("Read, don't touch", "只看不动"),
+        title=Words("Look, don't touch", "只看不动"),
         group="cluster",
         level="easy",
         minutes=4,
         story=Words(
-            f"The user `{user}` answers the telephone tonight. When a customer complains, the first"
-            " question is always the same: are the Pods running, and what do their logs say? So far,"
-            " `get pods` ends with `forbidden`.",
+            f"The user `{user}` is answering the phone tonight. When a customer complains, the"
+            " first question is always the same: are the Pods running, and what do their logs say?"
+            " So far, `get pods` fails with `forbidden`.",
             f"今晚由用户 `{user}` 接电话。顾客一投诉，首先要查的总是：Pod 在运行吗？日志里说了什么？可现在 `get "
             "pods` 的结果是 `forbidden`。",
         ),
         goal=Words(
-            f"`{user}` can see Pods, their logs and Deployments in the namespaces `{first}` and"
-            f" `{second}`, and nowhere else. No Secrets, and no changes.",
+            f"Let `{user}` view Pods, their logs and Deployments in the namespaces `{first}` and"
+            f" `{second}`, and nowhere else. No Secrets, and no write access.",
             f"让 `{user}` 能看到命名空间 `{first}` 和 `{second}` 里的 Pod、日志和 Deployment，别处都不行。不能看 "
             "Secret，也不能改动任何东西。",
         ),
@@ -67,16 +69,17 @@ def task(random: Random) -> Task:
         settle_s=1,
         watch_s=5,
         checks=(
-            Check(Words(f"{user} sees what is needed", f"{user} 能看到需要的"), sees),
+            Check(Words(f"{user} has the read access it needs", f"{user} 能看到需要的"), sees),
             Check(Words(f"{user} can do nothing else", f"{user} 不能做别的"), no_more),
         ),
         hints=(
             Words(
-                "You need no new role: `kubectl get clusterroles` lists ready-made ones.",
+                "You do not need a new role: `kubectl get clusterroles` lists the built-in ones.",
                 "不用新建角色：`kubectl get clusterroles` 里有现成的。",
             ),
             Words(
-                "A ClusterRole can be bound everywhere, or in one namespace. Which binding does which?",
+                "A ClusterRole can be bound cluster-wide or in one namespace. Which kind of"
+                " binding does which?",
                 "ClusterRole 可以在全集群绑定，也可以只在一个命名空间里绑定。分别用哪种绑定？",
             ),
             Words(f"`kubectl {bind(first)}`", f"`kubectl {bind(first)}`"),
@@ -90,15 +93,16 @@ def task(random: Random) -> Task:
         mistakes=(
             Mistake(
                 Words(
-                    f"One ClusterRoleBinding instead of two RoleBindings. It opens {closed}, too.",
-                    f"用一个 ClusterRoleBinding 代替两个 RoleBinding。{closed} 也打开了。",
+                    "Use one ClusterRoleBinding instead of two RoleBindings. It grants access to"
+                    f" {closed}, too.",
+                    f"用一个 ClusterRoleBinding 代替两个 RoleBinding。这下 {closed} 也能访问了。",
                 ),
                 f"at 10s create clusterrolebinding {user} --clusterrole=view --user={user}",
                 (f"{user} can do nothing else",),
             ),
             Mistake(
                 Words(
-                    "Bind `edit`, in case it is needed. It also reads Secrets.",
+                    "Bind `edit`, just in case. It also allows reading Secrets.",
                     "绑定 `edit`，以防万一。它还能读取 Secret。",
                 ),
                 f"at 10s {bind(first, 'edit')}\nat 11s {bind(second, 'edit')}",

@@ -11,7 +11,7 @@ from k8sedu.language import Words
 
 
 def task(random: Random) -> Task:
-    """Return the task: make sure that the next release loses no request."""
+    """Return the task: make sure that the next rollout loses no requests."""
     app, pods = random.choice(("web", "shop", "tickets")), random.choice((2, 3, 4))
     port, starts_s = random.choice((8080, 3000)), random.choice((6, 8, 10))
     probe = {"httpGet": {"path": "/", "port": port}, "periodSeconds": 2}
@@ -21,17 +21,17 @@ def task(random: Random) -> Task:
         level="medium",
         minutes=6,
         story=Words(
-            f"Each release of `{app}` costs a few hundred orders, and nobody knows why:"
-            " `rollout status` reports success after a few seconds, and no Pod ever restarts. The"
-            f" program takes {starts_s} seconds to start listening on port {port}. Release"
-            f" `{app}:2` goes out automatically as soon as you have finished.",
+            f"Every rollout of `{app}` costs a few hundred orders, and no one knows why: `rollout"
+            " status` reports success after a few seconds, and no Pod ever restarts. The app takes"
+            f" {starts_s} seconds to start listening on port {port}. `{app}:2` will be rolled out"
+            " automatically as soon as you have finished.",
             f"每次发布 `{app}` 都要丢几百个订单，谁也不知道为什么：`rollout status` 几秒钟就报告成功，Pod 也"
             f"从来没有重启过。程序启动后要 {starts_s} 秒才会监听 {port} 端口。等你做完，`{app}:2` 就会自动"
             "发布。",
         ),
         goal=Words(
-            f"Prepare `{app}` so that the coming release loses no request. It still has {pods} Pods."
-            " What you change now may cost a few requests, once.",
+            f"Prepare `{app}` so that the next rollout loses no requests. Keep it at {pods} Pods."
+            " Your own change may cost a few requests, just this once.",
             f"做好准备，让接下来的发布一个请求也不丢。`{app}` 仍然是 {pods} 个 Pod。你现在的改动可以丢一点"
             "请求，仅此一次。",
         ),
@@ -53,17 +53,18 @@ def task(random: Random) -> Task:
         ),
         hints=(
             Words(
-                "Restart the Deployment, and look at `kubectl get pods` during the first seconds."
+                "Restart the Deployment, and watch `kubectl get pods` for the first few seconds."
                 " When does a Pod count as ready?",
                 "重启 Deployment，看看头几秒的 `kubectl get pods`。Pod 从什么时候开始算就绪？",
             ),
             Words(
-                "Without a probe, a running container counts as ready at once.",
-                "没有探针时，容器一运行就算就绪。",
+                "Without a readiness probe, a running container counts as ready at once.",
+                "没有就绪探针时，容器一运行就算就绪。",
             ),
             Words(
-                f"A `readinessProbe` with `httpGet` on port {port} asks the program itself.",
-                f"用 `readinessProbe`，对 {port} 端口做 `httpGet`，让程序自己回答。",
+                f"A `readinessProbe` with `httpGet` on port {port} checks whether the app really"
+                " responds.",
+                f"用 `readinessProbe` 对 {port} 端口做 `httpGet`，检查程序是否真的有响应。",
             ),
         ),
         solution=f"""
@@ -82,7 +83,8 @@ def task(random: Random) -> Task:
             ),
             Mistake(
                 Words(
-                    "Add a liveness probe. It restarts containers, but sends no request elsewhere.",
+                    "Add a liveness probe. It restarts containers, but does not keep requests away"
+                    " from them.",
                     "加上存活探针。它只会重启容器，不会让请求绕开。",
                 ),
                 f"at 10s {patch_container(app, livenessProbe={**probe, 'initialDelaySeconds': 15})}",
@@ -90,7 +92,8 @@ def task(random: Random) -> Task:
             ),
         ),
         lesson=Words(
-            "Remember: `Running` is what the kubelet sees, `Ready` is what the program says.",
-            "记住：`Running` 是 kubelet 看到的，`Ready` 是程序自己说的。",
+            "Remember: `Running` only means that the container has started. With a readiness"
+            " probe, `Ready` means that the app responds.",
+            "记住：`Running` 只表示容器已经启动；有了就绪探针，`Ready` 才表示程序有响应。",
         ),
     )

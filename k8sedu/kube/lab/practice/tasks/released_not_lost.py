@@ -40,15 +40,15 @@ def task(random: Random) -> Task:
         level="hard",
         minutes=10,
         story=Words(
-            f'A script that "frees unused disks" has deleted the PersistentVolumeClaim of `{app}`'
-            " while the program was stopped for the night. This morning its Pod does not start. A"
-            " colleague was about to create a new claim, but you have heard the word *Retain* before,"
-            " and you asked them to wait.",
+            f'A script that "frees unused disks" deleted the PersistentVolumeClaim of `{app}`'
+            " while the app was scaled down for the night. This morning its Pod will not start. A"
+            " colleague was about to create a new claim, but you remembered the word *Retain* and"
+            " asked them to wait.",
             f"有个“清理闲置磁盘”的脚本趁 `{app}` 夜里停机，删掉了它的持久卷申领（PVC）。今天早上 Pod 起不来。"
             "同事正准备新建一个 PVC，你想起以前见过 *Retain* 这个词，让他先等一等。",
         ),
         goal=Words(
-            f"Start `{app}` again, with all the data that it had.",
+            f"Get `{app}` running again, with all its data.",
             f"让 `{app}` 重新运行，原来的数据一样也不能少。",
         ),
         files={
@@ -67,7 +67,7 @@ def task(random: Random) -> Task:
         watch_s=10,
         checks=(
             pods_are_ready(app, 1),
-            Check(Words("the data is there", "数据都在"), complete),
+            Check(Words("the data is intact", "数据都在"), complete),
         ),
         hints=(
             Words(
@@ -75,13 +75,13 @@ def task(random: Random) -> Task:
                 "`kubectl get pv` 会列出所有卷。你需要的那个是什么状态？",
             ),
             Words(
-                "`Released` means: the claim is gone, the data is not. The volume remembers its old"
-                " claim in `spec.claimRef`, and accepts no other.",
+                "`Released` means that the claim is gone, but the data is not. The volume still"
+                " names its old claim in `spec.claimRef`, so no other claim can bind to it.",
                 "`Released` 的意思是：申领没有了，数据还在。卷在 `spec.claimRef` 里记着原来的申领，不会接受别的。",
             ),
             Words(
                 "Set `claimRef` to null, and the volume becomes `Available`. Then `claim.yaml` can"
-                " bind it.",
+                " bind to it.",
                 "把 `claimRef` 设为 null，卷就变成 `Available`，再用 `claim.yaml` 就能绑定它。",
             ),
         ),
@@ -89,11 +89,11 @@ def task(random: Random) -> Task:
         mistakes=(
             Mistake(
                 Words(
-                    "Create the claim at once. It gets a new, empty volume.",
+                    "Create the claim right away. It gets a new, empty volume.",
                     "马上新建 PVC。它得到的是一个全新的空卷。",
                 ),
                 "at 10s apply -f claim.yaml",
-                ("the data is there",),
+                ("the data is intact",),
             ),
             Mistake(
                 Words(
@@ -101,7 +101,7 @@ def task(random: Random) -> Task:
                     "先删掉已释放的卷，腾出地方。",
                 ),
                 lambda state: f"at 10s delete pv {volume(state)}\nat 20s apply -f claim.yaml",
-                ("the data is there",),
+                ("the data is intact",),
             ),
         ),
         lesson=Words(

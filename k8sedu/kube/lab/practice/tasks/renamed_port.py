@@ -11,7 +11,7 @@ from k8sedu.language import Words
 
 
 def task(random: Random) -> Task:
-    """Return the task: let the Service follow the new name."""
+    """Return the task: point the Service at the new port name."""
     app, pods = random.choice(("web", "shop", "forum")), random.choice((2, 3, 4))
     old, new = random.choice((("http", "web"), ("main", "public"), ("api", "http")))
     port = random.choice((8080, 3000, 9000))
@@ -31,18 +31,17 @@ def task(random: Random) -> Task:
         level="easy",
         minutes=4,
         story=Words(
-            f"During the rollout of `{app}:2`, the customers disappeared one by one. Now the rollout"
-            f" is complete, all {pods} Pods are ready, and nobody reaches them. Version 1 has a"
-            " security hole. The colleagues who watch the traffic say that they see version 2 very"
-            " well.",
-            f"`{app}:2` 上线的时候，顾客一点一点地连不上了。现在上线已经完成，{pods} 个 Pod 全部就绪，却谁也"
-            "访问不到。第 1 版有安全漏洞。负责监控流量的同事说，他们看第 2 版看得很清楚。",
+            f"During the rollout of `{app}:2`, more and more requests failed. Now the rollout is"
+            f" complete and all {pods} Pods are ready, but no customer can reach them. Version 1"
+            " has a security hole. The monitoring team says that it can reach version 2 just fine.",
+            f"`{app}:2` 上线的时候，失败的请求越来越多。现在上线已经完成，{pods} 个 Pod 全部就绪，"
+            "顾客却访问不到。第 1 版有安全漏洞。监控组说，他们访问第 2 版完全正常。",
         ),
         goal=Words(
-            f"Make every request to the Service `{app}` succeed, with {pods} Pods of `{app}:2`. The"
-            " Service `watch` of the colleagues keeps working as it is.",
-            f"让发给 Service `{app}` 的请求全部成功，由 `{app}:2` 的 {pods} 个 Pod 回应。同事的 Service "
-            "`watch` 照常工作，不要改动。",
+            f"Make every request to the Service `{app}` succeed, with {pods} Pods of `{app}:2`."
+            " The monitoring team's Service `watch` must keep working, unchanged.",
+            f"让发给 Service `{app}` 的请求全部成功，由 `{app}:2` 的 {pods} 个 Pod 回应。监控组的"
+            " Service `watch` 照常工作，不要改动。",
         ),
         files={
             "v1.yaml": together(version(1, old), service(app, target=old)),
@@ -60,7 +59,7 @@ def task(random: Random) -> Task:
             nothing_is_lost(app, since="end"),
             runs_image(app, f"{app}:2", pods),
             nothing_is_lost("watch"),
-            is_unharmed(Words("the colleagues", "同事"), ("Service watch",)),
+            is_unharmed(Words("the monitoring team", "监控组"), ("Service watch",)),
         ),
         hints=(
             Words(
@@ -69,11 +68,12 @@ def task(random: Random) -> Task:
                 "Pod 都就绪了。Service 知道它们的地址吗？`kubectl get endpointslices`",
             ),
             Words(
-                f"Compare the port in `kubectl describe service {app}` with the ports of a Pod.",
+                f"Compare the port in `kubectl describe service {app}` with a Pod's ports.",
                 f"把 `kubectl describe service {app}` 里的端口和 Pod 的端口对一对。",
             ),
             Words(
-                f"`targetPort: {old}` is a name, and no container has a port with it any more.",
+                f"`targetPort: {old}` refers to a port by name, and no container has a port with"
+                " that name any more.",
                 f"`targetPort: {old}` 是一个名字，现在没有容器的端口叫这个名字了。",
             ),
         ),
@@ -86,7 +86,7 @@ def task(random: Random) -> Task:
         mistakes=(
             Mistake(
                 Words(
-                    "Go back to version 1. The customers return, and the security hole does, too.",
+                    "Roll back to version 1. The customers are back, and so is the security hole.",
                     "回退到第 1 版。顾客回来了，漏洞也回来了。",
                 ),
                 f"at 10s rollout undo deployment/{app}",
@@ -102,8 +102,8 @@ def task(random: Random) -> Task:
             ),
         ),
         lesson=Words(
-            "Safer: the names of ports are part of the interface of a Pod. Rename them in two steps:"
-            " first give the port both names, then remove the old one.",
+            "Safer: port names are part of a Pod's interface. Rename them in two steps: first give"
+            " the port both names, then remove the old one.",
             "更稳妥：端口的名字也是 Pod 接口的一部分。改名分两步走：先让新旧两个名字都能用，再去掉旧的。",
         ),
     )

@@ -20,8 +20,8 @@ def task(random: Random) -> Task:
         if pods <= 3:
             return None
         return Words(
-            f"{app} has {pods} Pods, expected at most 3.",
-            f"{app} 有 {pods} 个 Pod，最多应为 3 个。",
+            f"{app} has {pods} Pods; the licence allows 3.",
+            f"{app} 有 {pods} 个 Pod，许可证只允许 3 个。",
         )
 
     more = f"set resources deployment/{app} --requests=cpu=500m --limits=cpu=1"
@@ -31,14 +31,17 @@ def task(random: Random) -> Task:
         level="medium",
         minutes=10,
         story=Words(
-            f"Since Tuesday, `{app}` is slow in the evening, and many requests run into their timeout."
-            " The nodes are bored: `kubectl top nodes` shows a few per cent. The program has not"
-            " changed since Easter. On Tuesday, somebody saved money. The licence allows 3 Pods.",
-            f"从周二起，`{app}` 一到晚上就变慢，很多请求超时。节点却闲得很：`kubectl top nodes` 只有百分之几。程"
-            "序从复活节起就没变过。周二，有人做了一次“节约”。许可证只允许 3 个 Pod。",
+            f"Since Tuesday, `{app}` has been slow in the evening, and many requests time out. The"
+            " nodes are nearly idle: `kubectl top nodes` shows a few per cent. The code has not"
+            " changed since Easter. On Tuesday, there was a round of cost cutting. The licence"
+            " allows 3 Pods.",
+            f"从周二起，`{app}` 一到晚上就变慢，很多请求超时。节点却闲得很：`kubectl top nodes` 只"
+            "有百分之几。程序从复活节起就没变过。周二，公司做了一轮成本削减。许可证只允许 3 个"
+            " Pod。",
         ),
         goal=Words(
-            f"`{app}` answers {load} requests a second without losing one, with at most 3 Pods.",
+            f"Make `{app}` handle {load} requests a second without losing any, with at most 3"
+            " Pods.",
             f"让 `{app}` 每秒回应 {load} 个请求，一个也不丢，Pod 最多 3 个。",
         ),
         files={
@@ -63,12 +66,13 @@ def task(random: Random) -> Task:
         ),
         hints=(
             Words(
-                "`kubectl top pods` and `kubectl top nodes`: who is busy, and who is not?",
+                "Compare `kubectl top pods` with `kubectl top nodes`: what is busy, and what is"
+                " not?",
                 "`kubectl top pods` 和 `kubectl top nodes`：谁忙，谁闲？",
             ),
             Words(
-                "A container that reaches its CPU limit is not stopped, it is slowed down.",
-                "容器用到 CPU 限制时不会被终止，而是被放慢。",
+                "A container that reaches its CPU limit is throttled, not killed.",
+                "容器用到 CPU 限制时不会被终止，而是被限流（throttling）。",
             ),
             Words(f"`kubectl {more}`", f"`kubectl {more}`"),
         ),
@@ -81,7 +85,7 @@ def task(random: Random) -> Task:
         mistakes=(
             Mistake(
                 Words(
-                    "More Pods, each of them as slow. The licence allows three.",
+                    "Add more Pods, each just as slow. But the licence allows only three.",
                     "多开几个 Pod，每个还是一样慢。许可证只允许三个。",
                 ),
                 f"at 10s scale deployment/{app} --replicas=12",
@@ -97,8 +101,7 @@ def task(random: Random) -> Task:
             ),
         ),
         lesson=Words(
-            "Remember: a node that is idle says nothing about a container that is not allowed to use"
-            " it.",
-            "记住：节点空闲，不代表容器能用上它；限制可能不允许。",
+            "Remember: a CPU limit throttles a container even when its node is idle.",
+            "记住：即使节点空闲，CPU 限制也会让容器被限流。",
         ),
     )

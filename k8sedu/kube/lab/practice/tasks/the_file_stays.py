@@ -25,7 +25,7 @@ def task(random: Random) -> Task:
         if f"until {third}" in said:
             return None
         return Words(
-            f"The next change does not arrive: the program still reads {said!r}.",
+            f"The next change did not take effect: the app still reads {said!r}.",
             f"下一次修改没有生效：程序读到的还是 {said!r}。",
         )
 
@@ -39,15 +39,16 @@ def task(random: Random) -> Task:
         level="medium",
         minutes=5,
         story=Words(
-            f"The page of the {app} still shows the {file} of last month. They were corrected in the"
-            f" ConfigMap `{app}` an hour ago, and `kubectl get configmap` shows the right text."
-            ' "A file from a ConfigMap is updated within a minute", says the documentation.',
+            f"The {app}'s website still shows last month's {file}. They were corrected in the"
+            f' ConfigMap `{app}` an hour ago, and `kubectl get configmap` shows the right text. "A'
+            ' file from a ConfigMap is updated within a minute," says the documentation.',
             f"`{app}` 的网页显示的还是上个月的 `{file}`。ConfigMap `{app}` 一小时前就改对了，`kubectl get "
             "configmap` 显示的也是对的。文档里说：“来自 ConfigMap 的文件一分钟内会更新”。",
         ),
         goal=Words(
-            "Make the file follow the ConfigMap, now and after the next change, which comes as soon"
-            f" as you have finished. The path stays `/texts/{file}`, and no request is lost.",
+            "Keep the file in sync with the ConfigMap, now and after the next change, which will"
+            f" be made as soon as you have finished. The path must stay `/texts/{file}`, and no"
+            " requests may be lost.",
             f"让文件跟着 ConfigMap 更新，现在如此，下一次修改之后也如此：等你做完，修改就来。路径仍然是 "
             f"`/texts/{file}`，一个请求也不丢。",
         ),
@@ -69,21 +70,24 @@ def task(random: Random) -> Task:
             at 150s exec deploy/{app} -- cat /texts/{file}""",
         watch_s=160,
         checks=(
-            Check(Words("the next change arrives by itself", "下一次修改会自己生效"), updated),
+            Check(
+                Words("the next change takes effect automatically", "下一次修改会自己生效"), updated
+            ),
             nothing_is_lost(app),
         ),
         hints=(
             Words(
-                f"`kubectl exec deploy/{app} -- cat /texts/{file}` shows what the program reads.",
+                f"`kubectl exec deploy/{app} -- cat /texts/{file}` shows what the app reads.",
                 f"`kubectl exec deploy/{app} -- cat /texts/{file}` 会显示程序读到的内容。",
             ),
             Words(
-                "Look at `volumeMounts` of the container. Which word is unusual?",
-                "看看容器的 `volumeMounts`。哪个词不太常见？",
+                "Look at the container's `volumeMounts`. Which field is unusual?",
+                "看看容器的 `volumeMounts`。哪个字段不太常见？",
             ),
             Words(
-                "With `subPath`, the kubelet copies the file once. Mount the whole folder `/texts`.",
-                "用了 `subPath`，kubelet 只复制一次文件。改为挂载整个 `/texts` 目录。",
+                "The kubelet never updates a file that is mounted with `subPath`. Mount the whole"
+                " directory `/texts`.",
+                "用 `subPath` 挂载的文件，kubelet 不会再更新。改为挂载整个 `/texts` 目录。",
             ),
         ),
         solution=f"""
@@ -98,20 +102,20 @@ def task(random: Random) -> Task:
                     "重启 Pod。现在对了，下一次修改又不行。",
                 ),
                 f"at 10s rollout restart deployment/{app}",
-                ("the next change arrives by itself",),
+                ("the next change takes effect automatically",),
             ),
             Mistake(
                 Words(
-                    "Write the file in the container. The next Pod does not have it.",
+                    "Edit the file inside the container. The next Pod will not have your edit.",
                     "直接改容器里的文件。下一个 Pod 里又没有了。",
                 ),
                 f'at 10s exec deploy/{app} -- sh -c "echo until {second} > /texts/{file}"',
-                ("the next change arrives by itself",),
+                ("the next change takes effect automatically",),
             ),
         ),
         lesson=Words(
-            "Remember: files from a ConfigMap follow it within a minute or two; those with `subPath`,"
-            " and environment variables, never do.",
+            "Remember: files from a ConfigMap are updated within a minute or two; `subPath` mounts"
+            " and environment variables never are.",
             "记住：来自 ConfigMap 的文件一两分钟内会更新；用 `subPath` 挂载的文件和环境变量则永远不会。",
         ),
     )

@@ -50,16 +50,16 @@ def task(random: Random) -> Task:
         level="medium",
         minutes=7,
         story=Words(
-            f"Healthy Pods of `{app}` disappear again and again, all at once, and customers notice."
-            " All nodes are healthy, nothing crashes, and no colleague types a command. A few weeks ago a"
-            " robot was installed that removes finished Jobs; it is good at it, and its author is on"
-            " holiday.",
+            f"Healthy Pods of `{app}` keep disappearing, all at once, and customers are noticing."
+            " All nodes are healthy, nothing crashes, and none of your colleagues is deleting"
+            " them. A few weeks ago, a robot was installed to clean up finished Jobs. It is good"
+            " at its job, and its author is on holiday.",
             f"`{app}` 健康的 Pod 一次又一次地同时消失，顾客都注意到了。节点没有问题，程序没有崩溃，也没有同事在"
             "敲命令。几周前装了一个机器人，专门清理已完成的 Job，干得很好；它的作者正在休假。",
         ),
         goal=Words(
-            f"Make every request to `{app}` succeed, with 3 ready Pods. The robot still deletes"
-            " finished Jobs, and still looks at the Pods.",
+            f"Make every request to `{app}` succeed, with 3 ready Pods. The robot must still be"
+            " able to delete finished Jobs and to list Pods.",
             f"让发给 `{app}` 的请求全部成功，3 个 Pod 就绪。机器人仍然能清理已完成的 Job，也仍然能查看 Pod。",
         ),
         files={
@@ -85,21 +85,21 @@ def task(random: Random) -> Task:
             nothing_is_lost(app, since="end"),
             pods_are_ready(app, 3),
             Check(Words("the robot deletes finished Jobs", "机器人能清理已完成的 Job"), works),
-            Check(Words("the robot can look at Pods", "机器人能查看 Pod"), looks),
+            Check(Words("the robot can list Pods", "机器人能列出 Pod"), looks),
         ),
         hints=(
             Words(
-                "Who may delete Pods here? `kubectl get rolebindings -o wide`",
+                "Who can delete Pods here? `kubectl get rolebindings -o wide`",
                 "这里谁能删除 Pod？`kubectl get rolebindings -o wide`",
             ),
             Words(
-                f"`kubectl describe role {robot}` lists what the robot may do. Which verb belongs to"
-                " which resource?",
+                f"`kubectl describe role {robot}` lists what the robot may do. Which verbs does it"
+                " need on which resource?",
                 f"`kubectl describe role {robot}` 会列出机器人能做什么。哪个动词该配哪种资源？",
             ),
             Words(
-                "A rule gives all its verbs for all its resources. Write two rules: all verbs for Jobs,"
-                " and only `get` and `list` for Pods (`kubectl edit role`).",
+                "A rule grants all its verbs on all its resources. Write two rules: all verbs for"
+                " Jobs, and only `get` and `list` for Pods (`kubectl edit role`).",
                 "一条规则里，每个动词对每种资源都有效。拆成两条：Job 可以用全部动词，Pod 只能 `get` 和 "
                 "`list`（`kubectl edit role`）。",
             ),
@@ -122,7 +122,7 @@ def task(random: Random) -> Task:
             ),
             Mistake(
                 Words(
-                    "More Pods. The robot deletes them all.",
+                    "Add more Pods. The robot deletes them all.",
                     "多开几个 Pod。机器人照样全部删掉。",
                 ),
                 f"at 10s scale deployment/{app} --replicas=6",
@@ -130,7 +130,7 @@ def task(random: Random) -> Task:
             ),
         ),
         lesson=Words(
-            "Remember: a rule of a Role is a table. Each of its verbs holds for each of its resources.",
-            "记住：Role 的一条规则就像一张表，每个动词对每种资源都有效。",
+            "Remember: in a Role's rule, every verb applies to every resource.",
+            "记住：在 Role 的一条规则里，每个动词对每种资源都有效。",
         ),
     )

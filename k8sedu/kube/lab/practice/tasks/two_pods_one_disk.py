@@ -32,16 +32,17 @@ def task(random: Random) -> Task:
         level="medium",
         minutes=6,
         story=Words(
-            f"The release of `{app}:2` has been waiting for a quarter of an hour. The new Pod is"
-            " `ContainerCreating`; the old one still shows the old pages. It worked on the laptop of"
-            f" the developer, and there is enough memory everywhere. `{node}` is closed for new Pods"
-            " until tomorrow.",
-            f"`{app}:2` 的发布已经等了一刻钟。新 Pod 一直是 `ContainerCreating`，旧 Pod 还在显示旧页面。在"
-            f"开发者的笔记本电脑上没有问题，各处内存也都够。`{node}` 到明天之前都不接收新 Pod。",
+            f"The rollout of `{app}:2` has been stuck for 15 minutes. The new Pod is"
+            " `ContainerCreating`; the old one still serves the old pages. It worked on the"
+            f" developer's laptop, and every node has enough memory. `{node}` is cordoned until"
+            " tomorrow.",
+            f"`{app}:2` 的上线已经卡了一刻钟。新 Pod 一直是 `ContainerCreating`，旧 Pod 还在显示旧"
+            f"页面。在开发者的笔记本电脑上没有问题，各处内存也都够。`{node}` 到明天之前都不可调"
+            "度。",
         ),
         goal=Words(
-            f"Run `{app}:2` with all its pages. It may be unavailable for a minute. The next release works"
-            " without your help; it comes as soon as you have finished.",
+            f"Run `{app}:2` with all its pages. A minute of downtime is acceptable. The next"
+            " rollout must work without your help; it will start as soon as you have finished.",
             f"让 `{app}:2` 运行起来，页面一个也不能少，可以停一分钟。下一次发布不用你帮忙也要能成功：等你做完，"
             "它就来。",
         ),
@@ -62,12 +63,13 @@ def task(random: Random) -> Task:
         watch_s=90,
         checks=(
             runs_image(app, f"{app}:3", 1),
-            Check(Words("all pages are there", "页面都在"), complete),
+            Check(Words("all pages are intact", "页面都在"), complete),
         ),
         hints=(
             Words(
-                "`kubectl describe pod` on the waiting Pod names its disk, and who has it.",
-                "对等待中的 Pod 运行 `kubectl describe pod`，会看到是哪块磁盘、被谁占着。",
+                "`kubectl describe pod` on the waiting Pod shows which volume it needs, and what"
+                " is using it.",
+                "对等待中的 Pod 运行 `kubectl describe pod`，会看到它需要哪个卷、被谁占着。",
             ),
             Words(
                 "`ReadWriteOnce` allows one node at a time. A rolling update starts the new Pod before"
@@ -75,7 +77,7 @@ def task(random: Random) -> Task:
                 "`ReadWriteOnce` 同一时间只允许一个节点。滚动更新却要新 Pod 先启动，旧 Pod 才终止。",
             ),
             Words(
-                "The strategy `Recreate` deletes the old Pod first.",
+                "The `Recreate` strategy deletes the old Pod first.",
                 "`Recreate` 策略会先终止旧 Pod。",
             ),
         ),
@@ -87,7 +89,8 @@ def task(random: Random) -> Task:
         mistakes=(
             Mistake(
                 Words(
-                    "Delete the old Pod. This release gets through, the next one waits again.",
+                    "Delete the old Pod. This rollout completes, but the next one gets stuck"
+                    " again.",
                     "删掉旧 Pod。这次发布过去了，下一次又会停住。",
                 ),
                 f"at 10s delete pods -l app={app}",
@@ -95,7 +98,7 @@ def task(random: Random) -> Task:
             ),
             Mistake(
                 Words(
-                    f"Give the new version a new claim. It starts, and {app} is empty.",
+                    f"Give the new version a new claim. It starts, but {app} is empty.",
                     "给新版本一个新的 PVC。启动了，里面却是空的。",
                 ),
                 f"""
@@ -103,11 +106,11 @@ def task(random: Random) -> Task:
                 at 20s delete pvc {app} --wait=false
                 at 21s delete pods -l app={app}
                 at 30s apply -f {app}.yaml""",
-                ("all pages are there",),
+                ("all pages are intact",),
             ),
         ),
         lesson=Words(
-            "Safer: a program with a disk of its own needs `Recreate`, or a StatefulSet.",
+            "Safer: an app with its own disk needs `Recreate`, or a StatefulSet.",
             "更稳妥：有自己磁盘的程序应当用 `Recreate`，或者用 StatefulSet。",
         ),
     )

@@ -33,7 +33,7 @@ def task(random: Random) -> Task:
         if image == f"{app}:{best}":
             return None
         return Words(
-            f"{app} runs {image or 'nothing'}. That is not the newest version that worked.",
+            f"{app} is running {image or 'nothing'}. That is not the newest version that worked.",
             f"{app} 现在运行的是 {image or '空'}，不是最近一个正常的版本。",
         )
 
@@ -43,17 +43,17 @@ def task(random: Random) -> Task:
         level="easy",
         minutes=3,
         story=Words(
-            f"`{app}:{late}` went live this morning, and everybody saw green. Half a minute later"
-            f" it started to crash. Somebody hurried `{app}:{quick}` out as a repair; it crashes"
-            f" even sooner, and customers see errors. `{app}:{tags[0]}` is too old: it cannot read"
-            " today's orders.",
+            f"`{app}:{late}` went live this morning, and all dashboards were green. Half a minute"
+            f" later it started to crash. A colleague rushed out `{app}:{quick}` as a fix; it"
+            f" crashes even sooner, and customers see errors. `{app}:{tags[0]}` is too old: it"
+            " cannot read today's orders.",
             f"今天早上 `{app}:{late}` 上线，一切正常；半分钟后，它开始崩溃。有人赶紧发布 "
             f"`{app}:{quick}` 来补救，结果崩溃得更快，顾客看到的全是报错。`{app}:{tags[0]}` "
             "太旧了，读不了今天的订单。",
         ),
         goal=Words(
-            f"Bring the newest version of `{app}` that worked back into service, with three Pods"
-            " that answer every request.",
+            f"Restore the newest version of `{app}` that worked, with three Pods that answer every"
+            " request.",
             f"让 `{app}` 最近一个正常的版本重新上线：三个 Pod，每个请求都有回应。",
         ),
         files={f"{app}.yaml": together(deployment(app, f"{app}:{tags[0]}"), service(app))},
@@ -71,7 +71,7 @@ def task(random: Random) -> Task:
         ),
         hints=(
             Words(
-                "`rollout undo` goes back one revision. Where does that lead from here?",
+                "`rollout undo` goes back one revision. Which version would that be?",
                 "`rollout undo` 只回退一个修订版本。从现在这一版回退，会到哪里？",
             ),
             Words(
@@ -93,7 +93,7 @@ def task(random: Random) -> Task:
         mistakes=(
             Mistake(
                 Words(
-                    f"Go back one step. `{app}:{late}` looks healthy for 25 seconds.",
+                    f"Roll back one revision. `{app}:{late}` looks healthy for 25 seconds.",
                     f"回退一步。`{app}:{late}` 在头 25 秒里看上去完全正常。",
                 ),
                 f"""
@@ -103,7 +103,7 @@ def task(random: Random) -> Task:
             ),
             Mistake(
                 Words(
-                    "Go back one step, twice. The second undo reverts the first one.",
+                    "Roll back twice. The second undo reverts the first one.",
                     "连续回退两次。第二次只是撤销了第一次。",
                 ),
                 f"""

@@ -27,7 +27,9 @@ def task(random: Random) -> Task:
         path = "spec", "template", "spec", "initContainers"
         if attempt.after.get(f"Deployment {app}", *path):
             return None
-        return Words(f"{app} no longer waits when it starts.", f"{app} 启动时不再等待了。")
+        return Words(
+            f"{app} no longer waits for {real} at startup.", f"{app} 启动时不再等待 {real} 了。"
+        )
 
     remove = [{"op": "remove", "path": "/spec/template/spec/initContainers"}]
     return Task(
@@ -36,16 +38,16 @@ def task(random: Random) -> Task:
         level="medium",
         minutes=6,
         story=Words(
-            f"`{app}` moved to this cluster in the night. Its Pods have been at `Init:0/1` since then."
-            f" Nothing crashes, and `{real}` next to it works: the colleagues in the warehouse use it"
-            f" all the time. The program must not start before `{real}` answers; last year, that cost you"
-            " a weekend.",
+            f"`{app}` moved to this cluster last night. Its Pods have been stuck at `Init:0/1`"
+            f" ever since. Nothing is crashing, and `{real}` is fine: the warehouse team uses it"
+            f" all the time. The app must not start before `{real}` responds; last year, that cost"
+            " you a weekend.",
             f"`{app}` 昨晚搬到了这个集群，从那以后它的 Pod 一直停在 `Init:0/1`。没有崩溃，旁边的 `{real}` 也正"
             f"常：仓库组的同事一直在用。`{real}` 没有响应之前，程序绝不能启动；去年为此搭进去一个周末。",
         ),
         goal=Words(
-            f"Get the 2 Pods of `{app}` ready. They still wait for `{real}` when they start, and"
-            f" nothing changes for the colleagues who use `{real}`.",
+            f"Get the 2 Pods of `{app}` ready. They must still wait for `{real}` at startup, and"
+            f" nothing may change for the team that uses `{real}`.",
             f"让 `{app}` 的 2 个 Pod 就绪。以后启动时仍然要先等 `{real}`；对正在使用 `{real}` 的同事没有任何影响。",
         ),
         files={
@@ -61,8 +63,8 @@ def task(random: Random) -> Task:
         checks=(
             pods_are_ready(app, 2),
             runs_image(real, f"{real}:5", 1),
-            is_unharmed(Words("the colleagues", "同事"), (f"Service {real}", f"Pod {real}-")),
-            Check(Words("it waits before it starts", "启动前会等待"), waits),
+            is_unharmed(Words("the warehouse team", "仓库组"), (f"Service {real}", f"Pod {real}-")),
+            Check(Words("it still waits at startup", "启动前会等待"), waits),
         ),
         hints=(
             Words(
@@ -71,12 +73,12 @@ def task(random: Random) -> Task:
                 "`Init:0/1` 表示第一个 Init 容器还没有完成。`kubectl logs Pod名 -c wait`",
             ),
             Words(
-                "`kubectl describe pod` shows what it runs. Which name does it look for?",
-                "`kubectl describe pod` 会显示它在运行什么。它在找哪个名字？",
+                "`kubectl describe pod` shows what it runs. Which host name is it trying to reach?",
+                "`kubectl describe pod` 会显示它在运行什么。它想访问哪个主机名？",
             ),
             Words(
-                f"No Service is called `{wanted}`. A second Service for the same Pods gives them both"
-                f" names: `kubectl expose deployment {real} --name={wanted} --port=80`.",
+                f"There is no Service named `{wanted}`. A second Service for the same Pods gives"
+                f" them both names: `kubectl expose deployment {real} --name={wanted} --port=80`.",
                 f"没有叫 `{wanted}` 的 Service。给同样的 Pod 再建一个 Service，两个名字就都有了：`kubectl "
                 f"expose deployment {real} --name={wanted} --port=80`。",
             ),
@@ -90,26 +92,26 @@ def task(random: Random) -> Task:
         mistakes=(
             Mistake(
                 Words(
-                    f"Remove the init container. Now the program starts even if {real} does not answer.",
+                    f"Remove the init container. Now the app starts even if {real} is down.",
                     f"去掉 Init 容器。{real} 没有响应，程序也会启动。",
                 ),
                 f"at 10s {patch(f'deployment {app}', remove, '--type=json')}",
-                ("it waits before it starts",),
+                ("it still waits at startup",),
             ),
             Mistake(
                 Words(
-                    f"Rename the Service. {app} starts, and the warehouse stands still.",
+                    f"Rename the Service. {app} starts, but the warehouse grinds to a halt.",
                     f"给 Service 改名。{app} 启动了，仓库却停摆了。",
                 ),
                 f"""
                 at 10s delete service {real}
                 at 11s expose deployment {real} --name={wanted} --port=80""",
-                ("no harm to the colleagues",),
+                ("no harm to the warehouse team",),
             ),
         ),
         lesson=Words(
-            "Faster: `Init:` in the status means that you should read the init container first, not the"
-            " program.",
+            "Faster: if the status begins with `Init:`, look at the init container first, not the"
+            " app.",
             "更快：状态里有 `Init:`，就先看 Init 容器，而不是程序本身。",
         ),
     )

@@ -30,14 +30,15 @@ def task(random: Random) -> Task:
         level="easy",
         minutes=5,
         story=Words(
-            f"The manifests of `{new}` and `{old}` come from another provider. `{old}` was moved last"
-            f" year and has run ever since. `{new}` was installed this morning: its Pod is `Pending`,"
-            " and so is its claim. There are more than enough disks.",
+            f"The manifests of `{new}` and `{old}` come from another provider. `{old}` was"
+            f" migrated last year and has been running ever since. `{new}` was installed this"
+            " morning: its Pod is `Pending`, and so is its claim. There are more than enough"
+            " disks.",
             f"`{new}` 和 `{old}` 的清单都来自另一家云厂商。`{old}` 去年搬过来，一直运行正常。`{new}` 今天早上刚"
             "装：Pod 是 `Pending`，它的 PVC 也是。磁盘多得是。",
         ),
         goal=Words(
-            f"Get `{new}` ready, with a disk of 5 GiB of its own. `{old}` and its data are left alone.",
+            f"Get `{new}` ready, with its own 5 GiB disk. Leave `{old}` and its data alone.",
             f"让 `{new}` 就绪，有一块自己的 5 GiB 磁盘。`{old}` 和它的数据不要动。",
         ),
         files={
@@ -57,7 +58,7 @@ def task(random: Random) -> Task:
         ),
         hints=(
             Words(
-                f"`kubectl describe pvc {new}` says what it waits for.",
+                f"`kubectl describe pvc {new}` shows what it is waiting for.",
                 f"`kubectl describe pvc {new}` 会说明它在等什么。",
             ),
             Words(
@@ -65,8 +66,8 @@ def task(random: Random) -> Task:
                 "`kubectl get storageclass` 会列出这里有哪些种类的磁盘。",
             ),
             Words(
-                "The class of a claim cannot be changed. Delete the claim, which is still empty, correct"
-                " the file, and apply it again.",
+                "A claim's StorageClass cannot be changed. Delete the claim, which holds no data"
+                " yet, correct the file, and apply it again.",
                 "PVC 的存储类不能修改。它还是空的，可以删掉，改好文件再 apply 一次。",
             ),
         ),
@@ -79,8 +80,8 @@ def task(random: Random) -> Task:
         mistakes=(
             Mistake(
                 Words(
-                    f"Let {new} use the claim of {old}. That disk is attached to the node of {old}, and"
-                    f" has the data of {old}.",
+                    f"Let {new} use the claim of {old}. But that disk is attached to the node"
+                    f" where {old} runs, and holds its data.",
                     f"让 {new} 用 {old} 的 PVC。那块磁盘挂在 {old} 所在的节点上，存的是 {old} 的数据。",
                 ),
                 "at 10s apply -f borrowed.yaml",
@@ -88,7 +89,7 @@ def task(random: Random) -> Task:
             ),
             Mistake(
                 Words(
-                    "Apply the file again. The class is still unknown here.",
+                    "Apply the file again. The StorageClass still does not exist.",
                     "再 apply 一次。这里还是没有那个存储类。",
                 ),
                 f"at 10s delete pvc {new} --wait=false\nat 11s apply -f {new}.yaml",
@@ -96,7 +97,7 @@ def task(random: Random) -> Task:
             ),
         ),
         lesson=Words(
-            "Safer: leave `storageClassName` out, and the cluster takes its own default.",
+            "Safer: omit `storageClassName`, and the cluster uses its default StorageClass.",
             "更稳妥：不写 `storageClassName`，集群就会用自己的默认存储类。",
         ),
     )

@@ -40,15 +40,15 @@ def task(random: Random) -> Task:
         level="medium",
         minutes=5,
         story=Words(
-            f"Yesterday `{app}` moved from the namespace `{old}` to `{new}`. Its manifest did not"
-            " change by one letter, no Pod reports an error, and customers are happy. But since then,"
-            f" accounting receives no orders: the database in `{old}` is silent.",
+            f"Yesterday `{app}` moved from the namespace `{old}` to `{new}`. Not a line of its"
+            " manifest changed, no Pod reports an error, and customers are happy. But accounting"
+            f" has received no orders since: nothing arrives in the database in `{old}`.",
             f"昨天 `{app}` 从命名空间 `{old}` 搬到了 `{new}`。清单一个字也没改，Pod 没有报错，顾客也很满意。"
             f"可是从那以后，会计收不到订单了：`{old}` 里的数据库一点动静也没有。",
         ),
         goal=Words(
-            f"Connect `{app}` to the database in `{old}`, without losing a request. Both databases"
-            f" stay as they are; testers need the one in `{new}`.",
+            f"Connect `{app}` to the database in `{old}`, without losing a request. Do not change"
+            f" either database; the testers need the one in `{new}`.",
             f"让 `{app}` 连到 `{old}` 里的数据库，一个请求也不丢。两个数据库都不要动，`{new}` 里的那个测试"
             "还在用。",
         ),
@@ -83,15 +83,15 @@ def task(random: Random) -> Task:
         ),
         hints=(
             Words(
-                f"Ask the program itself: `kubectl {call}`.",
-                f"直接问程序本身：`kubectl {call}`。",
+                f"Try it from inside the app's Pod: `kubectl {call}`.",
+                f"到程序的 Pod 里试一试：`kubectl {call}`。",
             ),
             Words(
                 f"`{db}` is a short name. In which namespace is it looked up?",
                 f"`{db}` 是简称。它会在哪个命名空间里查找？",
             ),
             Words(
-                f"`{db}.{old}` means the Service in `{old}` everywhere.",
+                f"`{db}.{old}` resolves to the Service in `{old}` from any namespace.",
                 f"`{db}.{old}` 在哪里都指 `{old}` 里的那个 Service。",
             ),
         ),
@@ -119,7 +119,8 @@ def task(random: Random) -> Task:
             ),
         ),
         lesson=Words(
-            "Safer: between namespaces, write `service.namespace`, even while both are in the same one.",
-            "更稳妥：跨命名空间时写成 `服务名.命名空间`，即使现在两者还在同一个命名空间里。",
+            "Safer: write `service.namespace`, even while the client and the Service are in the"
+            " same namespace.",
+            "更稳妥：即使客户端和 Service 现在还在同一个命名空间里，也写成 `服务名.命名空间`。",
         ),
     )

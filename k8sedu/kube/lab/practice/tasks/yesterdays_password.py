@@ -15,7 +15,7 @@ CHANGED_S = 40
 
 
 def task(random: Random) -> Task:
-    """Return the task: let every Pod use the new password."""
+    """Return the task: make every Pod use the new password."""
     app, pods = random.choice(("mail", "shop", "wiki")), random.choice((3, 4))
     old, new = (f"{random.choice(('oak', 'elm', 'ash'))}-{random.randint(100, 999)}" for _ in "ab")
     number = random.randint(10, 99)
@@ -29,7 +29,7 @@ def task(random: Random) -> Task:
         if not late:
             return None
         return Words(
-            f"{late[0]} still has the password of yesterday.", f"{late[0]} 用的还是昨天的密码。"
+            f"{late[0]} still has yesterday's password.", f"{late[0]} 用的还是昨天的密码。"
         )
 
     container = f"""
@@ -42,17 +42,17 @@ def task(random: Random) -> Task:
         level="easy",
         minutes=5,
         story=Words(
-            "Last night the password of the database was changed, and so was the Secret"
-            f" `{app}`. The database accepts the old one until noon. One Pod of `{app}` was replaced"
-            " in the night and is fine; the others print warnings. `kubectl get secret` shows the"
-            f" right value. `count-{number}` counts the stock since yesterday.",
+            f"Last night the database password was changed, and so was the Secret `{app}`. The"
+            f" database accepts the old one until noon. One Pod of `{app}` was replaced overnight"
+            " and is fine; the others are logging warnings. `kubectl get secret` shows the right"
+            f" value. `count-{number}` has been taking inventory since yesterday.",
             f"昨晚改了数据库的密码，Secret `{app}` 也改了。旧密码到中午还能用。`{app}` 有一个 Pod 夜里换过，"
             "一切正常；其他的都在打印警告。`kubectl get secret` 显示的值是对的。"
             f"`count-{number}` 从昨天开始一直在盘点库存。",
         ),
         goal=Words(
-            f"Every Pod of `{app}` uses the new password before noon, and no request is lost."
-            f" `count-{number}` keeps counting.",
+            f"Get every Pod of `{app}` to use the new password before noon, without losing a"
+            f" request. `count-{number}` must keep running.",
             f"中午之前，让 `{app}` 的每个 Pod 都用上新密码，一个请求也不丢。`count-{number}` 继续盘点。",
         ),
         files={
@@ -77,20 +77,21 @@ def task(random: Random) -> Task:
             Check(Words("every Pod has the new password", "每个 Pod 都有新密码"), current),
             pods_are_ready(app, pods),
             nothing_is_lost(app),
-            is_unharmed(Words("the stock-taking", "盘点"), (f"Pod count-{number}",)),
+            is_unharmed(Words("the inventory count", "盘点"), (f"Pod count-{number}",)),
         ),
         hints=(
             Words(
-                f"`kubectl exec` with `env` shows what a program has: compare two Pods of `{app}`.",
-                f"用 `kubectl exec` 运行 `env`，就能看到程序拿到了什么：对比 `{app}` 的两个 Pod。",
+                "`kubectl exec` with `env` shows a container's environment: compare two Pods of"
+                f" `{app}`.",
+                f"用 `kubectl exec` 运行 `env`，就能看到容器的环境变量：对比 `{app}` 的两个 Pod。",
             ),
             Words(
-                "A container gets its environment when it starts, and then never again.",
+                "A container's environment is set when it starts, and is never updated.",
                 "容器只在启动时得到环境变量，之后不会再更新。",
             ),
             Words(
-                f"`kubectl rollout restart deployment/{app}` replaces the Pods one after the other.",
-                f"`kubectl rollout restart deployment/{app}` 会一个接一个地替换 Pod。",
+                f"`kubectl rollout restart deployment/{app}` replaces the Pods gradually.",
+                f"`kubectl rollout restart deployment/{app}` 会逐步替换 Pod。",
             ),
         ),
         solution=f"""
@@ -101,15 +102,15 @@ def task(random: Random) -> Task:
         mistakes=(
             Mistake(
                 Words(
-                    "Delete all Pods. The new ones have the password, and the customers an error.",
+                    "Delete all Pods. The new ones get the password, but customers get errors.",
                     "删掉所有 Pod。新的 Pod 有了新密码，顾客看到了报错。",
                 ),
                 "at 10s delete pods --all",
-                (f"{app} loses no request", "no harm to the stock-taking"),
+                (f"{app} loses no requests", "no harm to the inventory count"),
             ),
             Mistake(
                 Words(
-                    "Write the Secret again. No running container reads it a second time.",
+                    "Recreate the Secret. Running containers do not reread it.",
                     "把 Secret 再写一遍。运行中的容器不会重新读取。",
                 ),
                 f"""
@@ -119,8 +120,8 @@ def task(random: Random) -> Task:
             ),
         ),
         lesson=Words(
-            "Safer: mount a Secret that changes as a file. The kubelet updates it, and the program can"
-            " read it again.",
+            "Safer: if a Secret changes often, mount it as a file. The kubelet updates the file,"
+            " and the app can reread it.",
             "更稳妥：会变的 Secret 用文件挂载。kubelet 会更新它，程序可以重新读取。",
         ),
     )
