@@ -169,13 +169,13 @@ def test_a_pod_is_broken_and_recovers(in_lab: InLab) -> None:
         "pod-lab.ipynb", "from k8sedu import kube\nlaboratory = kube.pod_lab()\nlaboratory"
     )
     page = watched.page
-    until_said(page, "What do you do?")
+    until_said(page, "What next?")
     page.locator(".player [aria-label='web/app: ready']").first.click()
     click(page, "kill the process", role="menuitem")
     page.get_by_text("A user kills").first.wait_for()
     page.locator(".player").focus()
     page.keyboard.press("End")
-    until_said(page, "What do you do?")
+    until_said(page, "What next?")
     assert page.locator(".player [aria-label='web/app: ready']").count() == 1
     click(page, "more…")
     box = page.locator(".player textarea").first

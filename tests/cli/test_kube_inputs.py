@@ -209,7 +209,10 @@ def test_the_release_decides_which_versions_there_are() -> None:
     assert "removed in Kubernetes 1.25" in schedule(CRON, "--release", "1.25").stderr
     gated = POD.replace("spec:", "spec:\n  schedulingGates: []")
     assert schedule(gated).exit_code == 0
-    assert "1.24 does not have it, 1.26 and later do" in schedule(gated, "--release", "1.24").stderr
+    assert (
+        "not in Kubernetes 1.24; it was added in 1.26"
+        in schedule(gated, "--release", "1.24").stderr
+    )
 
 
 def test_custom_resources_pass() -> None:
@@ -308,8 +311,7 @@ def test_a_key_that_stands_twice() -> None:
     assert (result.exit_code, result.stdout[:11]) == (0, "default/web")
     assert (
         result.stderr.count(
-            'Warning: my.yaml, line 5: the key "name" appears twice in one mapping, expected once;'
-            " the last one"
+            'Warning: my.yaml, line 5: the key "name" appears twice in one mapping; the last one'
         )
         == 1
     )

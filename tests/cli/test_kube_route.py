@@ -189,7 +189,7 @@ def test_a_pipe_and_a_folder(shop: Path) -> None:
         (
             ["--from", "pod/shop/client", "--to", "web:nothing"],
             1,
-            "has no known port, expected a number or one of 80",
+            "has no known port; give a port number or one of 80",
         ),
     ],
 )

@@ -141,7 +141,7 @@ def test_listed_rules(route: Route) -> None:
     assert ended(route(both, *POD, "--json"))[:2] == (1, "rejected")
     part = "\n".join(line for line in NAT.splitlines() if line.startswith("-A KUBE-SVC"))
     assert (
-        "node.txt contains only a part of a node's rules: save the output of `iptables-save`"
+        "node.txt contains only part of a node's rules: save the output of `iptables-save`"
         in route(part, *POD)[2]
     )
 
@@ -349,7 +349,7 @@ def test_untracked_packets(route: Route) -> None:
         code, output, _ = route(
             raw.format(target=target) + udp, "--from", "10.42.0.7", "--to", "udp://10.43.1.2:80"
         )
-        assert (code, "The client sees: no response, it times out" in output) == (1, True)
+        assert (code, "The client sees: no response (timeout)" in output) == (1, True)
         assert (
             "chain PREROUTING of table raw disables conntrack for the packet (NOTRACK)"
             in output.splitlines()[-1]
@@ -401,7 +401,7 @@ def test_interfaces(route: Route) -> None:
     """A dump does not contain the interface of a Pod; `--via` and `--route` specify it."""
     dump = filtered("-A FORWARD -i cali1 -j ACCEPT")
     assert (
-        "whether 10.42.0.7 is reached through the interface cali1; give it with --route"
+        "whether 10.42.0.7 is reached through the interface cali1; specify it with --route"
         " 10.42.0.7=INTERFACE" in route(dump, *POD)[1]
     )
     assert ended(route(dump, *POD, "--via", "cali1", "--json")) == DELIVERED
@@ -458,7 +458,7 @@ def test_the_node_itself(route: Route) -> None:
     code, output, _ = route(dump, *asked)
     assert (
         code,
-        "whether 192.168.1.10 is an address of this node; give the node's addresses" in output,
+        "whether 192.168.1.10 is an address of this node; specify the node's addresses" in output,
     ) == (
         1,
         True,
@@ -477,8 +477,13 @@ def test_the_node_itself(route: Route) -> None:
             "timed out",
             "10.43.9.9 is in the cluster IP range, but no Service has it",
         ),
-        ("10.42.0.11:8080", 0, "answered", "no rule is about 10.42.0.11:8080"),
-        ("10.42.0.99:8080", 1, "not known", "a dump does not show who responds at its destination"),
+        ("10.42.0.11:8080", 0, "answered", "no rule matches 10.42.0.11:8080"),
+        (
+            "10.42.0.99:8080",
+            1,
+            "not known",
+            "a dump does not show what responds at its destination",
+        ),
     ],
 )
 def test_addresses_without_a_rule(

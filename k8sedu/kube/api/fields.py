@@ -455,7 +455,7 @@ def _choice(allowed: tuple[Any, ...]) -> Reader:
         if found not in allowed or isinstance(found, bool):
             close = [choice for choice in allowed if str(choice).lower() == str(found).lower()]
             expected = (
-                f"{close[0]}, in this spelling"
+                f"{close[0]} (case-sensitive)"
                 if close
                 else f"one of {', '.join(choice for choice in allowed if choice)}"
             )

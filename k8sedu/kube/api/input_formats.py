@@ -172,7 +172,7 @@ def recognised_document(found: Any) -> str:
     >>> recognised_document({"services": {"web": {"image": "nginx"}}})
     'this is a Docker Compose file, expected Kubernetes manifests (kompose convert creates them)'
     >>> recognised_document({"apiversion": "v1", "kind": "Pod"})
-    'apiVersion not set; got "apiversion", expected the spelling "apiVersion"'
+    'apiVersion not set; got "apiversion", did you mean "apiVersion"?'
     """
     if not isinstance(found, Mapping):
         return ""
@@ -186,9 +186,5 @@ def recognised_document(found: Any) -> str:
     for wanted in ("apiVersion", "kind"):
         if not found.get(wanted):
             spelt = nearest(wanted, [str(name) for name in found if name != wanted], cutoff=0.8)
-            return (
-                f'{wanted} not set; got "{spelt}", expected the spelling "{wanted}"'
-                if spelt
-                else ""
-            )
+            return f'{wanted} not set; got "{spelt}", did you mean "{wanted}"?' if spelt else ""
     return ""

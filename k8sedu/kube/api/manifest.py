@@ -35,7 +35,7 @@ from k8sedu.kube.api.yaml.slips import in_plain_words, slip
 from k8sedu.kube.api.yaml.words import MOST_NESTED
 
 LONGEST_BY_HAND = 1 << 20
-"""Maximum length of a text in braces that may be hand-written YAML. A longer text comes from a
+"""Maximum length of input in braces that may be hand-written YAML. A longer text comes from a
 program, so it is parsed as JSON.
 """
 MOST_OBJECTS = 500_000
@@ -65,8 +65,8 @@ def _again(source: str, line: int, problem: str, path: str) -> ManifestError:
 
 
 class Part(NamedTuple):
-    """An object in a text: its value, its path in the document, and the document itself, which is
-    needed to find line numbers.
+    """An object in a manifest: its value, its path in the document, and the document itself,
+    which is needed to find line numbers.
     """
 
     value: Any
@@ -84,7 +84,7 @@ class Part(NamedTuple):
 
 
 class Found(NamedTuple):
-    """An object in a text, with the document that it was parsed from."""
+    """An object in a manifest, with the document that it was parsed from."""
 
     object: ApiObject
     part: Part
@@ -167,7 +167,7 @@ def read(
     twice: list[YamlError] | None = None,
     faulty: list[ManifestError] | None = None,
 ) -> Iterator[Found]:
-    """Yield the objects in a text one by one, each with its document.
+    """Yield the objects in a manifest one by one, each with its document.
 
     Args:
         text: the text.
@@ -195,7 +195,7 @@ def read(
 def parts(
     text: str, source: str = "the manifest", *, twice: list[YamlError] | None = None
 ) -> Iterator[Part]:
-    """Yield the objects in a text as plain data, for programs that send them to a server. The
+    """Yield the objects in a manifest as plain data, for programs that send them to a server. The
     arguments are the same as for `read`.
 
     Raises:
@@ -245,7 +245,7 @@ def _too_many(source: str) -> ManifestError:
 
 
 def _json_or_yaml(text: str, source: str, twice: list[YamlError] | None) -> list[Document]:
-    """Return the documents in a text that begins with a brace: {kind: Pod} is not JSON, but valid
+    """Return the documents in input that begins with a brace: {kind: Pod} is not JSON, but valid
     YAML.
     """
     try:

@@ -180,7 +180,7 @@ def _take_apart(text: str) -> _Parts:
     power = int(suffix[1:])
     if abs(power) > EXPONENTS:
         raise QuantityError(
-            f"{text!r} has the exponent {power}, expected one from -{EXPONENTS} to {EXPONENTS}"
+            f"{text!r} has the exponent {power}, expected -{EXPONENTS} to {EXPONENTS}"
         )
     return parts._replace(power=power, format="DecimalExponent")
 

@@ -143,16 +143,16 @@ def requirement(key: str, operator: str, values: tuple[str, ...] = ()) -> Requir
 
 def _values_problem(operator: str, values: tuple[str, ...], *, single: bool) -> str:
     if operator in {"Exists", "DoesNotExist"}:
-        return f"{operator} has the values {', '.join(values)}, expected none" if values else ""
+        return f"expected no values for {operator}, got {', '.join(values)}" if values else ""
     if operator in {"Gt", "Lt"}:
         return (
             ""
             if len(values) == 1 and _whole(values[0]) is not None
-            else f"{operator} has {list(values)}, expected one whole number"
+            else f"expected one whole number for {operator}, got {list(values)}"
         )
     if single and len(values) != 1:
-        return f"it has {len(values)} values, expected exactly one"
-    return "" if values else f"{operator} has no value, expected at least one"
+        return f"expected exactly one value, got {len(values)}"
+    return "" if values else f"expected at least one value for {operator}"
 
 
 @lru_cache(maxsize=4096)

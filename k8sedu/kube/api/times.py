@@ -154,7 +154,7 @@ def duration_ms(text: str) -> int:
     if match is None or not any(match.groups()):
         if text.strip() == "0":
             return 0
-        raise TimeError(f'the duration is "{text}", expected one such as "1m30s"')
+        raise TimeError(f'"{text}" is not a valid duration (for example "1m30s")')
     hours, minutes, seconds, rest = (float(part or 0) for part in match.groups())
     return round(3_600_000 * hours + 60_000 * minutes + 1000 * seconds + rest)
 
@@ -171,7 +171,7 @@ def to_ms(text: str) -> int:
     """
     match = TIME.fullmatch(text)
     if match is None:
-        raise TimeError(f'the time is "{text}", expected one such as "{EPOCH}"')
+        raise TimeError(f'"{text}" is not a valid time (for example "{EPOCH}")')
     return (_seconds(text) - _EPOCH_S) * 1000 + int((match[7] or "0").ljust(9, "0")[:3])
 
 
@@ -207,7 +207,7 @@ def age(since_ms: int) -> str:
         if seconds < most:
             whole, left = divmod(seconds // rest, unit // rest)
             return f"{whole}{name}" + (f"{left}{parts}" if left and parts else "")
-    raise AssertionError("the last row has no end")
+    raise AssertionError("unreachable: the last row of AGES has no upper limit")
 
 
 AGES = (

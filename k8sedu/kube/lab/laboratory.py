@@ -338,7 +338,7 @@ def _line_of(text: str, now_us: int) -> Fault:
     )
     if line.at_us < now_us:
         raise ClusterError(
-            f"{text!r} is in the past, expected a time from {format_time(now_us)} on, or none"
+            f"{text!r} is in the past; use {format_time(now_us)} or later, or leave the time out"
         )
     return line
 

@@ -102,14 +102,14 @@ def what_now(trace: Trace) -> Words:
         en, zh = f"{ready} of {wanted} Pods are ready. ", f"{wanted} 个 Pod 中有 {ready} 个就绪。"
     else:
         en, zh = (
-            f"{ready} Pods are ready, {wanted} are desired. ",
+            f"{ready} Pods are ready; desired: {wanted}. ",
             f"{ready} 个 Pod 就绪，期望 {wanted} 个。",
         )
     if not wanted and not ready:  # for example, if there is only a finished Job
         en, zh = "", ""
     return Words(
-        f"**{en}What do you do?** Type a command, or click a Pod, a node or a component.",
-        f"**{zh}你要做什么？** 输入命令，或点击 Pod、节点或组件。",
+        f"**{en}What next?** Type a command, or click a Pod, a node or a component.",
+        f"**{zh}接下来做什么？** 输入命令，或点击 Pod、节点或组件。",
     )
 
 

@@ -48,8 +48,8 @@ of a command.
 """
 TITLE = Words("Your Pods on one node", "你在一个节点上的 Pod")
 WHAT_NOW = Words(
-    "**What do you do?** Click a container or a Pod, or edit the containers' behaviour below.",
-    "**你要做什么？** 点击容器或 Pod，或在下面写容器做什么。",
+    "**What next?** Click a container or a Pod, or edit the containers' behaviour below.",
+    "**接下来做什么？** 点击容器或 Pod，或在下面修改容器的行为。",
 )
 """The caption of the last picture."""
 POD_MENU = (
@@ -59,8 +59,8 @@ POD_MENU = (
     Action("send 200", Words("send it 200 requests/s", "每秒发 200 个请求")),
 )
 CABLE_MENUS: dict[str, tuple[Action, ...]] = {
-    "kubelet": (Action("disconnect", Words("pull the cable of the node", "拔掉节点的网线")),),
-    "kubelet/out": (Action("reconnect", Words("plug the cable in again", "接好网线")),),
+    "kubelet": (Action("disconnect", Words("unplug the node's network cable", "拔掉节点的网线")),),
+    "kubelet/out": (Action("reconnect", Words("plug the cable back in", "接好网线")),),
 }
 """Name of the kubelet's menu, which depends on whether the node is connected → its actions."""
 CONTAINER_MENU = (

@@ -307,7 +307,7 @@ def _port(text: str, port: str, scheme: str, service: Service | None) -> tuple[i
         return usual, protocol
     names = ", ".join(service_port.name or str(service_port.port) for service_port in ports)
     raise AddressingError(
-        f"{text!r} has no known port, expected a number" + (f" or one of {names}" if names else "")
+        f"{text!r} has no known port; give a port number" + (f" or one of {names}" if names else "")
     )
 
 

@@ -99,7 +99,7 @@ def at_node(machine: Machine, port: int, protocol: str, cluster: ProxyCluster) -
     return None
 
 
-ONLY = {"is ready": "is not ready", "runs": "does not run"}
+ONLY = {"is ready": "is not ready", "is running": "is not running"}
 
 
 def why_nobody(service: Service, cluster: ProxyCluster) -> Words:
@@ -123,7 +123,7 @@ def why_nobody(service: Service, cluster: ProxyCluster) -> Words:
         )
     running = [pod for pod in pods if pod.status.phase not in ENDED and ips_of(pod)]
     if not any(map(is_ready, running)):
-        state = Words("is ready", "未就绪") if running else Words("runs", "不在运行")
+        state = Words("is ready", "未就绪") if running else Words("is running", "不在运行")
         none = (
             f"none of its {len(pods)} Pods {state.en}"
             if len(pods) > 1

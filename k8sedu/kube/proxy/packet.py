@@ -92,8 +92,7 @@ def socket_of(text: str) -> tuple[str, int]:
         return str(ip_address(ip.strip("[]"))), int(port)
     except ValueError:
         raise PacketError(
-            f"{text!r} is not an address with a port, expected one such as 10.96.0.7:80 or"
-            " [fd00::7]:80"
+            f"{text!r} is not ADDRESS:PORT (for example 10.96.0.7:80 or [fd00::7]:80)"
         ) from None
 
 

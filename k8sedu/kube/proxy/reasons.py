@@ -42,8 +42,8 @@ def unserved(packet: Packet) -> Words:
     """Explain that the packet is not for a Service."""
     place = socket_text(packet.destination, packet.destination_port)
     return Words(
-        f"no rule is about {place}: the packet goes on unchanged",
-        f"没有规则涉及 {place}：数据包原样继续前行",
+        f"no rule matches {place}: the packet continues unchanged",
+        f"没有规则匹配 {place}：数据包原样继续转发",
     )
 
 
@@ -74,19 +74,20 @@ def dropped(service: str, step: Step) -> Words:
         )
     if has_comment(step.rule, NOT_ACCEPTED):
         return Words(
-            f"the client is outside of the load balancer source ranges of {service}: the packet is"
-            " dropped, and the client waits",
-            f"客户端不在 {service} 的 loadBalancerSourceRanges 之内：数据包被丢弃，客户端只能等待",
+            f"the client is outside the load balancer source ranges of {service}: the packet is"
+            " dropped, and the client times out",
+            f"客户端不在 {service} 的 loadBalancerSourceRanges 之内：数据包被丢弃，客户端超时",
         )
     if step.rule == POLICY_DROP:
         return Words(
-            f"no rule of chain {step.chain} in table {step.table} accepts the packet, and its"
-            " policy is DROP: the client waits in vain",
-            f"{step.table} 表的链 {step.chain} 中没有规则接受该数据包，而其默认策略是 DROP：客户端徒劳等待",
+            f"no rule in chain {step.chain} of table {step.table} accepts the packet, and its"
+            " policy is DROP: the client times out",
+            f"{step.table} 表的链 {step.chain} 中没有规则接受该数据包，而其默认策略是 DROP：客户端"
+            "超时",
         )
     return Words(
-        f"chain {step.chain} of table {step.table} drops the packet, and the client waits in vain",
-        f"{step.table} 表的链 {step.chain} 丢弃该数据包，客户端徒劳等待",
+        f"chain {step.chain} of table {step.table} drops the packet, and the client times out",
+        f"{step.table} 表的链 {step.chain} 丢弃该数据包，客户端超时",
     )
 
 
@@ -97,16 +98,16 @@ def unanswered(packet: Packet, answer: Packet) -> Words:
         socket_text(answer.source, answer.source_port),
     )
     return Words(
-        f"the answer does not pass this node again: it comes from {came}, the client has asked"
-        f" {asked} and throws it away",
-        f"应答不再经过本节点：它来自 {came}，而客户端询问的是 {asked}，于是把它丢弃",
+        f"the reply bypasses this node: it comes from {came}, but the client connected to {asked},"
+        " so it discards the reply",
+        f"应答不再经过本节点：它来自 {came}，而客户端访问的是 {asked}，于是把它丢弃",
     )
 
 
 def answer_lost(step: Step) -> Words:
     """Explain that a rule rejects the reply."""
     return Words(
-        f"the packet arrives, but chain {step.chain} of table {step.table} refuses the answer, and"
-        " the client waits in vain",
-        f"数据包已到达，但 {step.table} 表的链 {step.chain} 拒绝了应答，客户端徒劳等待",
+        f"the packet arrives, but chain {step.chain} of table {step.table} blocks the reply, and"
+        " the client times out",
+        f"数据包已到达，但 {step.table} 表的链 {step.chain} 拒绝了应答，客户端超时",
     )

@@ -53,7 +53,7 @@ Sight: TypeAlias = Literal[
 SIGHTS: Mapping[Sight, Words] = {
     "answered": Words("a response", "得到应答"),
     "refused": Words("connection refused", "连接被拒绝（connection refused）"),
-    "timed out": Words("no response, it times out", "没有响应，超时（timed out）"),
+    "timed out": Words("no response (timeout)", "没有响应，超时（timed out）"),
     "no route": Words("no route to host", "没有到主机的路由（no route to host）"),
     "no such name": Words("no such name", "没有这个名字（could not resolve host）"),
     "alias": Words(

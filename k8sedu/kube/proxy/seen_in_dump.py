@@ -59,7 +59,7 @@ class Branch(NamedTuple):
     seen: Seen
     walk: Walk
     needs: tuple[tuple[Question, bool], ...] = ()
-    """The conditions of this path: each question with the answer that leads here."""
+    """The conditions of this path: each one with the value that leads here."""
 
 
 class Outcome(NamedTuple):
@@ -124,7 +124,7 @@ def _parted(
 
 
 def _only_difference(one: dict[Question, bool], other: dict[Question, bool]) -> Question | None:
-    """Return the only question that two paths answer differently, or None if there is not exactly
+    """Return the only condition on which two paths differ, or None if there is not exactly
     one.
     """
     differing = [question for question, is_so in one.items() if other.get(question, is_so) != is_so]

@@ -325,9 +325,9 @@ def dump_is_silent(place: str, why: Words | None) -> Words:
     if why is not None:
         return Words(f"no rule matches {place}: {why.en}", f"没有规则匹配 {place}：{why.zh}")
     return Words(
-        f"no rule matches {place}: the packet continues unchanged, and a dump does not show who"
+        f"no rule matches {place}: the packet continues unchanged, and a dump does not show what"
         " responds at its destination",
-        f"没有规则匹配 {place}：数据包原样继续前行，转储没有说明目的地由谁应答",
+        f"没有规则匹配 {place}：数据包原样继续转发，转储没有说明目的地由谁应答",
     )
 
 

@@ -9,7 +9,7 @@ Read in this order:
 4. `framework` - the scheduling cycle of one Pod
 5. `explain` - every filter result and score, as text and as data
 6. `queue` - which Pods wait, for how long, and which events end the wait
-7. `preemption` - which Pods are evicted for a more important one
+7. `preemption` - which Pods are evicted for a higher-priority one
 8. `dry_run` - the node of each Pod in real manifests
 9. `sim` - runs in simulated time; `views`, `lab` - films, charts and a laboratory
 

@@ -92,14 +92,12 @@ def find_victims(pod: Pod, cluster: Cluster, profile: Profile | None = None) -> 
     framework = Framework(profile, cluster)
     decision = framework.schedule(pod)
     if decision.node:
-        raise AttemptError(
-            f"{decision.pod} fits on {decision.node}, expected a Pod that fits on no node"
-        )
+        raise AttemptError(f"{decision.pod} fits on {decision.node}, so it needs no preemption")
     framework.post_filter(decision)
     preemption = decision.cycle.state.get(DefaultPreemption.NAME)
     if not isinstance(preemption, Preemption):
         raise AttemptError(
-            f"the profile {framework.profile.name} has no preemption, expected the plugin"
-            " DefaultPreemption"
+            f"the profile {framework.profile.name} cannot preempt: the DefaultPreemption plugin is"
+            " not enabled"
         )
     return preemption

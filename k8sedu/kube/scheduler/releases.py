@@ -173,7 +173,7 @@ def minor(release: str) -> int:
     """
     match = _FORM.fullmatch(release)
     if match is None or not _minor(OLDEST) <= int(match[1]) <= _minor(NEWEST):
-        raise ReleaseError(f"got the release {release!r}, expected one from {OLDEST} to {NEWEST}")
+        raise ReleaseError(f"got the release {release!r}, expected {OLDEST} to {NEWEST}")
     return int(match[1])
 
 

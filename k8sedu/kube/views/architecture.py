@@ -269,7 +269,7 @@ DETAILS: dict[str, tuple[Detail, ...]] = {
         (Words("consensus", "共识算法"), "Raft"),
     ),
     "scheduler": (
-        (Words("watches", "监视"), Words("pods, nodes", "Pod、节点")),
+        (Words("watches", "监视"), Words("Pods, nodes", "Pod、节点")),
         (Words("writes", "写"), "pods/binding"),
         (Words("keeps", "保存"), Words("a cache only", "只有缓存")),
     ),
@@ -289,7 +289,7 @@ DETAILS: dict[str, tuple[Detail, ...]] = {
         (Words("calls", "调用"), "etcd"),
     ),
     "kubelet": (
-        (Words("watches", "监视"), Words("Pods of its node", "本节点的 Pod")),
+        (Words("watches", "监视"), Words("its node's Pods", "本节点的 Pod")),
         (Words("writes", "写"), Words("Pod, node status", "Pod、节点状态")),
         (Words("calls", "调用"), Words("the runtime (CRI)", "运行时（CRI）")),
     ),
@@ -300,7 +300,7 @@ DETAILS: dict[str, tuple[Detail, ...]] = {
     ),
     "runtime": (
         (Words("is", "是"), "containerd, CRI-O"),
-        (Words("does", "做"), Words("images, containers", "镜像、容器")),
+        (Words("manages", "管理"), Words("images, containers", "镜像、容器")),
         (Words("is called by", "由谁调用"), "kubelet"),
     ),
 }

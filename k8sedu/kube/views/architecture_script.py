@@ -124,7 +124,7 @@ CHAPTERS = (
         "",
         Words(
             "**The Deployment controller sees it** through its watch and creates a ReplicaSet: a"
-            " Pod template and a count.",
+            " Pod template and a replica count.",
             "**Deployment 控制器通过 watch 得知，** 于是创建 ReplicaSet：Pod 模板和副本数。",
         ),
     ),
@@ -136,7 +136,7 @@ CHAPTERS = (
         "pending",
         Words(
             "**The ReplicaSet controller counts:** two are desired, none exist. It creates two"
-            " pods, which have no node yet.",
+            " Pods, which have no node yet.",
             "**ReplicaSet 控制器清点：** 期望两个，现在一个也没有。它创建两个 Pod，都还没有节点。",
         ),
     ),

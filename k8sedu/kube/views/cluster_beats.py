@@ -249,7 +249,7 @@ MANY = {
     "create Pod daemonset-controller": Words(
         "create{s} {} Pods: one for each matching node.", "创建 {} 个 Pod：每个匹配的节点一个。"
     ),
-    "bind Pod": Words("choose{s} a node for each of {} Pods.", "为 {} 个 Pod 各选一个节点。"),
+    "bind Pod": Words("choose{s} nodes for {} Pods.", "为 {} 个 Pod 各选一个节点。"),
     "Pod ContainerCreating kubelet": Words(
         "prepare{s} the containers of {} Pods.", "准备 {} 个 Pod 的容器。"
     ),
@@ -263,7 +263,7 @@ MANY = {
         "把 {} 个 Pod 标为未就绪，因为它们的节点停止上报。",
     ),
     "delete Pod": Words(
-        "delete{s} {} Pods. Their containers get time to shut down.",
+        "delete{s} {} Pods. Their containers get a grace period to shut down.",
         "删除 {} 个 Pod。容器有宽限期来退出。",
     ),
     "end Pod": Words(

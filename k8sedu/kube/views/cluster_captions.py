@@ -82,11 +82,11 @@ def _update_deployment(trace: Trace, step: Step) -> Words:
     changes = []
     if before and before.images != after.images:
         old, new = ", ".join(before.images), ", ".join(after.images)
-        changes.append(Words(f"its image is {new} instead of {old}", f"镜像从 {old} 改为 {new}"))
+        changes.append(Words(f"its image changes from {old} to {new}", f"镜像从 {old} 改为 {new}"))
     if before and before.replicas != after.replicas:
         changes.append(
             Words(
-                f"it asks for {pods(after.replicas)} instead of {before.replicas}",
+                f"replicas change from {before.replicas} to {after.replicas}",
                 f"从 {before.replicas} 个 Pod 改为 {after.replicas} 个",
             )
         )
@@ -103,7 +103,7 @@ def _update_deployment(trace: Trace, step: Step) -> Words:
         "，".join(change.zh for change in changes),
     )
     return does(
-        step.actor, f"changes the Deployment {name}: {en}.", f"修改 Deployment {name}：{zh}。"
+        step.actor, f"updates the Deployment {name}: {en}.", f"修改 Deployment {name}：{zh}。"
     )
 
 
@@ -153,11 +153,10 @@ def _counts(actor: str, name: str, count: int, wanted: int, state: Words) -> Wor
     en = f"{count} of the {wanted} Pods of {name} are {state.en}"
     if count > wanted or not wanted:
         en = (
-            f"{pods(count)} of {name} {'is' if count == 1 else 'are'} {state.en}, and it asks for"
-            f" {wanted or 'none'}"
+            f"{pods(count)} of {name} {'is' if count == 1 else 'are'} {state.en} ({wanted} desired)"
         )
     return does(
-        actor, f"counts: {en}.", f"清点：{name} 期望 {wanted} 个 Pod，{count} 个{state.zh}。"
+        actor, f"reports that {en}.", f"报告：{name} 期望 {wanted} 个 Pod，{count} 个{state.zh}。"
     )
 
 
@@ -267,7 +266,7 @@ def _node(trace: Trace, step: Step) -> Words:
             return does(step.actor, f"reports that {name} is ready.", f"报告 {name} 已就绪。")
         return does(
             step.actor,
-            f"has received no report from {name} for a while, and marks it as not ready.",
+            f"has received no report from {name} for a while and marks it as not ready.",
             f"一段时间没有收到 {name} 的上报，把它标为未就绪。",
         )
     if before and before.get("pressure", ()) != after.get("pressure", ()):

@@ -73,8 +73,7 @@ def rollout_timeline(
     pod_counts = [count for count in counts(trace, key) if count.time_us <= part.end_us]
     if not pod_counts:
         raise RunError(
-            f"{key} does not exist before {part.end_us / 1e6:g} s, expected a time range in which"
-            " it exists"
+            f"{key} does not exist before {part.end_us / 1e6:g} s; choose a later time range"
         )
     title = Words(
         f"{short_name(key)}: Pods by version, ready up to the thick line",
@@ -265,7 +264,7 @@ def _losses(
     words = (
         Words(f"{lost} request{'s' * (lost != 1)} lost", f"丢失 {lost} 个请求")
         if lost
-        else Words("no request lost", "没有丢失请求")
+        else Words("no requests lost", "没有丢失请求")
     )
     ax.axhline(0, color=colour("muted", theme), linewidth=0.8)
     ax.text(
@@ -313,7 +312,7 @@ def pod_timeline(
     )
     layout = layout_of(trace)
     title = Words(
-        "Each Pod starts (pale), is ready, terminates (hatched)",
+        "Each Pod: starting (pale), ready, terminating (hatched)",
         "每个 Pod：启动（浅色）、就绪、终止（斜线）",
     )
     ax = charts.axes(

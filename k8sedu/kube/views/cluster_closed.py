@@ -24,8 +24,8 @@ SAID = {
         Words("**{} new Pods.** They have no node yet.", "**{} 个新的 Pod。** 它们还没有节点。"),
     ),
     "bind Pod": (
-        Words("**{} gets a node.**", "**{} 得到一个节点。**"),
-        Words("**{} Pods get a node.**", "**{} 个 Pod 各得到一个节点。**"),
+        Words("**{} is assigned to a node.**", "**{} 被分配到节点。**"),
+        Words("**{} Pods are assigned to nodes.**", "**{} 个 Pod 被分配到节点。**"),
     ),
     "Pod ContainerCreating": (
         Words("**The container of {} starts.**", "**{} 的容器正在启动。**"),
@@ -36,10 +36,13 @@ SAID = {
         Words("**{} Pods are ready.**", "**{} 个 Pod 已就绪。**"),
     ),
     "delete Pod": (
-        Words("**{} is deleted.** It gets time to shut down.", "**{} 被删除。** 它有时间关闭。"),
         Words(
-            "**{} Pods are deleted.** They get time to shut down.",
-            "**{} 个 Pod 被删除。** 它们有时间关闭。",
+            "**{} is deleted.** It gets a grace period to shut down.",
+            "**{} 被删除。** 它有宽限期来退出。",
+        ),
+        Words(
+            "**{} Pods are deleted.** They get a grace period to shut down.",
+            "**{} 个 Pod 被删除。** 它们有宽限期来退出。",
         ),
     ),
     "end Pod": (

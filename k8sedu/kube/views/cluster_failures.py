@@ -16,7 +16,7 @@ from k8sedu.trace import Frozen, Step, Trace
 
 PARTS = {
     "kube-scheduler": Words(
-        "New Pods get no node until it is back.", "在它回来之前，新的 Pod 得不到节点。"
+        "New Pods are not scheduled until it is back.", "在它回来之前，新的 Pod 不会被调度。"
     ),
     "kube-controller-manager": Words(
         "Running Pods keep running, but lost ones are not replaced.",
@@ -30,7 +30,9 @@ PARTS = {
     ),
 }
 """Component → what happens when this component stops."""
-OWN = Words("Nobody handles its objects until it is back.", "在它回来之前，没有谁处理它的对象。")
+OWN = Words(
+    "Its objects are not reconciled until it is back.", "在它回来之前，它的对象不会被调谐。"
+)
 """What happens when a custom controller stops."""
 
 
@@ -40,7 +42,7 @@ def fault(trace: Trace, step: Step) -> Words:
 
     >>> stop = Step(0, 0, "fault", "kube-scheduler", Frozen(text="stop kube-scheduler"), None)
     >>> fault(Trace("kube", 0, Frozen(), (stop,)), stop).en
-    '**kube-scheduler stops.** New Pods get no node until it is back.'
+    '**kube-scheduler stops.** New Pods are not scheduled until it is back.'
     """
     happened = fault_of(step)
     say = SAID.get(happened.kind)
@@ -61,7 +63,7 @@ def fault_mark(step: Step) -> tuple[str, Words]:
 
 
 def _filled(happened: Fault, words: Words) -> Words:
-    """Insert the target and the numbers of a fault into a text. Durations are available in
+    """Insert the target and the numbers of a fault into a template. Durations are available in
     milliseconds and in seconds.
     """
     times = {
@@ -97,11 +99,12 @@ def _lose_node(name: str, node: Frozen) -> Words:
     count = sum(map(bool, node.slots))
     if not count:
         return Words(
-            f"**{name} crashes.** This is not detected yet.", f"**{name} 崩溃。** 尚未被发现。"
+            f"**{name} crashes.** This has not been detected yet.",
+            f"**{name} 崩溃。** 尚未被发现。",
         )
     gone = f"Its {count} Pods are gone" if count > 1 else "Its only Pod is gone"
     return Words(
-        f"**{name} crashes.** {gone}; this is not detected yet.",
+        f"**{name} crashes.** {gone}; this has not been detected yet.",
         f"**{name} 崩溃。** 上面的 {count} 个 Pod 丢失，尚未被发现。",
     )
 
@@ -121,8 +124,8 @@ def _start(target: str, _: Frozen, after: Frozen) -> Words:
     name, members = _name_of(target), after.get("etcd", Frozen()).get("members", ())
     if target.startswith("etcd") and len(members) == 1:
         return Words(
-            f"**{target} is back.** Everything is still on its disk.",
-            f"**{target} 回来了。** 一切都还在它的磁盘上。",
+            f"**{target} is back.** All its data is still on disk.",
+            f"**{target} 回来了。** 数据都还在磁盘上。",
         )
     usual = Words(
         "It compares the desired state with the actual state.", "它比较期望状态和当前状态。"
@@ -136,10 +139,10 @@ def _reconnect(target: str, *_: Frozen) -> Words:
     more = (
         RETURNS["etcd"]
         if is_member
-        else Words("Its kubelet reports the current state.", "它的 kubelet 上报当前状态。")
+        else Words("Its kubelet reports its current status.", "它的 kubelet 上报当前状态。")
     )
     return Words(
-        f"**{target} can be reached again.** {more.en}", f"**{target} 恢复连接。** {more.zh}"
+        f"**{target} is reachable again.** {more.en}", f"**{target} 恢复连接。** {more.zh}"
     )
 
 

@@ -135,7 +135,7 @@ def _times(trace: Trace, told: tuple[Beat, ...]) -> Iterator[int]:
 def _frames(  # noqa: PLR0917 (what a film is made of)
     trace: Trace, told: tuple[Beat, ...], times: list[int], first: int, start_s: float, shows: Shows
 ) -> Iterator[Frame]:
-    """Yield the pictures of the beats, starting with `first`."""
+    """Yield one frame for each captioned step, starting at index `first`."""
     layout, again = layout_of(trace)._replace(is_open=shows == "all"), _repeats(told)
     start_us = round(start_s * 1e6)
     services = (trace.at(start_us).frame or Frozen()).services
@@ -197,7 +197,7 @@ def _label(beat: Beat) -> Words:
         return Words(text, text)
     name = short_name(object_of(beat.step)[1])
     if beat.kind == "Job ended":
-        return Words(f"{name} is finished", f"{name} 结束")
+        return Words(f"{name} has finished", f"{name} 结束")
     if beat.kind == "rollout complete":
         return Words(f"{name} is rolled out", f"{name} 上线完成")
     return LABELS[beat.kind]
@@ -221,7 +221,7 @@ LEGEND = (
         for look in POD_LOOKS.values()
     ),
     Legend(
-        Words("each ReplicaSet has its colour", "每个 ReplicaSet 一种颜色"),
+        Words("each ReplicaSet has its own colour", "每个 ReplicaSet 一种颜色"),
         icon="box",
         role="orange",
     ),

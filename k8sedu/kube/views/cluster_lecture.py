@@ -263,7 +263,7 @@ def _plane(frame: Frozen) -> Iterator[Shape]:
     parts += frame.etcd.members.values()
     works = all(parts)
     state = (
-        Words("works", "运行中")
+        Words("running", "运行中")
         if works
         else STOPPED
         if not any(parts)
@@ -318,7 +318,7 @@ def _node(hall: Hall, name: str, frame: Frozen, *, is_acting: bool) -> Iterator[
         "off, NotReady": Words("lost", "失联"),
         "cut off": NODE_LOOKS["cut off"].words,
         "NotReady": CONTAINER_LOOKS["unready"].words,
-        "cordoned": Words("no new Pods", "不接受新 Pod"),
+        "cordoned": NODE_LOOKS["cordoned"].words,
     }.get(state)
     text = Words(f"{name}: {words.en}", f"{name}：{words.zh}") if words else Words(name, name)
     if not name:

@@ -25,8 +25,8 @@ def _create_pod(_: Trace, step: Step) -> Words:
     if node:
         return does(
             step.actor,
-            f"creates the Pod {name}, which fits only {node}.",
-            f"创建 Pod {name}，它只适合 {node}。",
+            f"creates the Pod {name}, which can run only on {node}.",
+            f"创建 Pod {name}，它只能在 {node} 上运行。",
         )
     return does(
         step.actor,
@@ -77,11 +77,11 @@ PHASES = {
         "cannot pull the image of {}, and will retry.", "拉取不到 {} 的镜像，稍后再试。"
     ),
     "CrashLoopBackOff": Words(
-        "reports that {} crashes, and will restart it.", "报告 {} 崩溃，稍后重启它。"
+        "reports that {} has crashed, and will restart it.", "报告 {} 崩溃，稍后重启它。"
     ),
     "PodInitializing": Words(
-        "has run the init containers of {}, and prepares the others.",
-        "运行完 {} 的初始化容器，正在准备其余容器。",
+        "has run the init containers of {}, and starts the app containers.",
+        "运行完 {} 的初始化容器，正在启动应用容器。",
     ),
     "OOMKilled": Words(
         "reports that the kernel has killed a container of {}: OOMKilled.",
@@ -170,7 +170,7 @@ def _mark_pod(name: str, before: Frozen, after: Frozen, step: Step) -> Words:
     if step.actor in {"taint-eviction-controller", "pod-garbage-collector-controller"}:
         return does(
             step.actor,
-            f"writes the reason for its deletion into the status of {name}.",
+            f"records in the status of {name} why it is being deleted.",
             f"在 Pod {name} 的状态里写下删除的原因。",
         )
     return does(step.actor, f"updates the status of the Pod {name}.", f"更新 Pod {name} 的状态。")
@@ -191,7 +191,7 @@ def _delete_pod(_: Trace, step: Step) -> Words:
         )
     return does(
         step.actor,
-        f"deletes the Pod {name}. Its containers get time to shut down.",
+        f"deletes the Pod {name}. Its containers get a grace period to shut down.",
         f"删除 Pod {name}。容器有宽限期来退出。",
     )
 

@@ -536,7 +536,7 @@ def _waiting(view: View) -> Iterator[Shape]:
     keys = [key for key, pod in view.frame.pods.items() if not pod["node"]]
     if not keys and view.layout.is_open:
         place = view.layout.waiting(0)
-        words = Words("no Pod waits for a node", "没有 Pod 在等节点")
+        words = Words("no Pods waiting for a node", "没有 Pod 在等节点")
         yield Label(
             "waiting/none",
             place.x,

@@ -43,16 +43,16 @@ def update_stateful_set(trace: Trace, step: Step) -> Words:
     name, (before, after) = short_name(object_of(step)[1]), before_and_after(trace, step)
     if before and before.images != after.images:
         old, new = ", ".join(before.images), ", ".join(after.images)
-        en, zh = f"its image is {new} instead of {old}", f"镜像从 {old} 改为 {new}"
+        en, zh = f"its image changes from {old} to {new}", f"镜像从 {old} 改为 {new}"
     elif before and before.replicas != after.replicas:
         en, zh = (
-            f"it asks for {pods(after.replicas)} instead of {before.replicas}",
+            f"replicas change from {before.replicas} to {after.replicas}",
             f"从 {before.replicas} 个 Pod 改为 {after.replicas} 个",
         )
     else:
-        return does(step.actor, f"changes the StatefulSet {name}.", f"修改 StatefulSet {name}。")
+        return does(step.actor, f"updates the StatefulSet {name}.", f"修改 StatefulSet {name}。")
     return does(
-        step.actor, f"changes the StatefulSet {name}: {en}.", f"修改 StatefulSet {name}：{zh}。"
+        step.actor, f"updates the StatefulSet {name}: {en}.", f"修改 StatefulSet {name}：{zh}。"
     )
 
 

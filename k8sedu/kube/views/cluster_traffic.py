@@ -115,13 +115,13 @@ def traffic(trace: Trace, step: Step) -> Words:
     if _is_losing(trace, step):
         return silent(name, report.pods, report.get("dead", 0)) or Words(
             f"**Requests to {name} are lost.** {report.per_s} arrive per second, more than"
-            f" {pods(report.pods)} can answer.",
+            f" {pods(report.pods)} can handle.",
             f"**发给 {name} 的请求丢失。** 每秒 {report.per_s} 个，超过 {report.pods} 个 Pod 的能力。",
         )
     took = duration_text(report.latency_us)
     return Words(
         f"**{name} receives {report.per_s} requests a second.** {pods(report.pods)}"
-        f" answer{'s' * (report.pods == 1)}, and each takes {took}.",
+        f" serve{'s' * (report.pods == 1)} them, in {took} each.",
         f"**每秒有 {report.per_s} 个请求发给 {name}。** {report.pods} 个 Pod 响应，每个请求用时"
         f" {took}。",
     )

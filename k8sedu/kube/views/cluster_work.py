@@ -38,11 +38,13 @@ def count_daemons(trace: Trace, step: Step) -> Words:
     ...     0, 0, "status", "daemonset-controller", Frozen(object="DaemonSet/default/log"), frame
     ... )
     >>> count_daemons(Trace("kube", 0, Frozen(), (step,)), step).en
-    '**The DaemonSet controller** counts: all 4 matching nodes run the daemon log.'
+    '**The DaemonSet controller** reports that all 4 matching nodes run the daemon log.'
     """
     name, after = short_name(object_of(step)[1]), before_and_after(trace, step)[1]
     if not after:
-        return does(step.actor, f"counts the daemons of {name}.", f"清点 {name} 的守护 Pod。")
+        return does(
+            step.actor, f"counts the Pods of the DaemonSet {name}.", f"清点 {name} 的守护 Pod。"
+        )
     if is_everywhere(after):
         count = after.replicas
         every = {1: "the only matching node runs the", 2: "both matching nodes run the"}.get(
@@ -50,11 +52,11 @@ def count_daemons(trace: Trace, step: Step) -> Words:
         )
         return does(
             step.actor,
-            f"counts: {every} daemon {name}.",
-            f"清点：匹配的 {count} 个节点上都有 {name}。",
+            f"reports that {every} daemon {name}.",
+            f"报告：匹配的 {count} 个节点上都有 {name}。",
         )
-    en = f"counts: {after.available} of {after.replicas} nodes run the daemon {name}."
-    return does(step.actor, en, f"清点：{after.replicas} 个节点中 {after.available} 个有 {name}。")
+    en = f"reports that {after.available} of {after.replicas} nodes run the daemon {name}."
+    return does(step.actor, en, f"报告：{after.replicas} 个节点中 {after.available} 个有 {name}。")
 
 
 def create_job(trace: Trace, step: Step) -> Words:
@@ -95,12 +97,12 @@ def count_job(trace: Trace, step: Step) -> Words:
             f"把 {name} 标为完成：{wanted} 个中 {done} 个成功。",
         )
     if before and after.failed > before.failed:
-        en = f"counts the {_ordinal(after.failed)} failure of {name}."
-        return does(step.actor, en, f"清点：{name} 第 {after.failed} 次失败。")
+        en = f"records the {_ordinal(after.failed)} failure of {name}."
+        return does(step.actor, en, f"报告：{name} 第 {after.failed} 次失败。")
     return does(
         step.actor,
-        f"counts: {done} of {wanted} Pods of {name} have succeeded.",
-        f"清点：{name} 需要 {wanted} 个成功，已有 {done} 个。",
+        f"reports that {done} of {wanted} Pods of {name} have succeeded.",
+        f"报告：{name} 需要 {wanted} 个成功，已有 {done} 个。",
     )
 
 

@@ -1,7 +1,7 @@
 """Graphs that answer the question "why did that happen?": steps with their causes, and objects with
 their relations.
 
-The components of Kubernetes do not give each other orders, so the answer is never "because A told B
+Kubernetes components do not send each other commands, so the answer is never "because A told B
 to do it". Instead, one component wrote an object, and another one that watches such objects
 reacted. Each step of a run of `kube.simulate` records the step that caused it. These links form a
 chain from an answered request back to the user's command.

@@ -138,7 +138,7 @@ def workload(pod: Frozen) -> str:
 def _lost(count: int) -> Words:
     """Say how many requests were lost."""
     if not count:
-        return Words("No request was lost.", "没有丢失请求。")
+        return Words("No requests were lost.", "没有丢失请求。")
     s, was = ("", "was") if count == 1 else ("s", "were")
     return Words(f"{count:,} request{s} {was} lost.", f"丢失了 {count:,} 个请求。")
 
@@ -188,11 +188,15 @@ class Names(NamedTuple):
 # -- sentences -------------------------------------------------------------------------------------
 
 
+def _serving(count: int) -> str:
+    return "1 Pod is serving." if count == 1 else f"{count or 'No'} Pods are serving."
+
+
 def opening(frame: Frozen) -> Words:
     """Return the sentence of the first picture."""
     count, nodes = len(answering(frame)), len(frame.get("nodes", ()))
     if count:
-        who = "1 Pod answers" if count == 1 else f"{count} Pods answer"
+        who = "1 Pod serves" if count == 1 else f"{count} Pods serve"
         return Words(f"**{who}** the requests.", f"**{count} 个 Pod** 应答请求。")
     if frame.get("pods"):
         pods = len(frame.pods)
@@ -236,7 +240,7 @@ def _breaks(_: Trace, moment: Moment, __: Names) -> Said | None:
     if "violation" not in moment.kinds:
         return None
     return Words(
-        "**A promise of Kubernetes is broken.**", "**Kubernetes 的一个保证被打破了。**"
+        "**A Kubernetes invariant is violated.**", "**Kubernetes 的一个不变式被违反了。**"
     ), ()
 
 
@@ -269,8 +273,8 @@ def _fault(_: Trace, moment: Moment, __: Names) -> Said | None:
         count, stops = len(faults), faults[0].detail.text.startswith("stop")
         verb = Words("stop", "停止") if stops else Words("change", "变化")
         return Words(
-            f"**{count} machines or programs {verb.en}** at once.",
-            f"**{count} 台机器或程序**同时**{verb.zh}。**",
+            f"**{count} nodes or components {verb.en}** at once.",
+            f"**{count} 个节点或组件**同时**{verb.zh}。**",
         ), ()
     if len(faults) > 2:
         lost = requests(moment.after)[1]
@@ -286,7 +290,7 @@ def _fault(_: Trace, moment: Moment, __: Names) -> Said | None:
     marks = [fault_mark(step)[1] for step in faults]
     en, zh = " and ".join(mark.en for mark in marks), "，".join(mark.zh for mark in marks)
     if is_node and any(step.detail.text.startswith("stop") for step in faults):
-        more = Words(" This is not detected yet.", "尚未被发现。")
+        more = Words(" Not detected yet.", "尚未被发现。")
         return Words(f"**{en}.**{more.en}", f"**{zh}。**{more.zh}"), [faults[0].actor]
     return Words(f"**{en}.**", f"**{zh}。**"), [faults[0].actor]
 
@@ -300,7 +304,7 @@ def _silent(trace: Trace, moment: Moment, _: Names) -> Said | None:
             if seconds is None:
                 return Words(f"**{name} is not ready.**", f"**{name} 未就绪。**"), [name]
             return Words(
-                f"**{name} counts as lost,** after {seconds} s of silence.",
+                f"**{name} is considered lost** after {seconds} s of silence.",
                 f"**{name} 被视为失联：**{seconds} 秒没有消息。",
             ), [name]
     return None
@@ -323,8 +327,8 @@ def _loses(_: Trace, moment: Moment, __: Names) -> Said | None:
         return None
     if answering(moment.after):
         return Words(
-            "**Requests are lost:** the Service still sends them there.",
-            "**有请求丢失：**Service 还在往那里发。",
+            "**Requests are lost:** the Service lists unresponsive Pods.",
+            "**有请求丢失：**Service 里还有不响应的 Pod。",
         ), moment.became("Error")
     return Words("**Requests are lost:** no Pod is ready.", "**请求丢失：**没有就绪的 Pod。"), ()
 
@@ -342,7 +346,7 @@ def _recovers(trace: Trace, moment: Moment, _: Names) -> Said | None:
             continue
         name, lost = key.rpartition("/")[2], _lost(service.lost)
         return Words(
-            f"**{name} answers again.** {lost.en}", f"**{name} 又能应答了。**{lost.zh}"
+            f"**{name} responds again.** {lost.en}", f"**{name} 又能应答了。**{lost.zh}"
         ), ()
     return None
 
@@ -372,7 +376,7 @@ def _crashes(_: Trace, moment: Moment, names: Names) -> Said | None:
         return None
     name, count = names.pod(moment.after.pods[failing[0]]), len(answering(moment.after))
     return Words(
-        f"**{name} crashes** and is started again. {count or 'No'} Pods answer.",
+        f"**{name} crashes** and restarts. {_serving(count)}",
         f"**{name} 崩溃，**又被重新启动。{count} 个 Pod 应答。",
     ), failing
 
@@ -392,7 +396,7 @@ def _replaces(trace: Trace, moment: Moment, names: Names) -> Said | None:
     some, s = names.some(moment.after, created), "s" * (len(created) == 1)
     seconds = _since_fault(trace, moment, moment.before.pods[dead[0]].node) or 0
     return Words(
-        f"**{some.en} start{s}** for the lost ones, after {seconds / 60:.0f} min.",
+        f"**{some.en} replace{s}** the lost ones after {seconds / 60:.0f} min.",
         f"**{some.zh} 启动，**代替丢失的：已过 {seconds / 60:.0f} 分钟。",
     ), created
 
@@ -409,25 +413,23 @@ def _changes(_: Trace, moment: Moment, names: Names) -> Said | None:
         same = [key for key in answering(after) if names.pod(after.pods[key]) == version]
         now = names.some(after, same or ready)
         is_one = len(same or ready) == 1
-        does = Words("answers" if is_one else "answer", "应答")
+        does = Words("is serving" if is_one else "are serving", "应答")
         if not after.get("services"):
             does = Words("is ready" if is_one else "are ready", "就绪")
         return Words(
-            f"**{now.en} {does.en},** so {gone.en[0].lower()}{gone.en[1:]} may stop.",
+            f"**{now.en} {does.en},** so {gone.en[0].lower()}{gone.en[1:]} can stop.",
             f"**{now.zh} {does.zh}，**所以 {gone.zh} 可以停止。",
         ), ready
     if starting:
         new, s = names.some(after, starting), "s" * (len(starting) == 1)
         return Words(
-            f"**{new.en} start{s}.** {count} Pods answer." if count else f"**{new.en} start{s}.**",
+            f"**{new.en} start{s}.** {_serving(count)}" if count else f"**{new.en} start{s}.**",
             f"**{new.zh} 启动。**{f'{count} 个 Pod 应答。' if count else ''}",
         ), starting
     if ready:
         new, verb = names.some(after, ready), "is" if len(ready) == 1 else "are"
         more = (
-            Words(f" {count} Pods answer.", f"{count} 个 Pod 应答。")
-            if count > 1
-            else Words("", "")
+            Words(f" {_serving(count)}", f"{count} 个 Pod 应答。") if count > 1 else Words("", "")
         )
         return Words(f"**{new.en} {verb} ready.**{more.en}", f"**{new.zh} 就绪。**{more.zh}"), ready
     if stopping:
@@ -435,7 +437,7 @@ def _changes(_: Trace, moment: Moment, names: Names) -> Said | None:
         if not after.get("services"):
             return Words(f"**{gone.en} stop{s}.**", f"**{gone.zh} 停止。**"), stopping
         return Words(
-            f"**{gone.en} stop{s}.** {count or 'No'} Pods answer.",
+            f"**{gone.en} stop{s}.** {_serving(count)}",
             f"**{gone.zh} 停止。**{count} 个 Pod 应答。",
         ), stopping
     return None
@@ -467,7 +469,10 @@ def _waits(_: Trace, moment: Moment, names: Names) -> Said | None:
     if not waiting:
         return None
     some = names.some(moment.after, waiting)
-    return Words(f"**{some.en} has no node.**", f"**{some.zh} 还没有节点。**"), waiting
+    return Words(
+        f"**{some.en} {'has' if len(waiting) == 1 else 'have'} no node.**",
+        f"**{some.zh} 还没有节点。**",
+    ), waiting
 
 
 def _busier(trace: Trace, moment: Moment, __: Names) -> Said | None:

@@ -87,8 +87,8 @@ def object_map(
     graph.remove_nodes_from(list(nx.isolates(graph)))
     if not graph:
         raise RunError(
-            f"found no related objects at {step.time_us / 1e6:g} s, expected a Deployment, a"
-            " Service, or others"
+            f"found no related objects at {step.time_us / 1e6:g} s; choose a time when a"
+            " Deployment or a Service exists"
         )
     spots, rows = _spots(graph, layout_of(trace))
     words = Words(

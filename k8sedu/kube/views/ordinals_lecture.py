@@ -33,7 +33,7 @@ from k8sedu.trace import Frozen, Trace
 LEFT, RIGHT, TOP, BOTTOM, NAMES = 40.0, 1240.0, 8.0, 552.0, 150.0
 HEAD, GAP = 44.0, 18.0
 STATES = {
-    "Ready": Words("runs", "运行中"),
+    "Ready": Words("running", "运行中"),
     "Terminating": Words("stopping", "停止中"),
 }
 """State of a Pod → the word for this state in the film. `looks` has the words for all other
@@ -176,7 +176,7 @@ def _news(moment: Moment, rows: Rows, known: set[str]) -> tuple[Words, Sequence[
             disk = " with its old disk" if ready[0].disk is not None else ""
             return (
                 Words(
-                    f"**{name} is back** on {node},{disk}."
+                    f"**{name} is back** on {node}{disk}."
                     if disk
                     else f"**{name} is back** on {node}.",
                     f"**{name} 回来了，**在 {node} 上{'，磁盘还是原来那块' if disk else ''}。",
@@ -187,7 +187,7 @@ def _news(moment: Moment, rows: Rows, known: set[str]) -> tuple[Words, Sequence[
         if starts:
             return (
                 Words(
-                    f"**{name} is ready,** so {starts[0].name} may start.",
+                    f"**{name} is ready,** so {starts[0].name} can start.",
                     f"**{name} 就绪，**所以 {starts[0].name} 可以启动。",
                 ),
                 [starts[0].name],
@@ -198,7 +198,7 @@ def _news(moment: Moment, rows: Rows, known: set[str]) -> tuple[Words, Sequence[
         if row.disk is not None and row.disk not in {"", row.node}:
             return (
                 Words(
-                    f"**{row.name} starts on {row.node},** its disk is still on {row.disk}.",
+                    f"**{row.name} starts on {row.node},** but its disk is on {row.disk}.",
                     f"**{row.name} 在 {row.node} 上启动，**磁盘还在 {row.disk}。",
                 ),
                 [row.name],
@@ -217,7 +217,7 @@ def _news(moment: Moment, rows: Rows, known: set[str]) -> tuple[Words, Sequence[
         if row.disk != before.disk and row.disk and before.disk is not None and row.state:
             return (
                 Words(
-                    f"**The disk of {row.name} follows** to {row.disk}.",
+                    f"**The disk follows {row.name}** to {row.disk}.",
                     f"**{row.name} 的磁盘跟到** {row.disk}。",
                 ),
                 [row.name],
@@ -240,7 +240,7 @@ def _stops(moment: Moment, rows: Rows) -> tuple[Words, Sequence[str], int] | Non
         if pod_state(pod, moment.after.nodes.get(pod.node)) in GONE:
             return (
                 Words(
-                    f"**No second {name} may start:** the first might still run.",
+                    f"**No second {name} can start:** the first may still be running.",
                     f"**不能有第二个 {name}：**第一个也许还在运行。",
                 ),
                 [name],

@@ -14,6 +14,7 @@ from typing import NamedTuple
 from k8sedu.kube.views.cluster_beats import Beat, beats
 from k8sedu.kube.views.cluster_names import object_of
 from k8sedu.kube.views.lecture_moments import answering, states_of
+from k8sedu.kube.views.looks import POD_LOOKS
 from k8sedu.language import Words
 from k8sedu.stage.document import Document, Frame
 from k8sedu.stage.lecture import SMALLEST, lecture, picture
@@ -65,7 +66,8 @@ def program_lecture(trace: Trace, title: str | Words) -> Document:
     """Return the film of a first command for a slide."""
     first = trace[0].frame or Frozen()
     question = Words(
-        "**You have written a file.** Five programs wait.", "**你写好了一个文件。**五个程序在等待。"
+        "**You have written a file.** Five programs are waiting.",
+        "**你写好了一个文件。**五个程序在等待。",
     )
     acts = [Act("", question, first, 0), *_acts(trace, beats(trace))]
     pods = [*(acts[-1].frame.get("pods", Frozen()))]
@@ -95,7 +97,7 @@ def _acts(trace: Trace, told: Sequence[Beat]) -> Iterator[Act]:
     count = len(answering(last))
     if count:
         end = Words(
-            f"**{count} Pods answer.** No program has called another.",
+            f"**{count} Pods are serving.** No program called another.",
             f"**{count} 个 Pod 应答。**没有哪个程序调用过另一个。",
         )
         yield Act("", end, last, trace[-1].time_us)
@@ -106,18 +108,18 @@ SENTENCES = {
         "**You apply it.** The API server only stores it.", "**你提交它。**API server 只是保存。"
     ),
     ("deployment-controller", "create ReplicaSet"): Words(
-        "**The Deployment controller** sees it, and writes a ReplicaSet.",
-        "**Deployment 控制器**看到它，写下一个 ReplicaSet。",
+        "**The Deployment controller** sees it and creates a ReplicaSet.",
+        "**Deployment 控制器**看到它，创建一个 ReplicaSet。",
     ),
     ("replicaset-controller", "create Pod"): Words(
-        "**The ReplicaSet controller** writes {n} Pods, without a node.",
-        "**ReplicaSet 控制器**写下 {n} 个 Pod，还没有节点。",
+        "**The ReplicaSet controller** creates {n} Pods, with no node.",
+        "**ReplicaSet 控制器**创建 {n} 个 Pod，还没有节点。",
     ),
     ("kube-scheduler", "bind Pod"): Words(
-        "**The scheduler** writes a node into each Pod.", "**调度器**给每个 Pod 写上节点。"
+        "**The scheduler** assigns each Pod to a node.", "**调度器**给每个 Pod 分配节点。"
     ),
     ("kubelet", "Pod ContainerCreating kubelet"): Words(
-        "**The kubelet** of each node starts its containers.",
+        "**The kubelet** on each node starts the containers.",
         "**各节点的 kubelet** 启动自己的容器。",
     ),
     ("kubelet", "Pod ready kubelet"): Words(
@@ -211,7 +213,9 @@ def _pods(frame: Frozen, pods: Sequence[str], lefts: dict[str, float], w: float)
         else:
             x, y = 722 + number * (POD_W + 12), SERVER_Y + SERVER_H / 2
         is_ready = state == "Ready"
-        words = Words("starts", "启动中") if node in lefts else Words("no node", "无节点")
+        words = (
+            POD_LOOKS["ContainerCreating"].words if node in lefts else Words("no node", "无节点")
+        )
         ink = "on:blue" if is_ready else "ink"
         box = -POD_W / 2, -POD_H / 2, POD_W, POD_H
         fill = "blue" if is_ready else "tint:blue"

@@ -164,7 +164,7 @@ def caption(moment: Moment) -> Words:
             f"{compared.zh}控制器删除 {count} 个。",
         ),
         "bind": Words(
-            "**The scheduler** gives each new Pod a node.", "**调度器**给每个新 Pod 选节点。"
+            "**The scheduler** assigns each new Pod to a node.", "**调度器**给每个新 Pod 选节点。"
         ),
         "run": Words(
             f"**{wanted} desired, {there} exist:** nothing to do.",

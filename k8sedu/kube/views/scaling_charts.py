@@ -166,7 +166,7 @@ def _losses(ax: Axes, run: ScalingRun, *, language: str | None, theme: Theme) ->
 def _totals(run: ScalingRun) -> Words:
     """Return the totals, with which you can compare two autoscalers."""
     return Words(
-        f"{run.pod_minutes:,.0f} Pod minutes, {duration_text(run.slowest_us)} at worst,"
+        f"{run.pod_minutes:,.0f} Pod-minutes, max latency {duration_text(run.slowest_us)},"
         f" {run.lost:,} requests lost",
         f"{run.pod_minutes:,.0f} Pod·分钟，最慢 {duration_text(run.slowest_us)}，丢失"
         f" {run.lost:,} 个请求",

@@ -277,7 +277,7 @@ def _slots(run: ScalingRun, beat: Beat) -> Iterator[Shape]:
 
 LEGEND = (
     Legend(
-        Words("a Pod; the level is its CPU usage", "一个 Pod；高度是它用的 CPU"),
+        Words("a Pod; the fill shows its CPU usage", "一个 Pod；高度是它用的 CPU"),
         icon="box",
         role="blue",
     ),

@@ -33,7 +33,7 @@ WITH_WORD = 100.0
 def scaling_lecture(
     run: ScalingRun, beats: Sequence[Beat], title: str | Words, *, start_s: float = 0
 ) -> Document:
-    """Return the most important moments of an autoscaler for a slide, from `start_s` on."""
+    """Return the most important moments of an autoscaler for a slide, starting at `start_s`."""
     start_us = round(start_s * 1e6)
     before = [beat for beat in beats if beat.time_us < start_us]
     if before:
@@ -200,7 +200,7 @@ def caption(run: ScalingRun, beat: Beat) -> Words:
     s = "s" * (pods == 1)
     if beat.kind == "start":
         return Words(
-            f"**{_some(pods)} answer{s}** {rate:,} requests a second.",
+            f"**{_some(pods)} serve{s}** {rate:,} requests a second.",
             f"**{pods} 个 Pod** 每秒应答 {rate:,} 个请求。",
         )
     if beat.kind == "lost":
@@ -223,7 +223,7 @@ def caption(run: ScalingRun, beat: Beat) -> Words:
     if beat.kind == "most":
         most = detail["most"]
         return Words(
-            f"**{most} Pods are the maximum,** even if more are needed.",
+            f"**The maximum is {most} Pods,** even if more are needed.",
             f"**最多 {most} 个 Pod，**不够也不再增加。",
         )
     if beat.kind == "down":
@@ -236,8 +236,8 @@ def caption(run: ScalingRun, beat: Beat) -> Words:
             f"**{result} = {value:.1f}：**自动扩缩器要 {wanted} 个 Pod。",
         )
     why = {
-        "TooManyReplicas": Words("The maximum", "已到上限"),
-        "ScaleUpLimit": Words("At most twice as many at once", "每次最多翻一倍"),
+        "TooManyReplicas": Words("Capped at the maximum", "已到上限"),
+        "ScaleUpLimit": Words("It can at most double", "每次最多翻一倍"),
     }.get(detail["reasons"][-1], Words("New Pods count as idle", "新 Pod 按空闲计算"))
     return Words(
         f"**{why.en}:** from {before} to {wanted} Pods.",
@@ -255,8 +255,8 @@ def _losing(now: Moment) -> Words:
             f"**请求丢失：**{dead} 个 Pod 不响应。",
         )
     return Words(
-        f"**Requests are lost:** {now.per_s:,} a second are too many.",
-        f"**请求丢失：**每秒 {now.per_s:,} 个太多了。",
+        f"**Requests are lost:** the Pods cannot handle {now.per_s:,} a second.",
+        f"**请求丢失：**Pod 处理不了每秒 {now.per_s:,} 个。",
     )
 
 
@@ -281,7 +281,7 @@ def _down(run: ScalingRun, beat: Beat) -> Words:
     if not minutes:
         return Words(f"**{_some(gone)} stop{s}.**", f"**停止 {gone} 个 Pod。**")
     return Words(
-        f"**{_some(gone)} stop{s},** which were not needed for {minutes} min.",
+        f"**{_some(gone)} stop{s}:** not needed for the last {minutes} min.",
         f"**停止 {gone} 个 Pod：**已有 {minutes} 分钟不需要了。",
     )
 
@@ -290,7 +290,7 @@ def _end(run: ScalingRun) -> Words:
     worst = duration_text(run.slowest_us)
     if not run.lost:
         return Words(
-            f"**No request was lost.** The slowest took {worst}.",
+            f"**No requests were lost.** The slowest took {worst}.",
             f"**没有丢失请求。**最慢的用时 {worst}。",
         )
     s, was = ("", "was") if run.lost == 1 else ("s", "were")

@@ -127,8 +127,7 @@ def scaling_run(trace: Trace, service: str = "") -> ScalingRun:
             lost = report.lost
     if not moments:
         raise ScalingError(
-            "got a run without load from outside, expected one with a line such as 'at 5s requests"
-            " to web: 50/s'"
+            "the run has no external load; add a line such as 'at 5s requests to web: 50/s'"
         )
     return ScalingRun(tuple(moments), tuple(decisions), trace.duration_us, name)
 

@@ -27,7 +27,7 @@ class Beat(NamedTuple):
     words: Words
     moment: Moment
     wanted: int
-    """The desired number of Pods from this time on."""
+    """The desired number of Pods after this decision."""
     utilization: int | None
     target: int | None
     decision: Decision | None = None
@@ -111,8 +111,8 @@ def asked_pods(each: Decision) -> int:
 def _start(run: ScalingRun) -> Words:
     first = run.moments[0]
     return Words(
-        f"**{pods(first.pods)} answer{'s' * (first.pods == 1)} {first.per_s} requests a second.** "
-        "The pale line is the future load, which the autoscaler does not know.",
+        f"**{pods(first.pods)} serve{'s' * (first.pods == 1)} {first.per_s} requests a second.**"
+        " The pale line is the future load, which the autoscaler cannot see.",
         f"**{first.pods} 个 Pod 每秒响应 {first.per_s} 个请求。** 浅色的线是未来的负载，"
         "自动扩缩器并不知道。",
     )
@@ -136,7 +136,7 @@ def _changes(each: Decision) -> Words:
         )
     if asked == wanted:
         return Words(
-            f"**The Pods use {share} % of their CPU request, the target is {target} %:** {result},"
+            f"**The Pods use {share} % of their CPU request; the target is {target} %:** {result},"
             f" so {wanted} Pods.",
             f"**Pod 用了 CPU 请求量的 {share}%，目标是 {target}%：** {result}，所以要 {wanted} 个"
             " Pod。",
@@ -149,7 +149,7 @@ def _changes(each: Decision) -> Words:
         Words("Pods that have just started count as idle", "刚启动的 Pod 按空闲计算"),
     )
     return Words(
-        f"**The Pods use {share} %, the target is {target} %.** The autoscaler asks for {wanted}"
+        f"**The Pods use {share} %; the target is {target} %.** The autoscaler asks for {wanted}"
         f" Pods: {why.en}.",
         f"**Pod 用了 {share}%，目标是 {target}%。** 自动扩缩器要 {wanted} 个 Pod：{why.zh}。",
     )
@@ -159,7 +159,7 @@ def _held(each: Decision) -> Words:
     asked, before = max(asked_pods(each), int(each.step.detail.least)), each.before
     return Words(
         f"**{asked} Pod{'s' * (asked != 1)} would be enough now, but {before} stay.** The highest"
-        " count of the last minutes applies: the load may come back.",
+        " recent recommendation applies, in case the load returns.",
         f"**现在 {asked} 个 Pod 就够了，却仍保留 {before} 个。** 以最近几分钟的最高值为准：高峰可能再来。",
     )
 
@@ -167,7 +167,7 @@ def _held(each: Decision) -> Words:
 def _most(each: Decision) -> Words:
     most = each.step.detail.most
     return Words(
-        f"**{most} Pods are the maximum.** The metric asks for more, but no more are created.",
+        f"**The maximum is {most} Pods.** The metric calls for more, but no more are created.",
         f"**最多 {most} 个 Pod。** 指标要求更多，但不会再增加。",
     )
 
@@ -182,8 +182,8 @@ def _lost(run: ScalingRun) -> Iterator[Told]:
                 "lost",
                 silent(short_name(run.service), moment.pods, moment.dead)
                 or Words(
-                    f"**Clients time out.** {moment.per_s} requests a second are more than"
-                    f" {moment.pods} Pods can answer.",
+                    f"**Clients time out.** {moment.pods} Pods cannot handle {moment.per_s}"
+                    " requests a second.",
                     f"**客户端超时。** 每秒 {moment.per_s} 个请求超过了 {moment.pods} 个 Pod 的能力。",
                 ),
             )
@@ -193,8 +193,8 @@ def _lost(run: ScalingRun) -> Iterator[Told]:
 def _end(run: ScalingRun) -> Words:
     lost, cost, worst = run.lost, run.pod_minutes, duration_text(run.slowest_us)
     return Words(
-        f"**{lost:,} requests were lost, the slowest took {worst}, and it cost {cost:,.0f} Pod"
-        " minutes.** Fewer Pods cost less, but clients wait longer.",
+        f"**{lost:,} requests were lost, the slowest took {worst}, and it cost {cost:,.0f}"
+        " Pod-minutes.** Fewer Pods cost less, but clients wait longer.",
         f"**丢失 {lost:,} 个请求，最慢的用时 {worst}，花费 {cost:,.0f} Pod·分钟。** Pod 少则省钱，"
         "但客户端要等。",
     )

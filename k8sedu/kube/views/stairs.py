@@ -21,8 +21,8 @@ from k8sedu.trace import Step, Trace
 STAIRS = (
     Words("stored", "已保存"),
     Words("created", "已创建"),
-    Words("has a node", "有了节点"),
-    Words("runs", "在运行"),
+    Words("scheduled", "已调度"),
+    Words("running", "在运行"),
     Words("gets requests", "收到请求"),
 )
 HAPPENED = (

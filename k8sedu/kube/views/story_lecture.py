@@ -71,7 +71,7 @@ def _client(name: str, frame: Frozen, top: float, *, is_acting: bool) -> Iterato
     yield Label(f"{own}/name", LEFT + 50, top + 126, fit(name, 88, 30), size=30, weight=700)
     copies = sorted(client.copies.items(), key=lambda each: int(each[1].version))
     if not copies:
-        nothing = Words("knows nothing yet", "还什么都不知道")
+        nothing = Words("no copy yet", "还没有副本")
         yield Label(f"{own}/none", LEFT + 120, top + CLIENT_H / 2, nothing, size=28, anchor="start")
         return
     key, copy = copies[-1]
@@ -81,9 +81,9 @@ def _client(name: str, frame: Frozen, top: float, *, is_acting: bool) -> Iterato
     yield from _object(f"{own}/copy", key, copy, box, is_old=is_old)
     words: Words | None = None
     if client.is_watching:
-        words = Words("watches", "监视中") if client.is_connected else Words("offline", "断开")
+        words = Words("watching", "监视中") if client.is_connected else Words("offline", "断开")
     if is_old and not (client.is_watching and client.is_connected):
-        words = Words("an old copy", "旧的副本")
+        words = Words("a stale copy", "旧的副本")
     if words is not None:
         yield Label(f"{own}/says", LEFT + 112, top + 151, words, size=SMALLEST, anchor="start")
 
@@ -161,7 +161,7 @@ def caption(step: Step) -> Words:
     """Return the short sentence of a step.
 
     >>> caption(Step(0, 0, "conflict", "ben", Frozen(sent="9", code=409), None)).en
-    '**Conflict:** version 9, which ben has read, is not the latest.'
+    '**Conflict:** version 9, which ben read, is no longer the latest.'
     """
     words = {"actor": step.actor, "sent": "", "target": "", "version": "", **step.detail}
     kind = "bookmark" if step.detail.get("event") == "BOOKMARK" else step.kind
@@ -183,7 +183,7 @@ SENTENCES = {
         "**{actor} 写回 {target}：**版本 {sent} 仍是最新的。",
     ),
     "conflict": Words(
-        "**Conflict:** version {sent}, which {actor} has read, is not the latest.",
+        "**Conflict:** version {sent}, which {actor} read, is no longer the latest.",
         "**冲突：**{actor} 读到的版本 {sent} 已不是最新的。",
     ),
     "patch": Words(
@@ -207,20 +207,20 @@ SENTENCES = {
         "**给 {actor} 的书签：**到版本 {version} 为止没有新的变更。",
     ),
     "expired": Words(
-        "**Too late:** the changes after version {version} are forgotten.",
-        "**太晚了：**版本 {version} 之后的变更已被遗忘。",
+        "**Too late:** the changes after version {version} were compacted.",
+        "**太晚了：**版本 {version} 之后的变更已被压缩。",
     ),
     "away": Words(
-        "**{actor} is offline,** and has seen version {version}.",
+        "**{actor} goes offline** after seeing version {version}.",
         "**{actor} 断开了，**看到版本 {version} 为止。",
     ),
     "compact": Words(
-        "**The server forgets** all versions before {version}.",
-        "**服务器忘掉** {version} 之前的所有版本。",
+        "**The server compacts** all versions before {version}.",
+        "**服务器压缩掉** {version} 之前的所有版本。",
     ),
     "not_found": Words("**{target} does not exist.**", "**没有 {target}。**"),
     "refused": Words(
-        "**The server refuses** what {actor} asks.", "**服务器拒绝了** {actor} 的请求。"
+        "**The server rejects** {actor}'s request.", "**服务器拒绝了** {actor} 的请求。"
     ),
 }
 """Kind of step → its sentence."""

@@ -108,7 +108,11 @@ def test_a_task_of_ones_own(tmp_path: Path) -> None:
     own.write_text("from k8sedu.kube.lab.practice.tasks.undo import task\n", encoding="utf-8")
     assert draw(find(str(own)), 0).title.en == "Undo, undo"
     own.write_text("task = 3\n", encoding="utf-8")
-    for name, part in ((str(own), "no function `task`"), ("undoo", "undo"), ("none.py", "no file")):
+    for name, part in (
+        (str(own), "does not define a function task"),
+        ("undoo", "undo"),
+        ("none.py", "no file"),
+    ):
         with pytest.raises(TaskError, match=part):
             find(name)
 

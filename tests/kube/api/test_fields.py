@@ -49,7 +49,7 @@ WRONG = [
     (
         PodSpec,
         {"restartPolicy": "always"},
-        'restartPolicy is "always", expected Always, in this spelling',
+        'restartPolicy is "always", expected Always (case-sensitive)',
     ),
     (
         Toleration,

@@ -72,7 +72,7 @@ TEXTS = {
     "spelling": (
         "apiversion: v1\nkind: Pod\n",
         1,
-        'got "apiversion", expected the spelling "apiVersion"',
+        'got "apiversion", did you mean "apiVersion"',
     ),
     "tab": (
         "apiVersion: v1\nkind: Pod\nmetadata:\n\tname: web\n",
@@ -93,7 +93,7 @@ TEXTS = {
     "indentation": (
         "apiVersion: v1\nkind: Pod\nmetadata:\n  name: a\n   labels: {}\n",
         5,
-        "indentation differs from its neighbours",
+        "indentation differs from that of its neighbours",
     ),
 }
 

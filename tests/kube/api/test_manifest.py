@@ -232,7 +232,7 @@ MISTAKES = [
     (
         "  replicas: 3",
         "  replicas: 3\n  replicas: 4",
-        'web.yaml, line 16: the key "replicas" appears twice in one mapping, expected once',
+        'web.yaml, line 16: the key "replicas" appears twice in one mapping',
     ),
 ]
 

@@ -38,5 +38,5 @@ def test_zones(moment: datetime, offset_min: int) -> None:
 )
 def test_refuses(text: str) -> None:
     """An invalid time is rejected."""
-    with pytest.raises(TimeError, match="expected one such as"):
+    with pytest.raises(TimeError, match=r"is not a valid time \(for example"):
         to_ms(text)

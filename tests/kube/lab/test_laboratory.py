@@ -96,7 +96,7 @@ def test_who_steps_back_gets_another_future(laboratory: Laboratory) -> None:
         ("crash node-9", "there is no 'node-9'"),
         ("crash", "'NAME' is missing"),
         ("image web:2 dances", "expected one of"),
-        ("at 1s crash node-2", "is in the past, expected a time from 10s on"),
+        ("at 1s crash node-2", "is in the past; use 10s or later"),
     ],
 )
 def test_a_wrong_line_is_told_where_it_was_typed(opened: Laboratory, typed: str, told: str) -> None:
@@ -346,7 +346,7 @@ def test_a_cluster_without_running_pods_only_asks_what_to_do() -> None:
     """Otherwise the caption would say that none of 0 Pods is ready."""
     caption = kube.lab("").film.frames[-1].scene.caption
     assert isinstance(caption, Words)
-    assert caption.en.startswith("**What do you do?**")
+    assert caption.en.startswith("**What next?**")
 
 
 def test_the_suggestions_name_the_deployment_that_is_there() -> None:

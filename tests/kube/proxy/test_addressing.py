@@ -75,7 +75,7 @@ def test_who_is_asked(text: str, expected: tuple[str, int, str]) -> None:
 @pytest.mark.parametrize(
     ("text", "told"),
     [
-        ("web", "has no known port, expected a number or one of http, dns"),
+        ("web", "has no known port; give a port number or one of http, dns"),
         ("web:70000", "has port 70000"),
         ("none", "is headless and has no ready Pod"),
         ("name:80", r"shop/name is an alias \(CNAME\) for example.com"),

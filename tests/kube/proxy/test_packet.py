@@ -16,7 +16,7 @@ def test_sockets(ip: str, port: int) -> None:
 @pytest.mark.parametrize("wrong", ["", "10.0.0.1", "10.0.0.1:http", "web:80", "fd00::1"])
 def test_no_socket(wrong: str) -> None:
     """Text that is not an address with a port is rejected with an example."""
-    with pytest.raises(PacketError, match=r"expected one such as 10\.96\.0\.7:80"):
+    with pytest.raises(PacketError, match=r"for example 10\.96\.0\.7:80"):
         socket_of(wrong)
 
 

@@ -71,10 +71,10 @@ def test_questions_without_an_answer_are_told() -> None:
     """
     cluster = scheduler.Cluster([node("n1")])
     with pytest.raises(
-        attempts.AttemptError, match="default/web fits on n1, expected a Pod that fits on no node"
+        attempts.AttemptError, match="default/web fits on n1, so it needs no preemption"
     ):
         attempts.find_victims(pod("web"), cluster)
-    with pytest.raises(attempts.AttemptError, match="expected the plugin DefaultPreemption"):
+    with pytest.raises(attempts.AttemptError, match="the DefaultPreemption plugin is not enabled"):
         attempts.find_victims(
             pod("web", cpu="5"), cluster, scheduler.default_profile().without("DefaultPreemption")
         )

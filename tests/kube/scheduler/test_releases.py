@@ -9,7 +9,7 @@ from k8sedu.kube.scheduler.releases import CHANGES, ReleaseError, has, minor
 @pytest.mark.parametrize("release", ["1.21", "1.36", "2.0", "latest", ""])
 def test_a_release_that_is_not_known(release: str) -> None:
     """The error for an unknown release lists the known ones."""
-    with pytest.raises(ReleaseError, match=r"expected one from 1\.22 to 1\.35"):
+    with pytest.raises(ReleaseError, match=r"expected 1\.22 to 1\.35"):
         minor(release)
 
 

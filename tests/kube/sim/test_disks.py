@@ -70,8 +70,8 @@ def test_on_a_slide_the_disk_follows_its_pod(run: Trace) -> None:
     assert lecture is not None
     captions = " ".join(str(frame.scene.caption[0]) for frame in lecture.frames)
     behind, follows = (
-        captions.index("disk is still on node-1"),
-        captions.index("follows** to node-2"),
+        captions.index("disk is on node-1"),
+        captions.index("follows db-0** to node-2"),
     )
     assert behind < follows
     ends = {shape.id: shape for shape in lecture.frames[-1].scene.shapes}

@@ -44,7 +44,7 @@ def test_a_sentence_tells_what_changes(rollout: Trace) -> None:
     fault.
     """
     told = [sentence(rollout, step).en for step in rollout]
-    assert "**kubectl** changes the Deployment web: its image is web:2 instead of web:1." in told
+    assert "**kubectl** updates the Deployment web: its image changes from web:1 to web:2." in told
     assert any(
         line.startswith("**The Deployment controller** scales the ReplicaSet")
         and line.endswith("down from 4 to 3.")
@@ -56,7 +56,7 @@ def test_a_sentence_tells_what_changes(rollout: Trace) -> None:
     )
     assert any(
         line.startswith("**node-2 crashes.** Its ")
-        and line.endswith("gone; this is not detected yet.")
+        and line.endswith("gone; this has not been detected yet.")
         for line in told
     )
     assert sum(line.startswith("**First answered request:**") for line in told) == 1
@@ -69,7 +69,7 @@ def test_a_daemon_is_made_for_one_node(daemons: Trace) -> None:
     assert (
         sum(
             line.startswith("**The DaemonSet controller** creates the Pod")
-            and line.endswith("fits only node-4.")
+            and line.endswith("can run only on node-4.")
             for line in told
         )
         == 2
@@ -148,12 +148,11 @@ spec:
         in told
     )
     assert (
-        "**The taint eviction controller** writes the reason for its deletion into the status of"
-        " lone." in told
+        "**The taint eviction controller** records in the status of lone why it is being"
+        " deleted." in told
     )
     assert (
-        "**The ReplicaSet controller** counts: no Pods of web are ready, and it asks for none."
-        in told
+        "**The ReplicaSet controller** reports that no Pods of web are ready (0 desired)." in told
     )
 
 

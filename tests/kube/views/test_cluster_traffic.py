@@ -51,7 +51,7 @@ def test_the_sentence_has_the_numbers() -> None:
     run = reports((50, 0), (400, 90))
     assert (
         traffic(run, run[0]).en
-        == "**web receives 50 requests a second.** 2 Pods answer, and each takes 9 ms."
+        == "**web receives 50 requests a second.** 2 Pods serve them, in 9 ms each."
     )
     assert (
         traffic(run, run[1]).zh == "**发给 web 的请求丢失。** 每秒 400 个，超过 2 个 Pod 的能力。"
@@ -85,7 +85,7 @@ def test_every_picture_counts_the_same_lost_requests(shop: Trace, service: str, 
     told = [str(frame.scene.caption[0]) for frame in film.frames]
     assert f"**All requests to {service} are answered again.** {lost} were lost." in told
     said = [str(frame.scene.caption[0]) for frame in film.lecture.frames]
-    assert f"**{service} answers again.** {lost:,} requests were lost." in said
+    assert f"**{service} responds again.** {lost:,} requests were lost." in said
     panel, slide = film.frames[-1].scene.card, film.lecture.frames[-1].scene.shapes
     labels = {shape.id: shape.text for shape in (*panel, *slide) if isinstance(shape, Label)}
     assert str(labels[f"service/default/{service}/requests"][0]).endswith(f" {lost} lost")

@@ -44,7 +44,9 @@ def test_an_autoscaler_and_a_disk_are_part_of_the_graph(shop: Trace) -> None:
 
 def test_a_run_without_objects_is_refused() -> None:
     """The error says what was expected, as for a run without frames."""
-    with pytest.raises(RunError, match="found no related objects at 1 s, expected a Deployment"):
+    with pytest.raises(
+        RunError, match="found no related objects at 1 s; choose a time when a Deployment"
+    ):
         kube.views.object_map(kube.simulate(duration_s=1, nodes=1))
     with pytest.raises(RunError, match="got a run without frames"):
         kube.views.object_map(kube.simulate(duration_s=1, nodes=1, frames=False))

@@ -70,7 +70,7 @@ def test_a_run_without_load_is_refused() -> None:
 def test_a_slide_shows_the_loss_and_begins_where_it_is_told(rush: Trace) -> None:
     """The last picture has the number of lost requests, and a later start keeps those before it."""
     lost = f"{kube.views.lost_requests(rush, 'web'):,}"
-    for start_s, opening in ((0, "**2 Pods answer** 40"), (130, "**5 Pods answer** 20")):
+    for start_s, opening in ((0, "**2 Pods serve** 40"), (130, "**5 Pods serve** 20")):
         lecture = scaling_film(rush, start_s=start_s).lecture
         assert lecture is not None
         first, last = lecture.frames[0], lecture.frames[-1]

@@ -129,7 +129,7 @@ def _history(version: str, kind: str, release: int | None) -> str:
     if listed is None:
         return ""
     if release is not None and release < listed.since:
-        return f": Kubernetes 1.{release} does not have it, 1.{listed.since} and later do"
+        return f": it is not in Kubernetes 1.{release}; it was added in 1.{listed.since}"
     return f": it was removed in Kubernetes 1.{listed.until + 1}"
 
 

@@ -215,7 +215,7 @@ def _moment(field: Listed | None, release: int | None) -> str:
     if field is None:
         return ""
     if release is not None and release < field.since:
-        return f": Kubernetes 1.{release} does not have it, 1.{field.since} and later do"
+        return f": it is not in Kubernetes 1.{release}; it was added in 1.{field.since}"
     return f": it was removed in Kubernetes 1.{field.until + 1}"
 
 

@@ -23,7 +23,7 @@ __all__ = ["Document", "YamlError", "documents", "line_of", "plain_word", "scala
 
 
 class Document:
-    """One document in a text: its value, and the lines of its parts.
+    """One document in a YAML stream: its value, and the lines of its parts.
 
     Args:
         value: plain data.
@@ -50,7 +50,7 @@ class Document:
 
 
 def documents(text: str, twice: list[YamlError] | None = None) -> Iterator[Document]:
-    r"""Yield the documents in a text, except for empty ones.
+    r"""Yield the documents in a YAML stream, except for empty ones.
 
     Args:
         text: YAML.

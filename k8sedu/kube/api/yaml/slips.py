@@ -1,4 +1,4 @@
-r"""Finds typos in a text that is not valid YAML: a tab, a full-width colon, a quotation
+r"""Finds typos in input that is not valid YAML: a tab, a full-width colon, a quotation
 mark from a word processor.
 
 The parser reports "mapping values are not allowed in this context", and shows a line that looks
@@ -23,7 +23,7 @@ STRANGE = (
     ),
     (
         re.compile("[\u200b\u200c\u200d\ufeff]"),
-        "an invisible character (such as U+200B), expected none",
+        "an invisible character (such as U+200B); delete it",
     ),
     (
         re.compile("[\u201c\u201d\u201e\u2018\u2019]"),
@@ -31,15 +31,15 @@ STRANGE = (
     ),
     (
         re.compile(r"^\s*(- )?[A-Za-z][\w-]*:[^\s/]"),
-        "a colon without a space after it, expected one",
+        "a colon without a space after it; add the space",
     ),
     (
         re.compile(r"^\s*(//|/\*)"),
-        "a comment in a different syntax, expected one that begins with #",
+        "a comment in another language's syntax; YAML comments begin with #",
     ),
     (
         re.compile(r"^(<<<<<<<|=======|>>>>>>>)"),
-        "a git merge conflict marker, expected the text of one side",
+        "a git merge conflict marker; resolve the conflict",
     ),
 )
 """Pattern of a hard-to-see error in a line → its description."""
@@ -49,25 +49,22 @@ PLAINER = (
     (
         "mapping values are not allowed",
         (
-            "a key in the wrong place: its indentation differs from its neighbours, or a string"
-            " needs quotes"
+            "a key in the wrong place: its indentation differs from that of its neighbours, or a"
+            " string needs quotes"
         ),
     ),
-    ("did not find expected key", "a line whose indentation differs from its neighbours"),
+    ("did not find expected key", "a line whose indentation differs from that of its neighbours"),
     (
         "did not find expected '-' indicator",
-        (
-            "a line that does not belong to any item of the list above it, expected a different"
-            " indentation"
-        ),
+        ("a line that does not belong to any item of the list above it; check its indentation"),
     ),
     (
         "could not find expected ':'",
-        "a line that is not a key with a value, expected a colon and a space",
+        "a line that is not a key with a value; a key ends with a colon and a space",
     ),
     (
         "cannot start any token",
-        "a word that begins with a reserved character, expected quotes around it",
+        "a value that begins with a reserved character; put it in quotes",
     ),
 )
 """Message of the parser → a message that is easier to understand."""
@@ -80,7 +77,7 @@ def in_plain_words(problem: str) -> str:
     """Return the parser's message in plain words.
 
     >>> in_plain_words("not valid YAML: while parsing, did not find expected key")
-    'not valid YAML: a line whose indentation differs from its neighbours'
+    'not valid YAML: a line whose indentation differs from that of its neighbours'
     """
     return next(
         (f"not valid YAML: {plain}" for message, plain in PLAINER if message in problem), problem
@@ -88,7 +85,7 @@ def in_plain_words(problem: str) -> str:
 
 
 def slip(text: str, line: int) -> tuple[int, str] | None:
-    r"""Return the line and description of the character that makes a text invalid. The parser
+    r"""Return the line and description of the character that makes the input invalid. The parser
     reports the error at `line`, usually one line too late.
 
     >>> slip("kind: Pod\nmetadata:\n\tname: web\n", 3)
@@ -96,7 +93,7 @@ def slip(text: str, line: int) -> tuple[int, str] | None:
     >>> slip("kind：Pod\nmetadata: {}\n", 2)
     (1, 'a full-width colon (U+FF1A), expected a colon and a space')
     >>> slip("replicas:4\nselector: {}\ntemplate:\n  metadata: {}\n", 4)
-    (1, 'a colon without a space after it, expected one')
+    (1, 'a colon without a space after it; add the space')
     """
     lines = text.split("\n")
     for number in (line, line - 1, line + 1):

@@ -2,7 +2,7 @@
 a list or mapping.
 
 The events are processed one by one and not stored. So a dump of thousands of nodes needs little
-more memory than its values, and a text that exceeds a limit is rejected at once, not after all of
+more memory than its values, and input that exceeds a limit is rejected at once, not after all of
 it has been parsed.
 
 Source: PyYAML (events); for nested anchors, sigs.k8s.io/yaml (goyaml.v2, decode.go): in a document
@@ -113,8 +113,8 @@ class Builder:
         if event.anchor not in self.anchors:
             raise YamlError(
                 line,
-                f"not valid YAML: *{event.anchor} is undefined, expected an anchor &{event.anchor}"
-                " before it",
+                f"not valid YAML: *{event.anchor} is undefined; the anchor &{event.anchor} must"
+                " come before it",
             )
         value = self.anchors[event.anchor]
         if value is None:
@@ -130,7 +130,7 @@ class Builder:
         if not all(isinstance(part, dict) for part in parts):
             raise YamlError(
                 event.start_mark.line + 1,
-                "<< is not followed by a mapping, expected an anchored mapping",
+                "<< must be followed by a mapping, or by an alias of one",
             )
         return {name: value for part in reversed(parts) for name, value in part.items()}
 
@@ -140,14 +140,12 @@ class Builder:
             key = self._anchored(key).event
         if not isinstance(key, yaml.ScalarEvent):
             raise YamlError(
-                key.start_mark.line + 1, "a key that is a list or mapping, expected a string"
+                key.start_mark.line + 1, "a key must be a string, not a list or mapping"
             )
         return plain_key(key.value) if key.implicit[0] else str(scalar(key))
 
     def _tell_twice(self, name: str, key: Any) -> None:
-        again = YamlError(
-            key.start_mark.line + 1, f'the key "{name}" appears twice in one mapping, expected once'
-        )
+        again = YamlError(key.start_mark.line + 1, f'the key "{name}" appears twice in one mapping')
         if self.twice is None:
             raise again
         self.twice.append(again)

@@ -1,4 +1,4 @@
-"""Checks that many tasks need. If a check fails, its message says which number or object is wrong."""
+"""Checks that many tasks need. A failed check says which number or object is wrong."""
 
 from __future__ import annotations
 

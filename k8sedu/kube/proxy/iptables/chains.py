@@ -110,7 +110,7 @@ class ChainWalker:
         self.asked = 0
 
     def enter(self, table: str, hook: Hook, packet: Packet) -> Ended:
-        """Send a packet through one of the kernel's own chains of a table. If the packet reaches
+        """Send a packet through one of a table's built-in chains. If the packet reaches
         the end of the chain, the chain's policy decides.
         """
         if self.tables.rules(table, hook) is None:
@@ -142,8 +142,7 @@ class ChainWalker:
         """
         if depth > DEEPEST:
             raise ChainLoopError(
-                f"chain {chain} of table {table} jumps back to itself, expected chains without a"
-                " loop"
+                f"chain {chain} of table {table} jumps back to itself, which is an endless loop"
             )
         state = self.state
         for number, rule in enumerate(self.tables.rules(table, chain) or (), 1):
@@ -200,7 +199,7 @@ class ChainWalker:
             and not rule.parts.head
         ):
             self._tell(
-                step, Verdict("passed by: the chain of this interface is not in the dump"), packet
+                step, Verdict("skipped: the chain for this interface is not in the dump"), packet
             )
             return Ended(packet, "RETURN")
         if target in {"", "ACCEPT", "DROP", "REJECT", "RETURN"}:
@@ -300,7 +299,7 @@ NAT: dict[str, Callable[[ChainWalker, Rule, Packet, Hook], Packet]] = {
 
 
 def _let_through(target: str) -> Question:
-    """Return the open question of whether a program accepts a packet that is passed to it."""
+    """Return the unknown condition: whether a program accepts a packet that is passed to it."""
     return Question(
         Words(
             f"the program behind {target} lets the packet through",

@@ -104,7 +104,7 @@ def settings_of(
     try:
         whole = [ip_interface(text) for text in told.addresses or (UNKNOWN,)]
     except ValueError as error:
-        raise NodeError(f"--address: {error}, expected one such as 192.168.10.11/24") from None
+        raise NodeError(f"--address: {error} (a valid one looks like 192.168.10.11/24)") from None
     interfaces = {
         "lo": ("127.0.0.1/8", "::1/128"),
         UPLINK: tuple(map(str, whole)),

@@ -19,7 +19,7 @@ from typing import NamedTuple
 from k8sedu.kube.proxy.iptables.ruleset import BUILT_IN, Ruleset, RulesetError, is_of_six
 
 BEGINNING = 1 << 16
-"""Number of characters that are checked to recognize a text."""
+"""Number of characters that are checked to recognize the format of the input."""
 WANTED = "save the output of `iptables-save`, run as root on the node"
 TABLE = re.compile(r"^[ \t]*\*(raw|mangle|nat|filter|security)[ \t]*$", re.MULTILINE)
 LISTED = re.compile(
@@ -42,7 +42,7 @@ OTHERS = (
     ),
     (
         r"^Chain \S+ \((?:policy |\d+ references)",
-        "the output of `iptables -L`, which leaves out a part of each rule",
+        "the output of `iptables -L`, which leaves out part of each rule",
         WANTED,
     ),
     (
@@ -79,7 +79,7 @@ COLOURS = re.compile(r"\x1b\[[0-9;?]*[A-Za-z]")
 
 
 class Dump(NamedTuple):
-    """The rules that were read from a text."""
+    """The rules that were read from the input."""
 
     rulesets: tuple[Ruleset, ...]
     """The rules for IPv4, for IPv6, or for both."""
@@ -88,7 +88,7 @@ class Dump(NamedTuple):
 
 
 def is_dump(text: str, source: str = "the text") -> bool:
-    r"""Return whether a text contains the rules of a node.
+    r"""Return whether the input contains the rules of a node.
 
     >>> (
     ...     is_dump(
@@ -144,7 +144,7 @@ def _without_half_a_line(text: str) -> str:
 
 
 class _Part(NamedTuple):
-    """The part of a text that contains one dump."""
+    """The part of the input that contains one dump."""
 
     text: str
     line: int
@@ -162,7 +162,7 @@ def _ruleset(parts: list[_Part], source: str, *, is_ipv6: bool) -> Ruleset:
             if part.text.strip() == parts[0].text.strip():
                 continue
             raise RulesetError(
-                f"{source}, line {part.line}: a second dump begins here, expected the dump of one"
+                f"{source}, line {part.line}: a second dump begins here; give the dump of only one"
                 " node"
             )
         made.restore(part.text, source, is_whole=True, first_line=part.line, table=part.table)
@@ -171,8 +171,8 @@ def _ruleset(parts: list[_Part], source: str, *, is_ipv6: bool) -> Ruleset:
 
 
 def _saved_parts(text: str) -> Iterator[_Part]:
-    """Yield each complete dump in a text. A new dump begins at a repeated table, or at the name of
-    the tool for the other IP family.
+    """Yield each complete dump in the input. A new dump begins at a repeated table, or at the
+    name of the tool for the other IP family.
     """
     begin, header, family, seen = 0, -1, "", set[str]()
     for head in HEADS.finditer(text):
@@ -197,7 +197,7 @@ def _line(text: str, place: int) -> int:
 
 def _listed_parts(text: str, source: str) -> Iterator[_Part]:
     """Yield the tables of one or more outputs of `iptables -S`, which are recognized by the
-    kernel's own chains.
+    built-in chains.
     """
     lines = [line if line.lstrip().startswith(("-", "[")) else "" for line in text.split("\n")]
     begin, has_rules = 0, False
@@ -213,7 +213,7 @@ def _listed_parts(text: str, source: str) -> Iterator[_Part]:
 def _table_of(lines: list[str], source: str) -> str:
     own = {line.split()[1] for line in lines if line.startswith("-P ")}
     if not own:
-        raise RulesetError(f"{source} contains only a part of a node's rules: {WANTED}")
+        raise RulesetError(f"{source} contains only part of a node's rules: {WANTED}")
     fitting = [table for table, chains in BUILT_IN.items() if own == set(chains)]
     return "filter" if "filter" in fitting else fitting[0] if fitting else "nat"
 

@@ -1,6 +1,6 @@
-"""The jumps from the kernel's own chains to the chains of kube-proxy.
+"""The jumps from the built-in chains to kube-proxy's chains.
 
-These jumps are not part of the restored text, because other programs also use the kernel's own
+These jumps are not part of the restored text, because other programs also use the built-in
 chains. Each missing jump is inserted at the beginning of its chain, so the jump that was inserted
 last comes first.
 
@@ -25,7 +25,7 @@ from k8sedu.kube.proxy.iptables.names import (
 
 
 class Jump(NamedTuple):
-    """A rule in one of the kernel's own chains that jumps to a chain of kube-proxy."""
+    """A rule in a built-in chain that jumps to a kube-proxy chain."""
 
     table: str
     source: str

@@ -101,7 +101,7 @@ def _is_from_bridge(packet: Packet, state: State) -> bool:
                 f"{packet.source} does not come in through a bridge",
                 f"{packet.source} 不经由网桥进入",
             ),
-            Words("give it with --via INTERFACE", "用 --via 接口 说明"),
+            Words("specify it with --via INTERFACE", "用 --via 接口 说明"),
         )
     )
 

@@ -1,9 +1,9 @@
 """Finds every possible path of a packet through a node when only the node's rules are known.
 
-An unknown condition has two possible answers, and each can lead to a different path. So the packet
-is sent several times: first with "no" as the answer to every question, then with one more "yes"
+An unknown condition can be true or false, and each value can lead to a different path. So the
+packet is sent several times: first with every condition false, then with one more condition true
 each time, until all combinations are tried. Usually all paths have the same outcome, so the
-question does not matter.
+condition does not matter.
 
 Left out: paths beyond `MOST_PATHS`. The result shows whether some were not tried.
 """
@@ -34,7 +34,7 @@ class PossiblePath(NamedTuple):
 
 
 class PossiblePaths(NamedTuple):
-    """All possible paths of one packet; the first one answers every question with "no"."""
+    """All possible paths of one packet; the first one takes every unknown condition as false."""
 
     tried: tuple[PossiblePath, ...]
     is_all: bool = True
@@ -86,8 +86,8 @@ def possible_paths(
 
 
 def _others(assumed: tuple[bool, ...], unknown: UnknownMatches) -> list[tuple[bool, ...]]:
-    """Return the answers to assume in the next walks. For each question that was new in this walk,
-    there is one further walk, in which the answer to this question is "yes" instead of "no".
+    """Return the values to assume in the next walks. For each condition that was new in this walk,
+    there is one further walk, in which this condition is true instead of false.
     """
     answers = tuple(unknown.answers.values())
     return [(*answers[:place], True) for place in range(len(assumed), len(answers))]

@@ -140,7 +140,7 @@ class Iptables:
         return follow(kernel, packet, rng=rng, now_ms=now_ms, with_misses=with_misses)
 
     def ruleset(self) -> Ruleset:
-        """Return all tables, including the jumps from the kernel's own chains; O(rules)."""
+        """Return all tables, including the jumps from the built-in chains; O(rules)."""
         return self.tables.ruleset()
 
     def rule_counts(self) -> dict[str, int]:

@@ -1,7 +1,7 @@
 """Rules as `iptables-save` prints them: the form in which the kernel stores the rules of
 kube-proxy.
 
-The two texts differ, which is confusing if you compare a real dump with kube-proxy's input:
+The two forms differ, which is confusing if you compare a real dump with kube-proxy's input:
 addresses end in `/32`, the protocol comes before the comment, a single operation replaces the three
 that set marks, and probabilities are multiples of 2⁻³¹.
 

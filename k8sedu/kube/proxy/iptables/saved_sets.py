@@ -119,7 +119,7 @@ def _network(text: str) -> IPv4Network | IPv6Network:
 
 
 def is_sets(text: str) -> bool:
-    """Return whether a text contains the members of ipsets."""
+    """Return whether the input contains the members of ipsets."""
     return SETS.search(text[: 1 << 16]) is not None
 
 
@@ -139,8 +139,8 @@ def read_sets(text: str, source: str = "the text") -> dict[str, SavedSet]:
         elif verb == "add" and len(words) > 1:
             if words[0] not in saved:
                 raise SavedSetError(
-                    f"{source}, line {number}: there is no ipset {words[0]}, expected `create"
-                    f" {words[0]} …` before it"
+                    f"{source}, line {number}: there is no ipset {words[0]}; a line `create"
+                    f" {words[0]} …` must come first"
                 )
             saved[words[0]].add(words[1], is_exception="nomatch" in words)
         elif verb == "Name:":

@@ -123,7 +123,7 @@ def take_apart(line: str) -> Parts:
     ]
     if len(tokens) < 2 or tokens[0].text not in {"-A", "-I"}:
         raise RuleError(
-            f"{line[:80]!r} is not an iptables rule, expected one that begins with -A and a chain"
+            f"{line[:80]!r} is not an iptables rule: expected -A and a chain at the start"
         )
     return _Reader(tokens[1].text, tokens[2:]).parts()
 
@@ -177,14 +177,13 @@ class _Reader:
             self.modules.append((protocol, []))
         if not self.modules:
             raise RuleError(
-                f"{found.name} is an option of a module, expected -m and the module's name"
-                " before it"
+                f"expected -m MODULE before {found.name}, which is an option of a module"
             )
         self.modules[-1][1].append(found)
 
     def _next(self) -> _Token:
         if self.place == len(self.tokens):
-            raise RuleError("a rule ends with '!', expected an option after it")
+            raise RuleError("expected an option after '!', but the rule ends there")
         self.place += 1
         return self.tokens[self.place - 1]
 

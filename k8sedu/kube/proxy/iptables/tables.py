@@ -235,7 +235,7 @@ class ServiceTables:
         return self.left.get(chain)
 
     def ruleset(self) -> Ruleset:
-        """Return everything as plain tables, including the jumps from the kernel's own chains."""
+        """Return everything as plain tables, including the jumps from the built-in chains."""
         tables: dict[str, dict[str, tuple[str, ...]]] = {}
         for table, chains in (("filter", (*FILTER_CHAINS, KUBELET_FIREWALL)), ("nat", NAT_CHAINS)):
             tables[table] = {
@@ -270,13 +270,13 @@ def _chain_line(chain: str) -> str:
 
 
 def rules_of(chain: str, text: str) -> tuple[str, ...]:
-    """Return the rules of one chain in a text."""
+    """Return the rules of one chain in `iptables-restore` input."""
     begin = f"-A {chain} "
     return tuple(rule for rule in text.splitlines() if rule.startswith(begin))
 
 
 def grouped(text: str, chains: Iterable[str]) -> dict[str, tuple[str, ...]]:
-    """Return a mapping from each chain to its rules in a text."""
+    """Return a mapping from each chain to its rules in `iptables-restore` input."""
     lines_of: dict[str, list[str]] = {chain: [] for chain in chains}
     for line in text.splitlines():
         lines_of.setdefault(line.split(" ", 2)[1], []).append(line)

@@ -2,8 +2,8 @@
 program's decision.
 
 `iptables-save` prints only rules, but a rule may depend on other data from the node. So a walk
-records each such question and continues with an assumed answer. Further walks assume the opposite
-(`possible_paths`). If all walks have the same outcome, the question does not matter.
+records each such condition and continues with an assumed answer. Further walks assume the opposite
+(`possible_paths`). If all walks have the same outcome, the condition does not matter.
 
 Source: iptables-extensions(8); ipset(8); projectcalico/felix (an interface per Pod, `cali…`, and a
 chain that names each of them).
@@ -38,8 +38,8 @@ class Members(Protocol):
 
 
 class Question(NamedTuple):
-    """A question that a dump does not answer. It has the form of two statements, one of which is
-    true.
+    """A match condition that cannot be evaluated from the dump alone. It is stored as two
+    statements, one of which is true.
     """
 
     yes: Words
@@ -70,8 +70,8 @@ class Site(NamedTuple):
 
 
 class UnknownMatches:
-    """The questions that come up in one walk, and the assumed answers. The first questions get the
-    given answers in order, and all other questions get "no".
+    """The unknown conditions that come up in one walk, and their assumed values. The first
+    conditions take the given values in order; all others are false.
 
     >>> unknown = UnknownMatches(Site(), assumed=[True])
     >>> [
@@ -89,7 +89,7 @@ class UnknownMatches:
         self._behind: dict[str, frozenset[str]] = {}
 
     def ask(self, question: Question) -> bool:
-        """Return the assumed answer. The same question always has the same answer within a walk."""
+        """Return the assumed value of a condition, which stays the same throughout a walk."""
         if question not in self.answers:
             place = len(self.answers)
             self.answers[question] = self._assumed[place] if place < len(self._assumed) else False
@@ -125,7 +125,9 @@ class UnknownMatches:
         """
         if address not in self.site.unsure:
             return False
-        told_by = Words("give the node's addresses with --address", "用 --address 说明节点的地址")
+        told_by = Words(
+            "specify the node's addresses with --address", "用 --address 说明节点的地址"
+        )
         return self.ask(
             Question(
                 Words(f"{address} is an address of this node", f"{address} 是本节点的地址"),
@@ -143,8 +145,8 @@ class UnknownMatches:
         if fitting and fitting != candidates:
             name = next(iter(fitting)) if len(fitting) == 1 else wanted
             told_by = Words(
-                f"give it with --route {address}=INTERFACE; on the node, `ip route get {address}`"
-                " prints it",
+                f"specify it with --route {address}=INTERFACE; on the node, `ip route get"
+                f" {address}` prints it",
                 f"用 --route {address}=接口 说明；在节点上 `ip route get {address}` 会打印它",
             )
             is_so = self.ask(

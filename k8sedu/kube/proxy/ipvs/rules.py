@@ -156,7 +156,7 @@ def _lines(chain: str, rules: Iterable[str]) -> tuple[str, ...]:
 
 
 def with_jumps(tables: Tables) -> Tables:
-    """Return the rules together with the kernel's own chains and the jumps in them."""
+    """Return the rules together with the built-in chains and the jumps in them."""
     jumped = {table: dict(chains) for table, chains in tables.items()}
     for table, chain, ours, comment in JUMPS:
         line = f'-A {chain} -m comment --comment "{comment}" -j {ours}'

@@ -328,16 +328,17 @@ def why_refused(step: Step, packet: Packet, service: str) -> Words:
         )
     if step.chain == "KUBE-IPVS-FILTER":
         return Words(
-            f"{place} is an address of a Service, but none of its ports: the packet is rejected",
+            f"{place} has the address of a Service, but not one of its ports: the packet is"
+            " rejected",
             f"{place} 是某个 Service 的地址，但不是它的端口：数据包被拒绝",
         )
     if step.chain == "KUBE-SOURCE-RANGES-FIREWALL":
         return Words(
-            f"the client {packet.source} is outside of the load balancer source ranges of {place}:"
+            f"the client {packet.source} is outside the load balancer source ranges of {place}:"
             " the packet is dropped",
             f"客户端 {packet.source} 不在 {place} 的 loadBalancerSourceRanges 之内：数据包被丢弃",
         )
     return Words(
-        f"chain {step.chain} of table {step.table} refuses the packet for {place}",
+        f"chain {step.chain} of table {step.table} rejects the packet for {place}",
         f"{step.table} 表的链 {step.chain} 拒绝发往 {place} 的数据包",
     )

@@ -26,7 +26,7 @@ STEP_US = 1_000_000
 END_US = 90_000_000
 MENUS = {
     "pod": (Action("kill", Words("kill it", "杀死它")),),
-    "pod-dead": (Action("start", Words("a new Pod takes its place", "换上一个新的 Pod")),),
+    "pod-dead": (Action("start", Words("replace it with a new Pod", "换上一个新的 Pod")),),
 }
 
 

@@ -166,8 +166,8 @@ def _start(state: LabState, event: Event) -> Chapter:
     name = _name(state, event)
     state.start(name)
     caption = Words(
-        f"**A new {name} with a new address, {state.pods[name].status.pod_ip}.** The Service's"
-        " address does not change.",
+        f"**A new {name} starts with a new address, {state.pods[name].status.pod_ip}.** The"
+        " Service's address does not change.",
         f"**新的 {name} 有了新地址 {state.pods[name].status.pod_ip}。** Service 的地址不变。",
     )
     return Chapter(state, Words(f"new {name}", f"新的 {name}"), caption)
@@ -190,8 +190,8 @@ def _said(state: LabState, walk: Walk) -> Words:
 def _many(state: LabState, _: Event) -> Chapter:
     lost = sum(map(state.is_lost, state.send(MANY)))
     caption = Words(
-        f"**{MANY} requests, {lost} of them lost.** Bars show shares; the black mark is an equal"
-        " share.",
+        f"**{MANY} requests, {lost} of them lost.** The bars show each Pod's share; the black mark"
+        " shows an even split.",
         f"**{MANY} 个请求，丢失 {lost} 个。** 条形是各自的份额，黑线是均分的位置。",
     )
     return Chapter(state, Words(f"{MANY} requests", f"{MANY} 个请求"), caption)
@@ -210,7 +210,7 @@ def _scale(state: LabState, event: Event) -> Chapter:
     count = int(event.value or 0)
     state.scale(count)
     caption = Words(
-        f"**The Service has {count} Pods now,** and the rules contain them.",
+        f"**The Service now has {count} Pod{'s' * (count != 1)},** and the rules are up to date.",
         f"**Service 现在有 {count} 个 Pod，** 规则也已更新。",
     )
     return Chapter(state, Words(f"{count} Pods", f"{count} 个 Pod"), caption)

@@ -93,8 +93,8 @@ def statements(rule: str) -> tuple[Statement, ...]:
         match = ANY.match(text, place)
         if match is None or match.lastgroup is None:
             raise NftRuleError(
-                f"rule {rule[:80]!r}: {text[place : place + 40]!r} is not supported, expected a"
-                " statement of kube-proxy"
+                f"rule {rule[:80]!r}: {text[place : place + 40]!r} is not supported; the model"
+                " handles only the statements that kube-proxy writes"
             )
         make, inner = MAKERS[match.lastgroup]
         parts.append(Statement(match.group(), make(*match.groups()[inner])))
@@ -211,7 +211,7 @@ def _drawn(count: str, text: str) -> Run:
     def run(packet: Packet, state: State) -> Answer:
         number = state.rng.randrange(most)
         verdict = parts[number].partition(" : ")[2]
-        why = Reason(f"drew {number} of 0 to {most - 1}", f"从 0 到 {most - 1} 中抽到 {number}")
+        why = Reason(f"drew {number} from 0 to {most - 1}", f"从 0 到 {most - 1} 中抽到 {number}")
         return Answer(packet, verdict=verdict, told=Verdict(*verdict.split()), why=why)
 
     return run
@@ -298,4 +298,4 @@ MAKERS = {
     )
     for number, (pattern, make) in enumerate(FORMS)
 }
-"""Name of a form → its function, and the groups of the match that are the arguments."""
+"""Pattern name → its function, and the regex groups to pass as arguments."""

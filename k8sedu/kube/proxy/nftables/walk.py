@@ -181,12 +181,13 @@ def why_refused(step: Step, service: str, *, is_drop: bool) -> Words:
                 f"没有 Service 拥有 {place} 的地址：数据包被丢弃",
             )
         return Words(
-            f"a Service has the address of {place}, but not the port: the packet is rejected",
+            f"{place} has the address of a Service, but not one of its ports: the packet is"
+            " rejected",
             f"有 Service 拥有 {place} 的地址，但没有这个端口：数据包被拒绝",
         )
     if step.chain.startswith("firewall-"):
         return Words(
-            f"the client {step.packet.source} is outside of the load balancer source ranges of"
+            f"the client {step.packet.source} is outside the load balancer source ranges of"
             f" {service}: the packet is dropped",
             f"客户端 {step.packet.source} 不在 {service} 的 loadBalancerSourceRanges 之内：数据包被丢弃",
         )

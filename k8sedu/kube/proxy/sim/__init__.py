@@ -136,8 +136,8 @@ def simulate(
     late = next((event for event in events if event.at_us >= 1_000 * duration_ms), None)
     if late is not None:
         raise ProxyRunError(
-            f"{str(late)!r} is after the run's end at {duration_ms} ms, expected an earlier time or"
-            " a longer duration_ms"
+            f"{str(late)!r} is after the end of the run at {duration_ms} ms; use an earlier time"
+            " or a longer duration_ms"
         )
     parameters = {**settings._asdict(), "plan": tuple(map(str, events))}
     recorder = Recorder("kube.proxy", seed=seed, parameters=parameters, frames=frames)

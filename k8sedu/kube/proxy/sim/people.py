@@ -57,9 +57,9 @@ class People:
             if pod.key in self.cluster.kubelets.on[pod.spec.node_name].runs
         }
         if event.pod not in running:
-            names = ", ".join(running) or "no Pod"
+            names = ", ".join(running) or "none"
             raise ProxyRunError(
-                f"{str(event)!r}: {event.pod} is not running at that time, expected one of {names}"
+                f"{str(event)!r}: {event.pod} is not running at that time; running: {names}"
             )
         return running[event.pod]
 

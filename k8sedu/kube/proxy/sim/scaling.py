@@ -98,12 +98,11 @@ def _check(sizes: tuple[int, ...], modes: tuple[str, ...], endpoints: int, sampl
         raise ProxyRunError(f"services contains {wrong}, expected numbers from 1 to 62,000")
     if not 1 <= endpoints <= 250 or samples < 1:
         raise ProxyRunError(
-            f"endpoints is {endpoints} and samples {samples}, expected 1 to 250 endpoints and at"
-            " least one sample"
+            f"endpoints must be from 1 to 250 and samples at least 1, got {endpoints} and {samples}"
         )
     unknown = next((mode for mode in modes if mode not in MODES), None)
     if unknown is not None:
-        raise ProxyRunError(f"modes contains {unknown!r}, expected some of {', '.join(MODES)}")
+        raise ProxyRunError(f"modes contains {unknown!r}, expected any of {', '.join(MODES)}")
 
 
 def _shown(tasks: list[tuple[ModeName, int]], *, is_seen: bool) -> Iterator[tuple[ModeName, int]]:

@@ -35,12 +35,13 @@ def told(scenario: Scenario | str | Path) -> tuple[tuple[str, ...], dict[str, ob
         for name, value in dict(given.parameters).items()
     }
     unknown = next((name for name in settings if name not in {*RunSettings._fields, "seed"}), None)
-    if given.system != SYSTEM or unknown is not None:
-        problem = (
-            f"the setting {unknown!r}" if given.system == SYSTEM else f"the system {given.system!r}"
-        )
+    if given.system != SYSTEM:
         raise ProxyRunError(
-            f"scenario {given.name!r} has {problem}, expected {SYSTEM} with"
+            f"scenario {given.name!r} is for the system {given.system!r}, expected {SYSTEM}"
+        )
+    if unknown is not None:
+        raise ProxyRunError(
+            f"scenario {given.name!r} has the setting {unknown!r}, expected one of"
             f" {', '.join(RunSettings._fields)}, seed"
         )
     return tuple(_line(fault) for fault in given.faults), settings

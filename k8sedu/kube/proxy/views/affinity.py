@@ -35,7 +35,7 @@ def affinity_chart(
     """
     walk_list = list(walks)
     if not walk_list:
-        raise WalkError("got no walks, expected the walk of at least one request")
+        raise WalkError("got no walks; at least one is needed")
     clients: dict[str, list[str]] = {}
     for walk in walk_list:
         clients.setdefault(walk.packet.source, []).append(walk.endpoint)

@@ -150,7 +150,7 @@ def _published(ax: Axes, chosen: list[Any], language: str | None, theme: Theme) 
     right.spines["right"].set_color(colour("muted", theme))
     right.tick_params(colors=colour("muted", theme))
     right.set_ylabel(
-        Words("published, seconds (hollow)", "公开测量值，秒（空心）").in_(language),
+        Words("published times, s (hollow)", "公开测量值，秒（空心）").in_(language),
         color=colour("muted", theme),
     )
     for source in dict.fromkeys(measurement.source for measurement in chosen):

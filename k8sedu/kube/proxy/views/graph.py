@@ -59,8 +59,8 @@ def balancing_scene(
     """
     if not inside or not outside:
         raise WalkError(
-            f"got {len(inside)} walks from inside and {len(outside)} from outside, expected at"
-            " least one of each"
+            f"got {len(inside)} walks from inside and {len(outside)} from outside; at least one of"
+            " each is needed"
         )
     backends = backends_of(inside[0], node)
     served = Counter(walk.endpoint for walk in (*inside, *outside))

@@ -215,7 +215,7 @@ def _caption(columns: Sequence[tuple[Walk, tuple[Hop, ...]]], at: int) -> Words:
     )
     masked = [LONG[walk.mode] for walk, _ in columns if walk.is_masqueraded]
     english = (
-        f" Only in {', '.join(masked)} does the Pod not see the client."
+        f" The Pod sees the client IP except in {', '.join(masked)}."
         if masked and len(masked) < len(columns)
         else ""
     )

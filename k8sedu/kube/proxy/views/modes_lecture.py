@@ -81,7 +81,7 @@ def _says_fewest(walks: Sequence[Walk], odd: set[str]) -> Words:
     names, least = _listed(odd, walks), min(walk.rules_asked for walk in walks)
     verb = "checks" if len(odd) == 1 else "check"
     return Words(
-        f"**{names.en} {verb} only {least} rules.** So it is the fastest?"
+        f"**{names.en} {verb} only {least} rules.** So is it the fastest?"
         if len(odd) == 1
         else f"**{names.en} {verb} {least} rules.**",
         f"**{names.zh} 只检查 {least} 条规则。**那么它最快吗？"
@@ -103,12 +103,12 @@ def _says_program(walks: Sequence[Walk], odd: set[str]) -> Words:
 def _says_seen(walks: Sequence[Walk], odd: set[str]) -> Words:
     if not odd:
         return Words(
-            "**The Pod sees the client** in every mode.", "**每种模式下 Pod 都看到客户端。**"
+            "**The Pod sees the client IP** in every mode.", "**每种模式下 Pod 都看到客户端 IP。**"
         )
     names = _listed(odd, walks)
     return Words(
-        f"**In {names.en}, the Pod does not see the client.**",
-        f"**在 {names.zh} 模式下，Pod 看不到客户端。**",
+        f"**In {names.en}, the Pod does not see the client IP.**",
+        f"**在 {names.zh} 模式下，Pod 看不到客户端 IP。**",
     )
 
 

@@ -232,7 +232,7 @@ CONDITIONS: Mapping[str, Callable[[str], tuple[str, str]]] = {
     "--src-type": _pair("from {}", "来源 {}"),
     "--seconds": _pair("seen in {} s", "{} 秒内来过"),
     "--vport": _pair("port {}", "端口 {}"),
-    "-i": _pair("in by {}", "入 {}"),
+    "-i": _pair("in via {}", "入 {}"),
     "-o": _pair("out via {}", "出 {}"),
 }
 

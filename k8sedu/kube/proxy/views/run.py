@@ -145,7 +145,7 @@ LEGEND = (
         role="vermillion",
         hollow=True,
     ),
-    Legend(Words("rules of this node are correct", "该节点规则正确"), icon="check", role="green"),
+    Legend(Words("this node's rules are correct", "该节点规则正确"), icon="check", role="green"),
     Legend(
         Words("its rules contain a dead Pod", "该节点规则里有死去的 Pod"),
         icon="alert",
@@ -250,7 +250,7 @@ SENTENCES: Mapping[str, Words] = {
         "**{client} 保持一个长连接，** 连到 {pod}。conntrack 记住了它。",
     ),
     "connection_broken": Words(
-        "**A long-lived connection of {client} breaks:** {pod} is gone.",
+        "**{client}'s long-lived connection breaks:** {pod} is gone.",
         "**{client} 的长连接中断：** {pod} 已经消失。",
     ),
     "end": Words("**The end of the run.**", "**运行结束。**"),

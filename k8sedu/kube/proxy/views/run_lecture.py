@@ -135,11 +135,9 @@ def _end(frame: Frozen) -> Words:
 
 
 SENTENCES = {
-    "kill": Words(
-        "**{actor} dies.** No node knows it yet.", "**{actor} 突然死亡。**还没有节点知道。"
-    ),
+    "kill": Words("**{actor} dies.** No node knows yet.", "**{actor} 突然死亡。**还没有节点知道。"),
     "delete": Words(
-        "**{actor} is deleted.** It still answers for a while.",
+        "**{actor} is deleted.** It keeps serving for a while.",
         "**删除 {actor}。**它还会应答一会儿。",
     ),
     "start": Words(
@@ -151,14 +149,14 @@ SENTENCES = {
         "**{actor} 未就绪：**请不要再发新请求。",
     ),
     "gone": Words(
-        "**{actor} is gone.** What is sent to it is lost.", "**{actor} 消失。**发给它的都会丢失。"
+        "**{actor} is gone.** Requests to it are lost.", "**{actor} 消失。**发给它的都会丢失。"
     ),
     "lost": Words(
         "**A request is lost:** {node} still has {pod} in its list.",
         "**丢了一个请求：**{node} 的名单里还有 {pod}。",
     ),
     "retried": Words(
-        "**No answer, so kube-proxy tries again:** now {pod}.",
+        "**No answer, so kube-proxy retries** with {pod}.",
         "**没有应答，kube-proxy 再试：**这次是 {pod}。",
     ),
     "endpoints_changed": Words(
@@ -180,7 +178,7 @@ def _picture(step: Step, pods: Mapping[str, str], names: Sequence[str]) -> Itera
     shown, nodes = list(names)[:MOST_ROWS], list(frame.nodes)[:MOST_ROWS]
     for key, x, words in (
         ("list", LIST_X, Words("Service", "Service")),
-        ("nodes", NODE_X, Words("list of each node", "每个节点的名单")),
+        ("nodes", NODE_X, Words("each node's list", "每个节点的名单")),
         ("pods", PROGRAM_X - PROGRAM_W / 2, Words("Pods", "Pod")),
     ):
         yield Label(f"head/{key}", x, 40, words, size=28, anchor="start")

@@ -137,7 +137,7 @@ def _state(node: Frozen, stale: tuple[str, ...]) -> tuple[Words, str]:
     if stale:
         return Words("lists a dead Pod", "规则里还有死去的 Pod"), "vermillion"
     if node.is_syncing:
-        return Words("writes its rules", "正在写规则"), "orange"
+        return Words("writing its rules", "正在写规则"), "orange"
     if node.is_stale:
         return Words("has changes to write", "有变化待写入"), "orange"
     return Words("in sync", "已同步"), "green"

@@ -78,10 +78,7 @@ def _rows(
     names = list(dict.fromkeys((*(endpoints or ()), *sorted(counts))))
     total = sum(counts.values())
     if not total:
-        raise WalkError(
-            f"got {len(found)} walks, none of which reached an endpoint, expected at least one"
-            " that did"
-        )
+        raise WalkError(f"no walk reached an endpoint ({len(found)} given)")
     share = 1 / len(names)
     reach = NormalDist().inv_cdf((1 + confidence) / 2) * (share * (1 - share) / total) ** 0.5
     low, high = max(0.0, share - reach), min(1.0, share + reach)
@@ -151,7 +148,7 @@ def _title(table: pd.DataFrame) -> Words:
             f"{total_text} 个请求：每个端点得到的都在随机波动之内",
         )
     return Words(
-        f"{total_text} requests: {out} of the shares differ more than random variation explains",
+        f"{total_text} requests: {out} of the shares are outside random variation",
         f"{total_text} 个请求：有 {out} 个份额超出随机波动",
     )
 

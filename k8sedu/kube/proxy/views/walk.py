@@ -136,7 +136,7 @@ CHANGES = {
 
 
 LEGEND = (
-    Legend(Words("the packet on its way", "在途的数据包"), letter="?", role="blue"),
+    Legend(Words("the packet in transit", "在途的数据包"), letter="?", role="blue"),
     Legend(
         Words("the reply on its way back", "返回的应答"), icon="plus", role="green", hollow=True
     ),

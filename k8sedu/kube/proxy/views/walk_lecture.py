@@ -46,15 +46,15 @@ SHARE = re.compile(r"--probability ([\d.]+)")
 
 ENDS = {
     "rejected": Words(
-        "**The node refuses it,** and the client knows at once.",
+        "**The node rejects it,** and the client knows at once.",
         "**节点拒绝了它，**客户端立刻知道。",
     ),
     "dropped": Words(
-        "**The node drops it,** and the client waits in vain.", "**节点丢弃了它，**客户端白等一场。"
+        "**The node drops it,** and the client times out.", "**节点丢弃了它，**客户端等到超时。"
     ),
     "unserved": Words(
-        "**No rule knows this address:** the packet is left alone.",
-        "**没有规则认得这个地址，**数据包原样离开。",
+        "**No rule matches this address:** the packet is unchanged.",
+        "**没有规则匹配这个地址，**数据包原样离开。",
     ),
     "refused": Words(
         "**No program listens there:** the connection is refused.",
@@ -63,16 +63,16 @@ ENDS = {
 }
 """Outcome of a packet that does not arrive → the sentence at the end of the film."""
 STOPS = {
-    "rejected": Words("refuse", "拒绝"),
+    "rejected": Words("reject", "拒绝"),
     "dropped": Words("drop", "丢弃"),
-    "unserved": Words("no rule fits", "没有匹配的规则"),
+    "unserved": Words("no match", "没有匹配的规则"),
     "refused": Words("no program listens", "无人监听"),
 }
 HOW = {
-    "ipvs": Words("**In turn:** now it is {pod}'s turn.", "**轮流来：**这次轮到 {pod}。"),
-    "nftables": Words("**One random number** decides: {pod}.", "**一个随机数**决定：{pod}。"),
+    "ipvs": Words("**Round robin:** it is {pod}'s turn.", "**轮询：**这次轮到 {pod}。"),
+    "nftables": Words("**One random number** picks {pod}.", "**一个随机数**决定：{pod}。"),
     "userspace": Words(
-        "**A program opens a second connection,** to {pod}.",
+        "**A program opens a second connection** to {pod}.",
         "**一个程序另开一个连接，**连到 {pod}。",
     ),
 }
@@ -182,7 +182,7 @@ def _steps(story: Story) -> Iterator[tuple[str, int, Words]]:
                 "rules",
                 0,
                 Words(
-                    f"**{story.node or 'The node'} knows {count} Pods** for this address.",
+                    f"**{story.node or 'The node'} lists {count} Pods** for this address.",
                     f"**{story.node or '节点'} 知道：**这个地址有 {count} 个 Pod。",
                 ),
             )
@@ -240,8 +240,8 @@ def _chosen(story: Story, choice: Choice) -> Words:
         )
     if choice.share.en:
         return Words(
-            f"**This rule fits:** it writes {pod}'s address on the packet.",
-            f"**这条规则匹配：**把 {pod} 的地址写到数据包上。",
+            f"**This rule matches:** it rewrites the destination to {pod}.",
+            f"**这条规则匹配：**把目的地址改写为 {pod}。",
         )
     how = HOW.get(story.walk.mode, HOW["nftables"])
     return Words(how.en.format(pod=pod), how.zh.format(pod=pod))

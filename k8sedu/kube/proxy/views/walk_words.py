@@ -56,12 +56,12 @@ def arrived(walk: Walk) -> Words:
     source = walk.arrived.source
     if walk.is_masqueraded:
         remark = Words(
-            f"It sees the sender {source}, not the client.",
+            f"It sees {source} as the source, not the client's address.",
             f"它看到的来源是 {source}，而不是客户端。",
         )
     else:
         remark = Words(
-            f"It sees the client itself, {source}.", f"它看到的来源就是客户端 {source}。"
+            f"It sees the client's own address, {source}.", f"它看到的来源就是客户端 {source}。"
         )
     return Words(
         f"**The Pod at {walk.endpoint} gets the packet** after {walk.rules_asked} checks."
@@ -180,8 +180,8 @@ SAID = {
         "**查路由：** {to} 经 {x} 可达。",
     ),
     "rewritten from": Words(
-        "**Conntrack reverses the rewriting:** the reply now comes from {x}, the address that the"
-        " client used.",
+        "**Conntrack reverses the translation:** the reply now comes from {x}, the address that"
+        " the client used.",
         "**conntrack 还原地址：** 应答现在来自 {x}，正是客户端访问的地址。",
     ),
     "known": Words(

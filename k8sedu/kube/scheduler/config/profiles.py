@@ -127,7 +127,7 @@ class Profile(NamedTuple):
         """Return a copy with an additional plugin, which runs after all others."""
         name = plugin.NAME
         if name in self.plugins:
-            raise ProfileError(f"the profile already has a plugin {name}, expected a new name")
+            raise ProfileError(f"the profile already has a plugin named {name}")
         counts = weight if weight is not None else getattr(plugin, "WEIGHT", 1)
         added = self._replace(
             plugins=Frozen({**self.plugins, name: plugin}),

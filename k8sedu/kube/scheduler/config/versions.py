@@ -81,10 +81,10 @@ def version_of(api_version: str, release: str) -> Version:
         why = (
             f"was removed in Kubernetes 1.{supported.until + 1}"
             if number > supported.until
-            else f"came with Kubernetes 1.{supported.since}"
+            else f"was added in Kubernetes 1.{supported.since}"
         )
         reason = (
-            f"{GROUP}/{newest}: {name} {why}, so a scheduler of 1.{number} does not start with this"
+            f"{GROUP}/{newest}: {name} {why}, so a 1.{number} scheduler does not start with this"
             " file"
         )
         raise FieldError("apiVersion", api_version, reason)

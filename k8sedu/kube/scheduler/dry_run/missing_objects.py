@@ -38,7 +38,7 @@ def remark_on(missing: type[ApiObject] | None, kinds: Container[type[ApiObject]]
     """Return a hint if an object was not found because the dump lacks its kind.
 
     >>> remark_on(PersistentVolumeClaim, {PersistentVolume}).en
-    'the dump contains no claims; to print those of the cluster, run kubectl get
+    'the dump contains no claims; to get them from the cluster, run kubectl get
     nodes,pods,pvc,pv,storageclass -A -o yaml'
 
     Args:
@@ -49,6 +49,6 @@ def remark_on(missing: type[ApiObject] | None, kinds: Container[type[ApiObject]]
         return None
     name, command = NAMES[missing], COMMANDS.get(missing, COMMAND)
     return Words(
-        f"the dump contains no {name.en}; to print those of the cluster, run {command}",
+        f"the dump contains no {name.en}; to get them from the cluster, run {command}",
         f"导出文件中没有任何{name.zh}；用 {command} 可导出集群中的",
     )

@@ -226,8 +226,8 @@ class Plan:
                 yield Placement(
                     pod,
                     "",
-                    f"no profile is called {pod.spec.scheduler_name!r}, so no scheduler handles"
-                    f" this pod: there is {names}",
+                    f"no profile is named {pod.spec.scheduler_name!r}, so no scheduler handles"
+                    f" this Pod; available: {names}",
                 )
                 continue
             info = PodInfo(pod, framework.profile.release)

@@ -39,7 +39,7 @@ def remark_on_volumes(
     >>> remark_on_volumes(
     ...     claim, [PersistentVolume.of({"metadata": {"name": "v"}, "spec": there})]
     ... ).en
-    'volume v does not match: it has 10Gi, and the claim requests 20Gi'
+    'volume v does not match: it has 10Gi, but the claim requests 20Gi'
     """
     candidates = [
         (volume, list(_lacks(claim, volume)))
@@ -61,13 +61,14 @@ def _lacks(claim: PersistentVolumeClaim, volume: PersistentVolume) -> Iterator[W
         yield Words(f"its claimRef names the claim {owner}", f"其 claimRef 指向申领 {owner}")
     if spec.storage_class_name != class_name(claim):
         yield Words(
-            f'its class is "{spec.storage_class_name}", and the claim\'s is "{class_name(claim)}"',
+            f'its storage class is "{spec.storage_class_name}", but the claim\'s is'
+            f' "{class_name(claim)}"',
             f"其存储类为“{spec.storage_class_name}”，申领的为“{class_name(claim)}”",
         )
     if size_of(spec.capacity) < size_of(wanted.resources.requests):
         has, asks = spec.capacity.get("storage", 0), wanted.resources.requests["storage"]
         yield Words(
-            f"it has {has}, and the claim requests {asks}", f"其容量为 {has}，申领请求 {asks}"
+            f"it has {has}, but the claim requests {asks}", f"其容量为 {has}，申领请求 {asks}"
         )
     if missing := ", ".join(mode for mode in wanted.access_modes if mode not in spec.access_modes):
         yield Words(f"it does not support {missing}", f"它不支持 {missing}")

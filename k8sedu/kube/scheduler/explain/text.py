@@ -31,7 +31,7 @@ GATED = Words("{pod} is not in the scheduling queue: {reason}", "{pod} 在队列
 MORE = Words("… and {number} more", "…… 另有 {number} 个")
 SCORES = Words("weight × score", "权重 × 得分")
 TOTAL = Words("total", "总分")
-WHY = Words("{node} against the average: {parts}", "{node} 与平均相比：{parts}")
+WHY = Words("{node} compared with the average: {parts}", "{node} 与平均相比：{parts}")
 ALONE = Words(
     "Only one node is feasible, so it is chosen without scoring.",
     "仅一个节点可行：直接选中，不再打分。",

@@ -184,21 +184,21 @@ def _pod_affinity(state: LabState) -> Iterator[tuple[str, tuple[Words, Part]]]:
         yield (
             "apart",
             (
-                Words("required: no node with its app", "必须：节点上没有同类"),
+                Words("required: one replica per node", "必须：每节点一个副本"),
                 {"podAntiAffinity": _must(alone)},
             ),
         )
         yield (
             "rather apart",
             (
-                Words("preferred: no node with its app", "最好：节点上没有同类"),
+                Words("preferred: one replica per node", "最好：每节点一个副本"),
                 {"podAntiAffinity": _rather(alone)},
             ),
         )
         yield (
             "zone apart",
             (
-                Words("required: no zone with its app", "必须：区内没有同类"),
+                Words("required: one replica per zone", "必须：每区一个副本"),
                 {"podAntiAffinity": _must(apart)},
             ),
         )
@@ -238,6 +238,6 @@ def _spread(state: LabState) -> Iterator[tuple[str, tuple[Words, Part]]]:
                 "labelSelector": {"matchLabels": labels},
             }
             shown = Words(
-                f"{must.en}: over {words.en}, maxSkew 1", f"{must.zh}：跨{words.zh}，maxSkew 1"
+                f"{must.en}: across {words.en}, maxSkew 1", f"{must.zh}：跨{words.zh}，maxSkew 1"
             )
             yield f"{name} {when}", (shown, {"topologySpreadConstraints": [constraint]})

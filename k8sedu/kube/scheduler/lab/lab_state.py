@@ -83,13 +83,10 @@ class LabState(NamedTuple):
         names = [*PROFILES, *(profile.name for profile in profiles)]
         double = next((name for name in names if names.count(name) > 1), None)
         if double is not None:
-            raise LabError(
-                f"got two profiles with the name {double!r}, expected different names: rename one"
-                " with .named('mine')"
-            )
+            raise LabError(f"two profiles are named {double!r}; rename one with .named('mine')")
         kept = tuple(item for item in objects if not isinstance(item, Pod) or item.spec.node_name)
         if not any(isinstance(item, Node) for item in kept):
-            raise LabError(f"got {len(kept)} objects but no node, expected at least one")
+            raise LabError("the objects include no node; at least one is needed")
         return cls(kept, pod, profiles[0].name if profiles else "least", release, profiles)
 
     @property
@@ -208,7 +205,7 @@ class LabState(NamedTuple):
             LabError: it is the last node.
         """
         if len(self.nodes) == 1:
-            raise LabError(f"{name} is the last node, expected at least one other node")
+            raise LabError(f"cannot delete {name}: it is the last node")
         kept = tuple(
             item
             for item in self.emptied(name).objects

@@ -1,4 +1,4 @@
-"""DefaultPreemption: evicts less important Pods if a Pod fits on no node.
+"""DefaultPreemption: evicts lower-priority Pods if a Pod fits on no node.
 
 Source: kubernetes 1.35, plugins/defaultpreemption/default_preemption.go.
 """

@@ -27,7 +27,7 @@ class DynamicResources(Plugin):
         if cycle.pod.spec.resource_claims:
             raise SchedulerError(
                 f"the Pod {cycle.pod.key} has spec.resourceClaims, which this model does not"
-                " support; expected a Pod without claims"
+                " support"
             )
         return PreFiltered(SKIP)
 

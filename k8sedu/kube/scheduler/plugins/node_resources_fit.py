@@ -175,7 +175,7 @@ def shares_of(
         guesses: use 100m and 200 MB for containers without requests.
     """
     if not resources:
-        raise SchedulerError("got a scoring strategy without resources, expected one or more")
+        raise SchedulerError("a scoring strategy needs at least one resource")
     asked = pod.amounts.scored if guesses else pod.requests
     shares = []
     for spec in resources:

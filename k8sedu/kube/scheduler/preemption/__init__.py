@@ -1,4 +1,4 @@
-"""Preemption: less important Pods are evicted so that a more important one fits.
+"""Preemption: lower-priority Pods are evicted so that a higher-priority Pod fits.
 
 Read in this order:
 

@@ -82,7 +82,7 @@ def choose(candidates: Sequence[Candidate]) -> tuple[Candidate, tuple[Round, ...
         NoCandidateError: there are no candidates.
     """
     if not candidates:
-        raise NoCandidateError("got no candidates for a preemption, expected at least one")
+        raise NoCandidateError("preemption needs at least one candidate")
     left, rounds = list(candidates), []
     for criterion in CRITERIA:
         if len(left) == 1:

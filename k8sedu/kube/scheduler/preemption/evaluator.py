@@ -1,4 +1,4 @@
-"""Preemption: evict less important Pods for a Pod that fits on no node.
+"""Preemption: evict lower-priority Pods for a Pod that fits on no node.
 
 1. May the Pod preempt at all? Not with `preemptionPolicy: Never`, and not while victims of its last
    preemption are terminating.

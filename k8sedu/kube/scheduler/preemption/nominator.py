@@ -4,7 +4,7 @@ The node is stored in `status.nominatedNodeName`. It is reserved against Pods of
 priority; a Pod of higher priority may still take it. So the filters run twice. In the first run,
 nominated Pods of at least the same priority count as if they were on the node. In the second run
 they do not, since they may never arrive: a Pod with an affinity to one of them would otherwise wait
-in vain.
+forever.
 
 Source: kubernetes 1.35, pkg/scheduler/backend/queue/nominator.go, framework/runtime/framework.go
 (RunFilterPluginsWithNominatedPods).
@@ -70,7 +70,7 @@ class Nominator:
         return tuple(self._on.get(node, {}).values())
 
     def below(self, pod: Pod, node: str) -> tuple[Pod, ...]:
-        """Return the less important Pods nominated to this node. A preemption there clears their
+        """Return the lower-priority Pods nominated to this node. A preemption there clears their
         nominations.
         """
         return tuple(

@@ -1,4 +1,4 @@
-"""Victims: the Pods to evict from one node so that a more important Pod fits.
+"""Victims: the Pods to evict from one node so that a higher-priority Pod fits.
 
 First, all Pods of lower priority are removed. If the new Pod still does not fit, this node is not a
 candidate. Otherwise the removed Pods are added again one by one, the most important first. If the

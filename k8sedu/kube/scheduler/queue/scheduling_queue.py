@@ -153,7 +153,9 @@ class SchedulingQueue:
             QueueError: the Pod is already in a queue.
         """
         if self.find(queued.key) is not None:
-            raise QueueError(f"{queued.key} is already in a queue, expected a Pod that was popped")
+            raise QueueError(
+                f"{queued.key} is already in a queue; only a Pod that was popped can be requeued"
+            )
         queued.unschedulable_plugins, queued.pending_plugins = tuple(plugins), tuple(pending)
         queued.unschedulable_count += not queued.has_failed
         queued.consecutive_errors_count = (

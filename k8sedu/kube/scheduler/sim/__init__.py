@@ -64,7 +64,7 @@ def simulate(
 
     Instead of a workload you can pass `objects`: nodes, Pods (those with a `nodeName` are already
     running), Services, PodDisruptionBudgets, Deployments. `arrivals` are objects that are created
-    later: (milliseconds, object). `changes` are orders such as "at 9000 taint n1
+    later: (milliseconds, object). `changes` are commands such as "at 9000 taint n1
     gpu=yes:NoSchedule" (see `orders`). `faults` are lines such as "at 9000 crash n2" (the node
     fails) or "at 9000 pause n2" (the node is unreachable, and its Pods keep running); "restart" and
     "resume" end them. You can also "crash" and "restart" the `scheduler` and the `apiserver`.
@@ -84,7 +84,7 @@ def simulate(
     chosen = Settings(duration_ms=duration_ms, faults=broken, changes=orders, **settings)
     given, later = list(objects), list(arrivals)
     if workload is not None and (given or later):
-        raise RunError("got a workload and objects, expected only one of them")
+        raise RunError("give either a workload or objects, not both")
     if given or later:
         inputs = of_objects(given, later)
     else:

@@ -152,7 +152,7 @@ class ScheduleCluster(Cluster):
         pod = self._create_pod(document)
         if pod.spec.node_name not in self.kubelets.on:
             raise RunError(
-                f"the pod {pod.name} runs on {pod.spec.node_name!r}, expected one of the nodes"
+                f"the Pod {pod.name} is assigned to the unknown node {pod.spec.node_name!r}"
             )
         started = document.get("status", {}).get("startTime") or times.to_text(0)
         status = {

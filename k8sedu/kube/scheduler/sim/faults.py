@@ -1,4 +1,4 @@
-"""Faults (a node crashes) and orders (an administrator drains a node), each at its time.
+"""Faults (a node crashes) and commands (an administrator drains a node), each at its time.
 
 Faults have the same effects as in `kube.sim.faults`. An order runs a command of kubectl.
 """
@@ -42,14 +42,14 @@ LOOK_AGAIN_US, DRAIN_AGAIN_US = 1_000_000, 5_000_000
 
 
 class Faults:
-    """Runs faults and orders."""
+    """Runs faults and commands."""
 
     def __init__(self, cluster: ScheduleCluster) -> None:
         self.cluster, self.connection = cluster, cluster.connect("kubectl")
         self.kubectl = Kubectl(cast(ApiServer, self.connection))
 
     def plan(self) -> None:
-        """Schedule all faults and orders of the run."""
+        """Schedule all faults and commands of the run."""
         for fault in self.cluster.given.faults:
             self.cluster.later(fault.at_us, partial(self._happen, fault.kind, fault))
         for order in self.cluster.given.changes:
@@ -99,7 +99,7 @@ class Faults:
             recording.failed_us.pop(name, None)  # the control plane has not noticed the failure
         recording.note(STEPS[kind], name, **lost)
 
-    # -- orders ------------------------------------------------------------------------------------
+    # -- commands ----------------------------------------------------------------------------------
 
     def _obey(self, order: Order) -> None:
         problem = self._type(order) if order.verb in COMMANDS else self._ask(order)
@@ -112,7 +112,7 @@ class Faults:
         return namespace, name
 
     def _ask(self, order: Order) -> str:
-        """Run an order for which kubectl has no command: bind a Pod, or remove its gates. Return
+        """Run a command that kubectl does not have: bind a Pod, or remove its gates. Return
         the error message; "" if it succeeds.
         """
         namespace, name = self._pod(order)

@@ -90,7 +90,7 @@ def of_objects(objects: Iterable[ApiObject], arrivals: Iterable[Arrival]) -> Inp
     first = list(objects)
     nodes = [item for item in first if isinstance(item, Node)]
     if not nodes:
-        raise RunError("there is no node among the objects, expected at least one")
+        raise RunError("the objects include no node; at least one is needed")
     timed = [(0, item) for item in first if not isinstance(item, Node)] + list(arrivals)
     made = [
         (at_ms, expanded_item)
@@ -276,7 +276,7 @@ def _part(pod: Pod, at_ms: int, classes: Mapping[int, str]) -> Part:
     runs = pod.metadata.annotations.get(RUNS_MS, "")
     if runs and not runs.isdecimal():
         raise RunError(
-            f"the pod {pod.name} has the annotation {RUNS_MS} {runs!r}, expected a number of"
+            f"the Pod {pod.name} has the annotation {RUNS_MS} {runs!r}, expected a number of"
             " milliseconds"
         )
     namespace = pod.namespace or "default"

@@ -1,4 +1,4 @@
-"""Orders: the commands of an administrator or another client during a run.
+"""The commands that an administrator or another client issues during a run.
 
     at 5000 delete web                 kubectl delete pod web
     at 5000 cordon n1                  no new Pods there; `uncordon` reverts it
@@ -43,7 +43,7 @@ LABEL = re.compile(r"(?P<key>[^=\s]+)=(?P<value>\S*)")
 
 
 class OrderError(K8sEduError, ValueError):
-    """Raised for an order that cannot be run."""
+    """Raised for a command that cannot be run."""
 
 
 class Order(NamedTuple):
@@ -72,44 +72,44 @@ def read_line(line: str) -> Order:
     Order(at_us=9000000, verb='taint', name='n1', argument='gpu=yes:NoSchedule')
 
     Raises:
-        OrderError: the time is missing, the order does not exist, or its argument is not valid.
+        OrderError: the time is missing, the command does not exist, or its argument is not valid.
     """
     try:
         at_us, text = split_time(line)
     except FaultError:
         raise OrderError(
-            f"got the change {line!r}, expected 'at MS ORDER', where ORDER is one of {usage()}"
+            f"got the change {line!r}, expected 'at MS COMMAND', where COMMAND is one of {usage()}"
         ) from None
     return read(text, at_us)
 
 
 def read_fault(fault: Fault) -> Order:
-    """Return the order in a `request` fault."""
+    """Return the command in a `request` fault."""
     return read(fault.arguments.data, fault.at_us)
 
 
 def read(text: str, at_us: int) -> Order:
-    """Parse an order for a known time.
+    """Parse a command whose time is already known.
 
     >>> read("cordon", 0)
     Traceback (most recent call last):
         ...
-    k8sedu.kube.scheduler.sim.orders.OrderError: got the order 'cordon', expected 'cordon NODE'
+    k8sedu.kube.scheduler.sim.orders.OrderError: got the command 'cordon', expected 'cordon NODE'
 
     Raises:
-        OrderError: the order does not exist, or its argument is not valid.
+        OrderError: the command does not exist, or its argument is not valid.
     """
     verb, *rest = text.split()
     if verb not in FORMS:
-        raise OrderError(f"got the order {text!r}, expected one of {usage()}")
+        raise OrderError(f"got the command {text!r}, expected one of {usage()}")
     if len(rest) != len(FORMS[verb].split()):
-        raise OrderError(f"got the order {text!r}, expected '{verb} {FORMS[verb]}'")
+        raise OrderError(f"got the command {text!r}, expected '{verb} {FORMS[verb]}'")
     for kind, form in (("taint", TAINT), ("label", LABEL)):
         if verb == kind and not form.fullmatch(rest[1]):
-            raise OrderError(f"got the order {text!r}, expected '{verb} {FORMS[verb]}'")
+            raise OrderError(f"got the command {text!r}, expected '{verb} {FORMS[verb]}'")
     return Order(at_us, verb, *rest)
 
 
 def usage() -> str:
-    """Return all orders with their arguments."""
+    """Return all commands with their arguments."""
     return ", ".join(f"'{verb} {form}'" for verb, form in FORMS.items())

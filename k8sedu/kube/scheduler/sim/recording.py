@@ -215,7 +215,7 @@ class Recording(ClusterRecording):
     def place(self, pod: Pod, node: str, **more: Any) -> None:
         """Record that a Pod was bound to a node."""
         before = self._bound.setdefault(pod.metadata.uid, node)
-        assert before == node, f"{pod.key} is bound to {node}, and was to {before}"
+        assert before == node, f"{pod.key} is bound to {node}, but was already bound to {before}"
         task = self.task_pods.current_task(pod)
         if task and task in self.scribe.queue and self.scribe.cluster.is_up(node):
             self.redraw()

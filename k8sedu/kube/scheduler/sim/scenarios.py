@@ -1,6 +1,6 @@
 """Scenario files of the scheduler: one line per node, Pod or event.
 
-    # An important Pod preempts a less important one, and waits until it has ended.
+    # A high-priority Pod preempts a lower-priority one, and waits for it to terminate.
     system kube.scheduler
     title.en Preemption
     duration_ms 12000

@@ -61,8 +61,8 @@ class ShownScheduler(Scheduler):
         self.cluster.recording.consider(decision)
 
     def chose(self, pod: Pod, node: str) -> None:
-        """Check that the Pod has no scheduling gate, and takes no resources reserved for a more
-        important nominated Pod.
+        """Check that the Pod has no scheduling gate, and takes no resources reserved for a
+        higher-priority nominated Pod.
         """
         if self.cluster.has_frames:
             invariants.check_placement(self.loop.cluster.table, self.loop.nominator, pod, node)

@@ -111,8 +111,8 @@ class Settings(NamedTuple):
         """
         if not isinstance(self.release, str):
             raise RunError(
-                f'the release is the number {self.release}, expected a string such as "1.30", which'
-                " differs from 1.3"
+                f'release must be a string such as "1.30", got the number {self.release} (as a'
+                " number, 1.30 equals 1.3)"
             )
         minor(self.release)
         positive = (
@@ -125,7 +125,7 @@ class Settings(NamedTuple):
         )
         for name in positive:
             if getattr(self, name) <= 0:
-                raise RunError(f"{name} is {getattr(self, name)}, expected more than 0")
+                raise RunError(f"{name} must be positive, got {getattr(self, name)}")
         never_less = (
             "node_us",
             "bind_ms",
@@ -175,10 +175,10 @@ class Settings(NamedTuple):
 def planned(
     faults: Iterable[Fault | str], changes: Iterable[str]
 ) -> tuple[tuple[Fault, ...], tuple[Order, ...]]:
-    """Return faults and orders, each sorted by time. A `request` among the faults is an order.
+    """Return faults and commands, each sorted by time. A `request` among the faults is a command.
 
     Raises:
-        FaultError, OrderError: a fault or an order is not valid.
+        FaultError, OrderError: a fault or a command is not valid.
     """
     read = read_faults(faults)
     orders = [
@@ -206,13 +206,11 @@ def _check_faults(nodes: list[str], settings: Settings) -> None:
     for order in settings.changes:
         if order.node and order.node not in known:
             raise RunError(
-                f"got the order {order.text!r}, expected a node such as {', '.join(nodes[:5])}"
+                f"the command {order.text!r} names an unknown node; the nodes include"
+                f" {', '.join(nodes[:5])}"
             )
     for at_us, text in [(fault.at_us, fault.format()) for fault in settings.faults] + [
         (change.at_us, change.text) for change in settings.changes
     ]:
         if at_us > settings.duration_ms * 1_000:
-            raise RunError(
-                f"{text!r} is after the end of the run, expected a time up to"
-                f" {settings.duration_ms} ms"
-            )
+            raise RunError(f"{text!r} is after the end of the run at {settings.duration_ms} ms")

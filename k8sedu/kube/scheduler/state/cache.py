@@ -201,7 +201,7 @@ class SchedulerCache:
         if (state, what) not in TRANSITIONS:
             possible = ", ".join(name for before, name in TRANSITIONS if before == state)
             raise CacheError(
-                f"cannot {what} the pod {pod.key}, which is {state}: expected one of {possible}"
+                f"cannot {what} the Pod {pod.key}, which is {state}; possible actions: {possible}"
             )
 
     def _put(self, pod: Pod) -> None:

@@ -2,7 +2,7 @@
 
 Topology spread and Pod affinity need this number for every Pod on every node; counting each time
 would take quadratic time. So Pods with the same namespace, labels and deletion state form a group,
-a *kin*, and each question has a column that is updated for every added or removed Pod. The first
+a *kin*, and each query has a column that is updated for every added or removed Pod. The first
 answer costs O(kins that may match + matching Pods), later ones O(1).
 
 The affinity terms of running Pods are stored once per term: a thousand replicas with the same
@@ -32,13 +32,13 @@ Counts = NDArray[np.int32]
 REMEMBERED = 4096
 """Number of kins whose matching terms are cached."""
 QUESTIONS = 2048
-"""Number of questions with a column (40 MB at 5,000 nodes). The least recently used one is dropped
+"""Number of queries with a column (40 MB at 5,000 nodes). The least recently used one is dropped
 first.
 """
 
 
 NOBODY = "nobody"
-"""The name of a column that is always 0, for questions that match no Pod."""
+"""The name of a column that is always 0, for queries that match no Pod."""
 
 
 class Condition(NamedTuple):
@@ -49,14 +49,14 @@ class Condition(NamedTuple):
 
 
 class Question(NamedTuple):
-    """Selects the Pods that meet all of these conditions."""
+    """A query that selects the Pods that meet all of these conditions."""
 
     conditions: tuple[Condition, ...]
     counts_terminating: bool = True
 
     @property
     def anchor(self) -> Selector:
-        """The selector by which the index finds this question: the first one with an anchor, if
+        """The selector by which the index finds this query: the first one with an anchor, if
         there is one.
         """
         return next(
@@ -80,7 +80,7 @@ class Question(NamedTuple):
 
 
 class _Family:
-    """The Pods of one kin: their number per row, and the questions that they match."""
+    """The Pods of one kin: their number per row, and the queries that they match."""
 
     __slots__ = ("questions", "rows")
 
@@ -119,7 +119,7 @@ class Neighbours:
         self._columns.resize(length)
 
     def add(self, info: PodInfo, row: int) -> None:
-        """Add a Pod. O(questions that it matches + its terms)."""
+        """Add a Pod. O(queries that match it + its affinity terms)."""
         family = self._families.get(info.kin)
         if family is None:
             family = self._new_family(info.kin)
@@ -139,7 +139,7 @@ class Neighbours:
         return family
 
     def remove(self, info: PodInfo, row: int) -> None:
-        """Remove a Pod. O(questions that it matches + its terms)."""
+        """Remove a Pod. O(queries that match it + its affinity terms)."""
         family = self._families[info.kin]
         _less(family.rows, row)
         for question in family.questions:
@@ -175,9 +175,7 @@ class Neighbours:
             self._asked.move_to_end(question)
         except KeyError:
             if next(self._by_labels.candidates(question.anchor), None) is None:
-                return self._columns[
-                    NOBODY
-                ]  # no Pod can match yet, so the question needs no column
+                return self._columns[NOBODY]  # no Pod can match yet, so the query needs no column
             self._learn(question)
         column: Counts = self._columns[question]
         return column

@@ -97,7 +97,7 @@ def _field(table: NodeTable, found: NodeSelectorRequirement) -> Truth:
     if found.key != NAME_FIELD or found.operator not in {"In", "NotIn"} or len(found.values) != 1:
         raise SelectorError(
             f"got the field {found.key!r} {found.operator} {list(found.values)}, expected"
-            f" {NAME_FIELD} In or NotIn a name"
+            f" {NAME_FIELD} with In or NotIn and one name"
         )
     (name,) = found.values
     here = np.zeros(table.size, dtype=bool)

@@ -111,7 +111,7 @@ class NodeTable:
     def add_node(self, node: Node) -> None:
         """Add a node. O(its labels, resources and images)."""
         if node.name in self._row:
-            raise SchedulerError(f"got a second node {node.name!r}, expected a new name")
+            raise SchedulerError(f"a node named {node.name!r} already exists")
         self._write(self._new_row(node.name), node)
         self._changed("add_node", node, nodes=True)
 
@@ -178,9 +178,7 @@ class NodeTable:
         info = info_of(pod, self.release)
         row = self.row(node_name or info.spec.node_name)
         if info.key in self._pods:
-            raise SchedulerError(
-                f"the Pod {info.key} is already on {self.where(info.key)}, expected a new Pod"
-            )
+            raise SchedulerError(f"the Pod {info.key} is already on {self.where(info.key)}")
         self._pods[info.key] = row
         self._on[row][info.key] = info
         self._count(info, row, +1)
@@ -191,7 +189,7 @@ class NodeTable:
         key = pod if isinstance(pod, str) else info_of(pod, self.release).key
         row = self._pods.pop(key, None)
         if row is None:
-            raise SchedulerError(f"got the Pod {key}, expected one that is on a node")
+            raise SchedulerError(f"the Pod {key} is not on any node")
         info = self._on[row].pop(key)
         self._count(info, row, -1)
         self._changed("remove_pod", key)
@@ -275,9 +273,7 @@ class NodeTable:
         try:
             return self._row[name]
         except KeyError:
-            raise SchedulerError(
-                f"got the node {name!r}, expected one of the {len(self)} nodes in the table"
-            ) from None
+            raise SchedulerError(f"the table has no node {name!r}") from None
 
     def rows_of(self, names: Iterable[str]) -> Rows:
         """Return the rows of several nodes, in this order."""

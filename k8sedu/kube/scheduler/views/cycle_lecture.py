@@ -29,12 +29,12 @@ REASONS = {
     "TaintToleration": Words("tainted", "有污点"),
     "NodeUnschedulable": NODE_LOOKS["cordoned"].words,
     "NodeAffinity": Words("wrong label", "标签不符"),
-    "NodeName": Words("other name", "名字不符"),
+    "NodeName": Words("wrong name", "名字不符"),
     "NodePorts": Words("port taken", "端口被占"),
     "PodTopologySpread": Words("uneven", "不均匀"),
-    "InterPodAffinity": Words("neighbours", "邻居不合"),
+    "InterPodAffinity": Words("Pod affinity", "Pod 亲和性"),
     "VolumeBinding": Words("no volume", "没有卷"),
-    "VolumeZone": Words("other zone", "区域不符"),
+    "VolumeZone": Words("wrong zone", "区域不符"),
 }
 """Plugin → why it rejects a node, in two words."""
 OTHER = MESSAGE_LOOKS["rejected"].words
@@ -67,13 +67,13 @@ def cycle_lecture(explanation: Any, title: str | Words) -> Document:
     done = len(reasons)
     if not explanation.feasible:
         text = Words(
-            f"**No node can take {pod}:** it waits.", f"**没有节点放得下 {pod}：**它只能等。"
+            f"**{pod} fits on no node,** so it waits.", f"**没有节点放得下 {pod}：**它只能等。"
         )
         steps.append(("fit_error", text, done, False, False))
     elif explanation.was_scored:
         left = len(explanation.feasible)
         text = Words(
-            f"**{left} nodes can take it.** Each gets points.",
+            f"**It fits on {left} nodes.** Each gets a score.",
             f"**{left} 个节点放得下。**给它们打分。",
         )
         steps.append(("score", text, done, True, False))
@@ -107,7 +107,7 @@ def _refusal(explanation: Any, nodes: Any, plugin: str) -> Words:
     ]
     why = REASONS.get(plugin, OTHER)
     return Words(
-        f"**{listed(names)}: {why.en}.** {plugin} filters.",
+        f"**{listed(names)}: {why.en}.** Filtered by {plugin}.",
         f"**{listed(names, language='zh')}：{why.zh}。**由 {plugin} 过滤。",
     )
 
@@ -119,7 +119,8 @@ def _choice(explanation: Any, total: int | None) -> Words:
             f"**{pod} goes to {node},** the only node left.", f"**{pod} 放到 {node}，**只剩它了。"
         )
     return Words(
-        f"**{pod} goes to {node}:** it has the most points.", f"**{pod} 放到 {node}：**它的分最高。"
+        f"**{pod} goes to {node}:** it has the highest score.",
+        f"**{pod} 放到 {node}：**它的分最高。",
     )
 
 
@@ -132,7 +133,7 @@ def _picture(
     width = (RIGHT - LEFT) / max(len(nodes), 1)
     rows = [(TOP + HIGH / 2, Words("nodes", "节点"))]
     rows += [(FILTER_Y, Words("filter", "过滤"))] if known else []
-    rows += [(SCORE_Y, Words("points", "得分"))] if scored else []
+    rows += [(SCORE_Y, Words("score", "得分"))] if scored else []
     for number, (y, text) in enumerate(rows):
         yield Label(f"row/{number}", 30, y, text, size=28, weight=600, anchor="start")
     for column, name in enumerate(nodes):

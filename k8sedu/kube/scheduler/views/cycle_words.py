@@ -40,10 +40,10 @@ def popped(explanation: Any) -> Words:
     """Return the caption for a Pod that leaves the queue."""
     pod, number = explanation.pod, len(explanation.nodes)
     requests = ", ".join(asked(pod.requests))
-    nodes = "one node is" if number == 1 else f"{number} nodes are"
+    nodes = "one node" if number == 1 else f"{number} nodes"
     return Words(
-        f"**{pod.name} is next.** It requests {requests or 'nothing'}; {nodes} known. Where should it"
-        " run?",
+        f"**{pod.name} is next.** It requests {requests or 'nothing'}; the cluster has {nodes}."
+        " Where should it run?",
         f"**轮到 {pod.name}。** 它请求 {requests or '零资源'}；已知 {number} 个节点。放到哪一个上？",
     )
 
@@ -149,17 +149,18 @@ def selected(explanation: Any) -> Words:
     node, total = explanation.node, explanation.totals[explanation.node]
     tied = [name for name in explanation.winners if name != node]
     if tied:
-        verb = "has" if len(tied) == 1 else "have"
+        verb = "does" if len(tied) == 1 else "do"
         return Words(
-            f"**{node} is chosen:** it has {total}, and so {verb} {listed(tied)}. A tie-break"
-            " decides.",
+            f"**{node} is chosen** by a tie-break: it scores {total}, and so {verb}"
+            f" {listed(tied)}.",
             f"**选中 {node}：** 它得 {total} 分，{listed(tied, language='zh')} 也一样。平局只能任取其一。",
         )
     others = [score for name, score in explanation.totals.items() if name != node]
-    lead = f", {total - max(others)} more than the next" if others else ""
+    lead = f" ({total - max(others)} ahead of the runner-up)" if others else ""
     ahead = f"，比第二名多 {total - max(others)} 分" if others else ""
     return Words(
-        f"**{node} is chosen:** {total} points{lead}.", f"**选中 {node}：** {total} 分{ahead}。"
+        f"**{node} is chosen** with a score of {total}{lead}.",
+        f"**选中 {node}：** {total} 分{ahead}。",
     )
 
 
@@ -197,9 +198,10 @@ def searched(found: Any) -> Words:
         )
     nodes = "one node" if number == 1 else f"{number} nodes"
     return Words(
-        f"**Would it fit without less important Pods?** On {nodes} it would, so preemption looks"
-        " for the lowest cost.",
-        f"**没有次要的 Pod，放得下吗？** 有 {number} 个节点可以，抢占（preemption）找代价最小的那个。",
+        f"**Would it fit without lower-priority Pods?** On {nodes} it would, so preemption picks"
+        " the least disruptive.",
+        f"**去掉低优先级的 Pod，放得下吗？** 有 {number} 个节点可以，抢占（preemption）找代价最小"
+        "的那个。",
     )
 
 

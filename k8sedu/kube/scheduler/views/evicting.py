@@ -1,7 +1,7 @@
 """Preemption before and after: the possible victims on each node, the choice of the node, and the
 result.
 
-The film follows the dry run. On each node, all less important Pods are removed, then added again
+The film follows the dry run. On each node, all lower-priority Pods are removed, then added again
 one by one, the most important first, as long as the new Pod still fits. The Pods that cannot be
 added are the victims. Then six criteria choose the node. No Pod is evicted before the
 second-to-last picture.
@@ -120,8 +120,10 @@ def _jumps(frames: tuple[Frame, ...]) -> tuple[Jump, ...]:
 
 
 LEGEND = (
-    Legend(Words("less important than the new Pod", "比新 Pod 次要"), role="orange"),
-    Legend(Words("at least as important: cannot be evicted", "不比它次要：不能驱逐"), role="grey"),
+    Legend(Words("lower priority than the new Pod", "优先级低于新 Pod"), role="orange"),
+    Legend(
+        Words("same or higher priority: cannot be evicted", "优先级不低于它：不能驱逐"), role="grey"
+    ),
     Legend(Words("removed in the dry run", "试算中移走"), role="orange", hollow=True),
     Legend(Words("a victim", "牺牲者"), icon="cross", role="vermillion"),
     Legend(

@@ -266,7 +266,7 @@ def _tile(
 
 
 class Place(NamedTuple):
-    """The space for a text: its left edge, its vertical center, and its width."""
+    """The space for a label: its left edge, its vertical center, and its width."""
 
     left: float
     middle: float

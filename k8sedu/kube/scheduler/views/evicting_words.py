@@ -15,15 +15,15 @@ def before(found: Any) -> Words:
     """Return the caption for a Pod that fits on no node."""
     name, priority = found.pod.name, found.pod.spec.priority or 0
     return Words(
-        f"**{name} has priority {priority} and fits on no node.** Would it fit without less"
-        " important Pods?",
-        f"**{name} 的优先级是 {priority}，但没有节点放得下。** 没有次要的 Pod，放得下吗？",
+        f"**{name} has priority {priority} and fits on no node.** Would it fit without"
+        " lower-priority Pods?",
+        f"**{name} 的优先级是 {priority}，但没有节点放得下。** 去掉低优先级的 Pod，放得下吗？",
     )
 
 
 def lift(found: Any, trials: int) -> Words:
-    """Return the caption for the removal of all less important Pods in the dry run."""
-    number = "one pod" if trials == 1 else f"{trials} pods"
+    """Return the caption for the removal of all lower-priority Pods in the dry run."""
+    number = "one Pod" if trials == 1 else f"{trials} Pods"
     return Words(
         f"**A dry run:** on each node, all Pods below priority {found.pod.spec.priority or 0} are"
         f" removed, {number} in all.",
@@ -41,7 +41,7 @@ def reprieve(found: Any, trial: int) -> Words:
     ]
     spared = [reprieve.pod.rpartition("/")[2] for _, reprieve in tried if reprieve.spared]
     victims = [reprieve.pod.rpartition("/")[2] for _, reprieve in tried if not reprieve.spared]
-    en, zh = "**Put them back, the most important first.**", "**从最重要的开始放回去。**"
+    en, zh = "**Put them back, highest priority first.**", "**从优先级最高的开始放回去。**"
     if spared:
         en += f" The new Pod still fits with {listed(spared)}."
         zh += f"放回 {listed(spared, language='zh')} 仍然够用。"
@@ -79,7 +79,8 @@ def asked(found: Any) -> Words:
     out = [node for node, _ in found.costs if node not in found.left]
     if not out:
         return Words(
-            f"**{title.en[0].upper()}{title.en[1:]}?** All are equal, so the next criterion follows.",
+            f"**{title.en[0].upper()}{title.en[1:]}?** All are equal, so the next criterion"
+            " applies.",
             f"**{title.zh}？** 都一样，看下一个条件。",
         )
     return Words(
@@ -120,7 +121,7 @@ def after(found: Any) -> Words:
     """Return the caption for the later scheduling cycle."""
     name, node = found.pod.name, found.candidate.node
     return Words(
-        f"**When the victims are gone, {name} is tried again,** {node} first. A more important Pod"
-        " may still take the resources first.",
-        f"**牺牲者终止之后，{name} 再被调度一次，** 先试 {node}。更重要的 Pod 仍可能抢先。",
+        f"**When the victims are gone, {name} is tried again,** starting with {node}. A"
+        " higher-priority Pod may still get there first.",
+        f"**牺牲者终止之后，{name} 再被调度一次，** 先试 {node}。优先级更高的 Pod 仍可能抢先。",
     )

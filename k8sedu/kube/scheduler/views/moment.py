@@ -12,7 +12,7 @@ class Moment(NamedTuple):
     """One moment of a cycle.
 
     `filters` and `scorers` are the numbers of plugins that have run, `active` is the last one;
-    `notes` are texts for rows, such as the victims on a node.
+    `notes` are labels for rows, such as the victims on a node.
     """
 
     kind: str

@@ -93,10 +93,11 @@ REASONS = {
         Words("no Pod matches its affinity", "没有要靠近的 Pod"), Words("affinity", "亲和")
     ),
     reasons.ANTI_AFFINITY: Short(
-        Words("it avoids a Pod there", "有要避开的 Pod"), Words("anti-affinity", "反亲和")
+        Words("anti-affinity to a Pod there", "有要避开的 Pod"), Words("anti-affinity", "反亲和")
     ),
     reasons.ANTI_AFFINITY_OF_EXISTING_PODS: Short(
-        Words("a Pod there avoids it", "那里的 Pod 要避开它"), Words("anti-affinity", "反亲和")
+        Words("a Pod there has anti-affinity", "那里的 Pod 要避开它"),
+        Words("anti-affinity", "反亲和"),
     ),
     reasons.TOO_MANY_VOLUMES: Short(Words("too many volumes", "卷数已满"), VOLUME),
     reasons.VOLUME_CONFLICT: VOLUME_AWAY,

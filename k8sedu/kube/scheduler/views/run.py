@@ -180,8 +180,8 @@ def _thinks(more: Frozen) -> Words:
     if not more.apiserver.works:
         return Words("cannot reach the API", "连不上 API server")
     if more.thinking:
-        return Words(f"schedules {short(more.thinking)}", f"正在调度 {short(more.thinking)}")
-    return Words("waits", "空闲")
+        return Words(f"scheduling {short(more.thinking)}", f"正在调度 {short(more.thinking)}")
+    return Words("idle", "空闲")
 
 
 # -- nodes -----------------------------------------------------------------------------------------

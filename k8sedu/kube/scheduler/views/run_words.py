@@ -79,7 +79,7 @@ def _assume(detail: Frozen, _: str) -> Words:
     why = (
         Words("the only feasible node", "唯一可行的节点")
         if score is None
-        else Words(f"{score} points", f"{score} 分")
+        else Words(f"score {score}", f"{score} 分")
     )
     return Words(
         f"**{pod} is assumed on {detail.node}** ({why.en}). The next Pod already takes it into"
@@ -135,7 +135,7 @@ def _nominate(detail: Frozen, _: str) -> Words:
 WHY = {
     "preempt": Words("to make room", "为了让位"),
     "taint": Words("because of a taint", "因为污点"),
-    "drain": Words("because its node is drained", "因为节点要腾空"),
+    "drain": Words("because its node is being drained", "因为节点要腾空"),
     "delete": Words("because a user deleted it", "因为用户删除了它"),
 }
 
@@ -153,8 +153,9 @@ def _terminate(detail: Frozen, _: str) -> Words:
 def _preempt(detail: Frozen, _: str) -> Words:
     task, by = detail.task.removesuffix("/0"), detail.by.removesuffix("/0")
     return Words(
-        f"**{task} has left {detail.machine}** to make room for {by or 'a more important Pod'}.",
-        f"**{task} 已离开 {detail.machine}，** 给 {by or '更重要的 Pod'} 让位。",
+        f"**{task} was evicted from {detail.machine}** to make room for"
+        f" {by or 'a higher-priority Pod'}.",
+        f"**{task} 被从 {detail.machine} 驱逐，** 给 {by or '优先级更高的 Pod'} 让位。",
     )
 
 
@@ -217,8 +218,8 @@ SENTENCES: dict[str, Say] = {
     "move": _move,
     "nominate": _nominate,
     "denominate": _plain(
-        "**{pod} loses its nomination for {node}:** {by} is more important.",
-        "**{pod} 失去对 {node} 的提名：** {by} 更重要。",
+        "**{pod} loses its nomination for {node}:** {by} has a higher priority.",
+        "**{pod} 失去对 {node} 的提名：** {by} 的优先级更高。",
     ),
     "terminate": _terminate,
     "preempt": _preempt,
@@ -236,15 +237,15 @@ SENTENCES: dict[str, Say] = {
     ),
     "order": _order,
     "node_crash": _crash,
-    "node_restart": _plain("**{actor} is switched on again.**", "**{actor} 重新开机。**"),
+    "node_restart": _plain("**{actor} is powered on again.**", "**{actor} 重新开机。**"),
     "node_cut_off": _plain(
         "**{actor} is unreachable.** Its Pods keep running.",
         "**{actor} 联系不上。** 上面的 Pod 照常运行。",
     ),
     "node_back": _plain("**{actor} is reachable again.**", "**{actor} 又联系上了。**"),
     "machine_down": _plain(
-        "**{actor} has sent no heartbeat for too long:** it is tainted as unreachable, and its Pods"
-        " count as lost.",
+        "**{actor} has sent no heartbeat for too long:** it is tainted as unreachable, and its"
+        " Pods are considered lost.",
         "**{actor} 太久没有心跳：** 打上 unreachable 污点，上面的 Pod 视为丢失。",
     ),
     "machine_up": _plain(

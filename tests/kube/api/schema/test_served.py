@@ -40,7 +40,7 @@ from k8sedu.kube.api.schema.served import GONE, is_served, why_not_served
             "resource.k8s.io/v1",
             "ResourceClaim",
             33,
-            "1.33 does not have it, 1.34 and later do; write apiVersion: resource.k8s.io/v1beta2",
+            "not in Kubernetes 1.33; it was added in 1.34; write apiVersion: resource.k8s.io/v1beta2",
         ),
         ("networking.k8.io/v1", "Ingress", None, "; write apiVersion: networking.k8s.io/v1"),
         ("V1", "Pod", None, "; write apiVersion: v1"),

@@ -88,9 +88,9 @@ WRONG = [
     ("a: \0", 1, "is not allowed"),
     ("x: 1\na: &a [*a]\n", 2, "infinite"),
     (LAUGHS, 4, "over 99% of the document"),
-    ("? [1]\n: 2\n", 1, "a key that is a list"),
+    ("? [1]\n: 2\n", 1, "a key must be a string, not a list"),
     ("a: !!binary aGk=\n", 1, "a binary value"),
-    ("a: 1\nb: {<<: 3}\n", 2, "<< is not followed"),
+    ("a: 1\nb: {<<: 3}\n", 2, "<< must be followed"),
     ("a: *b\n", 1, "not valid YAML"),
 ]
 

@@ -69,12 +69,12 @@ def test_restoring_without_flushing() -> None:
 @pytest.mark.parametrize(
     ("text", "told"),
     [
-        ("", "node.txt has no table"),
-        ("apiVersion: v1", "node.txt, line 1: .* is before any table"),
+        ("", "node.txt contains no table"),
+        ("apiVersion: v1", "node.txt, line 1: .* comes before the first table"),
         ("*nat\n-A LOST -j ACCEPT", "node.txt, line 2: table nat has no chain LOST"),
         ("*nat\nwhat", "line 2: 'what' is not a line of a dump"),
         ("*nat\n:A - [0:0]\n-A A -j B", "a rule of A in table nat jumps to B"),
-        ("*nat\n:A - [0:0]\n-A A --dport 80", "line 3: --dport is an option of a module"),
+        ("*nat\n:A - [0:0]\n-A A --dport 80", "line 3: expected -m MODULE before --dport"),
     ],
 )
 def test_what_is_no_dump(text: str, told: str) -> None:

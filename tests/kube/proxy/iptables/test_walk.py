@@ -110,7 +110,7 @@ def test_without_the_hairpin_rule() -> None:
         rng=Random(1),
     )
     assert str(found.answer) == "TCP 10.244.1.3:8080 → 10.244.1.3:40001"
-    assert "throws it away" in found.reason.en
+    assert "discards the reply" in found.reason.en
 
 
 def test_an_answer_that_takes_another_way() -> None:

@@ -78,7 +78,7 @@ def test_wrong_port(web: Web) -> None:
     assert (found.outcome, found.steps[-1].chain, found.reason.en) == (
         "rejected",
         "KUBE-IPVS-FILTER",
-        "10.96.0.7:81 is an address of a Service, but none of its ports: the packet is rejected",
+        "10.96.0.7:81 has the address of a Service, but not one of its ports: the packet is rejected",
     )
 
 

@@ -91,7 +91,7 @@ def test_node_ports_on_the_main_address(web: Web) -> None:
         (
             ASKED._replace(destination_port=81),
             "rejected",
-            "a Service has the address of 10.96.0.7:81, but not the port: the packet is rejected",
+            "10.96.0.7:81 has the address of a Service, but not one of its ports: the packet is rejected",
         ),
         (
             ASKED._replace(destination="10.96.0.99"),
@@ -101,7 +101,7 @@ def test_node_ports_on_the_main_address(web: Web) -> None:
         (
             ASKED._replace(destination="10.244.2.5"),
             "unserved",
-            "no rule is about 10.244.2.5:80: the packet goes on unchanged",
+            "no rule matches 10.244.2.5:80: the packet continues unchanged",
         ),
     ],
 )
@@ -135,7 +135,7 @@ def test_source_ranges(web: Web) -> None:
     assert walk(found, packet).outcome == "delivered"
     shut = walk(found, packet._replace(source="192.0.2.7"))
     assert (shut.outcome, shut.service_port) == ("dropped", "default/web:http")
-    assert "outside of the load balancer source ranges" in shut.reason.en
+    assert "outside the load balancer source ranges" in shut.reason.en
 
 
 def test_affinity(web: Web) -> None:

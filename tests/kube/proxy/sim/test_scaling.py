@@ -52,8 +52,8 @@ def test_clock() -> None:
     ("arguments", "said"),
     [
         ({"services": [0]}, "services contains 0, expected numbers from 1"),
-        ({"services": [1], "endpoints": 0}, "endpoints is 0"),
-        ({"services": [1], "modes": ["ebpf"]}, "modes contains 'ebpf', expected some of"),
+        ({"services": [1], "endpoints": 0}, "endpoints must be from 1 to 250 .* got 0"),
+        ({"services": [1], "modes": ["ebpf"]}, "modes contains 'ebpf', expected any of"),
     ],
 )
 def test_impossible(arguments: dict[str, object], said: str) -> None:

@@ -53,7 +53,7 @@ def test_a_chart_has_a_bar_per_series_and_endpoint(node: ProxyNode) -> None:
 
 def test_no_answer_is_no_distribution(rejected: Walk) -> None:
     """Without results, an error of one sentence is raised."""
-    with pytest.raises(WalkError, match="none of which reached an endpoint"):
+    with pytest.raises(WalkError, match="no walk reached an endpoint"):
         distribution_table([rejected])
     with pytest.raises(WalkError, match="confidence is 99"):
         distribution_table([rejected], confidence=99)

@@ -51,7 +51,7 @@ def test_a_refused_packet_has_no_pod(rejected: Walk, node: ProxyNode) -> None:
     shown = lecture(packet_walk_film(rejected, node))
     assert said(shown) == [
         "A client calls 10.96.3.1:5432. Who answers?",
-        "The node refuses it, and the client knows at once.",
+        "The node rejects it, and the client knows at once.",
     ]
     assert lecture(packet_walk_film(rejected)).frames
 
@@ -74,13 +74,13 @@ def test_a_run_ends_with_its_lost_requests(traces: dict[str, Trace]) -> None:
     assert lost
     shown = said(lecture(film(trace)))
     assert shown[-1] == f"{lost} of {len(requests)} requests were lost."
-    assert "web-1 dies. No node knows it yet." in shown
+    assert "web-1 dies. No node knows yet." in shown
 
 
 def test_an_unknown_address_is_left_alone(node: ProxyNode) -> None:
     """A packet that is for no Service has its own last sentence."""
     walk = route(Packet("10.244.1.9", 40_001, "10.96.12.7", 81), node, "iptables", rng=Random(1))
-    assert "No rule knows this address" in said(lecture(packet_walk_film(walk, node)))[-1]
+    assert "No rule matches this address" in said(lecture(packet_walk_film(walk, node)))[-1]
 
 
 def test_a_known_connection_tries_no_rule(node: ProxyNode) -> None:

@@ -72,9 +72,7 @@ def test_what_cannot_be_is_told() -> None:
         ProfileError, match="got the weight 0 for ImageLocality, expected 1 or more"
     ):
         profile.with_weight("ImageLocality", 0)
-    with pytest.raises(
-        ProfileError, match="the profile already has a plugin NodeName, expected a new name"
-    ):
+    with pytest.raises(ProfileError, match="the profile already has a plugin named NodeName"):
         profile.with_plugin(NodeName)
     with pytest.raises(
         FieldError, match=r"scoringStrategy\.type is .*Most.*expected one of LeastAllocated"

@@ -47,8 +47,8 @@ def test_a_version_has_its_own_weights(
     [
         ("v1beta2", "1.28", "v1beta2 was removed in Kubernetes 1.28"),
         ("v1beta3", "1.29", "v1beta3 was removed in Kubernetes 1.29"),
-        ("v1beta3", "1.22", "v1beta3 came with Kubernetes 1.23"),
-        ("v1", "1.24", "v1 came with Kubernetes 1.25"),
+        ("v1beta3", "1.22", "v1beta3 was added in Kubernetes 1.23"),
+        ("v1", "1.24", "v1 was added in Kubernetes 1.25"),
         ("v1beta1", "1.35", "expected kubescheduler.config.k8s.io/v1"),
     ],
 )

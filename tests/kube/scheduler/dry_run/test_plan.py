@@ -101,7 +101,7 @@ def test_profiles_are_chosen_by_name_and_gates_hold() -> None:
     assert (found["a"].node, found["a"].explanation.profile_name) == ("n1", "packing")
     assert (
         found["b"].message
-        == "no profile is called 'nobody', so no scheduler handles this pod: there is"
+        == "no profile is named 'nobody', so no scheduler handles this Pod; available:"
         " default-scheduler, packing"
     )
     assert found["c"].message == "waiting for scheduling gates: [quota]"
@@ -262,7 +262,7 @@ WAITING: dict[str, tuple[str, list[ApiObject], str, str]] = {
         [],
         'persistentvolumeclaim "data" not found',
         (
-            "the dump contains no claims; to print those of the cluster, run kubectl get"
+            "the dump contains no claims; to get them from the cluster, run kubectl get"
             " nodes,pods,pvc,pv,storageclass -A -o yaml"
         ),
     ),
@@ -271,7 +271,7 @@ WAITING: dict[str, tuple[str, list[ApiObject], str, str]] = {
         [],
         "pod has unbound immediate PersistentVolumeClaims",
         (
-            "the dump contains no storage classes; to print those of the cluster, run kubectl get"
+            "the dump contains no storage classes; to get them from the cluster, run kubectl get"
             " nodes,pods,pvc,pv,storageclass -A -o yaml"
         ),
     ),

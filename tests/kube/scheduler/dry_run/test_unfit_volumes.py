@@ -12,9 +12,9 @@ from k8sedu.kube.api.objects import PersistentVolume, PersistentVolumeClaim
 from k8sedu.kube.scheduler.dry_run.unfit_volumes import remark_on_volumes
 
 LACKS: list[tuple[dict[str, Any], str]] = [
-    ({"capacity": {"storage": "1Gi"}}, "it has 1Gi, and the claim requests 5Gi"),
+    ({"capacity": {"storage": "1Gi"}}, "it has 1Gi, but the claim requests 5Gi"),
     ({"accessModes": ["ReadOnlyMany"]}, "it does not support ReadWriteOnce"),
-    ({"storageClassName": "slow"}, 'its class is "slow", and the claim\'s is "manual"'),
+    ({"storageClassName": "slow"}, 'its storage class is "slow", but the claim\'s is "manual"'),
     ({"claimRef": {"namespace": "shop", "name": "old"}}, "its claimRef names the claim shop/old"),
     ({"volumeMode": "Block"}, "its volumeMode is different"),
 ]

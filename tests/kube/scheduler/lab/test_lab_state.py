@@ -62,9 +62,9 @@ def test_nodes_change_alone(state: LabState) -> None:
 
 def test_the_last_node_stays() -> None:
     """The last node cannot be removed."""
-    with pytest.raises(LabError, match="expected at least one other node"):
+    with pytest.raises(LabError, match="it is the last node"):
         LabState.of([builders.node("n1")], builders.pod("web")).without("n1")
-    with pytest.raises(LabError, match="got 1 objects but no node"):
+    with pytest.raises(LabError, match="the objects include no node"):
         LabState.of([builders.budget("b", {}, allowed=1)], builders.pod("web"))
 
 

@@ -197,7 +197,7 @@ def test_own_objects_are_welcome() -> None:
     own = lab(objects, language="zh", release="1.30")
     assert own.explanation.pod.name == "new"
     assert own.film.language == "zh"
-    with pytest.raises(LabError, match="but no node, expected at least one"):
+    with pytest.raises(LabError, match="the objects include no node"):
         lab([builders.pod("new")])
 
 
@@ -215,7 +215,7 @@ def test_own_profiles_can_be_chosen() -> None:
     assert "LastName" not in own.explanation.weighted
     do(own, control="profile", value="mine")
     assert own.explanation.profile_name == "mine"
-    with pytest.raises(LabError, match="got two profiles with the name 'mine'"):
+    with pytest.raises(LabError, match="two profiles are named 'mine'"):
         lab(profiles=[mine, mine])
 
 

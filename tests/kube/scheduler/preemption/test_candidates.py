@@ -107,8 +107,6 @@ def test_nobody_cannot_be_chosen() -> None:
     """Without candidates, an error is raised; in a large cluster, the search ends after a
     sufficient number.
     """
-    with pytest.raises(
-        NoCandidateError, match="got no candidates for a preemption, expected at least one"
-    ):
+    with pytest.raises(NoCandidateError, match="preemption needs at least one candidate"):
         choose([])
     assert [candidates_wanted(nodes) for nodes in (0, 99, 1_000, 15_000)] == [0, 99, 100, 1_500]

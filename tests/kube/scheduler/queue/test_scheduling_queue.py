@@ -180,7 +180,7 @@ def test_nobody_waits_twice() -> None:
     """A Pod that is already in the queue cannot be returned to it."""
     queue = SchedulingQueue()
     queued = failed(queue)
-    with pytest.raises(QueueError, match="p is already in a queue, expected a Pod that was popped"):
+    with pytest.raises(QueueError, match="p is already in a queue; only a Pod that was popped"):
         queue.return_unschedulable(queued, [FIT], now_ms=1)
 
 

@@ -75,7 +75,7 @@ def test_names_and_annotations_must_make_sense() -> None:
     with pytest.raises(
         RunError,
         match=(
-            "the pod p has the annotation k8sedu/runs-ms 'soon', expected a number of milliseconds"
+            "the Pod p has the annotation k8sedu/runs-ms 'soon', expected a number of milliseconds"
         ),
     ):
         of_objects([node("n1"), strange], [])

@@ -47,17 +47,17 @@ def test_an_order_knows_its_node() -> None:
 @pytest.mark.parametrize(
     ("line", "sentence"),
     [
-        ("cordon n1", "got the change 'cordon n1', expected 'at MS ORDER'"),
+        ("cordon n1", "got the change 'cordon n1', expected 'at MS COMMAND'"),
         (
             "at 5 reboot n1",
-            "got the order 'reboot n1', expected one of 'delete POD', 'cordon NODE'",
+            "got the command 'reboot n1', expected one of 'delete POD', 'cordon NODE'",
         ),
         (
             "at 5 taint n1 gpu",
-            r"got the order 'taint n1 gpu', expected 'taint NODE KEY\[=VALUE\]:EFFECT'",
+            r"got the command 'taint n1 gpu', expected 'taint NODE KEY\[=VALUE\]:EFFECT'",
         ),
-        ("at 5 label n1 disk", "got the order 'label n1 disk', expected 'label NODE KEY=VALUE'"),
-        ("at 5 bind web", "got the order 'bind web', expected 'bind POD NODE'"),
+        ("at 5 label n1 disk", "got the command 'label n1 disk', expected 'label NODE KEY=VALUE'"),
+        ("at 5 bind web", "got the command 'bind web', expected 'bind POD NODE'"),
     ],
 )
 def test_a_wrong_order_is_told(line: str, sentence: str) -> None:

@@ -15,10 +15,10 @@ from k8sedu.workload import make
 
 WRONG: list[tuple[dict[str, Any], str]] = [
     ({"backoff": 3}, "got the setting 'backoff', expected one of duration_ms, "),
-    ({"duration_ms": 0}, "duration_ms is 0, expected more than 0"),
+    ({"duration_ms": 0}, "duration_ms must be positive, got 0"),
     ({"strategy": "best"}, "the strategy is 'best', expected one of LeastAllocated, MostAllocated"),
-    ({"release": "1.99"}, "got the release '1.99', expected one from 1.22 to 1.35"),
-    ({"release": 1.3}, "the release is the number 1.3, expected a string"),
+    ({"release": "1.99"}, "got the release '1.99', expected 1.22 to 1.35"),
+    ({"release": 1.3}, "release must be a string such as .1.30., got the number 1.3"),
     (
         {"faults": ["at 1 crash n9"]},
         (
@@ -26,12 +26,15 @@ WRONG: list[tuple[dict[str, Any], str]] = [
             " node"
         ),
     ),
-    ({"changes": ["at 1 cordon n9"]}, "got the order 'cordon n9', expected a node such as n1"),
+    (
+        {"changes": ["at 1 cordon n9"]},
+        "the command 'cordon n9' names an unknown node; the nodes include n1",
+    ),
     (
         {"changes": ["at 99999999 cordon n1"]},
-        "'cordon n1' is after the end of the run, expected a time up to 30000 ms",
+        "'cordon n1' is after the end of the run at 30000 ms",
     ),
-    ({"workload": make(stream(0, "w"))}, "got a workload and objects, expected only one of them"),
+    ({"workload": make(stream(0, "w"))}, "give either a workload or objects, not both"),
 ]
 
 
@@ -50,11 +53,11 @@ def test_an_object_that_the_api_server_refuses_is_named() -> None:
     """A missing node list, an invalid Pod, and a Pod on an unknown node each raise an error of one
     sentence.
     """
-    with pytest.raises(RunError, match="there is no node among the objects, expected at least one"):
+    with pytest.raises(RunError, match="the objects include no node; at least one is needed"):
         simulate(objects=[Namespace.of({"metadata": {"name": "x"}})])
     with pytest.raises(RunError, match='the API server rejects the Pod p: Pod "p" is invalid'):
         simulate(objects=[node("n1")], arrivals=[(0, Pod.of({"metadata": {"name": "p"}}))])
-    with pytest.raises(RunError, match="the pod p runs on 'n9', expected one of the nodes"):
+    with pytest.raises(RunError, match="the Pod p is assigned to the unknown node 'n9'"):
         simulate(objects=[node("n1"), pod("p", node="n9")])
 
 

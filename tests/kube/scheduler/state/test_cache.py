@@ -84,13 +84,13 @@ def test_the_machine_of_states_is_the_law() -> None:
     cache, web = new(), pod("web", cpu="2", node="n1")
     with pytest.raises(
         CacheError,
-        match="cannot forget the pod default/web, which is initial: expected one of assume, add",
+        match="cannot forget the Pod default/web, which is initial; possible actions: assume, add",
     ):
         cache.forget(web)
     cache.add_pod(web)
     with pytest.raises(
         CacheError,
-        match="cannot assume the pod default/web, which is added: expected one of update, remove",
+        match="cannot assume the Pod default/web, which is added; possible actions: update, remove",
     ):
         cache.assume(web, "n1")
     assert {after for _, after in TRANSITIONS.items()} == {"assumed", "added", *GONE}

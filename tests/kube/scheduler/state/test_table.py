@@ -184,18 +184,18 @@ def test_rows_of_nodes_that_left_are_used_again_and_the_order_is_that_of_joining
 @pytest.mark.parametrize(
     ("change", "sentence"),
     [
-        (lambda table: table.add_node(node("a")), "got a second node 'a', expected a new name"),
+        (lambda table: table.add_node(node("a")), "a node named 'a' already exists"),
         (
             lambda table: table.remove_node("z"),
-            "got the node 'z', expected one of the 1 nodes in the table",
+            "the table has no node 'z'",
         ),
         (
             lambda table: table.add_pod(pod("p"), "a"),
-            "the Pod default/p is already on a, expected a new Pod",
+            "the Pod default/p is already on a",
         ),
         (
             lambda table: table.remove_pod(pod("q")),
-            "got the Pod default/q, expected one that is on a node",
+            "the Pod default/q is not on any node",
         ),
     ],
 )
