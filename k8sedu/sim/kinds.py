@@ -29,6 +29,7 @@ from __future__ import annotations
 import math
 from collections.abc import Callable, Iterator, Mapping
 from dataclasses import dataclass, replace
+from functools import cached_property
 from inspect import Parameter, Signature
 from types import ModuleType
 from typing import Any, cast
@@ -256,7 +257,7 @@ class Kinds:
             )
         )
 
-    @property
+    @cached_property
     def names(self) -> dict[str, Kind]:
         """Every name that a line can use → the kind of fault."""
         kinds = self.kinds.values()

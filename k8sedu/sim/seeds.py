@@ -12,6 +12,7 @@ from __future__ import annotations
 
 import hashlib
 import json
+from functools import lru_cache
 from random import Random
 
 
@@ -26,6 +27,7 @@ def stream(seed: int, *names: str | int) -> Random:
     return Random(derive(seed, *names))
 
 
+@lru_cache(maxsize=256, typed=True)
 def derive(seed: int, *names: str | int) -> int:
     """Derive a new 64-bit seed, for example for trial 12 of an experiment.
 

@@ -2,7 +2,7 @@
 server.
 
 A search needs about a hundred runs, so 1,000 runs should take at most 10 s on one core. A run
-builds a cluster and has eight writes; a bare server creates and deletes a Pod in a fifth of a
+builds a cluster and has fifteen writes; a bare server creates and deletes a Pod in a fifth of a
 millisecond.
 """
 
@@ -23,7 +23,8 @@ from k8sedu.kube.sim.custom.search.runs import run
 
 pytestmark = pytest.mark.bench
 
-RUNS, PODS, TURNS = 50, 1_000, 5
+RUNS, PODS, TURNS = 20, 800, 15
+"""Both measurements take about as long, so that a busy machine disturbs them alike."""
 IN_SMALL: dict[str, Any] = {"RUNS": 1, "PODS": 5, "TURNS": 1}
 MOST_PODS = 50
 FOLDER = Path(__file__).parents[1] / "kube" / "custom_controllers"

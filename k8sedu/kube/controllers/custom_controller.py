@@ -212,9 +212,14 @@ def _compiled(source: str, file: str) -> CodeType:
     return compile(source, file, "exec")
 
 
+@lru_cache(maxsize=64)
+def _folder_of(file: Path) -> str:
+    return str(file.resolve().parent)
+
+
 def _run(source: str, file: str) -> dict[str, Any]:
     """Run the code of a file and return its variables."""
-    folder = str(Path(file).resolve().parent)
+    folder = _folder_of(Path(file).absolute())
     if folder not in sys.path:
         sys.path.append(folder)  # the controller may import other files of its folder
     names: dict[str, Any] = {"__name__": Path(file).stem, "__file__": file}

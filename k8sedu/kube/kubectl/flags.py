@@ -16,6 +16,7 @@ from __future__ import annotations
 import re
 import shlex
 from collections.abc import Iterable, Iterator, Mapping
+from functools import lru_cache
 from typing import NamedTuple
 
 from k8sedu.kube.api.errors import CommandError
@@ -82,7 +83,8 @@ Flags = Mapping[str, tuple[str, ...]]
 """Name → its values, in order."""
 
 
-def known_flags(text: str) -> dict[str, Flag]:
+@lru_cache(maxsize=256)
+def known_flags(text: str) -> Mapping[str, Flag]:
     """Read a list of flags: the name, the short letter, and whether it takes a value.
 
     >>> known_flags("selector,l= replicas=# all dry-run=?client")["dry-run"]
@@ -102,7 +104,12 @@ def split(line: str) -> list[str]:
     Raises:
         CommandError: a quotation mark is not closed.
     """
-    line = line.replace("\\\n", " ")
+    return list(_words(line.replace("\\\n", " ")))
+
+
+@lru_cache(maxsize=64)
+def _words(line: str) -> tuple[str, ...]:
+    """Return the words of a line. A search runs the same few lines thousands of times."""
     reader = shlex.shlex(
         line if "'" in line or '"' in line else line.translate(SIGNS),
         posix=True,
@@ -120,7 +127,7 @@ def split(line: str) -> list[str]:
         raise CommandError("the line ends inside a quotation, expected the closing quote") from None
     if strange := SHELLS.intersection(words):
         raise CommandError(f"{min(strange)} needs a shell, expected a single kubectl command")
-    return words[1:] if words and words[0] in PROMPTS else words
+    return tuple(words[1:] if words and words[0] in PROMPTS else words)
 
 
 def parse(words: list[str], known: Mapping[str, Flag], verb: str) -> tuple[tuple[str, ...], Flags]:
