@@ -95,6 +95,7 @@ class AttachDetachController:
             self.sync, self.nodes, self.claims, self.volumes, self.pods, self.attachments
         )
         self.claims.handlers.append(lambda change: self._look_at(change.object))
+        self.volumes.handlers.append(self._on_volume)
         self.pods.handlers.append(self._on_pod)
         self.nodes.handlers.append(self._on_node)
         self.attachments.handlers.append(self._on_attachment)
@@ -116,6 +117,11 @@ class AttachDetachController:
     def _look_at(self, claim: PersistentVolumeClaim | None) -> None:
         if claim is not None and claim.spec.volume_name:
             self.loop.queue.add(claim.spec.volume_name)
+
+    def _on_volume(self, change: Change[PersistentVolume]) -> None:
+        """Queue a volume that has become known only after its claim and its Pod."""
+        if change.new is not None and any(self._users(change.new)):
+            self.loop.queue.add(change.new.name)
 
     def _on_pod(self, change: Change[Pod]) -> None:
         for key in claims_of(change.object):

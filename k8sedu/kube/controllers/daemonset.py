@@ -108,6 +108,7 @@ class DaemonSetController:
         self.sets.handlers.append(lambda change: self.loop.queue.add(change.object.key))
         self.nodes.handlers.append(self._on_node)
         self.pods.handlers.append(self._on_pod)
+        self.revisions.handlers.append(self._on_revision)
         self._fits: dict[str, tuple[PodTemplateSpec, Mapping[str, Fit]]] = {}
         self._backoff = Backoff(first_ms=FIRST_MS, most_ms=LONGEST_MS)
 
@@ -142,6 +143,11 @@ class DaemonSetController:
                 else here.runs
             ):
                 self.loop.queue.add(daemon_set.key)
+
+    def _on_revision(self, change: Change[ControllerRevision]) -> None:
+        """Queue the DaemonSet of a deleted revision, which it may have to create again."""
+        if change.new is None and (key := manager_key(DaemonSet, change.object)):
+            self.loop.queue.add(key)
 
     def _on_pod(self, change: Change[Pod]) -> None:
         old, new = change.old, change.new

@@ -41,6 +41,7 @@ from k8sedu.kube.controllers.selected_pods import SelectedPods, makes_endpoints
 
 MOST = 1000
 MANAGED_BY = "endpoints.kubernetes.io/managed-by"
+MANAGER = "endpoint-controller"
 OVER_CAPACITY = "endpoints.kubernetes.io/over-capacity"
 Document = dict[str, Any]
 
@@ -87,11 +88,15 @@ class EndpointsController:
         return self.loop.run(now_ms=now_ms)
 
     def _on_change(self, change: Change[Endpoints]) -> None:
-        """Queue the Service of deleted Endpoints, so that they are created again. Changed Endpoints
-        are not corrected until the next sync.
+        """Queue the Service of deleted Endpoints, so that they are created again, and of Endpoints
+        that this controller has left behind. Changed Endpoints are not corrected until the next
+        sync.
         """
-        if change.type == "deleted":
-            self.loop.queue.add(change.object.key)
+        found = change.object
+        is_ours = change.type == "added" and found.labels.get(MANAGED_BY) == MANAGER
+        is_left = is_ours and self.selected.services.cache.get(found.key) is None
+        if change.type == "deleted" or is_left:
+            self.loop.queue.add(found.key)
 
     # -- reconciliation ----------------------------------------------------------------------------
 
@@ -284,5 +289,5 @@ def _labels(service: Service) -> dict[str, str]:
     return (
         {name: value for name, value in service.labels.items() if name != HEADLESS}
         | headless
-        | {MANAGED_BY: "endpoint-controller"}
+        | {MANAGED_BY: MANAGER}
     )

@@ -16,6 +16,7 @@ from __future__ import annotations
 from collections.abc import Callable, Iterable, Iterator, Mapping
 from typing import Any, NamedTuple
 
+from k8sedu.kube.api.errors import ApiError
 from k8sedu.kube.api.objects.cluster import Node
 from k8sedu.kube.api.objects.meta import ApiObject, ObjectMeta, OwnerReference
 from k8sedu.kube.api.objects.pod import Pod
@@ -92,6 +93,14 @@ class EndpointSliceController:
         )
         self.selected.call_on_change(self.loop.queue.add)
         add_services(self.slices, self.loop.queue)
+        self._unseen: dict[str, tuple[str, int]] = {}
+        """UID of a new slice that is not in the cache yet → its Service, and how often the informer
+        had listed by then. A later list has the slice, unless it is already gone.
+        """
+        self.slices.handlers.append(self._on_slice)
+
+    def _on_slice(self, change: Change[EndpointSlice]) -> None:
+        self._unseen.pop(change.object.metadata.uid, None)
 
     def run(self, *, now_ms: int) -> list[str]:
         """Process the queue until it is empty. Return the actions taken."""
@@ -100,7 +109,14 @@ class EndpointSliceController:
     # -- reconciliation ----------------------------------------------------------------------------
 
     def sync(self, key: str, now_ms: int) -> Iterator[str]:
-        """Write the current endpoints of one Service into its slices."""
+        """Write the current endpoints of one Service into its slices.
+
+        Raises:
+            ApiError: the cache lacks a slice that the controller has created, so it would create a
+                second one.
+        """
+        if (key, self.slices.lists) in self._unseen.values():
+            raise ApiError("EndpointSlice informer cache is out of date")
         service = self.selected.services.cache.get(key)
         if service is None:
             self.times.forget(key)
@@ -133,6 +149,7 @@ class EndpointSliceController:
             labels_of(service),
             now_ms,
             changed_at=changed_at,
+            created=lambda uid: self._unseen.update({uid: (key, self.slices.lists)}),
         )
 
     def _plan(
@@ -260,8 +277,11 @@ def write_slices(
     now_ms: int,
     *,
     changed_at: str = "",
+    created: Callable[[str], None] = lambda _: None,
 ) -> Iterator[str]:
-    """Make the planned writes, and yield each action."""
+    """Make the planned writes, and yield each action. Call `created` with the UID of each new
+    slice.
+    """
     for draft in writes.create:
         new = new_slice(kept_for, draft, labels)
         new = (
@@ -270,6 +290,7 @@ def write_slices(
             else new
         )
         made = server.create(new, now_ms=now_ms)
+        created(made.metadata.uid)
         yield f"create endpointslices {made.key} ({len(made.endpoints)} endpoints)"
     for endpoint_slice in writes.update:
         notes = with_time(endpoint_slice.metadata.annotations, changed_at)

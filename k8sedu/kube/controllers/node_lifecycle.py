@@ -194,8 +194,8 @@ class NodeLifecycleController:
         if node is None:
             return
         lacking, groundless = condition_taints(node)
-        if lacking or groundless:
-            self._swap(node, lacking, groundless, now_ms)
+        if (lacking or groundless) and not self._swap(node, lacking, groundless, now_ms):
+            self.loop.queue.add_after(name, self.config.look_ms, now_ms=now_ms)
         if labels := old_labels(node):
             self.server.patch(Node, name, {"metadata": {"labels": labels}})
 

@@ -19,6 +19,7 @@ from __future__ import annotations
 
 from collections.abc import Iterator
 
+from k8sedu.kube.api.errors import NotFoundError
 from k8sedu.kube.api.objects.cluster import Node
 from k8sedu.kube.api.objects.pod import Pod
 from k8sedu.kube.api.objects.storage import (
@@ -30,12 +31,13 @@ from k8sedu.kube.api.objects.storage import (
 )
 from k8sedu.kube.apiserver.lookup import Objects
 from k8sedu.kube.apiserver.server import ApiServer
+from k8sedu.kube.apiserver.storage import ObjectT
 from k8sedu.kube.controllers.events import EventRecorder
 from k8sedu.kube.controllers.informers import Change, Informer
 from k8sedu.kube.controllers.loop import Loop
 from k8sedu.kube.controllers.provisioners import PROVISIONED_BY
 from k8sedu.kube.controllers.volumes import EXTERNAL, ClaimEvent, Synced, VolumeController
-from k8sedu.kube.validation.claims import is_bound
+from k8sedu.kube.validation.claims import bound_to, is_bound, with_capacity
 
 VOLUME = "volume "
 """The prefix of volumes in the queue, which also holds claims."""
@@ -155,16 +157,27 @@ class PersistentVolumeController:
     # -- claims ------------------------------------------------------------------------------------
 
     def _sync_bound(self, claim: PersistentVolumeClaim, now_ms: int) -> None:
-        """Mark a PersistentVolumeClaim as lost if its volume was deleted; the data cannot be
-        restored.
+        """Complete the status of a claim whose binding was interrupted. Mark a claim as lost if its
+        volume was deleted; the data cannot be restored.
         """
-        if self.volumes.cache.get(claim.spec.volume_name) is None and claim.status.phase == "Bound":
+        name, phase = claim.spec.volume_name, claim.status.phase
+        volume = self.volumes.cache.get(name) or self._read(PersistentVolume, name, "")
+        if volume is None and phase == "Bound":
             self.server.update_status(
                 claim.evolve(
                     status=claim.status.without("capacity", "access_modes").evolve(phase="Lost")
                 )
             )
             self._record_event(claim, LOST, now_ms)
+        elif volume is not None and phase == "Pending" and _is_reserved(volume, claim):
+            self.server.update_status(with_capacity(bound_to(claim, name), volume))
+
+    def _read(self, cls: type[ObjectT], name: str, namespace: str) -> ObjectT | None:
+        """Ask the API server for an object that the cache lacks, because the cache may be old."""
+        try:
+            return self.server.get(cls, name, namespace=namespace)
+        except NotFoundError:
+            return None
 
     def _sync_unbound(self, claim: PersistentVolumeClaim, now_ms: int) -> Iterator[str]:
         """Bind a PersistentVolumeClaim to an existing volume, or have a new volume provisioned."""
@@ -216,7 +229,9 @@ class PersistentVolumeController:
         if reference is None or not reference.uid:
             return "Available"
         claim = self.claims.cache.get(f"{reference.namespace}/{reference.name}")
-        if claim is None or claim.metadata.uid != reference.uid:
+        if not _is_reserved(volume, claim) and volume.status.phase not in {"Released", "Failed"}:
+            claim = self._read(PersistentVolumeClaim, reference.name, reference.namespace)
+        if claim is None or not _is_reserved(volume, claim):
             return volume.status.phase if volume.status.phase == "Failed" else "Released"
         return "Bound" if claim.spec.volume_name == volume.name else ""
 
@@ -261,6 +276,12 @@ class PersistentVolumeController:
     ) -> None:
         if self.events is not None:
             self.events.write(about, event.reason, event.message, type=event.type, now_ms=now_ms)
+
+
+def _is_reserved(volume: PersistentVolume, claim: PersistentVolumeClaim | None) -> bool:
+    """Return whether a volume refers to this claim, not to an earlier one with the same name."""
+    reference = volume.spec.claim_ref
+    return claim is not None and reference is not None and reference.uid == claim.metadata.uid
 
 
 def claims_of(pod: Pod) -> Iterator[str]:

@@ -75,14 +75,16 @@ class ControllerManager:
         self.works = True
         for name, make in self.cluster.controllers().items():
             if _waits_for(name):
-                begin = partial(self._begin, name, make)
+                begin = partial(self.begin, name, make)
                 self._waiting[name] = self.cluster.listen(
                     name, begin, _waits_for(name), stream(self.cluster.seed, name)
                 )
-            self._begin(name, make)
+            self.begin(name, make)
 
-    def _begin(self, name: str, make: Make) -> None:
+    def begin(self, name: str, make: Make) -> None:
         """Start a controller if the objects that it waits for exist."""
+        if not self.works or name in self.workers:  # a notification for an earlier process
+            return
         connection = self.cluster.connect(name)
         kinds = _waits_for(name)
         if kinds and not _exists(connection, kinds):
@@ -101,7 +103,7 @@ class ControllerManager:
         """Restart one controller, if it is running."""
         if name in self.workers:
             self.workers.pop(name).stop()
-            self._begin(name, self.cluster.controllers()[name])
+            self.begin(name, self.cluster.controllers()[name])
 
     def stop(self) -> None:
         """Stop all controllers."""
