@@ -129,6 +129,7 @@ class Cluster:
     CUSTOM_CLASSES: ClassVar[dict[str, type[ApiObject]] | None] = None
     """Classes of custom resources that several clusters share; see `Catalog`."""
     RECORDING: ClassVar[type[Recording]] = Recording
+    KUBELETS: ClassVar[type[Kubelets]] = Kubelets
     PROXIES: ClassVar[type[Proxies]] = Proxies
     PROGRAMS: ClassVar[tuple[Callable[[Any], Component], ...]] = (Scheduler, ControllerManager)
     """The programs of the control plane besides the API servers. In this simulation, every cluster
@@ -175,7 +176,7 @@ class Cluster:
         self.etcd = self._new_etcd() if settings.etcd_members else None
         self.api_servers = ApiServers(self, settings.apiservers)
         self.curl = Curl(self)
-        self.kubelets: Kubelets = Kubelets(self, fetch=self.curl.fetch)
+        self.kubelets: Kubelets = self.KUBELETS(self, fetch=self.curl.fetch)
         self.proxies = self.PROXIES(self)
         self.clients, self.traffic, self.metrics = Clients(self), Traffic(self), Metrics(self)
         self.components: dict[str, Component] = {

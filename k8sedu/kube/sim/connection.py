@@ -195,7 +195,7 @@ class Connection:
 
     def list(self, kind: Any, **options: Any) -> Any:
         """Like `ApiServer.list`."""
-        past = self._past()
+        past = self._past() if options.get("limit") else None  # only informers accept old lists
         if past is not None and not options.get("continue_"):
             revision = str(past.revision(self.cluster.now_us))
             options |= {"resource_version": revision, "resource_version_match": "Exact"}

@@ -460,7 +460,7 @@ def delay_notifications(cluster: Cluster, *, target: str, about: str, delay_us: 
 def delay_lists(cluster: Cluster, *, target: str, delay_us: int) -> None:
     """Whenever a component starts, fill its caches from an API server with outdated data."""
     process = _process(cluster, target)
-    cluster.places[target].behind = Past(delay_us)
+    cluster.places[target].behind = Past(delay_us, first=cluster.recording.written)
     cluster.recording.fault(target, f"delay lists to {target} by {format_time(delay_us)}")
 
     def look() -> None:

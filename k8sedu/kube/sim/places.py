@@ -88,8 +88,10 @@ class Past:
     (5, 6, 1)
     """
 
-    def __init__(self, delay_us: int) -> None:
+    def __init__(self, delay_us: int, first: int = 1) -> None:
         self.delay_us = delay_us
+        self.first = first
+        """The revision at which the API server began to fall behind."""
         self.revisions: list[tuple[int, int]] = []
         """The time and the revision of each write."""
 
@@ -98,7 +100,7 @@ class Past:
         reached = (
             revision for time_us, revision in self.revisions if time_us <= now_us - self.delay_us
         )
-        return max(reached, default=1)
+        return max(reached, default=self.first)
 
 
 class LateEvents:

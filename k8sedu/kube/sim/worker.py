@@ -60,6 +60,11 @@ class Worker:
         self._listeners.append(self.cluster.listen(name, hear, (informer.cls,), self._rng))
         self.hear(informer)
 
+    def add(self, informer: Informer[Any]) -> None:
+        """Add an informer to a loop that is already running."""
+        self.loop.informers += (informer,)
+        self.watch(informer)
+
     def hear(self, informer: Informer[Any]) -> None:
         """Process the pending watch events of an informer, and schedule the loop."""
         if not self.works:

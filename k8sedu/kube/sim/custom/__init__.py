@@ -5,6 +5,6 @@
 3. `calls`: what a run records about each call
 4. `routine`: a function that can pause; `limits`, `repeatable`: functions that never end, that
    sleep or that use random numbers
-5. `small_cluster`: a cluster that runs only these controllers; `search` tries thousands of runs in
-   it to find one that breaks a controller
+5. `small_cluster`: a cluster that has only what a run needs, with `small_nodes`; `search` tries
+   thousands of runs in it to find one that breaks a controller
 """

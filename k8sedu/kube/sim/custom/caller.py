@@ -28,9 +28,10 @@ from k8sedu.kube.controllers.loop import Loop
 from k8sedu.kube.sim.connection import NOTHING, Connection, named
 from k8sedu.kube.sim.custom.calls import Call
 from k8sedu.kube.sim.custom.limits import EndlessLoopError, LimitedApi, LineLimit
-from k8sedu.kube.sim.custom.repeatable import SimulatedTime, make_repeatable
+from k8sedu.kube.sim.custom.repeatable import Simulated, make_repeatable
 from k8sedu.kube.sim.custom.routine import Routine, StoppedError, routine
 from k8sedu.kube.sim.worker import THINK_US, Worker, WorkerContext
+from k8sedu.sim.seeds import stream
 
 LATE_US = 100_000
 """If a notification was missing during a call and arrives more than this much later, the run
@@ -67,8 +68,10 @@ class Caller(Worker):
         self.context = cluster
         self.function = controller.start()
         if isinstance(self.function, FunctionType):  # its global variables are a copy
-            clock = SimulatedTime(lambda: cluster.now_us, self.sleep)
-            make_repeatable(self.function.__globals__, clock, cluster.seed)
+            # as in a real process, the random numbers are different after a restart
+            rng = partial(stream, cluster.seed, connection.name, cluster.now_us)
+            simulated = Simulated(lambda: cluster.now_us, self.sleep, rng)
+            make_repeatable(self.function.__globals__, simulated)
         self.server = cast(ApiServer, connection)
         self.cls = cluster.kind(controller.kind)
         self.objects: Informer[Any] = Informer(self.server, self.cls)
@@ -98,6 +101,12 @@ class Caller(Worker):
         """Fill the cache of an informer, and keep it up to date."""
         informer.handlers.append(self._on_news)
         super().watch(informer)
+
+    @property
+    def pause_us(self) -> int:
+        """The time from the last call to the next planned one, or 0 if none is planned."""
+        next_ms = self.loop.queue.next_ms
+        return 0 if next_ms is None else max(0, next_ms * 1_000 - self._busy_until_us)
 
     # -- what leads to a call ----------------------------------------------------------------------
 
@@ -260,7 +269,7 @@ class Caller(Worker):
         """Return the cache of a kind. The first read of a kind lists its objects."""
         if cls not in self.informers:
             self.informers[cls] = Informer(self.server, cls)
-            self.watch(self.informers[cls])
+            self.add(self.informers[cls])
         return self.informers[cls].cache
 
     def _newer(

@@ -1,31 +1,73 @@
 """The clock and the random numbers of a function that runs in simulated time.
 
 A function that calls `time.sleep(5)` would stop the simulation for five real seconds, and one that
-uses `random` would behave differently in each run. So names such as `time`, `sleep`, `random` and
-`choice` in the function refer to the simulated clock, and to a generator with the seed of the run.
+uses `random` would behave differently in each run. So the modules `time`, `datetime`, `random`,
+`secrets` and `uuid` in the function, and names imported from them, refer to the simulated clock and
+to a generator with a seed.
 
-Left out: `datetime.now()`, `uuid4()`, and modules that the function's own file imports.
+Left out: imports inside the function, and modules that the function's own file imports.
 """
 
 from __future__ import annotations
 
+import base64
+import datetime as dt
 import random
+import secrets
 import time
+import uuid
 from collections.abc import Callable
+from functools import cached_property
+from types import ModuleType
 from typing import Any
 
 from k8sedu.kube.api.times import UNIX_MS
 
+CHANCE = [name for name in dir(random.Random) if name[0] != "_" and hasattr(random, name)]
+REPLACED: dict[ModuleType, dict[str, str]] = {
+    time: {"sleep": "sleep", "time": "time", "monotonic": "monotonic", "perf_counter": "monotonic"},
+    dt: {"datetime": "datetime"},
+    random: {name: name for name in CHANCE},
+    secrets: {
+        **{name: name for name in ("choice", "token_bytes", "token_hex", "token_urlsafe")},
+        "randbelow": "randrange",
+        "randbits": "getrandbits",
+    },
+    uuid: {"uuid4": "uuid4"},
+}
+"""Module → a name in it → the attribute of `Simulated` that replaces it."""
+IMPORTED = {
+    id(getattr(module, name)): attribute
+    for module, names in REPLACED.items()
+    for name, attribute in names.items()
+}
+"""The same attributes, by the identity of what a program may have imported by name."""
 
-class SimulatedTime:
-    """Has the functions of the module `time`, in simulated time."""
 
-    def __init__(self, now_us: Callable[[], int], sleep: Callable[[float], None]) -> None:
-        self._now_us, self.sleep = now_us, sleep
+class Simulated:
+    """The simulated clock and random numbers. It also has the functions of the module `random`.
+
+    Args:
+        now_us: returns the simulated time.
+        sleep: lets the function wait for some seconds.
+        rng: returns the generator, which most functions never need.
+    """
+
+    def __init__(
+        self,
+        now_us: Callable[[], int],
+        sleep: Callable[[float], None],
+        rng: Callable[[], random.Random],
+    ) -> None:
+        self._now_us, self.sleep, self._new_rng = now_us, sleep, rng
+
+    @cached_property
+    def _rng(self) -> random.Random:
+        return self._new_rng()
 
     def __getattr__(self, name: str) -> Any:
-        """Return everything else from the real module."""
-        return getattr(time, name)
+        """Return a method of the generator."""
+        return getattr(self._rng, name)
 
     def monotonic(self) -> float:
         """Return the seconds since the cluster began."""
@@ -35,43 +77,55 @@ class SimulatedTime:
         """Return the date of the cluster, in seconds since 1970."""
         return UNIX_MS / 1_000 + self.monotonic()
 
-    perf_counter = monotonic
+    @cached_property
+    def datetime(self) -> type:
+        """A class like `datetime.datetime` that reads the simulated clock, in UTC."""
+
+        def now(cls: Any, tz: Any = None) -> Any:
+            return cls.fromtimestamp(self.time(), tz or dt.UTC).replace(tzinfo=tz)
+
+        methods = dict.fromkeys(("now", "utcnow", "today"), classmethod(now))
+        return type("datetime", (dt.datetime,), methods)
+
+    def token_bytes(self, nbytes: int = 32) -> bytes:
+        """Like `secrets.token_bytes`."""
+        return self._rng.randbytes(nbytes)
+
+    def token_hex(self, nbytes: int = 32) -> str:
+        """Like `secrets.token_hex`."""
+        return self.token_bytes(nbytes).hex()
+
+    def token_urlsafe(self, nbytes: int = 32) -> str:
+        """Like `secrets.token_urlsafe`."""
+        return base64.urlsafe_b64encode(self.token_bytes(nbytes)).decode().rstrip("=")
+
+    def uuid4(self) -> uuid.UUID:
+        """Like `uuid.uuid4`."""
+        return uuid.UUID(bytes=self.token_bytes(16), version=4)
 
 
-class SeededRandom(random.Random):
-    """Has the functions of the module `random`, with a seed."""
+class SimulatedModule:
+    """A module in which the clock and the random numbers are simulated."""
+
+    def __init__(self, module: ModuleType, simulated: Simulated) -> None:
+        self._module, self._simulated = module, simulated
 
     def __getattr__(self, name: str) -> Any:
-        """Return any other attribute from the real module."""
-        return getattr(random, name)
+        """Return a simulated attribute, or else that of the real module."""
+        own = REPLACED[self._module].get(name)
+        return getattr(self._simulated, own) if own else getattr(self._module, name)
 
 
-REPLACED = {
-    **{id(getattr(time, name)): name for name in ("sleep", "time", "monotonic", "perf_counter")},
-    **{
-        id(getattr(random, name)): name
-        for name in dir(random.Random)
-        if not name.startswith("_") and hasattr(random, name)
-    },
-}
-"""Functions of the two modules, which a program may have imported by name."""
-
-
-def make_repeatable(names: dict[str, Any], clock: SimulatedTime, seed: int) -> None:
+def make_repeatable(names: dict[str, Any], simulated: Simulated) -> None:
     """Replace the clock and the random numbers in the global variables of a function.
 
-    >>> names = {"time": time, "choice": random.choice}
-    >>> make_repeatable(names, SimulatedTime(lambda: 2_000_000, print), seed=1)
-    >>> names["time"].monotonic(), names["choice"]("abc")
-    (2.0, 'a')
+    >>> names = {"time": time, "choice": random.choice, "datetime": dt.datetime}
+    >>> make_repeatable(names, Simulated(lambda: 2_000_000, print, lambda: random.Random(1)))
+    >>> names["time"].monotonic(), names["choice"]("abc"), names["datetime"].now().isoformat()
+    (2.0, 'a', '2026-01-01T00:00:02')
     """
-    chance: SeededRandom | None = None
     for name, value in names.items():
-        known = REPLACED.get(id(value), "")
-        if value is time:
-            names[name] = clock
-        elif known in vars(clock) or known in vars(SimulatedTime):
-            names[name] = getattr(clock, known)
-        elif known or value is random:
-            chance = chance or SeededRandom(seed)
-            names[name] = getattr(chance, known) if known else chance
+        if type(value) is ModuleType and value in REPLACED:
+            names[name] = SimulatedModule(value, simulated)
+        elif id(value) in IMPORTED:
+            names[name] = getattr(simulated, IMPORTED[id(value)])

@@ -47,10 +47,10 @@ def test_a_function_is_called_for_its_objects_and_for_those_that_they_own(shops:
     cluster.open()
     cluster.wait(1)
     assert cluster.names("Pod") == ["web-0", "web-1"]
-    cluster.wait(1, "at 1s delete pod web-0")
+    cluster.wait(3, "at 1500ms delete pod web-0")
     assert cluster.names("Pod") == ["web-0", "web-1"]
-    cluster.server.delete(cluster.run.cluster.kind("Shop"), "web", now_ms=2_000)
-    cluster.wait(1)
+    cluster.server.delete(cluster.run.cluster.kind("Shop"), "web", now_ms=4_000)
+    cluster.wait(2)
     assert cluster.names("Pod") == []
 
 
@@ -80,9 +80,9 @@ def test_a_call_remembers_which_deletion_it_did_not_know(shops: Any) -> None:
     """The cache still has a Pod that somebody has deleted."""
     cluster = shops(keep_pods)
     cluster.open()
-    cluster.wait(1)
-    cluster.wait(0.1, "at 1s delay notifications to shop-controller about Pod by 1s")
-    cluster.server.delete("pods", "web-0", now_ms=1_100)
+    cluster.wait(2)
+    cluster.wait(0.1, "at 2s delay notifications to shop-controller about Pod by 1s")
+    cluster.server.delete("pods", "web-0", grace_period_s=0, now_ms=2_100)
     cluster.server.update(resized(cluster, 2).evolve(spec={"size": 2, "version": "2"}))
     cluster.wait(0.1)
     gone, call = cluster.steps("delete")[0], cluster.steps("call")[-1]

@@ -4,8 +4,11 @@ Read in this order:
 
 1. `examples`: an initial object, and possible changes to it; `plans`: what people do, and which
    faults happen
-2. `runs`: one run, with the data that is needed to judge it
-3. `promises`: what every controller promises; `own_promises`: what yours promises as well
+2. `runs`: one run, with the data that is needed to judge it; `baselines`: the same run without
+   faults; `likeness`: what must be the same in both
+3. `promises` and `comparisons`: what every controller promises; `own_promises`: what yours promises
+   as well; `breaches`: a broken promise
 4. `hunt`: tries the plans, and shortens the run that breaks a promise
 5. `sentences`: describes the mistake; `entry`: the entry point, from a controller to the film
+6. `kubernetes`: the same search for the controllers of Kubernetes
 """

@@ -83,8 +83,8 @@ def _check_again(hunt: Hunt, finding: Finding) -> None:
     if (again.steps, again.objects) != (finding.outcome.steps, finding.outcome.objects):
         raise SearchError(
             "the function did something else in a second run of the same events, expected the same"
-            " again. Use api.now_s instead of the clock, generateName instead of random names, and"
-            " sort a set before you loop over it"
+            " again. Import modules such as random and time at the top of its file, and read"
+            " nothing from outside the cluster"
         )
 
 

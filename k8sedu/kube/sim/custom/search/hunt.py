@@ -2,39 +2,56 @@
 
 from __future__ import annotations
 
+import gc
 import linecache
 import re
 from collections import Counter
 from collections.abc import Iterator, Mapping, Sequence
-from functools import partial
+from functools import lru_cache
 from typing import NamedTuple
 
 from k8sedu.errors import K8sEduError
 from k8sedu.kube.api.objects import Pod
+from k8sedu.kube.api.objects.meta import ApiObject
 from k8sedu.kube.controllers.custom_controller import Controller
+from k8sedu.kube.sim.custom.search.baselines import Baselines
+from k8sedu.kube.sim.custom.search.breaches import Breach
 from k8sedu.kube.sim.custom.search.plans import (
     BEHIND_S,
-    LATE_S,
     Lines,
     Person,
     Story,
     has_faults,
-    may_repeat,
     mixture,
     one_fault,
     stories,
 )
-from k8sedu.kube.sim.custom.search.promises import PROMISES, Breach, Promise
-from k8sedu.kube.sim.custom.search.runs import Outcome, SmallRun, Subject, WholeRun, end_of, run
+from k8sedu.kube.sim.custom.search.promises import PROMISES, Promise
+from k8sedu.kube.sim.custom.search.runs import (
+    REST_US,
+    Outcome,
+    SearchRun,
+    SmallRun,
+    Subject,
+    WholeRun,
+    end_of,
+    run,
+)
 from k8sedu.kube.sim.custom.search.watchdog import MOST_S, Watchdog
-from k8sedu.kube.sim.live import LiveCluster
 from k8sedu.shrinking import without_pairs, without_pieces
-from k8sedu.sim.grammar import format_time, split_time
 from k8sedu.sim.seeds import stream
 
 COUNT = re.compile(r"(?<=at 0s )(\D+)(\d+)(?= of )")
 """Matches the number in the line of a fault, such as 3 in `at 0s fail request 3 of web`.
 """
+MORE_CALLS, LONGEST_PAUSE_US = 10, 300_000_000
+"""For how many more calls the search waits, and the longest time between two of them."""
+RUNS_PER_COLLECTION = 250
+"""How often a search frees the clusters of earlier runs. Python does not do that by itself, because
+each run pauses its garbage collector.
+"""
+KEPT_RUNS = 200
+"""The number of runs without faults that a search keeps."""
 
 
 class SearchError(K8sEduError, ValueError):
@@ -58,6 +75,7 @@ class Hunt:
         person: what people can do with the first object.
         other: what they can do with a second one.
         make: the class of the runs, which simulate a small cluster or a whole one.
+        rest_us: how long a run continues after its last line.
     """
 
     def __init__(
@@ -68,14 +86,17 @@ class Hunt:
         person: Person,
         other: Person,
         *,
-        make: type[LiveCluster] = SmallRun,
+        make: type[SearchRun] = SmallRun,
+        rest_us: int = REST_US,
     ) -> None:
         self.controller, self.promises, self.files = controller, tuple(promises), files
-        self.person, self.other, self.make = person, other, make
+        self.person, self.other, self.make, self.rest_us = person, other, make, rest_us
         self.runs = 0
         """The number of runs so far."""
         self.watchdog = Watchdog(file_of(controller))
-        self._usual: dict[tuple[Lines, int], Outcome] = {}
+        self._usual = lru_cache(maxsize=KEPT_RUNS)(
+            lambda lines, end_us, seed: self.run(lines, end_us=end_us, seed=seed)
+        )
 
     def in_whole_cluster(self) -> Hunt:
         """Return the same search in a cluster with nodes, etcd and all other controllers."""
@@ -84,14 +105,17 @@ class Hunt:
 
     # -- runs --------------------------------------------------------------------------------------
 
-    def run(self, lines: Lines, *, end_us: int = 0, frames: bool = False) -> Outcome:
+    def run(self, lines: Lines, *, end_us: int = 0, seed: int = 0, frames: bool = False) -> Outcome:
         """Run the controller with these lines."""
         self.runs += 1
+        if not self.runs % RUNS_PER_COLLECTION:
+            gc.collect()
         outcome = run(
             self.controller,
             lines,
             self.files,
-            end_us=end_us,
+            end_us=end_us or end_of(lines, self.rest_us),
+            seed=seed,
             make=self.make,
             frames=frames,
             watchdog=None if self.make is WholeRun else self.watchdog,
@@ -105,51 +129,42 @@ class Hunt:
             )
         return outcome
 
-    def usual(self, lines: Lines, end_us: int = 0) -> Outcome:
-        """Return the run of lines without faults, with which other runs are compared. The result is
-        cached.
+    def usual(self, lines: Lines, end_us: int = 0, seed: int = 0) -> Outcome:
+        """Return the run of lines without faults, with which other runs are compared. The latest
+        results are cached.
         """
-        place = lines, end_us or end_of(lines)
-        if place not in self._usual:
-            self._usual[place] = self.run(lines, end_us=end_us)
-        return self._usual[place]
+        return self._usual(lines, end_us or end_of(lines, self.rest_us), seed)
 
     def judge(self, outcome: Outcome) -> Breach | None:
-        """Return the first broken promise."""
+        """Return the first broken promise.
+
+        If something is wrong at the end, the controller may only need more time. Then the promise
+        must also be broken in a longer run.
+        """
+        breach = self._breach(outcome)
+        if breach is None or breach.step >= 0 or not (more_us := self._more_us(outcome)):
+            return breach
+        longer = self.run(outcome.lines, end_us=outcome.end_us + more_us)
+        return breach if self._breach(longer) is not None else None
+
+    def _more_us(self, outcome: Outcome) -> int:
+        """Return the time that a controller still needs at the end of a run: for some more calls if
+        it has planned one, or to recover from a recent fault.
+        """
+        if 0 < outcome.pause_us <= LONGEST_PAUSE_US:
+            return MORE_CALLS * outcome.pause_us
+        fault_us = max((step.time_us for step in outcome.steps if step.kind == "fault"), default=0)
+        return self.rest_us if outcome.end_us - fault_us < self.rest_us // 2 else 0
+
+    def _breach(self, outcome: Outcome) -> Breach | None:
+        baselines = Baselines(outcome, self.usual)
         for promise in self.promises:
-            breach = self._breach(promise, outcome)
+            breach = promise.judge(outcome, baselines)
             if breach is not None:
                 return breach
             if outcome.is_endless and promise is PROMISES["settles"]:
                 return None  # the run was stopped early, so it has no final state to judge
         return None
-
-    def _breach(self, promise: Promise, outcome: Outcome) -> Breach | None:
-        """Return how a run breaks a promise, or None.
-
-        A fault may cost time, but must not change the result. So a run is also compared with one in
-        which people do everything later. For example, a nightly backup is not missing if the night
-        was over before the controller was notified.
-        """
-        if promise is PROMISES["works once"] and may_repeat(outcome.lines):
-            return None
-        if promise is PROMISES["undoes"]:
-            if has_faults(outcome.lines):
-                return None
-            return promise.judge(outcome, partial(self._without_changes, outcome))
-        breach = promise.judge(outcome, partial(self._without_faults, outcome, 0))
-        if breach is None:
-            return None
-        late_us = LATE_S * 1_000_000
-        also_later = promise.judge(outcome, partial(self._without_faults, outcome, late_us))
-        return breach if also_later is not None else None
-
-    def _without_faults(self, outcome: Outcome, delay_us: int) -> Outcome:
-        return self.usual(usual_lines(outcome, delay_us), outcome.end_us)
-
-    def _without_changes(self, outcome: Outcome) -> Outcome:
-        lines = tuple(line for line in outcome.lines if " patch " not in line)
-        return self.usual(lines, outcome.end_us)
 
     # -- the search --------------------------------------------------------------------------------
 
@@ -171,7 +186,8 @@ class Hunt:
         """Yield the lines of each run, the simplest first."""
         name, first = self.controller.name, self.usual(Story((self.person.create,)).lines())
         plots = stories(self.person, self.other)
-        for story in (*plots, *_visits(self.person, first)):
+        neighbours = Story((self.person.create, self.other.create, self.person.delete))
+        for story in (*plots, neighbours, *_visits(self.person, first)):
             yield story.lines()
         plots[1:1] = [Story((self.person.create, f"delete {lost}")) for lost in _created(first)]
         watched = (self.controller.kind, *self.controller.watches)
@@ -236,11 +252,16 @@ def file_of(controller: Subject) -> str:
 def _created(outcome: Outcome) -> tuple[str, ...]:
     """Return one object of each kind that the controller has created, as `pod web-0`."""
     first = {
-        write.object.KIND: f"{write.object.KIND.lower()} {write.object.name}"
+        write.object.KIND: f"{write.object.KIND.lower()} {write.object.name}{_namespace(write.object)}"
         for write in reversed(outcome.own_writes())
         if write.verb == "create"
     }
     return tuple(first.values())
+
+
+def _namespace(found: ApiObject) -> str:
+    """Return the flag for the namespace of an object, if a command needs it."""
+    return "" if found.namespace in {"", "default"} else f" -n {found.namespace}"
 
 
 def _visits(person: Person, outcome: Outcome) -> Iterator[Story]:
@@ -252,16 +273,3 @@ def _visits(person: Person, outcome: Outcome) -> Iterator[Story]:
             labels = ",".join(f"{name}={value}" for name, value in found.labels.items())
             yield Story((f"run visitor --image=visitor:1 --labels={labels}", person.create))
             return
-
-
-def usual_lines(outcome: Outcome, delay_us: int = 0) -> Lines:
-    """Return the lines of the same run without faults. A command that ran between two steps of the
-    controller runs a second later.
-    """
-    planned = [split_time(line) for line in outcome.lines if not line.startswith("at 0s ")]
-    typed = [(step.time_us, step.detail.text) for step in outcome.steps if step.kind == "command"]
-    between = [command for command in typed if command not in planned]
-    commands = planned + [(at_us + 1_000_000, command) for at_us, command in between]
-    return tuple(
-        f"at {format_time(at_us + delay_us)} {command}" for at_us, command in sorted(commands)
-    )

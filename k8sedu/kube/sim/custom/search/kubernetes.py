@@ -1,38 +1,25 @@
 """The same search for the controllers of Kubernetes, as this package models them.
 
-These runs have no nodes either. Instead, every Pod becomes ready after a second, and a Pod of a Job
-succeeds.
+Each controller gets a case from `kubernetes_cases`. The faults hit this controller, and the search
+judges what all controllers do together. Most cases run in the small cluster. Those that need real
+kubelets, heartbeats or metrics run in a whole one.
 """
 
 from __future__ import annotations
 
 from collections.abc import Mapping
-from typing import Any, NamedTuple
+from typing import NamedTuple
 
-from k8sedu.kube.api.errors import ConflictError
-from k8sedu.kube.api.objects import Pod
-from k8sedu.kube.api.objects.meta import ApiObject, Condition
-from k8sedu.kube.api.times import to_text
-from k8sedu.kube.api.yaml import form
+from k8sedu.kube.api import manifest
 from k8sedu.kube.controllers.registry import CONTROLLERS
-from k8sedu.kube.sim.brief import WithoutEvents
-from k8sedu.kube.sim.connection import Connection, Verb
 from k8sedu.kube.sim.controller_manager import Make
-from k8sedu.kube.sim.custom.search.examples import Change
 from k8sedu.kube.sim.custom.search.hunt import Hunt
+from k8sedu.kube.sim.custom.search.kubernetes_cases import CASES, Case
 from k8sedu.kube.sim.custom.search.plans import Person
 from k8sedu.kube.sim.custom.search.promises import PROMISES
-from k8sedu.kube.sim.custom.search.runs import Ledger, SmallLedgerCluster
-from k8sedu.kube.sim.live import LiveCluster
-from k8sedu.kube.sim.people import NAME as PERSON
-
-WORKLOADS = (
-    "deployment-controller",
-    "replicaset-controller",
-    "statefulset-controller",
-    "job-controller",
-)
-READY_US = 1_000_000
+from k8sedu.kube.sim.custom.search.runs import SmallLedgerCluster, SmallRun, WholeRun
+from k8sedu.kube.sim.custom.small_cluster import NEEDED_FOR
+from k8sedu.kube.sim.settings import Settings
 
 
 class Kubernetes(NamedTuple):
@@ -40,97 +27,57 @@ class Kubernetes(NamedTuple):
 
     name: str
     kind: str
-    watches: tuple[str, ...] = ("Pod",)
+    watches: tuple[str, ...]
     file: str = ""
 
     @property
     def actors(self) -> tuple[str, ...]:
         """The controllers that work together."""
-        return WORKLOADS
-
-
-class ReadyLedger(Ledger):
-    """A ledger whose Pods become ready."""
-
-    def wrote(self, connection: Connection, verb: Verb, found: ApiObject, *, is_gone: bool) -> None:
-        """Record a write, and start a new Pod."""
-        super().wrote(connection, verb, found, is_gone=is_gone)
-        if isinstance(found, Pod) and verb == "create":
-            self.cluster.later(READY_US, lambda: self._start(found))
-
-    def _start(self, pod: Pod) -> None:
-        """Report that the containers of a Pod are ready, or that they have succeeded."""
-        kubelet = self.cluster.connect("kubelet")
-        moment = to_text(self.cluster.now_ms)
-        ends = pod.spec.restart_policy != "Always"
-        ready = Condition(
-            type="Ready", status="False" if ends else "True", last_transition_time=moment
-        )
-
-        def started(current: Pod) -> Pod:
-            phase = "Succeeded" if ends else "Running"
-            status = current.status.evolve(phase=phase, conditions=(ready,), start_time=moment)
-            return current.evolve(status=status)
-
-        try:
-            kubelet.change_status(pod, started)
-        except ConflictError:  # another client has changed the Pod: try again a little later
-            self.cluster.later(READY_US, lambda: self._start(pod))
+        return tuple(CONTROLLERS)
 
 
 class KubernetesCluster(SmallLedgerCluster):
-    """A small cluster with the controllers of workloads."""
-
-    RECORDING = ReadyLedger
-
-    def connect(self, name: str, *, node: str = "") -> Connection:
-        """Return a new connection to the API server for a component."""
-        return (Connection if name == PERSON else WithoutEvents)(self, name, node=node)
+    """A small cluster that knows its controllers from the start, so that faults can name them."""
 
     def controllers(self) -> Mapping[str, Make]:
-        """Return the garbage collector and the controllers of workloads."""
-        return {**super().controllers(), **{name: CONTROLLERS[name].make for name in WORKLOADS}}
+        """Return the garbage collector and the controllers that need no real nodes."""
+        names = (*filter(NEEDED_FOR.get, NEEDED_FOR), "pod-garbage-collector-controller")
+        self._makers |= {name: CONTROLLERS[name].make for name in names}
+        return self._makers
 
 
-class KubernetesRun(LiveCluster):
+class KubernetesRun(SmallRun):
     """A run of a `KubernetesCluster`."""
 
     CLUSTER = KubernetesCluster
 
 
-def person(kind: str, name: str) -> Person:
-    """Return what people can do with a workload."""
-    labels = {"app": name}
-    containers = [{"name": "web", "image": "web:1"}]
-    pod: dict[str, Any] = {"metadata": {"labels": labels}, "spec": {"containers": containers}}
-    spec: dict[str, Any] = {"template": pod}
-    changes = []
-    if kind == "Job":
-        pod["spec"]["restartPolicy"] = "Never"
-        spec |= {"completions": 2, "parallelism": 1}
-        changes.append(Change(("spec", "parallelism"), 2))
-    else:
-        spec |= {"replicas": 1, "selector": {"matchLabels": labels}}
-        changes.append(Change(("spec", "replicas"), 3))
-    if kind == "Deployment":
-        new = [{"name": "web", "image": "web:2"}]
-        changes.append(Change(("spec", "template", "spec", "containers"), new))
-    if kind == "StatefulSet":
-        spec["serviceName"] = name
-    version = "batch/v1" if kind == "Job" else "apps/v1"
-    value = {"apiVersion": version, "kind": kind, "metadata": {"name": name}, "spec": spec}
-    return Person(kind.lower(), name, value, changes)
+class NodesRun(WholeRun):
+    """A run with real kubelets and all controllers, but without the Raft group of etcd."""
+
+    SETTINGS = Settings(etcd_members=0, requests_per_s=0, system_objects=True)
 
 
-def search_for(name: str, kind: str) -> Hunt:
+def search_for(name: str) -> Hunt:
     """Return a search for mistakes in a Kubernetes controller.
 
     Args:
         name: the name of the controller in Kubernetes, such as `job-controller`.
-        kind: the kind whose objects people create for it.
     """
-    people = person(kind, "web"), person(kind, "blog")
-    files = {f"{each.name}.yaml": form.to_text(each.value) for each in people}
-    # a Deployment keeps the ReplicaSet of each revision, so that a person can undo a rollout
-    promises = tuple(promise for key, promise in PROMISES.items() if key != "undoes")
-    return Hunt(Kubernetes(name, kind), promises, files, *people, make=KubernetesRun)
+    case = CASES[name]
+    files = {f"{each}.yaml": case.manifest.replace("NAME", each) for each in ("web", "blog")}
+    people = [_person(case, text) for text in files.values()]
+    subject = Kubernetes(name, people[0].value["kind"], case.watches)
+    promises = tuple(PROMISES.values())
+    make = NodesRun if case.needs_nodes else KubernetesRun
+    return Hunt(subject, promises, files, *people, make=make, rest_us=case.rest_s * 1_000_000)
+
+
+def _person(case: Case, text: str) -> Person:
+    """Return what people can do with the first object of a manifest."""
+    value = next(manifest.parts(text)).value
+    name = value["metadata"]["name"]
+    stories = [tuple(line.replace("NAME", name) for line in story) for story in case.stories]
+    person = Person(value["kind"].lower(), name, value, case.changes, stories)
+    person.delete = case.delete.replace("NAME", name) or person.delete
+    return person

@@ -13,11 +13,13 @@ from __future__ import annotations
 from collections.abc import Callable
 from typing import Any, TypeAlias
 
-from k8sedu.kube.api.errors import BadRequestError
+from k8sedu.kube.api.errors import BadRequestError, NotFoundError
 from k8sedu.kube.api.objects.meta import ApiObject
 from k8sedu.kube.controllers.custom_api import Api
 from k8sedu.kube.controllers.custom_controller import ControllerError
-from k8sedu.kube.sim.custom.search.promises import Breach, Promise, title
+from k8sedu.kube.sim.custom.search.baselines import Baselines
+from k8sedu.kube.sim.custom.search.breaches import Breach, title
+from k8sedu.kube.sim.custom.search.promises import Promise
 from k8sedu.kube.sim.custom.search.runs import Outcome
 from k8sedu.language import Words
 
@@ -35,7 +37,7 @@ def promised(predicate: Predicate) -> Promise:
     name = getattr(predicate, "__name__", "the promise")
     said = (predicate.__doc__ or "").strip().partition("\n")[0].rstrip(".。") or name
 
-    def judge(outcome: Outcome, _: Callable[[], Outcome]) -> Breach | None:
+    def judge(outcome: Outcome, _: Baselines) -> Breach | None:
         end = End(outcome)
         for found in outcome.objects:
             if not outcome.is_subject(found) or found.metadata.deletion_timestamp:
@@ -56,6 +58,8 @@ def _refusal(predicate: Predicate, found: ApiObject, api: Api) -> str | None:
     """Return why a promise is broken, or None if it holds."""
     try:
         answer = predicate(found.document(), api)
+    except NotFoundError as error:
+        return f": {error}."
     except AssertionError as error:
         return f": {error}." if str(error) else "."
     except Exception as error:
@@ -89,9 +93,19 @@ class End:
         self, cls: type[ApiObject], is_wanted: Callable[[ApiObject], bool]
     ) -> list[ApiObject]:
         """Return the objects of a kind for which `is_wanted` returns true."""
-        objects = self._outcome.objects
-        return [found for found in objects if isinstance(found, cls) and is_wanted(found)]
+        return list(filter(is_wanted, self._outcome.stored(cls)))
+
+    def get(self, cls: type[ApiObject], name: str, namespace: str) -> ApiObject:
+        """Return an object.
+
+        Raises:
+            NotFoundError: there is no such object.
+        """
+        found = self.find(cls, f"{namespace}/{name}" if namespace else name)
+        if found is None:
+            raise NotFoundError.of(cls, name)
+        return found
 
     def __getattr__(self, name: str) -> Any:
-        """Refuse every request."""
+        """Refuse every write."""
         raise BadRequestError(f"a promise cannot {name} objects, it can only read them")

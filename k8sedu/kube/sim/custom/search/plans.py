@@ -1,7 +1,7 @@
 """The plans of the search: what people do in a run, and what goes wrong in it.
 
-1. Nothing goes wrong. Five short stories: a person creates an object, changes it, creates a second
-   one, deletes the first, and creates it again.
+1. Nothing goes wrong. Short stories: a person creates an object, changes it, undoes the change,
+   creates a second one, deletes the first, and creates it again.
 2. One thing goes wrong: the same stories with one fault at each place of the controller's work; and
    a person deletes what the controller has created.
 3. Random mixtures of both.
@@ -72,23 +72,26 @@ class Person:
         name: the name of the object.
         value: its manifest.
         changes: the changes that its schema allows.
+        more: further stories, each as the commands that follow the creation of the object.
     """
 
     def __init__(
-        self, kind: str, name: str, value: Mapping[str, Any], changes: Sequence[Change]
+        self,
+        kind: str,
+        name: str,
+        value: Mapping[str, Any],
+        changes: Sequence[Change],
+        more: Sequence[tuple[str, ...]] = (),
     ) -> None:
         self.kind, self.name, self.value = kind, name, value
-        self.changes = tuple(changes)
+        self.changes, self.more = tuple(changes), tuple(more)
+        self.delete = f"delete {kind} {name}"
+        """The command that deletes the object."""
 
     @property
     def create(self) -> str:
         """The kubectl command that creates the object."""
         return f"apply {self.name}.yaml"
-
-    @property
-    def delete(self) -> str:
-        """The command that deletes the object."""
-        return f"delete {self.kind} {self.name}"
 
     @property
     def interruption(self) -> str:
@@ -109,7 +112,7 @@ class Person:
 
 
 def stories(person: Person, other: Person) -> list[Story]:
-    """Return the five stories in which people use only their own objects."""
+    """Return the stories in which people use only their own objects."""
     changed = [
         command
         for change in person.changes
@@ -121,6 +124,8 @@ def stories(person: Person, other: Person) -> list[Story]:
         Story((person.create, other.create)),
         Story((person.create, person.delete)),
         Story((person.create, person.delete, person.create)),
+        *(Story((person.create, person.patch(change))) for change in person.changes),
+        *(Story((person.create, *commands)) for commands in person.more),
     ]
 
 

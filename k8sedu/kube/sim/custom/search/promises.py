@@ -1,87 +1,37 @@
 """What every controller promises, whatever it does. Each promise is a function that reads a run and
-returns how it was broken.
-
-You do not have to describe the correct result, because the run without faults shows it. A restart
-or a late notification may cost time, but it must not change which objects exist at the end.
-
-Source: Sieve (OSDI 2022), section 4.3 (differential oracles).
+returns how it was broken. Those that compare several runs are in `comparisons`.
 """
 
 from __future__ import annotations
 
 import json
-import re
-from collections import Counter
-from collections.abc import Callable, Iterator, Mapping
-from typing import Any, NamedTuple
+from collections.abc import Callable, Mapping
+from typing import NamedTuple
 
 from k8sedu.kube.api.objects.meta import ApiObject
 from k8sedu.kube.sim.connection import named
-from k8sedu.kube.sim.custom.search.runs import MOST_REQUESTS, MOST_WRITES, Outcome, Write
+from k8sedu.kube.sim.custom.search.baselines import Baselines
+from k8sedu.kube.sim.custom.search.breaches import Breach, title, title_of
+from k8sedu.kube.sim.custom.search.comparisons import NEW_US, ends_alike, undoes, works_once
+from k8sedu.kube.sim.custom.search.likeness import Fields, group_of, is_finished, wishes_in
+from k8sedu.kube.sim.custom.search.runs import MOST_REQUESTS, MOST_WRITES, Outcome
 from k8sedu.kube.sim.people import NAME as PERSON
 from k8sedu.language import Words
 from k8sedu.trace import Step
 
-Document = Mapping[str, Any]
-TIME = re.compile(r"\d{4}-\d\d-\d\dT\d\d:\d\d:\d\d")
-RANDOM_END = re.compile(r"-(?=[a-z]*[0-9])[a-z0-9]{4,}$")
-A_TIME = "a time"
-UID = re.compile(r"\b[0-9a-f]{8}(-[0-9a-f]{4}){3}-[0-9a-f]{12}\b")
-PASSING = (
-    "uid",
-    "resourceVersion",
-    "creationTimestamp",
-    "generation",
-    "managedFields",
-    "annotations",
-)
-"""Metadata that may differ between two runs with the same result."""
-NEW_US = 10_000_000
-"""How long before the end of a run an object or a failure is too new to be judged."""
-SOON_US = 2_000_000
-"""How much earlier than without faults a controller may create or delete an object."""
 SHOWN_FAILURES = 3
 """The number of identical failures after which a film ends."""
-
-
-class Breach(NamedTuple):
-    """A broken promise."""
-
-    promise: str
-    says: Words
-    """What went wrong, in one sentence."""
-    step: int
-    """The step that broke the promise, or -1 if something is missing."""
 
 
 class Promise(NamedTuple):
     """A promise that the search can check."""
 
     says: Words
-    judge: Callable[[Outcome, Callable[[], Outcome]], Breach | None]
-    """A function that is called with a run, and with a function that returns the same run without
-    faults.
-    """
+    judge: Callable[[Outcome, Baselines], Breach | None]
+    """A function that is called with a run, and with the similar runs without faults."""
 
 
-def title(found: ApiObject) -> str:
-    """Return the name of an object in a sentence: `Pod web-0`."""
-    return f"{found.KIND or found.kind} {found.name}"
-
-
-def title_of(name: str) -> str:
-    """Return the name of an object in a sentence, given its name in a step.
-
-    >>> title_of("Pod/default/web-0"), title_of("Node/node-1")
-    ('Pod web-0', 'Node node-1')
-    """
-    return name.replace("/default/", "/").replace("/", " ", 1)
-
-
-# -- promises that one run shows -------------------------------------------------------------------
-
-
-def _settles(outcome: Outcome, _: Callable[[], Outcome]) -> Breach | None:
+def _settles(outcome: Outcome, _: Baselines) -> Breach | None:
     """Check that the controller stops writing, and that its last calls succeed."""
     alive = {named(found): found for found in outcome.objects}
     if outcome.is_endless:
@@ -149,15 +99,23 @@ def _failing(found: ApiObject, step: Step) -> Words:
     )
 
 
-def _spares_others(outcome: Outcome, _: Callable[[], Outcome]) -> Breach | None:
-    """Check that the controller deletes only what it has created for the same object."""
+def _spares_others(outcome: Outcome, _: Baselines) -> Breach | None:
+    """Check that the controller deletes only what it has created for the same object. What a
+    controller of Kubernetes creates, such as the Pod of a Deployment, counts like its owner or
+    the object that caused it.
+    """
     makers: dict[str, str] = {}
+    uids: dict[int, str] = {}
     for write in outcome.writes:
         call = outcome.call_of(write.step)
         about = call.detail.object if call is not None else write.actor
         uid = write.object.metadata.uid
-        if write.verb == "create":
+        uids[write.step], owner = uid, write.object.controller
+        if write.verb == "create" and (call is not None or write.actor == PERSON):
             makers[uid] = about
+        elif write.verb == "create":
+            cause = owner.uid if owner else uids.get(outcome.steps[write.step].detail.because, "")
+            makers |= {uid: makers[cause]} if cause in makers else {}
         elif write.verb == "delete" and call is not None and makers.get(uid, about) != about:
             whose, mine = map(title_of, (makers[uid], about))
             whose_zh = whose
@@ -172,37 +130,14 @@ def _spares_others(outcome: Outcome, _: Callable[[], Outcome]) -> Breach | None:
     return None
 
 
-def leaves(value: Any, path: tuple[str, ...] = ()) -> Iterator[tuple[tuple[str, ...], Any]]:
-    """Yield each field of a document with its path.
-
-    >>> list(leaves({"spec": {"size": 3}}))
-    [(('spec', 'size'), 3)]
-    """
-    if isinstance(value, Mapping) and value:
-        for name, inner in value.items():
-            yield from leaves(inner, (*path, name))
-    else:
-        yield path, value
-
-
-def _wishes(found: ApiObject) -> dict[tuple[str, ...], Any]:
-    """Return the fields of an object that belong to people: all but its status and most of its
-    metadata.
-    """
-    document = dict(found.document())
-    document.pop("status", None)
-    labels = document.pop("metadata", {}).get("labels") or {}
-    return dict(leaves({**document, "metadata": {"labels": labels}}))
-
-
-def _keeps_wishes(outcome: Outcome, _: Callable[[], Outcome]) -> Breach | None:
+def _keeps_wishes(outcome: Outcome, _: Baselines) -> Breach | None:
     """Check that the controller does not overwrite fields that a person has set."""
-    wishes: dict[str, dict[tuple[str, ...], Any]] = {}
-    before: dict[str, dict[tuple[str, ...], Any]] = {}
+    wishes: dict[str, Fields] = {}
+    before: dict[str, Fields] = {}
     for write in outcome.writes:
-        if not outcome.is_subject(write.object) or write.verb == "delete":
+        if not outcome.is_subject(write.object) or write.verb == "delete" or write.is_gone:
             continue
-        uid, fields = write.object.metadata.uid, _wishes(write.object)
+        uid, fields = write.object.metadata.uid, wishes_in(write.object)
         if write.actor == PERSON:
             known = before.get(uid, {})
             changed = {
@@ -210,7 +145,8 @@ def _keeps_wishes(outcome: Outcome, _: Callable[[], Outcome]) -> Breach | None:
                 for path, value in fields.items()
                 if known.get(path) != value and value != {}
             }
-            wishes[uid] = wishes.get(uid, {}) | changed
+            kept = {path: value for path, value in wishes.get(uid, {}).items() if path in fields}
+            wishes[uid] = kept | changed
         else:
             for path, value in wishes.get(uid, {}).items():
                 if fields.get(path) != value:
@@ -224,7 +160,7 @@ def _keeps_wishes(outcome: Outcome, _: Callable[[], Outcome]) -> Breach | None:
     return None
 
 
-def _cleans_up(outcome: Outcome, _: Callable[[], Outcome]) -> Breach | None:
+def _cleans_up(outcome: Outcome, _: Baselines) -> Breach | None:
     """Check that a deleted object disappears, together with everything that was created for it."""
     deleted = {
         write.object.metadata.uid: write.object
@@ -259,9 +195,9 @@ def _cleans_up(outcome: Outcome, _: Callable[[], Outcome]) -> Breach | None:
     return None
 
 
-def _repairs(outcome: Outcome, _: Callable[[], Outcome]) -> Breach | None:
+def _repairs(outcome: Outcome, baselines: Baselines) -> Breach | None:
     """Check that the controller replaces an object that it has created, if a person deletes this
-    object at the end of the run.
+    object at the end of the run. A Job that would have finished or gone anyway is not missed.
     """
     own = {write.object.metadata.uid for write in outcome.own_writes() if write.verb == "create"}
     typed = [write for write in outcome.writes if write.actor == PERSON]
@@ -272,6 +208,9 @@ def _repairs(outcome: Outcome, _: Callable[[], Outcome]) -> Breach | None:
         or any(write.verb != "create" for write in typed[:-1])
         or any(group_of(found) == group_of(deleted) for found in outcome.objects)
     ):
+        return None
+    kept = [found for found in baselines.without("delete").objects if not is_finished(found)]
+    if group_of(deleted) not in map(group_of, kept):
         return None
     kind, name = deleted.KIND, title(deleted)
     watched = {outcome.kind(kind) for kind in outcome.controller.watches}
@@ -290,239 +229,6 @@ def _repairs(outcome: Outcome, _: Callable[[], Outcome]) -> Breach | None:
     return Breach("repairs", says, -1)
 
 
-# -- promises that a comparison shows --------------------------------------------------------------
-
-
-def group_of(found: ApiObject) -> str:
-    """Return the name of an object without its random suffix: `Pod web-*`. The controller may have
-    generated this suffix itself.
-    """
-    meta = found.metadata
-    name = f"{meta.generate_name}*" if meta.generate_name else RANDOM_END.sub("-*", meta.name)
-    return f"{found.KIND} {meta.namespace}/{name}"
-
-
-def _plain(value: Any) -> Any:
-    """Return a value without the parts that may differ between two runs with the same result:
-    times, UIDs, counted changes, and the words and the order of conditions.
-    """
-    if isinstance(value, Mapping):
-        return {
-            name: _plain(inner)
-            for name, inner in sorted(value.items())
-            if name != "observedGeneration"
-        }
-    if isinstance(value, list | tuple):
-        if value and all(
-            isinstance(item, Mapping) and {"type", "status"} <= {*item} for item in value
-        ):
-            return sorted(f"{item['type']}={item['status']}" for item in value)
-        return [_plain(inner) for inner in value]
-    if isinstance(value, str):
-        return A_TIME if TIME.match(value) else UID.sub("a UID", value)
-    return A_TIME if isinstance(value, float) and not value.is_integer() else value
-
-
-def _content(found: ApiObject) -> dict[tuple[str, ...], Any]:
-    """Return the fields of an object that must be the same in both runs."""
-    document = dict(found.document())
-    metadata = {name: value for name, value in document["metadata"].items() if name not in PASSING}
-    metadata["name"] = group_of(found)
-    metadata["ownerReferences"] = [
-        f"{owner['kind']} {owner['name']}" for owner in metadata.get("ownerReferences") or ()
-    ]
-    return dict(leaves(_plain({**document, "metadata": metadata})))
-
-
-def _commands(outcome: Outcome) -> list[tuple[str, ...]]:
-    """Return the commands of people, each with its effect. `apply` may create an object in one run,
-    but update an existing one in the other.
-    """
-    effects: dict[int, tuple[str, ...]] = {}
-    for step in outcome.steps:
-        if step.kind == "command":
-            effects[step.index] = (step.detail.text,)
-        elif step.actor == PERSON and step.detail.because in effects and step.kind != "answer":
-            effects[step.detail.because] += (step.kind,)
-    return list(effects.values())
-
-
-def _ends_alike(outcome: Outcome, without_faults: Callable[[], Outcome]) -> Breach | None:
-    """Check that the same objects exist at the end as in the run without faults."""
-    usual = without_faults()
-    if _commands(usual) != _commands(outcome):  # the commands had different effects
-        return None
-    objects, usually = outcome.made(), usual.made()
-    number, expected = (Counter(map(group_of, made)) for made in (objects, usually))
-    for found in usually:
-        group = group_of(found)
-        is_less = number[group] < expected[group]
-        if is_less and not _is_new(usual, found) and _is_wanted(usual, found):
-            return Breach("ends alike", _number(found, number[group], expected[group]), -1)
-    deleted = _deleted(usual)
-    for found in objects:
-        group = group_of(found)
-        if number[group] <= expected[group] or group in deleted:  # the object may be created again
-            continue
-        if not _is_new(outcome, found):
-            wrong = _surplus(outcome, usual, "create")
-            step = wrong.step if wrong is not None else -1
-            return Breach("ends alike", _number(found, number[group], expected[group]), step)
-    return _same_content(outcome, usual)
-
-
-def _undoes(outcome: Outcome, without_changes: Callable[[], Outcome]) -> Breach | None:
-    """Check that a change no longer has any effect after a person has undone it."""
-    wishes: dict[str, list[dict[tuple[str, ...], Any]]] = {}
-    for write in outcome.writes:
-        if write.actor == PERSON and outcome.is_subject(write.object) and write.verb != "delete":
-            wishes.setdefault(write.object.metadata.uid, []).append(_wishes(write.object))
-    is_undone = all(versions[0] == versions[-1] for versions in wishes.values())
-    if not is_undone or max(map(len, wishes.values()), default=0) < 2:
-        return None
-    usual = without_changes()
-    left, missing = _more_in(outcome, usual), _more_in(usual, outcome)
-    if left is not None:
-        says = Words(
-            f"A change was undone, but {title(left)} is still there.",
-            f"改动已经撤销，{title(left)} 却还在。",
-        )
-        return Breach("undoes", says, -1)
-    if missing is not None:
-        says = Words(
-            f"A change was undone, but {title(missing)} is gone.",
-            f"改动已经撤销，{title(missing)} 却不见了。",
-        )
-        return Breach("undoes", says, -1)
-    return None
-
-
-def _more_in(outcome: Outcome, other: Outcome) -> ApiObject | None:
-    """Return an object whose group is larger at the end of the first run than at the end of the
-    other one, or None. Objects that were created shortly before the end do not count.
-    """
-    number, others = (Counter(map(group_of, run.made())) for run in (outcome, other))
-    for found in outcome.made():
-        if number[group_of(found)] > others[group_of(found)] and not _is_new(outcome, found):
-            return found
-    return None
-
-
-def _deleted(outcome: Outcome) -> Counter[str]:
-    """Return how often people have deleted an object of each group. The controller may create it
-    again.
-    """
-    return Counter(
-        group_of(write.object)
-        for write in outcome.writes
-        if write.actor == PERSON and write.verb == "delete"
-    )
-
-
-def _is_new(outcome: Outcome, found: ApiObject) -> bool:
-    """Return whether an object was created shortly before the end. In the other run, the same
-    object may be missing only because that run ended a little too early.
-    """
-    return outcome.end_us - outcome.creation_of(found).time_us < NEW_US
-
-
-def _is_wanted(outcome: Outcome, found: ApiObject) -> bool:
-    """Return whether an object is still needed at the end, because the object for which it was
-    created still exists.
-    """
-    call = outcome.call_of(outcome.creation_of(found).step)
-    names = set(map(named, outcome.objects))
-    return call is None or call.detail.object in names
-
-
-def _number(found: ApiObject, number: int, expected: int) -> Words:
-    """Say that there are too few or too many objects of a group."""
-    if not found.metadata.generate_name:
-        return Words(
-            f"{title(found)} {'is missing' if not number else 'is there'} in the end.",
-            f"最后{'缺少' if not number else '多了'} {title(found)}。",
-        )
-    kind, begin = found.KIND, f"{found.metadata.generate_name}…"
-    return Words(
-        f"In the end there {'is' if number == 1 else 'are'} {number} {kind}{'s' * (number != 1)}"
-        f" {begin}, expected {expected}.",
-        f"最后有 {number} 个 {kind} {begin}，应该是 {expected} 个。",
-    )
-
-
-def _same_content(outcome: Outcome, usual: Outcome) -> Breach | None:
-    """Check the fields of objects whose name is the same in both runs."""
-    expected = {group_of(found): found for found in usual.made()}
-    for found in outcome.made():
-        if group_of(found).endswith("*") or group_of(found) not in expected:
-            continue
-        now, then = _content(found), _content(expected[group_of(found)])
-        for path in {**then, **now}:
-            if now.get(path) != then.get(path) and A_TIME not in (now.get(path), then.get(path)):
-                field = ".".join(path)
-                says = Words(
-                    f"In the end, `{field}` of {title(found)} is {now.get(path)!r}, expected"
-                    f" {then.get(path)!r}.",
-                    f"最后 {title(found)} 的 `{field}` 是 {now.get(path)!r}，应该是"
-                    f" {then.get(path)!r}。",
-                )
-                return Breach("ends alike", says, -1)
-    return None
-
-
-def _works_once(outcome: Outcome, without_faults: Callable[[], Outcome]) -> Breach | None:
-    """Check that the controller creates and deletes nothing more often than without faults."""
-    usual = without_faults()
-    if _commands(usual) != _commands(outcome):
-        return None
-    for verb, word in (("create", Words("created", "创建")), ("delete", Words("deleted", "删除"))):
-        wrong = _surplus(outcome, usual, verb)
-        if wrong is not None:
-            says = Words(
-                f"It {word.en} {title(wrong.object)}, which was not necessary.",
-                f"它{word.zh}了 {title(wrong.object)}，这是多余的。",
-            )
-            return Breach("works once", says, wrong.step)
-    return None
-
-
-def _surplus(outcome: Outcome, usual: Outcome, verb: str) -> Write | None:
-    """Return the first write with this verb that the run without faults does not contain, or
-    contains only much later.
-    """
-    writes, expected = (_by_group(ended, verb) for ended in (outcome, usual))
-    deleted = _deleted(outcome)
-    surplus = []
-    for group, own in writes.items():
-        times = [write.time_us for write in expected.get(group, ())]
-        if len(own) > len(times) + (deleted[group] if verb == "create" else 0):
-            early = (
-                write
-                for write, time_us in zip(own, times, strict=False)
-                if time_us - write.time_us > SOON_US
-            )
-            surplus.append(next(early, own[len(times)]))
-    return min(surplus, key=lambda write: write.step, default=None)
-
-
-def _by_group(outcome: Outcome, verb: str) -> dict[str, list[Write]]:
-    """Return the controller's writes with this verb, by group. Writes for an object that has been
-    deleted in the meantime do not count, because the controller may not have been notified yet.
-    """
-    groups: dict[str, list[Write]] = {}
-    gone: set[str] = set()
-    for write in outcome.writes:
-        if outcome.is_subject(write.object):
-            name = named(write.object)
-            gone = gone | {name} if write.is_gone else gone - {name}
-        if write.verb != verb or write.actor not in outcome.actors:
-            continue
-        call = outcome.call_of(write.step)
-        if call is None or call.detail.object not in gone:
-            groups.setdefault(group_of(write.object), []).append(write)
-    return groups
-
-
 PROMISES: Mapping[str, Promise] = {
     "spares others": Promise(
         Words("It deletes only what it has created.", "它只删除自己创建的对象。"), _spares_others
@@ -538,15 +244,15 @@ PROMISES: Mapping[str, Promise] = {
         Words("What is missing is created again.", "缺少的对象会重新创建。"), _repairs
     ),
     "undoes": Promise(
-        Words("Nothing is left of a change that was undone.", "撤销的改动不留痕迹。"), _undoes
+        Words("Nothing is left of a change that was undone.", "撤销的改动不留痕迹。"), undoes
     ),
     "ends alike": Promise(
         Words("The result does not depend on faults and order.", "结果与故障和顺序无关。"),
-        _ends_alike,
+        ends_alike,
     ),
     "works once": Promise(
         Words("It creates and deletes nothing needlessly.", "它不做多余的创建和删除。"),
-        _works_once,
+        works_once,
     ),
 }
 """Name → built-in promise. The first ones give the clearest explanations of a mistake."""

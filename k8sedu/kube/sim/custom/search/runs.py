@@ -12,17 +12,19 @@ from contextlib import nullcontext
 from functools import lru_cache
 from typing import Any, ClassVar, NamedTuple, Protocol
 
+from k8sedu.kube.api.objects import Event, Lease
 from k8sedu.kube.api.objects.meta import ApiObject
+from k8sedu.kube.apiserver.storage import Storage
 from k8sedu.kube.controllers.custom_controller import Controller
 from k8sedu.kube.sim.cluster import Cluster
 from k8sedu.kube.sim.connection import NOTHING, Connection, Verb
 from k8sedu.kube.sim.custom.search.watchdog import Watchdog
-from k8sedu.kube.sim.custom.small_cluster import SMALL, SmallCluster
+from k8sedu.kube.sim.custom.small_cluster import SMALL, SmallCluster, SmallRecording
 from k8sedu.kube.sim.lines import SYSTEM
 from k8sedu.kube.sim.live import LiveCluster
 from k8sedu.kube.sim.people import NAME as PERSON
 from k8sedu.kube.sim.places import Moment
-from k8sedu.kube.sim.recording import SILENT, Recording
+from k8sedu.kube.sim.recording import Recording
 from k8sedu.kube.sim.settings import Settings
 from k8sedu.sim.faults import Fault
 from k8sedu.trace import Step, Trace
@@ -71,7 +73,7 @@ class Ledger(Recording):
     def wrote(self, connection: Connection, verb: Verb, found: ApiObject, *, is_gone: bool) -> None:
         """Record that a component has written or removed an object."""
         super().wrote(connection, verb, found, is_gone=is_gone)
-        if not self.has_begun or isinstance(found, SILENT):
+        if not self.has_begun or isinstance(found, Event | Lease):
             return
         step, now_us = self.steps_taken - 1, self.cluster.now_us
         self.writes.append(Write(step, now_us, connection.name, verb, found, is_gone))
@@ -81,10 +83,14 @@ class Ledger(Recording):
                 raise EndlessError
 
 
+class SmallLedger(Ledger, SmallRecording):
+    """The ledger of a small cluster."""
+
+
 class SmallLedgerCluster(SmallCluster):
     """A small cluster that keeps all written objects."""
 
-    RECORDING = Ledger
+    RECORDING = SmallLedger
 
 
 class WholeLedgerCluster(Cluster):
@@ -93,16 +99,24 @@ class WholeLedgerCluster(Cluster):
     RECORDING = Ledger
 
 
-class SmallRun(LiveCluster):
+class SearchRun(LiveCluster):
+    """A run whose class determines its settings."""
+
+    SETTINGS: ClassVar[Settings]
+
+
+class SmallRun(SearchRun):
     """A run that takes milliseconds."""
 
     CLUSTER: ClassVar[type[Cluster]] = SmallLedgerCluster
+    SETTINGS = SMALL
 
 
-class WholeRun(LiveCluster):
+class WholeRun(SearchRun):
     """A run with nodes, etcd and all controllers, for a film."""
 
     CLUSTER: ClassVar[type[Cluster]] = WholeLedgerCluster
+    SETTINGS = Settings(requests_per_s=0)
 
 
 class Subject(Protocol):
@@ -139,13 +153,17 @@ class Outcome(NamedTuple):
     trace: Trace
     writes: tuple[Write, ...]
     objects: tuple[ApiObject, ...]
-    """All objects at the end, except those of Kubernetes itself."""
+    """The objects at the end that were written during the run."""
     end_us: int
     is_endless: bool
     passed: Mapping[Moment, int]
     """How many requests and writes the controller has sent."""
     kind: Callable[..., type[ApiObject]]
     """Returns the class of a kind."""
+    stored: Callable[[type[ApiObject]], Sequence[ApiObject]]
+    """Returns all objects of a kind at the end, including those of Kubernetes itself."""
+    pause_us: int
+    """How long the controller is waiting for its next call at the end; 0 if none is planned."""
 
     @property
     def steps(self) -> tuple[Step, ...]:
@@ -156,15 +174,15 @@ class Outcome(NamedTuple):
         """Return whether the controller is called with objects of this kind."""
         return self.controller.kind == found.KIND
 
-    def made(self) -> list[ApiObject]:
+    def made(self, *, or_changed: bool = False) -> list[ApiObject]:
         """Return the objects at the end that the controller or a person has created, but not the
-        objects of other controllers.
+        objects of other controllers. With `or_changed`, any write counts.
         """
         makers = (PERSON, *self.actors)
         uids = {
             write.object.metadata.uid
             for write in self.writes
-            if write.verb == "create" and write.actor in makers
+            if (or_changed or write.verb == "create") and write.actor in makers
         }
         return [found for found in self.objects if found.metadata.uid in uids]
 
@@ -196,8 +214,9 @@ def run(
     lines: Iterable[str],
     files: Mapping[str, str],
     *,
-    make: type[LiveCluster] = SmallRun,
+    make: type[SearchRun] = SmallRun,
     end_us: int = 0,
+    seed: int = 0,
     frames: bool = False,
     watchdog: Watchdog | None = None,
 ) -> Outcome:
@@ -209,13 +228,13 @@ def run(
         files: the manifests that the commands use.
         make: the run: a small cluster, or a whole one.
         end_us: when the run ends; by default, half a minute after the last line.
+        seed: determines names, addresses, nodes and the function's random numbers.
         frames: whether to record frames, which a film needs.
         watchdog: stops the function if it never ends.
     """
     planned = tuple(lines)
-    settings = Settings(requests_per_s=0) if make is WholeRun else SMALL
     own = [controller] if isinstance(controller, Controller) else []
-    live = make(settings, seed=0, files=files, controllers=own, frames=frames)
+    live = make(make.SETTINGS, seed=seed, files=files, controllers=own, frames=frames)
     ledger: Any = live.cluster.recording
     ledger.watched, ledger.watchdog, is_endless = controller.name, watchdog, False
     faults = [parsed(line) for line in planned]
@@ -227,17 +246,22 @@ def run(
             live.go_on(faults, until_us=end_us)
     except EndlessError:
         is_endless = True
+    caller = getattr(live.cluster.components.get(controller.name), "caller", None)
+    pause_us = caller.pause_us if caller is not None else 0
+    storage = live.cluster.connect(PERSON).storage
     return Outcome(
         controller,
         getattr(controller, "actors", (controller.name, f"{controller.name}-2")),
         planned,
         live.finish(),
         tuple(ledger.writes),
-        _objects(ledger),
+        _objects(ledger, storage),
         end_us,
         is_endless,
         places.passed,
         live.cluster.kind,
+        storage.all,
+        pause_us,
     )
 
 
@@ -246,9 +270,9 @@ def _end(_: object) -> None:
     raise EndlessError
 
 
-def end_of(lines: Iterable[str]) -> int:
-    """Return when a run with these lines ends: half a minute after the last one."""
-    return max((parsed(line).at_us for line in lines), default=0) + REST_US
+def end_of(lines: Iterable[str], rest_us: int = REST_US) -> int:
+    """Return when a run with these lines ends: some time after the last one."""
+    return max((parsed(line).at_us for line in lines), default=0) + rest_us
 
 
 @lru_cache(maxsize=4096)
@@ -257,7 +281,10 @@ def parsed(line: str) -> Fault:
     return Fault.parse(line, SYSTEM)
 
 
-def _objects(ledger: Ledger) -> tuple[ApiObject, ...]:
-    """Return the last version of each object that still exists and was written during the run."""
+def _objects(ledger: Ledger, storage: Storage) -> tuple[ApiObject, ...]:
+    """Return each object that was written during the run and still exists. The API server may have
+    changed it since, as it does with the usage of a quota.
+    """
     last = {(type(write.object), write.object.key): write for write in ledger.writes}
-    return tuple(write.object for write in last.values() if not write.is_gone)
+    alive = (write.object for write in last.values() if not write.is_gone)
+    return tuple(storage.get(type(each), each.namespace, each.name) or each for each in alive)

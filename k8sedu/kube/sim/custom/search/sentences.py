@@ -8,9 +8,10 @@ does not have to guess it from the code.
 
 from __future__ import annotations
 
-from collections.abc import Iterator
+from collections.abc import Iterator, Sequence
 
-from k8sedu.kube.sim.custom.search.promises import Breach, title_of
+from k8sedu.kube.sim.custom.search.breaches import Breach, title, title_of
+from k8sedu.kube.sim.custom.search.promises import PROMISES
 from k8sedu.kube.sim.custom.search.runs import MOST_WRITES, Outcome
 from k8sedu.kube.sim.faults import fault_of
 from k8sedu.kube.sim.people import NAME as PERSON
@@ -20,7 +21,7 @@ from k8sedu.trace import Step
 
 def sentence(outcome: Outcome, breach: Breach) -> Words:
     """Return the reason and the consequence."""
-    for reason in (_old_cache, _overtaken, _swallowed, _fault, _own_notification):
+    for reason in (_old_cache, _overtaken, _swallowed, _fault, _own_notification, _unwatched):
         words = reason(outcome, breach)
         if words is not None:
             return Words(f"{words.en} {breach.says.en}", f"{words.zh}{breach.says.zh}")
@@ -100,45 +101,55 @@ def _swallowed(outcome: Outcome, breach: Breach) -> Words | None:
 
 
 def _fault(outcome: Outcome, breach: Breach) -> Words | None:
-    """Describe the fault that the controller did not handle."""
+    """Describe the last fault, which the controller did not handle."""
     last = breach.step if breach.step >= 0 else len(outcome.steps)
     faults = [step for step in outcome.steps[:last] if step.kind == "fault"]
     if not faults:
         return None
-    step = faults[-1]
-    fault, write = fault_of(step), outcome.steps[step.index - 1]
+    fault, before = fault_of(faults[-1]), outcome.steps[faults[-1].index - 1]
     if fault.kind == "restart after write":
-        done = _done(write)
-        empty = Words(" Its variables were empty again.", "它的变量又清空了。")
-        more = (
-            empty
-            if breach.step >= 0 and outcome.steps[breach.step].kind == "create"
-            else Words("", "")
-        )
-        for other in map(fault_of, faults):
-            if other.kind == "delay lists":
-                age = duration(other.arguments.delay_us)
-                more = Words(f" Then its cache was {age.en} old.", f"这时它的缓存是 {age.zh}前的。")
+        done, more = _done(before), _after_restart(outcome, breach, faults)
         return Words(
             f"**It restarted after it had {done.en}.**{more.en}",
             f"**它在{done.zh}之后重启。**{more.zh}",
         )
     if fault.kind == "lose response":
-        done = _done(write)
+        done = _done(before)
         return Words(
             f"**It got an error, although the API server had {done.en}.**",
             f"**API server 已经{done.zh}，它却收到了错误。**",
         )
-    if fault.kind == "delay notifications":
-        late = duration(fault.arguments.delay_us)
-        return Words(
-            f"**Notifications about each {fault.arguments.about} came {late.en} late.**",
-            f"**关于 {fault.arguments.about} 的通知晚到了 {late.zh}。**",
-        )
-    return Words(
-        "**One of its requests failed (503).**",
-        "**它的一次请求失败了（503）。**",
-    )
+    late, about = duration(fault.arguments.get("delay_us", 0)), fault.arguments.get("about")
+    return {
+        "delay notifications": Words(
+            f"**Notifications about each {about} came {late.en} late.**",
+            f"**关于 {about} 的通知晚到了 {late.zh}。**",
+        ),
+        "delay lists": Words(
+            f"**Its API server was {late.en} behind.**", f"**它所连的 API server 落后 {late.zh}。**"
+        ),
+        "repeat notifications": Words(
+            "**It was called again, although nothing had changed.**",
+            "**虽然什么都没有变，它又被调用了一次。**",
+        ),
+        "run two copies": Words(
+            "**Two copies of it ran at the same time.**", "**它有两个副本同时运行。**"
+        ),
+        "fail request": Words(
+            "**One of its requests failed (503).**", "**它的一次请求失败了（503）。**"
+        ),
+    }.get(fault.kind)
+
+
+def _after_restart(outcome: Outcome, breach: Breach, faults: Sequence[Step]) -> Words:
+    """Say what the controller did not know after a restart."""
+    for fault in map(fault_of, faults):
+        if fault.kind == "delay lists":
+            age = duration(fault.arguments.delay_us)
+            return Words(f" Then its cache was {age.en} old.", f"这时它的缓存是 {age.zh}前的。")
+    if breach.step >= 0 and outcome.steps[breach.step].kind == "create":
+        return Words(" Its variables were empty again.", "它的变量又清空了。")
+    return Words("", "")
 
 
 def _done(write: Step) -> Words:
@@ -161,3 +172,22 @@ def _own_notification(outcome: Outcome, breach: Breach) -> Words | None:
         "**Each of its writes notifies it, and it writes again.**",
         "**它的每次写入都会通知它自己，于是它又写一次。**",
     )
+
+
+def _unwatched(outcome: Outcome, breach: Breach) -> Words | None:
+    """Say that the last call has read a kind whose later changes do not lead to a call."""
+    calls = [step for step in outcome.steps if step.kind in {"call", "read"}]
+    if breach.step >= 0 or breach.promise in PROMISES or not calls:
+        return None
+    last = _reads(outcome, calls[-1].index)
+    read = {kind for step in last for kind, _, _ in step.detail.saw}
+    controller = outcome.controller
+    read -= {outcome.kind(kind).KIND for kind in (controller.kind, *controller.watches)}
+    for write in outcome.writes:
+        kind, name = write.object.KIND, title(write.object)
+        if write.step > calls[-1].index and write.actor not in outcome.actors and kind in read:
+            return Words(
+                f"**It was not called when {name} changed,** because `watches` lacks {kind}.",
+                f"**{name} 变化时它没有被调用，**因为 `watches` 中没有 {kind}。",
+            )
+    return None

@@ -2,8 +2,8 @@
 
 from __future__ import annotations
 
+import os
 import re
-import uuid
 from pathlib import Path
 from typing import Any
 
@@ -29,7 +29,7 @@ MISTAKES = {
     "overwrites": ("`spec.size: 3`, which a person has set in Shop web, is lost", 2),
     "panics": ("It took an error for an answer: request 1 failed", 2),
     "stuck": ("Shop web never goes away, because every call for it fails in line 12", 3),
-    "twice": ("It acted on a cache that was 12 ms old: Pod web-", 2),
+    "twice": ("It acted on a cache that was 3 s old: Pod web-", 3),
 }
 """Wrong controller → a part of the sentence, and the number of lines of the run."""
 
@@ -174,6 +174,7 @@ def test_a_change_replaces_all_pods() -> None:
 
     def replaces(shop: dict[str, Any], api: Any) -> None:
         pods, size = api.list("Pod", owner=shop), str(shop["spec"]["size"])
+        pods = [found for found in pods if "deletionTimestamp" not in found["metadata"]]
         if pods and all(found["metadata"]["labels"]["size"] == size for found in pods):
             return
         for found in pods:
@@ -265,7 +266,7 @@ def test_a_run_that_cannot_be_repeated_is_refused() -> None:
 
     def names(shop: dict[str, Any], api: Any) -> None:
         if not api.list("Pod", owner=shop):
-            api.create(pod(f"web-{uuid.uuid4().int}"), owner=shop)
+            api.create(pod(f"web-{os.urandom(8).hex()}"), owner=shop)
 
     with pytest.raises(SearchError, match="something else in a second run"):
         find(names)

@@ -1,0 +1,65 @@
+"""The runs without faults with which a run is compared.
+
+One such run is not enough, because correct controllers differ between runs, too. A Pod gets another
+address, a password is random, and a rollout is interrupted earlier or later. So a difference counts
+only if no run without faults shows it as well.
+
+Source: Sieve (OSDI 2022), which masks the fields that differ between runs without faults.
+"""
+
+from __future__ import annotations
+
+from collections.abc import Callable
+from typing import NamedTuple
+
+from k8sedu.kube.sim.custom.search.plans import LATE_S, Lines
+from k8sedu.kube.sim.custom.search.runs import Outcome
+from k8sedu.sim.grammar import format_time, split_time
+
+PATIENT_US = 10_000_000
+"""The additional time between two commands, in which even a rollout ends."""
+
+
+class Baselines(NamedTuple):
+    """The runs that resemble one run. Each is simulated only when a promise asks for it."""
+
+    outcome: Outcome
+    run: Callable[[Lines, int, int], Outcome]
+    """Returns the run with these lines, this end and this seed."""
+
+    def usual(self) -> Outcome:
+        """Return the same run without faults."""
+        return self.run(self._lines(), self.outcome.end_us, 0)
+
+    def later(self, seed: int = 0) -> Outcome:
+        """Return a run in which people do everything later. A fault may cost time: a nightly backup
+        is not missing if the night was over before the controller was notified. With another seed,
+        the run also has other addresses and random numbers.
+        """
+        return self.run(self._lines(delay_us=LATE_S * 1_000_000), self.outcome.end_us, seed)
+
+    def patient(self) -> Outcome:
+        """Return a run in which people wait for the controller after each command. In this run, it
+        has the most work.
+        """
+        lines = self._lines(gap_us=PATIENT_US)
+        return self.run(lines, self.outcome.end_us + PATIENT_US * max(0, len(lines) - 1), 0)
+
+    def without(self, verb: str) -> Outcome:
+        """Return the run without faults, and without the commands that have this verb."""
+        lines = tuple(line for line in self._lines() if f" {verb} " not in line)
+        return self.run(lines, self.outcome.end_us, 0)
+
+    def _lines(self, *, delay_us: int = 0, gap_us: int = 0) -> Lines:
+        """Return the commands of the run. One that ran between two steps of the controller runs a
+        second later.
+        """
+        lines, steps = self.outcome.lines, self.outcome.steps
+        planned = [split_time(line) for line in lines if not line.startswith("at 0s ")]
+        typed = [(step.time_us, step.detail.text) for step in steps if step.kind == "command"]
+        between = [command for command in typed if command not in planned]
+        commands = planned + [(at_us + 1_000_000, command) for at_us, command in between]
+        return tuple(
+            f"at {format_time(at_us + delay_us + place * gap_us)} {command}"
+            for place, (at_us, command) in enumerate(sorted(commands))
+        )

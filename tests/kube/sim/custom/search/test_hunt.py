@@ -1,0 +1,125 @@
+"""Tests for the search with controllers as people write them: they wait for Pods, Deployments and
+Jobs, and note addresses and passwords. The search accepts each, and names a small mistake in it.
+"""
+
+from __future__ import annotations
+
+import runpy
+from pathlib import Path
+
+import pytest
+
+from k8sedu import kube
+from k8sedu.kube.controllers.custom_controller import Controller
+from k8sedu.kube.sim.custom.search.entry import people, ready_promises
+from k8sedu.kube.sim.custom.search.hunt import Hunt
+from k8sedu.kube.sim.custom.search.own_promises import promised
+from k8sedu.sim.seeds import stream
+
+FOLDER = Path(__file__).parents[3] / "custom_controllers"
+NAMES = sorted(file.stem for file in (FOLDER / "operators").glob("*.py"))
+MISTAKES = {
+    "counter: counts only after a change": (
+        "    ready = [pod for pod in pods.values()",
+        '    if shop.get("status", {}).get("observedGeneration") == shop["metadata"]["generation"]:\n'
+        "        return\n    ready = [pod for pod in pods.values()",
+        "Shop web breaks the promise “All Pods are ready, and the status says so”.",
+    ),
+    "website: trusts its first write": (
+        'image_of(deployment) != containers[0]["image"]',
+        "is_new",
+        "Notifications about each Deployment came 5 s late. In the end, "
+        "`spec.template.spec.containers[0].image` of Deployment web is 'shop:2', expected "
+        "'shop:1'.",
+    ),
+    "website: does not watch": (
+        '"ConfigMap", "Deployment", "Service"]',
+        '"ConfigMap", "Service"]',
+        "It was not called when Deployment web changed, because `watches` lacks Deployment. "
+        "Shop web breaks the promise “The Shop is open, and its Service has all Pods”: services"
+        ' "web" not found.',
+    ),
+    "website: compares with defaults": (
+        'image_of(deployment) != containers[0]["image"]',
+        'deployment["spec"] != wanted',
+        "Shop web breaks the promise “The Shop is open, and its Service has all Pods”: services"
+        ' "web" not found.',
+    ),
+    "rolling: only upgrades": (
+        '        if pods[each]["spec"]["containers"][0]["image"] != image:\n',
+        '        if pods[each]["spec"]["containers"][0]["image"] < image:\n',
+        "Shop web breaks the promise “All Pods are ready, and have the version of the Shop”.",
+    ),
+    "database: takes all disks": (
+        '"PersistentVolumeClaim", shop=name',
+        '"PersistentVolumeClaim"',
+        "While it handled Shop web, it deleted PersistentVolumeClaim data-blog-0, which belongs"
+        " to Shop blog.",
+    ),
+    "database: one check for two objects": (
+        "    if servers is None:\n        servers",
+        "        servers",
+        "It restarted after it had created Secret web. Every call for Shop web fails in line "
+        "34: TypeError: 'NoneType' object is not subscriptable.",
+    ),
+    "migration: random names": (
+        '{"name": name}, "spec"',
+        '{"generateName": name}, "spec"',
+        "Each of its writes notifies it, and it writes again. It does not stop: 75 writes in "
+        "0.36 s.",
+    ),
+    "migration: notes too early": (
+        "        api.create(manifest, owner=shop)\n",
+        "        api.status(shop, migrated=version)\n        api.create(manifest, owner=shop)\n",
+        "It restarted after it had changed the status of Shop web. Job web-to-1 is missing in "
+        "the end.",
+    ),
+    "peers: only adds": (
+        'config["data"] != data',
+        'len(config["data"]["peers"]) < len(data["peers"])',
+        "Shop web breaks the promise “The ConfigMap has the address of the Pod on each node”.",
+    ),
+}
+"""A controller and its mistake → the right code, the wrong code, and what the search says."""
+LONG = ("website: trusts its first write", "migration: random names")
+
+
+def hunt(name: str) -> Hunt:
+    """Return the search for a right controller, with its own promise."""
+    file = FOLDER / "operators" / f"{name}.py"
+    controller = Controller.load(file, definition=FOLDER / "shop.yaml")
+    promises = (*ready_promises(()), promised(runpy.run_path(str(file))["promise"]))
+    return Hunt(controller, promises, *people(controller, ""))
+
+
+@pytest.mark.parametrize("name", NAMES)
+def test_a_right_controller_passes(name: str) -> None:
+    """None of some plans breaks it; `make nightly` tries all, and hundreds of random ones."""
+    search = hunt(name)
+    plans = list(search.plans(seed=0, tries=20))
+    for lines in (*plans[:2], *stream(0, name).sample(plans, 4)):
+        assert search.judge(search.run(lines)) is None, lines
+
+
+@pytest.mark.nightly
+@pytest.mark.parametrize("name", NAMES)
+def test_a_right_controller_passes_hundreds_of_tries(name: str) -> None:
+    """No mixture of commands and faults raises a false alarm."""
+    assert hunt(name).find(seed=1, tries=500) is None
+
+
+@pytest.mark.parametrize(
+    "mistake",
+    [pytest.param(name, marks=[pytest.mark.nightly] * (name in LONG)) for name in MISTAKES],
+)
+def test_a_small_mistake_is_named(mistake: str, tmp_path: Path) -> None:
+    """The sentence names the cause and the consequence."""
+    name, (right, wrong, said) = mistake.partition(":")[0], MISTAKES[mistake]
+    source = (FOLDER / "operators" / f"{name}.py").read_text(encoding="utf-8")
+    assert source.count(right) == 1
+    file = tmp_path / f"{name}.py"
+    file.write_text(source.replace(right, wrong), encoding="utf-8")
+    promise = runpy.run_path(str(file))["promise"]
+    found = kube.find_violation(controller=file, definition=FOLDER / "shop.yaml", promises=promise)
+    assert found is not None
+    assert found[-1].detail.message.replace("**", "") == said
