@@ -9,7 +9,7 @@ from dataclasses import replace
 
 from k8sedu.kube.sim.faults import FAULTS
 from k8sedu.kube.views.cluster_names import pictured, short_name
-from k8sedu.kube.views.cluster_own import own_controllers
+from k8sedu.kube.views.cluster_own import by_box, own_controllers
 from k8sedu.language import Words
 from k8sedu.stage.document import Action
 from k8sedu.stage.scene import Scene
@@ -57,8 +57,6 @@ MENUS: Mapping[str, tuple[Action, ...]] = {
 }
 """Name of a shape's menu → its actions."""
 
-OWN = "part/own"
-"""The ID of the shape that shows a custom controller."""
 PARTS = {
     "part/scheduler": "kube-scheduler",
     "part/manager": "kube-controller-manager",
@@ -140,8 +138,8 @@ def order(action: str, shape: str, frame: Frozen) -> str:
 
 def _real_name(shape: str, frame: Frozen) -> str:
     """Return the real name of the component or node that a shape shows; "" for any other shape."""
-    if shape == OWN:
-        return next(iter(own_controllers(frame)), "")
+    if names := by_box(own_controllers(frame)).get(shape.removeprefix("part/")):
+        return names[0]
     start = next((start for start in PARTS if shape.startswith(start)), None)
     return "" if start is None else PARTS[start] + shape.removeprefix(start)
 

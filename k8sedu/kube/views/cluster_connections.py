@@ -3,7 +3,7 @@
 from __future__ import annotations
 
 from k8sedu.kube.views.cluster_layout import PARTS, Layout
-from k8sedu.kube.views.cluster_own import own_controllers
+from k8sedu.kube.views.cluster_own import box_of
 from k8sedu.stage.box import Box
 from k8sedu.trace import Step
 
@@ -24,8 +24,8 @@ def part_of(step: Step) -> str:
     part, _, node = step.actor.partition("/")
     if step.kind in {"fault", "failed"}:
         return ""
-    if step.frame is not None and part in own_controllers(step.frame):
-        return "own"
+    if step.frame is not None and (box := box_of(part, step.frame)):
+        return box
     if part.endswith("-controller"):
         return "manager"
     name = {"kube-scheduler": "scheduler", "kube-proxy": "proxy", "client": "proxy"}.get(part, part)

@@ -9,11 +9,11 @@ counted.
 from __future__ import annotations
 
 from collections.abc import Iterator
-from functools import lru_cache
+from functools import cache, lru_cache
 from typing import NamedTuple
 
 from k8sedu.kube.views.cluster_names import object_of
-from k8sedu.kube.views.cluster_own import own_controllers
+from k8sedu.kube.views.cluster_own import BOXES, own_controllers
 from k8sedu.stage.box import Box
 from k8sedu.trace import Frozen, Trace
 
@@ -76,7 +76,7 @@ class Layout(NamedTuple):
     @property
     def parts(self) -> dict[str, Box]:
         """The boxes of the control plane."""
-        return PARTS_WITH_OWN if self.own else PARTS
+        return _parts(min(len(self.own), len(BOXES)))
 
     def node(self, place: int) -> Box:
         """Return the box of a node. The place after the last one is for the nodes that are only
@@ -141,6 +141,23 @@ class Layout(NamedTuple):
         return 36 + ROW * self.owners + (20 + ROW * self.services if self.services else 0)
 
 
+@cache
+def _parts(own: int) -> dict[str, Box]:
+    """Return the boxes of a control plane with this number of boxes for custom controllers. Several
+    of them share the room of one: two side by side, and more in two staggered rows, so that each
+    has its own line to the API server.
+    """
+    if own < 2:
+        return PARTS_WITH_OWN if own else PARTS
+    x, y, width, height = PARTS_WITH_OWN["own"]
+    if own == 2:
+        boxes = [Box(x + (width / 2 + 2) * place, y, width / 2 - 2, height) for place in (0, 1)]
+    else:
+        places = (divmod(place, 2) for place in range(own))
+        boxes = [Box(x + 70 * column + 12 * row, y + 24 * row, 66, 20) for row, column in places]
+    return PARTS_WITH_OWN | dict(zip(BOXES, boxes, strict=False))
+
+
 @lru_cache(maxsize=1024)
 def _node(count: int, place: int, top: float, height: float) -> Box:
     """Return the box of one of `count` nodes. The result is cached, because every picture of a film
@@ -199,7 +216,7 @@ def layout_of(trace: Trace) -> Layout:
         Frozen(colours),
         owners=min(max(map(len, owners), default=1) or 1, MOST_OWNERS),
         services=min(services, MOST_SERVICES),
-        own=own_controllers(frames[0]),
+        own=own_controllers(frames[-1]),
     )
 
 

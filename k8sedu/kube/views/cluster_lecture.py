@@ -17,7 +17,7 @@ from typing import NamedTuple
 
 from k8sedu.kube.views.cluster_beats import beats
 from k8sedu.kube.views.cluster_layout import Layout, layout_of
-from k8sedu.kube.views.cluster_own import STOPPED, view_of
+from k8sedu.kube.views.cluster_own import STOPPED, by_box, short_title, view_of
 from k8sedu.kube.views.cluster_traffic import since, with_traffic
 from k8sedu.kube.views.lecture_moments import (
     GONE,
@@ -209,7 +209,7 @@ def _picture(hall: Hall, frame: Frozen, told: Told | None, number: int) -> Itera
         yield Icon("you", 1110, 44, "person", size=62)
         yield Label("you/name", 1164, 46, Words("you", "你"), size=28, anchor="start")
     if hall.layout.own and not hall.services:
-        yield from _own(hall.layout.own[0], frame, told)
+        yield from _own(hall.layout.own, frame, told)
     for name in hall.nodes:
         yield from _node(hall, name, frame, is_acting=name in subject)
     yield from _pods(hall, frame, subject)
@@ -273,15 +273,24 @@ def _plane(frame: Frozen) -> Iterator[Shape]:
     yield from _program("plane", Box(980, 4, 260, 84), title, state, works=works)
 
 
-def _own(name: str, frame: Frozen, told: Told | None) -> Iterator[Shape]:
-    """Draw a custom controller, with what its function sees when it is called."""
-    steps = () if told is None else told.moment.steps
-    call = next((step for step in steps if step.kind == "call"), None)
-    works = frame.components[name].works
-    box, words = Box(LEFT, 4, 420, 84), view_of(call) if works else STOPPED
-    if call is not None:
-        yield halo_box("own/halo", box, "orange")
-    yield from _program("own", box, fit(name, box.w - 40, 28), words, works=works)
+def _own(names: Sequence[str], frame: Frozen, told: Told | None) -> Iterator[Shape]:
+    """Draw each custom controller, with what its function sees when it is called."""
+    steps, boxes = () if told is None else told.moment.steps, by_box(names)
+    width = min(420, (940 - LEFT + GAP) / len(boxes) - GAP)
+    for place, (part, shown) in enumerate(boxes.items()):
+        call = next((step for step in steps if step.kind == "call" and step.actor in shown), None)
+        name, box = (
+            call.actor if call else shown[0],
+            Box(LEFT + (width + GAP) * place, 4, width, 84),
+        )
+        works = name in frame.components and frame.components[name].works
+        is_narrow = len(boxes) > 2
+        words = view_of(call) if works else STOPPED
+        if call is not None:
+            yield halo_box(f"{part}/halo", box, "orange")
+        title = fit(short_title(name) if is_narrow else name, box.w - 40, 28)
+        words = Words(*(fit(text, box.w - 16, SMALLEST) for text in words))
+        yield from _program(part, box, title, words, works=works)
 
 
 def _program(
@@ -348,6 +357,11 @@ def _pod(hall: Hall, frame: Frozen, key: str, box: Box, *, count: int) -> Group:
     state, own = pod_state(pod, frame.nodes.get(pod.node)), f"pod/{key}"
     role = "grey" if state in GONE else hall.layout.colour(pod)
     is_ready, name = state == "Ready", hall.names.pod(pod)
+    chosen = key.rpartition("/")[
+        2
+    ]  # a custom controller may choose names, and its lesson uses them
+    if pod.owner in frame.get("custom", ()) and count == 1 and text_width(chosen, 34) < box.w - 20:
+        name = chosen
     sizes = (46, 40, 34, 28)
     size = next(
         (s for s in sizes if text_width(name, s) < box.w - 20 and s < box.h * 0.45), SMALLEST

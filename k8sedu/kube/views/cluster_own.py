@@ -8,7 +8,7 @@ saw, and what had already happened.
 
 from __future__ import annotations
 
-from collections.abc import Iterator
+from collections.abc import Iterator, Sequence
 
 from k8sedu.kube.views.cluster_names import (
     any_write,
@@ -22,6 +22,8 @@ from k8sedu.trace import Frozen, Step, Trace
 
 CALLS = ("call", "read", "failed", "notified")
 """The kinds of steps that only these controllers have."""
+BOXES = ("own", "own-2", "own-3", "own-4")
+"""The IDs of the boxes that a picture has room for."""
 SHOWN = 2
 """The maximum number of objects missing in a controller's cache that a caption names."""
 LONGEST_CODE = 60
@@ -44,17 +46,44 @@ def own_controllers(frame: Frozen) -> tuple[str, ...]:
     return tuple(name for name, part in parts.items() if part.get("is_custom"))
 
 
-def last_call(trace: Trace, last: int) -> Step | None:
-    """Return the last call up to a step, or None if there was no call."""
-    steps = reversed(trace.steps[: last + 1])
+def by_box(names: Sequence[str]) -> dict[str, Sequence[str]]:
+    """Return the ID of each box for custom controllers, with the controllers that it shows. If
+    there are too many, the remaining ones share the last box.
+
+    >>> by_box(["a", "b"]), by_box("abcde")["own-4"]
+    ({'own': ['a'], 'own-2': ['b']}, 'de')
+    """
+    boxes = enumerate(BOXES[: len(names)])
+    return {box: names[place : None if box == BOXES[-1] else place + 1] for place, box in boxes}
+
+
+def box_of(name: str, frame: Frozen) -> str:
+    """Return the ID of the box that shows a custom controller, or "" for any other component."""
+    return next((box for box, names in by_box(own_controllers(frame)).items() if name in names), "")
+
+
+def short_title(name: str) -> str:
+    """Return the name of a controller for a narrow box.
+
+    >>> short_title("shop-controller"), short_title("shop-controller-2")
+    ('shop', 'shop-2')
+    """
+    return name.replace("-controller", "")
+
+
+def last_call(trace: Trace, last: int, names: Sequence[str]) -> Step | None:
+    """Return the last call of these controllers up to a step, or None if there was no call."""
+    steps = (step for step in reversed(trace.steps[: last + 1]) if step.actor in names)
     return next((step for step in steps if step.kind in {"call", "read"}), None)
 
 
-def view_of(step: Step | None) -> Words:
+def view_of(step: Step | None, *, is_narrow: bool = False) -> Words:
     """Describe in a few words what the function saw during a call."""
     if step is None or not step.detail.saw:
         return Words("your function", "你的函数")
     words = what_was_read(*step.detail.saw[0])
+    if is_narrow:
+        return Words(words.en, words.zh.strip())
     return Words(f"sees {words.en}", f"看到{words.zh}")
 
 

@@ -12,7 +12,7 @@ Left out: the request from the API server to etcd, which is part of every write.
 
 from __future__ import annotations
 
-from collections.abc import Iterator
+from collections.abc import Iterator, Sequence
 from typing import NamedTuple, SupportsIndex
 
 from k8sedu.kube.controllers.registry import in_words
@@ -28,7 +28,7 @@ from k8sedu.kube.views.cluster_layout import (
     layout_of,
 )
 from k8sedu.kube.views.cluster_names import object_of
-from k8sedu.kube.views.cluster_own import STOPPED, last_call, view_of
+from k8sedu.kube.views.cluster_own import BOXES, STOPPED, by_box, last_call, short_title, view_of
 from k8sedu.kube.views.cluster_pods import PodBoxes, reasons
 from k8sedu.kube.views.cluster_traffic import since
 from k8sedu.kube.views.looks import NODE_LOOKS, node_state
@@ -245,7 +245,7 @@ def _part(view: View, name: str, box: Box, words: Words, *, works: bool = True) 
         dashed=not works,
         layer=4,
         label=words,
-        details=DETAILS.get(name.partition("/")[0], ()),
+        details=DETAILS.get("own" if name in BOXES else name.partition("/")[0], ()),
     )
     if max(text_width(text, LETTERS) for text in words) >= box.w - 6:
         yield rect
@@ -318,8 +318,8 @@ def _control_plane(view: View) -> Iterator[Shape]:
     if view.layout.own:
         words = _without_controller(words) if acting else Words("of Kubernetes", "自带的")
     yield _note(view, "manager", words if manager.works else STOPPED, is_strong=bool(acting))
-    if view.layout.own:
-        yield from _own(view)
+    for part, names in by_box(view.layout.own).items():
+        yield from _own(view, part, names)
     yield from _servers(view)
 
 
@@ -327,17 +327,20 @@ def _without_controller(words: Words) -> Words:
     return Words(words.en.removesuffix(" controller"), words.zh.removesuffix("控制器").strip())
 
 
-def _own(view: View) -> Iterator[Shape]:
-    """Draw the custom controllers, and what the function saw in its last call."""
-    box, own = view.layout.parts["own"], view.layout.own
-    works = all(view.frame.components[name].works for name in own)
-    step = last_call(view.trace, view.beat.last)
-    name = own[0] if step is None or len(own) == 1 else step.actor
-    title = fit(name, (box.w - 18) / BOLD, LETTERS)
-    yield from _part(view, "own", box, Words(title, title), works=works)
-    is_strong = step is not None and step in view.beat.steps
-    note = STOPPED if not works else view_of(step)
-    yield _note(view, "own", note, is_strong=is_strong)
+def _own(view: View, part: str, names: Sequence[str]) -> Iterator[Shape]:
+    """Draw the box of a custom controller, with what its function saw in its last call if there is
+    room. A box for several controllers shows the one that was called last.
+    """
+    box, components = view.layout.parts[part], view.frame.components
+    works = all(name in components and components[name].works for name in names)
+    step = last_call(view.trace, view.beat.last, names)
+    name, is_narrow = names[0] if step is None else step.actor, len(view.layout.own) > 1
+    title = fit(short_title(name) if is_narrow else name, (box.w - 18) / BOLD, LETTERS)
+    yield from _part(view, part, box, Words(title, title), works=works)
+    note = view_of(step, is_narrow=is_narrow) if works else STOPPED
+    fits = box.h > 30 and max(text_width(text, LETTERS) for text in note) <= box.w - 16
+    if fits or not is_narrow:
+        yield _note(view, part, note, is_strong=step is not None and step in view.beat.steps)
 
 
 def _members(etcd: Frozen, box: Box) -> Iterator[Shape]:

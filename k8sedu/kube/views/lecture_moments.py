@@ -289,6 +289,8 @@ def _fault(_: Trace, moment: Moment, __: Names) -> Said | None:
         ), ()
     marks = [fault_mark(step)[1] for step in faults]
     en, zh = " and ".join(mark.en for mark in marks), "，".join(mark.zh for mark in marks)
+    if (word := en.partition(" ")[0]).isalpha() and word not in faults[0].actor:  # not a name
+        en = en[:1].upper() + en[1:]
     if is_node and any(step.detail.text.startswith("stop") for step in faults):
         more = Words(" Not detected yet.", "尚未被发现。")
         return Words(f"**{en}.**{more.en}", f"**{zh}。**{more.zh}"), [faults[0].actor]

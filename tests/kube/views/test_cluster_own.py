@@ -85,3 +85,22 @@ def test_a_card_says_why_a_pod_exists(trace: Trace) -> None:
     last = trace.where("create", actor="shop-controller")[-1]
     why = kube.views.explain(trace, last)
     assert "It sees no Pods. But its cache is old" in why
+
+
+@pytest.mark.parametrize("number", [2, 3, 5])
+def test_each_controller_has_a_box(number: int) -> None:
+    """Only the box of a stopped controller has a cross, even if a fault has started that copy. From
+    the fourth on, controllers share a box.
+    """
+    names = ["shop-controller", *(f"idle-{count}" for count in range(number - 2))]
+    run = kube.simulate(
+        {"one.yaml": WEB % 1},
+        controllers=[kube.Controller(lambda *_: None, SHOP, name=name) for name in names],
+        faults=["at 0s run two copies of shop-controller", "at 2s stop shop-controller"],
+        commands=["at 1s apply -f one.yaml"],
+        duration_s=3,
+    )
+    shapes = {shape.id: shape for shape in film(run).frames[-1].scene.shapes}
+    boxes = [name for name in shapes if re.fullmatch(r"part/own(-\d)?", name)]
+    assert len({(shapes[name].x, shapes[name].y) for name in boxes}) == min(number, 4)
+    assert [name for name in boxes if f"{name}/broken" in shapes] == ["part/own"]
