@@ -29,8 +29,10 @@ from k8sedu.kube.sim.served import ServedCluster
 from k8sedu.kube.sim.settings import Settings
 
 pytest.importorskip("kubernetes")
-pytestmark = pytest.mark.filterwarnings("ignore::ResourceWarning")
-"""The client relies on the garbage collector to close its sockets."""
+pytestmark = pytest.mark.filterwarnings("ignore::ResourceWarning", "ignore:Unverified HTTPS")
+"""The client relies on the garbage collector to close its sockets. The real control plane has a
+certificate that it has signed itself; the command hides that warning, but pytest shows it again.
+"""
 
 FOLDER = Path(__file__).parents[1] / "kube" / "custom_controllers"
 DEFINITION = FOLDER / "shop.yaml"

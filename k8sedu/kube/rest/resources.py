@@ -102,8 +102,18 @@ class Resource(NamedTuple):
 
     def path(self, namespace: str = "") -> str:
         """Return the path of the resource's objects, in this namespace if one is given."""
-        room = f"/namespaces/{namespace}" if namespace and self.namespaced else ""
-        return f"{'/apis' if self.group else '/api'}/{self.version}{room}/{self.name}"
+        return url_path(self.version, self.name, namespace if self.namespaced else "")
+
+
+def url_path(version: str, resource: str, namespace: str = "", *more: str) -> str:
+    """Return the path of a resource, and of an object or its subresource if `more` names them.
+
+    >>> url_path("apps/v1", "deployments", "shop", "web", "status"), url_path("v1", "nodes")
+    ('/apis/apps/v1/namespaces/shop/deployments/web/status', '/api/v1/nodes')
+    """
+    room = ("namespaces", namespace) if namespace else ()
+    root = "/apis" if "/" in version else "/api"
+    return "/".join((root, version, *room, resource, *filter(None, more)))
 
 
 class Catalog(Kinds):

@@ -27,10 +27,10 @@ from k8sedu.kube.api.errors import (
     ServerTimeoutError,
     TooManyRequestsError,
 )
-from k8sedu.kube.api.kinds import group
 from k8sedu.kube.api.objects.meta import ApiObject
 from k8sedu.kube.apiserver.listing import Listing
 from k8sedu.kube.controllers.workqueue import TokenBucket
+from k8sedu.kube.rest.resources import url_path
 from k8sedu.kube.sim.connection import UnavailableError
 
 Document = dict[str, Any]
@@ -82,15 +82,8 @@ def error_of(status: Mapping[str, Any]) -> ApiError:
 
 
 def path_of(cls: type[ApiObject], namespace: str = "", name: str = "", part: str = "") -> str:
-    """Return the URL path of an object, of one of its subresources, or of all objects of a kind.
-
-    >>> from k8sedu.kube.api.objects import Deployment, Node
-    >>> path_of(Deployment, "shop", "web", "status"), path_of(Node)
-    ('/apis/apps/v1/namespaces/shop/deployments/web/status', '/api/v1/nodes')
-    """
-    words = ["apis" if group(cls) else "api", cls.API_VERSION]
-    words += ["namespaces", namespace] if namespace and cls.NAMESPACED else []
-    return "/" + "/".join([*words, cls.RESOURCE, *filter(None, (name, part))])
+    """Return the URL path of an object, of one of its subresources, or of all objects of a kind."""
+    return url_path(cls.API_VERSION, cls.RESOURCE, namespace if cls.NAMESPACED else "", name, part)
 
 
 class Connection:
