@@ -127,7 +127,7 @@ def _owner_key(api_object: ApiObject, owner: OwnerReference) -> Key:
     return _key(owner.kind, api_object.namespace, owner.name)
 
 
-def manager_key(kind: type[ApiObject], pod: Pod) -> str:
+def manager_key(kind: type[ApiObject], pod: ApiObject) -> str:
     """Return the key of the object of this kind that manages a Pod, or an empty string."""
     owner = pod.controller
     return f"{pod.namespace}/{owner.name}" if owner is not None and owner.kind == kind.KIND else ""
