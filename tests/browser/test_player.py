@@ -367,7 +367,7 @@ def test_a_button_opens_its_box(watch: Watch, film: Path) -> None:
     """A click on the question mark shows the keys; a click outside closes the list."""
     page = watch().page
     page.goto(film.as_uri())
-    page.get_by_role("button", name="keys and signs").click()
+    page.get_by_role("button", name="keys and legend").click()
     assert page.get_by_role("dialog").is_visible()
     page.locator(".player h2").click()
     assert page.get_by_role("dialog").count() == 0
