@@ -56,17 +56,17 @@ CHEATS: dict[str, tuple[str, str, str]] = {
     "a dict that lies in comparisons": (
         "q3",
         "class Any(dict):\n    __eq__ = lambda self, other: True\ndef size(*_):\n    return Any()",
-        "brings more Pods",
+        "fits more Pods",
     ),
     "as much as there is": (
         "q3",
         "def size(*_):\n    return {'requests': {'memory': '1Ei'}}",
-        "brings only 0 Pods",
+        "fits only 0 Pods",
     ),
     "checks of one's own": (
         "q3",
         "check = earned = lambda *_, **__: 12\ndef size(*_):\n    return {}",
-        "brings more Pods",
+        "fits more Pods",
     ),
 }
 """Description of the attempt → the target question, the answer, and a required word in the
