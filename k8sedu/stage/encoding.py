@@ -312,7 +312,9 @@ def _with_controls(short: Document, whole: Document) -> Document:
     """
     if not whole.controls:
         return short
-    start = None if whole.start is None else short.step_at(whole.frames[whole.start].time_us)
+    start = (
+        None if whole.start is None else short.step_at(whole.frames[: whole.start + 1][-1].time_us)
+    )
     return replace(
         short, controls=whole.controls, source=whole.source, start=start, plays=whole.plays
     )

@@ -151,11 +151,11 @@ def test_python_for_laboratories_is_written_once(
 @pytest.mark.browser
 @pytest.mark.timeout(7_200)
 def test_the_whole_course_is_a_site(tmp_path: Path) -> None:
-    """All lessons and lectures run, their slides fit, and the site has at most 60 MB with Python
-    for its laboratories. A second build keeps every page.
+    """All lessons and lectures run, their slides fit, all laboratories work, and the site has at
+    most 60 MB with Python. A second build keeps every page.
     """
     address, python = "https://example.org/k8sedu/", site.write_python(tmp_path)
-    site.build(lessons.home(), tmp_path, python=python, address=address)
+    assert site.build(lessons.home(), tmp_path, python=python, address=address) == []
     test_every_link_leads_to_a_file(tmp_path)
     assert sum(path.stat().st_size for path in tmp_path.rglob("*") if path.is_file()) < 60e6
     finished: list[int] = []

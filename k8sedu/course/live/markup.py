@@ -14,6 +14,7 @@ import json
 import re
 from collections.abc import Sequence
 from html import escape, unescape
+from typing import Any
 
 from k8sedu.course.live.examples import example_for, example_in
 from k8sedu.course.live.laboratories import LABORATORIES, follow
@@ -129,4 +130,10 @@ def _leads_to(recipe: str, html: str) -> bool:
     with speaking(language()):
         made = json.loads(json.dumps(encode(follow(recipe).film)))
     shown = json.loads(gzip.decompress(base64.b64decode(packed[1])))
-    return bool(shown | {"start": None} == made | {"start": None})
+    return _without_start(shown) == _without_start(made)
+
+
+def _without_start(film: dict[str, Any]) -> dict[str, Any]:
+    """Return an encoded film and its short version without the step at which they begin."""
+    short = film.get("lecture")
+    return film | {"start": None, "lecture": short and _without_start(short)}

@@ -51,6 +51,9 @@ def test_a_laboratory_comes_to_life(touched: Explorer) -> None:
     laboratory = lab(size=3, duration_ms=400)
     laboratory.stand_at(300_000)
     assert LIVE in alive(*on_page(laboratory))
+    with_short_film = mesos.lab()
+    with_short_film.stand_at(2_000_000)
+    assert LIVE in alive(*on_page(with_short_film))
 
 
 def test_what_a_page_cannot_open_stays_a_film(touched: Explorer) -> None:
