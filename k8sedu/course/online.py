@@ -96,7 +96,9 @@ def readme_of(text: str, address: str) -> str:
 
 
 def lesson_of(text: str, address: str) -> str:
-    """Return the text of a lesson's file, whose first code cell installs k8sedu in Colab."""
+    """Return the text of a lesson's file, whose first code cell installs k8sedu in Colab. Cells
+    that JupyterLab folds, because they contain answers, get Colab's own mark for this.
+    """
     notebook: Any = json.loads(text)
     first = next(cell for cell in notebook["cells"] if cell["cell_type"] == "code")
     _, begin, rest = "".join(first["source"]).partition(BEGIN)
@@ -104,6 +106,10 @@ def lesson_of(text: str, address: str) -> str:
         return text
     install = INSTALL.format(address) if address.startswith(GITHUB) else ""
     first["source"] = (install + BEGIN + rest).splitlines(keepends=True)
+    for metadata in (cell["metadata"] for cell in notebook["cells"]):
+        metadata.pop("cellView", None)
+        if install and metadata.get("jupyter", {}).get("source_hidden"):
+            metadata["cellView"] = "form"
     return json.dumps(notebook, indent=1, ensure_ascii=False) + "\n"
 
 

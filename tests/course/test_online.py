@@ -35,6 +35,7 @@ def test_an_address_is_written_and_removed(tmp_path: Path) -> None:
     readme, lesson = write("https://github.com/example/k8sedu")
     assert "/github/example/k8sedu/blob/HEAD/notebooks/01_raft_election.ipynb) · [Open in" in readme
     assert "install --quiet git+https://github.com/example/k8sedu" in lesson
+    assert lesson.count('"cellView": "form"') == lesson.count('"source_hidden": true') > 0
     readme, lesson = write("https://example.org/k8sedu")
     assert "\n[Open in Binder](https://mybinder.org/v2/git/https%3A%2F%2Fexample.org" in readme
     assert "git+" not in lesson
