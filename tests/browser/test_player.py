@@ -340,6 +340,26 @@ def test_the_film_follows_the_theme_of_vs_code(watch: Watch, film: Path) -> None
         assert watched.page.evaluate(colours) == [ink, background]
 
 
+@pytest.mark.parametrize(
+    "editor",
+    ["document.body.dataset.vscodeThemeKind = 'vscode-dark'", "window.google = {colab: {}}"],
+    ids=["vscode", "colab"],
+)
+def test_a_film_does_not_shrink_to_its_output(watch: Watch, film: Path, editor: str) -> None:
+    """The box around an output can scroll, but it is only as high as the film. The film gets its
+    size from the window.
+    """
+    page = opened(watch, film, width=1000, height=300).page
+    unit = page.evaluate(f"""() => {{
+        {editor};
+        window.outerHeight = 1000;
+        document.querySelector('.k8sedu-film').style.overflowY = 'auto';
+        for (let times = 0; times < 3; times++) {PLAYER}.layout.measure();
+        return parseFloat({PLAYER}.root.style.getPropertyValue('--u'));
+    }}""")
+    assert unit >= 1
+
+
 def test_a_menu_is_used_with_the_keyboard(watch: Watch, film: Path) -> None:
     """In a laboratory, Enter opens a node's menu, the arrow keys move in it, Enter sends the action
     to Python, and Escape closes it.

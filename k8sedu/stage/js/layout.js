@@ -5,6 +5,7 @@ const TINY = 600; // and here in any case: a telephone held upright, a film besi
 const SMALLEST = 0.6; // letters of 13 px become no smaller than this share of it
 const READABLE = 0.85; // a laboratory, which has more below its picture, rather takes the whole height than letters smaller than this
 const OF_NOTEBOOK = 0.785; // of its height: the next cell stands below, which JupyterLab scrolls into view after Shift+Enter
+const BARS = 160; // px of an editor's window above and below its notebook
 
 export class Layout {
   constructor(player) {
@@ -65,10 +66,15 @@ export class Layout {
   }
 
   // How high a film may be, and what the reader sees at once: the window, or the pane that scrolls. That is the outermost one: the boxes of a
-  // cell are as high as what is in them. A slide gives its film as much room as it has.
+  // cell are as high as what is in them. A slide gives its film as much room as it has. VS Code and Colab show outputs in frames that are as
+  // high as their content, so there only the size of the window says something.
   heights() {
     const { el } = this.player;
     if (el.closest(".frame")) return [Infinity, Infinity];
+    if (document.body.dataset.vscodeThemeKind || window.google?.colab) {
+      const visible = (outerHeight || screen.availHeight) - BARS;
+      return [visible * OF_NOTEBOOK, visible];
+    }
     let heights = [innerHeight, innerHeight];
     for (let box = el.parentElement; box && box !== document.body; box = box.parentElement) {
       if (box.clientHeight > 240 && /auto|scroll/.test(getComputedStyle(box).overflowY)) heights = [box.clientHeight * OF_NOTEBOOK, box.clientHeight];
