@@ -9,7 +9,7 @@ Left out: PNG and PDF; any browser can print an SVG.
 from __future__ import annotations
 
 import math
-from collections.abc import Iterator, Sequence
+from collections.abc import Sequence
 from html import escape
 
 from k8sedu.language import Words
@@ -199,10 +199,11 @@ def _rows(scene: Scene, selected: str | None) -> tuple[Detail, ...]:
 
 def _placed(
     rows: tuple[Detail, ...], pen: Pen, width: float, room: float
-) -> Iterator[tuple[Detail, float]]:
-    """Yield the position of each row while there is space. A row without a label is a sentence that
-    can take several lines.
+) -> list[tuple[Detail, float]]:
+    """Return the lines that fit, with their positions. A row without a label is a sentence that can
+    take several lines. Such a sentence is shown whole, or replaced by an ellipsis.
     """
+    placed: list[tuple[Detail, float]] = []
     y = 26.0
     for label, value in rows:
         lines = (
@@ -210,12 +211,11 @@ def _placed(
             if label
             else [("", line) for line in wrap(text_at(value, pen.time_us, pen.language), width)]
         )
-        for line in lines:
-            if y > room - 9:
-                return
-            yield line, y
-            y += ROW if label else LINE
-        y += 0 if label else ROW - LINE
+        if y + LINE * (len(lines) - 1) > room - 9:
+            return placed if y > room - 9 else [*placed, (("", "…"), y)]
+        placed += [(line, y + LINE * number) for number, line in enumerate(lines)]
+        y += ROW + LINE * (len(lines) - 1)
+    return placed
 
 
 def _row(row: Detail, pen: Pen, x: float, y: float, width: float) -> str:

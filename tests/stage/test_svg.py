@@ -5,7 +5,7 @@ import xml.etree.ElementTree as ET
 import pytest
 from house.specimen import specimen
 
-from k8sedu.stage import SceneError, film_strip, still
+from k8sedu.stage import Scene, SceneError, film_strip, still
 from k8sedu.stage.theme import Theme
 
 
@@ -34,3 +34,11 @@ def test_a_film_strip_shows_the_steps_asked_for() -> None:
     assert film_strip(film, [1, 5, 9]).count('rx="8"') == 3
     with pytest.raises(SceneError, match="step 99"):
         film_strip(film, [99])
+
+
+def test_a_card_does_not_end_in_the_middle_of_a_sentence() -> None:
+    """A sentence for which the card has no room is replaced by an ellipsis."""
+    rows = (("", "This one fits."), ("", "This one is far too long. " * 40))
+    picture = still(Scene(shapes=(), details=rows))
+    texts = ["".join(text.itertext()) for text in ET.fromstring(picture).findall("{*}text")]
+    assert texts == ["This one fits.", "…"]
