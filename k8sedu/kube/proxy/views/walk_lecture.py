@@ -69,7 +69,7 @@ STOPS = {
     "refused": Words("no program listens", "无人监听"),
 }
 HOW = {
-    "ipvs": Words("**Round robin:** it is {pod}'s turn.", "**轮询：**这次轮到 {pod}。"),
+    "ipvs": Words("**The IPVS scheduler** picks {pod}.", "**IPVS 调度算法**选中 {pod}。"),
     "nftables": Words("**One random number** picks {pod}.", "**一个随机数**决定：{pod}。"),
     "userspace": Words(
         "**A program opens a second connection** to {pod}.",
