@@ -28,6 +28,9 @@ _SPOKEN = re.compile(
 class PortError(K8sEduError, ValueError):
     """Raised for a port that is not valid or already taken."""
 
+    port: int | None = None
+    """The host port that is already taken, if this is the cause."""
+
 
 class Published(NamedTuple):
     """One published port: connections to `address:host_port` go to `container_port`. With host port
@@ -92,6 +95,8 @@ class Published(NamedTuple):
 
 def taken(wanted: Published) -> PortError:
     """Return the Docker Engine's error for a port that is already in use."""
-    return PortError(
+    error = PortError(
         f"Bind for {wanted.address}:{wanted.host_port} failed: port is already allocated"
     )
+    error.port = wanted.host_port
+    return error

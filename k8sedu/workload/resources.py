@@ -34,6 +34,10 @@ _AMOUNT = re.compile(r"(\d+(?:\.\d+)?)([A-Za-z]*)")
 class ResourcesError(K8sEduError, ValueError):
     """Raised for an amount of a resource that is not valid."""
 
+    def __init__(self, problem: str, expected: str = "") -> None:
+        super().__init__(f"{problem}, expected {expected}" if expected else problem)
+        self.expected = expected
+
 
 class Resources(NamedTuple):
     """An amount of each resource; differences can be negative.
@@ -127,19 +131,15 @@ def amount(text: str, kind: str) -> int:
     """
     match = _AMOUNT.fullmatch(text)
     if match is None:
-        raise ResourcesError(f"invalid quantity {text!r}, expected a value such as '250m' or '1Gi'")
+        raise ResourcesError(f"invalid quantity {text!r}", "a value such as '250m' or '1Gi'")
     number, unit = match.groups()
     if unit not in _UNITS[kind]:
         known = ", ".join(name for name in _UNITS[kind] if name)
-        raise ResourcesError(
-            f"the amount {text!r} has the unit {unit!r}, expected no unit or {known}"
-        )
+        raise ResourcesError(f"the amount {text!r} has the unit {unit!r}", f"no unit or {known}")
     whole = Fraction(number) * _UNITS[kind][unit]
     if whole.denominator != 1:
         smallest = "byte" if kind == "bytes" else "thousandth"
-        raise ResourcesError(
-            f"the amount {text!r} is fractional, expected a whole number of {smallest}s"
-        )
+        raise ResourcesError(f"the amount {text!r} is fractional", f"a whole number of {smallest}s")
     return int(whole)
 
 

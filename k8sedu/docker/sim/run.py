@@ -88,8 +88,9 @@ class Run:
             kinds = {"rm": "remove", "kill": "stop"}
             getattr(self, f"_{order.verb}")(order)
         except PortError as error:
+            port = error.port
+            assert port is not None, "the ports of a command were checked when it was read"
             self.scribe.conflicts += 1
-            port = int(str(error).partition(" failed")[0].rpartition(":")[2])
             self.scribe.note(
                 self.now_us, "conflict", order.name, text=str(error), port=port, command=line
             )

@@ -273,7 +273,5 @@ def _sizes(line: Line) -> Resources:
                 line.pairs.get(name, "0"), name if name in {"cpu", "gpu"} else "bytes"
             )
         except ResourcesError as error:
-            raise BadValueError(
-                name, repr(line.pairs[name]), str(error).rpartition("expected ")[2]
-            ) from None
+            raise BadValueError(name, repr(line.pairs[name]), error.expected) from None
     return Resources(sizes["cpu"], sizes["memory"], sizes["disk"], sizes["gpu"])
