@@ -106,10 +106,10 @@ def lesson_of(text: str, address: str) -> str:
         return text
     install = INSTALL.format(address) if address.startswith(GITHUB) else ""
     first["source"] = (install + BEGIN + rest).splitlines(keepends=True)
-    for metadata in (cell["metadata"] for cell in notebook["cells"]):
-        metadata.pop("cellView", None)
-        if install and metadata.get("jupyter", {}).get("source_hidden"):
-            metadata["cellView"] = "form"
+    for marks in (cell["metadata"] for cell in notebook["cells"]):
+        marks.pop("cellView", None)
+        if install and marks.get("jupyter", {}).get("source_hidden"):
+            marks["cellView"] = "form"
     return json.dumps(notebook, indent=1, ensure_ascii=False) + "\n"
 
 
