@@ -342,4 +342,7 @@ def _left(known: Lookup, namespace: Namespace) -> Iterator[str]:
             f'existing pods in namespace "{namespace.name}" violate the new PodSecurity enforce'
             f' level "{title}"'
         )
-        yield from (f"{name}: {reasons}" for name, reasons in broken.items())
+        for reasons in dict.fromkeys(broken.values()):
+            first, *others = (name for name, own in broken.items() if own == reasons)
+            more = f" (and {len(others)} other pod{'s' * (len(others) > 1)})" if others else ""
+            yield f"{first}{more}: {reasons}"

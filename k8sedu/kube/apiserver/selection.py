@@ -90,7 +90,7 @@ def select(
         labels, fields = selectors.parse(label_selector), selectors.parse_fields(field_selector)
     except SelectorError as error:
         raise BadRequestError(error.answer) from None
-    more = SELECTABLE.get(cls.BUILT_IN, ())
+    more = SELECTABLE.get(cls.BUILT_IN, cls.SELECTABLE)
     has_other_message = bool(more) or cls.IS_CUSTOM
     for condition in fields:
         if condition.path not in {"metadata.name", "metadata.namespace", *more}:

@@ -6,7 +6,7 @@ owner of the files in its volumes.
 
 Source: Kubernetes documentation, "Configure a Security Context for a Pod or Container"; kubernetes
 1.35, pkg/volume/volume_linux.go (SetVolumeOwnership), pkg/volume/util/atomic_writer.go.
-Left out: access control. Modes are shown, but do not prevent any access.
+Left out: access control. Modes only decide whether a file of a ConfigMap or Secret can be run.
 """
 
 from __future__ import annotations
@@ -53,6 +53,12 @@ def mode_of(files: Files, site: Site, path: str, *, is_folder: bool) -> int:
         return mode | GROUP if is_owned and is_root else mode
     mode = _asked(spot) if spot.place.scope == "object" else FILE
     return mode | 0o440 if is_owned else mode
+
+
+def may_run(files: Files, site: Site, path: str) -> bool:
+    """Return whether a file can be run. One from a ConfigMap needs a mode that allows this."""
+    is_object = spot_of(site, path).place.scope == "object"
+    return not is_object or bool(mode_of(files, site, path, is_folder=False) & 0o111)
 
 
 def _asked(spot: Spot) -> int:

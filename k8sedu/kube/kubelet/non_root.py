@@ -19,6 +19,11 @@ ROOT = SYSTEMS | {
 """Official images whose containers start as root."""
 
 
+def is_official(image: str) -> bool:
+    """Return whether an image is one of Docker's official ones, if such an image exists."""
+    return image.partition(short_name(image))[0] in OFFICIAL
+
+
 def root_problem(pod: Pod, container: Container) -> str:
     """Return why a container must not run, or an empty string if it may.
 
@@ -31,11 +36,10 @@ def root_problem(pod: Pod, container: Container) -> str:
     """
     asked = security_of(pod, container)
     user, name = asked.get("runAsUser"), short_name(container.image)
-    is_official = container.image.partition(name)[0] in OFFICIAL
     if (
         not asked.get("runAsNonRoot")
         or user
-        or (user is None and not (is_official and name in ROOT))
+        or (user is None and not (is_official(container.image) and name in ROOT))
     ):
         return ""
     why = (

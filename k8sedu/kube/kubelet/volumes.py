@@ -33,14 +33,28 @@ from k8sedu.kube.api.objects.service import Service
 from k8sedu.kube.kubelet import configuration
 from k8sedu.kube.kubelet.configuration import Known, MissingError
 from k8sedu.kube.kubelet.known_images.files import host_files, image_files
+from k8sedu.kube.kubelet.known_images.systems import user_of
+from k8sedu.kube.kubelet.non_root import is_official
+from k8sedu.kube.kubelet.registry import SYSTEMS, short_name
 
 MADE_BY_RUNTIME = ("/dev/", "/proc/")
 """Folders that a container can always write to."""
+FOR_ALL_USERS = ("/tmp/", "/var/tmp/")
+"""Folders of an image that every user can write to."""
 Scope: TypeAlias = Literal["container", "pod", "node", "claim", "object"]
 
 
 class ReadOnlyError(K8sEduError, OSError):
     """Raised when a container writes to a read-only volume."""
+
+    why = "Read-only file system"
+    """The reason in the error message of a program."""
+
+
+class DeniedError(ReadOnlyError):
+    """Raised when a user other than root writes to a folder of the image."""
+
+    why = "Permission denied"
 
 
 class Place(NamedTuple):
@@ -124,6 +138,8 @@ class Files:
         """The file modes that programs have set; see `file_modes`."""
         self.now_ms: Callable[[], int] | None = None
         """Returns the current time, or None if files have no modification time."""
+        self.clock_ms = 0
+        """How far the clock of a served cluster's users is ahead of simulated time."""
         self.times: dict[tuple[Place, str], int] = {}
         """Place and path of a file → the time when it was last written."""
         self._objects: dict[tuple[str, str, str], Mapping[str, str]] = {}
@@ -166,6 +182,8 @@ class Files:
         is_root = spot.place.scope == "container" and not path.startswith(MADE_BY_RUNTIME)
         if is_root and (site.container.security_context or {}).get("readOnlyRootFilesystem"):
             raise ReadOnlyError(f"the root filesystem of {site.container.name} is read-only")
+        if is_root and not path.startswith(FOR_ALL_USERS) and _is_stranger(site):
+            raise DeniedError(f"{site.container.name} does not run as root, and writes {path}")
         if not spot.is_writable:
             raise ReadOnlyError(
                 f"{site.container.name} writes {path}, but {spot.place.volume} is read-only there"
@@ -257,6 +275,13 @@ class Files:
             for place, files in self._files.items()
             if not (place.in_memory and place.owner in uids)
         }
+
+
+def _is_stranger(site: Site) -> bool:
+    """Return whether a container's user is known to own none of the files in its image."""
+    image = site.container.image
+    is_plain = short_name(image) in {*SYSTEMS, "nginx"} and is_official(image)
+    return is_plain and user_of(site.pod, site.container) != 0
 
 
 def spot_of(site: Site, path: str) -> Spot:

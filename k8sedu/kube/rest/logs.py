@@ -18,6 +18,7 @@ from k8sedu.kube.api.objects.pod import Container, Pod
 from k8sedu.kube.api.times import to_text
 from k8sedu.kube.kubectl.call import Nodes
 from k8sedu.kube.kubectl.containers import log_of
+from k8sedu.kube.kubelet.ephemeral import debuggers
 
 
 def lines_of(
@@ -74,7 +75,7 @@ def _meant(pod: Pod, name: str) -> Container:
             f" [{' '.join(container.name for container in first)}]{also}"
         )
     container = next(
-        (container for container in (*first, *before) if container.name == name or not name), None
+        (each for each in (*first, *before, *debuggers(pod)) if name in {each.name, ""}), None
     )
     if container is None:
         raise BadRequestError(f"container {name} is not valid for pod {pod.name}")
@@ -84,7 +85,11 @@ def _meant(pod: Pod, name: str) -> Container:
 def runs(pod: Pod, name: str) -> bool:
     """Return whether a container is running and may write more lines."""
     meant = _meant(pod, name).name
-    statuses = (*pod.status.init_container_statuses, *pod.status.container_statuses)
+    statuses = (
+        *pod.status.init_container_statuses,
+        *pod.status.container_statuses,
+        *pod.status.ephemeral_container_statuses,
+    )
     return any(
         container_status.name == meant and container_status.state.running is not None
         for container_status in statuses

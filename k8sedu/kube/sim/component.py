@@ -44,6 +44,8 @@ class ComponentContext(Protocol):
 
     settings: Settings
     seed: int
+    clock_ms: int | None
+    """How far the clock of external clients is ahead, or None if the cluster is not served."""
 
     @property
     def now_us(self) -> int:

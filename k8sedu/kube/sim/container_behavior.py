@@ -7,7 +7,8 @@ from __future__ import annotations
 from k8sedu.kube.api.objects.pod import Container, Exec, Pod, PodStatus, Probe
 from k8sedu.kube.kubelet.behavior import Behavior, Run
 from k8sedu.kube.kubelet.ephemeral import all_containers, debuggers
-from k8sedu.kube.kubelet.known_images.first_lines import NO_ROOT, first_lines, needs_root
+from k8sedu.kube.kubelet.known_images.failed_starts import failed_start
+from k8sedu.kube.kubelet.known_images.first_lines import first_lines
 from k8sedu.kube.kubelet.known_images.tags import image_problem
 from k8sedu.kube.kubelet.registry import (
     MISSING,
@@ -81,8 +82,8 @@ def _usual_of(pod: Pod, container: Container, settings: Settings) -> Behavior | 
     own = None if is_debugger else behavior_of(container)
     if not settings.system_objects:
         return own if is_debugger else own or greeting(container)
-    if needs_root(pod, container):
-        return Behavior(runs=(Run(0, 1),), prints=tuple((0, line) for line in NO_ROOT))
+    if errors := failed_start(pod, container):
+        return Behavior(runs=(Run(0, 1),), prints=tuple((0, line) for line in errors))
     if (lines := first_lines(container)) is not None:
         own = (own or Behavior())._replace(prints=tuple((0, line) for line in lines))
     if own is not None and own.answers:

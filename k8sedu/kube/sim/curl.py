@@ -71,6 +71,7 @@ OUTSIDE = re.compile(r"[\w.-]+\.(ch|cn|com|de|dev|edu|io|net|org)")
 """Host names outside the cluster. These hosts always respond."""
 API_IP, OUTSIDE_IP = "10.96.0.1", "192.168.0.1"
 """The addresses of the API server, and of clients outside the cluster."""
+MOST_ALIASES = 8
 ADDRESSES = {"A", "AAAA"}
 POD_NAME = re.compile(r"(\d+-\d+-\d+-\d+)\.[\w-]+\.pod(?:\.cluster\.local)?")
 DNS_SERVER = (
@@ -356,7 +357,11 @@ class Curl:
         namespace = source.namespace or "default"
         domains = pod_dns(source.spec, namespace).searches
         dns = self._dns()
-        return dns.ask(name, namespace=namespace, type=kind, more_domains=domains).records
+        records = dns.ask(name, namespace=namespace, type=kind, more_domains=domains).records
+        for _ in range(MOST_ALIASES):  # the server also resolves the target of an ExternalName
+            if records and records[-1].type == "CNAME" and kind != "CNAME":
+                records += dns.ask(f"{records[-1].value.rstrip('.')}.", type=kind).records
+        return records
 
     def _dig(self, source: Pod, name: str, kind: str) -> Output:
         """Return one line for each DNS record: its name, type and value."""
@@ -372,7 +377,12 @@ class Curl:
         dns = self._dns()
         if not self._reaches_dns(source):
             return Output(";; connection timed out; no servers could be reached\n", code=1)
-        addresses = dns.ask(host, namespace=source.namespace or "default").addresses
+        records = self._records(source, host)
+        addresses = [record.value for record in records if record.type in ADDRESSES]
+        if records and not addresses:
+            words = {"CNAME": "canonical name", "SRV": "service"}
+            found = (f"{each.name}\t{words[each.type]} = {each.value}" for each in records)
+            return Output("\n".join([DNS_SERVER, *found, ""]))
         if not addresses:
             return Output(DNS_SERVER, f"nslookup: can't resolve '{host}'\n", 1)
         lines = [

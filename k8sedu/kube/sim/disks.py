@@ -56,6 +56,7 @@ class Disks:
         if cluster.settings.system_objects:
             self.files.services = self._services
             self.files.now_ms = lambda: cluster.now_ms
+            self.files.clock_ms = cluster.clock_ms or 0
         self.token_of: Callable[[str, str], str] | None = None
         """Returns the token of a service account, in a cluster that checks tokens."""
         self.mounted: dict[str, dict[str, tuple[str, ...]]] = {}

@@ -11,7 +11,7 @@ from collections.abc import Collection, Mapping
 from typing import Any, cast
 
 from k8sedu.kube.api import times
-from k8sedu.kube.api.errors import ApiError
+from k8sedu.kube.api.errors import ApiError, NotFoundError
 from k8sedu.kube.api.objects import Lease, Node
 from k8sedu.kube.apiserver.server import ApiServer
 from k8sedu.kube.controllers.events import EventRecorder
@@ -40,6 +40,10 @@ class NodeStatusReporter:
         """Create the node and its lease."""
         now_ms = self.cluster.now_ms
         node: Node = self.connection.create(document, now_ms=now_ms)
+        self._create_lease(now_ms)
+        return node
+
+    def _create_lease(self, now_ms: int) -> None:
         lease = {
             "apiVersion": Lease.API_VERSION,
             "kind": Lease.KIND,
@@ -51,7 +55,17 @@ class NodeStatusReporter:
             },
         }
         self.connection.create(lease, now_ms=now_ms)
-        return node
+
+    def _renew_lease(self, now_ms: int) -> None:
+        """Renew the lease. If it was deleted and the node still exists, create it again."""
+        try:
+            lease = self.connection.get(Lease, self.name, namespace=LEASES)
+        except NotFoundError:
+            self.connection.get(Node, self.name)
+            self._create_lease(now_ms)
+        else:
+            spec = lease.spec.evolve(renew_time=times.to_micro_text(now_ms))
+            self.connection.update(lease.evolve(spec=spec))
 
     def renew(self, conditions: tuple[str, ...], volumes: tuple[str, ...]) -> None:
         """Renew the lease, and write the node's status if it has changed.
@@ -62,9 +76,7 @@ class NodeStatusReporter:
         """
         now_ms = self.cluster.now_ms
         try:
-            lease = self.connection.get(Lease, self.name, namespace=LEASES)
-            spec = lease.spec.evolve(renew_time=times.to_micro_text(now_ms))
-            self.connection.update(lease.evolve(spec=spec))
+            self._renew_lease(now_ms)
             node = self.connection.get(Node, self.name)
             current = with_disks(as_it_is(node, conditions, now_ms=now_ms), volumes)
             if current is not node:

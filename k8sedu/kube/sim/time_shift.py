@@ -77,7 +77,7 @@ def log_moved(text: bytes, by_ms: int) -> bytes:
     def shifted(found: re.Match[str]) -> str:
         month = times.MONTHS.index(found[1]) + 1
         date = times.as_date_prints(
-            times.to_ms(f"{found[4]}-{month:02}-{int(found[2]):02}T{found[3]}Z") + by_ms
+            _real_ms(f"{found[4]}-{month:02}-{int(found[2]):02}T{found[3]}Z", by_ms)
         )
         return date if len(found[2]) == 2 else date.replace("  ", " ")
 
@@ -93,7 +93,13 @@ def _in_form(found: re.Match[str], *, form: str, by_ms: int) -> str:
     month = part.get("m") or f"{times.MONTHS.index(part['b']) + 1:02}"
     day = f"{int(part.get('d') or part['e']):02}"
     moment = f"{part['Y']}-{month}-{day}T{part['H']}:{part['M']}:{part['S']}Z"
-    return times.as_date_form(form, times.to_ms(moment) + by_ms)
+    return times.as_date_form(form, _real_ms(moment, by_ms))
+
+
+def _real_ms(moment: str, by_ms: int) -> int:
+    """Shift a time in a log, unless it is a real one already, such as that of `date +FORMAT`."""
+    moment_ms = times.to_ms(moment)
+    return moment_ms if 0 < by_ms <= moment_ms else moment_ms + by_ms
 
 
 @lru_cache(maxsize=256)

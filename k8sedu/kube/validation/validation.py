@@ -31,6 +31,7 @@ from k8sedu.kube.api.objects import (
     Job,
     LabelSelector,
     LimitRange,
+    Namespace,
     Node,
     ObjectMeta,
     PersistentVolume,
@@ -396,6 +397,19 @@ def _node(found: ApiObject) -> Problems:
     yield from distinct([f"{taint.key}:{taint.effect}" for taint in taints], "spec.taints[{}]")
 
 
+def _namespace(found: ApiObject) -> Problems:
+    """Check the labels that set the levels of Pod Security."""
+    for key, value in found.labels.items():
+        domain, _, name = key.partition("/")
+        mode, field = name.removesuffix("-version"), f"metadata.labels[{key}]"
+        if domain != "pod-security.kubernetes.io" or mode not in {"enforce", "audit", "warn"}:
+            continue
+        if mode == name and value not in {"privileged", "baseline", "restricted"}:
+            yield invalid(field, value, "must be one of privileged, baseline, restricted")
+        elif mode != name and not re.fullmatch(r"latest|v1\.(0|[1-9]\d*)", value):
+            yield invalid(field, value, 'must be "latest" or "v1.x"')
+
+
 def _limit_range(found: ApiObject) -> Problems:
     for place, item in enumerate(cast(LimitRange, found).spec.limits):
         yield from limit_problems(item, f"spec.limits[{place}]")
@@ -426,6 +440,7 @@ CHECKS: dict[type[ApiObject], Callable[[ApiObject], Problems]] = {
     EndpointSlice: slice_problems,
     PodDisruptionBudget: _budget,
     PriorityClass: _priority_class,
+    Namespace: _namespace,
     Node: _node,
     LimitRange: _limit_range,
     ResourceQuota: _quota,

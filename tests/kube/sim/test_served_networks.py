@@ -127,3 +127,15 @@ def test_an_image_that_no_registry_has_is_refused(served: ServedCluster) -> None
         return str(lines[1].split()[2])
 
     until(lambda: reason() in {"ErrImagePull", "ImagePullBackOff"}, wanted=True)
+
+
+def test_an_external_name_can_lead_to_a_service(served: ServedCluster) -> None:
+    """The DNS server follows the alias, as for a Service in another namespace."""
+    served.do("create service externalname alias --external-name=web.default.svc.cluster.local")
+    until(lambda: output(served, "friend", "wget -qO- alias | grep -c Thank"), "1")
+
+
+def test_a_debugger_has_a_log(served: ServedCluster) -> None:
+    """`kubectl debug -i` reads it if the command has ended before kubectl has attached."""
+    served.do("debug friend --image=busybox -c tools -- echo hello")
+    until(lambda: body(served, f"{PODS}/friend/log?container=tools"), (200, "hello\n"))

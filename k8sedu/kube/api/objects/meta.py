@@ -111,6 +111,8 @@ class ApiObject(Value):
     """
     SCHEMA: ClassVar[Mapping[str, Any]] = EMPTY
     """The schema of a custom resource."""
+    SELECTABLE: ClassVar[tuple[str, ...]] = ()
+    """The fields of a custom resource that a field selector can name."""
     COLUMNS: ClassVar[tuple[Any, ...]] = ()
     """The columns that `kubectl get` shows for a custom resource."""
     BUILT_IN: ClassVar[str] = ""

@@ -1,7 +1,7 @@
 """What well-known images contain: their files, and the program that they start.
 
 Read in this order: `tags`, which decides whether an image exists, then `systems`, `files`,
-`entrypoints` and `http`.
+`entrypoints`, `first_lines`, `failed_starts` and `http`.
 """
 
 from __future__ import annotations

@@ -104,7 +104,6 @@ def _extract(inside: Inside, contents: list[tuple[TarInfo, bytes | None]]) -> Ou
                 inside.files.modes[spot.place, spot.path] = member.mode & 0o777
             elif not inside.has_folder(path):
                 inside.files.write(inside.site, f"{path.rstrip('/')}/", "")
-        except ReadOnlyError:
-            why = "Read-only file system"
-            return Output(error=f"tar: can't open '{member.name}': {why}\n", code=1)
+        except ReadOnlyError as error:
+            return Output(error=f"tar: can't open '{member.name}': {error.why}\n", code=1)
     return Output()

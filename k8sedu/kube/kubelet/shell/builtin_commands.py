@@ -8,7 +8,7 @@ Left out: `getopts`; `read` does not wait for a keyboard.
 from __future__ import annotations
 
 import re
-from collections.abc import Callable, Mapping
+from collections.abc import Callable, Mapping, Sequence
 from itertools import zip_longest
 from typing import Protocol, TypeAlias
 
@@ -31,6 +31,11 @@ class Interpreter(Protocol):
     signals: Signals
     input: Input
     """The standard input of the current command."""
+
+    @property
+    def jobs(self) -> Sequence[object]:
+        """The scripts that run in the background."""
+        ...
 
     @property
     def frame(self) -> Frame:
@@ -219,7 +224,7 @@ def _exec(script: Interpreter, inside: Inside, words: list[str]) -> Output:
 
 def _wait(script: Interpreter, _: Inside, __: list[str]) -> Output:
     clock, script.signals.is_waiting = script.clock, True
-    if clock.background_ms is None:
+    if clock.background_ms is None or script.jobs:
         return Output(takes_ms=None)
     return Output(takes_ms=max(0, clock.background_ms - clock.now_ms))
 

@@ -30,7 +30,7 @@ class Input:
         return line + end
 
 
-@dataclass
+@dataclass(eq=False)
 class Frame:
     """One shell with its current position in its script."""
 

@@ -1,5 +1,5 @@
 """The files in `/proc` that tutorials look at: the mounts of a container, and the capabilities of
-its processes.
+its processes. Its limits are in `/sys`.
 
 Source: proc(5), capabilities(7); the masks in kubernetes.io, "Configure a Security Context for a
 Pod or Container".
@@ -71,6 +71,20 @@ def capabilities(container: Container) -> int:
     if security.get("privileged") or "ALL" in added:
         names = set(CAPABILITIES)
     return sum(1 << bit for bit, name in enumerate(CAPABILITIES) if name in names)
+
+
+def limits(container: Container) -> dict[str, str]:
+    """Return the files of a container's control group that show its limits.
+
+    >>> files = limits(Container.of({"resources": {"limits": {"cpu": "700m"}}}))
+    >>> [text.strip() for text in files.values()]
+    ['70000 100000', 'max']
+    """
+    cpu, memory = (container.resources.limits.get(name) for name in ("cpu", "memory"))
+    return {
+        "/sys/fs/cgroup/cpu.max": f"{100 * cpu.milli_value if cpu else 'max'} 100000\n",
+        "/sys/fs/cgroup/memory.max": f"{memory.value if memory else 'max'}\n",
+    }
 
 
 def status(pod: Pod, container: Container, *, pid: int, name: str) -> str:

@@ -19,6 +19,7 @@ from fnmatch import fnmatchcase
 from shlex import join
 from typing import Literal, TypeAlias
 
+from k8sedu.kube.kubelet.file_modes import may_run
 from k8sedu.kube.kubelet.shell import nginx
 from k8sedu.kube.kubelet.shell.agnhost import run_agnhost
 from k8sedu.kube.kubelet.shell.builtin_commands import BUILTINS, SHELLS
@@ -66,8 +67,11 @@ AT_ONCE_MS = 60_000
 """The maximum simulated time of a command that has to finish at once."""
 LONGEST = 100_000
 """The maximum length of a variable's value."""
-Position: TypeAlias = Literal["alone", "early", "last"]
-"""The position of a command in its pipe."""
+Position: TypeAlias = Literal["alone", "early", "last", "behind"]
+"""The position of a command in its pipe, or that it runs alone in the background."""
+JOBS_END = "sh: in this simulation, commands in the background (&) end with the command line\n"
+MOST_JOBS = 50
+"""The maximum number of loops, groups and functions in the background."""
 
 
 class Script:
@@ -110,6 +114,9 @@ class Script:
         """The exit code, or None while the script is running."""
         self.killed = ""
         """The container whose process the script has killed."""
+        self.jobs: list[Script] = []
+        """The loops, groups and functions that run in the background."""
+        self._may_fork = True
         self._inner_code = 0
         """The exit code of the latest `$(…)`, which is also that of an assignment."""
 
@@ -121,7 +128,10 @@ class Script:
     @property
     def next_ms(self) -> int | None:
         """The time when the script continues, or None if it does not continue by itself."""
-        return self.clock.next_ms
+        if not self.jobs:
+            return self.clock.next_ms
+        times = (self.clock.next_ms, *(job.next_ms for job in self.jobs))
+        return min((time_ms for time_ms in times if time_ms is not None), default=None)
 
     @property
     def text(self) -> str:
@@ -131,7 +141,7 @@ class Script:
     @property
     def is_skippable(self) -> bool:
         """Return whether the script can be skipped until its output is read."""
-        return self.stack.is_in_skippable_loop and not self.signals.is_any_caught
+        return self.stack.is_in_skippable_loop and not (self.signals.is_any_caught or self.jobs)
 
     @property
     def frame(self) -> Frame:
@@ -141,9 +151,39 @@ class Script:
     # -- time --------------------------------------------------------------------------------------
 
     def go_on(self, inside: Inside) -> None:
-        """Execute everything up to the next pause."""
-        self.clock.begin(inside.now_ms)
+        """Execute everything up to the next pause, also in the background."""
         self.output.now_ms = inside.now_ms
+        if self.jobs:
+            self._run_jobs(inside)
+            if not self.output.follows and self.clock.next_ms != inside.now_ms:
+                return
+        self._resume(inside)
+
+    def _run_jobs(self, inside: Inside) -> None:
+        """Continue the jobs that are due. When the last one has ended, `wait` returns."""
+        for job in self.jobs:
+            if job.next_ms == inside.now_ms:
+                job.go_on(inside)
+            self.output.written += job.output.written
+            self.unknown.remarks += job.unknown.remarks
+            self.unknown.is_program |= job.unknown.is_program
+            job.output.written, job.unknown.remarks = [], []
+        self.jobs = [job for job in self.jobs if job.exit_code is None]
+        if not self.jobs and self.signals.is_waiting and self.clock.background_ms is not None:
+            self.clock.next_ms = max(inside.now_ms, self.clock.background_ms)
+
+    def _fork(self, frame: Frame) -> None:
+        """Run a frame in the background."""
+        if not self._may_fork or len(self.jobs) >= MOST_JOBS:
+            raise UnknownFormError("so many nested commands in the background (&)")
+        unknown = self.unknown
+        job = Script([], now_ms=self.now_ms, works_ms=unknown.works_ms, is_main=unknown.is_main)
+        job._may_fork = False
+        job.stack.enter(frame)
+        self.jobs.append(job)
+
+    def _resume(self, inside: Inside) -> None:
+        self.clock.begin(inside.now_ms)
         self.signals.is_waiting = False
         if self.output.follows:
             self.output.catch_up(inside)
@@ -160,7 +200,7 @@ class Script:
 
     def stop(self) -> None:
         """Stop the script, because its container has terminated."""
-        self.clock.next_ms, self.output.follows = None, ""
+        self.clock.next_ms, self.output.follows, self.jobs = None, "", []
 
     def signal(self, name: str, now_ms: int) -> bool:
         """Receive a signal. Return whether the script has a trap for it, which runs after the
@@ -190,7 +230,9 @@ class Script:
         if frames:
             self._judge(int(not code) if left.is_negated else code, is_tested=left.is_tested)
         else:
-            self.exit_code = code
+            if self.jobs and not self.unknown.is_main:
+                self.output.write(JOBS_END, is_error=True)
+            self.exit_code, self.jobs = code, []
 
     def _step(self, inside: Inside) -> bool:
         """Execute one instruction. Return whether the next one follows without a pause."""
@@ -214,7 +256,7 @@ class Script:
             instruction = frame.code[frame.place]
             frame.place += 1
             if isinstance(instruction, Do):
-                output = self._pipe(instruction.commands, inside)
+                output = self._pipe(instruction, inside)
                 return self._report(output, instruction, frame, inside)
             self._steer(instruction, inside)
         return True
@@ -251,6 +293,8 @@ class Script:
         """
         self._print(output, inside)
         if wanted.is_behind:
+            if self.stack.frames[-2:-1] == [frame]:
+                self._fork(self.stack.frames.pop())
             self.clock.spend_in_background(output.takes_ms)
             output = Output()
         elif output.follows:
@@ -272,12 +316,14 @@ class Script:
         self.output.write(output.text)
         self.output.write(output.error, is_error=True)
 
-    def _pipe(self, commands: tuple[Command, ...], inside: Inside) -> Output:
+    def _pipe(self, wanted: Do, inside: Inside) -> Output:
         """Pass the output of each command to the next one."""
+        commands = wanted.commands
         is_terminal = inside.is_terminal and not any(frame.files for frame in self.stack.frames)
         self.input = self.frame.input
         if len(commands) == 1:
-            return self._command(commands[0], inside._replace(is_terminal=is_terminal), "alone")
+            position: Position = "behind" if wanted.is_behind else "alone"
+            return self._command(commands[0], inside._replace(is_terminal=is_terminal), position)
         for command in commands[:-1]:
             output = self._command(command, inside._replace(is_terminal=False), "early")
             self._print(Output(error=output.preface + output.error), inside)
@@ -328,14 +374,12 @@ class Script:
                 return self._enter(inner, there, position)
             if not words:
                 return send(Output(code=self._inner_code), files, there)
-            is_apart = files or position != "alone"
+            is_apart = files or position in {"early", "last"}
             return send((self._apart if is_apart else self.run)(words, there), files, there)
-        except ReadOnlyError:
+        except ReadOnlyError as error:
             shell = frame.variables.get("0", "sh")
             culprit, program = (files[-1][1], shell) if files else (words[-1], words[0])
-            return Output(
-                error=f"{program}: can't create {culprit}: Read-only file system\n", code=1
-            )
+            return Output(error=f"{program}: can't create {culprit}: {error.why}\n", code=1)
 
     def _open_input(self, files: list[tuple[str, str]], inside: Inside) -> str:
         """Redirect the input of the current command. Return the name of a missing file, if any."""
@@ -371,7 +415,7 @@ class Script:
         """Run a command or a frame to its end, and return all of its output."""
         unknown = self.unknown
         inner = Script(words, works_ms=unknown.works_ms if is_main else None, is_main=is_main)
-        inner.clock = ScriptClock(inside.now_ms, self.clock)
+        inner.clock, inner._may_fork = ScriptClock(inside.now_ms, self.clock), False
         if frame is not None:
             inner.stack.enter(frame)
         output = finish(inner, inside)
@@ -403,8 +447,14 @@ class Script:
             self.unknown.is_unsure = True
             return fetched([name, *words[1:]], inside)
         if "/" in words[0] and inside.read(words[0]) is not None:
-            return BUILTINS["sh"](self, inside, ["sh", *words])
+            return self._run_file(words, inside)
         return self._unknown(f'"{words[0]}"', name)
+
+    def _run_file(self, words: list[str], inside: Inside) -> Output:
+        """Run a file as a script."""
+        if not may_run(inside.files, inside.site, inside.path(words[0])):
+            return Output(error=f"sh: {words[0]}: Permission denied\n", code=126)
+        return BUILTINS["sh"](self, inside, ["sh", *words])
 
     def _run_own_program(self, name: str, words: list[str], inside: Inside) -> Output | None:
         """Run a program of a well-known image. Return None for any other."""

@@ -12,7 +12,7 @@ The state of a running script is a single number, the current instruction. So a 
 while time passes, even in the middle of a loop, and you can inspect its state.
 
 Source: POSIX, "Shell Command Language", 2.9 and 2.10.
-Left out: `select`, `for ((…))`, and loops and groups in the background.
+Left out: `select`.
 """
 
 from __future__ import annotations
@@ -185,6 +185,7 @@ class _Reader:
 
     def _chain(self) -> None:
         """Parse commands that are joined by `&&` and `||`."""
+        begin = len(self.code)
         self._pipeline()
         while self.token in {"&&", "||"}:
             self._mark_tested()
@@ -194,10 +195,11 @@ class _Reader:
             self.land(jump)
         if self.token == "&":
             self.take()
-            last = self.code[-1]
-            if not isinstance(last, Do) or len(last.commands) > 1 or last.commands[0].code:
-                raise UnknownFormError("a loop or a group in the background (&)")
-            self.code[-1] = last._replace(is_behind=True)
+            first = self.code[begin]
+            if len(self.code) > begin + 1 or not isinstance(first, Do) or len(first.commands) > 1:
+                command = self._cut(begin)
+                self.code.append(first := Do((command,)))
+            self.code[-1] = first._replace(is_behind=True)
 
     def _mark_tested(self) -> None:
         if isinstance(self.code[-1], Do):
@@ -219,7 +221,7 @@ class _Reader:
             begin = self._compound()
             if not (is_negated or self.token == "|" or _is_file_sign(self.token)):
                 return
-            commands = [self._cut(begin)]
+            commands = [self._cut(begin)._replace(files=self._files())]
         else:
             commands = [self._command()]
         words = commands[0].words
@@ -244,7 +246,7 @@ class _Reader:
     def _command(self) -> Command:
         if self.token in COMPOUND:
             is_apart = self.token == "("
-            return self._cut(self._compound())._replace(is_apart=is_apart)
+            return self._cut(self._compound())._replace(files=self._files(), is_apart=is_apart)
         words, files = list[str](), self._files()
         while self.token and not SIGN.fullmatch(self.token):
             words.append(self.take())
@@ -272,7 +274,7 @@ class _Reader:
         return begin
 
     def _cut(self, begin: int) -> Command:
-        """Turn the instructions from `begin` on into one command, with its redirections."""
+        """Turn the instructions from `begin` on into one command."""
         code: list[Instruction] = []
         for instruction in self.code[begin:]:
             if not isinstance(instruction, Jump | Take | Match):
@@ -282,7 +284,7 @@ class _Reader:
             else:
                 code.append(instruction._replace(to=instruction.to - begin))
         del self.code[begin:]
-        return Command((), self._files(), tuple(code))
+        return Command((), code=tuple(code))
 
     def _group(self) -> None:
         end, loops = "}" if self.take() == "{" else ")", self.loops
@@ -319,6 +321,9 @@ class _Reader:
     def _for(self) -> None:
         self.take()
         name, words = self.take(), list[str]()
+        if name.startswith("((") and name.count(";") == 2:
+            self._count(*name[2:-2].split(";"))
+            return
         if not name.isidentifier():
             raise UnknownFormError(f"for {name}")
         if self.token == "in":
@@ -331,6 +336,19 @@ class _Reader:
             self.take()
         self.code += [Each(tuple(words)), Take(name, -1)]
         self._body(len(self.code) - 1, len(self.code) - 1)
+
+    def _count(self, start: str, condition: str, step: str) -> None:
+        """Parse the body of `for ((start; condition; step))`."""
+        first, after, test = (
+            Do((Command((f"(({text}))",)),), is_tested=True)
+            for text in (start, step, condition.strip() or "1")
+        )
+        begin = len(self.code) + 2
+        self.code += [first, Jump(begin + 1), after, test]
+        while self.token in {";", "\n"}:
+            self.take()
+        self._body(begin, self.jump("failure"))
+        self.code.append(TRUE)
 
     def _if(self) -> None:
         """Parse `if`, or `elif`, which is an `if` within the `else` of another one."""

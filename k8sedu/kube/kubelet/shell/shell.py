@@ -131,6 +131,7 @@ class Inside(NamedTuple):
             "/etc/hosts": self._hosts(name),
             "/etc/resolv.conf": pod_dns(pod.spec, namespace).text,
             "/var/run/secrets/kubernetes.io/serviceaccount/namespace": namespace,
+            **proc.limits(self.site.container),
         }
 
     def _hosts(self, name: str) -> str:

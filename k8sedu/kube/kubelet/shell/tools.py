@@ -331,9 +331,9 @@ def _date(inside: Inside, words: list[str]) -> Output:
         if any(word.startswith(("-I", "--iso")) for word in words)
         else form
     )
-    return Output(
-        f"{as_date_form(form, inside.now_ms) if form else as_date_prints(inside.now_ms)}\n"
-    )
+    if form:  # a served cluster recognizes only the usual format, and shifts it on its way out
+        return Output(f"{as_date_form(form, inside.now_ms + inside.files.clock_ms)}\n")
+    return Output(f"{as_date_prints(inside.now_ms)}\n")
 
 
 def list_variables(inside: Inside) -> Output:

@@ -47,6 +47,8 @@ SCRIPTS = (
     "cat <<'END' | wc -l\n$A\n\nEND\ncat <<-E\n\ta\n\tE\ncat <<E\nE\nread a b <<< '1 2'; echo $b",
     "while read a; do echo $a$a; done <<EOF\n1\n2\nEOF",
     "H=web-db-2.x.y; echo ${H##*-} ${H#*-} ${H%.*} ${H%%.*} ${H#no}",
+    "for ((i=0; i<5; i++)); do [ $i = 1 ] && continue; [ $i = 3 ] && break; echo $i; done",
+    "f() { x=$1; echo $x; }; f a & wait; { echo b; } > out & wait; cat out; echo $x.",
     "x=$(exit 3) || echo $?; set -- a b; for w; do echo $w; done",
 )
 
@@ -75,6 +77,36 @@ def test_time_passes_in_functions_and_in_redirected_loops() -> None:
         script.go_on(inside._replace(now_ms=script.next_ms))
         seen.append((script.now_ms, inside.read("/log")))
     assert seen[:3] == [(0, "1\n"), (5_000, "1\n2\n"), (10_000, "1\n2\n3\n")]
+
+
+@pytest.mark.parametrize(
+    "loop", ["while true; do tick; done", "sh -c 'while true; do echo b >> /log; sleep 2; done'"]
+)
+def test_a_loop_in_the_background_runs_beside_the_script(loop: str) -> None:
+    """The loop keeps its own time, and ends with the script."""
+    text = f"tick() {{ echo b >> /log; sleep 2; }}; {loop} & sleep 3; echo a >> /log; sleep 2"
+    script, inside = Script(["sh", "-c", text]), container()
+    output = finish(script, inside)
+    assert (inside.read("/log"), output.takes_ms, script.next_ms) == ("b\nb\na\nb\n", 5_000, None)
+
+
+def test_files_follow_the_user_and_the_mode() -> None:
+    """Only root writes to the folders of an image, and a ConfigMap is not executable by default."""
+    mounts = [{"name": name, "mountPath": f"/{name}"} for name in "ab"]
+    volumes = [
+        {"name": name, "configMap": {"name": "c", "defaultMode": mode}}
+        for name, mode in (("a", 0o644), ("b", 0o755))
+    ]
+    app = {"image": "busybox", "volumeMounts": mounts, "securityContext": {"runAsUser": 1000}}
+    pod, files = Pod.of({"spec": {"containers": [app], "volumes": volumes}}), Files()
+    files.fill("ConfigMap", "c", {"run": "echo ran"})
+    inside = Inside(Site(pod, pod.spec.containers[0], "1"), files, {})
+    output = finish(Script(["sh", "-c", "touch /tmp/x /etc/x; /a/run; /b/run; sh /a/run"]), inside)
+    assert output.text == "ran\nran\n"
+    assert output.error.splitlines() == [
+        "touch: can't create /etc/x: Permission denied",
+        "sh: /a/run: Permission denied",
+    ]
 
 
 def test_endless_recursion_does_not_block_the_simulation(monkeypatch: pytest.MonkeyPatch) -> None:

@@ -1,0 +1,86 @@
+"""Tests for what a learner sees after a common mistake or experiment in a served cluster."""
+
+from __future__ import annotations
+
+import pytest
+
+from k8sedu.kube.api.times import as_date_form
+from k8sedu.kube.sim.live import LiveCluster
+from k8sedu.kube.sim.settings import Settings
+from k8sedu.kube.sim.time_shift import log_moved
+
+CLOCK_MS = 300 * 86_400_000 + 5 * 3_600_000
+SHIRTS = """\
+apiVersion: apiextensions.k8s.io/v1
+kind: CustomResourceDefinition
+metadata: {name: shirts.example.com}
+spec:
+  group: example.com
+  scope: Namespaced
+  names: {plural: shirts, kind: Shirt}
+  versions:
+  - name: v1
+    served: true
+    storage: true
+    selectableFields: [{jsonPath: .spec.color}]
+    schema:
+      openAPIV3Schema:
+        type: object
+        properties: {spec: {type: object, properties: {color: {type: string}}}}
+"""
+
+
+@pytest.fixture
+def live() -> LiveCluster:
+    """Return a cluster like a served one, in simulated time."""
+    settings = Settings(nodes=1, etcd_members=0, requests_per_s=0, system_objects=True)
+    return LiveCluster(settings, seed=0, frames=False, clock_ms=CLOCK_MS)
+
+
+def typed(live: LiveCluster, *lines: str, wait_s: int = 5) -> str:
+    """Run commands with a pause after each, and return the output of the last one."""
+    for line in lines:
+        answer = live.type(line)
+        live.go_on(until_us=live.now_us + wait_s * 1_000_000)
+    return "\n".join([*answer.lines, answer.problem]).strip()
+
+
+def test_a_kubelet_creates_its_lease_again(live: LiveCluster) -> None:
+    """Otherwise the node would be lost for ever."""
+    lines = ("get nodes", "delete lease node-1 -n kube-node-lease", "get nodes --no-headers")
+    assert typed(live, *lines, wait_s=70).split()[1] == "Ready"
+
+
+def test_a_database_needs_a_password(live: LiveCluster) -> None:
+    """Without one it crashes, and its log names the variable."""
+    typed(live, "run a --image=postgres:16", "run b --image=postgres:16 --env=POSTGRES_PASSWORD=x")
+    assert [row.split()[1] for row in typed(live, "get pods").splitlines()[1:]] == ["0/1", "1/1"]
+    assert "POSTGRES_PASSWORD" in typed(live, "logs a")
+
+
+def test_date_shows_the_users_time_in_every_format(live: LiveCluster) -> None:
+    """The served cluster does not shift such a time a second time."""
+    typed(live, "run a --image=busybox -- sleep 1d")
+    form = "%d %b %Y %H:%M:%S"
+    wanted = as_date_form(form, live.cluster.now_ms + CLOCK_MS)
+    printed = typed(live, f"exec a -- date '+{form}'")
+    assert log_moved(printed.encode(), CLOCK_MS).decode() == wanted
+
+
+def test_a_level_of_pod_security_must_exist(live: LiveCluster) -> None:
+    """A misspelt level is refused, and does not become the strictest one."""
+    label = "label namespace default pod-security.kubernetes.io/enforce="
+    assert "must be one of privileged, baseline, restricted" in typed(live, f"{label}strict")
+
+
+def test_a_definition_adds_fields_for_selectors(live: LiveCluster) -> None:
+    """`selectableFields` has its effect."""
+    live.files["definition.yaml"] = SHIRTS
+    live.files["shirts.yaml"] = "---\n".join(
+        f"apiVersion: example.com/v1\nkind: Shirt\nmetadata: {{name: {color}}}\n"
+        f"spec: {{color: {color}}}\n"
+        for color in ("red", "blue")
+    )
+    typed(live, "apply -f definition.yaml", "apply -f shirts.yaml")
+    found = typed(live, "get shirts --field-selector=spec.color=red -o name")
+    assert found == "shirt.example.com/red"
