@@ -71,7 +71,7 @@ def in_order(problems: Iterable[Problem], kind: str) -> list[Problem]:
 
 def _rank(path: str, fields: str) -> list[int]:
     """Return the sort key of a path: the place of each of its parts, as far as it is known."""
-    rank = []
+    rank: list[int] = []
     for name, number in PART.findall(path):
         inner = dict(field.partition(">")[::2] for field in fields.split())
         if name not in inner:
