@@ -155,14 +155,14 @@ class Script:
         self.output.now_ms = inside.now_ms
         if self.jobs:
             self._run_jobs(inside)
-            if not self.output.follows and self.clock.next_ms != inside.now_ms:
+            if not self.output.follows and not _is_due(self.clock.next_ms, inside):
                 return
         self._resume(inside)
 
     def _run_jobs(self, inside: Inside) -> None:
         """Continue the jobs that are due. When the last one has ended, `wait` returns."""
         for job in self.jobs:
-            if job.next_ms == inside.now_ms:
+            if _is_due(job.next_ms, inside):
                 job.go_on(inside)
             self.output.written += job.output.written
             self.unknown.remarks += job.unknown.remarks
@@ -178,7 +178,7 @@ class Script:
             raise UnknownFormError("so many nested commands in the background (&)")
         unknown = self.unknown
         job = Script([], now_ms=self.now_ms, works_ms=unknown.works_ms, is_main=unknown.is_main)
-        job._may_fork = False
+        job._may_fork = frame.is_part = False
         job.stack.enter(frame)
         self.jobs.append(job)
 
@@ -223,7 +223,7 @@ class Script:
         """
         frames, traps = self.stack.frames, self.signals.traps
         if len(frames) == OUTER and "EXIT" in traps:
-            self.frame.code = read_script(f"{traps.pop('EXIT')}\nexit {code}")
+            self.frame.code = read_script(f"eval {join([traps.pop('EXIT')])}; exit {code}")
             self.frame.place = 0
             return
         left = self.stack.pop()
@@ -499,6 +499,10 @@ class Script:
             at_once,
             lambda folder: [f"{folder}/{name}" for name in inside.names(folder or "/")],
         )
+
+
+def _is_due(next_ms: int | None, inside: Inside) -> bool:
+    return next_ms is not None and next_ms <= inside.now_ms
 
 
 def _words(raw: list[str], scope: Scope) -> list[str]:
