@@ -215,7 +215,8 @@ def test_a_thumb_moves_a_wide_picture_and_finds_small_shapes(watch: Watch, film:
 
 def test_a_telephone_uses_empty_space_before_it_cuts_a_picture(watch: Watch, film: Path) -> None:
     """Two boxes far apart get narrower and move together, with their names in their middle. If the
-    names are too long for this, one box moves below the other, but not if a line joins them.
+    names are too long for this, one box moves below the other, but not if a line joins them;
+    then they still move together if this helps much.
     """
     watched = opened(watch, film, width=390, height=844, reduced_motion="reduce")
     page = watched.page
@@ -244,6 +245,9 @@ def test_a_telephone_uses_empty_space_before_it_cuts_a_picture(watch: Watch, fil
     left, right, _ = places(long, Line("line", 400, 45, 500, 45))
     assert left["top"] == right["top"]
     assert right["right"] > 390
+    left, right, _ = places("a name that is too wide for two", Line("line", 400, 45, 500, 45))
+    assert right["right"] > 390
+    assert right["left"] - left["right"] < 30
 
 
 @pytest.mark.nightly

@@ -9,6 +9,7 @@ from pathlib import Path
 import pytest
 
 from k8sedu.course import lessons, online, site
+from k8sedu.course.browser import PATIENCE_MS, chromium
 from k8sedu.course.hosting import NOWHERE
 from k8sedu.course.lesson_list import LESSONS
 from k8sedu.course.live import bundle
@@ -147,17 +148,37 @@ def test_python_for_laboratories_is_written_once(
     assert not list(tmp_path.glob("python*.js"))
 
 
+def troubles_on_a_telephone(folder: Path) -> list[str]:
+    """Open each page at 390 px, and return the errors and the pages that are wider."""
+    troubles: list[str] = []
+    shown = "[...document.querySelectorAll('.k8sedu-film')].every((film) => film.querySelector(':scope > div')?.k8sedu)"
+    with chromium() as browser:
+        page = browser.new_page(viewport={"width": 390, "height": 844}, is_mobile=True)
+        page.set_default_timeout(PATIENCE_MS)
+        page.add_init_script("window.Worker = class { postMessage() {} terminate() {} }")
+        page.on("pageerror", lambda error: troubles.append(f"{page.url}: {error}"))
+        page.on("requestfailed", lambda request: troubles.append(request.url))
+        for path in sorted(folder.rglob("*.html")):
+            page.goto(path.as_uri())
+            page.wait_for_function(shown)
+            if page.evaluate("Math.max(innerWidth, document.documentElement.scrollWidth)") > 390:
+                troubles.append(f"{path} is too wide")
+    return troubles
+
+
 @pytest.mark.nightly
 @pytest.mark.browser
 @pytest.mark.timeout(7_200)
 def test_the_whole_course_is_a_site(tmp_path: Path) -> None:
     """All lessons and lectures run, their slides fit, all laboratories work, and the site has at
-    most 60 MB with Python. A second build keeps every page.
+    most 60 MB with Python. On a telephone, no page is wider than the screen, and no request fails.
+    A second build keeps every page.
     """
     address, python = "https://example.org/k8sedu/", site.write_python(tmp_path)
     assert site.build(lessons.home(), tmp_path, python=python, address=address) == []
     test_every_link_leads_to_a_file(tmp_path)
     assert sum(path.stat().st_size for path in tmp_path.rglob("*") if path.is_file()) < 60e6
+    assert troubles_on_a_telephone(tmp_path) == []
     finished: list[int] = []
     site.build(
         lessons.home(),

@@ -39,7 +39,7 @@ export class Camera {
   }
 
   get canMove() {
-    return this.last > this.first;
+    return this.last > this.first + 0.5; // not for a rounding error
   }
 
   // Show the whole paper, or on a telephone as much of it as can be read.

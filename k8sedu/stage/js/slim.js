@@ -10,6 +10,7 @@ const AIR = 6; // px between two things, and between a text and the edge of its 
 const THINNEST = 0.3; // share of its width that a box keeps at least
 const SIZES = [1, 0.85, 0.7]; // of large letters
 const TRIES = 7;
+const LEAST = 0.05; // share of its empty space that a picture keeps if it cannot fit
 
 // The film in a layout that is this wide, or undefined if its texts do not have room. No letters get smaller than these.
 export function slimmed(film, width, letters, say) {
@@ -28,6 +29,13 @@ export function slimmed(film, width, letters, say) {
     return withPlaces(lettered, limits, shrunk(limits, low), width);
   }
   return undefined;
+}
+
+// The film with hardly any empty space, so that a thumb has less far to go; undefined if it is still wider than this.
+export function tightened(film, width, say) {
+  if (shrunk(limitsOf(film.frames.slice(-1), say), LEAST).at(-1) > width) return undefined;
+  const limits = limitsOf(film.frames, say), news = shrunk(limits, LEAST);
+  return news.at(-1) > width ? undefined : withPlaces(film, limits, news, news.at(-1) + EDGE);
 }
 
 const placeOf = ({ x, y }) => [numberAt(x, Infinity), numberAt(y, Infinity)];

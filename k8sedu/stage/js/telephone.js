@@ -3,11 +3,12 @@
 import { ALMOST, needs, seen } from "./camera.js";
 import { textAt } from "./film.js";
 import { folded } from "./fold.js";
-import { slimmed } from "./slim.js";
+import { slimmed, tightened } from "./slim.js";
 
 const EDGES = 24; // px beside a film
 const HIGHEST = 0.7; // of the screen: the caption is below
 const PART = 1 / 1.2; // this share of a picture has to be seen at once; otherwise the shorter film may be better
+const WORTH = 0.85; // a picture that cannot fit gets a new layout only if this makes it that much narrower
 
 // Return one of these films, the whole one first, in a layout that has room. What is still too wide is moved by a thumb.
 export function forTelephone(films, language) {
@@ -19,5 +20,6 @@ export function forTelephone(films, language) {
   const { film, say, need, room, share } = choices.find((choice) => choice.share >= PART) ?? choices.at(-1);
   if (share * ALMOST >= 1) return film;
   const narrow = slimmed(film, room, need.letters, say) ?? folded(film, [room, (HIGHEST * innerHeight * room) / width], say);
-  return narrow ?? choices.reduce((best, choice) => (choice.share > best.share ? choice : best)).film;
+  const best = choices.reduce((best, choice) => (choice.share > best.share ? choice : best));
+  return narrow ?? tightened(best.film, WORTH * (best.need.right - best.need.left), best.say) ?? best.film;
 }
