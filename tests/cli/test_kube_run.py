@@ -106,10 +106,12 @@ class Running:
     def __init__(self, lab: Lab, files: Iterable[Path]) -> None:
         self.lab, self.lines = lab, dict[str, list[str]]()
         self.runners: list[Runner] = []
+        self.number = len(lab.names("Namespace", ""))
+        """Makes the names of the namespaces unique, because the tests share their cluster."""
         for file in files:
             controller = Controller.load(file, definition=DEFINITION)
             ensure_definition(lab.connection, controller, DEFINITION, may_apply=True)
-            namespace = f"{file.parent.name}-{file.stem}"
+            namespace = f"{file.parent.name}{self.number}-{file.stem}"
             lab.create("Namespace", namespace)
             lines = self.lines[namespace] = []
             connection = Connection(lab.kubeconfig)
@@ -169,7 +171,9 @@ FEW = ("right/overwrites.py", "right/stuck.py", "right/twice.py")
 
 
 @pytest.mark.parametrize(
-    "files", [FEW, pytest.param(("*/*.py",), marks=pytest.mark.nightly)], ids=["few", "all"]
+    "files",
+    [FEW, pytest.param(("right/*.py", "wrong/*.py"), marks=pytest.mark.nightly)],
+    ids=["few", "all"],
 )
 def test_controllers_keep_their_promises(lab: Lab, files: tuple[str, ...]) -> None:
     """Each controller does its work if nothing disturbs it: after a Shop was created, changed and
@@ -185,9 +189,9 @@ def test_controllers_keep_their_promises(lab: Lab, files: tuple[str, ...]) -> No
         for namespace in running.lines:
             lab.delete("Shop", namespace)
         running.reach(dict.fromkeys(CREATED, lambda lab, place: not lab.get("Shop", place)))
-    if "wrong-endless" in running.lines:
-        assert running.lines["right-endless"][-1].endswith(": nothing to do")
-        assert HINT in "\n".join(running.lines["wrong-endless"])
+    if files != FEW:
+        assert running.lines[f"right{running.number}-endless"][-1].endswith(": nothing to do")
+        assert HINT in "\n".join(running.lines[f"wrong{running.number}-endless"])
 
 
 def test_the_command_survives_an_interruption(lab: Lab) -> None:
