@@ -127,10 +127,10 @@ def _owner_key(api_object: ApiObject, owner: OwnerReference) -> Key:
     return _key(owner.kind, api_object.namespace, owner.name)
 
 
-def manager_key(kind: type[ApiObject], pod: ApiObject) -> str:
-    """Return the key of the object of this kind that manages a Pod, or an empty string."""
-    owner = pod.controller
-    return f"{pod.namespace}/{owner.name}" if owner is not None and owner.kind == kind.KIND else ""
+def manager_key(kind: type[ApiObject], item: ApiObject) -> str:
+    """Return the key of the object of this kind that manages `item`, or an empty string."""
+    owner = item.controller
+    return f"{item.namespace}/{owner.name}" if owner and owner.kind == kind.KIND else ""
 
 
 def _deployment_key(pod: Pod, owner: OwnerReference) -> Key | None:

@@ -102,10 +102,22 @@ def _other_content(outcome: Outcome, baselines: Baselines) -> Breach | None:
         if group not in usual:
             continue
         for path, values in differences(found, usual[group]).items():
+            if path[0] == "status" and not any(
+                _reports(*pair) for pair in ((outcome, found), (baselines.usual(), usual[group]))
+            ):
+                continue
             later = _by_name(baselines.later(seed=1)).get(group)
             if later is not None and path not in differences(later, usual[group]):
                 return Breach("ends alike", _field(found, ".".join(path), *values), -1)
     return None
+
+
+def _reports(outcome: Outcome, found: ApiObject) -> bool:
+    """Return whether the controller is responsible for the status of an object."""
+    return outcome.is_subject(found) or any(
+        write.verb == "status" and write.object.metadata.uid == found.metadata.uid
+        for write in outcome.own_writes()
+    )
 
 
 def _by_name(outcome: Outcome) -> dict[str, ApiObject]:

@@ -69,6 +69,21 @@ def test_a_right_controller_passes_thousands_of_tries(name: str) -> None:
     assert hunt(name).find(seed=1, tries=5_000) is None
 
 
+def test_a_status_that_kubernetes_writes_is_not_compared() -> None:
+    """Only without the faults does the new Deployment meet the ReplicaSet of the old one."""
+    search = hunt("half")
+    lines = (
+        "at 0s restart after write 1 of shop-controller",
+        "at 0s lose response 4 of shop-controller",
+        f"at 0s before write 4 of shop-controller: {search.person.interruption}",
+        "at 1s apply web.yaml",
+        "at 1005ms delete secret web",
+        "at 2005ms delete shop web",
+        "at 2010ms apply web.yaml",
+    )
+    assert search.judge(search.run(lines)) is None
+
+
 # -- functions of a notebook -----------------------------------------------------------------------
 
 
