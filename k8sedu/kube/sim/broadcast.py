@@ -28,6 +28,8 @@ NEWS_S = 1.0
 """The interval at which all streams are checked even if nothing was written, because logs may grow
 and clients may disconnect.
 """
+LAG_S = 0.5
+"""The longest time for which a read waits for the streams."""
 LAST = ("ERROR", "END")
 """The types of event that end a stream."""
 
@@ -88,6 +90,8 @@ class Broadcaster:
         self._idle: dict[Listener, None] = {}
         """Streams without unsent data."""
         self._joined = 0
+        self._sent, self._progress = 0, threading.Condition()
+        """The version up to which the streams have their events, and its condition."""
         threading.Thread(target=self._run, name="k8sedu-kube-watches", daemon=True).start()
 
     def serve(self, listener: Listener) -> None:
@@ -113,6 +117,16 @@ class Broadcaster:
             listener.connection.settimeout(timeout_s)
             listener.connection.sendall(listener.left)
             listener.left = b""
+
+    def wait_for_streams(self) -> None:
+        """Wait until the streams have the events of all writes so far.
+
+        Locks are not fair. On a busy machine, clients that poll could keep this thread waiting for
+        seconds, and `kubectl get --watch` would fall far behind `kubectl get`.
+        """
+        version = self.served.version
+        with self._progress:
+            self._progress.wait_for(lambda: self._sent >= version or not self._idle, LAG_S)
 
     def _join(self, listener: Listener) -> None:
         listener.connection.settimeout(0)
@@ -140,7 +154,11 @@ class Broadcaster:
                     listener.send_now(events, now_ms)
                 elif is_time:
                     listener.look()
-            self._wake([listener for listener, _ in received if listener.left or listener.is_done])
+            with self._progress:
+                self._sent = known[0]
+                self._progress.notify_all()
+            if due := [listener for listener, _ in received if listener.left or listener.is_done]:
+                self._wake(due)
         self._wake(self._idle)
 
     @property

@@ -138,6 +138,8 @@ class ClusterHandler(Handler):
         else:
             answer = served.answer(sent_by(user, request))
             self._note(answer)
+            if request.method == "GET" and isinstance(answer, Answer):
+                self.server.broadcaster.wait_for_streams()
         if isinstance(answer, Upgrade):
             self._upgrade(answer)
         elif isinstance(answer, Answer) and answer.status == OK and self._wants_websocket:

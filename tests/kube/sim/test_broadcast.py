@@ -8,10 +8,14 @@ import json
 import socket
 import time
 from collections.abc import Iterator
+from itertools import count
+from typing import Any
+from urllib.request import urlopen
 
 import pytest
 
 from k8sedu.kube.rest.messages import Request
+from k8sedu.kube.sim import broadcast
 from k8sedu.kube.sim.served import ServedCluster
 from k8sedu.kube.sim.settings import Settings
 
@@ -67,6 +71,30 @@ def test_nobody_waits_for_a_slow_client(served: ServedCluster) -> None:
         expected = [f"large-{number}" for number in range(LARGE)]
         assert names(quick, expected[-1]) == expected
         assert names(slow, expected[-1]) == expected
+
+
+def test_a_read_does_not_overtake_a_watch(
+    served: ServedCluster, monkeypatch: pytest.MonkeyPatch
+) -> None:
+    """If a client has read an object, the watches have its event, even if sending is slow."""
+    sent, send_now = list[str](), broadcast.Listener.send_now
+
+    def slowly(listener: broadcast.Listener, events: list[Any], now_ms: int) -> None:
+        time.sleep(0.1)
+        sent.extend(event.object.name for event in events)
+        send_now(listener, events, now_ms)
+
+    monkeypatch.setattr(broadcast, "LAG_S", 20)
+    monkeypatch.setattr(broadcast.Listener, "send_now", slowly)
+    with watch(served, f"&resourceVersion={served.version}") as line:
+        for number in count():  # the first events come from the connection's own thread
+            create(served, MAPS, name := f"early-{number}")
+            names(line, name)
+            if name in sent:
+                break
+        create(served, MAPS, "read")
+        urlopen(f"{served.url}{MAPS}/read", timeout=30).close()
+        assert "read" in sent
 
 
 def test_a_watch_ends(served: ServedCluster) -> None:
