@@ -53,9 +53,9 @@ def test_a_kubelet_creates_its_lease_again(live: LiveCluster) -> None:
 
 def test_a_database_needs_a_password(live: LiveCluster) -> None:
     """Without one it crashes, and its log names the variable."""
-    typed(live, "run a --image=postgres:16", "run b --image=postgres:16 --env=POSTGRES_PASSWORD=x")
+    typed(live, "run a --image=mysql:8", "run b --image=mysql:8 --env=MYSQL_ROOT_PASSWORD=x")
     assert [row.split()[1] for row in typed(live, "get pods").splitlines()[1:]] == ["0/1", "1/1"]
-    assert "POSTGRES_PASSWORD" in typed(live, "logs a")
+    assert "MYSQL_ROOT_PASSWORD" in typed(live, "logs a")
 
 
 def test_date_shows_the_users_time_in_every_format(live: LiveCluster) -> None:

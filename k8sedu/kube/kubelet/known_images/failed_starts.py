@@ -6,7 +6,8 @@
 A line can contain a time, in the format of `date`.
 
 Source: the entry points of the official images.
-Left out: a database whose volume is already initialized starts without a password.
+Left out: a real MySQL whose volume is already initialized needs no password. A real `postgres`
+needs one, too, but examples about other topics often use that image without one, so it starts.
 """
 
 from __future__ import annotations
@@ -18,15 +19,11 @@ from k8sedu.kube.kubelet.registry import short_name
 
 NGINX = "%Y/%m/%d %T [emerg] 1#1:"
 MYSQL = ("MYSQL_ROOT_PASSWORD", "MYSQL_ALLOW_EMPTY_PASSWORD", "MYSQL_RANDOM_ROOT_PASSWORD")
-NO_PASSWORD = "Database is uninitialized and password option is not specified"
-PASSWORDS = {
-    "mysql": (MYSQL, f"[ERROR] [Entrypoint]: {NO_PASSWORD}"),
-    "postgres": (
-        ("POSTGRES_PASSWORD", "POSTGRES_HOST_AUTH_METHOD"),
-        "Error: Database is uninitialized and superuser password is not specified.",
-    ),
-}
-"""Image → the variables of which it needs one, and its error."""
+"""The variables of which the image `mysql` needs one."""
+NO_PASSWORD = (
+    "[ERROR] [Entrypoint]: Database is uninitialized and password option is not specified",
+    f"    Set one of these variables: {', '.join(MYSQL)}",
+)
 
 
 def failed_start(pod: Pod, container: Container) -> tuple[str, ...]:
@@ -42,8 +39,8 @@ def failed_start(pod: Pod, container: Container) -> tuple[str, ...]:
     name = short_name(container.image)
     if container.command or not is_official(container.image):
         return ()
-    if name in PASSWORDS:
-        return _without_password(container, *PASSWORDS[name])
+    if name == "mysql" and _lacks_password(container):
+        return NO_PASSWORD
     if name != "nginx" or container.args:
         return ()
     is_read_only = (container.security_context or {}).get("readOnlyRootFilesystem")
@@ -58,12 +55,10 @@ def failed_start(pod: Pod, container: Container) -> tuple[str, ...]:
     return ()
 
 
-def _without_password(container: Container, names: tuple[str, ...], error: str) -> tuple[str, ...]:
+def _lacks_password(container: Container) -> bool:
     given = {variable.name.removesuffix("_FILE") for variable in container.env}
     runs_client = container.args and not container.args[0].startswith("-")
-    if runs_client or container.env_from or given.intersection(names):
-        return ()
-    return error, f"    Set one of these variables: {', '.join(names)}"
+    return not (runs_client or container.env_from or given.intersection(MYSQL))
 
 
 def _is_plain_nginx(container: Container) -> bool:
