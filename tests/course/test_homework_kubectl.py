@@ -151,7 +151,7 @@ def test_a_call_that_was_left_in_the_cell_is_named(kubectl_class: Any) -> None:
     """
     result = kubectl_class.mark({"q1": 'session = judge.hand_in(cluster, given["q1"])'})
     assert sum(question.auto for question in result.questions) == 0
-    assert "NameError" in "\n".join(result.notes)
+    assert "functions of judge have no results" in result.questions[0].checks[0].fault
 
 
 def test_a_neighbours_session_repairs_nothing(kubectl_class: Any) -> None:

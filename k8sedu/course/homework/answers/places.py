@@ -58,6 +58,10 @@ class Places(NamedTuple):
         )
         return self.ids.get(str(raw.get("id"))) if place is None else place
 
+    def of_all(self, submitted: Notebook) -> list[int | None]:
+        """Return the position in the assignment of each cell of a notebook."""
+        return list(map(self.of, submitted.cells, submitted.data["cells"]))
+
     def is_untouched(self, cell: Cell, place: int) -> bool:
         """Return True if the cell still has the released text. The line with the seed is ignored,
         because it differs for each student.
@@ -106,11 +110,10 @@ def code_for_a_person(known: Places, submitted: Notebook) -> dict[int, int]:
     A student may continue in new cells below the answer cell. If a program has removed the cells'
     metadata, new code belongs to the answer that is missing at this position.
     """
-    found = [
-        known.of(cell, raw)
-        for cell, raw in zip(submitted.cells, submitted.data["cells"], strict=True)
-    ]
     read = {at for at, cell in enumerate(known.cells) if cell.is_manual and cell.kind == "code"}
+    if not read:
+        return {}
+    found = known.of_all(submitted)
     code: dict[int, int] = {}
     above = -1
     for number, (cell, place) in enumerate(zip(submitted.cells, found, strict=True), 1):

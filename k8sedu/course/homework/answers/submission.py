@@ -2,22 +2,23 @@
 anything unusual.
 
 Students move, copy and delete cells, edit tests, and leave experiments in the notebook that run for
-a minute. None of this may cost a student any points. So tests and locked cells always come from the
-instructor's notebook, and answers are found anywhere in the notebook: `own_code` finds code, and
+a minute. None of this may cost a student any points. So the checks always come from the
+instructor's notebook, and answers are found anywhere in the notebook: `own_code` has the code, and
 `written` finds written answers.
 """
 
 from __future__ import annotations
 
 import re
-from collections.abc import Collection, Iterable, Mapping
+from collections.abc import Collection, Iterable, Mapping, Sequence
 from typing import Any, NamedTuple
 
 from k8sedu.course.homework.answers.as_python import runnable, with_last_value
-from k8sedu.course.homework.answers.own_code import looked_up, names_of, own_code, stops_early
+from k8sedu.course.homework.answers.names import names_of
+from k8sedu.course.homework.answers.own_code import Piece, lenient, own_code, stops_early
 from k8sedu.course.homework.answers.plots import plots
 from k8sedu.course.homework.answers.written import Written, without_file, written
-from k8sedu.course.homework.assignment.assignment import Assignment
+from k8sedu.course.homework.assignment.assignment import Assignment, is_trusted
 from k8sedu.course.homework.assignment.beside import files_of, with_local_paths
 from k8sedu.course.homework.assignment.judging import told
 from k8sedu.course.homework.assignment.limits import limits_of
@@ -28,21 +29,24 @@ from k8sedu.course.homework.assignment.notebook import (
     NotebookError,
     without_region,
 )
+from k8sedu.course.sandbox.inside import JUDGE
 
-PRELUDE = """
+PRELUDE = f"""
 from sys import exit
 def check(*_, **__): pass
 quit = exit
 earned = display = check
-get_ipython = type("Shell", (), {"__getattr__": lambda *_: check})
-judge = get_ipython()
+get_ipython = type("Shell", (), {{"__getattr__": lambda *_: check}})
+judge = {JUDGE}
 """
 """Students also call `check`, `earned` and functions of `judge` in their own cells, and Jupyter's
 `display` in their functions. In the sandbox, these functions do nothing.
 """
 
-EXPERIMENT_SHARE = 0.2
-"""Fraction of the usual time limit for a cell that no answer needs."""
+OTHER_SHARE = 0.2
+"""Fraction of the time limit that a cell has at first, unless it is locked or contains an answer.
+Most of these cells are experiments, and some never end.
+"""
 
 USES_MODELS = re.compile(r"^[^#\n]*\bk8sedu\b", re.MULTILINE)
 
@@ -60,9 +64,10 @@ class Prepared(NamedTuple):
     notes: tuple[str, ...]
     flags: tuple[str, ...]
     code: tuple[tuple[str, str], ...]
-    """The student's code that runs: the answers, and the cells on which the answers depend."""
-    after: Mapping[str, int] = {}
-    """Name that the checks call → the cell after which the name is looked up."""
+    """The student's own code, with the name of each cell."""
+    after: Mapping[tuple[str, str], int] = {}
+    """(grade_id of the checks, name that they call) → the cell after which the name is looked up.
+    """
     shares: tuple[float, ...] = ()
     """The time limit for each cell, as a fraction of the usual one."""
     limits: Mapping[str, Any] = {}
@@ -75,47 +80,79 @@ class Prepared(NamedTuple):
     """grade_id of a plot whose picture is not in the notebook → the first and the last cell needed
     to draw the plot.
     """
+    restores_given: bool = False
+    """True if the parameters get their original values before each cell and each call."""
+
+    @property
+    def patient(self) -> Prepared:
+        """Return the same notebook with the whole time limit for each cell."""
+        return self._replace(shares=(1.0,) * len(self.shares))
 
 
-def prepare(assignment: Assignment, submitted: Notebook) -> Prepared:
-    """Prepare a submission for grading."""
+def prepare(assignment: Assignment, submitted: Notebook, *, is_lenient: bool = False) -> Prepared:
+    """Prepare a submission for grading: as Jupyter runs it, or with `is_lenient`, with the repairs
+    of `own_code.lenient` and with parameters that no cell can change.
+    """
     known = {cell.grade_id: cell for cell in assignment.notebook.cells if cell.grade_id}
-    code = own_code(assignment, submitted)
-    chosen = tuple((piece.name, piece.source) for piece in code if not piece.is_given)
+    code = [
+        Piece("prelude", PRELUDE),
+        *(lenient if is_lenient else own_code)(assignment, submitted),
+    ]
+    chosen = tuple((piece.name, piece.own) for piece in code if piece.own)
     uses_last = any(
         "_" in names.needs - names.gives for _, source in chosen for names in [names_of(source)]
     )
-    cells = (
-        PRELUDE,
-        *(
-            with_last_value(piece.source) if uses_last or piece.is_read else piece.source
-            for piece in code
-        ),
-    )
-    names = ("prelude", *(piece.name for piece in code))
+    cells = [
+        with_last_value(piece.source) if uses_last or piece.draws else piece.source
+        for piece in code
+    ]
     manual = written(assignment, submitted)
-    undrawn = {
-        name: span
-        for name, span in plots(code).items()
-        if name in manual and not manual[name].pictures
-    }
-    before = len(cells) - len(code)
     is_same = submitted.homework.get("edition") in (None, "", assignment.edition)
     answered = {*manual, *(name for name, _ in chosen)}
-    notes = (*_notes(submitted, known, answered, is_same=is_same), *_notes_on_pictures(manual))
-    after = {name: before + at for name, at in looked_up(assignment, submitted, code).items()}
-    shares = (
-        *(1.0 for _ in range(before)),
-        *(1.0 if piece.is_needed else EXPERIMENT_SHARE for piece in code),
-    )
-    flags = tuple(_flags(assignment, submitted))
-    limits = limits_of(assignment.notebook)
     files = {**files_of(submitted), **files_of(assignment.notebook)}
-    cells = with_local_paths(cells, files)
-    drawn_by = {name: (before + first, before + last) for name, (first, last) in undrawn.items()}
     return Prepared(
-        cells, names, manual, notes, flags, chosen, after, shares, limits, files, drawn_by
+        with_local_paths(cells, files),
+        tuple(piece.name for piece in code),
+        manual,
+        (*_notes(submitted, known, answered, is_same=is_same), *_notes_on_pictures(manual)),
+        tuple(_flags(assignment, submitted)),
+        chosen,
+        _places_of_calls(assignment, code, is_lenient=is_lenient),
+        tuple(_share(piece, assignment) for piece in code),
+        limits_of(assignment.notebook),
+        files,
+        {
+            name: span
+            for name, span in plots(code).items()
+            if name in manual and not manual[name].pictures
+        },
+        restores_given=is_lenient,
     )
+
+
+def _share(piece: Piece, assignment: Assignment) -> float:
+    """Return the fraction of the time limit that a piece of code has at first."""
+    is_given = piece.role is not None and (piece.role.is_test or is_trusted(piece.role))
+    return 1.0 if is_given or piece.draws or piece.name in assignment.answers else OTHER_SHARE
+
+
+def _places_of_calls(
+    assignment: Assignment, code: Sequence[Piece], *, is_lenient: bool
+) -> dict[tuple[str, str], int]:
+    """Return the piece after which each cell with checks looks up each name: at its own place, or
+    at the end if the notebook does not have the cell. With `is_lenient`, all cells that check one
+    answer look it up where the first one does.
+    """
+    found = {piece.checks: at for at, piece in enumerate(code)}
+    after: dict[tuple[str, str], int] = {}
+    first: dict[str, int] = {}
+    for cell in assignment.notebook.cells:
+        for name in names_of(cell.source).gives if cell.is_answer else ():
+            first.pop(name, None)
+        for name in assignment.splits[cell.grade_id].answers if cell.is_test else ():
+            at = found.get(cell.grade_id, len(code) - 1)
+            after[cell.grade_id, name] = first.setdefault(name, at) if is_lenient else at
+    return after
 
 
 def _notes(

@@ -1,26 +1,29 @@
-"""Find a student's written answers, which may be in their own cells, in cells below these, in
-comments, or all at the end of the notebook.
+"""Find a student's written answers, even in a notebook without metadata.
 
-A person reads these answers, so the grader gets everything that a student wrote next to a question.
-The student's own text is what remains after the released text is removed (`places`), and it belongs
-to the nearest written answer of the same question. If an answer would be empty, the grader gets
-text that names the question elsewhere, or comments in nearby code: reading an irrelevant text takes
-a second, but losing an answer costs points. Drawings are included.
+The rule: whatever a student wrote beside the released text (`places`) belongs to the written answer
+of the question in which it is. If an answer is still empty, the marker gets the text that is most
+likely meant for it (`_elsewhere`), because reading an irrelevant text takes a second, but losing an
+answer costs points. Drawings are included.
 
-Source: JupyterLab, which keeps dropped pictures as `attachments` of a cell; nbgrader's issues 424
-and 1546 on cells without metadata.
-Left out: pictures in separate files or on the web; the student gets a note.
+Source: nbgrader's issues 424 and 1546 on cells without metadata.
 """
 
 from __future__ import annotations
 
 import re
-from base64 import b64encode
 from collections.abc import Iterator, Mapping, Sequence
 from typing import Any, NamedTuple
 
 from k8sedu.course.homework.answers.as_python import fenced
-from k8sedu.course.homework.answers.own_code import asked, names_of
+from k8sedu.course.homework.answers.names import asked, names_of
+from k8sedu.course.homework.answers.outputs import (
+    Pictures,
+    attached,
+    output_of,
+    printed,
+    within_limit,
+    without_pictures,
+)
 from k8sedu.course.homework.answers.places import Places, code_for_a_person, has_letters, places
 from k8sedu.course.homework.answers.words_in_code import (
     is_said,
@@ -31,28 +34,13 @@ from k8sedu.course.homework.answers.words_in_code import (
 from k8sedu.course.homework.assignment.assignment import Assignment
 from k8sedu.course.homework.assignment.notebook import Cell, Notebook
 
-KINDS = ("png", "jpeg", "jpg", "gif", "webp", "bmp", "tiff", "avif", "heic", "svg+xml")
-PICTURES_MAX = 20_000_000
-"""Maximum size of all pictures in one answer, in base64 characters: enough for three or four
-photos.
-"""
-OUTPUT_MAX = 5_000
 TEXT_MAX = 30_000
 """Maximum length of an answer. A spreadsheet cell holds only slightly more, and silently cuts off
 the rest.
 """
 _CONTROLS = re.compile(r"[\x00-\x08\x0b\x0c\x0e-\x1f]")
-_INLINE = re.compile(r"data:image/([\w.+-]+)(?:;[\w=-]+)*;base64,([A-Za-z0-9+/=\s]+)")
 _NAMED = re.compile(r"""!\[[^\]]*\]\(<?([^)>\s]+)|<img\b[^>]*\bsrc=["']?([^"'>\s]+)""")
 _SHOWS = re.compile(r"\b(?:Image|imread|imshow)\b")
-_OBJECT = re.compile(r"\W*<|Text\(")
-"""Matches the beginning of an output that only names a matplotlib object, such as `<Axes: >`."""
-SAFE_SVG = '<!doctype html><title>Drawing</title><img alt="" src="data:image/svg+xml;base64,{}">'
-"""An SVG drawing can contain a program; browsers do not run it if the drawing is an image on a
-page.
-"""
-
-Pictures = tuple[tuple[str, str], ...]
 
 
 class Written(NamedTuple):
@@ -92,8 +80,7 @@ def written(assignment: Assignment, submitted: Notebook) -> dict[str, Written]:
         if part.is_sure or (part.place >= 0 and known.cells[part.place].is_manual):
             parts_by_answer.get(known.answer_at(part.place), []).append(part)
     empty = [name for name, answer in parts_by_answer.items() if not answer]
-    pairs = zip(submitted.cells, submitted.data["cells"], strict=True)
-    is_strange = bool(empty) and all(known.of(cell, raw) is None for cell, raw in pairs)
+    is_strange = bool(empty) and all(place is None for place in known.of_all(submitted))
     parts_by_answer |= {
         name: _elsewhere(name, known, parts, is_strange=is_strange) for name in empty
     }
@@ -167,10 +154,10 @@ def _joined(parts: Sequence[Part]) -> Written:
     words: dict[str, None] = {}
     pictures: list[tuple[str, str]] = []
     for part in parts:
-        text, inline = _without_pictures(part.text, len(pictures))
+        text, inline = without_pictures(part.text, len(pictures))
         words[text] = None
         pictures += [*inline, *part.pictures]
-    kept = _kept(pictures)
+    kept = within_limit(pictures)
     left = [
         f"[{name} is too large to be shown here: see the notebook]"
         for name, _ in pictures
@@ -215,8 +202,8 @@ def _parts(assignment: Assignment, known: Places, submitted: Notebook) -> Iterat
             continue
         if number in read and not answered:
             code = known.own_lines(cell.source)
-            text = code and f"{code}{_printed(raw)}"
-            part = Part(read[number], text, _output(raw)[1], is_free=False)
+            text = code and f"{code}{printed(raw)}"
+            part = Part(read[number], text, output_of(raw)[1], is_free=False)
         elif cell.kind == "code" and (place is None or known.cells[place].kind == "code"):
             given = place if place is not None else next(iter(answered), None)
             part = _in_code(cell, raw, last, None if given is None else known.texts[given])
@@ -225,7 +212,7 @@ def _parts(assignment: Assignment, known: Places, submitted: Notebook) -> Iterat
             part = Part(
                 last,
                 known.own_lines(cell.source),
-                tuple(_attached(raw.get("attachments"))),
+                tuple(attached(raw.get("attachments"))),
                 is_free=not is_answer,
             )
         if part.text:
@@ -248,101 +235,8 @@ def _in_code(cell: Cell, raw: Mapping[str, Any], last: int, given: str | None) -
         return Part(last, remarks(cell.source, given), is_sure=False)
     if is_said(cell.source):
         return Part(last, cell.source if has_letters(cell.source) else "")
-    texts, shown = _output(raw)
+    texts, shown = output_of(raw)
     pictures = shown if _SHOWS.search(cell.source) else ()
     if says_something(cell.source) or pictures:
         return Part(last, cell.source, pictures, is_sure=False)
     return Part(last, texts if is_sentence(texts) else "", is_sure=False)
-
-
-def _output(raw: Mapping[str, Any]) -> tuple[str, Pictures]:
-    """Return the text and the pictures in a cell's output."""
-    texts: list[str] = []
-    pictures: list[tuple[str, str]] = []
-    outputs = raw.get("outputs")
-    for output in outputs if isinstance(outputs, list) else ():
-        content = output if isinstance(output, dict) else {}
-        kinds = content.get("data")
-        data = kinds if isinstance(kinds, dict) else {}
-        texts += [_text(content.get("text")), _text(data.get("text/markdown"))]
-        pictures += _attached({"output": data})
-    return "\n".join(filter(None, texts)).strip()[:OUTPUT_MAX], tuple(pictures)
-
-
-def _printed(raw: Mapping[str, Any]) -> str:
-    """Return the text below a code cell as comments, for the person who marks the code. The names
-    of objects, such as `<Axes: >` above a plot, are left out.
-    """
-    lines: list[str] = []
-    outputs = raw.get("outputs")
-    for output in outputs if isinstance(outputs, list) else ():
-        if not isinstance(output, dict) or output.get("name") == "stderr":
-            continue
-        data = output.get("data")
-        shown = _text(data.get("text/plain")) if isinstance(data, dict) else ""
-        lines += _text(output.get("text")).splitlines()
-        lines += [] if _OBJECT.match(shown) else shown.splitlines()
-    text = "\n".join(f"# {line}" for line in lines)[:OUTPUT_MAX]
-    return f"\n\n# output:\n{text}" if lines else ""
-
-
-def _text(content: object) -> str:
-    """Return a text from a notebook as one string. Notebooks may store it as a list of lines."""
-    return (
-        "".join(map(str, content))
-        if isinstance(content, list)
-        else content
-        if isinstance(content, str)
-        else ""
-    )
-
-
-# -- pictures --------------------------------------------------------------------------------------
-
-
-def _without_pictures(text: str, count: int) -> tuple[str, list[tuple[str, str]]]:
-    """Return the text with its embedded pictures replaced by their names, and the pictures."""
-    pictures: list[tuple[str, str]] = []
-
-    def named(match: re.Match[str]) -> str:
-        if match[1] not in KINDS:
-            return match[0]
-        pictures.append(_picture(f"picture-{count + len(pictures) + 1}", match[1], match[2]))
-        return f"attachment:{pictures[-1][0]}"
-
-    return _INLINE.sub(named, text), pictures
-
-
-def _attached(attachments: object) -> Iterator[tuple[str, str]]:
-    """Return the pictures that Jupyter stores as attachments of a cell: name → type → content."""
-    for name, kinds in attachments.items() if isinstance(attachments, dict) else ():
-        for kind, content in kinds.items() if isinstance(kinds, dict) else ():
-            if (
-                kind.removeprefix("image/") in KINDS
-                and kind.startswith("image/")
-                and _text(content)
-            ):
-                yield _picture(
-                    str(name)[:60].rpartition(".")[0] or str(name)[:60],
-                    kind.removeprefix("image/"),
-                    _text(content),
-                )
-
-
-def _picture(name: str, kind: str, content: str) -> tuple[str, str]:
-    """Return a picture as (file name, content in base64)."""
-    packed = re.sub(r"\s", "", content)
-    if kind == "svg+xml":  # SVG is stored in a notebook as plain text, or in base64 like a photo
-        data = b64encode(content.encode()).decode() if "<" in content else packed
-        return f"{name}.html", b64encode(SAFE_SVG.format(data).encode()).decode()
-    return f"{name}.{'jpg' if kind == 'jpeg' else kind}", packed
-
-
-def _kept(pictures: Sequence[tuple[str, str]]) -> Pictures:
-    """Return the pictures that fit within the size limit."""
-    kept, room = [], PICTURES_MAX
-    for name, content in pictures:
-        if len(content) <= room:
-            kept.append((name, content))
-            room -= len(content)
-    return tuple(kept)

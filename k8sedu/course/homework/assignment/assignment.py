@@ -207,12 +207,12 @@ def _compiled(source: str, name: str, *, is_replaced: bool = False) -> CodeType:
         tree.body = [
             line
             for statement in tree.body
-            for line in (statement, *(again if _changes_given(statement) else ()))
+            for line in (statement, *(again if changes_given(statement) else ()))
         ]
     return compile(tree, f"<{name}>", "exec", dont_inherit=True)
 
 
-def _changes_given(statement: ast.stmt) -> bool:
+def changes_given(statement: ast.stmt) -> bool:
     """Return True if the statement may bind or change `given`."""
     return not isinstance(statement, ast.FunctionDef | ast.ClassDef) and any(
         isinstance(node, ast.Name) and node.id == "given" for node in ast.walk(statement)

@@ -74,12 +74,20 @@ class Answer:
     votes(3, 'n1')['granted']
     """
 
-    __slots__ = ("arguments", "is_labelled", "name", "path")
+    __slots__ = ("arguments", "is_labelled", "name", "path", "test")
 
     def __init__(
-        self, name: str, arguments: tuple[Any, ...] | None = None, path: tuple[str | int, ...] = ()
+        self,
+        name: str,
+        arguments: tuple[Any, ...] | None = None,
+        path: tuple[str | int, ...] = (),
+        *,
+        test: str = "",
     ) -> None:
         self.name, self.arguments, self.path = name, arguments, path
+        self.test = test
+        """The grade_id of the cell with the check. The name is looked up at the place of this cell.
+        """
         self.is_labelled = bool(path)
         """True if the value must keep its labels, because an item is taken from it, or because the
         judge reads them.
@@ -95,14 +103,14 @@ class Answer:
         if self.arguments is not None or self.path:
             raise CheckError(f"{self!r} is called again, expected one call to a student's function")
         try:
-            return Answer(self.name, tuple(map(sent, arguments)))
+            return Answer(self.name, tuple(map(sent, arguments)), test=self.test)
         except AnswerError as error:
             raise CheckError(f"an argument of {self.name}(…) {error}") from None
 
     def __getitem__(self, key: Any) -> Answer:
         if type(key) not in (str, int):
             raise CheckError(f"{self!r} is indexed with {key!r}, expected a string or an integer")
-        return Answer(self.name, self.arguments, (*self.path, key))
+        return Answer(self.name, self.arguments, (*self.path, key), test=self.test)
 
     def __repr__(self) -> str:
         call = "" if self.arguments is None else f"({', '.join(map(repr, self.arguments))})"

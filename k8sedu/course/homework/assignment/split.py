@@ -113,7 +113,7 @@ def checks(found: Split, namespace: Mapping[str, Any]) -> Checks:
         **namespace,
         "__name__": found.name,
         "check": _check_of(namespace),
-        **{answer: Answer(answer) for answer in found.answers},
+        **{answer: Answer(answer, test=found.name) for answer in found.answers},
     }
     with recording() as ledger, reachable(found.notebook):
         try:

@@ -7,7 +7,7 @@ has finished, so that no cell can know their arguments.
 
 from __future__ import annotations
 
-from k8sedu.course.homework.answers.own_code import names_of
+from k8sedu.course.homework.answers.names import names_of
 from k8sedu.course.homework.answers.submission import Prepared
 from k8sedu.course.homework.assignment.split import BUILTIN
 
@@ -32,6 +32,6 @@ def without_cells_below(prepared: Prepared, place: int) -> Prepared:
         cells=prepared.cells[: place + 1],
         names=prepared.names[: place + 1],
         shares=prepared.shares[: place + 1],
-        after={name: min(at, place) for name, at in prepared.after.items()},
+        after={call: min(at, place) for call, at in prepared.after.items()},
         plots={},
     )

@@ -98,6 +98,11 @@ class Evidence(NamedTuple):
     pictures: Mapping[str, tuple[tuple[str, str], ...]] = {}
     """grade_id of a plot → its figures, if the notebook does not contain them."""
 
+    def has_timed_out(self, shares: Sequence[float]) -> bool:
+        """Return True if a cell was stopped that had only a part of the time limit."""
+        pairs = zip(self.cells, shares, strict=True)
+        return any(cell.status == "time" and share < 1 for cell, share in pairs)
+
     @property
     def has_changed_given(self) -> bool:
         """Return True if a cell has changed the student's parameters."""
@@ -120,7 +125,6 @@ def collect(
     *,
     given: Any,
     unsandboxed: bool,
-    restores_given: bool = True,
 ) -> Evidence:
     """Run a submission's cells, then make the calls, the visible ones first. `found` has the
     results in this order.
@@ -143,7 +147,9 @@ def collect(
     after = prepared.after
     visible, later = (
         tuple(
-            sandbox.Call(call.name, call.arguments, after.get(call.name, -1), call.is_labelled)
+            sandbox.Call(
+                call.name, call.arguments, after.get((call.test, call.name), -1), call.is_labelled
+            )
             for call in group
         )
         for group in (calls, hidden)
@@ -153,7 +159,9 @@ def collect(
         for first, last in prepared.plots.values()
         for is_wanted, at in ((False, first - 1), (True, last))
     )
-    job = sandbox.Job(cells, (*visible, *plots), {"given": given}, later, files, restores_given)
+    job = sandbox.Job(
+        cells, (*visible, *plots), {"given": given}, later, files, prepared.restores_given
+    )
     run = partial(_run, limits=limits, unsandboxed=unsandboxed)
     outcome, job = _run_to_the_end(job, run)
     runs = [outcome]
@@ -236,10 +244,12 @@ def _run_to_the_end(
         kind, number = outcome.stopped_at
         if not kind or outcome.has_told:
             break
-        reports |= {at: cell for at, cell in enumerate(outcome.cells) if cell.status == "time"}
+        slow = {at: cell for at, cell in enumerate(outcome.cells) if cell.status == "time"}
+        reports |= slow
         if kind == "cell":
-            said = "it exited Python"
-            reports[number] = sandbox.CellReport(job.cells[number].id, "exited", said)
+            if not (slow and outcome.ended == "time"):  # or slow cells have used up its time
+                said = "it exited Python"
+                reports[number] = sandbox.CellReport(job.cells[number].id, "exited", said)
             cells = [
                 cell._replace(source="") if at in reports else cell
                 for at, cell in enumerate(job.cells)

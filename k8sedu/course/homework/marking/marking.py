@@ -17,7 +17,7 @@ from __future__ import annotations
 import json
 import threading
 import time
-from collections.abc import Callable, Iterable, Iterator, Mapping
+from collections.abc import Iterable, Iterator, Sequence
 from contextlib import suppress
 from datetime import UTC, datetime
 from functools import lru_cache, partial
@@ -25,7 +25,7 @@ from pathlib import Path
 from typing import Any, NamedTuple
 
 from k8sedu.control_characters import escaped_in
-from k8sedu.course.homework.answers.own_code import added
+from k8sedu.course.homework.answers.given_cells import added
 from k8sedu.course.homework.answers.submission import Prepared, expect_some_of, prepare
 from k8sedu.course.homework.answers.written import Written
 from k8sedu.course.homework.assignment import notebook as nb
@@ -35,17 +35,17 @@ from k8sedu.course.homework.assignment.assignment import (
     AssignmentError,
     Question,
     assemble,
-    sent_given,
 )
-from k8sedu.course.homework.assignment.checking import Answer, Claim
+from k8sedu.course.homework.assignment.checking import UNANSWERED, Claim
 from k8sedu.course.homework.assignment.constants import Given, as_text, unearned
 from k8sedu.course.homework.assignment.judging import Judge, Verdict, verdict
 from k8sedu.course.homework.assignment.notebook import Notebook, NotebookError
 from k8sedu.course.homework.assignment.seeds import seed as seed_of
-from k8sedu.course.homework.assignment.split import Checks, SplitError, checks
+from k8sedu.course.homework.assignment.split import Checks, SplitError
 from k8sedu.course.homework.judges.remembered import keep_in
 from k8sedu.course.homework.marking.cells_below import may_change_answers, without_cells_below
-from k8sedu.course.homework.marking.evidence import Evidence, Found, collect
+from k8sedu.course.homework.marking.evidence import Evidence, Found
+from k8sedu.course.homework.marking.examined import Examined, examine, key_of, with_seed
 from k8sedu.course.homework.marking.late import LatePolicy
 from k8sedu.course.homework.marking.pace import spent
 from k8sedu.course.homework.marking.results import (
@@ -296,126 +296,80 @@ def mark(
     """Mark one notebook. Labels, hints and messages are in the assignment's language. `given`
     contains the student's original parameters if the assignment now generates different ones.
 
-    The parameters are restored before each cell, because an experiment may have changed them. But
-    an answer may need such a change, such as sorted parameters. So if points are lost, the notebook
-    runs again without restoring the parameters, and the better result counts. In the same way, a
-    question is marked again without the cells below its checks if these may have changed a value
-    that the answer reads.
+    The notebook runs as in Jupyter. If it loses points, it may run again in other ways (`_runs`),
+    and the best result of each question counts.
 
     Raises:
         AssignmentError, SplitError: the assignment does not work with this student's parameters.
     """
     with speaking(assignment.language):
-        run = partial(
-            examine,
-            assignment,
-            submitted,
-            student=student,
-            seed=seed,
-            unsandboxed=unsandboxed,
-            given=given,
-        )
-        examined = run()
-        result = _marked_questions(assignment, submitted, examined)
-        if examined.evidence.has_changed_given and _lost(result):
-            again = _marked_questions(assignment, submitted, run(restores_given=False))
-            result = min(result, again, key=_lost)
+        submitted = with_seed(assignment, submitted, student=student, seed=seed)
+        who: dict[str, Any] = {"student": student, "seed": seed, "given": given}
+        first = examine(assignment, submitted, **who, unsandboxed=unsandboxed, is_patient=False)
+        marked: list[tuple[Result, Examined]] = []
+        for examined in _runs(assignment, submitted, first):
+            marked.append((_marked_questions(assignment, submitted, examined), examined))
+            if _is_full(marked[-1][0]) and not (examined.prepared.plots and _was_cut(examined)):
+                break
+        result, _ = max(marked, key=lambda run: (_rank(*run[0].questions), not _was_cut(run[1])))
         questions = tuple(
-            _without_cells_below(assignment, question, examined, run)
-            for question in result.questions
+            _best(assignment, question, [(one.questions[at], run) for one, run in marked])
+            for at, question in enumerate(result.questions)
         )
         return result._replace(student=student, seed=seed, questions=questions)
 
 
-def _without_cells_below(
-    assignment: Assignment,
-    result: QuestionResult,
-    examined: Examined,
-    run: Callable[..., Examined],
+def _runs(assignment: Assignment, submitted: Notebook, first: Examined) -> Iterator[Examined]:
+    """Yield the first run of a notebook, and then each other run that may have different results:
+    with the whole time limit for cells that were stopped early, and with lenient repairs.
+    """
+    yield first
+    if _was_cut(first):
+        yield first.again(first.prepared.patient)
+    lenient = prepare(assignment, submitted, is_lenient=True)
+    is_same = (lenient.cells, lenient.after) == (first.prepared.cells, first.prepared.after)
+    if not is_same or first.evidence.has_changed_given:
+        yield (second := first.again(lenient))
+        if _was_cut(second):
+            yield first.again(lenient.patient)
+
+
+def _was_cut(examined: Examined) -> bool:
+    return examined.evidence.has_timed_out(examined.prepared.shares)
+
+
+def _is_full(result: Result) -> bool:
+    return all(check.points == check.max for one in result.questions for check in one.checks)
+
+
+def _rank(*questions: QuestionResult) -> tuple[float, int]:
+    """Return the key by which runs are compared: their points, then the number of answers."""
+    checks = [check for question in questions for check in question.checks]
+    points = round(sum(check.points for check in checks), 6)
+    return points, sum(check.fault not in UNANSWERED for check in checks)
+
+
+def _best(
+    assignment: Assignment, result: QuestionResult, runs: Sequence[tuple[QuestionResult, Examined]]
 ) -> QuestionResult:
-    """If a question lost points only in hidden checks, mark it again without the cells below its
-    checks, and return the better result. Otherwise, return the result unchanged.
+    """Return a question with the checks of its best run. If that run lost points only in hidden
+    checks, a run without the cells below the checks counts, too.
     """
-    lost = [check for check in result.checks if check.points < check.max]
+    best, examined = max(runs, key=lambda run: (_rank(run[0]), run[0] is result))
     question = next(one for one in assignment.questions if one.id == result.id)
-    places = [
-        examined.prepared.after[name]
-        for cell in question.tests
-        for name in assignment.splits[cell.grade_id].answers
-        if name in examined.prepared.after
-    ]
-    if not lost or not places or not all(check.hidden for check in lost):
-        return result
-    if not may_change_answers(examined.prepared, max(places)):
-        return result
-    again = _question(question, assignment, run(until=max(places)))
-    is_better = again.auto > result.auto
-    return result._replace(checks=again.checks, tests=again.tests) if is_better else result
+    lost = [check for check in best.checks if check.points < check.max]
+    if lost and all(check.hidden for check in lost):
+        place = _last_place(examined.prepared, question)
+        if may_change_answers(examined.prepared, place):
+            above = examined.again(without_cells_below(examined.prepared, place))
+            best = max(best, _question(question, assignment, above), key=lambda one: one.auto)
+    return result._replace(checks=best.checks, tests=best.tests)
 
 
-def _lost(result: Result) -> float:
-    """Return the points that were lost in checks."""
-    return sum(
-        check.max - check.points for question in result.questions for check in question.checks
-    )
-
-
-class Examined(NamedTuple):
-    """A notebook that has run: the checks of each test cell, and the result of every call that the
-    checks make.
-    """
-
-    prepared: Prepared
-    asked: dict[str, Checks]
-    found: dict[str, Found]
-    """Key of a call, from `key_of` → the result of the call."""
-    evidence: Evidence
-
-
-def examine(
-    assignment: Assignment,
-    submitted: Notebook,
-    *,
-    student: str,
-    seed: int,
-    unsandboxed: bool,
-    given: Any = None,
-    restores_given: bool = True,
-    until: int | None = None,
-) -> Examined:
-    """Run a notebook, or its cells up to `until`, and make all calls that the tests need.
-
-    Raises:
-        AssignmentError, SplitError: the assignment does not work with this student's parameters.
-    """
-    names = assignment.namespace(student=student, seed=seed, given=given)
-    prepared = prepare(assignment, submitted)
-    if until is not None:
-        prepared = without_cells_below(prepared, until)
-    asked = {grade_id: checks(split, names) for grade_id, split in assignment.splits.items()}
-    visible, hidden = _calls(asked)
-    evidence = collect(
-        prepared,
-        list(visible.values()),
-        list(hidden.values()),
-        given=sent_given(names),
-        unsandboxed=unsandboxed,
-        restores_given=restores_given,
-    )
-    return Examined(
-        prepared, asked, dict(zip((*visible, *hidden), evidence.found, strict=True)), evidence
-    )
-
-
-def _calls(asked: Mapping[str, Checks]) -> tuple[dict[str, Answer], dict[str, Answer]]:
-    """Return the calls that visible checks make, and those that only hidden checks make."""
-    claims = [
-        pair for cell in asked.values() for pair in zip(cell.claims, cell.hidden, strict=True)
-    ]
-    visible = {key_of(claim.call): claim.call for claim, hidden in claims if not hidden}
-    return visible, {
-        key: claim.call for claim, _ in claims if (key := key_of(claim.call)) not in visible
-    }
+def _last_place(prepared: Prepared, *questions: Question) -> int:
+    """Return the last cell after which the checks of these questions run, or -1."""
+    tests = {cell.grade_id for question in questions for cell in question.tests}
+    return max((at for (test, _), at in prepared.after.items() if test in tests), default=-1)
 
 
 def _marked_questions(assignment: Assignment, submitted: Notebook, examined: Examined) -> Result:
@@ -455,28 +409,13 @@ def _on_cells(
     or if they should have drawn a plot.
     """
     lost = {question.id for question in questions if any(check.fault for check in question.checks)}
-    called = (
-        name
-        for question in assignment.questions
-        if question.id in lost
-        for cell in question.tests
-        for name in assignment.splits[cell.grade_id].answers
-    )
-    last = max((examined.prepared.after.get(name, 0) for name in called), default=-1)
+    last = _last_place(examined.prepared, *(one for one in assignment.questions if one.id in lost))
     plots = examined.prepared.plots.values()
     yield from (
         note
         for index, note in examined.evidence.cell_notes
         if index <= last or any(start <= index <= end for start, end in plots)
     )
-
-
-def key_of(call: Answer) -> str:
-    """Return a key for a call that must run only once, even if several checks use it: the call
-    without the item that a check takes from its value. A check that reads labels has its own call.
-    """
-    arguments = json.dumps(call.arguments)
-    return f"{call.name}{arguments}{' with labels' if call.is_labelled else ''}"
 
 
 def _question(question: Question, assignment: Assignment, examined: Examined) -> QuestionResult:
@@ -582,4 +521,15 @@ def _manual(assignment: Assignment, cell: nb.Cell, examined: Examined) -> Manual
     )
 
 
-__all__ = ["Evidence", "Settings", "Task", "assembled", "judged", "mark", "mark_task"]
+__all__ = [
+    "Evidence",
+    "Examined",
+    "Settings",
+    "Task",
+    "assembled",
+    "examine",
+    "judged",
+    "key_of",
+    "mark",
+    "mark_task",
+]

@@ -11,7 +11,8 @@ from collections.abc import Iterable, Iterator
 
 from k8sedu.course.homework.assignment.assignment import REFERENCE, Assignment
 from k8sedu.course.homework.marking.evidence import has_sandbox
-from k8sedu.course.homework.marking.marking import Examined, examine, judged_cell
+from k8sedu.course.homework.marking.examined import Examined, examine
+from k8sedu.course.homework.marking.marking import judged_cell
 from k8sedu.language import speaking
 
 SEEDS = range(5)

@@ -14,7 +14,7 @@ import re
 from collections.abc import Iterable, Iterator, Mapping
 from typing import Any, NamedTuple
 
-from k8sedu.course.homework.answers.own_code import asked, names_of
+from k8sedu.course.homework.answers.names import asked, names_of
 from k8sedu.course.homework.assignment.assignment import (
     REFERENCE,
     Assignment,
@@ -25,7 +25,8 @@ from k8sedu.course.homework.assignment.judging import shown
 from k8sedu.course.homework.assignment.notebook import Cell
 from k8sedu.course.homework.assignment.split import BUILTIN, tree_of
 from k8sedu.course.homework.marking.evidence import Found, collect
-from k8sedu.course.homework.marking.marking import Examined, judged_cell, key_of
+from k8sedu.course.homework.marking.examined import Examined, key_of
+from k8sedu.course.homework.marking.marking import judged_cell
 
 NO_NAME = re.compile(r"NameError: name '(\w+)' is not defined")
 NO_FILE = re.compile(r"FileNotFoundError: .*?No such file or directory: '(.+?)'")
@@ -189,7 +190,7 @@ def _lent(assignment: Assignment) -> frozenset[str]:
         *(
             names_of(cell.source).gives
             for cell in assignment.notebook.cells
-            if cell.purpose or is_trusted(cell)
+            if cell.kind == "code" and not cell.solution and not cell.is_test
         )
     )
 

@@ -38,12 +38,10 @@ from k8sedu.course.homework.assignment.notebook import Cell
 from k8sedu.course.homework.assignment.split import bound_names, checks
 from k8sedu.course.homework.marking import reference
 from k8sedu.course.homework.marking.evidence import Found, has_sandbox
+from k8sedu.course.homework.marking.examined import Examined, examine, key_of
 from k8sedu.course.homework.marking.marking import (
-    Examined,
     assembled,
-    examine,
     judged_cell,
-    key_of,
     mark,
 )
 from k8sedu.course.homework.reports import mistakes

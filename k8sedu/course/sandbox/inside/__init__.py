@@ -11,5 +11,9 @@ no others.
 
 FIGURES = "_figures"
 """The name under which every notebook has a function that returns the open figures as pictures."""
+GIVEN = "_given"
+"""The name of a function that returns the given names with their original values."""
+JUDGE = "_judge"
+"""The name of the object that replaces the judges of an assignment."""
 SCRATCH = "/scratch"
 """The only folder in which a student's code may write."""

@@ -17,7 +17,7 @@ import os
 import sys
 import types
 from binascii import a2b_base64
-from collections.abc import Iterable, Mapping, Sequence
+from collections.abc import Callable, Iterable, Mapping, Sequence
 from importlib import import_module
 from typing import Any
 
@@ -54,6 +54,46 @@ def prepare(files: Mapping[str, str], imports: Sequence[str]) -> None:
         _without_sockets()
     if "google.colab" in imports:
         _add_colab(files)
+    _with_threads(imports)
+
+
+class Judges:
+    """Replaces the judges, with which students try out answers at home. Each of its functions
+    returns a result that can only be printed.
+    """
+
+    def __getattr__(self, _: str) -> Callable[..., _Result]:
+        return lambda *_, **__: _Result()
+
+
+class _Result:
+    """The result of a judge. A statement that calculates with it fails like one that needs a
+    missing module, so the rest of its cell still runs.
+    """
+
+    def __repr__(self) -> str:
+        return "None"
+
+    def __bool__(self) -> bool:
+        return False
+
+    def _missing(self, *_: Any) -> Any:
+        raise ImportError("the functions of judge have no results when a notebook is graded")
+
+    __getattr__ = __getitem__ = __iter__ = __len__ = __call__ = __round__ = __float__ = _missing
+    __lt__ = __le__ = __gt__ = __ge__ = __add__ = __radd__ = __sub__ = __rsub__ = _missing
+
+
+def _with_threads(imports: Sequence[str]) -> None:
+    """Let pools and processes run as threads, because the sandbox allows no new processes."""
+    if "multiprocessing" in imports:
+        thread = import_module("threading").Thread
+        vars(import_module("multiprocessing")).update(
+            Pool=import_module("multiprocessing.pool").ThreadPool, Process=thread
+        )
+    if "concurrent.futures" in imports:
+        futures = import_module("concurrent.futures")
+        vars(futures).update(ProcessPoolExecutor=futures.ThreadPoolExecutor)
 
 
 def _add_colab(files: Iterable[str]) -> None:

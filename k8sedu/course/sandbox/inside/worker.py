@@ -34,7 +34,7 @@ from collections.abc import Callable, Iterable
 from importlib import import_module
 from typing import Any
 
-from k8sedu.course.sandbox.inside import FIGURES, figures, jupyter
+from k8sedu.course.sandbox.inside import FIGURES, GIVEN, JUDGE, figures, jupyter
 from k8sedu.errors import K8sEduError
 from k8sedu.labelled_values import TooManyCellsError, labelled
 from k8sedu.plain_values import usual, whole
@@ -157,6 +157,7 @@ class _States:
         self.after: dict[int, dict[str, Any]] = {}
         self.last: dict[str, Any] = {}
         self.restores, self.original = restores, self._new()
+        names[GIVEN] = self._new
         if not restores:
             names.update(self._new())
 
@@ -213,6 +214,7 @@ def run(job: dict[str, Any], write: Callable[[bytes], None], *, more: int = -1) 
     jupyter.prepare(job["files"], job["imports"])
     module = types.ModuleType("__main__")
     setattr(module, FIGURES, figures.drawn)
+    setattr(module, JUDGE, jupyter.Judges())
     figures.keep_backend()
     sys.modules["__main__"] = module
     _printed.begin(job["limits"]["output_bytes"])

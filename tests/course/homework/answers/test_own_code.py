@@ -3,10 +3,7 @@
 from __future__ import annotations
 
 import json
-import sys
 from collections.abc import Callable
-from contextlib import suppress
-from pathlib import Path
 from typing import Any
 
 import pytest
@@ -89,29 +86,22 @@ CHANGES = {
 @pytest.mark.parametrize("change", CHANGES.values(), ids=CHANGES)
 @pytest.mark.parametrize("has_metadata", [True, False], ids=["whole", "without metadata"])
 def test_an_answer_runs_wherever_it_stands(
-    etcd_class: Any,
-    change: Callable[[Cells], None],
-    has_metadata: bool,
-    tmp_path: Path,
-    monkeypatch: pytest.MonkeyPatch,
+    etcd_class: Any, change: Callable[[Cells], None], has_metadata: bool
 ) -> None:
     """An unchanged cell never replaces an answer, and the feedback shows the answer with its
     question.
     """
-    monkeypatch.chdir(tmp_path)
-    monkeypatch.syspath_prepend(tmp_path)
-    monkeypatch.delitem(sys.modules, "rules", raising=False)
-    data = json.loads(etcd_class.hand_in({}).content)
-    change(data["cells"])
-    for cell in data["cells"]:
-        cell["metadata"] = cell["metadata"] if has_metadata else {}
-    names: dict[str, Any] = {}
-    code = own_code(etcd_class.assignment, nb.parse(json.dumps(data).encode()))
-    for piece in code:
-        with suppress(NotImplementedError):
-            exec(piece.source, names)  # the test's own answer
-    assert [names["answer"](9, 5, wanted) for wanted in (4, 5, 10)] == ["compacted", "ok", "future"]
-    assert "compacted" in next(piece.source for piece in code if piece.name == "q4a")
+
+    def write(cells: Cells) -> None:
+        typed(stub)(cells)
+        change(cells)
+        for cell in cells:
+            cell["metadata"] = cell["metadata"] if has_metadata else {}
+
+    stub = next(cell.source for cell in etcd_class.hand_in({}).cells if cell.grade_id == "q4a")
+    result = marked(etcd_class, {}, write)
+    assert sum(question.auto for question in result.questions) == 36
+    assert "compacted" in dict(result.code)["q4a"]
 
 
 def marked(etcd_class: Any, answers: dict[str, str], change: Callable[[Cells], None]) -> Result:
@@ -185,6 +175,18 @@ IN_JUPYTER = {
         ANSWER.replace('"future"', "late"),
         ['number = int(input())\nprint(number)\nlate = "future"\nexit()'],
     ),
+    "a pool of processes": (
+        ANSWER.replace('"future"', "late"),
+        [
+            "from multiprocessing import Pool\nwith Pool(2) as pool:\n"
+            "    late = ''.join(pool.map(str.lower, 'FUTURE'))",
+            "import concurrent.futures as cf\nlate = cf.ProcessPoolExecutor().submit(str, late).result()",
+        ],
+    ),
+    "a judge that is asked above the answer": (
+        f"if judge.answer(9, 5, 4).upper() < 'Z':\n    print('fine')\n{ANSWER}",
+        [],
+    ),
     "a builtin hidden below": (
         ANSWER.replace("wanted > current", "max(wanted, current) > current"),
         [],
@@ -249,16 +251,6 @@ def test_a_failed_cell_is_named_only_if_points_were_lost_below_it(etcd_class: An
         "the cell #4 has commands that do not run here",
         "the cell #4 did not finish (error)",
     ]
-
-
-def test_a_cell_that_may_change_a_needed_value_has_the_whole_time(etcd_class: Any) -> None:
-    """Other cells are experiments, and have a fifth of it."""
-    data = json.loads(etcd_class.hand_in({"q4a": ANSWER.replace('"ok"', "words[0]")}).content)
-    sources = ["words = []", "words.append('ok')", "print(answer(1, 2, 3))"]
-    data["cells"][3:3] = map(own, sources)
-    code = own_code(etcd_class.assignment, nb.parse(json.dumps(data).encode()))
-    needed = {piece.source: piece.is_needed for piece in code}
-    assert [needed[source] for source in sources] == [True, True, False]
 
 
 def test_a_helper_may_be_below(etcd_class: Any) -> None:

@@ -75,7 +75,7 @@ PRINTED = [
             False,
             (1, 1),
         ),
-        ([cell("days = 7"), cell(PLOT)], PLOT, False, (1, 1)),
+        ([cell("days = 7"), cell(PLOT)], PLOT, False, (2, 2)),
         ([cell(PLOT, outputs=shown(DOT)), cell("days = 7")], None, False, None),
     ],
     ids=[

@@ -21,6 +21,8 @@ given = {"rain": [Random(SEED).randrange(1, 300) / 10 for _ in range(3)]}""",
     "": "def inches(mm):\n    return mm / 25.4",
     "q1": "wettest = inches(max(given['rain']))",
     "q1-tests": "check('the wettest day', lambda: wettest, max(given['rain']) / 25.4)\nearned('q1', 2)",
+    "q1a": "count = len(lines) + len(given)",
+    "q1a-tests": "check('the count', lambda: count, 1)\nearned('q1a', 2)",
     "q2": "lines = open('stations.csv').read().split()",
     "q2-tests": "check('the stations', lambda: lines, [])\nearned('q2', 2)",
     "q3": "import seaplot\ncolour = seaplot.colour(given['rain'])",
@@ -41,7 +43,7 @@ given = {"rain": [Random(SEED).randrange(1, 300) / 10 for _ in range(3)]}""",
     "q9-tests": "check('the drops', lambda: drops, given['rain'])\nearned('q9', 2)",
 }
 FOUND = [
-    ("q1", "your solution uses 'inches', which only cell 3 defines; move it into a locked cell"),
+    ("q1a", "your solution uses 'lines', which only cell 8 (q2) defines; move it into a locked"),
     ("q2", "your solution reads 'stations.csv', which students do not have"),
     ("q3", "your solution imports 'seaplot', which does not exist where answers run"),
     ("q3a", "your solution needs the internet, which does not exist where answers run"),
@@ -88,3 +90,4 @@ def test_all_mistakes_are_reported_at_once(tmp_path: Path, monkeypatch: pytest.M
     said = check(tmp_path, CELLS)
     assert [says for question, says in FOUND if f"- {question}: {says}" not in said] == []
     assert "all students have the same answers in q2" in said
+    assert "inches" not in said

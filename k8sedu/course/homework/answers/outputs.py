@@ -1,0 +1,118 @@
+"""Read what a notebook stores with a cell besides its source: outputs and pictures.
+
+Source: JupyterLab, which keeps dropped pictures as `attachments` of a cell.
+Left out: pictures in separate files or on the web; the student gets a note.
+"""
+
+from __future__ import annotations
+
+import re
+from base64 import b64encode
+from collections.abc import Iterator, Mapping, Sequence
+from typing import Any
+
+KINDS = ("png", "jpeg", "jpg", "gif", "webp", "bmp", "tiff", "avif", "heic", "svg+xml")
+PICTURES_MAX = 20_000_000
+"""Maximum size of all pictures in one answer, in base64 characters: enough for three or four
+photos.
+"""
+OUTPUT_MAX = 5_000
+_INLINE = re.compile(r"data:image/([\w.+-]+)(?:;[\w=-]+)*;base64,([A-Za-z0-9+/=\s]+)")
+_OBJECT = re.compile(r"\W*<|Text\(")
+"""Matches the beginning of an output that only names a matplotlib object, such as `<Axes: >`."""
+SAFE_SVG = '<!doctype html><title>Drawing</title><img alt="" src="data:image/svg+xml;base64,{}">'
+"""An SVG drawing can contain a program; browsers do not run it if the drawing is an image on a
+page.
+"""
+
+Pictures = tuple[tuple[str, str], ...]
+
+
+def output_of(raw: Mapping[str, Any]) -> tuple[str, Pictures]:
+    """Return the text and the pictures in a cell's output."""
+    texts: list[str] = []
+    pictures: list[tuple[str, str]] = []
+    outputs = raw.get("outputs")
+    for output in outputs if isinstance(outputs, list) else ():
+        content = output if isinstance(output, dict) else {}
+        kinds = content.get("data")
+        data = kinds if isinstance(kinds, dict) else {}
+        texts += [_text(content.get("text")), _text(data.get("text/markdown"))]
+        pictures += attached({"output": data})
+    return "\n".join(filter(None, texts)).strip()[:OUTPUT_MAX], tuple(pictures)
+
+
+def printed(raw: Mapping[str, Any]) -> str:
+    """Return the text below a code cell as comments, for the person who marks the code. The names
+    of objects, such as `<Axes: >` above a plot, are left out.
+    """
+    lines: list[str] = []
+    outputs = raw.get("outputs")
+    for output in outputs if isinstance(outputs, list) else ():
+        if not isinstance(output, dict) or output.get("name") == "stderr":
+            continue
+        data = output.get("data")
+        shown = _text(data.get("text/plain")) if isinstance(data, dict) else ""
+        lines += _text(output.get("text")).splitlines()
+        lines += [] if _OBJECT.match(shown) else shown.splitlines()
+    text = "\n".join(f"# {line}" for line in lines)[:OUTPUT_MAX]
+    return f"\n\n# output:\n{text}" if lines else ""
+
+
+def _text(content: object) -> str:
+    """Return a text from a notebook as one string. Notebooks may store it as a list of lines."""
+    return (
+        "".join(map(str, content))
+        if isinstance(content, list)
+        else content
+        if isinstance(content, str)
+        else ""
+    )
+
+
+def without_pictures(text: str, count: int) -> tuple[str, list[tuple[str, str]]]:
+    """Return the text with its embedded pictures replaced by their names, and the pictures."""
+    pictures: list[tuple[str, str]] = []
+
+    def named(match: re.Match[str]) -> str:
+        if match[1] not in KINDS:
+            return match[0]
+        pictures.append(_picture(f"picture-{count + len(pictures) + 1}", match[1], match[2]))
+        return f"attachment:{pictures[-1][0]}"
+
+    return _INLINE.sub(named, text), pictures
+
+
+def attached(attachments: object) -> Iterator[tuple[str, str]]:
+    """Return the pictures that Jupyter stores as attachments of a cell: name → type → content."""
+    for name, kinds in attachments.items() if isinstance(attachments, dict) else ():
+        for kind, content in kinds.items() if isinstance(kinds, dict) else ():
+            if (
+                kind.removeprefix("image/") in KINDS
+                and kind.startswith("image/")
+                and _text(content)
+            ):
+                yield _picture(
+                    str(name)[:60].rpartition(".")[0] or str(name)[:60],
+                    kind.removeprefix("image/"),
+                    _text(content),
+                )
+
+
+def _picture(name: str, kind: str, content: str) -> tuple[str, str]:
+    """Return a picture as (file name, content in base64)."""
+    packed = re.sub(r"\s", "", content)
+    if kind == "svg+xml":  # SVG is stored in a notebook as plain text, or in base64 like a photo
+        data = b64encode(content.encode()).decode() if "<" in content else packed
+        return f"{name}.html", b64encode(SAFE_SVG.format(data).encode()).decode()
+    return f"{name}.{'jpg' if kind == 'jpeg' else kind}", packed
+
+
+def within_limit(pictures: Sequence[tuple[str, str]]) -> Pictures:
+    """Return the pictures that fit within the size limit."""
+    kept, room = [], PICTURES_MAX
+    for name, content in pictures:
+        if len(content) <= room:
+            kept.append((name, content))
+            room -= len(content)
+    return tuple(kept)
