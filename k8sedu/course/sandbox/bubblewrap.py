@@ -76,6 +76,8 @@ environment.
 """
 SETTINGS = {
     "HOME": SCRATCH,
+    "USER": "student",
+    "PATH": "/usr/bin",
     "MPLCONFIGDIR": SCRATCH,
     "MPLBACKEND": "agg",
     "OPENBLAS_NUM_THREADS": "1",

@@ -26,6 +26,7 @@ from contextlib import suppress
 from typing import Any, NamedTuple
 
 from k8sedu.course.sandbox import bubblewrap, troubles
+from k8sedu.course.sandbox.inside import ipython
 from k8sedu.course.sandbox.inside.limits import allowed
 from k8sedu.course.sandbox.job import (
     Call,
@@ -369,6 +370,7 @@ def heavy(job: Job) -> list[str]:
         *names,
         *(["numpy.random"] if USE_NUMPY & {*names} else []),
         *(["pickle"] if packed else []),
+        *([ipython.MODULE] if job.needs_ipython else []),
     ]
 
 
@@ -388,6 +390,7 @@ def encode(job: Job, limits: Limits, word: str) -> bytes:
         "files": {name: b64encode(content).decode() for name, content in job.files.items()},
         "imports": heavy(job),
         "restores_given": job.restores_given,
+        "needs_ipython": job.needs_ipython,
         "limits": limits._asdict(),
         "word": word,
     }

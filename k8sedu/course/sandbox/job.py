@@ -53,6 +53,8 @@ class Cell(NamedTuple):
     source: str
     seconds: float = 0
     """The time limit of this cell; by default, `Limits.cell_s`."""
+    count: int = 0
+    """The number of the cell in IPython's history, as in `Out[3]`; 0 if it has none."""
 
 
 class Call(NamedTuple):
@@ -89,6 +91,8 @@ class Job(NamedTuple):
     """True if the given names get their values again before each cell and each call. In Jupyter,
     changes remain.
     """
+    needs_ipython: bool = False
+    """True if IPython runs the cells, which may then contain magics."""
 
 
 class Limits(NamedTuple):

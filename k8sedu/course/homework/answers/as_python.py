@@ -8,7 +8,8 @@ A magic that binds a name or writes a file is converted to code that does the sa
 do not run.
 
 Source: IPython's `inputtransformer2`, for prompts and indented cells, and its list of magics.
-Left out: magics of extensions. Their line is skipped, and the rest of the cell runs.
+Left out: other magics. Their line is skipped, and the rest of the cell runs. If the notebook loses
+points, it runs again with the real IPython.
 """
 
 from __future__ import annotations
@@ -20,11 +21,16 @@ import textwrap
 import warnings
 from functools import lru_cache
 
+from k8sedu.course.homework.answers.names import names_of
 from k8sedu.course.homework.assignment.split import tree_of
+from k8sedu.course.sandbox.inside import JUDGE
 
 IMPORTS_CHECKS = re.compile(
     r"^([^\S\n]*)(?:from|import)[^\S\n]+k8sedu\.course\b[^\n(]*(?:\([^)]*\))?", re.MULTILINE
 )
+IN_PRELUDE = ("check", "earned", "judge")
+HISTORY = re.compile(r"\b(?:get_ipython|IPython|In|Out|_\d+|_+|_i+\d*)\b")
+"""Matches the names with which plain Python uses IPython."""
 FENCED = re.compile(r"^\s*(?:```|~~~)[^\n]*\n(.*?)\n\s*(?:```|~~~)", re.MULTILINE | re.DOTALL)
 PROMPT = re.compile(r"^(?:>>> ?|\.\.\. ?|In \[\d+\]: ?| {3,}\.\.\.: ?)", re.MULTILINE)
 CELL_MAGIC = re.compile(r"\s*%%(\w+)[^\S\n]*([^\n]*)\n?")
@@ -70,6 +76,21 @@ def runnable(source: str) -> str:
     return _without_magics(plain)
 
 
+@lru_cache(maxsize=512)
+def needs_ipython(source: str) -> bool:
+    """Return True if a cell may do more in IPython than its `runnable` form does.
+
+    >>> needs_ipython("%cd data"), needs_ipython("x = Out[3]"), needs_ipython("for _ in x: pass")
+    (True, True, False)
+    """
+    names = names_of(source)
+    return (
+        tree_of(source) is None
+        or any(map(HISTORY.fullmatch, names.needs - names.gives))
+        or "display_id" in source
+    )
+
+
 def with_last_value(source: str) -> str:
     r"""Change a cell so that it binds the value of its last line to `_`, as Jupyter does.
 
@@ -99,12 +120,22 @@ def written_module(source: str) -> str:
 
 def without_checks(source: str) -> str:
     r"""Return a cell without the import of `check` and similar names, which the prelude of the
-    sandbox defines.
+    sandbox defines. Other names from the course become functions without results.
 
     >>> without_checks("from k8sedu.course.homework import check, earned\nlimit = 3")
     'pass\nlimit = 3'
+    >>> without_checks("from k8sedu.course.homework import check, close_to as near")
+    'near = _judge.near'
     """
-    return IMPORTS_CHECKS.sub(r"\1pass", source)
+
+    def replaced(match: re.Match[str]) -> str:
+        names = re.findall(
+            r"(\w+)\s*(?:[,)]|$)", match[0].partition(" import ")[2].partition("#")[0]
+        )
+        lines = (f"{name} = {JUDGE}.{name}" for name in names if name not in IN_PRELUDE)
+        return match[1] + ("; ".join(lines) or "pass")
+
+    return IMPORTS_CHECKS.sub(replaced, source)
 
 
 def fenced(text: str) -> str:

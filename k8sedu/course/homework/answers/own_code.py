@@ -39,6 +39,8 @@ class Piece(NamedTuple):
     """The grade_id of the checks that run directly after this code."""
     draws: str = ""
     """If a person marks the output, the grade_id of the answer to which the code belongs."""
+    typed: tuple[int, str] = (0, "")
+    """The cell's number in `In` and its text, unless it is locked or has checks."""
 
     @property
     def is_answer(self) -> bool:
@@ -128,7 +130,9 @@ def _pieces(known: Places, submitted: Notebook) -> Iterator[Piece]:
         if place is not None and cell.kind == "code"
     ]
     yield from (piece for piece in _locked(known, submitted) if piece.role not in kept)
+    count = 0
     for number, (cell, place) in enumerate(zip(submitted.cells, found, strict=True), 1):
+        count += cell.kind == "code" and bool(cell.source.strip())
         role = None if place is None else known.cells[place]
         is_untouched = place is not None and known.is_untouched(cell, place)
         released = cell.source if place is None or is_untouched else known.texts[place]
@@ -145,7 +149,8 @@ def _pieces(known: Places, submitted: Notebook) -> Iterator[Piece]:
             is_stub = role is not None and (is_untouched or _is_same_code(source, released))
             draws = known.cells[read[number]].grade_id if number in read else ""
             if not (is_stub and role and role.is_manual):
-                yield Piece(name, source, "" if is_stub else source, role, draws=draws)
+                own, typed = "" if is_stub else source, (count, cell.source)
+                yield Piece(name, source, own, role, draws=draws, typed=typed)
                 yield Piece(name, module, module, role, is_text=True, draws=draws)
 
 

@@ -13,7 +13,12 @@ import re
 from collections.abc import Collection, Iterable, Mapping, Sequence
 from typing import Any, NamedTuple
 
-from k8sedu.course.homework.answers.as_python import runnable, with_last_value
+from k8sedu.course.homework.answers.as_python import (
+    needs_ipython,
+    runnable,
+    with_last_value,
+    without_checks,
+)
 from k8sedu.course.homework.answers.names import names_of
 from k8sedu.course.homework.answers.own_code import Piece, lenient, own_code, stops_early
 from k8sedu.course.homework.answers.plots import plots
@@ -31,17 +36,19 @@ from k8sedu.course.homework.assignment.notebook import (
 )
 from k8sedu.course.sandbox.inside import JUDGE
 
-PRELUDE = f"""
+WITHOUT_CHECKS = f"""
 from sys import exit
 def check(*_, **__): pass
-quit = exit
-earned = display = check
+quit, earned, judge = exit, check, {JUDGE}
+"""
+"""Students also call `check`, `earned` and functions of `judge` in their own cells. In the sandbox,
+these functions do nothing.
+"""
+PRELUDE = f"""{WITHOUT_CHECKS}
+display = check
 get_ipython = type("Shell", (), {{"__getattr__": lambda *_: check}})
-judge = {JUDGE}
 """
-"""Students also call `check`, `earned` and functions of `judge` in their own cells, and Jupyter's
-`display` in their functions. In the sandbox, these functions do nothing.
-"""
+"""The first cell of a notebook that runs without IPython."""
 
 OTHER_SHARE = 0.2
 """Fraction of the time limit that a cell has at first, unless it is locked or contains an answer.
@@ -82,6 +89,29 @@ class Prepared(NamedTuple):
     """
     restores_given: bool = False
     """True if the parameters get their original values before each cell and each call."""
+    typed: tuple[tuple[int, str], ...] = ()
+    """For each cell, its number in `In` and its text as the student typed it; or 0 and no text."""
+    is_for_ipython: bool = False
+
+    def above(self, place: int) -> Prepared:
+        """Return the notebook without the cells below this position."""
+        return self._replace(
+            cells=self.cells[: place + 1],
+            names=self.names[: place + 1],
+            shares=self.shares[: place + 1],
+            typed=self.typed[: place + 1],
+            after={call: min(at, place) for call, at in self.after.items()},
+            plots={},
+        )
+
+    @property
+    def for_ipython(self) -> Prepared | None:
+        """Return the notebook as it was typed, or None if IPython would make no difference."""
+        if not any(needs_ipython(text) for _, text in self.typed):
+            return None
+        pairs = zip(self.cells[1:], self.typed[1:], strict=True)
+        cells = (without_checks(text) or source for source, (_, text) in pairs)
+        return self._replace(cells=(WITHOUT_CHECKS, *cells), is_for_ipython=True)
 
     @property
     def patient(self) -> Prepared:
@@ -91,7 +121,8 @@ class Prepared(NamedTuple):
 
 def prepare(assignment: Assignment, submitted: Notebook, *, is_lenient: bool = False) -> Prepared:
     """Prepare a submission for grading: as Jupyter runs it, or with `is_lenient`, with the repairs
-    of `own_code.lenient` and with parameters that no cell can change.
+    of `own_code.lenient`, with paths to the files beside it, and with parameters that no cell can
+    change.
     """
     known = {cell.grade_id: cell for cell in assignment.notebook.cells if cell.grade_id}
     code = [
@@ -111,7 +142,7 @@ def prepare(assignment: Assignment, submitted: Notebook, *, is_lenient: bool = F
     answered = {*manual, *(name for name, _ in chosen)}
     files = {**files_of(submitted), **files_of(assignment.notebook)}
     return Prepared(
-        with_local_paths(cells, files),
+        with_local_paths(cells, files) if is_lenient else tuple(cells),
         tuple(piece.name for piece in code),
         manual,
         (*_notes(submitted, known, answered, is_same=is_same), *_notes_on_pictures(manual)),
@@ -127,6 +158,7 @@ def prepare(assignment: Assignment, submitted: Notebook, *, is_lenient: bool = F
             if name in manual and not manual[name].pictures
         },
         restores_given=is_lenient,
+        typed=tuple(piece.typed for piece in code),
     )
 
 

@@ -98,11 +98,6 @@ class Evidence(NamedTuple):
     pictures: Mapping[str, tuple[tuple[str, str], ...]] = {}
     """grade_id of a plot → its figures, if the notebook does not contain them."""
 
-    def has_timed_out(self, shares: Sequence[float]) -> bool:
-        """Return True if a cell was stopped that had only a part of the time limit."""
-        pairs = zip(self.cells, shares, strict=True)
-        return any(cell.status == "time" and share < 1 for cell, share in pairs)
-
     @property
     def has_changed_given(self) -> bool:
         """Return True if a cell has changed the student's parameters."""
@@ -141,8 +136,10 @@ def collect(
     limits = LIMITS._replace(**prepared.limits)
     limits = limits._replace(files_bytes=limits.files_bytes + sum(map(len, files.values())))
     cells = tuple(
-        sandbox.Cell(name, source, limits.cell_s * share if share < 1 else 0)
-        for name, source, share in zip(prepared.names, prepared.cells, prepared.shares, strict=True)
+        sandbox.Cell(name, source, limits.cell_s * share if share < 1 else 0, count)
+        for name, source, share, (count, _) in zip(
+            prepared.names, prepared.cells, prepared.shares, prepared.typed, strict=True
+        )
     )
     after = prepared.after
     visible, later = (
@@ -160,7 +157,13 @@ def collect(
         for is_wanted, at in ((False, first - 1), (True, last))
     )
     job = sandbox.Job(
-        cells, (*visible, *plots), {"given": given}, later, files, prepared.restores_given
+        cells,
+        (*visible, *plots),
+        {"given": given},
+        later,
+        files,
+        prepared.restores_given,
+        prepared.is_for_ipython,
     )
     run = partial(_run, limits=limits, unsandboxed=unsandboxed)
     outcome, job = _run_to_the_end(job, run)

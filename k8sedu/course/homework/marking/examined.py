@@ -1,13 +1,13 @@
-"""Run a notebook once, and make the calls that its checks need."""
+"""Run a notebook, in each way that may earn points, and make the calls that its checks need."""
 
 from __future__ import annotations
 
 import json
-from collections.abc import Mapping
+from collections.abc import Iterator, Mapping
 from typing import Any, NamedTuple
 
 from k8sedu.course.homework.answers.submission import Prepared, prepare
-from k8sedu.course.homework.assignment.assignment import Assignment, sent_given
+from k8sedu.course.homework.assignment.assignment import Assignment, Question, sent_given
 from k8sedu.course.homework.assignment.checking import Answer
 from k8sedu.course.homework.assignment.notebook import Notebook
 from k8sedu.course.homework.assignment.split import Checks, checks
@@ -27,6 +27,22 @@ class Examined(NamedTuple):
     given: Any = None
     """The student's parameters, as they are sent to the sandbox."""
 
+    @property
+    def was_cut(self) -> bool:
+        """Return True if a cell was stopped that had only a part of the time limit."""
+        pairs = zip(self.evidence.cells, self.prepared.shares, strict=True)
+        return any(cell.status == "time" and share < 1 for cell, share in pairs)
+
+    @property
+    def drawn(self) -> int:
+        """Return the number of plots for which the run has drawn a picture."""
+        return sum(map(bool, self.evidence.pictures.values()))
+
+    def may_differ_at(self, place: int, question: Question) -> bool:
+        """Return True if a question has hidden calls, and there are cells below this place."""
+        _, hidden = _calls({cell.grade_id: self.asked[cell.grade_id] for cell in question.tests})
+        return bool(hidden) and place < len(self.prepared.cells) - 1
+
     def again(self, prepared: Prepared) -> Examined:
         """Run other code with the same parameters and the same checks."""
         return _run(prepared, self.asked, self.given, unsandboxed=not self.evidence.sandboxed)
@@ -40,22 +56,56 @@ def examine(
     seed: int,
     unsandboxed: bool,
     given: Any = None,
-    is_patient: bool = True,
 ) -> Examined:
-    """Run a notebook as Jupyter does, and make all calls that the tests need. Without `is_patient`,
-    experiments have a shorter time limit.
+    """Run a notebook as Jupyter does, and make all calls that the tests need.
+
+    Raises:
+        AssignmentError, SplitError: the assignment does not work with this student's parameters.
+    """
+    found = runs(
+        assignment, submitted, student=student, seed=seed, unsandboxed=unsandboxed, given=given
+    )
+    first = next(found)
+    return next(found) if first.was_cut else first
+
+
+def runs(
+    assignment: Assignment,
+    submitted: Notebook,
+    *,
+    student: str,
+    seed: int,
+    unsandboxed: bool,
+    given: Any = None,
+) -> Iterator[Examined]:
+    """Yield the run of a notebook as plain Python. Then yield each other run that may have
+    different results: with the real IPython, and with lenient repairs.
 
     Raises:
         AssignmentError, SplitError: the assignment does not work with this student's parameters.
     """
     names = assignment.namespace(student=student, seed=seed, given=given)
-    prepared = prepare(assignment, with_seed(assignment, submitted, student=student, seed=seed))
+    submitted = _with_seed(assignment, submitted, student=student, seed=seed)
+    prepared = prepare(assignment, submitted)
     asked = {grade_id: checks(split, names) for grade_id, split in assignment.splits.items()}
-    code = prepared.patient if is_patient else prepared
-    return _run(code, asked, sent_given(names), unsandboxed=unsandboxed)
+    first = _run(prepared, asked, sent_given(names), unsandboxed=unsandboxed)
+    yield from _with_time(first)
+    if typed := prepared.for_ipython:
+        yield from _with_time(first.again(typed))
+    lenient = prepare(assignment, submitted, is_lenient=True)
+    is_same = (lenient.cells, lenient.after) == (prepared.cells, prepared.after)
+    if not is_same or first.evidence.has_changed_given:
+        yield from _with_time(first.again(lenient))
 
 
-def with_seed(assignment: Assignment, submitted: Notebook, *, student: str, seed: int) -> Notebook:
+def _with_time(examined: Examined) -> Iterator[Examined]:
+    """Yield a run, and if it stopped a cell early, the same with the whole time for each cell."""
+    yield examined
+    if examined.was_cut:
+        yield examined.again(examined.prepared.patient)
+
+
+def _with_seed(assignment: Assignment, submitted: Notebook, *, student: str, seed: int) -> Notebook:
     """Return the notebook with this student's seed, if it still has the instructor's."""
     lines = [cell.source for cell in assignment.notebook.cells if cell.purpose == "seed"]
     cells = (

@@ -21,12 +21,13 @@ from collections.abc import Iterable, Iterator, Sequence
 from contextlib import suppress
 from datetime import UTC, datetime
 from functools import lru_cache, partial
+from itertools import islice
 from pathlib import Path
 from typing import Any, NamedTuple
 
 from k8sedu.control_characters import escaped_in
 from k8sedu.course.homework.answers.given_cells import added
-from k8sedu.course.homework.answers.submission import Prepared, expect_some_of, prepare
+from k8sedu.course.homework.answers.submission import Prepared, expect_some_of
 from k8sedu.course.homework.answers.written import Written
 from k8sedu.course.homework.assignment import notebook as nb
 from k8sedu.course.homework.assignment.assignment import (
@@ -43,9 +44,8 @@ from k8sedu.course.homework.assignment.notebook import Notebook, NotebookError
 from k8sedu.course.homework.assignment.seeds import seed as seed_of
 from k8sedu.course.homework.assignment.split import Checks, SplitError
 from k8sedu.course.homework.judges.remembered import keep_in
-from k8sedu.course.homework.marking.cells_below import may_change_answers, without_cells_below
 from k8sedu.course.homework.marking.evidence import Evidence, Found
-from k8sedu.course.homework.marking.examined import Examined, examine, key_of, with_seed
+from k8sedu.course.homework.marking.examined import Examined, examine, key_of, runs
 from k8sedu.course.homework.marking.late import LatePolicy
 from k8sedu.course.homework.marking.pace import spent
 from k8sedu.course.homework.marking.results import (
@@ -73,6 +73,8 @@ UNFIT = (
     " the assignment generates now"
 )
 """Note for the grader if the assignment does not work with a student's parameters."""
+WAVERS = "the answer to {} is right in one run of the notebook and wrong in another; the right one counts"
+"""Note for the grader; see `_wavers`."""
 
 _one_at_a_time = threading.Lock()
 """The threads of a Dask worker take turns, because they share one sandbox, and because creating
@@ -296,74 +298,92 @@ def mark(
     """Mark one notebook. Labels, hints and messages are in the assignment's language. `given`
     contains the student's original parameters if the assignment now generates different ones.
 
-    The notebook runs as in Jupyter. If it loses points, it may run again in other ways (`_runs`),
-    and the best result of each question counts.
+    The notebook runs as in Jupyter. If it loses points, it may run again in other ways (`runs`),
+    and the best result of each question counts. Hidden checks have no effect on which run a student
+    sees, because that would reveal their result.
 
     Raises:
         AssignmentError, SplitError: the assignment does not work with this student's parameters.
     """
     with speaking(assignment.language):
-        submitted = with_seed(assignment, submitted, student=student, seed=seed)
         who: dict[str, Any] = {"student": student, "seed": seed, "given": given}
-        first = examine(assignment, submitted, **who, unsandboxed=unsandboxed, is_patient=False)
         marked: list[tuple[Result, Examined]] = []
-        for examined in _runs(assignment, submitted, first):
+        for examined in runs(assignment, submitted, **who, unsandboxed=unsandboxed):
             marked.append((_marked_questions(assignment, submitted, examined), examined))
-            if _is_full(marked[-1][0]) and not (examined.prepared.plots and _was_cut(examined)):
+            is_full = not any(map(_lost, marked[-1][0].questions))
+            if is_full and examined.drawn == len(examined.prepared.plots):
                 break
-        result, _ = max(marked, key=lambda run: (_rank(*run[0].questions), not _was_cut(run[1])))
-        questions = tuple(
-            _best(assignment, question, [(one.questions[at], run) for one, run in marked])
-            for at, question in enumerate(result.questions)
+        result, _ = max(
+            marked, key=lambda run: (_rank(run[0].questions), run[1].drawn, not run[1].was_cut)
         )
-        return result._replace(student=student, seed=seed, questions=questions)
+        questions, flags = [], list(result.flags)
+        for at, question in enumerate(assignment.questions):
+            tries = _tries(assignment, question, [(one.questions[at], run) for one, run in marked])
+            questions.append(_best(result.questions[at], tries, marked[0][1]))
+            flags += [WAVERS.format(question.id)] * _wavers(tries)
+        return result._replace(
+            student=student, seed=seed, questions=tuple(questions), flags=tuple(flags)
+        )
 
 
-def _runs(assignment: Assignment, submitted: Notebook, first: Examined) -> Iterator[Examined]:
-    """Yield the first run of a notebook, and then each other run that may have different results:
-    with the whole time limit for cells that were stopped early, and with lenient repairs.
+def _lost(question: QuestionResult) -> list[CheckResult]:
+    return [check for check in question.checks if check.points < check.max]
+
+
+def _rank(questions: Iterable[QuestionResult], *, hidden: bool = False) -> tuple[float, int]:
+    """Return the key by which runs are compared: the points of the visible or the hidden checks,
+    then the number of answers.
     """
-    yield first
-    if _was_cut(first):
-        yield first.again(first.prepared.patient)
-    lenient = prepare(assignment, submitted, is_lenient=True)
-    is_same = (lenient.cells, lenient.after) == (first.prepared.cells, first.prepared.after)
-    if not is_same or first.evidence.has_changed_given:
-        yield (second := first.again(lenient))
-        if _was_cut(second):
-            yield first.again(lenient.patient)
-
-
-def _was_cut(examined: Examined) -> bool:
-    return examined.evidence.has_timed_out(examined.prepared.shares)
-
-
-def _is_full(result: Result) -> bool:
-    return all(check.points == check.max for one in result.questions for check in one.checks)
-
-
-def _rank(*questions: QuestionResult) -> tuple[float, int]:
-    """Return the key by which runs are compared: their points, then the number of answers."""
-    checks = [check for question in questions for check in question.checks]
+    checks = [check for one in questions for check in one.checks if check.hidden == hidden]
     points = round(sum(check.points for check in checks), 6)
     return points, sum(check.fault not in UNANSWERED for check in checks)
 
 
-def _best(
-    assignment: Assignment, result: QuestionResult, runs: Sequence[tuple[QuestionResult, Examined]]
-) -> QuestionResult:
-    """Return a question with the checks of its best run. If that run lost points only in hidden
-    checks, a run without the cells below the checks counts, too.
+def _tries(
+    assignment: Assignment, question: Question, marked: Sequence[tuple[QuestionResult, Examined]]
+) -> list[QuestionResult]:
+    """Return the results of a question in all runs.
+
+    In Jupyter, checks run before the cells below them. Hidden checks run after the last cell, so
+    that no cell can know their arguments. So if only they fail, the notebook runs again without the
+    cells below them, which may have changed what the answer reads.
     """
-    best, examined = max(runs, key=lambda run: (_rank(run[0]), run[0] is result))
-    question = next(one for one in assignment.questions if one.id == result.id)
-    lost = [check for check in best.checks if check.points < check.max]
-    if lost and all(check.hidden for check in lost):
-        place = _last_place(examined.prepared, question)
-        if may_change_answers(examined.prepared, place):
-            above = examined.again(without_cells_below(examined.prepared, place))
-            best = max(best, _question(question, assignment, above), key=lambda one: one.auto)
-    return result._replace(checks=best.checks, tests=best.tests)
+    tries = [result for result, _ in marked]
+    best, examined = max(marked, key=lambda run: run[0].auto)
+    lost, place = _lost(best), _last_place(examined.prepared, question)
+    if lost and all(check.hidden for check in lost) and examined.may_differ_at(place, question):
+        tries.append(
+            _question(question, assignment, examined.again(examined.prepared.above(place)))
+        )
+    return tries
+
+
+def _best(
+    shown: QuestionResult, tries: Sequence[QuestionResult], examined: Examined
+) -> QuestionResult:
+    """Return a question with the visible checks of the run in which they earn most, and likewise
+    with the hidden ones.
+    """
+    visible = max((shown, *tries), key=lambda one: _rank([one]))
+    hidden = max((visible, *tries), key=lambda one: _rank([one], hidden=True))
+    checks = tuple(pair[pair[0].hidden] for pair in zip(visible.checks, hidden.checks, strict=True))
+    points = (check.points for check in checks)
+    tests = tuple(
+        (name, round(sum(islice(points, len(examined.asked[name].claims))), 2))
+        for name, _ in shown.tests
+    )
+    return shown._replace(checks=checks, tests=tests)
+
+
+def _wavers(tries: Sequence[QuestionResult]) -> bool:
+    """Return True if two runs pass all visible checks, and a hidden check gets a right answer in
+    one and a wrong answer in the other. A student may try to hand in several guesses in this way.
+    """
+    passing = [one.checks for one in tries if all(check.hidden for check in _lost(one))]
+    return any(
+        len({check.holds for check in same if check.hidden and check.value is not None}) > 1
+        for same in zip(*passing, strict=True)
+    )
 
 
 def _last_place(prepared: Prepared, *questions: Question) -> int:

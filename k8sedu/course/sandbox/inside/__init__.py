@@ -2,7 +2,7 @@
 no others.
 
 1. `worker`: runs cells and calls, and writes plain values
-2. `jupyter`: what Jupyter adds to plain Python
+2. `jupyter`: what Jupyter adds to plain Python; `ipython` has the real magics
 3. `confine`: gives up all privileges before the worker runs: namespaces, capabilities, limits
 4. `seccomp`: the list of system calls that the kernel rejects
 5. `zygote`: imports everything, and forks a child for each submission

@@ -88,8 +88,11 @@ def _with_threads(imports: Sequence[str]) -> None:
     """Let pools and processes run as threads, because the sandbox allows no new processes."""
     if "multiprocessing" in imports:
         thread = import_module("threading").Thread
-        vars(import_module("multiprocessing")).update(
-            Pool=import_module("multiprocessing.pool").ThreadPool, Process=thread
+        module = import_module("multiprocessing")
+        vars(module).update(
+            Pool=import_module("multiprocessing.pool").ThreadPool,
+            Process=thread,
+            get_context=lambda *_: module,
         )
     if "concurrent.futures" in imports:
         futures = import_module("concurrent.futures")

@@ -12,8 +12,7 @@ The notebook runs from top to bottom. A call is made as soon as the cell above i
 as in Jupyter. A cell that failed because of an undefined name runs again at the end, and so does a
 call without a value, because students run cells in any order.
 
-Left out: IPython. Cells are plain Python, except for what `jupyter` adds; display, magics and `!`
-do not exist.
+Cells are plain Python, except for what `jupyter` adds, unless the job asks for `ipython`.
 """
 
 from __future__ import annotations
@@ -34,7 +33,7 @@ from collections.abc import Callable, Iterable
 from importlib import import_module
 from typing import Any
 
-from k8sedu.course.sandbox.inside import FIGURES, GIVEN, JUDGE, figures, jupyter
+from k8sedu.course.sandbox.inside import FIGURES, GIVEN, JUDGE, figures, ipython, jupyter
 from k8sedu.errors import K8sEduError
 from k8sedu.labelled_values import TooManyCellsError, labelled
 from k8sedu.plain_values import usual, whole
@@ -55,9 +54,9 @@ the second number times the limit, because the machine may be busy.
 DROPPED_MOST = 10_000
 """Code that prints this many times the limit gets an error, because it will not stop by itself."""
 
-RECURSION_MOST = 50_000
-"""The highest recursion limit that a student's code can set. With a higher one, endless recursion
-crashes Python.
+RECURSION_USUAL, RECURSION_MOST = 3_000, 250_000
+"""Jupyter's recursion limit, and the highest one that a student's code can set. With a higher one,
+endless recursion uses up the notebook's time and memory.
 """
 CHANGED = "it has changed a given name"
 _BUILTIN = frozenset(name for name in dir(builtins) if not name.startswith("_"))
@@ -210,6 +209,7 @@ def run(job: dict[str, Any], write: Callable[[bytes], None], *, more: int = -1) 
         write((_dumps({"word": word, **found}) + "\n").encode())
 
     _alarm.listen()
+    _allow_recursion(RECURSION_USUAL)
     sys.setrecursionlimit = lambda depth: _allow_recursion(min(depth, RECURSION_MOST))
     jupyter.prepare(job["files"], job["imports"])
     module = types.ModuleType("__main__")
@@ -220,6 +220,7 @@ def run(job: dict[str, Any], write: Callable[[bytes], None], *, more: int = -1) 
     _printed.begin(job["limits"]["output_bytes"])
     sys.stdout = sys.stderr = _stream
     notebook = _Notebook(job, module.__dict__, tell)
+    notebook.shell = ipython.Shell(module) if job["needs_ipython"] else None
     notebook.run_cells()
     notebook.run_again()
     notebook.states.finish()
@@ -240,6 +241,7 @@ class _Notebook:
         self.states = _States(names, job["kept"], job["given"], restores=restores)
         self.waiting: dict[int, dict[str, Any]] = dict(enumerate(job["calls"]))
         """The calls that have not returned a value yet."""
+        self.shell: ipython.Shell | None = None
         self._lacking: list[int] = []
         """The cells that failed because a name was not defined."""
         self._slow: set[str] = set()
@@ -292,7 +294,7 @@ class _Notebook:
     def _cell(self, cell: dict[str, Any]) -> tuple[str, str]:
         self.states.renew()
         own_s = cell["seconds"] * (PATIENCE_RATIO if self._is_slow else 1)
-        status, says = _cell(cell, self.names, own_s or self.limits["cell_s"])
+        status, says = _cell(cell, self.names, own_s or self.limits["cell_s"], self.shell)
         self._is_slow = self._is_slow or (status == "time" and own_s > 0)
         return status, CHANGED if status == "ok" and self.states.has_changed() else says
 
@@ -315,19 +317,25 @@ def _told(more: int) -> bytes:
     return text
 
 
-def _cell(cell: dict[str, Any], names: dict[str, Any], seconds: float) -> tuple[str, str]:
+def _cell(
+    cell: dict[str, Any], names: dict[str, Any], seconds: float, shell: ipython.Shell | None
+) -> tuple[str, str]:
     """Run one cell. Return its status and, after an error, the message with the lines in the
     cell.
     """
+    source, name = cell["source"], f"<{cell['id']}>"
     try:
-        code = jupyter.compiled(cell["source"], f"<{cell['id']}>")
+        if shell is None:
+            code = jupyter.compiled(source, name)
+        else:
+            source, code = shell.compiled(source, name, cell["count"])
     except (SyntaxError, ValueError, RecursionError, MemoryError, OverflowError) as error:
         return "error", _said(error)
     try:
-        if "import" in cell["source"]:
+        if "import" in source:
             jupyter.find_new_modules()
         _alarm.set(seconds)
-        _exec(code, cell["source"], names)
+        _exec(code, source, names)
     except BaseException as error:  # a student's code may raise anything
         _setitimer(_REAL, 0)
         if isinstance(error, MemoryError):
@@ -507,7 +515,7 @@ def _lines(error: BaseException) -> str:
     lines, trace = [], error.__traceback__
     while trace is not None:
         file = trace.tb_frame.f_code.co_filename
-        if file.startswith("<") and file.endswith(">"):
+        if file.startswith("<") and file.endswith(">") and not file.startswith("<frozen "):
             lines.append(f"{file[1:-1]}, line {trace.tb_lineno}")
         trace = trace.tb_next
     return f" ({' → '.join(lines[-3:])})" if lines else ""

@@ -95,7 +95,7 @@ def _rehearse() -> None:
     limits = {"cell_s": 1, "call_s": 1, "value_bytes": 100, "output_bytes": 100}
     job = json.dumps(
         {"cells": [cell], "calls": calls, "kept": [], "given": {}, "limits": limits, "word": ""}
-        | {"files": {}, "imports": [], "restores_given": True}
+        | {"files": {}, "imports": [], "restores_given": True, "needs_ipython": False}
     )
     for _ in range(REHEARSALS):
         worker.run(json.loads(job), lambda _: None)

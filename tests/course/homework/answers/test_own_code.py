@@ -187,6 +187,28 @@ IN_JUPYTER = {
         f"if judge.answer(9, 5, 4).upper() < 'Z':\n    print('fine')\n{ANSWER}",
         [],
     ),
+    "magics that only IPython has": (
+        ANSWER.replace('"future"', "late"),
+        [
+            "%env END=ure",
+            "%%capture out\nprint('fut')",
+            "late = %env END\nlate = out.stdout[:3] + late",
+        ],
+    ),
+    "the history": (ANSWER.replace('"future"', "late"), ["'future'", "1;", "late = Out[max(Out)]"]),
+    "the output of a command above the answer": (f"files = !ls\nprint(files[0])\n{ANSWER}", []),
+    "the usual environment": (
+        f"import getpass, os\nprint(getpass.getuser(), os.environ['PATH'])\n{ANSWER}",
+        [],
+    ),
+    "Jupyter's depth of recursion": (
+        f"def down(n):\n    return n and down(n - 1)\ndown(2000)\n{ANSWER}",
+        [],
+    ),
+    "another import from the course": (
+        f"from k8sedu.course.homework import close_to\nclose_to(1, within=1)\n{ANSWER}",
+        [],
+    ),
     "a builtin hidden below": (
         ANSWER.replace("wanted > current", "max(wanted, current) > current"),
         [],
@@ -225,15 +247,33 @@ def test_a_change_of_the_parameters_may_belong_to_an_answer(etcd_class: Any) -> 
     assert points(etcd_class, {"q5": 'watch_from = given["q5"]["next"]'}, add) == 36
 
 
-def test_a_cell_below_the_checks_changes_no_answer(etcd_class: Any) -> None:
+@pytest.mark.parametrize("change", ["words.reverse()", "turn()"])
+def test_a_cell_below_the_checks_changes_no_answer(etcd_class: Any, change: str) -> None:
     """Hidden checks have the values that the visible ones had."""
 
     def add(cells: Cells) -> None:
-        cells.insert(at(cells, "q4a"), own('words = ["ok", "compacted", "future"]'))
-        cells.insert(at(cells, "q4a-tests") + 1, own("words.reverse()"))
+        words = 'words = ["ok", "compacted", "future"]\ndef turn():\n    words.reverse()'
+        cells.insert(at(cells, "q4a"), own(words))
+        cells.insert(at(cells, "q4a-tests") + 1, own(change))
 
     answer = ANSWER.replace('"future"', "words[2]").replace('"ok"', "words[0]")
     assert points(etcd_class, {"q4a": answer}, add) == 36
+
+
+def test_an_answer_that_depends_on_the_run_is_reported(etcd_class: Any) -> None:
+    """A function that passes the visible checks in two runs, but a hidden check only in one, keeps
+    its points, and the grader is notified.
+    """
+
+    def add(cells: Cells) -> None:
+        cells.insert(at(cells, "q4a-tests") + 1, own("is_late.append(True)"))
+
+    answer = f"is_late = []\n{ANSWER}".replace(
+        'return "future"', 'return "ok" if is_late else "future"'
+    )
+    result = marked(etcd_class, {"q4a": answer}, add)
+    assert sum(question.auto for question in result.questions) == 36
+    assert [flag for flag in result.flags if "is right in one run" in flag]
 
 
 def test_a_failed_cell_is_named_only_if_points_were_lost_below_it(etcd_class: Any) -> None:
