@@ -34,7 +34,7 @@ from k8sedu.raft.schedule import Action, parse_schedule
 from k8sedu.raft.story import retell
 from k8sedu.sim.faults import crash
 from k8sedu.sim.network import Network
-from k8sedu.trace import Step, Trace
+from k8sedu.trace import Frozen, Step, Trace
 
 __all__ = [
     "acts",
@@ -76,6 +76,9 @@ class Played(NamedTuple):
     idle: Words
     """A sentence about the first action that could not happen; empty if all of them could."""
     trace: Trace
+    """The steps of the run; none if they were not asked for."""
+    broken: str = ""
+    """The invariant that the run has broken, if any."""
 
 
 class Unreadable(NamedTuple):
@@ -85,18 +88,28 @@ class Unreadable(NamedTuple):
 
 
 @lru_cache(maxsize=256)  # several judges check the same schedule
-def play(text: str, table: Table) -> Played | Unreadable:
-    """Run a schedule, or return why it cannot run."""
+def play(text: str, table: Table, *, has_steps: bool = True) -> Played | Unreadable:
+    """Run a schedule, or return why it cannot run. Recording the steps takes half of the time."""
     if len(text) > CHARACTERS_MAX or text.count("\n") > LINES_MAX:
         english = f"is longer than {LINES_MAX} lines; keep it short enough to follow"
         return Unreadable(Words(english, f"超过 {LINES_MAX} 行，应为人能看懂的日程"))
     try:
         actions = parse_schedule(text)
         group = table.group()
-        trace = retell(actions, lambda: group)
-        return Played(actions, _idle(actions, group), trace)
+        trace = retell(actions, lambda: group) if has_steps else _without_steps(actions, group)
+        broken = group.violation.name if group.violation else ""
+        return Played(actions, _idle(actions, group), trace, broken)
     except (K8sEduError, ValueError, RecursionError) as error:
         return Unreadable(Words(f"cannot be run: {error}", f"无法执行：{error}"))
+
+
+def _without_steps(actions: Sequence[Action], group: Group) -> Trace:
+    """Run a schedule up to the first violation, and return an empty trace."""
+    for action in actions:
+        group.do(action)
+        if group.violation is not None:
+            break
+    return Trace("raft", 0, Frozen(), ())
 
 
 def _idle(actions: Sequence[Action], group: Group) -> Words:
@@ -113,10 +126,12 @@ def _idle(actions: Sequence[Action], group: Group) -> Words:
 
 
 class Schedule(Judge):
-    """Checks one property of a schedule's run."""
+    """Checks one property of a schedule's run; with `has_steps`, a property of its steps."""
 
-    def __init__(self, table: Table, question: Callable[[Played], str]) -> None:
-        self.table, self.question = table, question
+    def __init__(
+        self, table: Table, question: Callable[[Played], str], *, has_steps: bool = True
+    ) -> None:
+        self.table, self.question, self.has_steps = table, question, has_steps
 
     def fault(self, value: Any) -> str:
         """Run the schedule, then check the property."""
@@ -124,7 +139,7 @@ class Schedule(Judge):
         if type(value) is not str:
             english = f"is {shown(value)}, expected a schedule as a string, one action per line"
             return told(english, f"是 {shown(value)}，应为文本形式的日程，每行一个动作")
-        played = play(value, self.table)
+        played = play(value, self.table, has_steps=self.has_steps)
         if isinstance(played, Unreadable):
             return played.reason.in_()
         return (
@@ -168,7 +183,7 @@ def acts(
         )
         return played.idle.in_() or (too_many if count > lines_max else "")
 
-    return Schedule(Table(size, _names(without)), question)
+    return Schedule(Table(size, _names(without)), question, has_steps=False)
 
 
 def writes(command: str, *, size: int) -> Judge:
@@ -184,7 +199,7 @@ def writes(command: str, *, size: int) -> Judge:
             f"没有让任何领导者收到你自己的命令 {command}",
         )
 
-    return Schedule(Table(size), question)
+    return Schedule(Table(size), question, has_steps=False)
 
 
 def breaks(invariant: str, *, size: int, without: str | Sequence[str]) -> Judge:
@@ -194,28 +209,22 @@ def breaks(invariant: str, *, size: int, without: str | Sequence[str]) -> Judge:
     known_names([invariant])
 
     def question(played: Played) -> str:
-        met = [step.detail.invariant for step in played.trace.where("violation")]
         none = told(
             f"breaks no invariant, but must break {invariant}",
             f"没有违反任何承诺，应当违反 {invariant}",
         )
-        return "" if met == [invariant] else none
+        return "" if played.broken == invariant else none
 
-    return Schedule(Table(size, _names(without), (invariant,)), question)
+    return Schedule(Table(size, _names(without), (invariant,)), question, has_steps=False)
 
 
 def keeps_promises(*, size: int) -> Judge:
     """Return a judge that checks whether all invariants hold with all rules enabled."""
 
     def question(played: Played) -> str:
-        broken = played.trace.where("violation")
-        return (
-            told(f"breaks {broken[0].detail.invariant}", f"违反了 {broken[0].detail.invariant}")
-            if broken
-            else ""
-        )
+        return played.broken and told(f"breaks {played.broken}", f"违反了 {played.broken}")
 
-    return Schedule(Table(size), question)
+    return Schedule(Table(size), question, has_steps=False)
 
 
 def leads(node: str, *, size: int, term: int | None = None) -> Judge:
