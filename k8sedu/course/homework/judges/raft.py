@@ -24,6 +24,7 @@ from typing import Any, NamedTuple
 from k8sedu import raft
 from k8sedu.course.homework.assignment.judging import Judge, letter, shown, told
 from k8sedu.course.homework.judges.lines import text_of
+from k8sedu.course.homework.judges.remembered import remembered
 from k8sedu.errors import K8sEduError
 from k8sedu.language import Words
 from k8sedu.raft.config import Config
@@ -157,7 +158,9 @@ class Schedule(Judge):
 
 def film(trace: Trace) -> str:
     """Return a run as an HTML player."""
-    return raft.views.play(trace).page_part()
+    from k8sedu.stage.player import page_part  # slow to load, and only feedback needs it
+
+    return page_part(raft.views.film(trace))
 
 
 def acts(
@@ -394,10 +397,14 @@ class Timers(Judge):
         """Return the first run as a film."""
         if not are_timeouts(value):
             return ""
-        timeouts_ms = (value[0], value[1])
-        first = _run(self.size, self.delay_ms, timeouts_ms, 1, None).where("become_leader")
-        fate = (first[0].actor, _crash_ms(first[0])) if first else None
-        return film(_run(self.size, self.delay_ms, timeouts_ms, 1, fate, frames=True))
+        return _first_film(self.size, self.delay_ms, (value[0], value[1]))
+
+
+@remembered(str)
+def _first_film(size: int, delay_ms: tuple[float, float], timeouts_ms: tuple[int, int]) -> str:
+    first = _run(size, delay_ms, timeouts_ms, 1, None).where("become_leader")
+    fate = (first[0].actor, _crash_ms(first[0])) if first else None
+    return film(_run(size, delay_ms, timeouts_ms, 1, fate, frames=True))
 
 
 def are_timeouts(value: Any) -> bool:
