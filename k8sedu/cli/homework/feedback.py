@@ -50,7 +50,7 @@ def command(
     store = Store(grade.results_folder(grades))
     results = disclosed.until_the_deadline(store.latest(), datetime.now(UTC))
     loaded = assignment.load(store.folder / sources.KEPT)
-    remembered.keep_in(remembered.folder_in(store.folder))
+    remembered.keep_in(store.folder)
     if not reveal and results and results[0].until:
         last = feedback.minute(results[0].until)
         click.echo(

@@ -17,7 +17,7 @@ import shutil
 from collections import OrderedDict
 from collections.abc import Callable
 from contextlib import suppress
-from functools import wraps
+from functools import lru_cache, wraps
 from hashlib import sha256
 from pathlib import Path
 from typing import Any, ParamSpec, TypeVar
@@ -37,15 +37,18 @@ PREFIX = "_simulated"
 
 _known: OrderedDict[str, str] = OrderedDict()
 """Key → result as JSON, for the most recent results in this process."""
-_folder: Path | None = None
+_marks: Path | None = None
 
 
-def keep_in(folder: Path | None) -> None:
-    """Share results through this folder. If it is None, use only the results of this process."""
-    global _folder
-    _folder = folder
+def keep_in(marks: Path | None) -> None:
+    """Share results through a folder in this one. If it is None, use only the results of this
+    process.
+    """
+    global _marks
+    _marks = marks
 
 
+@lru_cache(maxsize=1)  # this reads the whole package, so it waits for the first simulation
 def folder_in(results: Path) -> Path:
     """Return the folder, next to the marks, for results that the installed package versions have
     simulated. Delete the folders of other versions.
@@ -95,9 +98,9 @@ def remembered(
 def _read(key: str) -> str | None:
     if key in _known:
         return _known[key]
-    if _folder is not None:
+    if _marks is not None:
         with suppress(OSError, ValueError):  # the result is missing or damaged
-            found = (_folder / f"{key}.json").read_text(encoding="utf-8")
+            found = (folder_in(_marks) / f"{key}.json").read_text(encoding="utf-8")
             json.loads(found)
             _remember(key, found)
             return found
@@ -106,10 +109,10 @@ def _read(key: str) -> str | None:
 
 def _write(key: str, found: str) -> None:
     _remember(key, found)
-    if _folder is not None:
+    if _marks is not None:
         with suppress(OSError, ValueError):  # a full disk, or a text that is not Unicode
-            _folder.mkdir(exist_ok=True)
-            write_whole(_folder / f"{key}.json", found)
+            folder_in(_marks).mkdir(exist_ok=True)
+            write_whole(folder_in(_marks) / f"{key}.json", found)
 
 
 def _remember(key: str, found: str) -> None:

@@ -29,7 +29,6 @@ from k8sedu.course.homework.assignment import beside
 from k8sedu.course.homework.assignment import notebook as nb
 from k8sedu.course.homework.assignment.assignment import Assignment
 from k8sedu.course.homework.assignment.notebook import NotebookError
-from k8sedu.course.homework.judges.remembered import folder_in
 from k8sedu.course.homework.marking import editions
 from k8sedu.course.homework.marking.hands import (
     told,
@@ -125,7 +124,7 @@ def grade(
         progress: called with every result, first with those that are kept, then with each new one.
         again: grade only these students or questions again, and students without a result.
     """
-    settings = settings._replace(simulated=folder_in(store.folder))
+    settings = settings._replace(simulated=store.folder)
     sent = {submission.student: submission for submission in submissions}
     tasks = handed_out(
         assignment,

@@ -94,8 +94,8 @@ class Settings(NamedTuple):
     policy: LatePolicy = LatePolicy()
     unsandboxed: bool = False
     simulated: Path | None = None
-    """Folder that stores the results of simulations, so that equal answers are simulated only
-    once.
+    """Folder of the marks. It also stores the results of simulations, so that equal answers are
+    simulated only once.
     """
 
     def seed(self, assignment: str, student: str) -> int:

@@ -201,12 +201,15 @@ _stream = io.TextIOWrapper(io.BufferedWriter(_printed), "utf-8", "backslashrepla
 
 def run(job: dict[str, Any], write: Callable[[bytes], None], *, more: int = -1) -> None:
     """Run a job: the cells with their calls, then the calls received from the descriptor `more`, if
-    any. Each is reported as soon as it is done.
+    any. Each is reported before the next one starts.
     """
-    word = job["word"]
+    word, lines = job["word"], list[str]()
 
     def tell(**found: Any) -> None:
-        write((_dumps({"word": word, **found}) + "\n").encode())
+        lines.append(_dumps({"word": word, **found}) + "\n")
+        if found["kind"] in ("start", "end"):  # one of them follows; each write wakes the reader
+            write("".join(lines).encode())
+            lines.clear()
 
     _alarm.listen()
     _allow_recursion(RECURSION_USUAL)
@@ -274,7 +277,9 @@ class _Notebook:
         reports: dict[int, tuple[str, str]] = {}
         left = self._lacking
         while left:
-            reports |= {index: self._cell(self.cells[index]) for index in left}
+            for index in left:
+                self.tell(kind="start", what="cell", index=index)
+                reports[index] = self._cell(self.cells[index])
             more = [index for index in left if reports[index][1].startswith("NameError")]
             left = more if _len(more) < _len(left) else []
         for index, (status, says) in reports.items():
