@@ -15,6 +15,7 @@ import sys
 import time
 from pathlib import Path
 from random import Random
+from statistics import mean
 from typing import Any
 
 import click
@@ -33,18 +34,17 @@ from tests.course.varied import of_student
 STUDENTS, FEW, MANY = 300, 1, 11
 SECRET = b"a secret for the bench"
 PROCESSOR_S = 15
-RUNS_MOST = {"pods": 1.2, "workloads": 3.3}
-"""Homework that simulates clusters → CPU time for a notebook, in runs of a cluster."""
-RAW = """from random import Random
-from k8sedu.course.homework.judges.workloads import clusters, hurry
-for seed in range({}):
-    scene = hurry(seed=seed)
-    live = clusters.Given.of(scene).begin(seed=0, is_drawn=False)
-    live.files["web.yaml"] = scene["manifest"]
-    update = clusters.command(f"set image deployment/{{scene['app']}} *={{scene['image']}}", 15)
-    apply = clusters.command("apply -f web.yaml", 0)
-    clusters.go_on(live, 60, [*clusters.planned(scene["lines"]), apply, update])"""
-"""Runs clusters with a rollout each, without a homework."""
+GOALS_S = {"pods": 50, "workloads": 187}
+"""Homework that simulates clusters → the most CPU time for a class on the reference machine."""
+FEEDBACK_S = 2 * 60
+"""The most CPU time for the feedback of a class on that machine: a minute on its two processors."""
+YARDSTICK = """import copy
+objects = [{"name": f"pod-{n}", "labels": {"app": "web"}, "ports": [n, 80]} for n in range(5000)]
+for _ in range(40):
+    objects = sorted(copy.deepcopy(objects), key=lambda each: each["name"])"""
+"""Work like that of a simulation, which no change of this package makes faster or slower."""
+YARDSTICK_S = 1.15
+"""The CPU time of the yardstick on the reference machine."""
 KERNEL = """import sys, nbformat
 from nbclient import NotebookClient
 for path in sys.argv[1:]:
@@ -198,27 +198,32 @@ def test_300_homeworks_take_fifteen_seconds(tmp_path: Path) -> None:
     assert found_s <= PROCESSOR_S
 
 
-@pytest.mark.parametrize("name", RUNS_MOST)
-def test_equal_answers_share_a_simulation(tmp_path: Path, name: str) -> None:
-    """In a class whose answers differ as real ones do, a notebook costs at most this many runs of a
-    cluster, although its judges ask for five.
+def slowness(folder: Path) -> float:
+    """Return how many times as long as the reference machine this one takes now."""
+    return processor_s(sys.executable, "-c", YARDSTICK, folder=folder) / YARDSTICK_S
+
+
+@pytest.mark.parametrize("name", GOALS_S)
+def test_a_class_with_clusters_is_graded_and_answered_in_time(tmp_path: Path, name: str) -> None:
+    """Grading and feedback stay within their goals, relative to a yardstick that is measured before
+    and after each.
 
     `tests.course.varied` writes the answers: most are right, some have a typical mistake, and each
     student writes them in a different way, with a different application and different numbers.
     """
-    few, many = (
-        processor_s(sys.executable, "-c", RAW.format(number), folder=tmp_path)
-        for number in (FEW, MANY)
-    )
-    raw_s = (many - few) / (MANY - FEW)
     hand_in(find(name), tmp_path, is_varied=True)
-    found_s = ours_s(find(name), tmp_path)
-    again_s = ours_s(find(name), tmp_path, "--regrade")
-    print(
-        f"\n{STUDENTS} homeworks of {name}: {found_s:.0f} s of processor time, {again_s:.0f} s"
-        f" again; a run of a cluster: {raw_s * 1000:.0f} ms, ratio {found_s / STUDENTS / raw_s:.2f}"
+    feedback = (sys.executable, "-m", "k8sedu", "homework", "feedback", "grades.csv")
+    before, graded_s, between = slowness(tmp_path), ours_s(find(name), tmp_path), slowness(tmp_path)
+    pages_s, after = processor_s(*feedback, folder=tmp_path), slowness(tmp_path)
+    ratios = (
+        graded_s / mean((before, between)) / GOALS_S[name],
+        pages_s / mean((between, after)) / FEEDBACK_S,
     )
-    assert found_s / STUDENTS / raw_s <= RUNS_MOST[name]
+    print(
+        f"\n{STUDENTS} homeworks of {name}: {graded_s:.0f} s of processor time, feedback"
+        f" {pages_s:.0f} s; ratios to their goals: {ratios[0]:.2f} and {ratios[1]:.2f}"
+    )
+    assert max(ratios) <= 1
 
 
 def test_a_notebook_costs_little_beside_nbgrader(tmp_path: Path) -> None:
