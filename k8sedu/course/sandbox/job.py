@@ -53,7 +53,7 @@ class Cell(NamedTuple):
     source: str
     seconds: float = 0
     """The time limit of this cell; by default, `Limits.cell_s`."""
-    count: int = 0
+    number: int = 0
     """The number of the cell in IPython's history, as in `Out[3]`; 0 if it has none."""
 
 

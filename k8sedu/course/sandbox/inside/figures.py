@@ -19,6 +19,9 @@ BYTES_MAX = 1_200_000
 DPI, PIXELS_MAX = 100, 1_600
 TRIES_MOST = 3
 
+_shown: list[Any] = []
+"""The figures that `pyplot.show` has closed."""
+
 
 def drawn(is_wanted: bool) -> list[str]:  # noqa: FBT001  # a call from outside has no keywords
     """Close all figures. If they are wanted, return each as a PNG in base64."""
@@ -26,7 +29,8 @@ def drawn(is_wanted: bool) -> list[str]:  # noqa: FBT001  # a call from outside 
     if pyplot is None:
         return []
     numbers = pyplot.get_fignums() if is_wanted else []
-    figures = [pyplot.figure(number) for number in numbers]
+    figures = [*(_shown if is_wanted else []), *map(pyplot.figure, numbers)]
+    _shown.clear()
     notebook = vars(sys.modules["__main__"])
     shown = _figure_in(notebook.get("_")) if is_wanted else None
     if shown is not None:
@@ -76,3 +80,16 @@ def keep_backend() -> None:
     matplotlib: Any = sys.modules.get("matplotlib")
     if matplotlib is not None:
         matplotlib.use = lambda *_, **__: None
+
+
+def keep_shown() -> None:
+    """Let `pyplot.show` end the open figures, as in Jupyter, and keep them for `drawn`."""
+    pyplot: Any = sys.modules.get("matplotlib.pyplot")
+
+    def show(*_: Any, **__: Any) -> None:
+        _shown.extend(map(pyplot.figure, pyplot.get_fignums()))
+        del _shown[FIGURES_MOST:]
+        pyplot.close("all")
+
+    if pyplot is not None:
+        pyplot.show = show

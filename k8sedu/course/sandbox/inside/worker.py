@@ -219,6 +219,7 @@ def run(job: dict[str, Any], write: Callable[[bytes], None], *, more: int = -1) 
     setattr(module, FIGURES, figures.drawn)
     setattr(module, JUDGE, jupyter.Judges())
     figures.keep_backend()
+    figures.keep_shown()
     sys.modules["__main__"] = module
     _printed.begin(job["limits"]["output_bytes"])
     sys.stdout = sys.stderr = _stream
@@ -333,7 +334,7 @@ def _cell(
         if shell is None:
             code = jupyter.compiled(source, name)
         else:
-            source, code = shell.compiled(source, name, cell["count"])
+            source, code = shell.compiled(source, name, cell["number"])
     except (SyntaxError, ValueError, RecursionError, MemoryError, OverflowError) as error:
         return "error", _said(error)
     try:

@@ -138,6 +138,14 @@ def test_a_person_gets_the_code_and_the_picture() -> None:
     assert "[pictures/ada q1-plot 1.png]" in manual.to_table([result])
 
 
+@pytest.mark.skipif(not has_sandbox(), reason="only the sandbox imports matplotlib in advance")
+def test_each_figure_that_was_shown_is_a_picture() -> None:
+    """`show` ends a figure, as in Jupyter, and a later `close` does not remove its picture."""
+    code = f"{PLOT}\nplt.show()\nplt.plot([2, 1])\nplt.show()\nplt.close()"
+    result = mark(rain(), notebook(cell(code, "q1-plot")), student="ada", seed=1)
+    assert len(result.questions[0].manual[0].pictures) == 2
+
+
 def test_a_person_reads_why_a_plot_is_missing() -> None:
     """Python's message is below the code."""
     submitted = notebook(cell("plt.plot([1, 2])", "q1-plot"))
