@@ -71,7 +71,7 @@ class Prepared(NamedTuple):
     notes: tuple[str, ...]
     flags: tuple[str, ...]
     code: tuple[tuple[str, str], ...]
-    """The student's own code, with the name of each cell."""
+    """The student's own code, with the name of each cell or module."""
     after: Mapping[tuple[str, str], int] = {}
     """(grade_id of the checks, name that they call) → the cell after which the name is looked up.
     """
@@ -147,7 +147,7 @@ def prepare(assignment: Assignment, submitted: Notebook, *, is_lenient: bool = F
         manual,
         (*_notes(submitted, known, answered, is_same=is_same), *_notes_on_pictures(manual)),
         tuple(_flags(assignment, submitted)),
-        chosen,
+        (*chosen, *_modules(assignment, submitted)),
         _places_of_calls(assignment, code, is_lenient=is_lenient),
         tuple(_share(piece, assignment) for piece in code),
         limits_of(assignment.notebook),
@@ -160,6 +160,14 @@ def prepare(assignment: Assignment, submitted: Notebook, *, is_lenient: bool = F
         restores_given=is_lenient,
         typed=tuple(piece.typed for piece in code),
     )
+
+
+def _modules(assignment: Assignment, submitted: Notebook) -> Iterable[tuple[str, str]]:
+    """Return the modules that the student handed in beside the notebook, with their names."""
+    given = files_of(assignment.notebook)
+    for name, content in files_of(submitted).items():
+        if name.endswith(".py") and name not in given:
+            yield name, content.decode(errors="replace")
 
 
 def _share(piece: Piece, assignment: Assignment) -> float:

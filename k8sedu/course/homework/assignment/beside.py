@@ -3,7 +3,8 @@
 A file belongs to the notebook if its text names it, such as `import helpers` or
 `pd.read_csv("rain.csv")`. A folder belongs to it with all its files, because a loop may create
 their names. Students get a file only if the text that they see names it. Files that are named only
-in solutions and hidden checks are available to the checks, but not to the answers.
+in solutions and hidden checks are available to the checks, but not to the answers. Modules and data
+that a student hands in with a notebook belong to it even if it does not name them.
 
 The files are stored in the notebook's metadata. So every process and every copy has them, and a
 notebook with a changed file counts as changed.
@@ -19,7 +20,7 @@ import re
 import sys
 from base64 import b64decode, b64encode
 from collections.abc import Iterator, Mapping, Sequence
-from contextlib import chdir, contextmanager
+from contextlib import chdir, contextmanager, suppress
 from functools import lru_cache
 from itertools import islice
 from pathlib import Path, PurePosixPath
@@ -38,6 +39,10 @@ OTHERS = re.compile(
 """Files that never belong to a notebook: hidden ones, notebooks, keys, an assignment's
 misconceptions, and notes on the submission time.
 """
+DOCUMENTS = re.compile(
+    r".*\.(?:pdf|html?|docx?|odt|pptx?|png|jpe?g|heic|gif|mp4|zip)", re.IGNORECASE
+)
+"""Files that students hand in for a person. They belong to a notebook only if it names them."""
 PATHS = re.compile(
     r"""(?P<quote>["'])(?P<path>(?:[^"'\n]*[/\\])?(?P<file>[^"'/\\\n]+))(?P=quote)"""
 )
@@ -57,13 +62,15 @@ def read(
     path: Path, *, is_instructors: bool = False, others: Mapping[str, Path] | None = None
 ) -> bytes:
     """Return a notebook's bytes, with the files that belong to the notebook stored in its metadata.
-    These files are chosen from `others`, by default from the files in the same folder.
+    These files are chosen from `others`, which a student handed in with it, or by default from the
+    files in the same folder.
 
     Raises:
         NotebookError: the notebook cannot be read.
         FilesError: the files are too large.
     """
     content = nb.read_bytes(path)
+    is_handed_in = others is not None
     others = in_folder(path.parent) if others is None else others
     if not others:
         return content
@@ -75,6 +82,11 @@ def read(
     if _has_files(notebook) and _all_files(content):
         return content  # a copy
     files = _named(others, "\n".join(cell.source for cell in notebook.cells))
+    if is_handed_in:
+        with suppress(FilesError):  # the named files are enough
+            files = _contents(
+                {**_for_code(others), **{name: others[name] for name in _tops(files)}}
+            )
     given_out = _named(others, shown) if is_instructors and files else files
     hidden = {name: file for name, file in files.items() if name not in given_out}
     return _with_files(notebook, {KEY: given_out, HIDDEN_KEY: hidden}) if files else content
@@ -204,6 +216,29 @@ def _named(others: Mapping[str, Path], text: str) -> dict[str, bytes]:
             for path in more.values()
             if path.suffix == ".py" and path.is_file()
         )
+    return _contents(found)
+
+
+def _for_code(others: Mapping[str, Path]) -> dict[str, Path]:
+    """Return the files and folders that code may read, which are all but documents."""
+    return {
+        name: path
+        for name, path in others.items()
+        if not DOCUMENTS.fullmatch(name) and not OTHERS.fullmatch(name)
+    }
+
+
+def _tops(files: Mapping[str, bytes]) -> list[str]:
+    """Return the first part of each path."""
+    return [name.partition("/")[0] for name in files]
+
+
+def _contents(found: Mapping[str, Path]) -> dict[str, bytes]:
+    """Return the contents of these files, and of the files in these folders.
+
+    Raises:
+        FilesError: the files are too large.
+    """
     paths = {
         normalize("NFC", (name / inner.relative_to(path)).as_posix()): inner
         for name, path in found.items()

@@ -126,7 +126,7 @@ def test_a_module_that_was_handed_in_is_there(etcd_class: Any, tmp_path: Path) -
         archive.writestr("lovelaceada_1_13_photo.jpg", b"")
     collect(download, tmp_path / "submissions")
     folder = tmp_path / "submissions" / "ada" / "etcd"
-    assert {path.name for path in folder.iterdir()} == {"etcd.ipynb", "rules.py"}
+    assert {path.name for path in folder.iterdir()} == {"etcd.ipynb", "rules.py", "rules-1.py"}
     content = beside.read(folder / "etcd.ipynb")
     result = mark(
         etcd_class.assignment,
@@ -137,6 +137,7 @@ def test_a_module_that_was_handed_in_is_there(etcd_class: Any, tmp_path: Path) -
     )
     q4a = next(question for question in result.questions if question.id == "q4a")
     assert q4a.auto == q4a.max
+    assert dict(result.code)["rules.py"] == module.decode()  # for `similarity`
 
 
 def test_moodle_gives_each_student_an_archive(rain: Path, tmp_path: Path) -> None:
@@ -168,3 +169,21 @@ def test_a_folder_with_modules_belongs_to_the_notebook(tmp_path: Path, line: str
     )
     read = nb.parse(beside.read(path), name=path.name)
     assert beside.files_of(read) == {"src/tools.py": b"limit = 3"}
+
+
+def test_what_was_handed_in_needs_no_name(tmp_path: Path) -> None:
+    """Code may build the name of a file. Documents and files that are too large are left out."""
+    for name in ("part1.csv", "rules.py", "report.pdf"):
+        (tmp_path / name).write_text("1")
+    path = tmp_path / "own.ipynb"
+    cells = [code_cell('%run rules\nopen(f"part{1}.csv")', "q1")]
+    path.write_text(json.dumps({"nbformat": 4, "metadata": {}, "cells": cells}))
+
+    def files() -> set[str]:
+        content = beside.read(path, others=beside.in_folder(tmp_path))
+        return set(beside.files_of(nb.parse(content)))
+
+    assert files() == {"part1.csv", "rules.py"}
+    with (tmp_path / "large.csv").open("wb") as file:
+        file.truncate(beside.BYTES_MAX + 1)
+    assert files() == set()
