@@ -353,7 +353,7 @@ def test_only_a_file_itself_is_read(tmp_path: Path) -> None:
     for name, reason in (
         ("link", "a symbolic link"),
         ("folder", "not a regular file"),
-        ("large", "has 50 MB"),
+        ("large", "is 50 MB"),
         ("none", "cannot be opened"),
     ):
         with pytest.raises(NotebookError, match=reason):

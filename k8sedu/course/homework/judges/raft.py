@@ -6,7 +6,7 @@ timeouts. Each judge checks one property, so that each can earn its own points. 
 action can happen, the run breaks an invariant, a log diverges, or a log recovers.
 
 >>> breaks("election_safety", size=3, without="vote_persistence").fault("timeout n1")
-'breaks no invariant, expected a run that breaks election_safety'
+'breaks no invariant, but must break election_safety'
 
 Source: `k8sedu.raft.group`, `story`, `invariants`; names follow MIT 6.5840's tests for the same
 checks.

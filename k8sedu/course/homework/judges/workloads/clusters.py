@@ -109,7 +109,8 @@ def go_on(live: LiveCluster, until_s: float, lines: Iterable[Fault] = ()) -> Non
     """
     live.go_on(lines, until_us=live.now_us)
     storage = live.cluster.connect("judge").storage
-    wanted = sum(_wanted(item.spec) for kind in OWNERS for item in storage.all(kind))
+    owners: list[Any] = [item for kind in OWNERS for item in storage.all(kind)]
+    wanted = sum(_wanted(owner.spec) for owner in owners)
     if wanted > PODS_MAX:
         english = f"makes a cluster request {wanted} Pods, expected an answer that changes little"
         raise TooMuchError(Words(english, f"让集群请求 {wanted} 个 Pod，应为改动很小的答案").in_())
