@@ -146,7 +146,7 @@ live_options = together(
     click.option(
         "--live",
         is_flag=True,
-        help="Let laboratories run in the reader's browser; adds Python to the output (16 MB).",
+        help="Let laboratories run in the reader's browser; adds Python to the output (17 MB).",
     ),
     click.option(
         "--pyodide",

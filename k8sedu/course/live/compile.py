@@ -31,7 +31,7 @@ def _loaded() -> Iterator[tuple[str, bytes]]:
     specs = (getattr(module, "__spec__", None) for module in sys.modules.values())
     for spec in {spec.name: spec for spec in specs if spec}.values():
         if spec.origin is not None and spec.origin.endswith(".py"):
-            code = spec.loader.get_code(spec.name)  # type: ignore[union-attr] # loaders of files have it
+            code = spec.loader.get_code(spec.name)
             file = spec.name.replace(".", "/") + (
                 "/__init__" if spec.submodule_search_locations is not None else ""
             )

@@ -4,9 +4,15 @@ import { numberAt } from "./film.js";
 
 const pen = document.createElement("canvas").getContext("2d");
 
+const widths = new Map(); // most texts are in many frames, and measuring is slow
+
 const widthOf = (text, { size, weight }) => {
-  pen.font = `${weight ?? 400} ${size}px system-ui, sans-serif`;
-  return pen.measureText(text).width;
+  const font = `${weight ?? 400} ${size}px system-ui, sans-serif`, key = `${font} ${text}`;
+  if (!widths.has(key)) {
+    pen.font = font;
+    widths.set(key, pen.measureText(text).width);
+  }
+  return widths.get(key);
 };
 
 const least = (value) => Math.min(numberAt(value, -Infinity), numberAt(value, Infinity));
