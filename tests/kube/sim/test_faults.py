@@ -126,7 +126,6 @@ def test_lines_of_earlier_releases_are_read(typed: str, written: str) -> None:
         "crash",
         "crash node-1 node-2",
         "start node-1 until 90s",
-        "stop node-1 until 50s",
         "slow disk etcd-1",
     ],
 )
@@ -134,6 +133,12 @@ def test_a_line_that_is_not_whole_is_refused(typed: str) -> None:
     """An incomplete line is rejected with the expected form."""
     with pytest.raises(FaultError, match="expected"):
         Fault.parse(f"at 60s {typed}", "kube")
+
+
+def test_a_fault_cannot_end_before_it_begins() -> None:
+    """The error says what to change."""
+    with pytest.raises(FaultError, match="choose a later time for 'until'"):
+        Fault.parse("at 60s stop node-1 until 50s", "kube")
 
 
 def test_a_slow_disk_of_an_earlier_release_is_mended_in_its_words() -> None:
