@@ -6,6 +6,7 @@ The rules themselves are in tests/house/; CONTRIBUTING.md gives the reason for e
 
 from __future__ import annotations
 
+import ast
 import importlib
 import inspect
 import re
@@ -18,7 +19,7 @@ from pathlib import Path
 
 import pytest
 from house import circles, floors, folders, purity, shape
-from house.source import SYSTEMS, Module, planted, read_package
+from house.source import SYSTEMS, Module, planted, read_package, walk
 
 from k8sedu import K8sEduError
 
@@ -411,3 +412,14 @@ def test_every_test_file_mirrors_a_module(package: dict[str, Module]) -> None:
         )
     ]
     assert homeless == []
+
+
+def test_a_walk_ignores_what_libraries_attach_to_nodes(monkeypatch: pytest.MonkeyPatch) -> None:
+    """All trees share one `Load` node, and IPython's tracebacks give it a `parent`. A walk that
+    followed this attribute would never end.
+    """
+    tree = ast.parse("a + b")
+    expected = list(ast.walk(tree))
+    load = next(node for node in expected if isinstance(node, ast.Load))
+    monkeypatch.setattr(load, "parent", ast.Pass(), raising=False)
+    assert walk(tree) == expected

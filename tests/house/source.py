@@ -78,10 +78,11 @@ def dotted(node: ast.AST | None) -> str:
 
 
 def walk(tree: ast.AST) -> list[ast.AST]:
-    """Return all nodes of a tree as `ast.walk` does, in a third of the time."""
+    """Return all nodes of a tree as `ast.walk` does, but faster."""
     nodes = [tree]
     for node in nodes:
-        for value in vars(node).values():
+        for field in node._fields:
+            value = getattr(node, field, None)
             if isinstance(value, list):
                 nodes.extend(item for item in value if isinstance(item, ast.AST))
             elif isinstance(value, ast.AST):
