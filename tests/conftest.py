@@ -10,7 +10,10 @@ tests are skipped with the reason.
 
 from __future__ import annotations
 
+import gc
+import linecache
 import os
+import sys
 from collections.abc import Iterator
 from pathlib import Path
 from typing import Any
@@ -35,6 +38,21 @@ settings.register_profile(
 settings.register_profile("ci", settings.get_profile("dev"), derandomize=True, max_examples=25)
 settings.register_profile("nightly", settings.get_profile("dev"), max_examples=5_000)
 settings.load_profile(os.environ.get("HYPOTHESIS_PROFILE", "ci" if os.environ.get("CI") else "dev"))
+
+
+def pytest_configure(config: pytest.Config) -> None:
+    """Run the garbage collector less often, because it would take a tenth of the suite's time.
+    Benchmarks keep Python's setting, which users have.
+    """
+    if config.option.markexpr != "bench":
+        gc.set_threshold(50_000, 10, 20)
+
+
+def pytest_collection_finish() -> None:
+    """Forget the source files that were read to find doctests. Otherwise, each doctest checks all
+    of them for changes.
+    """
+    linecache.clearcache()
 
 
 def pytest_generate_tests(metafunc: pytest.Metafunc) -> None:
@@ -78,6 +96,14 @@ def _is_long(item: pytest.Item) -> bool:
     return (
         "ran" in getattr(item, "fixturenames", ()) or item.get_closest_marker("browser") is not None
     )
+
+
+@pytest.fixture(scope="module", autouse=True)
+def _closed_widgets() -> Iterator[None]:
+    """Close the widgets of a test file. ipywidgets keeps each open one, with its whole film."""
+    yield
+    if "ipywidgets" in sys.modules:
+        sys.modules["ipywidgets"].Widget.close_all()
 
 
 @pytest.fixture(scope="session")
