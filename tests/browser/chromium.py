@@ -20,20 +20,12 @@ from typing import Any, TextIO
 
 import pytest
 
-FLAGS = (
-    "--no-sandbox",
-    "--disable-gpu",
-    "--disable-quic",
-    "--no-first-run",
-    "--disable-background-networking",
-    "--disable-component-update",
-    "--disable-sync",
-)
+from k8sedu.course.browser import FLAGS, NAMES
+
 PATIENCE_MS = 600_000
 """Tests wait for events, however long they take on a busy machine; this timeout ends a test whose
 event never comes.
 """
-NAMES = ("chromium", "chromium-browser", "google-chrome", "google-chrome-stable", "chrome")
 
 RUN_ALL = """async (path) => {
     const panel = await jupyterapp.commands.execute('docmanager:open', { path });
