@@ -260,8 +260,10 @@ class ContainerRuntime:
 
     def stop(self, container_id: str, *, grace_ms: int, now_ms: int) -> None:
         """Send SIGTERM to a container, and kill it if it is still running at the end of the grace
-        period.
+        period. A container that has already terminated stays as it is.
         """
+        if not self.is_running(container_id):
+            return
         behavior = self.behavior(self.record(container_id).name)
         patience = (
             None if self.commands.signal(container_id, now_ms=now_ms) else behavior.stops_after_ms

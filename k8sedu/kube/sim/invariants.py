@@ -73,6 +73,8 @@ def _within_surge(step: Step, before: Frozen, after: Frozen) -> str:
         return ""
     for name, size in _sizes(after, after).items():
         most = after.deployments[name].most
+        if not after.deployments[name].observed:
+            continue  # it may have adopted ReplicaSets that it has not yet scaled
         if size > most and size > _sizes(before, after)[name]:
             return f"{name} has {size} Pods, expected at most {most}"
     return ""

@@ -187,7 +187,7 @@ def test_a_sidecar_may_end_while_it_waits_for_its_turn() -> None:
     app = {"name": "app", "image": "nginx", **pre_stop("/app/drain; sleep 20")}
     spec = {"initContainers": [{**side, "command": ["sleep", "15"]}], "containers": [app]}
     pod = {"apiVersion": "v1", "kind": "Pod", "metadata": {"name": "web"}, "spec": spec}
-    run = kubelet.simulate(json.dumps(pod), faults=["at 10s delete web"], duration_s=60)
+    run = kubelet.simulate(json.dumps(pod), faults=["at 10s delete web"], duration_s=90)
     assert [step.time_us // 1_000_000 for step in run.where("exit")] == [15, 30]
     late = [step for step in run.where("event") if step.time_us >= 10_000_000]
     assert [(step.detail.reason, step.time_us // 1_000_000) for step in late] == [
