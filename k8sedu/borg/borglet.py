@@ -106,7 +106,7 @@ class Borglet:
         """
         if task not in self:
             raise BorgletError(
-                f"{task} does not run on {self.machine}"
+                f"{task} is not running on {self.machine}"
                 f"{choices(self.running, nothing='no task runs there')}"
             )
         self._tasks[task] = Running(state, start=self._starts[task])

@@ -9,8 +9,8 @@ tasks as if every task used its full limit, so they never depend on an estimate.
 placed according to the reservations, and use the resources that these leave free. If an estimate
 was too low, non-prod tasks are throttled or killed (`pressure`).
 
-Source: Verma et al., EuroSys 2015, section 5.5, which gives the 300 s and the directions. The
-margin and the speed are our assumptions.
+Source: Verma et al., EuroSys 2015, section 5.5, which gives the 300 s, the slow decrease and the
+immediate increase. The margin and the speed are our assumptions.
 """
 
 from __future__ import annotations

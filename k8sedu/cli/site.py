@@ -38,7 +38,7 @@ def _address(_context: click.Context, _option: click.Parameter, address: str) ->
 @click.option(
     "--compressed",
     is_flag=True,
-    help="Write a .gz copy next to each file, for servers that send it.",
+    help="Write a .gz copy next to each file, for servers that serve precompressed files.",
 )
 @unmeasured_option
 @live_options

@@ -244,8 +244,7 @@ def copy_lessons(source: Path, target: Path) -> Laid:
     for lesson in sorted(path for path in source.rglob("*") if path.is_file()):
         name = lesson.relative_to(source).as_posix()
         if name.startswith((".", "homework/", "homework.zip")) or "/." in name:
-            # files of Jupyter from building the package; and homework, which contains its
-            # solutions
+            # skip what Jupyter left during the build, and homework, which contains solutions
             continue
         if _changed(target / name, record.get(name), edition=_digest(lesson)):
             kept.append(name)

@@ -117,7 +117,7 @@ class BPlusTree(Generic[Record]):
             return None
         place = (
             revision.main - keys[0].main
-        )  # correct immediately if every transaction wrote one record
+        )  # this first guess is right if every transaction wrote one record
         if not 0 <= place < len(keys) or keys[place] != revision:
             place = bisect_left(keys, revision)
             if place == len(keys) or keys[place] != revision:

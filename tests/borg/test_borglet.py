@@ -72,7 +72,7 @@ def test_what_does_not_run_cannot_end() -> None:
     """The error contains the task, the machine and the running tasks."""
     borglet = Borglet("m1")
     borglet.start("a/0")
-    with pytest.raises(BorgletError, match="b/0 does not run on m1, expected one of a/0"):
+    with pytest.raises(BorgletError, match="b/0 is not running on m1, expected one of a/0"):
         borglet.end("b/0", "finished")
 
 

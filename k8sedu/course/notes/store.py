@@ -71,8 +71,8 @@ STORE = (
                 RIGHT,
                 "raft_log",
                 Words(
-                    "The members that received requests from clients, and the member that received"
-                    " the writes from the others: the leader, which decides their order.",
+                    "Any member accepts requests from clients (first list). Followers forward"
+                    " writes to the leader (second list), which decides their order.",
                     "客户端问过的成员，以及从其他成员那里收到写请求的那一个：领导者，由它决定顺序。",
                 ),
                 """

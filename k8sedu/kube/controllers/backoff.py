@@ -48,9 +48,7 @@ class Backoff:
         return self._waits[key].wait_ms if key in self._waits else 0
 
     def is_waiting(self, key: str, *, now_ms: int) -> bool:
-        """Return whether the current wait, counted from the time when it was raised, is still
-        running.
-        """
+        """Return whether the key is still in back-off since its delay was last increased."""
         wait = self._current(key, now_ms)
         return wait is not None and now_ms - wait.raised_ms < wait.wait_ms
 

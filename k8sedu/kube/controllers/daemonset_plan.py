@@ -77,7 +77,7 @@ def by_node(pods: Iterable[tuple[str, Pod]]) -> dict[str, list[Pod]]:
     """Group Pods by node. On each node, scheduled Pods come first, then the oldest."""
     by_node: dict[str, list[Pod]] = {}
     for node, pod in pods:
-        # its node is already free
+        # a deleted and finished Pod does not occupy its node
         if not (pod.metadata.deletion_timestamp and pod.status.phase in FINISHED):
             by_node.setdefault(node, []).append(pod)
     for several in (node_pods for node_pods in by_node.values() if len(node_pods) > 1):

@@ -46,7 +46,7 @@ REACH = {
     "microk8s.io/hostpath": HOST,
     "docker.io/hostpath": ANYWHERE,
     "hostpath.csi.k8s.io": HOST,
-    # clouds, by their current drivers and by the names in older classes
+    # cloud providers: current CSI drivers, and the in-tree names of older classes
     "ebs.csi.aws.com": ZONE,
     "ebs.csi.eks.amazonaws.com": ZONE,
     "kubernetes.io/aws-ebs": ZONE,

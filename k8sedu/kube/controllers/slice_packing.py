@@ -64,7 +64,7 @@ def pack(
     most: int = MOST_PER_SLICE,
     is_relabelled: Callable[[EndpointSlice], bool] = lambda _: False,
 ) -> Packing:
-    """Plan the writes after which slices with the same ports contain the desired endpoints.
+    """Plan the writes needed for slices with the same ports to contain the desired endpoints.
 
     Args:
         existing: the existing slices.

@@ -147,7 +147,7 @@ CHANGES = {
     "ties_by_heap": Change(
         "1.35",
         Words(
-            "heap order, no longer a random choice, breaks ties between nodes",
+            "ties between nodes are broken by heap order instead of at random",
             "同分节点由堆的次序决定，不再随机",
         ),
     ),

@@ -13,7 +13,7 @@ from k8sedu.trace import Frozen, Step, Trace
 
 
 def with_traffic(trace: Trace) -> Trace:
-    """Return the run with the requests from outside in its frames, for each Service that has any.
+    """Return the run with external traffic added to its frames, for each Service that receives any.
     Otherwise the frames count only the few requests that a client on each node sends.
 
     Reports come every five seconds. So when all requests are answered again, the frame takes the

@@ -126,7 +126,7 @@ def _new(before: Scene, starts: Places) -> Places:
 
 
 def _scene(each: Told, row: Row) -> tuple[Scene, Places]:
-    """Return the picture of an event, and the places from which its values and votes move in."""
+    """Return the picture of an event, and the start positions of its moving values and votes."""
     frame, actor = framed(each.event.last), each.event.step.actor
     starts: Places = {}
     shapes: list[Shape] = [*_sides(frame, row)]

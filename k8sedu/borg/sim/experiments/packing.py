@@ -3,7 +3,7 @@
 Utilization is a bad measure of packing, because operators deliberately leave room in every cell. So
 the paper does the opposite: remove random machines and pack the whole workload from scratch, until
 it no longer fits. You can compare the number of remaining machines between policies. Each trial
-removes machines in a different random order; eleven trials show the influence of chance.
+removes machines in a different random order; eleven trials show how much the result varies.
 
 There are three exceptions, as in the paper. If a job has more tasks than half of the machines, its
 hard constraints become soft. A workload fits if at most 0.2 % of its tasks stay pending, because a

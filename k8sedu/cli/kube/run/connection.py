@@ -152,7 +152,9 @@ class Connection:
         try:
             answer: Document = json.loads(response.data)
         except self.broken as error:
-            raise UnavailableError(f"{self.address} has hung up ({_cause(error)})") from None
+            raise UnavailableError(
+                f"{self.address} closed the connection ({_cause(error)})"
+            ) from None
         return answer
 
     # -- the methods of ApiServer ------------------------------------------------------------------

@@ -66,7 +66,7 @@ class Lines:
         return self.part(event, event.start_mark.line + self.first)
 
     def part(self, event: Any, line: int) -> Part:
-        """Return the lines of the value whose first event is this one."""
+        """Return the line numbers of the value that starts with `event`."""
         if type(event) is yaml.AliasEvent:
             return Part(line, self.anchors[event.anchor].inside)
         made = Part(line, self._inside(event))

@@ -70,8 +70,8 @@ def send(said: Output, files: Iterable[tuple[str, str]], inside: Inside) -> Outp
 
 
 def opened(files: Iterable[tuple[str, str]], inside: Inside) -> tuple[tuple[str, str], ...]:
-    """Open the files of a loop or a function. Return the redirections with which each of its
-    commands appends to them.
+    """Open the files of a loop or a function. Return the same redirections in append mode (`>>`),
+    for the commands in the body.
 
     Raises:
         ReadOnlyError: a file is in a read-only volume.

@@ -1,6 +1,4 @@
-"""The clock of a script, which computes when the script continues from the duration of its
-commands.
-"""
+"""A script's clock, which adds up the durations of commands to compute when the script resumes."""
 
 from __future__ import annotations
 

@@ -223,8 +223,8 @@ class StandaloneDisruptionController(DisruptionController):
 
 
 def _pulling(spec: Document, *, ends: bool) -> Document:
-    """Return the spec of a Pod that pulls its images at every start, so that each start takes
-    equally long. With `ends`, containers that succeed are not restarted.
+    """Return the spec of a Pod that pulls its images at every start, so that each start takes the
+    same time. With `ends`, containers that succeed are not restarted.
     """
     containers = [
         {**container, "imagePullPolicy": "Always"} for container in spec.get("containers", ())

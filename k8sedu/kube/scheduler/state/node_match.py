@@ -107,8 +107,8 @@ def _field(table: NodeTable, found: NodeSelectorRequirement) -> Truth:
 
 
 def tainted_rows(table: NodeTable) -> dict[tuple[Taint, ...], list[int]]:
-    """Return list of taints → the rows that have exactly these taints, without untainted rows. A
-    cluster has only a few different lists.
+    """Return list of taints → the rows that have exactly these taints, without untainted rows. Most
+    nodes have the same taints, so there are few lists.
     """
 
     def ask() -> dict[tuple[Taint, ...], list[int]]:

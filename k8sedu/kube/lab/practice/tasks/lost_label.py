@@ -81,7 +81,7 @@ def task(random: Random) -> Task:
         mistakes=(
             Mistake(
                 Words(
-                    "Remove the `nodeSelector`. The database starts, but on any disk.",
+                    "Remove the `nodeSelector`. The database starts, but maybe on a slow disk.",
                     "去掉 `nodeSelector`。数据库启动了，用的是随便哪块盘。",
                 ),
                 f"at 10s {patch(f'deployment {app}', selector, '--type=json')}",

@@ -1,4 +1,4 @@
-"""The entry point of the search, which takes a controller and returns a film of its mistake."""
+"""The entry point of the search, which takes a controller and returns a run in which it fails."""
 
 from __future__ import annotations
 

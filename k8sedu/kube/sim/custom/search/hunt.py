@@ -124,8 +124,8 @@ class Hunt:
             file, line = self.watchdog.file, self.watchdog.line
             code = linecache.getline(file, line).strip()
             raise SearchError(
-                f"the function does not end: it is still in line {line} (`{code}`) after"
-                f" {MOST_S:g} s, expected it to return or to send a request"
+                f"the function did not return or send a request within {MOST_S:g} s;"
+                f" it is still at line {line} (`{code}`)"
             )
         return outcome
 

@@ -250,7 +250,7 @@ def test_a_function_that_never_ends_is_stopped(monkeypatch: pytest.MonkeyPatch) 
         while not api.list("Pod", owner=shop):
             pass
 
-    with pytest.raises(SearchError, match=r"does not end: it is still in line \d+"):
+    with pytest.raises(SearchError, match=r"did not return .* it is still at line \d+"):
         find(waits)
 
 
