@@ -8,6 +8,7 @@ Read in this order:
 - `theme`, `icons`, `text_metrics`: the colors of roles, the outlines of icons, and the width of
   text
 - `scene`: one instant as shapes, with a caption that explains it
+- `panels`: the layout of a wide scene on a telephone
 - `document`: a film of scenes, with bands, marks, jumps, menus, controls
 - `drawing`, `svg`: shapes, stills and film strips as SVG, always with the same bytes
 - `encoding`: a document as compact JSON with the differences between scenes

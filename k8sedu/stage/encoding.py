@@ -22,6 +22,7 @@ from k8sedu.stage.document import Control, Document, Frame
 from k8sedu.stage.icons import outline
 from k8sedu.stage.motion import Countdown, Ramp, Text
 from k8sedu.stage.pacing import poster, stops
+from k8sedu.stage.panels import Panel
 from k8sedu.stage.scene import Scene, walk
 from k8sedu.stage.shapes import (
     Arc,
@@ -79,7 +80,7 @@ def _defaults_of(kind: str) -> dict[str, Json]:
 
 
 class Encoder:
-    """Encodes a film, and collects its strings, icons and shape ids in tables."""
+    """Encodes a film, and collects its strings, icons, panels and shape ids in tables."""
 
     def __init__(self) -> None:
         """Start with empty tables. The table of ids is complete before the first frame is
@@ -88,6 +89,7 @@ class Encoder:
         self.words: dict[Words, int] = {}
         self.ids: dict[str, int] = {}
         self.icons: dict[str, tuple[str, bool]] = {}
+        self.panels: dict[Panel, int] = {}
         self._parts: dict[tuple[int, bool], Placed] = {}
 
     def film(self, document: Document) -> dict[str, Json]:
@@ -149,6 +151,7 @@ class Encoder:
             "words": [list(pair) for pair in self.words],
             "ids": list(self.ids),
             "icons": self.icons,
+            "panels": [_panel(panel) for panel in self.panels],
         }
 
     def text(self, text: Text | None) -> Json:
@@ -195,6 +198,7 @@ class Encoder:
         present: set[str] = set()
         last_frame: dict[str, Json] = {}
         written: dict[str, dict[str, Json]] = {}
+        panels: tuple[Panel, ...] = ()
         for frame in frames:
             parts = list(self.flat(frame.scene))
             now = dict(zip(map(id, parts), parts, strict=True))
@@ -210,6 +214,9 @@ class Encoder:
                 if last_frame.get(key) != value
             }
             last_frame |= step
+            if frame.scene.panels != panels:
+                panels = frame.scene.panels
+                step["p"] = [self.panels.setdefault(panel, len(self.panels)) for panel in panels]
             if gone := [self.ids[key] for key in old if key not in new]:
                 step["x"] = gone
             if changes := dict(self.changes(old, new, written)):
@@ -318,6 +325,12 @@ def _with_controls(short: Document, whole: Document) -> Document:
     return replace(
         short, controls=whole.controls, source=whole.source, start=start, plays=whole.plays
     )
+
+
+def _panel(panel: Panel) -> list[Json]:
+    """Return an encoded panel without the default values at its end."""
+    boxes = [box and [short(number) for number in box] for box in (panel.source, panel.target)]
+    return [*boxes, list(panel.ids), panel.lines][: 4 if panel.lines > 1 else 2 + bool(panel.ids)]
 
 
 def _joined(parts: Iterable[Placed]) -> Placed:

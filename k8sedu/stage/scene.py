@@ -18,6 +18,7 @@ from dataclasses import dataclass, field
 
 from k8sedu.errors import K8sEduError
 from k8sedu.language import Words
+from k8sedu.stage.panels import Panel
 from k8sedu.stage.shapes import Detail, Group, Shape
 
 STAGE_WIDTH = 590.0
@@ -42,6 +43,7 @@ class Scene:
         focus: id of the most important shape in this step; its details are shown until you select a
             different shape.
         card_width: width of the card; 0 for no card, in which case the stage should be 904 wide.
+        panels: the layout on a telephone, for a picture that is too wide there; see `panels`.
 
     >>> from k8sedu.stage.shapes import Circle
     >>> scene = Scene(
@@ -62,6 +64,7 @@ class Scene:
     height: float = STAGE_HEIGHT
     card_width: float = CARD_WIDTH
     card_height: float = field(default=0.0)
+    panels: tuple[Panel, ...] = ()
 
     def find(self, id: str) -> Shape:  # noqa: A002 - the field's own name
         """Return the shape with this id, on the stage or the card.

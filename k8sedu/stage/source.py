@@ -18,8 +18,8 @@ from importlib.resources import files
 from k8sedu.stage.theme import PALETTE, PAPER, Theme, colour, grey_of, roles
 
 MODULES = (
-    *("film", "clock", "paint", "words", "parts", "boxes", "details"),
-    *("prompt", "controls", "kernel", "keys", "extent", "camera", "fold", "slim", "telephone"),
+    *("film", "clock", "extent", "squeeze", "paint", "words", "parts", "boxes", "details"),
+    *("prompt", "controls", "kernel", "keys", "camera", "fold", "slim", "panels", "telephone"),
     *("layout", "spotlight", "together", "player"),
 )
 LIVE_PARTS = ("python", "pages", "links", "cells", "live")

@@ -9,7 +9,7 @@ Left out: polls, fetches and votes, because there are many; `architecture` shows
 
 from __future__ import annotations
 
-from collections.abc import Iterator
+from collections.abc import Iterator, Sequence
 from dataclasses import replace
 from typing import Any, Literal
 
@@ -17,6 +17,7 @@ from k8sedu.borg.views.captions import caption
 from k8sedu.language import Words
 from k8sedu.stage.box import Box
 from k8sedu.stage.document import Document, Mark
+from k8sedu.stage.panels import LETTERS_ACROSS, Panel, moved
 from k8sedu.stage.player import player_of
 from k8sedu.stage.scene import Scene
 from k8sedu.stage.shapes import Circle, Icon, Label, Shape
@@ -24,7 +25,16 @@ from k8sedu.trace import Frozen, Step, Trace
 from k8sedu.workload.views.film import schedule_film
 from k8sedu.workload.views.overlay import expect_run_of, remark
 from k8sedu.workload.views.palette import Meaning
-from k8sedu.workload.views.scene import LETTERS, MACHINES, WIDTH, machine_boxes
+from k8sedu.workload.views.scene import (
+    LEFT,
+    LETTERS,
+    MACHINES,
+    QUEUE_ROW,
+    QUEUE_ROWS,
+    TOP,
+    WIDTH,
+    machine_boxes,
+)
 
 DULL = frozenset(
     {"poll", "fetch", "grant_vote", "become_candidate", "checkpoint", "restore_snapshot"}
@@ -136,7 +146,28 @@ def _with_borg(scene: Scene, frame: Frozen) -> Scene:
         for part in ("/verdict", "/out", "/flag")
     }
     kept = [shape for shape in scene.shapes if shape.id not in covered]
-    return replace(scene, shapes=(*kept, *_replicas(frame.more), *truth))
+    panels = tuple(_panels([*boxes.values()], waiting=min(len(frame.queue), QUEUE_ROWS + 1)))
+    return replace(scene, shapes=(*kept, *_replicas(frame.more), *truth), panels=panels)
+
+
+def _panels(machines: Sequence[Box], *, waiting: int) -> Iterator[Panel]:
+    """Yield the layout for a telephone: shorter rows of machines, and the queue below them."""
+    narrow, half, y = LETTERS * LETTERS_ACROSS, 250.0, TOP
+    yield Panel(Box(LEFT - 4, 0, half, TOP - 1), Box(0, 0, narrow - half + 10, TOP - 1))
+    yield moved(Box(WIDTH - half, 0, half, TOP - 1), narrow - half, 0)
+    for number, box in enumerate(machines):
+        in_row = round(narrow / box.w)
+        pitch, height = narrow / in_row, min(box.h, 170.0)
+        row, column = divmod(number, in_row)
+        yield Panel(box, Box(2 + pitch * column, TOP + (height + 6) * row, pitch - 4, height))
+        y = TOP + (height + 6) * (row + 1)
+    yield moved(Box(0, 0, LEFT - 5, 26), -6, y - 4)
+    for number in range(waiting):
+        row, column = divmod(number, 3)
+        source = Box(6, TOP + QUEUE_ROW * number, 154, QUEUE_ROW)
+        yield Panel(
+            source, Box(narrow / 3 * column, y + 22 + QUEUE_ROW * row, narrow / 3, source.h)
+        )
 
 
 def _replicas(more: Frozen) -> Iterator[Shape]:

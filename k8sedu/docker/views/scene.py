@@ -13,10 +13,11 @@ from __future__ import annotations
 
 from collections.abc import Iterator, Mapping
 from itertools import pairwise
-from typing import NamedTuple
 
 from k8sedu.language import Words
+from k8sedu.stage.box import Box
 from k8sedu.stage.named_box import TextRow, named_box
+from k8sedu.stage.panels import LETTERS_ACROSS, Panel, moved, pinned
 from k8sedu.stage.scene import Scene
 from k8sedu.stage.shapes import Icon, Label, Line, Path, Rect, Shape, Token
 from k8sedu.stage.text_metrics import fit
@@ -26,21 +27,6 @@ WIDTH, HEIGHT = 904.0, 464.0
 LETTERS = 14.0
 ROWS, CONTAINERS = 9, 12
 ROLES = ("blue", "orange", "green", "purple", "sky", "vermillion")
-
-
-class Box(NamedTuple):
-    """The position and size of a component in the picture."""
-
-    x: float
-    y: float
-    w: float
-    h: float
-
-    @property
-    def middle(self) -> tuple[float, float]:
-        """The center of the box."""
-        return self.x + self.w / 2, self.y + self.h / 2
-
 
 CLIENT = Box(4, 132, 126, 96)
 HOST = Box(150, 2, 746, 394)
@@ -87,7 +73,9 @@ def host_scene(
         *_trail(flight, boxes),
         *_packet(flight, boxes, packet),
     )
-    return Scene(shapes=shapes, caption=caption, width=WIDTH, height=HEIGHT, card_width=0)
+    return Scene(
+        shapes=shapes, caption=caption, width=WIDTH, height=HEIGHT, card_width=0, panels=PANELS
+    )
 
 
 def container_boxes(places: Mapping[str, int]) -> dict[str, Box]:
@@ -123,7 +111,7 @@ def _house(frame: Frozen, flight: Frozen | None) -> Iterator[Shape]:
     paths.
     """
     here = flight.place if flight else ""
-    x, y = CLIENT.middle
+    x, y = CLIENT.middle, CLIENT.level
     stroke = "ink" if here in {"outside", "network"} else "line"
     yield from named_box(
         Rect("client", *CLIENT, r=8, fill="card", stroke=stroke, layer=1),
@@ -436,20 +424,45 @@ def where(flight: Frozen, boxes: Mapping[str, Box]) -> tuple[float, float]:
         )
     if place.startswith("container "):
         box = boxes.get(place.removeprefix("container "))
-        return (box.x - 12, box.middle[1]) if box else (SHELF.x + SHELF.w - 60, SHELF.y - 30)
+        return (box.x - 12, box.level) if box else (SHELF.x + SHELF.w - 60, SHELF.y - 30)
     return SPOTS.get(place, SPOTS["eth0"])
 
 
 SPOTS: Mapping[str, tuple[float, float]] = {
-    "outside": (CLIENT.x + CLIENT.w + 4, CLIENT.middle[1]),
-    "network": (CLIENT.x + CLIENT.w + 18, CLIENT.middle[1]),
-    "eth0": (CARD.middle[0], CARD.y - 12),
-    "INPUT": (CARD.middle[0], CARD.y - 12),
-    "host": (CARD.middle[0], CARD.y - 12),
-    "PREROUTING": (TABLE.x - 10, TABLE.middle[1]),
-    "POSTROUTING": (MASQUERADE.x + MASQUERADE.w + 12, MASQUERADE.middle[1]),
-    "docker0": BRIDGE.middle,
-    "docker-proxy": (PROXY.x + PROXY.w + 12, PROXY.middle[1]),
-    "process": (PROXY.x + PROXY.w + 12, PROXY.middle[1]),
+    "outside": (CLIENT.x + CLIENT.w + 4, CLIENT.level),
+    "network": (CLIENT.x + CLIENT.w + 18, CLIENT.level),
+    "eth0": (CARD.middle, CARD.y - 12),
+    "INPUT": (CARD.middle, CARD.y - 12),
+    "host": (CARD.middle, CARD.y - 12),
+    "PREROUTING": (TABLE.x - 10, TABLE.level),
+    "POSTROUTING": (MASQUERADE.x + MASQUERADE.w + 12, MASQUERADE.level),
+    "docker0": (BRIDGE.middle, BRIDGE.level),
+    "docker-proxy": (PROXY.x + PROXY.w + 12, PROXY.level),
+    "process": (PROXY.x + PROXY.w + 12, PROXY.level),
 }
 """Place on a packet's path → the position of the packet in the picture."""
+
+NARROW, DOWN = LETTERS * LETTERS_ACROSS, 124.0
+PANELS = (
+    # The client is above the host, and the network card above the table.
+    pinned((CLIENT.x + CLIENT.w, CLIENT.level), (64, 82), "wire"),
+    pinned((CARD.x, CLIENT.level), (64, 104), "wire"),
+    pinned(SPOTS["outside"], (136, 42), "token/", "trail/"),
+    pinned(SPOTS["network"], (64, 90), "token/", "trail/"),
+    pinned(SPOTS["eth0"], (130, 128), "token/", "trail/"),
+    pinned(SPOTS["PREROUTING"], (92, TABLE.level + DOWN), "token/", "trail/"),
+    Panel(CLIENT, Box(1, 1, CLIENT.w, 82)),
+    Panel(CARD, Box(12, 104, CARD.w, 50), ("card",)),
+    moved(Box(HOST.x, HOST.y, 240, 30), 140, 96, "host/"),
+    Panel(HOST, Box(1, 94, NARROW - 2, HOST.h + DOWN - 92), ("host",)),
+    moved(Box(BRIDGE.middle - 70, 16, 140, 38), 196, 16 + DOWN, "bridge/"),
+    Panel(Box(TABLE.x - 4, 36, TABLE.w + 8, 356), Box(4, 36 + DOWN, 236, 356)),
+    Panel(Box(BRIDGE.x - 22, 36, BRIDGE.w + 44, 356), Box(240, 36 + DOWN, 32, 356)),
+    Panel(Box(SHELF.x - 12, 16, SHELF.w + 14, 376), Box(268, 16 + DOWN, NARROW - 272, 376)),
+    # The two addresses and the rule are below each other.
+    moved(Box(PACKET.x + 340, PACKET.y, 270, 33), 73, 556, "packet/destination"),
+    Panel(Box(8, PACKET.y + 34, NARROW - 8, 24), Box(1, 590, NARROW - 8, 24), ("packet/rule",), 3),
+    moved(Box(PACKET.x, PACKET.y, 340, 33), 1, 526, "packet/"),
+    Panel(PACKET, Box(1, 526, NARROW - 2, 122)),
+)
+"""The layout on a telephone."""

@@ -25,6 +25,7 @@ from k8sedu.etcd.views.tree_layout import (
     tail,
     window,
 )
+from k8sedu.etcd.views.tree_panels import panels
 from k8sedu.etcd.views.txn_sketch import txn_sketch
 from k8sedu.language import Words
 from k8sedu.stage.named_box import TextRow, named_box
@@ -76,7 +77,13 @@ def two_trees(
             f"revision {frame['revision']}{rest[0]}", f"revision {frame['revision']}{rest[1]}"
         )
     return Scene(
-        shapes=shapes, caption=caption, subtitle=subtitle, width=WIDTH, height=HEIGHT, card_width=0
+        shapes=shapes,
+        caption=caption,
+        subtitle=subtitle,
+        width=WIDTH,
+        height=HEIGHT,
+        card_width=0,
+        panels=panels(index, pages, shapes, heights=(NODE_HEIGHT, BRANCH_HEIGHT, PAGE_HEIGHT)),
     )
 
 

@@ -29,6 +29,7 @@ from k8sedu.kube.views.cluster_layout import (
 )
 from k8sedu.kube.views.cluster_names import object_of
 from k8sedu.kube.views.cluster_own import BOXES, STOPPED, by_box, last_call, short_title, view_of
+from k8sedu.kube.views.cluster_panels import panels
 from k8sedu.kube.views.cluster_pods import PodBoxes, reasons
 from k8sedu.kube.views.cluster_traffic import since
 from k8sedu.kube.views.looks import NODE_LOOKS, node_state
@@ -107,6 +108,7 @@ def draw(view: View, coming: tuple[Shape, ...] = ()) -> Scene:
         caption=_caption(view),
         width=WIDTH,
         height=view.layout.height,
+        panels=panels(view.layout),
         focus=_focus(view),
         details=reasons(view.trace, view.beat.steps[-1].index),
     )
@@ -478,10 +480,10 @@ def _hidden(view: View) -> Iterator[Shape]:
     pods = sum(map(bool, (key for node in others for key in node.slots)))
     return named_box(
         Rect("hidden", *box, r=10, stroke="line", dashed=True),
-        TextRow("0", f"+ {len(others)}", 60, weight=600),
-        TextRow("1", Words("nodes", "个节点"), 80),
-        TextRow("2", str(pods), 114, weight=600),
-        TextRow("3", Words("Pods", "个 Pod"), 134),
+        TextRow("0", f"+ {len(others)}", 30, weight=600),
+        TextRow("1", Words("nodes", "个节点"), 50),
+        TextRow("2", str(pods), 80, weight=600),
+        TextRow("3", Words("Pods", "个 Pod"), 100),
         size=LETTERS,
     )
 

@@ -25,6 +25,7 @@ from k8sedu.language import Words
 from k8sedu.stage.box import Box
 from k8sedu.stage.document import Document, Frame, Legend, Mark
 from k8sedu.stage.named_box import TextRow, named_box
+from k8sedu.stage.panels import LETTERS_ACROSS, Panel, left_out
 from k8sedu.stage.player import player_of
 from k8sedu.stage.scene import Scene
 from k8sedu.stage.shapes import Icon, Label, Line, Rect, Shape
@@ -223,7 +224,23 @@ def ordinals_scene(frame: Frozen, plan: Plan, caption: str | Words = "") -> Scen
         width=WIDTH,
         height=TOP + ROW * len(plan.ordinals),
         card_width=0,
+        panels=tuple(_panels(plan)),
     )
+
+
+def _panels(plan: Plan) -> Iterator[Panel]:
+    """Yield the layout for a telephone, where the name of a row is above its first column."""
+    narrow, head, rows = 14 * LETTERS_ACROSS, 40.0, len(plan.ordinals)
+    column, pitch = narrow / (len(plan.nodes) + 1), ROW + head
+    for node in plan.nodes:
+        yield left_out(f"node/{node}/state")  # the icon shows the state, too
+    yield Panel(Box(LEFT, 0, WIDTH - LEFT, TOP - 1), Box(0, 0, narrow, TOP - 1))
+    ground = Box(LEFT, 0, WIDTH - LEFT, TOP + ROW * rows)
+    yield Panel(ground, Box(0, 0, narrow, TOP + pitch * rows), ("node/",))
+    for number, ordinal in enumerate(plan.ordinals):
+        old, new = plan.y(ordinal), TOP + pitch * number
+        yield Panel(Box(0, old, LEFT - 1, 60), Box(3, new, column - 6, head + 4))
+        yield Panel(Box(LEFT, old, WIDTH - LEFT, ROW), Box(0, new + head, narrow, ROW))
 
 
 def _columns(frame: Frozen, plan: Plan) -> Iterator[Shape]:

@@ -2,13 +2,13 @@
 
 import { numberAt } from "./film.js";
 
-const pen = document.createElement("canvas").getContext("2d");
-
+let pen;
 const widths = new Map(); // most texts are in many frames, and measuring is slow
 
-const widthOf = (text, { size, weight }) => {
+export const widthOf = (text, { size, weight }) => {
   const font = `${weight ?? 400} ${size}px system-ui, sans-serif`, key = `${font} ${text}`;
   if (!widths.has(key)) {
+    pen ??= document.createElement("canvas").getContext("2d");
     pen.font = font;
     widths.set(key, pen.measureText(text).width);
   }
@@ -28,7 +28,7 @@ const BOXES = {
   icon: ({ size }) => round(size / 2),
   rect: ({ w, h }) => [0, 0, most(w), most(h)],
   label(shape, say) {
-    const width = widthOf(say(shape.text), shape), half = shape.size * 0.6;
+    const width = Math.min(shape.room ?? Infinity, widthOf(say(shape.text), shape)), half = shape.size * 0.6;
     const [left, right] = { start: [0, width], end: [-width, 0] }[shape.anchor] ?? [-width / 2, width / 2];
     return [left, -half, right, half];
   },

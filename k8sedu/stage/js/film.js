@@ -3,7 +3,7 @@
 
 export function decodeFilm(data) {
   const frames = [];
-  let shapes = new Map(), caption = "", subtitle = "", focus = "", details = [];
+  let shapes = new Map(), caption = "", subtitle = "", focus = "", details = [], panels = [];
   for (const step of data.frames) {
     shapes = new Map(shapes);
     for (const row of step.x ?? []) shapes.delete(data.ids[row]);
@@ -16,7 +16,8 @@ export function decodeFilm(data) {
     subtitle = step.u ?? subtitle;
     focus = step.f ?? focus;
     details = step.d ?? details;
-    frames.push({ time: step.t, kind: step.k, actor: step.a, caption, subtitle, focus, details, shapes });
+    panels = step.p?.map((row) => data.panels[row]) ?? panels;
+    frames.push({ time: step.t, kind: step.k, actor: step.a, caption, subtitle, focus, details, panels, shapes });
   }
   return { ...data, frames, times: frames.map((frame) => frame.time) };
 }

@@ -3,6 +3,7 @@
 
 import { ease } from "./clock.js";
 import { numberAt, textAt } from "./film.js";
+import { squeezed } from "./squeeze.js";
 
 const SVG = "http://www.w3.org/2000/svg";
 export const GLIDE_MS = 280;
@@ -142,9 +143,18 @@ class Sprite {
     const { shape, stage } = this;
     if (shape.kind === "label") {
       const text = textAt(shape.text, stage.film.words, stage.language, time);
-      if (text !== this.textShown) this.element.textContent = this.textShown = text;
+      if (shape.room) this.squeeze(text);
+      else if (text !== this.textShown) this.element.textContent = this.textShown = text;
     }
     if (shape.clickable) this.write("aria-label", textAt(shape.label, stage.film.words, stage.language, time));
+  }
+
+  squeeze(text) {
+    const { shape } = this, lines = squeezed(text, shape);
+    const spans = lines.map(([line, width], number) =>
+      svg("tspan", { ...(number && { x: shape.x, dy: 1.3 * shape.size }), ...(width && { textLength: width, lengthAdjust: "spacingAndGlyphs" }) }, line));
+    this.element.replaceChildren(...spans);
+    this.textShown = undefined;
   }
 
   write(name, value) {

@@ -3,6 +3,7 @@
 import { ALMOST, needs, seen } from "./camera.js";
 import { textAt } from "./film.js";
 import { folded } from "./fold.js";
+import { inPanels } from "./panels.js";
 import { slimmed, tightened } from "./slim.js";
 
 const EDGES = 24; // px beside a film
@@ -19,7 +20,8 @@ export function forTelephone(films, language) {
   });
   const { film, say, need, room, share } = choices.find((choice) => choice.share >= PART) ?? choices.at(-1);
   if (share * ALMOST >= 1) return film;
-  const narrow = slimmed(film, room, need.letters, say) ?? folded(film, [room, (HIGHEST * innerHeight * room) / width], say);
+  const [whole] = choices, own = () => (whole.film.frames.every(({ panels }) => panels.length) ? inPanels(whole.film, whole.room) : undefined);
+  const narrow = (film === whole.film ? own() : undefined) ?? slimmed(film, room, need.letters, say) ?? folded(film, [room, (HIGHEST * innerHeight * room) / width], say) ?? own();
   const best = choices.reduce((best, choice) => (choice.share > best.share ? choice : best));
   return narrow ?? tightened(best.film, WORTH * (best.need.right - best.need.left), best.say) ?? best.film;
 }

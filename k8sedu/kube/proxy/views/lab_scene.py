@@ -136,7 +136,7 @@ def _share(held: Held, endpoint: str, y: float, total: int) -> Iterator[Shape]:
 def _totals(held: Held) -> Iterator[Shape]:
     total = held.sent
     totals = Words(
-        f"since the last change: {total} requests, {held.lost} lost",
+        f"since the last change: {total} request{'s' * (total != 1)}, {held.lost} lost",
         f"上次变化以来：{total} 个请求，丢失 {held.lost} 个",
     )
     yield Label(

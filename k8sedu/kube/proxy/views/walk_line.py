@@ -43,18 +43,22 @@ def _hooks(steps: Sequence[Step]) -> Iterator[tuple[str | Words, int]]:
             yield step.hook or Words("program", "程序"), number
 
 
+def station_x(number: int, count: int) -> float:
+    """Return the position of one of `count` stations on the line."""
+    return 55 + (WIDTH - 110) / max(1, count - 1) * number
+
+
 def whole_way(moment: Moment, places: Sequence[Station]) -> Iterator[Shape]:
     """Draw the whole path as a line with a dot per hook."""
     count = len(places)
-    gap = (WIDTH - 110) / max(1, count - 1)
     reached = [_is_reached(moment, number, is_back=is_back) for _, number, is_back in places]
     here = max((place for place, is_made in enumerate(reached) if is_made), default=0)
     for place, (label, _, is_back) in enumerate(places):
-        x, role = 55 + gap * place, "green" if is_back else "orange"
+        x, role = station_x(place, count), "green" if is_back else "orange"
         if place:
             yield Line(
                 f"line/{place}",
-                x - gap,
+                station_x(place - 1, count),
                 LINE,
                 x,
                 LINE,

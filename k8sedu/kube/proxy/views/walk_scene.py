@@ -15,9 +15,10 @@ from typing import Any, NamedTuple
 
 from k8sedu.kube.proxy.packet import Step, Walk, socket_text
 from k8sedu.kube.proxy.views.course import ROW, TITLE, Moment, Row, Spot, rule_count
-from k8sedu.kube.proxy.views.pod_boxes import LETTERS, PODS, place_of, pods
+from k8sedu.kube.proxy.views.pod_boxes import LETTERS, PODS, place_of, pod_boxes, pods
 from k8sedu.kube.proxy.views.rule_words import done, short_chain, short_rule, short_text
 from k8sedu.kube.proxy.views.walk_line import Station, stations, whole_way
+from k8sedu.kube.proxy.views.walk_panels import panels
 from k8sedu.kube.proxy.views.walk_words import backends_of
 from k8sedu.kube.views.message import message
 from k8sedu.language import Words
@@ -78,8 +79,17 @@ def walk_scene(moment: Moment, drawn: Drawn, *, caption: str | Words = "") -> Sc
         *_token(moment, drawn),
     )
     mode = Words(f"mode {drawn.walk.mode}", f"{drawn.walk.mode} 模式")
+    tops = [box.y for box in pod_boxes(drawn.backends, "")]
     return Scene(
-        shapes=shapes, caption=caption, subtitle=mode, width=WIDTH, height=HEIGHT, card_width=0
+        shapes=shapes,
+        caption=caption,
+        subtitle=mode,
+        width=WIDTH,
+        height=HEIGHT,
+        card_width=0,
+        panels=panels(
+            client=CLIENT, service=SERVICE, node=NODE, pod_tops=tops, stations=len(drawn.stations)
+        ),
     )
 
 

@@ -1,0 +1,141 @@
+"""Pictures that are too wide for a telephone, in the layout that their views give them."""
+
+from __future__ import annotations
+
+from collections.abc import Callable
+from dataclasses import replace
+from typing import Any
+
+import pytest
+from house.films import STORY
+from house.films import film as house_film
+from house.specimen import specimen
+
+from browser.chromium import Watched
+from k8sedu import borg, etcd, kube
+from k8sedu.etcd import specimens
+from k8sedu.etcd.datadir import load
+from k8sedu.etcd.file_frames import database_frame
+from k8sedu.kube import proxy
+from k8sedu.stage import Player
+from k8sedu.stage.box import Box
+from k8sedu.stage.document import Document, Frame
+from k8sedu.stage.encoding import encode
+from k8sedu.stage.motion import Ramp
+from k8sedu.stage.panels import Panel, moved
+from k8sedu.stage.scene import Scene
+from k8sedu.stage.shapes import Circle, Label, Line, Rect
+
+pytestmark = pytest.mark.browser
+
+PLAYER = "document.querySelector('.k8sedu-film > div').k8sedu"
+FAULTS = f"""() => {{
+    const player = {PLAYER}, {{ film, stage, camera, stageSvg }} = player, found = new Set();
+    const whole = player.model.get("document"), shown = new Set();
+    if (camera.canMove) found.add("too wide");
+    if (camera.needs.letters * stageSvg.clientWidth / camera.wide < 11) found.add("small letters");
+    for (const frame of film.frames) for (const id of frame.shapes.keys()) shown.add(id);
+    for (const [row, {{ clickable }}] of whole.frames.flatMap(({{ s }}) => Object.entries(s ?? {{}})))
+        if (clickable && !shown.has(whole.ids[row])) found.add(`${{whole.ids[row]}} is missing`);
+    for (const frame of film.frames) {{
+        stage.cut(frame, frame.time, 0);
+        stage.show(frame.time, 0);
+        const paper = stageSvg.getBoundingClientRect();
+        const boxes = [...stageSvg.querySelectorAll("text, .clickable")]
+            .filter((each) => each.sprite && (each.tagName !== "text" || each.textContent))
+            .map((each) => [each.sprite.id, each.getBoundingClientRect(), each.tagName === "text"]);
+        for (const [id, a, isText] of boxes) {{
+            if (a.left < paper.left - 2 || a.right > paper.right + 2 || a.bottom > paper.bottom + 2)
+                found.add(`${{id}} is outside`);
+            for (const [other, b] of isText ? boxes.filter((each) => each[2] && each[0] > id) : []) {{
+                const across = Math.min(a.right, b.right) - Math.max(a.left, b.left);
+                const down = Math.min(a.bottom, b.bottom) - Math.max(a.top, b.top);
+                if (across > 1 && down > a.height / 2) found.add(`${{id}} covers ${{other}}`);
+            }}
+        }}
+    }}
+    return [...found];
+}}"""
+"""Returns what is wrong in any step of the film. The box of a text is higher than its letters."""
+
+
+def _cluster(*lines: str, **settings: Any) -> Document:
+    laboratory = kube.lab(**settings)
+    for line in lines:
+        laboratory.type(line)
+    return laboratory.film
+
+
+def _request() -> Document:
+    laboratory = proxy.lab(pods=5)
+    laboratory.press("one")
+    return laboratory.film
+
+
+def _real_store() -> Document:
+    scene = etcd.views.two_trees(database_frame(load(specimens.path("cluster/m1"))))
+    return Document(title="m1", frames=(Frame(0, "", "", scene),))
+
+
+WIDE: dict[str, Callable[[], Document]] = {
+    "cluster": lambda: _cluster("stop kube-scheduler", "scale deploy web --replicas=10"),
+    "eight nodes": lambda: _cluster("crash node-2", nodes=8, shows="pods"),
+    "own controller": lambda: house_film("own controller"),
+    "disks": lambda: house_film("ordinals"),
+    "docker": lambda: house_film("docker"),
+    "trees": lambda: etcd.lab(STORY).film,
+    "real trees": _real_store,
+    "borg": lambda: borg.lab().film,
+    "request": _request,
+}
+
+
+@pytest.fixture
+def telephone(watch: Callable[..., Watched]) -> Any:
+    """Return a page with a player on a telephone."""
+    page = watch(width=390, height=844, reduced_motion="reduce").page
+    page.set_content(Player(specimen()).to_html())
+    page.wait_for_function(f"() => {PLAYER} !== undefined")
+    return page
+
+
+def show(page: Any, film: Document) -> None:
+    page.evaluate(
+        f"(film) => {{ {PLAYER}.model.set('document', film); {PLAYER}.replace() }}", encode(film)
+    )
+    page.wait_for_function(f"() => !{PLAYER}.clock.busy && {PLAYER}.request === undefined")
+
+
+@pytest.mark.parametrize("name", WIDE)
+def test_a_detailed_picture_fits_a_telephone(telephone: Any, name: str) -> None:
+    """In each step and in both languages, letters have at least 11 px, no text covers another one,
+    and every part that you can click is on the screen.
+    """
+    show(telephone, replace(WIDE[name](), lecture=None, plays=False))
+    for language in ("en", "zh"):
+        telephone.evaluate(f"{PLAYER}.stage.speak('{language}')")
+        assert telephone.evaluate(FAULTS) == [], language
+
+
+def test_lines_movements_and_texts_follow_their_panels(telephone: Any) -> None:
+    """Each end goes with its own panel. A text is condensed to its box, and cut if that is not
+    enough.
+    """
+    shapes = (
+        Rect("a", 0, 0, 400, 90),
+        Rect("b", 500, 0, 400, 90),
+        Label("b/name", 700, 45, "a name that nearly fills its box " * 2, size=14),
+        Line("line", 400, 45, 500, 45),
+        Circle("dot", Ramp(0, 10, 100, 600), 45, 5),
+    )
+    panels = (moved(Box(0, 0, 400, 90), 0, 0), Panel(Box(500, 0, 400, 90), Box(0, 100, 200, 90)))
+    scene = Scene(shapes=shapes, width=904, height=100, panels=panels)
+    show(telephone, Document(title="boxes", frames=(Frame(0, "", "", scene),)))
+    new = telephone.evaluate(f"Object.fromEntries({PLAYER}.film.frames[0].shapes)")
+    assert [new["b"][name] for name in "xywh"] == [0, 100, 200, 90]
+    assert [new["line"][name] for name in ("x1", "y1", "x2", "y2")] == [400, 45, 0, 145]
+    assert (new["dot"]["x"], new["dot"]["y"]) == ([0, 10, 100, 50], [0, 10, 45, 145])
+    name = telephone.locator(".stage text")
+    assert name.text_content().startswith("a name that nearly fills")
+    assert name.text_content().endswith("…")
+    assert name.evaluate("(text) => text.getBBox().width") <= 200
