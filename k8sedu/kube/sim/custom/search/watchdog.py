@@ -91,6 +91,6 @@ class Watchdog:
         """Return the line of the controller's file that is running, or 0."""
         while frame is not None:
             if frame.f_code.co_filename == self.file:
-                return frame.f_lineno
+                return frame.f_lineno or frame.f_code.co_firstlineno  # a jump has no line
             frame = frame.f_back
         return 0
