@@ -29,7 +29,6 @@ from __future__ import annotations
 import math
 from collections.abc import Callable, Iterator, Mapping
 from dataclasses import dataclass, replace
-from functools import cached_property
 from inspect import Parameter, Signature
 from types import ModuleType
 from typing import Any, cast
@@ -257,7 +256,7 @@ class Kinds:
             )
         )
 
-    @cached_property
+    @property
     def names(self) -> dict[str, Kind]:
         """Every name that a line can use → the kind of fault."""
         kinds = self.kinds.values()
@@ -267,6 +266,8 @@ class Kinds:
         return iter(self.kinds.values())
 
     def __getitem__(self, name: str) -> Kind:
+        if name in self.kinds:
+            return self.kinds[name]
         if name not in self.names and self.beyond:
             return cast("Kinds", vocabulary_of(self.beyond))[name]
         if name not in self.names:
