@@ -18,7 +18,7 @@ from k8sedu.course.predictions import Prediction, display, show_live
 from k8sedu.language import Words
 from k8sedu.stage.player import view_of
 
-WIDE = Layout(width="auto")
+WIDE = {"width": "auto"}
 AGAIN = Words("start again", "重新排序")
 ASKED = {"number": Words("a number", "一个数"), "words": Words("your answer", "你的答案")}
 NO_NUMBER = Words("This is not a number. Enter one, such as 120.", "这不是数；请写成 120 这样。")
