@@ -78,5 +78,5 @@ def test_a_view_is_chosen_by_name(tmp_path: Path) -> None:
     kube.simulate(POD, duration_s=5).save(tmp_path / "run.jsonl")
     words = ["play", str(tmp_path / "run.jsonl"), "--no-open", "-o", str(tmp_path / "a.html")]
     assert CliRunner().invoke(main, [*words, "--view", "cluster"]).exit_code == 0
-    assert "without load" in CliRunner().invoke(main, [*words, "--view", "scaling"]).output
+    assert "no external load" in CliRunner().invoke(main, [*words, "--view", "scaling"]).output
     assert "cluster, scaling, ordinals" in CliRunner().invoke(main, [*words, "--view", "x"]).output

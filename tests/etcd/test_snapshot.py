@@ -41,7 +41,7 @@ def test_a_snapshot_is_read_as_it_was_written(snapshot: RaftSnapshot) -> None:
 def test_a_cut_snapshot_is_refused_by_name(snapshot: RaftSnapshot, data: st.DataObject) -> None:
     """The error names the incomplete file."""
     raw = write_snapshot(snapshot)
-    with pytest.raises(SnapshotError, match=r"^9\.snap: .*expected"):
+    with pytest.raises(SnapshotError, match=r"^9\.snap: .*(expected|ends in the middle)"):
         read_snapshot(raw[: data.draw(st.integers(0, len(raw) - 1))], name="9.snap")
 
 
