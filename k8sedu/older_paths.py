@@ -196,6 +196,7 @@ RENAMED = {
     "k8sedu.kube.rest.custom": "k8sedu.kube.validation.custom_resources",
     "k8sedu.kube.rest.definitions": "k8sedu.kube.validation.definitions",
     "k8sedu.kube.rest.doors": "k8sedu.kube.rest.subresources",
+    "k8sedu.kube.rest.go_form": "k8sedu.kube.api.go_form",
     "k8sedu.kube.role_rules": "k8sedu.kube.validation.role_rules",
     "k8sedu.kube.rules": "k8sedu.kube.sim.rules",
     "k8sedu.kube.scalars": "k8sedu.kube.api.scalars",

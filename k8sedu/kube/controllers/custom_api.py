@@ -16,6 +16,7 @@ from operator import attrgetter
 from typing import Any, Protocol, TypeAlias
 
 from k8sedu.kube.api.errors import BadRequestError
+from k8sedu.kube.api.go_form import as_written
 from k8sedu.kube.api.kinds import group
 from k8sedu.kube.api.objects.cluster import Event
 from k8sedu.kube.api.objects.meta import ApiObject
@@ -109,7 +110,7 @@ class Api:
         cls = self._caches.kind(kind)
         room = self._namespace_of(cls, namespace)
         found = self._caches.find(cls, f"{room}/{name}" if room else name)
-        return None if found is None else found.document()
+        return None if found is None else as_received(found)
 
     def list(
         self, kind: str, owner: Document | None = None, namespace: str | None = None, **labels: str
@@ -135,7 +136,7 @@ class Api:
             )
 
         found = self._caches.select(cls, is_wanted)
-        return [item.document() for item in sorted(found, key=attrgetter("key"))]
+        return [as_received(item) for item in sorted(found, key=attrgetter("key"))]
 
     def read(self, kind: str, name: str, namespace: str | None = None) -> Document:
         """Return an object from the API server.
@@ -144,7 +145,7 @@ class Api:
             NotFoundError: there is no such object.
         """
         cls = self._caches.kind(kind)
-        return self._server.get(cls, name, self._namespace_of(cls, namespace)).document()
+        return as_received(self._server.get(cls, name, self._namespace_of(cls, namespace)))
 
     # -- writing -----------------------------------------------------------------------------------
 
@@ -163,7 +164,7 @@ class Api:
             metadata = manifest.get("metadata") or {}
             owners = [*(metadata.get("ownerReferences") or ()), reference_to(owner)]
             manifest = {**manifest, "metadata": {**metadata, "ownerReferences": owners}}
-        return self._server.create(self._object(manifest)).document()
+        return as_received(self._server.create(self._object(manifest)))
 
     def update(self, found: Document) -> Document:
         """Replace an object with a changed copy, but keep its status. Return the new version.
@@ -171,7 +172,7 @@ class Api:
         Raises:
             ConflictError: the object has changed since this copy was made.
         """
-        return self._server.update(self._object(found)).document()
+        return as_received(self._server.update(self._object(found)))
 
     def status(self, found: Document, **fields: Any) -> Document:
         """Change fields in the status of an object. Return the new version.
@@ -183,7 +184,7 @@ class Api:
         item = self._object({**found, "status": status})
         has_own_part = "status" in item.SUBRESOURCES
         write = self._server.update_status if has_own_part else self._server.update
-        return write(item).document()
+        return as_received(write(item))
 
     def delete(
         self, kind: str, name: str, namespace: str | None = None, uid: str | None = None
@@ -238,6 +239,13 @@ class Api:
         without a namespace has its Pods in `default`.
         """
         return (namespace or self._namespace or "default") if cls.NAMESPACED else ""
+
+
+def as_received(found: ApiObject) -> Document:
+    """Return an object with the fields that a real API server sends. A new Deployment has an empty
+    status, and a status without ready Pods has no `readyReplicas`.
+    """
+    return as_written(found.document(), found.API_VERSION, found.KIND)
 
 
 def reference_to(owner: Document) -> Document:

@@ -16,12 +16,12 @@ from typing import Any
 
 from k8sedu.kube.api.errors import CommandError
 from k8sedu.kube.api.fields import plain
+from k8sedu.kube.api.go_form import as_written
 from k8sedu.kube.api.objects.meta import ApiObject
 from k8sedu.kube.api.yaml.form import to_text
 from k8sedu.kube.apiserver.printing.jsonpath import render, values
 from k8sedu.kube.kubectl.call import Call
 from k8sedu.kube.kubectl.go_template import fill
-from k8sedu.kube.rest.go_form import as_written
 
 WHOLE = frozenset(
     (

@@ -25,6 +25,7 @@ from k8sedu.kube.api.errors import (
     invalid,
 )
 from k8sedu.kube.api.fields import plain
+from k8sedu.kube.api.go_form import without_zeros
 from k8sedu.kube.api.kinds import KINDS
 from k8sedu.kube.api.objects.meta import ApiObject
 from k8sedu.kube.api.objects.service import Service
@@ -48,7 +49,6 @@ from k8sedu.kube.rest.bodies import (
 from k8sedu.kube.rest.cel import NoCelError
 from k8sedu.kube.rest.component_fields import component_entries, stored_entries
 from k8sedu.kube.rest.go_errors import not_convertible
-from k8sedu.kube.rest.go_form import without_zeros
 from k8sedu.kube.rest.managers import (
     Manager,
     applied,

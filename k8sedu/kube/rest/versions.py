@@ -15,7 +15,7 @@ import json
 from collections.abc import Callable, Mapping
 from typing import Any
 
-from k8sedu.kube.rest.go_form import as_written
+from k8sedu.kube.api.go_form import as_written
 
 Document = dict[str, Any]
 CPU = "cpu"

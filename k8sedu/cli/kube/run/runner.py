@@ -20,7 +20,7 @@ from k8sedu.cli.kube.run.watching import RemoteWatch
 from k8sedu.kube.api.errors import ApiError
 from k8sedu.kube.api.objects.meta import ApiObject
 from k8sedu.kube.apiserver.listing import Listing
-from k8sedu.kube.controllers.custom_api import Api, key_of_owner
+from k8sedu.kube.controllers.custom_api import Api, as_received, key_of_owner
 from k8sedu.kube.controllers.custom_controller import Controller
 from k8sedu.kube.controllers.informers import Cache, Change, Informer
 from k8sedu.kube.controllers.workqueue import Backoff, WorkQueue
@@ -218,7 +218,7 @@ class Runner:
             return
         self._key, self._writes = key, 0
         try:
-            pause_ms = pause_of(self._reconcile(found.document(), self._api.for_object(found)))
+            pause_ms = pause_of(self._reconcile(as_received(found), self._api.for_object(found)))
         except (Exception, SystemExit) as error:
             delay_ms = self.queue.add_rate_limited(key, now_ms=_now_ms())
             self._log(f"{self._described(error)}; next attempt in {_duration(delay_ms)}")

@@ -21,7 +21,7 @@ from k8sedu.kube.api.errors import ApiError
 from k8sedu.kube.api.objects.meta import ApiObject
 from k8sedu.kube.apiserver.server import ApiServer
 from k8sedu.kube.apiserver.storage import with_version
-from k8sedu.kube.controllers.custom_api import key_of_owner
+from k8sedu.kube.controllers.custom_api import as_received, key_of_owner
 from k8sedu.kube.controllers.custom_controller import Controller
 from k8sedu.kube.controllers.informers import Cache, Change, Informer
 from k8sedu.kube.controllers.loop import Loop
@@ -161,7 +161,7 @@ class Caller(Worker):
         """Call the function once."""
         call = cast(Call, self.call)
         try:
-            found, api = call.object.document(), self.api.for_object(call.object)
+            found, api = as_received(call.object), self.api.for_object(call.object)
             call.end(self._limit.call(lambda: self.function(found, api)))
         except (Exception, SystemExit, EndlessLoopError) as error:
             call.fail(error, self.function)

@@ -106,10 +106,19 @@ def _other_content(outcome: Outcome, baselines: Baselines) -> Breach | None:
                 _reports(*pair) for pair in ((outcome, found), (baselines.usual(), usual[group]))
             ):
                 continue
+            if _with_version(outcome, values[0]) & _with_version(baselines.usual(), values[1]):
+                continue  # the field is a copy of this object's resourceVersion
             later = _by_name(baselines.later(seed=1)).get(group)
             if later is not None and path not in differences(later, usual[group]):
                 return Breach("ends alike", _field(found, ".".join(path), *values), -1)
     return None
+
+
+def _with_version(outcome: Outcome, value: object) -> set[str]:
+    """Return the groups of the objects whose resourceVersion at the end is this value."""
+    return {
+        group_of(found) for found in outcome.objects if found.metadata.resource_version == value
+    }
 
 
 def _reports(outcome: Outcome, found: ApiObject) -> bool:

@@ -138,23 +138,29 @@ class Hunt:
     def judge(self, outcome: Outcome) -> Breach | None:
         """Return the first broken promise.
 
-        If something is wrong at the end, the controller may only need more time. Then the promise
-        must also be broken in a longer run.
+        If something is wrong at the end, or the last calls have failed, the controller may only
+        need more time. Then a promise must also be broken in a longer run.
         """
         breach = self._breach(outcome)
-        if breach is None or breach.step >= 0 or not (more_us := self._more_us(outcome)):
+        if breach is None:
+            return None
+        may_recover = breach.step < 0 or (breach.promise == "settles" and not outcome.is_endless)
+        if not may_recover or not (more_us := self._more_us(outcome)):
             return breach
         longer = self.run(outcome.lines, end_us=outcome.end_us + more_us)
         return breach if self._breach(longer) is not None else None
 
     def _more_us(self, outcome: Outcome) -> int:
         """Return the time that a controller still needs at the end of a run: for some more calls if
-        it has planned one, or to recover from a recent fault.
+        it has planned one, to finish work in progress, or to recover from a recent fault.
         """
         if 0 < outcome.pause_us <= LONGEST_PAUSE_US:
             return MORE_CALLS * outcome.pause_us
-        fault_us = max((step.time_us for step in outcome.steps if step.kind == "fault"), default=0)
-        return self.rest_us if outcome.end_us - fault_us < self.rest_us // 2 else 0
+        recent_us = outcome.end_us - self.rest_us // 2
+        if any(write.time_us > recent_us for write in outcome.own_writes()):
+            return MORE_CALLS * self.rest_us
+        faults = (step for step in outcome.steps if step.kind == "fault")
+        return self.rest_us if any(step.time_us > recent_us for step in faults) else 0
 
     def _breach(self, outcome: Outcome) -> Breach | None:
         baselines = Baselines(outcome, self.usual)

@@ -1,7 +1,7 @@
 """Which objects and fields of two runs correspond to each other.
 
-Names with a random suffix, times and UIDs differ between two runs with the same result. The
-functions here leave such parts out.
+Names with a random suffix, times, UIDs and the nodes of Pods differ between two runs with the same
+result. The functions here leave such parts out.
 """
 
 from __future__ import annotations
@@ -13,6 +13,8 @@ from typing import Any, TypeAlias
 from k8sedu.kube.api.objects import Job, Pod
 from k8sedu.kube.api.objects.meta import ApiObject
 from k8sedu.kube.api.objects.workloads import ControllerRevision, ReplicaSet
+from k8sedu.kube.sim.custom.small_nodes import NUMBERS
+from k8sedu.kube.sim.nodes import node_ip
 
 Fields: TypeAlias = dict[tuple[str, ...], Any]
 """The path of a field → its value."""
@@ -20,6 +22,8 @@ TIME = re.compile(r"\d{4}-\d\d-\d\dT\d\d:\d\d:\d\d")
 RANDOM_END = re.compile(r"-(?=[a-z]*[0-9])[a-z0-9]{4,}$")
 A_TIME = "a time"
 UID = re.compile(r"\b[0-9a-f]{8}(-[0-9a-f]{4}){3}-[0-9a-f]{12}\b")
+NODE = re.compile(rf"\b({'|'.join(map(re.escape, (*NUMBERS, *map(node_ip, NUMBERS.values()))))})\b")
+"""Matches the name or the address of a node."""
 PASSING = (
     "uid",
     "resourceVersion",
@@ -85,7 +89,7 @@ def is_history(found: ApiObject) -> bool:
 
 def _plain(value: Any) -> Any:
     """Return a value without the parts that may differ between two runs with the same result:
-    times, UIDs, counted changes, and the words and the order of conditions.
+    times, UIDs, nodes, counted changes, and the words and the order of conditions.
     """
     if isinstance(value, Mapping):
         return {
@@ -100,7 +104,7 @@ def _plain(value: Any) -> Any:
             return sorted(f"{item['type']}={item['status']}" for item in value)
         return [_plain(inner) for inner in value]
     if isinstance(value, str):
-        return A_TIME if TIME.match(value) else UID.sub("a UID", value)
+        return A_TIME if TIME.match(value) else NODE.sub("a node", UID.sub("a UID", value))
     return A_TIME if isinstance(value, float) and not value.is_integer() else value
 
 

@@ -15,7 +15,7 @@ from typing import Any, TypeAlias
 
 from k8sedu.kube.api.errors import BadRequestError, NotFoundError
 from k8sedu.kube.api.objects.meta import ApiObject
-from k8sedu.kube.controllers.custom_api import Api
+from k8sedu.kube.controllers.custom_api import Api, as_received
 from k8sedu.kube.controllers.custom_controller import ControllerError
 from k8sedu.kube.sim.custom.search.baselines import Baselines
 from k8sedu.kube.sim.custom.search.breaches import Breach, title
@@ -57,7 +57,7 @@ def promised(predicate: Predicate) -> Promise:
 def _refusal(predicate: Predicate, found: ApiObject, api: Api) -> str | None:
     """Return why a promise is broken, or None if it holds."""
     try:
-        answer = predicate(found.document(), api)
+        answer = predicate(as_received(found), api)
     except NotFoundError as error:
         return f": {error}."
     except AssertionError as error:

@@ -101,6 +101,61 @@ def test_a_right_controller_passes(name: str) -> None:
         assert search.judge(search.run(lines)) is None, lines
 
 
+LATE = "at 0s delay notifications to shop-controller about {} by 5s"
+PATCH = """at {}ms patch shop web --type=merge -p '{{"spec":{{{}}}}}'"""
+HARMLESS = {
+    "counter: its Pods are on other nodes": (
+        "at 0s restart after write 1 of shop-controller",
+        "at 1005ms apply web.yaml",
+        PATCH.format(1210, '"size":3'),
+        "at 1215ms apply blog.yaml",
+    ),
+    "database: its next attempt is after the end": (
+        "at 0s delay lists to shop-controller by 3s",
+        "at 1s apply web.yaml",
+        PATCH.format(4000, '"version":"2"'),
+        "at 4005ms apply web.yaml",
+        PATCH.format(5005, '"size":3'),
+        "at 6005ms delete statefulset web",
+    ),
+    "rolling: it is still replacing Pods at the end": (
+        LATE.format("Shop"),
+        LATE.format("Pod"),
+        "at 1s apply web.yaml",
+        PATCH.format(5200, '"size":3'),
+        PATCH.format(6200, '"version":"2"'),
+    ),
+    "website: its ConfigMap has another resourceVersion": (
+        LATE.format("Deployment"),
+        "at 1s apply web.yaml",
+        PATCH.format(4005, '"version":"2"'),
+        "at 7005ms delete deployment web",
+        "at 7010ms apply web.yaml",
+    ),
+}
+
+
+@pytest.mark.parametrize("case", HARMLESS)
+def test_a_harmless_difference_is_not_a_mistake(case: str) -> None:
+    """A right controller is not blamed for what Kubernetes chooses, or for being slow."""
+    search = hunt(case.partition(":")[0])
+    assert search.judge(search.run(HARMLESS[case])) is None
+
+
+def test_a_controller_sees_the_fields_of_a_real_server() -> None:
+    """A new StatefulSet has a status, but no `readyReplicas` while no Pod is ready."""
+
+    def reconcile(shop, api):
+        if api.get("StatefulSet", "web") is None:
+            raise ValueError(api.create(servers_of("web", 1), owner=shop)["status"])
+
+    servers_of = runpy.run_path(str(FOLDER / "operators" / "database.py"))["servers_of"]
+    controller = Controller(reconcile, definition=FOLDER / "shop.yaml")
+    outcome = Hunt(controller, (), *people(controller, "")).run(("at 1s apply web.yaml",))
+    failed = next(step for step in outcome.steps if step.kind == "failed")
+    assert failed.detail.error == "ValueError: {'replicas': 0, 'availableReplicas': 0}"
+
+
 @pytest.mark.nightly
 @pytest.mark.parametrize("name", NAMES)
 def test_a_right_controller_passes_hundreds_of_tries(name: str) -> None:
