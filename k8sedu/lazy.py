@@ -87,16 +87,18 @@ def _imports(code: CodeType) -> Iterator[tuple[str, tuple[str, str]]]:
     """Yield each name that `from module import name` binds, with the module and the name inside
     that module.
     """
-    import dis
+    from opcode import opname  # `dis` would take ten times as long, for each package
 
-    module = name = ""
-    for instruction in dis.get_instructions(code):
-        if instruction.opname == "IMPORT_NAME":
-            module, name = instruction.argval, ""
-        elif instruction.opname == "IMPORT_FROM":
-            name = instruction.argval
-        elif instruction.opname == "STORE_NAME" and name:
-            yield instruction.argval, (module, name)
+    module, name, extended = "", "", 0
+    for operation, byte in zip(code.co_code[::2], code.co_code[1::2], strict=True):
+        kind, argument = opname[operation], extended | byte
+        extended = argument << 8 if kind == "EXTENDED_ARG" else 0
+        if kind == "IMPORT_NAME":
+            module, name = code.co_names[argument], ""
+        elif kind == "IMPORT_FROM":
+            name = code.co_names[argument]
+        elif kind == "STORE_NAME" and name:
+            yield code.co_names[argument], (module, name)
             name = ""
 
 

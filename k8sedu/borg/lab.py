@@ -90,16 +90,14 @@ class Laboratory(Explorer):
 
     def _film(self) -> Document:
         document = film(
-            self.trace, language=self.language, title=Words("Borg laboratory", "Borg 实验室")
+            self.trace,
+            language=self.language,
+            title=Words("Borg laboratory", "Borg 实验室"),
+            is_live=True,
         )
-        shown = (step.frame for step in shown_steps(self.trace))
-        live = tuple(
-            old._replace(scene=_with_menus(old.scene, frame))
-            for old, frame in zip(document.frames, shown, strict=True)
-        )
-        return replace(
-            document, frames=live, menus=MENUS, controls=tuple(_controls(self.plan, self.draft))
-        )
+        shown = shown_steps(self.trace)
+        live = document.with_scenes(lambda number, scene: _with_menus(scene, shown[number].frame))
+        return replace(live, menus=MENUS, controls=tuple(_controls(self.plan, self.draft)))
 
 
 @opens("borg.lab")

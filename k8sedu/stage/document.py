@@ -12,7 +12,7 @@ from __future__ import annotations
 
 from bisect import bisect_right
 from collections.abc import Callable, Iterable, Iterator, Mapping, Sequence
-from dataclasses import dataclass, field
+from dataclasses import dataclass, field, replace
 from functools import cached_property
 from itertools import pairwise
 from typing import Any, Literal, NamedTuple, TypeAlias
@@ -209,6 +209,8 @@ class Document:
     @property
     def last_us(self) -> int:
         """The end of the film: `end_us` or, by default, the time of the last frame."""
+        if isinstance(self.frames, LazyFrames) and self.frames.last_us is not None:
+            return max(self.frames.last_us, self.end_us or 0)
         return max(self.frames[-1].time_us, self.end_us or 0)
 
     def step_at(self, time_us: float) -> int:
@@ -221,6 +223,19 @@ class Document:
         """Return the frame that is shown at a given time."""
         return self.frames[self.step_at(time_us)]
 
+    def with_scenes(self, change: Callable[[int, Scene], Scene]) -> Document:
+        """Return the film with each scene replaced by a function of its number and the old scene.
+        Frames that are not drawn yet stay so.
+        """
+
+        def draw() -> Iterator[Frame]:
+            for number, frame in enumerate(self.frames):
+                yield frame._replace(scene=change(number, frame.scene))
+
+        if isinstance(self.frames, LazyFrames):
+            return replace(self, frames=LazyFrames(len(self.frames), draw, self.frames.last_us))
+        return replace(self, frames=tuple(draw()))
+
 
 class LazyFrames(Sequence[Frame]):
     """Frames that are drawn when the first one is read.
@@ -231,11 +246,14 @@ class LazyFrames(Sequence[Frame]):
     Args:
         length: the number of frames that `draw` returns.
         draw: the function that draws the frames.
+        last_us: the time of the last frame, if it is known.
     """
 
-    def __init__(self, length: int, draw: Callable[[], Iterable[Frame]]) -> None:
+    def __init__(
+        self, length: int, draw: Callable[[], Iterable[Frame]], last_us: int | None = None
+    ) -> None:
         """Store the function without calling it."""
-        self._length, self._draw = length, draw
+        self._length, self._draw, self.last_us = length, draw, last_us
 
     @cached_property
     def _frames(self) -> tuple[Frame, ...]:

@@ -12,7 +12,7 @@ from __future__ import annotations
 import gzip
 import json
 import time
-from collections.abc import Callable, Iterator
+from collections.abc import Iterator
 from functools import partial
 from http.server import SimpleHTTPRequestHandler, ThreadingHTTPServer
 from pathlib import Path
@@ -26,10 +26,10 @@ from k8sedu.course import lessons
 from k8sedu.course.execution import execute
 from k8sedu.course.lesson_list import LESSONS
 from k8sedu.course.live.bundle import NAME, write_python
+from k8sedu.course.live.laboratories import LABORATORIES, follow
 from k8sedu.course.live.pyodide import pyodide
 from k8sedu.course.notebook import Cell, Notebook
 from k8sedu.course.page import Surroundings, page_of
-from k8sedu.kube.lab import lab as kube_lab
 from k8sedu.raft.lab import lab as raft_lab
 from k8sedu.stage.encoding import encode
 from k8sedu.stage.explore import Event, Explorer
@@ -39,7 +39,23 @@ pytestmark = [pytest.mark.bench, pytest.mark.browser, pytest.mark.timeout(1_800)
 IN_SMALL = None
 """Each test starts Python in a browser, which takes many seconds, so there is no small version."""
 TURNS = 3
-LABORATORIES: dict[str, Callable[[], Explorer]] = {"raft": raft_lab, "kube": kube_lab}
+FIRST_CLICKS: dict[str, dict[str, object]] = {
+    "raft.lab": {"action": "stop", "shape": "node/n5"},
+    "etcd.lab": {"control": "do"},
+    "etcd.lease_lab": {"control": "grant"},
+    "docker.lab": {"control": "run"},
+    "mesos.lab": {"control": "A/cpu", "value": 2},
+    "swarm.lab": {"control": "small"},
+    "swarm.update_lab": {"control": "bad", "value": True},
+    "borg.lab": {"action": "crash", "shape": "machine/m1"},
+    "kube.lab": {"control": "replicas", "value": 5},
+    "kube.pod_lab": {"action": "delete", "shape": "house/web"},
+    "kube.practice": {"action": "cordon", "shape": "node/node-1"},
+    "kube.replicas_lab": {"control": "replicas", "value": 5},
+    "kube.proxy.lab": {"control": "one"},
+    "kube.scheduler.lab": {"action": "cordon", "shape": "node/n1"},
+}
+"""Laboratory → an action that changes its run."""
 PLAYER = "document.querySelector('.k8sedu-film > div')?.k8sedu"
 BARE = """<script type="module">
     import { loadPyodide } from "./pyodide.mjs";
@@ -53,7 +69,8 @@ ANSWER = f"""(question) => new Promise((done) => {{
     model.on("change:document", heard);
     model.send(question);
 }})"""
-
+CLICK = ANSWER.replace("model.send(question)", f"{PLAYER}.ask(question)")
+"""Asks as a click does: the film stops, and the player adds its time."""
 
 SLOW_NETWORK = {
     "offline": False,
@@ -79,12 +96,12 @@ def folder(tmp_path_factory: pytest.TempPathFactory) -> Path:
     """Return a folder with pages with laboratories, their Python, and a page with only Pyodide."""
     place = tmp_path_factory.mktemp("pages")
     write_python(place)
-    for name, lab in LABORATORIES.items():
-        shown = {"text/html": lab().page_part(beside=True)}
+    for name in LABORATORIES:
+        shown = {"text/html": follow(json.dumps([name, [], {}, "en", []])).page_part(beside=True)}
         cell = Cell(
             "a",
             "code",
-            f"{name}.lab()",
+            f"{name}()",
             {},
             ({"output_type": "display_data", "data": shown, "metadata": {}},),
         )
@@ -135,7 +152,7 @@ def kernel_s(laboratory: Explorer, event: Event) -> float:
     return time.perf_counter() - begin
 
 
-@pytest.mark.parametrize("name", LABORATORIES)
+@pytest.mark.parametrize("name", ["raft.lab", "kube.lab"])
 def test_python_is_ready_within_three_starts_of_pyodide(
     folder: Path, address: str, name: str
 ) -> None:
@@ -155,21 +172,24 @@ def test_python_is_ready_within_three_starts_of_pyodide(
     assert ready_s <= 3 * alone_s
 
 
-def test_a_first_click_is_answered_within_three_seconds(folder: Path) -> None:
-    """The reader stops the leader as soon as there is a picture, before Python has started."""
-    laboratory = raft_lab()
-    leader = laboratory.trace.where("become_leader")[0]
-    stop = Event(leader.time_us + 50_000, leader.index, "stop", f"node/{leader.actor}")
+@pytest.mark.parametrize("name", FIRST_CLICKS)
+def test_a_first_click_is_answered_within_three_seconds(folder: Path, name: str) -> None:
+    """The reader acts as soon as there is a picture, before Python has started."""
     turns = []
     with open_browser() as browser:
         for _ in range(TURNS):
             page = browser.new_page()
-            page.goto((folder / "raft.html").as_uri(), wait_until="commit")
+            page.goto((folder / f"{name}.html").as_uri(), wait_until="commit")
             page.wait_for_function(f"!!{PLAYER}", timeout=300_000)
-            turns.append(page.evaluate(ANSWER, stop._asdict()) / 1000)
+            turns.append(page.evaluate(CLICK, FIRST_CLICKS[name]) / 1000)
             page.close()
-    print(f"\na first click: {min(turns):.2f} s")
+    print(f"\na first click in {name}: {min(turns):.2f} s")
     assert min(turns) <= 3
+
+
+def test_each_laboratory_has_a_first_click() -> None:
+    """A new kind of laboratory is measured, too."""
+    assert FIRST_CLICKS.keys() == set(LABORATORIES)
 
 
 def test_a_slow_telephone_shows_the_first_lesson_soon(folder: Path, address: str) -> None:
@@ -213,7 +233,7 @@ def test_an_answer_comes_within_three_answers_of_a_kernel(folder: Path) -> None:
     undo = Event(stop.time_us, stop.step, control="undo")
     turns = []
     with open_browser() as browser:
-        page, _, _ = opened(browser, (folder / "raft.html").as_uri())
+        page, _, _ = opened(browser, (folder / "raft.lab.html").as_uri())
         for event in (stop, undo) * TURNS * 2:
             in_page_s, in_kernel_s = (
                 page.evaluate(ANSWER, event._asdict()) / 1000,

@@ -42,3 +42,17 @@ def test_lazy_frames_are_checked_when_they_are_drawn() -> None:
     assert len(backwards.frames) == 2
     with pytest.raises(DocumentError, match="frame 1 is at 0 µs"):
         backwards.frame_at(0)
+
+
+def test_changed_scenes_are_drawn_as_late_as_the_old_ones() -> None:
+    """The end of the film is known without drawing it."""
+    frames, drawn = tuple(Frame(time_us, "", "", EMPTY) for time_us in (0, 5)), list[int]()
+
+    def numbered(number: int, scene: Scene) -> Scene:
+        drawn.append(number)
+        return Scene(shapes=scene.shapes, caption=str(number))
+
+    film = Document(title="", frames=LazyFrames(2, lambda: frames, 5)).with_scenes(numbered)
+    assert (film.last_us, drawn) == (5, [])
+    assert [frame.scene.caption for frame in film.frames] == ["0", "1"]
+    assert film.frames == Document(title="", frames=frames).with_scenes(numbered).frames

@@ -64,7 +64,7 @@ def film(
         colour: what the color of a task shows, its "priority" or its "user".
         language: "en" or "zh"; by default, the chosen one.
         theme: the initial theme; "auto" follows the page.
-        more: arguments for the document.
+        more: arguments for `schedule_film` and the document.
 
     Raises:
         ScheduleError: the trace is not a Borg run, or it has no frames.
@@ -79,16 +79,12 @@ def film(
     )
     more.setdefault("title", Words("Borg: one cell, many priorities", "Borg：一个单元，多种优先级"))
     whole = schedule_film(shown, colour=colour, language=language, theme=theme, say=caption, **more)
-    frames = tuple(
-        old._replace(scene=_with_borg(old.scene, step.frame))
-        for old, step in zip(whole.frames, shown, strict=True)
-        if step.frame
-    )
+    whole = whole.with_scenes(lambda number, scene: _with_borg(scene, shown[number].expect_frame()))
     marks = (
         *whole.marks,
         *(Mark(step.time_us, *MARKS[step.kind]) for step in steps if step.kind in MARKS),
     )
-    return replace(whole, frames=frames, marks=tuple(sorted(marks, key=lambda mark: mark.time_us)))
+    return replace(whole, marks=tuple(sorted(marks, key=lambda mark: mark.time_us)))
 
 
 play = player_of(film, "play")

@@ -18,7 +18,7 @@ from k8sedu.errors import K8sEduError
 from k8sedu.kube.api.examples import WEB
 from k8sedu.kube.kubectl import Result
 from k8sedu.kube.lab.copies import program, scenario_of, scenario_text
-from k8sedu.kube.lab.orders import MENUS, OPEN, WHY, order, pod_of, touchable
+from k8sedu.kube.lab.orders import MENUS, OPEN, WHY, Menus, order, pod_of
 from k8sedu.kube.lab.pictures import (
     document_of,
     known_commands,
@@ -39,6 +39,7 @@ from k8sedu.sim.scenario import Scenario
 from k8sedu.stage.document import Button, Control, Document, Prompt, Slider, TextBox
 from k8sedu.stage.explore import Event, Explorer, opens
 from k8sedu.stage.history import UNDO, History
+from k8sedu.stage.scene import Scene
 from k8sedu.trace import Frozen, Trace
 
 GO_ON_US = 10 * SECOND_US
@@ -106,14 +107,15 @@ class Laboratory(Explorer):
         """
         if not manifest:
             return Plan()
-        plan = self._runs.quiet(
+        wait = self._runs.ready if manifest == WEB else self._runs.quiet
+        plan = wait(
             Plan((Fault.parse("at 0 apply web.yaml", SYSTEM),), Frozen({"web.yaml": manifest}))
         )
         pods = (self._runs.run(plan)[-1].frame or Frozen()).pods
         if manifest != WEB or not pods:
             return plan
         name = next(iter(pods)).partition("/")[2]
-        return self._runs.quiet(
+        return wait(
             plan.then(Fault.parse(f"at {plan.end_us // 1_000} delete pod {name}", SYSTEM), run_us=0)
         )
 
@@ -264,18 +266,15 @@ class Laboratory(Explorer):
         document, seen = document_of(
             self.trace, language=self.language, shows=self.shows, since_us=self._since_us
         )
-        frames = tuple(
-            old._replace(scene=touchable(old.scene, frame))
-            for old, frame in zip(document.frames, seen, strict=True)
-        )
-        frames = (
-            *frames[:-1],
-            frames[-1]._replace(scene=replace(frames[-1].scene, caption=what_now(self.trace))),
-        )
+        menus, question = Menus(), what_now(self.trace)
+
+        def live(number: int, scene: Scene) -> Scene:
+            scene = menus.add_to(scene, seen[number])
+            return replace(scene, caption=question) if number == len(seen) - 1 else scene
+
         start = None if from_us is None else document.step_at(from_us - plays) + plays
         return replace(
-            document,
-            frames=frames,
+            document.with_scenes(live),
             title=TITLE,
             menus=MENUS,
             controls=tuple(self._controls()),

@@ -6,6 +6,7 @@ from __future__ import annotations
 
 from collections.abc import Mapping
 from dataclasses import replace
+from typing import TypeAlias
 
 from k8sedu.kube.sim.faults import FAULTS
 from k8sedu.kube.views.cluster_names import pictured, short_name
@@ -68,32 +69,47 @@ PARTS = {
     "node/": "",
 }
 """Prefix of a shape's ID → prefix of the component's real name."""
+Menu: TypeAlias = tuple[str, str | Words | None]
+"""The name of a menu, and the label of its shape."""
 
 
-def touchable(scene: Scene, frame: Frozen) -> Scene:
-    """Return the scene with menus for Pods, nodes, components and owners of Pods."""
-    shapes, card = (
-        tuple(_with_menu(shape, frame) for shape in shapes) for shapes in (scene.shapes, scene.card)
-    )
-    return replace(scene, shapes=shapes, card=card)
+class Menus:
+    """Adds menus to the scenes of one film. A shape that does not change remains the same object,
+    which makes the film fast to encode.
+    """
+
+    def __init__(self) -> None:
+        """Start without any shapes."""
+        self._latest: dict[str, tuple[Shape, Menu | None, Shape]] = {}
+
+    def add_to(self, scene: Scene, frame: Frozen) -> Scene:
+        """Return the scene with menus for Pods, nodes, components and owners of Pods."""
+        shapes, card = (
+            tuple(self._with_menu(shape, frame) for shape in part)
+            for part in (scene.shapes, scene.card)
+        )
+        return replace(scene, shapes=shapes, card=card)
+
+    def _with_menu(self, shape: Shape, frame: Frozen) -> Shape:
+        menu, latest = _menu(shape, frame), self._latest.get(shape.id)
+        if latest is None or latest[:2] != (shape, menu):
+            new = shape if menu is None else replace(shape, menu=menu[0], label=menu[1])
+            latest = self._latest[shape.id] = shape, menu, new
+        return latest[2]
 
 
-def _with_menu(shape: Shape, frame: Frozen) -> Shape:
+def _menu(shape: Shape, frame: Frozen) -> Menu | None:
     kind, _, name = shape.id.partition("/")
     if shape.id == "plane" and shape.label:
-        return replace(shape, menu="plane")
+        return "plane", shape.label
     if kind == "pod" and pod_of(name) in frame.pods and "/" not in name.partition("#")[2]:
-        return replace(shape, menu="pod")
+        return "pod", shape.label
     if kind == "node" and name in frame.nodes:
-        return replace(shape, menu=_node_menu(frame.nodes[name]), label=name)
+        return _node_menu(frame.nodes[name]), name
     if kind == "owner" and "/" in name and not name.endswith(("/colour", "/count")):
-        return replace(shape, menu="owner", label=short_name(name.partition("/")[2]))
+        return "owner", short_name(name.partition("/")[2])
     works = _works(shape.id, frame)
-    return (
-        shape
-        if works is None
-        else replace(shape, menu="part" if works else "part-stopped", label=shape.label or name)
-    )
+    return None if works is None else ("part" if works else "part-stopped", shape.label or name)
 
 
 def _node_menu(node: Frozen) -> str:

@@ -4,7 +4,7 @@ StatefulSet.
 
 from __future__ import annotations
 
-from collections.abc import Iterator, Sequence
+from collections.abc import Sequence
 from pathlib import Path
 
 from k8sedu.files import read_text
@@ -74,7 +74,7 @@ def manifest_of(text: str) -> str:
 
 def document_of(
     trace: Trace, *, language: str | None, shows: Shows = "all", since_us: int = 0
-) -> tuple[Document, Iterator[Frozen]]:
+) -> tuple[Document, list[Frozen]]:
     """Return the film of a run, and the frame of the cluster for each picture in the film."""
     since_s = since_us / 1e6
     told: Sequence[Beat]
@@ -86,10 +86,10 @@ def document_of(
     else:
         told, document = (
             shown_beats(trace, shows),
-            film(trace, since_s=since_s, shows=shows, language=language),
+            film(trace, since_s=since_s, shows=shows, language=language, is_live=True),
         )
     shown = told[-len(document.frames) :]
-    return document, (trace[beat.last].frame or Frozen() for beat in shown)
+    return document, [trace[beat.last].frame or Frozen() for beat in shown]
 
 
 def what_now(trace: Trace) -> Words:

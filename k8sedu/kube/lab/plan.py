@@ -89,6 +89,17 @@ class Runs:
         self._known.append((longer, trace))  # a cluster cannot go back in time
         return longer
 
+    def ready(self, plan: Plan) -> Plan:
+        """Return the plan, extended until all Pods are ready. For Deployments whose Pods never
+        fail, this is faster than `quiet`: the cluster does not run another minute, so the next line
+        does not need a new cluster.
+        """
+        longer = plan._replace(end_us=plan.end_us + LOOK_US)
+        frame = self.run(longer)[-1].frame or Frozen(pods=Frozen(), deployments=Frozen())
+        wanted = sum(deployment.replicas for deployment in frame.deployments.values())
+        ready = [pod for pod in frame.pods.values() if pod.ready and pod.phase == "Running"]
+        return longer if len(ready) == len(frame.pods) == wanted > 0 else self.quiet(longer)
+
 
 def _leads_to(cluster: LiveCluster, lines: tuple[Fault, ...], now_us: int) -> bool:
     """Return whether this cluster can continue to `now_us`: it has run the first of these lines,

@@ -19,7 +19,6 @@ from __future__ import annotations
 import base64
 import json
 from collections.abc import Iterator, Mapping
-from http.client import HTTPException
 from ipaddress import ip_address
 from typing import Any, NamedTuple
 from urllib.parse import urlsplit
@@ -127,7 +126,7 @@ def _post(webhook: Document, url: str, body: bytes, seconds: float) -> bytes:
     """
     parts = urlsplit(url)
     import ssl  # missing in a browser's Python, which calls no webhooks
-    from http.client import HTTPSConnection
+    from http.client import HTTPException, HTTPSConnection
 
     bundle = webhook["clientConfig"].get("caBundle")
     try:

@@ -9,6 +9,7 @@ from typing import Any, Literal, TypeAlias
 from k8sedu.kube.api import times
 from k8sedu.kube.api.objects import Node
 from k8sedu.kube.api.objects.meta import Condition
+from k8sedu.kube.proxy.settings import ProxySettings
 
 NodeEvent: TypeAlias = tuple[Literal["Normal", "Warning"], str, str]
 """The type, reason and message of an event about a node."""
@@ -143,6 +144,15 @@ def pod_network(number: int) -> str:
     ('10.244.2', '10.245.44')
     """
     return f"10.{244 + number // 256}.{number % 256}"
+
+
+def proxy_settings(name: str, number: int) -> ProxySettings:
+    """Return the machine settings of a node's kube-proxy."""
+    own, network = node_ip(number), pod_network(number)
+    interfaces = {"lo": ("127.0.0.1/8",), "eth0": (f"{own}/16",), "cbr0": (f"{network}.1/24",)}
+    return ProxySettings(
+        node_name=name, node_ip=own, interfaces=interfaces, local_value="10.244.0.0/14"
+    )
 
 
 def as_it_is(node: Node, pressures: Collection[str], *, now_ms: int) -> Node:

@@ -22,26 +22,16 @@ from k8sedu.kube.apiserver.server import ApiServer
 from k8sedu.kube.controllers.informers import Change, Informer
 from k8sedu.kube.proxy.backends import Backend, choose
 from k8sedu.kube.proxy.changes import ChangeTracker
-from k8sedu.kube.proxy.settings import ProxySettings
 from k8sedu.kube.sim.component import ComponentContext
 from k8sedu.kube.sim.connection import NOTHING, Journal
 from k8sedu.kube.sim.kubelets import Kubelets
-from k8sedu.kube.sim.nodes import node_ip, pod_network
+from k8sedu.kube.sim.nodes import proxy_settings
 from k8sedu.kube.sim.worker import RETRY_US
 from k8sedu.sim.seeds import stream
 from k8sedu.trace import Frozen
 from k8sedu.trace.sharing import Shared
 
 BURST = 2
-
-
-def proxy_settings(name: str, number: int) -> ProxySettings:
-    """Return the machine settings of a node's kube-proxy."""
-    own, network = node_ip(number), pod_network(number)
-    interfaces = {"lo": ("127.0.0.1/8",), "eth0": (f"{own}/16",), "cbr0": (f"{network}.1/24",)}
-    return ProxySettings(
-        node_name=name, node_ip=own, interfaces=interfaces, local_value="10.244.0.0/14"
-    )
 
 
 class ProxyJournal(Journal, Protocol):

@@ -11,6 +11,7 @@ Left out: status updates that only change numbers, and lease renewals. `schedule
 from __future__ import annotations
 
 from collections.abc import Iterator
+from functools import partial
 from typing import Literal, TypeAlias
 
 from k8sedu.errors import K8sEduError
@@ -24,7 +25,7 @@ from k8sedu.kube.views.cluster_scene import View, draw, messages
 from k8sedu.kube.views.cluster_traffic import with_traffic
 from k8sedu.kube.views.looks import POD_LOOKS
 from k8sedu.language import Words
-from k8sedu.stage.document import Document, Frame, Jump, Legend, Mark
+from k8sedu.stage.document import Document, Frame, Jump, LazyFrames, Legend, Mark
 from k8sedu.trace import Frozen, Trace
 
 TITLE = Words("A Kubernetes cluster at work", "运行中的 Kubernetes 集群")
@@ -58,6 +59,7 @@ def film(
     shows: Shows = "all",
     language: str | None = None,
     theme: Literal["auto", "light", "dark"] = "auto",
+    is_live: bool = False,
 ) -> Document:
     """Return the film of a cluster's run, as a document that the stage can play.
 
@@ -69,6 +71,7 @@ def film(
         shows: "pods" shows only nodes and Pods, with the control plane as one closed box.
         language: "en" or "zh"; by default, the language of the page.
         theme: "light" or "dark"; by default, the theme of the page.
+        is_live: whether the film is for a laboratory, whose frames are drawn only when read.
 
     Raises:
         FilmError: the trace is not a run of `kube.simulate`, or has no frames.
@@ -95,10 +98,11 @@ def film(
         if start_s
         else None
     )
+    draw_all = partial(_frames, trace, told, times, first, start_s, shows)
     return Document(
         title=TITLE,
         start=None if start is None else max(0, start - first),
-        frames=tuple(_frames(trace, told, times, first, start_s, shows)),
+        frames=LazyFrames(len(told) - first, draw_all, times[-1]) if is_live else tuple(draw_all()),
         legend=LEGEND,
         spotlight=False,
         end_us=trace.duration_us,

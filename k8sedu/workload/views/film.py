@@ -3,18 +3,19 @@
 from __future__ import annotations
 
 from collections.abc import Callable, Iterator, Mapping
+from functools import partial
 from typing import Any, Literal
 
 from k8sedu.errors import K8sEduError
 from k8sedu.language import Words
-from k8sedu.stage.document import Document, Frame, Jump, Legend, Mark
+from k8sedu.stage.document import Document, Frame, Jump, LazyFrames, Legend, Mark
 from k8sedu.stage.player import player_of
 from k8sedu.trace import Step, Trace
 from k8sedu.workload.views.captions import caption
 from k8sedu.workload.views.lecture import schedule_lecture
 from k8sedu.workload.views.palette import Meaning, meanings, roles
 from k8sedu.workload.views.places import Columns, Places
-from k8sedu.workload.views.scene import Ghost, schedule_scene
+from k8sedu.workload.views.scene import Drawn, Ghost, schedule_scene
 
 
 class ScheduleError(K8sEduError, ValueError):
@@ -29,6 +30,7 @@ def schedule_film(
     language: str | None = None,
     theme: Literal["auto", "light", "dark"] = "auto",
     say: Callable[[Step], Words] = caption,
+    is_live: bool = False,
     **more: Any,
 ) -> Document:
     """Return a schedule as a film.
@@ -40,6 +42,7 @@ def schedule_film(
         language: "en" or "zh"; by default, the chosen one.
         theme: the initial theme; "auto" follows the page.
         say: writes the caption of a step.
+        is_live: whether the film is for a laboratory, whose frames are drawn only when read.
         more: further arguments for the document.
 
     Raises:
@@ -62,12 +65,11 @@ def schedule_film(
         f"{trace.system.capitalize()}: what runs where",
         f"{trace.system.capitalize()}：任务在哪里运行",
     )
-    settings.setdefault(
-        "lecture", schedule_lecture([step for step in trace if step.frame], named, name, say)
-    )
+    steps, draw = [step for step in trace if step.frame], partial(_frames, trace, named, say)
+    settings.setdefault("lecture", schedule_lecture(steps, named, name, say))
     return Document(
         title=name,
-        frames=tuple(_frames(trace, named, say)),
+        frames=LazyFrames(len(steps), draw) if is_live else tuple(draw()),
         marks=tuple(_marks(trace)),
         language=language,
         theme=theme,
@@ -82,12 +84,17 @@ def _frames(
     trace: Trace, named: Mapping[str, str], say: Callable[[Step], Words]
 ) -> Iterator[Frame]:
     """Draw a frame for each step; every block keeps its place until its task leaves."""
-    following, before = Places(), dict[str, Columns]()
+    following, before, drawn = Places(), dict[str, Columns](), Drawn()
     for step in trace:
         if step.frame:
             places = following.follow(step.frame)
             scene = schedule_scene(
-                step.frame, named, caption=say(step), places=places, ghost=_ghost(step, before)
+                step.frame,
+                named,
+                caption=say(step),
+                places=places,
+                ghost=_ghost(step, before),
+                drawn=drawn,
             )
             yield Frame(step.time_us, step.kind, step.actor, scene)
             before = dict(places)

@@ -54,6 +54,22 @@ class Ghost(NamedTuple):
     icon: str = "swap"
 
 
+class Drawn:
+    """The parts of the previous picture. Most steps change only one machine, so a film reuses the
+    other parts.
+    """
+
+    def __init__(self) -> None:
+        """Start without any parts."""
+        self._parts: dict[str, tuple[object, tuple[Shape, ...]]] = {}
+
+    def part(self, name: str, inputs: object, shapes: Iterator[Shape]) -> tuple[Shape, ...]:
+        """Return the shapes of a part. `shapes` is only read if the inputs have changed."""
+        if name not in self._parts or self._parts[name][0] != inputs:
+            self._parts[name] = inputs, tuple(shapes)
+        return self._parts[name][1]
+
+
 def schedule_scene(
     frame: Frozen,
     colours: Mapping[str, str],
@@ -62,6 +78,7 @@ def schedule_scene(
     subtitle: str | Words = "",
     places: Mapping[str, Columns] | None = None,
     ghost: Ghost | None = None,
+    drawn: Drawn | None = None,
 ) -> Scene:
     """Draw one moment of any manager's run.
 
@@ -73,13 +90,22 @@ def schedule_scene(
         places: the places of the blocks. A film passes them, so that blocks stay in place; without
             them, blocks are stacked.
         ghost: the task that this step removed.
+        drawn: the parts of the previous picture of the same film.
     """
     names = list(frame.machines)
     boxes = machine_boxes(names[:MACHINES])
     places = Places().follow(frame) if places is None else places
-    shapes = [*_queue(frame, colours), *_title(frame, hidden=len(names) - len(boxes))]
+    drawn, next_task = drawn or Drawn(), frame.verdicts and frame.verdicts.task
+    queue = frame.queue, next_task, [frame.tasks[task] for task in frame.queue[:QUEUE_ROWS]]
+    shapes = [
+        *drawn.part("", queue, _queue(frame, colours)),
+        *_title(frame, hidden=len(names) - len(boxes)),
+    ]
     for name, box in boxes.items():
-        shapes.extend(_machine(name, frame, box, colours, places[name]))
+        machine = frame.machines[name]
+        tasks = [frame.tasks[task] for task in machine.tasks]
+        inputs = machine, tasks, box, places[name], _verdict(name, frame)
+        shapes.extend(drawn.part(name, inputs, _machine(name, frame, box, colours, places[name])))
     if ghost is not None and ghost.machine in boxes and frame.machines[ghost.machine].up:
         shapes.extend(_ghost(ghost, frame, boxes[ghost.machine]))
     return Scene(

@@ -1,8 +1,14 @@
 from __future__ import annotations
 
 import json
+import subprocess
+import sys
 
-from k8sedu.course.live.laboratories import Room
+import pytest
+
+from k8sedu.course.live.laboratories import Room, follow
+from k8sedu.stage.document import LazyFrames
+from k8sedu.stage.explore import Event
 
 RECIPE = '["mesos.lab", [], {}, "en", []]'
 
@@ -47,3 +53,41 @@ def test_a_cell_may_use_the_laboratory_above_it() -> None:
     key, kind, recipe = said[-1]
     assert (key, kind) == ("0", "recipe")
     assert "A/cpu" in str(recipe)
+
+
+@pytest.mark.parametrize(
+    ("name", "event"),
+    [
+        ("kube.lab", Event(0, 0, control="replicas", value=5, is_playing=True)),
+        ("borg.lab", Event(2_000_000, 0, "crash", "machine/m1")),
+    ],
+)
+def test_the_first_film_is_not_drawn_for_the_first_answer(
+    monkeypatch: pytest.MonkeyPatch, name: str, event: Event
+) -> None:
+    """The page already has this film. In a page, a player encodes its film only on request."""
+    monkeypatch.setattr("k8sedu.stage.player.encode", lambda film: {})
+    laboratory = follow(json.dumps([name, [], {}, "en", []]))
+    first = laboratory.film.frames
+    laboratory._answered(None, event._asdict(), None)
+    assert laboratory.film.frames is not first
+    assert isinstance(first, LazyFrames)
+    assert "_frames" not in vars(first)
+
+
+def test_laboratories_import_only_what_they_use() -> None:
+    """Imports take most of the time until the first answer. The laboratory of Services needs no
+    whole cluster, and a cluster needs no network.
+    """
+    program = """
+import sys
+from k8sedu.course.live import anywidget
+sys.modules["anywidget"] = anywidget
+from k8sedu import kube
+from k8sedu.kube import proxy
+proxy.lab().press("one")
+assert not {"numpy", "k8sedu.kube.sim.cluster"} & sys.modules.keys()
+kube.lab().ask(5)
+assert not {"ssl", "http.client"} & sys.modules.keys()
+"""
+    subprocess.run([sys.executable, "-c", program], check=True)

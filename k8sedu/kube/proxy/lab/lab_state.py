@@ -26,8 +26,7 @@ from k8sedu.kube.proxy.sim.service import ADDRESS, PORT, TARGET, web_pod, web_se
 from k8sedu.kube.proxy.userspace.proxier import Userspace
 from k8sedu.kube.proxy.views.course import rule_count
 from k8sedu.kube.proxy.views.lab_scene import Held
-from k8sedu.kube.sim.nodes import node_ip, pod_network
-from k8sedu.kube.sim.proxies import proxy_settings
+from k8sedu.kube.sim.nodes import node_ip, pod_network, proxy_settings
 from k8sedu.language import Words
 from k8sedu.sim.seeds import stream
 from k8sedu.trace import Frozen, freeze

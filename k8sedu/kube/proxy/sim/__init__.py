@@ -19,9 +19,7 @@ from collections.abc import Iterable
 from pathlib import Path
 
 from k8sedu.kube.proxy.node import ModeName
-from k8sedu.kube.proxy.sim.cluster import ServiceCluster
 from k8sedu.kube.proxy.sim.measures import StaleWindow, Summary, stale_windows, summary
-from k8sedu.kube.proxy.sim.people import People
 from k8sedu.kube.proxy.sim.plan import PlanError, PlannedEvent, read_plan
 from k8sedu.kube.proxy.sim.published import PUBLISHED, Published, published_seconds
 from k8sedu.kube.proxy.sim.scaling import Cost, scaling
@@ -113,6 +111,10 @@ def simulate(
     Raises:
         PlanError, ProxyRunError: a line or a setting is not valid.
     """
+    # The laboratory needs only the Service, and opens sooner without a whole cluster.
+    from k8sedu.kube.proxy.sim.cluster import ServiceCluster
+    from k8sedu.kube.proxy.sim.people import People
+
     settings = RunSettings(
         mode,
         nodes,

@@ -17,11 +17,9 @@ from k8sedu.kube.api.objects import EndpointSlice, Service
 from k8sedu.kube.apiserver.server import ApiServer
 from k8sedu.kube.controllers.informers import Change, Informer
 from k8sedu.kube.proxy.backends import choose
-from k8sedu.kube.proxy.iptables.proxier import Iptables
-from k8sedu.kube.proxy.ipvs.proxier import IpvsSync
-from k8sedu.kube.proxy.nftables.proxier import NftSync
 from k8sedu.kube.proxy.node import ProxyNode
-from k8sedu.kube.proxy.userspace.proxier import Userspace, UserspaceSync
+from k8sedu.kube.proxy.sim.scaling import counted
+from k8sedu.kube.proxy.userspace.proxier import Userspace
 from k8sedu.kube.sim.proxies import Proxies, Proxy
 from k8sedu.sim.seeds import stream
 
@@ -139,17 +137,3 @@ class ModeProxies(Proxies):
 
         self.cluster.listen(name, hear, (kind,), stream(self.cluster.seed, name))
         hear()
-
-
-def counted(node: ProxyNode, mode: str, record: object) -> tuple[int, int]:
-    """Return the number of rules on a node after a sync, and the number of lines or commands of
-    that sync.
-    """
-    proxier = node.mode(mode)
-    if isinstance(proxier, Iptables):
-        return sum(proxier.rule_counts().values()), record.rules_written  # type: ignore[attr-defined]  # its own record
-    if isinstance(record, (IpvsSync, NftSync)):
-        return record.rules, sum(record.operations.values())
-    if isinstance(proxier, Userspace) and isinstance(record, UserspaceSync):
-        return proxier.tables.rule_count, record.rules_written
-    raise AssertionError(f"a sync in {mode} mode returned the unknown record {record!r}")

@@ -15,12 +15,15 @@ from typing import NamedTuple, TypeVar
 
 from k8sedu.kube.proxy.backends import Backend
 from k8sedu.kube.proxy.changes import ChangeTracker, Update
+from k8sedu.kube.proxy.iptables.proxier import Iptables
+from k8sedu.kube.proxy.ipvs.proxier import IpvsSync
+from k8sedu.kube.proxy.nftables.proxier import NftSync
 from k8sedu.kube.proxy.node import MODES, Mode, ModeName, ProxyNode
 from k8sedu.kube.proxy.packet import Packet
 from k8sedu.kube.proxy.ports import ServicePort, ServicePortName
-from k8sedu.kube.proxy.sim.proxies import counted
 from k8sedu.kube.proxy.sim.settings import ProxyRunError
-from k8sedu.kube.sim.proxies import proxy_settings
+from k8sedu.kube.proxy.userspace.proxier import Userspace, UserspaceSync
+from k8sedu.kube.sim.nodes import proxy_settings
 from k8sedu.sim.seeds import stream
 
 Clock = Callable[[], float]
@@ -125,6 +128,20 @@ def crowd(tracker: ChangeTracker, count: int, endpoints: int) -> list[ServicePor
             Backend(f"172.{16 + host}.{place}", 8080) for host in range(endpoints)
         )
     return ports
+
+
+def counted(node: ProxyNode, mode: str, record: object) -> tuple[int, int]:
+    """Return the number of rules on a node after a sync, and the number of lines or commands of
+    that sync.
+    """
+    proxier = node.mode(mode)
+    if isinstance(proxier, Iptables):
+        return sum(proxier.rule_counts().values()), record.rules_written  # type: ignore[attr-defined]  # its own record
+    if isinstance(record, (IpvsSync, NftSync)):
+        return record.rules, sum(record.operations.values())
+    if isinstance(proxier, Userspace) and isinstance(record, UserspaceSync):
+        return proxier.tables.rule_count, record.rules_written
+    raise AssertionError(f"a sync in {mode} mode returned the unknown record {record!r}")
 
 
 class _Trial(NamedTuple):
