@@ -299,6 +299,24 @@ def test_a_turned_telephone_stays_at_its_step(watch: Watch, film: Path) -> None:
     assert index(watched) == 9
 
 
+def test_the_card_of_a_laboratory_returns_beside_the_picture(watch: Watch, film: Path) -> None:
+    """In a narrow window, the card is below the buttons. If the window gets wide again, the card
+    does not cover the picture.
+    """
+    watched = opened(watch, film, reduced_motion="reduce")
+    page = watched.page
+    live(watched)
+    page.evaluate(
+        f"(film) => {{ {PLAYER}.model.set('document', film); {PLAYER}.replace() }}",
+        encode(raft.lab(size=3, duration_ms=200).film),
+    )
+    for width, parent in ((390, "SECTION"), (960, "MAIN")):
+        page.set_viewport_size({"width": width, "height": 700})
+        page.wait_for_function(f"() => {PLAYER}.card.parentElement.tagName === '{parent}'")
+    picture, card = (page.locator(part).bounding_box() for part in (".stage", "main > aside"))
+    assert picture["x"] + picture["width"] < card["x"]
+
+
 def test_reduced_motion_steps_at_once(watch: Watch, film: Path) -> None:
     """If the system is set to reduced motion, each step is shown without animation."""
     watched = opened(watch, film, reduced_motion="reduce")

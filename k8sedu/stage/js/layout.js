@@ -24,7 +24,7 @@ export class Layout {
     root.classList.toggle("slide", Boolean(this.player.el.closest(".frame")));
     root.classList.toggle("lecture", this.player.isShort);
     root.classList.toggle("quiet", this.player.isLecture && !this.player.isLive && !isNarrow);
-    if (card.parentElement !== home && this.player.film.paper[2]) home === main ? main.append(card) : footer.after(card);
+    if (card.parentElement !== home && this.player.film.paper[2]) home === main ? this.player.stageSvg.after(card) : footer.after(card);
     let unit = isNarrow ? 1 : Math.max(SMALLEST, width / 960);
     for (let tries = 0; tries < 3; tries++) {
       root.style.setProperty("--u", `${Math.round(unit * 1000) / 1000}px`);
