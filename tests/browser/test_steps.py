@@ -57,6 +57,9 @@ def test_a_film_waits_for_the_answer(in_lab: Callable[..., Watched], lab: Lab) -
     reopened(page, lab, "ask.ipynb")
     page.locator(".k8sedu-card .reply").locator("visible=true").wait_for(timeout=SLOW_MS)
     page.locator(".player h2").locator("visible=true").first.wait_for(timeout=SLOW_MS)
+    errors = page.get_by_text("model not found")
+    errors.nth(1).wait_for(state="attached", timeout=SLOW_MS)
+    assert errors.first.is_hidden(), "the copy of the question takes the widget's place"
 
 
 def test_a_task_sees_the_next_cell(in_lab: Callable[..., Watched]) -> None:
