@@ -19,7 +19,7 @@ from k8sedu.etcd.file_frames import database_frame
 from k8sedu.kube import proxy
 from k8sedu.stage import Player
 from k8sedu.stage.box import Box
-from k8sedu.stage.document import Document, Frame
+from k8sedu.stage.document import Document, Frame, Prompt
 from k8sedu.stage.encoding import encode
 from k8sedu.stage.motion import Ramp
 from k8sedu.stage.panels import Panel, moved
@@ -139,3 +139,15 @@ def test_lines_movements_and_texts_follow_their_panels(telephone: Any) -> None:
     assert name.text_content().startswith("a name that nearly fills")
     assert name.text_content().endswith("…")
     assert name.evaluate("(text) => text.getBBox().width") <= 200
+
+
+def test_the_output_of_a_command_stays_on_the_screen(telephone: Any) -> None:
+    """A wide table scrolls inside its box."""
+    prompt = Prompt("command", "kubectl", printed=f"{'NAME ' * 30}\nweb")
+    telephone.evaluate(f"""() => {{
+        const {{ model }} = {PLAYER}, get = model.get;
+        model.get = (name) => name === "live" || get(name);
+    }}""")
+    show(telephone, replace(specimen(), controls=(prompt,)))
+    box = telephone.locator(".prompt pre").bounding_box()
+    assert box["x"] + box["width"] <= 390

@@ -143,17 +143,19 @@ class Sprite {
     const { shape, stage } = this;
     if (shape.kind === "label") {
       const text = textAt(shape.text, stage.film.words, stage.language, time);
-      if (shape.room) this.squeeze(text);
+      if (shape.room || this.element.hasAttribute("textLength")) this.squeeze(text);
       else if (text !== this.textShown) this.element.textContent = this.textShown = text;
     }
     if (shape.clickable) this.write("aria-label", textAt(shape.label, stage.film.words, stage.language, time));
   }
 
+  // The whole element is condensed, because not all browsers can do this with one of its lines.
   squeeze(text) {
-    const { shape } = this, lines = squeezed(text, shape);
-    const spans = lines.map(([line, width], number) =>
-      svg("tspan", { ...(number && { x: shape.x, dy: 1.3 * shape.size }), ...(width && { textLength: width, lengthAdjust: "spacingAndGlyphs" }) }, line));
-    this.element.replaceChildren(...spans);
+    const { shape, element } = this, { rows: [first, ...more], width } = squeezed(text, shape);
+    element.replaceChildren(first, ...more.map((row) => svg("tspan", { x: shape.x, dy: 1.3 * shape.size }, row)));
+    this.write("lengthAdjust", "spacingAndGlyphs");
+    if (width) element.setAttribute("textLength", width);
+    else element.removeAttribute("textLength");
     this.textShown = undefined;
   }
 
