@@ -85,14 +85,14 @@ def film(
     told = shown_beats(trace, shows)
     times = [*_times(trace, told)]
     first = next(
-        (number for number, time_us in enumerate(times) if time_us >= since_s * 1e6), len(times) - 1
+        (number for number, time_us in enumerate(times) if time_us / 1e6 >= since_s), len(times) - 1
     )
     chapters = tuple(
         number for number, beat in enumerate(told) if number >= first and beat.kind in CHAPTERS
     )
     start = (
         next(
-            (number for number, time_us in enumerate(times) if time_us >= start_s * 1e6),
+            (number for number, time_us in enumerate(times) if time_us / 1e6 >= start_s),
             len(times) - 1,
         )
         if start_s

@@ -74,7 +74,7 @@ def object_map(
         (
             earlier_step
             for earlier_step in reversed(trace)
-            if at_s is None or earlier_step.time_us <= at_s * 1e6
+            if at_s is None or earlier_step.time_us / 1e6 <= at_s
         ),
         trace[0],
     )

@@ -115,7 +115,7 @@ def ordinals_film(
     """
     plan = plan_of(trace, name)
     film_beats = [
-        beat for beat in ordinals_beats(trace) if trace[beat.last].time_us >= start_s * 1e6
+        beat for beat in ordinals_beats(trace) if trace[beat.last].time_us / 1e6 >= start_s
     ]
     frames, marks, time_us = list[Frame](), list[Mark](), -1
     for beat in film_beats:

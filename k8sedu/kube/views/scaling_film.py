@@ -82,7 +82,7 @@ def scaling_film(
 
 def _opening(frames: Sequence[Frame], start_s: float) -> int:
     """Return the number of the first frame at this time or later."""
-    later = (number for number, frame in enumerate(frames) if frame.time_us >= start_s * 1e6)
+    later = (number for number, frame in enumerate(frames) if frame.time_us / 1e6 >= start_s)
     return next(later, len(frames) - 1)
 
 

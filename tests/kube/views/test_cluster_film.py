@@ -69,6 +69,16 @@ def test_a_film_begins_where_it_is_asked_to(rollout: Trace) -> None:
     assert film(rollout).start is None
 
 
+def test_a_film_begins_at_the_command_whose_exact_time_is_given() -> None:
+    """In floating point, 2.007 times a million is slightly more than 2,007,000. The film must not
+    skip the command for that reason.
+    """
+    run = kube.simulate(commands=["at 2007ms create deployment web --image=web:1"])
+    told = film(run, start_s=2.007)
+    assert told.start is not None
+    assert told.frames[told.start].kind == "command"
+
+
 def test_two_services_are_told_apart(shop: Trace) -> None:
     """Requests to two Services can be shown at the same time, and IDs are unique."""
     for frame in film(shop).frames:

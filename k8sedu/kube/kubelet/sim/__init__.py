@@ -96,7 +96,7 @@ def simulate(
             f"the run lasts {duration_s:g} s, expected more than 0 s and at most a day"
         )
     lines = tuple(sorted(read_faults(faults, SYSTEM), key=attrgetter("at_us")))
-    late = next((line for line in lines if line.at_us > duration_s * 1_000_000), None)
+    late = next((line for line in lines if line.at_us > round(duration_s * 1e6)), None)
     if late is not None:
         raise NodeRunError(
             f"{late.format(SYSTEM)!r} is after the end of the run, expected a time up to"

@@ -59,7 +59,7 @@ def film(
         FilmError: the trace is from another system, or has no frames.
     """
     shown, times = _shown_beats(trace)
-    begun = (n for n, beat in enumerate(shown) if 0 < beat.step.time_ms <= start_s * 1000)
+    begun = (n for n, beat in enumerate(shown) if 0 < beat.step.time_us / 1e6 <= start_s)
     begin = max(begun, default=0)
     shown, times = shown[begin:], times[begin:]
     chapters = tuple(_chapters(shown))

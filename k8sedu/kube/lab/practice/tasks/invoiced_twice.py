@@ -15,7 +15,7 @@ def started(attempt: Attempt, name: str) -> dict[str, int]:
     pods = {
         key.partition("/")[2]
         for step in attempt.trace
-        if step.frame and step.time_us > attempt.end.now_s * 1e6
+        if step.frame and step.time_us > round(attempt.end.now_s * 1e6)
         for key in step.frame.pods.keys() - attempt.end.frame.pods.keys()
     }
     jobs = [pod.rpartition("-")[0] for pod in pods if pod.startswith(name)]
