@@ -15,6 +15,7 @@ from __future__ import annotations
 
 import json
 from bisect import bisect_left
+from collections import OrderedDict
 from collections.abc import Callable, Hashable, Iterator, Mapping
 from contextlib import contextmanager
 from functools import lru_cache
@@ -95,7 +96,7 @@ class Storage:
         self.hub = WatchHub(self.store)
         self._notified = self.store.revision
         self._decoded: dict[bytes, tuple[int, ApiObject]] = {}
-        self._past: dict[tuple[bytes, int], ApiObject] = {}
+        self._past = OrderedDict[tuple[bytes, int], ApiObject]()
         """The previous version of each object in the last `RECENT` changes, by key and revision.
         Watches need these versions.
         """
@@ -211,7 +212,7 @@ class Storage:
         if known is not None:
             self._past[key, known[0]] = known[1]
             if len(self._past) > RECENT:
-                del self._past[next(iter(self._past))]
+                self._past.popitem(last=False)
 
     def restore(self, left: Mapping[bytes, bytes]) -> None:
         """Write earlier values back to their keys."""

@@ -227,7 +227,8 @@ class SchedulerLoop:
         self.messages.pop(pod.key, None)
         self.scheduler.consider(decision)
         self.scheduler.tell("assume", {"pod": pod.key, "node": node, "score": decision.score})
-        self.env.process(self._bind(queued, decision, status))
+        # the rate limit can make thousands of Pods wait for their binding
+        self.env.process(self._bind(queued, decision.without_scores(), status))
 
     def _bind(
         self, queued: QueuedPod, decision: Decision, status: Status

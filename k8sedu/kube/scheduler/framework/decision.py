@@ -10,6 +10,7 @@ from __future__ import annotations
 
 from collections import Counter
 from collections.abc import Mapping, Sequence
+from copy import copy
 from functools import cached_property
 from typing import Any, NamedTuple
 
@@ -238,7 +239,7 @@ class Decision:
     @property
     def feasible(self) -> tuple[str, ...]:
         """The feasible nodes, in the order of the search."""
-        return tuple(map(self.cycle.table.name_of, self.rows.tolist()))
+        return self.cycle.table.names_of(self.rows)
 
     @property
     def scored(self) -> bool:
@@ -277,6 +278,14 @@ class Decision:
             post_filter=", ".join(explanations),
             release=self.cycle.release,
         )
+
+    def without_scores(self) -> Decision:
+        """Return a copy without the scores of each plugin, which take most of the memory. The
+        totals remain.
+        """
+        small = copy(self)
+        small.scores = None
+        return small
 
     def __repr__(self) -> str:
         return (

@@ -11,6 +11,7 @@ container/heap.
 from __future__ import annotations
 
 from collections.abc import Callable, Sequence
+from functools import lru_cache
 from random import Random
 from typing import TypeAlias
 
@@ -59,13 +60,13 @@ def at_random(rng: Random) -> TieBreak:
 def heap_order(names: Sequence[str], totals: Sequence[int]) -> int:  # noqa: ARG001 (all tie-breaks are called alike)
     """Return the node at the top of the heap, as in 1.35.
 
+    Among equal totals, a parent stays above its children, and the left child rises before the right
+    one. So the top is the first best node in depth-first order, and no heap has to be built.
+
     >>> heap_order(["a", "b", "c"], [1, 7, 7])
     1
     """
-    places = list(range(len(totals)))
-    for root in range(len(places) // 2 - 1, -1, -1):
-        _sift_down(places, totals, root)
-    return places[0]
+    return max(_depth_first(len(totals)), key=totals.__getitem__)
 
 
 def of_release(release: str, rng: Random) -> TieBreak:
@@ -77,11 +78,12 @@ def of_release(release: str, rng: Random) -> TieBreak:
     return heap_order if has(release, "ties_by_heap") else at_random(rng)
 
 
-def _sift_down(places: list[int], totals: Sequence[int], root: int) -> None:
-    while (child := 2 * root + 1) < len(places):
-        if child + 1 < len(places) and totals[places[child + 1]] > totals[places[child]]:
-            child += 1
-        if totals[places[child]] <= totals[places[root]]:
-            return
-        places[root], places[child] = places[child], places[root]
-        root = child
+@lru_cache(maxsize=16)
+def _depth_first(size: int) -> tuple[int, ...]:
+    """Return the positions of a heap: each parent, then its left side, then its right side."""
+    places, waiting = [], [0]
+    while waiting:
+        if (place := waiting.pop()) < size:
+            places.append(place)
+            waiting += (2 * place + 2, 2 * place + 1)
+    return tuple(places)

@@ -283,6 +283,10 @@ class NodeTable:
         """Return the name of the node in a row."""
         return self._names[row]
 
+    def names_of(self, rows: Rows) -> tuple[str, ...]:
+        """Return the names of the nodes in several rows, in this order."""
+        return tuple(map(self._names.__getitem__, rows.tolist()))
+
     def node_at(self, row: int) -> Node:
         """Return the node in a row."""
         node = self._nodes[row]

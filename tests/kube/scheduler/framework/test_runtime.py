@@ -312,3 +312,12 @@ def test_an_own_filter_stands_behind_the_others() -> None:
         "b": ("node(s) were unschedulable",),
     }
     assert decision.diagnosis.candidates() == ("a",)
+
+
+def test_a_decision_without_scores_keeps_its_node_and_totals() -> None:
+    """A Pod that waits for its binding needs no more. The original keeps everything."""
+    decision = schedule(pod(), Cluster([node("a"), node("b")]), PROFILE)
+    small = decision.without_scores()
+    assert (small.scores, small.node, small.totals) == (None, decision.node, decision.totals)
+    assert len(small.totals) == 2
+    assert decision.scores is not None

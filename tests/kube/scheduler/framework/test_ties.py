@@ -1,6 +1,5 @@
 from __future__ import annotations
 
-import heapq
 from collections import Counter
 from random import Random
 
@@ -21,14 +20,19 @@ def test_whoever_is_taken_has_the_highest_total(totals: list[int]) -> None:
         assert totals[tie_break(names, totals)] == max(totals)
 
 
-@given(TOTALS)
-def test_the_heap_is_a_heap_of_the_textbook(totals: list[int]) -> None:
-    """After sifting down from the middle, the top node equals that of a textbook heap ordered by
-    total and last swap.
-    """
-    heap = [-total for total in totals]
-    heapq.heapify(heap)
-    assert -heap[0] == totals[heap_order([str(place) for place in range(len(totals))], totals)]
+@given(st.lists(st.integers(0, 3), min_size=1, max_size=40))
+def test_the_chosen_node_is_the_top_of_a_real_heap(totals: list[int]) -> None:
+    """The twin builds the heap by sifting down from the middle, and never swaps equal totals."""
+    places = list(range(len(totals)))
+    for start in reversed(range(len(places) // 2)):
+        root = start
+        while True:
+            family = [each for each in (root, 2 * root + 1, 2 * root + 2) if each < len(places)]
+            best = max(family, key=lambda each: totals[places[each]])
+            if best == root:
+                break
+            places[root], places[best], root = places[best], places[root], best
+    assert heap_order([str(place) for place in places], totals) == places[0]
 
 
 @pytest.mark.parametrize("seed", range(3))
