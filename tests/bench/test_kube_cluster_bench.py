@@ -31,6 +31,10 @@ MOST_GROWTH = 1.5
 LARGE = {"etcd_members": 0, "watch_ms": 100}
 """Notifications take longer in a large cluster."""
 ROLLOUT_S, TURNS = 30, 2
+SLICES = 40
+"""A long run is measured in parts, each against its own timeouts, because the speed of a shared
+machine changes within seconds.
+"""
 WEB = """
 apiVersion: apps/v1
 kind: Deployment
@@ -52,30 +56,32 @@ IN_SMALL: dict[str, Any] = {
     "REPLICAS": 1,
     "ROLLOUT_S": 6,
     "TURNS": 1,
+    "SLICES": 2,
     "WEB": WEB.replace("replicas: 10", "replicas: 1"),
 }
 
 
-def waiting() -> Iterator[simpy.Event]:
+def waiting(timeouts: int) -> Iterator[simpy.Event]:
     """A process that only waits."""
-    for _ in range(TIMEOUTS):
+    for _ in range(timeouts):
         yield env.timeout(1)
 
 
 env = simpy.Environment()
 
 
-def timeout_s() -> float:
-    """Return the duration of a single timeout."""
-    env.process(waiting())  # type: ignore[arg-type]  # a generator
+def timeout_s(slices: int = 1) -> float:
+    """Return the duration of a single timeout. The more slices, the shorter the measurement."""
+    timeouts = TIMEOUTS // slices
+    env.process(waiting(timeouts))  # type: ignore[arg-type]  # a generator
     begin = time.process_time()
     env.run()
-    return (time.process_time() - begin) / TIMEOUTS
+    return (time.process_time() - begin) / timeouts
 
 
 def come_up(nodes: int, deployments: int) -> float:
-    """Return the time until all Pods of each Deployment are running."""
-    begin = time.process_time()
+    """Return the time in timeouts until all Pods of each Deployment are running."""
+    timeouts, begin = 0.0, time.process_time()
     cluster = Cluster(
         Settings(nodes=nodes, **LARGE),
         Recorder("kube", seed=1, parameters={}, frames=False),
@@ -96,12 +102,16 @@ def come_up(nodes: int, deployments: int) -> float:
             },
             now_ms=0,
         )
-    cluster.run(until_ms=30_000 + 2_100 * deployments)  # the scheduler binds 50 Pods per second
+    end_ms = 30_000 + 2_100 * deployments  # the scheduler binds 50 Pods per second
+    for part in range(1, SLICES + 1):
+        cluster.run(until_ms=end_ms * part // SLICES)
+        timeouts += (time.process_time() - begin) / timeout_s(SLICES)
+        begin = time.process_time()
     pods = kubectl.list("pods").items
     assert [len(pods), sum(pod.status.phase == "Running" for pod in pods)] == [
         PODS * deployments
     ] * 2
-    return time.process_time() - begin
+    return timeouts
 
 
 def test_a_rollout_with_frames() -> None:
@@ -140,16 +150,16 @@ def test_a_film_of_three_hundred_pods() -> None:
     assert film <= FILM_TIMEOUTS
 
 
+@pytest.mark.usefixtures("collector_asleep")
 def test_ten_thousand_pods() -> None:
     """The benchmark starts 10,000 Pods on 1,000 nodes; each takes hardly longer than in a cluster
     of a tenth of the size.
     """
-    unit_s = timeout_s()
-    small_s, large_s = come_up(NODES // 10, -(-DEPLOYMENTS // 10)), come_up(NODES, DEPLOYMENTS)
-    growth = large_s / small_s / 10
+    small, large = come_up(NODES // 10, -(-DEPLOYMENTS // 10)), come_up(NODES, DEPLOYMENTS)
+    growth = large / small / 10
     print(
-        f"\n10,000 Pods: {large_s / unit_s:,.0f} timeouts; a Pod costs {growth:.2f} times what it"
+        f"\n10,000 Pods: {large:,.0f} timeouts; a Pod costs {growth:.2f} times what it"
         " costs at 1,000"
     )
-    assert large_s / unit_s <= LARGE_TIMEOUTS
+    assert large <= LARGE_TIMEOUTS
     assert growth <= MOST_GROWTH
