@@ -20,7 +20,7 @@ from k8sedu.stage.theme import PALETTE, PAPER, Theme, colour, grey_of, roles
 MODULES = (
     *("film", "clock", "extent", "squeeze", "paint", "words", "parts", "boxes", "details"),
     *("prompt", "controls", "kernel", "keys", "camera", "fold", "slim", "panels", "telephone"),
-    *("layout", "spotlight", "together", "player"),
+    *("layout", "spotlight", "together", "arrival", "player"),
 )
 LIVE_PARTS = ("python", "pages", "links", "cells", "live")
 FOLDER = files("k8sedu.stage") / "js"

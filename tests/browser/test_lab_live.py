@@ -84,3 +84,21 @@ def test_save_in_jupyterlab_downloads_the_film(in_lab: InLab) -> None:
     with watched.page.expect_download() as download:
         watched.page.get_by_role("button", name="save as one HTML file").click()
     assert Path(download.value.path()).read_text(encoding="utf-8").startswith("<!doctype html>")
+
+
+IS_WHOLE = f"""() => {{
+    const film = {PLAYER}?.root.getBoundingClientRect();
+    const pane = document.querySelector('.jp-WindowedPanel-outer').getBoundingClientRect();
+    return film?.height > 300 && film.top >= pane.top - 1 && film.bottom <= pane.bottom + 1;
+}}"""
+
+
+def test_shift_enter_leaves_the_whole_film_in_view(in_lab: InLab) -> None:
+    """The code fills most of the window, so the film appears across its lower edge."""
+    show = "if 'again' in dir():\n    display(Explorer(specimen(), answer))\nagain = True"
+    code = EXPLORER.removesuffix("explorer\n") + "\n" * 25 + show
+    watched = in_lab("arrival.ipynb", code, "print('ready')", shows=".jp-OutputArea-output")
+    watched.page.locator(".jp-Cell .cm-line").first.click()
+    watched.page.keyboard.press("Shift+Enter")
+    watched.page.wait_for_function(IS_WHOLE)
+    watched.no_failed_requests()

@@ -1,6 +1,7 @@
 // The player: one ES module for the live widget (anywidget calls `render`) and for an exported file (static.js calls it).
 // It lives in a shadow root, so a page's style cannot break it, several players do not meet, and keys never leak out of it.
 
+import { showOnArrival } from "./arrival.js";
 import { Boxes } from "./boxes.js";
 import { Camera } from "./camera.js";
 import { Clock } from "./clock.js";
@@ -493,6 +494,7 @@ export default {
     el.append(home);
     if (model.get("key")) (window.k8seduLive ??= new Set()).add(model.get("key"));
     const player = new Player(model, home);
+    showOnArrival(home);
     return () => player.close();
   },
 };
