@@ -14,6 +14,7 @@ from base64 import b64encode
 from collections.abc import Callable, Mapping, Sequence
 from typing import Protocol
 
+from k8sedu.kube.api.errors import ApiError
 from k8sedu.kube.api.objects.pod import Container, Pod
 from k8sedu.kube.kubelet.known_images.systems import prompt, user_of, working_folder
 from k8sedu.kube.kubelet.shell.installed import lacks
@@ -130,8 +131,18 @@ class Session:
             has_code=not self.owns_shell,
             container=self.spec.name,
         )
-        terminal.is_shell = terminal.is_shell and not lacks(self.spec, self.words[0])
+        terminal.is_shell = terminal.is_shell and self._can_start_shell()
         return terminal
+
+    def _can_start_shell(self) -> bool:
+        """Return whether the container is running and has this shell. If not, the shell runs like
+        any other command, so that the client gets the error instead of a prompt.
+        """
+        try:
+            _, age_ms = self.served.printed(self.place, self.container)
+        except ApiError:  # the kubelet does not respond
+            return False
+        return age_ms is not None and not lacks(self.spec, self.words[0])
 
     def _prompt(self, folder: str) -> str:
         return prompt(
