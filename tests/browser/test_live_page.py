@@ -169,17 +169,10 @@ def test_without_python_the_page_is_a_film(
 
     An invalid address changes nothing, and the page says so.
     """
-    alone = folder / ("strict.html" if policy else "alone/raft.html")
-    alone.parent.mkdir(exist_ok=True)
-    told = (
-        f'<head><meta http-equiv="Content-Security-Policy" content="{policy}">'
-        if policy
-        else "<head>"
-    )
-    alone.write_text(
-        (folder / "raft.html").read_text(encoding="utf-8").replace("<head>", told, 1),
-        encoding="utf-8",
-    )
+    alone, text = folder / "alone.html", (folder / "raft.html").read_text(encoding="utf-8")
+    head = f'<head><meta http-equiv="Content-Security-Policy" content="{policy}">'
+    text = text.replace("<head>", head, 1) if policy else text.replace(NAME, "missing.js")
+    alone.write_text(text, encoding="utf-8")
     page = watch(offline=True).page
     page.goto(f"{alone.as_uri()}#k8sedu=broken")
     page.get_by_text("so the page is as usual").wait_for()

@@ -3,6 +3,7 @@ from __future__ import annotations
 import json
 import re
 from collections.abc import Iterator
+from concurrent.futures import ThreadPoolExecutor
 from contextlib import contextmanager
 from pathlib import Path
 
@@ -173,7 +174,15 @@ def test_the_whole_course_is_a_site(tmp_path: Path) -> None:
     """All lessons and lectures run, their slides fit, all laboratories work, and the site has at
     most 60 MB with Python. On a telephone, no page is wider than the screen, and no request fails.
     A second build keeps every page.
+
+    A thread can control only one browser, and other tests may have started theirs.
     """
+    with ThreadPoolExecutor(1) as own_thread:
+        own_thread.submit(build_and_visit, tmp_path).result()
+
+
+def build_and_visit(tmp_path: Path) -> None:
+    """Build the whole site, check it, and build it again."""
     address, python = "https://example.org/k8sedu/", site.write_python(tmp_path)
     assert site.build(lessons.home(), tmp_path, python=python, address=address) == []
     test_every_link_leads_to_a_file(tmp_path)

@@ -157,8 +157,14 @@ def test_the_command_refuses_what_the_trial_finds(
     assert (said.exit_code, "with the parameters of 2 students" in said.output) == (0, True)
 
 
+JUDGED_BY_SEARCH = ("controllers", "write_raft")
+"""In these assignments, one call returns the whole behavior of a function, and the checks search it
+for a mistake. They show no result that a student could learn by heart.
+"""
+
+
 @pytest.mark.nightly
-@pytest.mark.parametrize("name", own())
+@pytest.mark.parametrize("name", [name for name in own() if name not in JUDGED_BY_SEARCH])
 def test_learning_the_visible_answers_by_heart_earns_nothing(name: str) -> None:
     """In the course's own assignments, a function that only knows the visible results gets no
     points.
