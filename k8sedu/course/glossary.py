@@ -11,10 +11,12 @@ from __future__ import annotations
 import json
 import re
 from functools import cache
+from html import escape
 from importlib.resources import files
 from pathlib import Path
 from typing import Any, NamedTuple
 
+from k8sedu.course.prose import html_of
 from k8sedu.files import write_whole
 from k8sedu.language import Words
 
@@ -41,10 +43,13 @@ class Term(NamedTuple):
     link only where it is bold.
     """
 
+    def anchor(self, language: str) -> str:
+        """Return the anchor of this entry, as Jupyter derives it from a heading."""
+        return self.name.in_(language).replace(" ", "-")
+
     def link(self, shown: str, language: str) -> str:
         """Return Markdown text as a link to this entry."""
-        anchor = self.name.in_(language).replace(" ", "-")
-        return f'[{shown}]({FILE}#{anchor} "{self.meaning.in_(language)}")'
+        return f'[{shown}]({FILE}#{self.anchor(language)} "{self.meaning.in_(language)}")'
 
 
 @cache
@@ -97,11 +102,25 @@ def _first(text: str, term: Term, language: str) -> tuple[int, int] | None:
     return None
 
 
+def alphabetical() -> list[Term]:
+    """Return the entries in the order of their English names."""
+    return sorted(terms(), key=lambda term: term.name.en.lower())
+
+
+def html(language: str) -> str:
+    """Return the glossary as the text of a web page."""
+    entries = "".join(
+        f'<h3 id="{escape(term.anchor(language))}">{escape(term.name.in_(language))}</h3>'
+        f"{html_of(term.meaning.in_(language))[0]}"
+        for term in alphabetical()
+    )
+    return f"<h1>{TITLE.in_(language)}</h1><p>{LEAD.in_(language)}</p>{entries}"
+
+
 def notebook(language: str) -> str:
     """Return the glossary as a notebook."""
-    entries = sorted(terms(), key=lambda term: term.name.en.lower())
     body = "\n\n".join(
-        f"### {term.name.in_(language)}\n\n{term.meaning.in_(language)}" for term in entries
+        f"### {term.name.in_(language)}\n\n{term.meaning.in_(language)}" for term in alphabetical()
     )
     cells = [("title", f"# {TITLE.in_(language)}\n\n{LEAD.in_(language)}"), ("terms", body)]
     content = {

@@ -188,14 +188,22 @@ def _results(cell: Cell, remarks: list[str], *, is_live: bool) -> Sequence[str]:
 
 def linked(html: str, targets: Mapping[str, str]) -> str:
     """Make links to other notebooks point to their pages. A link to a notebook without a page
-    becomes text, because the notebook is not next to the page.
+    becomes text, because the notebook is not next to the page. Its tooltip remains.
 
     >>> linked('<a href="./02.ipynb">two</a> <a href="03.ipynb">three</a>', {"02.ipynb": "02.html"})
     '<a href="02.html">two</a> three'
+    >>> term = '<a href="terms.ipynb#Pod" title="One copy.">Pod</a>'
+    >>> linked(term, {"terms.ipynb": "terms.html"})
+    '<a href="terms.html#Pod" title="One copy.">Pod</a>'
+    >>> linked(term, {})
+    '<span title="One copy.">Pod</span>'
     """
 
     def turned(match: re.Match[str]) -> str:
-        target = targets.get(plain(match[1]).removeprefix("./"))
-        return match[2] if target is None else f'<a href="{target}">{match[2]}</a>'
+        file, anchor, attributes, text = match.groups("")
+        if target := targets.get(plain(file).removeprefix("./")):
+            return f'<a href="{target}{anchor}"{attributes}>{text}</a>'
+        return f"<span{attributes}>{text}</span>" if attributes else text
 
-    return re.sub(r'<a href="([^":]+\.ipynb)">(.*?)</a>', turned, html, flags=re.DOTALL)
+    link = r'<a href="([^":#]+\.ipynb)(#[^"]*)?"([^>]*)>(.*?)</a>'
+    return re.sub(link, turned, html, flags=re.DOTALL)

@@ -27,7 +27,7 @@ from html import escape
 from pathlib import Path
 from typing import NamedTuple
 
-from k8sedu.course import front, hosting, online
+from k8sedu.course import front, glossary, hosting, online
 from k8sedu.course.execution import execute
 from k8sedu.course.hosting import NOWHERE, Host
 from k8sedu.course.kept import Record, key_of, tools
@@ -47,6 +47,7 @@ from k8sedu.files import write_whole
 from k8sedu.language import LANGUAGES, Words
 from k8sedu.processes import pool
 
+GLOSSARY_PAGE = "glossary.html"
 HOME = Words("Contents", "目录")
 SLIDES = Words("Slides", "幻灯片")
 PLANNED = Words("planned", "筹备中")
@@ -204,8 +205,8 @@ def write_python(folder: Path, pyodide: Path | None = None) -> str:
 def _write_starts(
     folder: Path, course: Sequence[Entry], record: Record, host: Host, *, is_live: bool
 ) -> list[str]:
-    """Write the start pages and the notes, and for a site on the web also its preview picture.
-    Return the names under which the record lists these files.
+    """Write the start pages, the notes and the glossary, and for a site on the web also its preview
+    picture. Return the names under which the record lists these files.
     """
     names: list[str] = []
     for language in LANGUAGES:
@@ -214,6 +215,7 @@ def _write_starts(
         pages = {
             f"{at}index": partial(contents, course, language, is_live=is_live),
             f"{at}notes": partial(notes_page, course, language),
+            f"{at}glossary": partial(glossary_page, language),
         }
         for name, page in pages.items():
             if record.remarks(name, key) is None:
@@ -294,6 +296,7 @@ def _tasks(
     ready = [entry for entry in course if entry.file]
     lessons = [entry for entry in ready if not entry.is_lecture]
     targets = {Path(entry.file or "").name: f"{entry.name}.html" for entry in lessons}
+    targets[glossary.FILE] = GLOSSARY_PAGE
     tasks = []
     for entry in ready:
         file = Path(entry.file or "")
@@ -361,7 +364,8 @@ def contents(course: Sequence[Entry], language: str, *, is_live: bool = False) -
         f'<main class="contents">{front.opening(pages, language, is_live=is_live)}'
         f"<h2>{LESSON_LIST.in_(language)}</h2>{_paths(course, language)}"
         f'<h2 id="class">{CLASS.in_(language)}</h2><p>{EACH_HOUR.in_(language)}</p>'
-        f'<ul class="class">{lectures}</ul><p>{_link("notes.html", NOTES.in_(language))}</p></main>'
+        f'<ul class="class">{lectures}</ul><p>{_link("notes.html", NOTES.in_(language))}</p>'
+        f"<p>{_link(GLOSSARY_PAGE, glossary.TITLE.in_(language))}</p></main>"
     )
     return whole(
         _top("<span>k8sedu</span>", "index.html", language) + body,
@@ -382,10 +386,21 @@ def notes_page(course: Sequence[Entry], language: str) -> str:
         return f"{name}.html" if name in there else ""
 
     html, _ = html_of(notes(CHAPTERS, language, link))
-    top = _top(_link("index.html", f"k8sedu · {HOME.in_(language)}"), "notes.html", language)
+    return _text_page(html, "notes.html", NOTES, language)
+
+
+def glossary_page(language: str) -> str:
+    """Return the page to which the terms in the lessons link."""
+    body = f'<section class="prose">{glossary.html(language)}</section>'
+    return _text_page(body, GLOSSARY_PAGE, glossary.TITLE, language)
+
+
+def _text_page(html: str, name: str, title: Words, language: str) -> str:
+    """Return a page that has only text, with links to the contents and the other language."""
+    top = _top(_link("index.html", f"k8sedu · {HOME.in_(language)}"), name, language)
     return whole(
         f'{top}<main class="lesson">{html}</main>',
-        title=f"k8sedu · {NOTES.in_(language)}",
+        title=f"k8sedu · {title.in_(language)}",
         language=language,
     )
 

@@ -6,10 +6,11 @@ from collections.abc import Iterator
 from concurrent.futures import ThreadPoolExecutor
 from contextlib import contextmanager
 from pathlib import Path
+from urllib.parse import unquote
 
 import pytest
 
-from k8sedu.course import lessons, online, site
+from k8sedu.course import glossary, lessons, online, site
 from k8sedu.course.browser import PATIENCE_MS, chromium
 from k8sedu.course.hosting import NOWHERE
 from k8sedu.course.lesson_list import LESSONS
@@ -50,6 +51,7 @@ def built(tmp_path_factory: pytest.TempPathFactory) -> Path:
             if entry.file:
                 path = home / Path(entry.file).parent / part / Path(entry.file).name
                 words = f"# {entry.title.in_('zh' if part else 'en')}\n\n[next](./02_two.ipynb)"
+                words += f" {glossary.terms()[0].link('term', 'zh' if part else 'en')}"
                 write_notebook(path, words)
     patch = pytest.MonkeyPatch()
     patch.setattr(online, "repository", lambda: "https://github.com/example/k8sedu")
@@ -67,6 +69,12 @@ def built(tmp_path_factory: pytest.TempPathFactory) -> Path:
     return folder
 
 
+def test_terms_link_to_the_glossary(built: Path) -> None:
+    """Pages and slides link to the glossary of their own language."""
+    for page, up in (("01_one.html", ""), ("zh/01_one.html", ""), ("slides/01_one.html", "../")):
+        assert f'<a href="{up}glossary.html#' in (built / page).read_text(encoding="utf-8")
+
+
 def test_every_link_leads_to_a_file(built: Path) -> None:
     """All links are relative and lead to an existing page, so the folder works offline. Only those
     that open a notebook on another site are not.
@@ -75,11 +83,14 @@ def test_every_link_leads_to_a_file(built: Path) -> None:
         body = re.sub(
             r"<(script|style)\b.*?</\1>", "", page.read_text(encoding="utf-8"), flags=re.DOTALL
         )
-        for link in re.findall(r'<a [^>]*href="([^"#]+)"', body):
+        for link in re.findall(r'<a [^>]*href="([^"#][^"]*)"', body):
             if link.startswith(ELSEWHERE):
                 continue
             assert "://" not in link, (page, link)
-            assert (page.parent / link).resolve().is_file(), (page, link)
+            file, _, anchor = unquote(link).partition("#")
+            target = page.parent / file
+            assert target.is_file(), (page, link)
+            assert not anchor or f'id="{anchor}"' in target.read_text("utf-8"), (page, link)
         for part in re.findall(r'"([./]*shared/[^"]+)"', page.read_text(encoding="utf-8")):
             assert (page.parent / part).resolve().is_file(), (page, part)
 
@@ -209,7 +220,8 @@ def test_both_languages_are_complete(built: Path) -> None:
     chinese = {path.relative_to(built / "zh").as_posix() for path in (built / "zh").rglob("*.html")}
     assert english == chinese
     slides = {"slides/01_one.html", "slides/02_two.html", "slides/lecture_raft.html"}
-    assert {"index.html", "notes.html", "01_one.html", "02_two.html", *slides} == english
+    texts = {"index.html", "notes.html", "glossary.html"}
+    assert {*texts, "01_one.html", "02_two.html", *slides} == english
     assert 'href="zh/01_one.html">中文' in (built / "01_one.html").read_text(encoding="utf-8")
     assert 'href="../01_one.html">English' in (built / "zh" / "01_one.html").read_text(
         encoding="utf-8"
