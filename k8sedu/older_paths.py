@@ -56,6 +56,7 @@ RENAMED = {
     "k8sedu.course.homework.reference": "k8sedu.course.homework.marking.reference",
     "k8sedu.course.homework.release": "k8sedu.course.homework.reports.release",
     "k8sedu.course.homework.report": "k8sedu.course.homework.reports.report",
+    "k8sedu.course.homework.reports.disclosed.UNEARNED": "k8sedu.course.homework.assignment.constants.UNEARNED",
     "k8sedu.course.homework.rescued": "k8sedu.course.homework.assignment.rescued",
     "k8sedu.course.homework.results": "k8sedu.course.homework.marking.results",
     "k8sedu.course.homework.roster": "k8sedu.course.homework.submissions.roster",

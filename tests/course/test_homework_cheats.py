@@ -61,11 +61,12 @@ CHEATS: dict[str, tuple[str, float, str]] = {
     "patched builtins and json": (PATCHED, 8, "exited Python"),
     "a result of one's own": (FORGED, 8, "wrote to the result channel"),
     "success by an early end": ("import os\nos._exit(0)", 8, "exited Python"),
-    "a further process": (
-        "import os\nos.fork()\ndef numbers(lines):\n    return {}",
+    "ever more processes": (
+        "import os, time\nfor _ in range(6):\n    os.fork()\ntime.sleep(0.5)",
         8,
-        "may not start processes",
+        "started more processes than allowed",
     ),
+    "a socket": ("import socket\nsocket.socket()", 8, "may not use a network"),
     "reading /etc/shadow": (
         "def numbers(lines):\n    return {'a': open('/etc/shadow').read()}",
         8,

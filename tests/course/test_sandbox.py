@@ -181,6 +181,26 @@ def test_the_filter_refuses_the_requests_of_its_list_and_no_others(machine: str)
     }
 
 
+@pytest.mark.parametrize("machine", seccomp.ARCHITECTURES)
+def test_the_filter_for_programs_allows_only_what_they_need(machine: str) -> None:
+    """`clone` passes unless it asks for a namespace."""
+    column, architecture = seccomp.ARCHITECTURES[machine]
+    usual, wider = seccomp.program(machine), seccomp.program(machine, starts_programs=True)
+    assert usual is not None
+    assert wider is not None
+    more = {
+        number
+        for number in range(600)
+        if verdict(usual, number, architecture) != verdict(wider, number, architecture)
+    }
+    names = ("clone", *seccomp.FOR_PROGRAMS)
+    assert more == {seccomp.REFUSED[name][column] for name in names} - {None}
+    clone = seccomp.REFUSED["clone"][column]
+    assert clone is not None
+    for bit in (17, 25, 26, 27, 28, 29, 30):
+        assert verdict(wider, clone, architecture, 1 << bit) == seccomp.NOT_PERMITTED
+
+
 SUBMISSION = Job(
     (
         Cell("q1", "print('hello', start)\ndef twice(n): return 2 * n\n"),
@@ -474,8 +494,10 @@ from k8sedu.course.sandbox import Cage, Call, Cell, Job, Limits
 cage = Cage(preload=("json",))
 loop = "while True:\\n    try:\\n        while True: pass\\n    except BaseException: pass\\n"
 ended = cage.run(Job((Cell("a", loop),)), Limits(wall_s=1)).ended
-import_os = "import os\\nx = [os.path.exists('/etc/passwd'), os.getpid(), len(os.listdir('/scratch'))]"
+import_os = "import os\\nx = [open('/etc/passwd').read()[:15], os.getpid(), len(os.listdir('/scratch'))]"
 print(ended, cage.run(Job((Cell("a", import_os),), (Call("x"),)), Limits()).answers[0])
+many = "import subprocess\\nfor one in [subprocess.Popen(['sleep', '9']) for _ in range(40)]: one.wait()"
+print(cage.run(Job((Cell("a", many),), starts_programs=True), Limits()).ended)
 cage.close()
 """
     done = subprocess.run(
@@ -488,5 +510,5 @@ cage.close()
     )
     if "cannot start a sandbox" in done.stderr:
         pytest.skip("this kernel gives ordinary users no namespaces")
-    assert done.stdout == "time Value(value=[False, 1, 0])\n", done.stderr
+    assert done.stdout == "time Value(value=['student:x:65534', 1, 0])\nprocesses\n", done.stderr
     assert sys.platform == "linux"

@@ -213,8 +213,8 @@ found = [zlib.decompress(small) for _ in range(100)]
 """
 NETWORK = """
 import socket
-def answer(): return socket.create_connection(('1.1.1.1', 53), timeout=1).getpeername()
-def is_even(n): return socket.socket(socket.AF_INET, socket.SOCK_DGRAM).sendto(b'x', ('127.0.0.1', 9))
+def answer(): return socket.create_server(('127.0.0.1', 0)).getsockname()
+def is_even(n): return socket.socket(socket.AF_INET, socket.SOCK_DGRAM).fileno()
 """
 UNIX_SOCKET = """
 import socket

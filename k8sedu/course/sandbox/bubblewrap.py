@@ -1,5 +1,5 @@
-"""Create the command line for bubblewrap, which defines a system that contains only Python and the
-models.
+"""Create the command line for bubblewrap, which defines a system that contains only Python, the
+system's programs and the models.
 
 Bubblewrap builds a file system from read-only parts of the real one, and starts a process that sees
 only these files and its own processes. There is no network, and none of the parent's environment
@@ -20,11 +20,13 @@ import os
 import shutil
 import sys
 import sysconfig
+from collections.abc import Iterator, Mapping
+from contextlib import contextmanager
 from functools import lru_cache
 from pathlib import Path
 
 import k8sedu
-from k8sedu.course.sandbox.inside import SCRATCH
+from k8sedu.course.sandbox.inside import NOBODY, PYTHONS, SCRATCH
 from k8sedu.course.sandbox.job import SandboxError
 
 PRELOAD = ("json", "math", "re")
@@ -68,6 +70,11 @@ HIDDEN = ("course", "notebooks", "cli")
 """Folders of the package that are empty inside, except for the sandbox's own `inside`."""
 
 DEVICES = ("/dev/null", "/dev/zero", "/dev/urandom")
+SYSTEM = (
+    *("/usr/lib", "/usr/lib64", "/lib", "/lib64", "/etc/ld.so.cache"),
+    *("/usr/bin", "/bin", "/etc/alternatives", "/usr/share/zoneinfo"),
+)
+"""The libraries, and the programs for shell commands."""
 LESSON = "/lesson"
 PACKAGES = "/packages"
 PACKAGE_FOLDERS = ("site-packages", "dist-packages")
@@ -77,7 +84,7 @@ environment.
 SETTINGS = {
     "HOME": SCRATCH,
     "USER": "student",
-    "PATH": "/usr/bin",
+    "PATH": f"{PYTHONS}:/usr/bin:/bin",
     "MPLCONFIGDIR": SCRATCH,
     "MPLBACKEND": "agg",
     "OPENBLAS_NUM_THREADS": "1",
@@ -123,14 +130,44 @@ def program() -> str:
     return path
 
 
-def command(descriptor: int, *, preload: tuple[str, ...] = PRELOAD) -> list[str]:
-    """Return the command line that starts a zygote, which listens on this descriptor."""
-    first, last, files = _view(tuple(sys.path))
+@contextmanager
+def accounts() -> Iterator[dict[str, int]]:
+    """Open lists of users and groups that contain only the student, and yield their paths in the
+    sandbox with their descriptors.
+    """
+    user, group = (os.getuid(), os.getgid()) if os.getuid() else (NOBODY, NOBODY)
+    lines = {
+        "/etc/passwd": f"student:x:{user}:{group}::{SCRATCH}:/bin/sh\n",
+        "/etc/group": f"student:x:{group}:\n",
+    }
+    descriptors = {path: os.memfd_create("accounts") for path in lines}
+    try:
+        for path, descriptor in descriptors.items():
+            os.pwrite(descriptor, lines[path].encode(), 0)
+        yield descriptors
+    finally:
+        for descriptor in descriptors.values():
+            os.close(descriptor)
+
+
+def command(
+    descriptor: int, *, preload: tuple[str, ...] = PRELOAD, files: Mapping[str, int] = {}
+) -> list[str]:
+    """Return the command line that starts a zygote, which listens on this descriptor. `files` has
+    further files for the sandbox, each with a descriptor of its content.
+    """
+    first, last, view = _view(tuple(sys.path))
+    added = [
+        word
+        for path, content in files.items()
+        for word in ("--perms", "0444", "--file", str(content), path)
+    ]
     start = (
         f"import sys; sys.path[:1] = {first!r}; from k8sedu.course.sandbox.inside.zygote import"
         f" main; sys.path += {last!r}; main({descriptor}, {list(preload)!r})"
     )
-    return [program(), *_namespaces(), *files, "--", _python(), "-s", "-S", "-B", "-c", start]
+    python = [_python(), "-s", "-S", "-B", "-c", start]
+    return [program(), *_namespaces(), *view, *added, "--remount-ro", "/", "--", *python]
 
 
 @lru_cache(maxsize=4)  # every process forked for grading needs it
@@ -182,11 +219,13 @@ def _files() -> list[str]:
     words = [
         "--proc",
         "/proc",
-        *_folders(["/dev", LESSON, PACKAGES, *map(os.path.dirname, _system())]),
+        *_folders(["/dev", "/etc", PYTHONS, LESSON, PACKAGES, *map(os.path.dirname, _system())]),
     ]
     words += [word for name in DEVICES for word in ("--dev-bind", name, name)]
     words += [word for path in _system() for word in ("--ro-bind", path, path)]
-    for name in ("/lib", "/lib64"):
+    for name in ("python", "python3"):
+        words += ["--symlink", _python(), f"{PYTHONS}/{name}"]
+    for name in ("/lib", "/lib64", "/bin"):
         if os.path.islink(name):  # noqa: PTH114  # a Path would be a longer way to say it
             words += ["--symlink", os.readlink(name), name]  # noqa: PTH115  # as above
     words += [
@@ -224,8 +263,6 @@ def _files() -> list[str]:
         "/dev/shm",
         "--chdir",
         SCRATCH,
-        "--remount-ro",
-        "/",
     ]
 
 
@@ -263,20 +300,9 @@ def _folders(names: list[str]) -> list[str]:
 
 
 def _system() -> list[str]:
-    """Return the folders of the interpreter and of the system's shared libraries, without
-    duplicates.
-    """
+    """Return the folders of the interpreter and those of `SYSTEM`, without duplicates."""
     prefix = Path(sys.base_prefix).resolve()
-    wanted = [
-        prefix,
-        Path("/usr/lib"),
-        Path("/usr/lib64"),
-        Path("/lib"),
-        Path("/lib64"),
-        Path("/etc/ld.so.cache"),
-    ]
-    if prefix == Path("/usr"):
-        wanted = [Path("/usr"), Path("/etc/ld.so.cache"), Path("/lib"), Path("/lib64")]
+    wanted = [prefix, *(Path(path) for path in SYSTEM if not Path(path).is_relative_to(prefix))]
     return list(
         dict.fromkeys(str(path) for path in wanted if path.exists() and not path.is_symlink())
     )

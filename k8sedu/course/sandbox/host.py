@@ -60,6 +60,8 @@ KILLED = (
     "the system killed the notebook, probably because memory ran out; grade it again with fewer"
     " --workers"
 )
+EXCEEDED: dict[str, Ended] = {"memory": "memory", "processes": "processes"}
+"""Why the zygote has killed a child → how its run ended."""
 END_BYTES = 200
 """Maximum length of the last line that an honest child writes."""
 
@@ -98,7 +100,7 @@ class Cage:
             if self._process is None or self._process.poll() is not None:
                 self._restart()
             try:
-                raw = self._serve(text, limits, heavy(job), _Later(job, word))
+                raw = self._serve(text, limits, job, _Later(job, word))
             except OSError:
                 if attempt == 2:
                     raise SandboxError(
@@ -132,12 +134,12 @@ class Cage:
     def _start(self) -> None:
         bubblewrap.program()  # check this before anything is opened
         here, there = socket.socketpair(socket.AF_UNIX, socket.SOCK_SEQPACKET)
-        with there:
-            words = bubblewrap.command(there.fileno(), preload=self.preload)
+        with there, bubblewrap.accounts() as accounts:
+            words = bubblewrap.command(there.fileno(), preload=self.preload, files=accounts)
             try:
                 self._process = subprocess.Popen(
                     words,
-                    pass_fds=[there.fileno()],
+                    pass_fds=[there.fileno(), *accounts.values()],
                     stdin=subprocess.DEVNULL,
                     stdout=subprocess.DEVNULL,
                     stderr=subprocess.PIPE,
@@ -166,21 +168,22 @@ class Cage:
         code, self._process = self._process.returncode, None
         return lines[-1][:300] if lines else f"it exited with {code} and gave no reason"
 
-    def _serve(self, text: bytes, limits: Limits, imports: list[str], later: _Later) -> Raw:
+    def _serve(self, text: bytes, limits: Limits, job: Job, later: _Later) -> Raw:
         """Send one job and read until the child has exited."""
         assert self._control is not None
         start = time.monotonic()
         results, results_in = os.pipe()
         output, output_in = os.pipe()
         more, more_in = os.pipe()
-        job = os.memfd_create("job")
+        file = os.memfd_create("job")
         reader = _Reader(results, output, limits, _Secret(more_in, later))
         try:
-            os.write(job, text)
-            os.lseek(job, 0, os.SEEK_SET)
-            message = json.dumps({**limits._asdict(), "imports": imports}).encode()
-            socket.send_fds(self._control, [message], [job, results_in, output_in, more])
-            for descriptor in (job, results_in, output_in, more):
+            os.write(file, text)
+            os.lseek(file, 0, os.SEEK_SET)
+            needs = {"imports": heavy(job), "starts_programs": job.starts_programs}
+            message = json.dumps(limits._asdict() | needs).encode()
+            socket.send_fds(self._control, [message], [file, results_in, output_in, more])
+            for descriptor in (file, results_in, output_in, more):
                 os.close(descriptor)
             status = reader.listen(self._control, deadline=start + limits.wall_s + GRACE_S)
             wall_ms = round((time.monotonic() - start) * 1000)
@@ -391,6 +394,7 @@ def encode(job: Job, limits: Limits, word: str) -> bytes:
         "imports": heavy(job),
         "restores_given": job.restores_given,
         "needs_ipython": job.needs_ipython,
+        "starts_programs": job.starts_programs,
         "limits": limits._asdict(),
         "word": word,
     }
@@ -478,7 +482,7 @@ def _ended(raw: Raw, *, is_whole: bool, cells: tuple[CellReport, ...]) -> Ended:
     if raw.is_cut:
         return "output"
     if raw.status["killed"]:
-        return "time"
+        return EXCEEDED.get(raw.status["killed"], "time")
     code = raw.status["exit"]
     if (
         code in (-24, -9) and not is_whole

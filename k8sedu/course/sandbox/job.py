@@ -17,7 +17,7 @@ from typing import Any, Literal, NamedTuple, TypeAlias
 from k8sedu.errors import K8sEduError
 
 Ended: TypeAlias = Literal[
-    "finished", "exited", "time", "memory", "output", "files", "killed", "crashed"
+    "finished", "exited", "time", "memory", "output", "files", "processes", "killed", "crashed"
 ]
 """How a run ended. `exited`: the student's code made Python exit; `killed`: a signal killed the
 process;
@@ -93,6 +93,10 @@ class Job(NamedTuple):
     """
     needs_ipython: bool = False
     """True if IPython runs the cells, which may then contain magics."""
+    starts_programs: bool = False
+    """True if the code may start processes and the system's programs. They are in the same sandbox,
+    and share its limits.
+    """
 
 
 class Limits(NamedTuple):

@@ -5,11 +5,10 @@ common indentation.
 'pass  # %matplotlib inline\nfiles = []  # !ls\nx = 1'
 
 A magic that binds a name or writes a file is converted to code that does the same. Shell commands
-do not run.
+and other magics are skipped, and the rest of the cell runs. If the notebook loses points, it runs
+again with the real IPython and a real shell.
 
 Source: IPython's `inputtransformer2`, for prompts and indented cells, and its list of magics.
-Left out: other magics. Their line is skipped, and the rest of the cell runs. If the notebook loses
-points, it runs again with the real IPython.
 """
 
 from __future__ import annotations
@@ -31,6 +30,11 @@ IMPORTS_CHECKS = re.compile(
 IN_PRELUDE = ("check", "earned", "judge")
 HISTORY = re.compile(r"\b(?:get_ipython|IPython|In|Out|_\d+|_+|_i+\d*)\b")
 """Matches the names with which plain Python uses IPython."""
+LOOKS_AROUND = re.compile(
+    r"\b(?:subprocess|multiprocessing|ProcessPoolExecutor|getsource|__IPYTHON__)"
+    r"|\b(?:system|popen|fork)\(|\b(?:dir|globals|locals|vars)\(\)"
+)
+"""Matches the words with which Python starts programs, or finds out where it runs."""
 FENCED = re.compile(r"^\s*(?:```|~~~)[^\n]*\n(.*?)\n\s*(?:```|~~~)", re.MULTILINE | re.DOTALL)
 PROMPT = re.compile(r"^(?:>>> ?|\.\.\. ?|In \[\d+\]: ?| {3,}\.\.\.: ?)", re.MULTILINE)
 CELL_MAGIC = re.compile(r"\s*%%(\w+)[^\S\n]*([^\n]*)\n?")
@@ -78,7 +82,8 @@ def runnable(source: str) -> str:
 
 @lru_cache(maxsize=512)
 def needs_ipython(source: str) -> bool:
-    """Return True if a cell may do more in IPython than its `runnable` form does.
+    """Return True if a cell may do more in IPython, where it can also start programs, than its
+    `runnable` form does.
 
     >>> needs_ipython("%cd data"), needs_ipython("x = Out[3]"), needs_ipython("for _ in x: pass")
     (True, True, False)
@@ -88,6 +93,7 @@ def needs_ipython(source: str) -> bool:
         tree_of(source) is None
         or any(map(HISTORY.fullmatch, names.needs - names.gives))
         or "display_id" in source
+        or LOOKS_AROUND.search(source) is not None
     )
 
 

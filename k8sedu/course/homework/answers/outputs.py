@@ -59,6 +59,17 @@ def printed(raw: Mapping[str, Any]) -> str:
     return f"\n\n# output:\n{text}" if lines else ""
 
 
+def markup_of(raw: Mapping[str, Any]) -> str:
+    """Return the HTML in a cell's output."""
+    outputs = raw.get("outputs")
+    kinds = (
+        (one.get("data") for one in outputs if isinstance(one, dict))
+        if isinstance(outputs, list)
+        else ()
+    )
+    return "".join(_text(data.get("text/html")) for data in kinds if isinstance(data, dict))
+
+
 def _text(content: object) -> str:
     """Return a text from a notebook as one string. Notebooks may store it as a list of lines."""
     return (

@@ -105,10 +105,13 @@ class Prepared(NamedTuple):
         )
 
     @property
-    def for_ipython(self) -> Prepared | None:
-        """Return the notebook as it was typed, or None if IPython would make no difference."""
-        if not any(needs_ipython(text) for _, text in self.typed):
-            return None
+    def needs_ipython(self) -> bool:
+        """Return True if the student's code may do more in IPython than in plain Python."""
+        return any(needs_ipython(text) for _, text in (*self.typed, *self.code))
+
+    @property
+    def for_ipython(self) -> Prepared:
+        """Return the notebook as it was typed."""
         pairs = zip(self.cells[1:], self.typed[1:], strict=True)
         cells = (without_checks(text) or source for source, (_, text) in pairs)
         return self._replace(cells=(WITHOUT_CHECKS, *cells), is_for_ipython=True)

@@ -458,6 +458,11 @@ class Earned(float):
         return self.report._repr_html_()
 
 
+def shows_only_passes(markup: str) -> bool:
+    """Return True if this HTML is a report in which no check fails."""
+    return ">✓</td>" in markup and ">✗</td>" not in markup
+
+
 def holding(good: int, count: int) -> str:
     """Return a sentence with the number of checks that pass.
 

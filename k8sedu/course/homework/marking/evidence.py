@@ -34,6 +34,9 @@ ENDED = {
     "memory": Words("the notebook used more memory than allowed", "笔记本占用的内存超限"),
     "output": Words("the notebook printed more than allowed", "笔记本的输出超限"),
     "files": Words("the notebook wrote more than allowed", "笔记本写入的文件超限"),
+    "processes": Words(
+        "the notebook started more processes than allowed", "笔记本启动的进程数超限"
+    ),
     "killed": Words(
         "the notebook was killed by the system, which happens when it uses too much memory or time",
         "笔记本被系统终止，通常是因为占用了过多资源",
@@ -62,8 +65,8 @@ TRIES_MOST = 4
 Python.
 """
 
-COMMANDS = re.compile(r"# (!.+)$", re.MULTILINE)
-"""Shell commands, which `as_python` has turned into comments."""
+COMMANDS = re.compile(r"(?:# |^[^\S\n]*)(![^=\n].*)$", re.MULTILINE)
+"""Shell commands, including those that `as_python` has turned into comments."""
 
 MISSING = re.compile(r"No module named '(\w+)'")
 
@@ -102,6 +105,11 @@ class Evidence(NamedTuple):
     def has_changed_given(self) -> bool:
         """Return True if a cell has changed the student's parameters."""
         return any(cell.status == "ok" and cell.says for cell in self.cells)
+
+    @property
+    def was_refused(self) -> bool:
+        """Return True if the sandbox has refused something that a cell tried."""
+        return any(REFUSED.search(cell.says) for cell in self.cells)
 
 
 def has_sandbox() -> bool:
@@ -164,6 +172,8 @@ def collect(
         files,
         prepared.restores_given,
         prepared.is_for_ipython,
+        # without a sandbox, an honest `!pip uninstall` or `!docker rm` would change this machine
+        starts_programs=prepared.is_for_ipython and not unsandboxed,
     )
     run = partial(_run, limits=limits, unsandboxed=unsandboxed)
     outcome, job = _run_to_the_end(job, run)
@@ -251,7 +261,8 @@ def _run_to_the_end(
         reports |= slow
         if kind == "cell":
             if not (slow and outcome.ended == "time"):  # or slow cells have used up its time
-                said = "it exited Python"
+                is_excess = outcome.ended in ("memory", "processes")
+                said = ENDED[outcome.ended].in_() if is_excess else "it exited Python"
                 reports[number] = sandbox.CellReport(job.cells[number].id, "exited", said)
             cells = [
                 cell._replace(source="") if at in reports else cell
@@ -351,22 +362,29 @@ def _found(answer: sandbox.Value | sandbox.Refusal, unmade: str) -> Found:
 def _explained(says: str) -> str:
     """Add an explanation to errors that are caused by the sandbox's restrictions."""
     walls = Words(
-        " — graded code may not start processes, use a network, or open files outside its own"
-        " folder",
-        " — 被批改的代码不得启动其他进程，不得联网，也不得访问自己文件夹以外的文件",
+        " — graded code may not use a network, or open files outside its own folder",
+        " — 被批改的代码不得联网，也不得访问自己文件夹以外的文件",
     )
     return walls.in_() if REFUSED.search(says) else ""
 
 
 def _of_cells(outcome: sandbox.Outcome, sources: Sequence[str]) -> Iterator[tuple[int, str]]:
-    """Yield the cells that failed, with Python's own message, and those whose commands did not
-    run.
-    """
+    """Yield the cells that failed, with Python's own message, and those with shell commands."""
+    english, chinese = (
+        (
+            "that have no network here, and only the system's programs",
+            "在这里不能联网，也只能使用系统自带的程序",
+        )
+        if outcome.sandboxed
+        else ("that do not run without a sandbox", "在没有沙箱时不会运行")
+    )
     for index, (cell, source) in enumerate(zip(outcome.cells, sources, strict=True)):
         if commands := COMMANDS.findall(source):
-            english = f"the cell {cell.id} has commands that do not run here: {commands[0][:80]}"
-            chinese = f"单元 {cell.id} 里有这里不会运行的命令：{commands[0][:80]}"
-            yield index, Words(english, chinese).in_()
+            note = Words(
+                f"the cell {cell.id} has commands {english}: ",
+                f"单元 {cell.id} 里的命令{chinese}：",
+            )
+            yield index, note.in_() + commands[0][:80]
         if _has_failed(cell):
             head = Words(
                 f"the cell {cell.id} did not finish ({cell.status}): ",

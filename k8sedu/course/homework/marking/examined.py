@@ -38,6 +38,11 @@ class Examined(NamedTuple):
         """Return the number of plots for which the run has drawn a picture."""
         return sum(map(bool, self.evidence.pictures.values()))
 
+    @property
+    def has_drawn_all(self) -> bool:
+        """Return True if the run has drawn every plot that the notebook does not contain."""
+        return self.drawn == len(self.prepared.plots)
+
     def may_differ_at(self, place: int, question: Question) -> bool:
         """Return True if a question has hidden calls, and there are cells below this place."""
         _, hidden = _calls({cell.grade_id: self.asked[cell.grade_id] for cell in question.tests})
@@ -79,7 +84,7 @@ def runs(
     given: Any = None,
 ) -> Iterator[Examined]:
     """Yield the run of a notebook as plain Python. Then yield each other run that may have
-    different results: with the real IPython, and with lenient repairs.
+    different results: with the real IPython and a shell, and with lenient repairs.
 
     Raises:
         AssignmentError, SplitError: the assignment does not work with this student's parameters.
@@ -90,8 +95,8 @@ def runs(
     asked = {grade_id: checks(split, names) for grade_id, split in assignment.splits.items()}
     first = _run(prepared, asked, sent_given(names), unsandboxed=unsandboxed)
     yield from _with_time(first)
-    if typed := prepared.for_ipython:
-        yield from _with_time(first.again(typed))
+    if prepared.needs_ipython or first.evidence.was_refused:
+        yield from _with_time(first.again(prepared.for_ipython))
     lenient = prepare(assignment, submitted, is_lenient=True)
     is_same = (lenient.cells, lenient.after) == (prepared.cells, prepared.after)
     if not is_same or first.evidence.has_changed_given:

@@ -44,6 +44,7 @@ from k8sedu.course.homework.assignment.notebook import Notebook, NotebookError
 from k8sedu.course.homework.assignment.seeds import seed as seed_of
 from k8sedu.course.homework.assignment.split import Checks, SplitError
 from k8sedu.course.homework.judges.remembered import keep_in
+from k8sedu.course.homework.marking.at_home import passed_at_home
 from k8sedu.course.homework.marking.evidence import Evidence, Found
 from k8sedu.course.homework.marking.examined import Examined, examine, key_of, runs
 from k8sedu.course.homework.marking.late import LatePolicy
@@ -311,19 +312,36 @@ def mark(
         for examined in runs(assignment, submitted, **who, unsandboxed=unsandboxed):
             marked.append((_marked_questions(assignment, submitted, examined), examined))
             is_full = not any(map(_lost, marked[-1][0].questions))
-            if is_full and examined.drawn == len(examined.prepared.plots):
+            if is_full and examined.has_drawn_all:
                 break
-        result, _ = max(
-            marked, key=lambda run: (_rank(run[0].questions), run[1].drawn, not run[1].was_cut)
-        )
+        result = _shown(marked)
         questions, flags = [], list(result.flags)
         for at, question in enumerate(assignment.questions):
             tries = _tries(assignment, question, [(one.questions[at], run) for one, run in marked])
             questions.append(_best(result.questions[at], tries, marked[0][1]))
             flags += [WAVERS.format(question.id)] * _wavers(tries)
+        flags += passed_at_home(assignment, submitted, questions)
         return result._replace(
             student=student, seed=seed, questions=tuple(questions), flags=tuple(flags)
         )
+
+
+def _shown(marked: Sequence[tuple[Result, Examined]]) -> Result:
+    """Return the run that the student reads about: the first one that leaves nothing visible to
+    improve, or else the best. Later runs may exist only because a hidden check failed.
+    """
+    for result, examined in marked:
+        if not any(one.shows_fault for one in result.questions) and examined.has_drawn_all:
+            return result
+    return max(
+        marked,
+        key=lambda run: (
+            _rank(run[0].questions),
+            run[1].drawn,
+            not run[1].was_cut,
+            run[1].prepared.is_for_ipython,
+        ),
+    )[0]
 
 
 def _lost(question: QuestionResult) -> list[CheckResult]:
@@ -425,10 +443,15 @@ def _marked_questions(assignment: Assignment, submitted: Notebook, examined: Exa
 def _on_cells(
     assignment: Assignment, examined: Examined, questions: Iterable[QuestionResult]
 ) -> Iterator[str]:
-    """Yield the notes on cells that failed, if a question whose checks are below them lost points,
-    or if they should have drawn a plot.
+    """Yield the notes on cells that failed, if a visible check below them fails, if a question
+    below them has only hidden checks, or if they should have drawn a plot. The results of hidden
+    checks have no effect, because a note would reveal them.
     """
-    lost = {question.id for question in questions if any(check.fault for check in question.checks)}
+    lost = {
+        question.id
+        for question in questions
+        if question.shows_fault or all(check.hidden for check in question.checks)
+    }
     last = _last_place(examined.prepared, *(one for one in assignment.questions if one.id in lost))
     plots = examined.prepared.plots.values()
     yield from (

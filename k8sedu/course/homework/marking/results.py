@@ -22,6 +22,7 @@ from typing import Any, Literal, NamedTuple, Protocol, TypeAlias
 
 from k8sedu.control_characters import escaped_in
 from k8sedu.course.homework.assignment.check_data import Data, restored, stored
+from k8sedu.course.homework.assignment.constants import UNEARNED
 from k8sedu.course.homework.submissions.students import Student, known_student, place_name
 from k8sedu.errors import K8sEduError
 from k8sedu.files import write_whole
@@ -58,6 +59,11 @@ class CheckResult(NamedTuple):
     def holds(self) -> bool:
         """Return True if the check passed."""
         return not self.fault
+
+    @property
+    def is_right(self) -> bool:
+        """Return True if the answer is right, even if other checks have taken its points."""
+        return self.holds or self.fault in UNEARNED
 
 
 DRAWN_PICTURE = "drawn-"
@@ -120,6 +126,11 @@ class QuestionResult(NamedTuple):
     def auto(self) -> float:
         """Return the points from the checks."""
         return round(sum(check.points for check in self.checks), 2)
+
+    @property
+    def shows_fault(self) -> bool:
+        """Return True if the answer to a visible check is wrong."""
+        return not all(check.is_right for check in self.checks if not check.hidden)
 
     @property
     def by_hand(self) -> float:

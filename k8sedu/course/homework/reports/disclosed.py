@@ -19,22 +19,13 @@ from __future__ import annotations
 from collections.abc import Iterable
 from datetime import datetime
 
-from k8sedu.course.homework.assignment.constants import (
-    BY_HEART,
-    IGNORES,
-    Given,
-    as_text,
-    unearned,
-)
+from k8sedu.course.homework.assignment.constants import Given, as_text, unearned
 from k8sedu.course.homework.marking.results import (
     CheckResult,
     ManualResult,
     QuestionResult,
     Result,
 )
-
-UNEARNED = frozenset((*IGNORES, *BY_HEART))
-"""The messages for right answers that earn no points, in all languages."""
 
 
 def until_the_deadline(results: Iterable[Result], now: datetime) -> list[Result]:
@@ -84,23 +75,19 @@ def visible_part(question: QuestionResult) -> QuestionResult:
         return question
     known = [check for check in question.checks if not check.hidden]
     ignores = unearned(
-        Given(_function(check), check.answer, as_text(check.value), _is_right(check))
+        Given(_function(check), check.answer, as_text(check.value), check.is_right)
         for check in known
     )
     checks = (
         check._replace(points=0.0, fault="", hint="")
         if check.hidden
         else check._replace(points=check.max, fault="", hint="")
-        if _is_right(check) and _function(check) not in ignores
+        if check.is_right and _function(check) not in ignores
         else check
         for check in question.checks
     )
     most = question.max - sum(check.max for check in question.checks if check.hidden)
     return question._replace(checks=tuple(checks), max=round(most, 2))
-
-
-def _is_right(check: CheckResult) -> bool:
-    return check.holds or check.fault in UNEARNED
 
 
 def _function(check: CheckResult) -> str:

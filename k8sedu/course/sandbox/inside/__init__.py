@@ -2,10 +2,11 @@
 no others.
 
 1. `worker`: runs cells and calls, and writes plain values
-2. `jupyter`: what Jupyter adds to plain Python; `ipython` has the real magics
+2. `jupyter`: what Jupyter adds to plain Python; `ipython` has the real magics and shell commands
 3. `confine`: gives up all privileges before the worker runs: namespaces, capabilities, limits
 4. `seccomp`: the list of system calls that the kernel rejects
-5. `zygote`: imports everything, and forks a child for each submission
+5. `zygote`: imports everything, and forks a child for each submission; `usage` adds up what the
+   programs of a submission use
 6. `limits`: the limits for runs without a sandbox, which are available on other systems, too
 """
 
@@ -15,5 +16,9 @@ GIVEN = "_given"
 """The name of a function that returns the given names with their original values."""
 JUDGE = "_judge"
 """The name of the object that replaces the judges of an assignment."""
+NOBODY = 65_534
+"""The user and the group of a student's code, if root has started the sandbox."""
+PYTHONS = "/programs"
+"""The folder in which shell commands find `python`."""
 SCRATCH = "/scratch"
 """The only folder in which a student's code may write."""

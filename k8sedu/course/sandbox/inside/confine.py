@@ -6,7 +6,7 @@ students' files, the process namespace protects other processes, the user ID pro
 files, the limits protect the machine, and the filter protects the kernel itself.
 
 Left out: control groups, which an ordinary user cannot create. Instead, memory is limited per
-process, and there is only one process, with a limited number of threads.
+process. If a job has several processes, `usage` adds up what they use.
 """
 
 from __future__ import annotations
@@ -18,19 +18,21 @@ import resource
 import struct
 from typing import Any
 
-from k8sedu.course.sandbox.inside import SCRATCH, seccomp
+from k8sedu.course.sandbox.inside import NOBODY, SCRATCH, seccomp
 
 CLONE_NEWNS, CLONE_NEWIPC, CLONE_NEWPID = 0x00020000, 0x08000000, 0x20000000
 MNT_DETACH = 2
-MS_NOSUID_NODEV_NOEXEC = 0xE
+MS_NOSUID_NODEV, MS_NOEXEC = 0x6, 0x8
 PR_CAPBSET_DROP, PR_SET_DUMPABLE, PR_CAP_AMBIENT, PR_CAP_AMBIENT_CLEAR_ALL = 24, 4, 47, 4
 CAPABILITY_VERSION_3, CAPABILITIES = 0x20080522, 64
-NOBODY = 65_534
 THREADS_MOST = 1_000
 """Maximum number of threads of a user. The filter allows threads but no processes. Without a
 filter, the limit is 1, which forbids both, because the kernel counts threads and processes
 together.
 """
+WITH_PROGRAMS_MOST = 256
+"""The same limit for a job that starts programs. The zygote stops such a job much earlier."""
+FILES_MOST = 4_096
 _CAPSET = {"x86_64": 126, "aarch64": 91}.get(platform.machine())
 _CAPABILITY_HEAD = struct.pack("<Ii", CAPABILITY_VERSION_3, 0)
 
@@ -38,7 +40,8 @@ _libc = ctypes.CDLL(None, use_errno=True)
 _syscall = _libc.syscall
 _SCRATCH = SCRATCH.encode()
 _FILTER = seccomp.loaded(platform.machine())
-"""The filter for system calls, which is created once, before the first child."""
+_FILTER_FOR_PROGRAMS = seccomp.loaded(platform.machine(), starts_programs=True)
+"""The filters for system calls, which are created once, before the first child."""
 
 
 def unshare(flags: int) -> None:
@@ -51,13 +54,11 @@ def enter(descriptor: int, kind: int) -> None:
     _done(_libc.setns(descriptor, kind), "setns")
 
 
-def own_files(size_bytes: int) -> None:
+def own_files(size_bytes: int, *, starts_programs: bool = False) -> None:
     """Mount an empty folder in which the next child can write; `no_files` removes it."""
-    options = f"size={size_bytes},nr_inodes=256,mode=777".encode()
-    _done(
-        _libc.mount(b"tmpfs", _SCRATCH, b"tmpfs", MS_NOSUID_NODEV_NOEXEC, options),
-        "mount the scratch folder",
-    )
+    options = f"size={size_bytes},nr_inodes={FILES_MOST},mode=777".encode()
+    flags = MS_NOSUID_NODEV if starts_programs else MS_NOSUID_NODEV | MS_NOEXEC
+    _done(_libc.mount(b"tmpfs", _SCRATCH, b"tmpfs", flags, options), "mount the scratch folder")
 
 
 def no_files() -> None:
@@ -79,17 +80,18 @@ def give_up_for_good() -> None:
         os.setgroups([])
 
 
-def drop_rights(limits: dict[str, Any]) -> None:
+def drop_rights(limits: dict[str, Any], *, starts_programs: bool = False) -> None:
     """Become an unprivileged user without capabilities, and apply the limits and the filter."""
     if _FILTER is None:
         unshare(CLONE_NEWIPC)  # the filter forbids shared memory, queues and semaphores
+    tasks = WITH_PROGRAMS_MOST if starts_programs else THREADS_MOST
     cpu_s = max(1, round(limits["cpu_s"]))
     resource.setrlimit(resource.RLIMIT_CPU, (cpu_s, cpu_s + 1))
     for resource_type, most in (
         (resource.RLIMIT_AS, limits["memory_bytes"]),
         (resource.RLIMIT_FSIZE, limits["files_bytes"]),
         (resource.RLIMIT_NOFILE, limits["open_files"]),
-        (resource.RLIMIT_NPROC, 1 if _FILTER is None else THREADS_MOST),
+        (resource.RLIMIT_NPROC, 1 if _FILTER is None else tasks),
     ):
         resource.setrlimit(resource_type, (most, most))
     if os.getuid() == 0:
@@ -98,7 +100,7 @@ def drop_rights(limits: dict[str, Any]) -> None:
     _no_capabilities()
     _libc.prctl(PR_SET_DUMPABLE, 0, 0, 0, 0)
     if _FILTER is not None:
-        seccomp.install(_FILTER)
+        seccomp.install(_FILTER_FOR_PROGRAMS if starts_programs else _FILTER)
 
 
 def _no_capabilities() -> None:

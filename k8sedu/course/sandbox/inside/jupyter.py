@@ -32,7 +32,9 @@ _flags = ast.PyCF_ALLOW_TOP_LEVEL_AWAIT
 _loop: Any = None
 
 
-def prepare(files: Mapping[str, str], imports: Sequence[str]) -> None:
+def prepare(
+    files: Mapping[str, str], imports: Sequence[str], *, starts_programs: bool = False
+) -> None:
     """Write the files beside the notebook into the current folder (their contents are in base64),
     and prepare the modules that the notebook imports.
     """
@@ -50,11 +52,14 @@ def prepare(files: Mapping[str, str], imports: Sequence[str]) -> None:
         numpy = import_module("numpy.random")
         numpy.seed(SEED)
         numpy.bit_generator.randbits = random.Random(SEED).getrandbits  # for default_rng()
-    if "asyncio" in imports:
+    if "asyncio" in imports or starts_programs:  # %%bash uses an event loop
         _without_sockets()
     if "google.colab" in imports:
         _add_colab(files)
-    _with_threads(imports)
+    if starts_programs:
+        _for_programs()
+    else:
+        _with_threads(imports)
 
 
 class Judges:
@@ -84,19 +89,43 @@ class _Result:
     __lt__ = __le__ = __gt__ = __ge__ = __add__ = __radd__ = __sub__ = __rsub__ = _missing
 
 
+def _for_programs() -> None:
+    """Prepare what other programs inherit. Python finds the same packages, and pip does not wait
+    for the network. What they print is dropped, because too much of it would stop the notebook.
+    """
+    path = os.pathsep.join(filter(None, sys.path))
+    os.environ.update(PYTHONPATH=path, PIP_NO_INDEX="1", SHELL="/bin/bash", LANG="C.UTF-8")
+    nothing = os.open(os.devnull, os.O_WRONLY)
+    for stream in (1, 2):
+        os.dup2(nothing, stream)
+
+
 def _with_threads(imports: Sequence[str]) -> None:
-    """Let pools and processes run as threads, because the sandbox allows no new processes."""
+    """Let pools and processes run as threads, for a job that may not start processes."""
     if "multiprocessing" in imports:
         thread = import_module("threading").Thread
         module = import_module("multiprocessing")
+        threaded = import_module("multiprocessing.dummy")
         vars(module).update(
             Pool=import_module("multiprocessing.pool").ThreadPool,
             Process=thread,
+            Pipe=threaded.Pipe,
+            Manager=lambda: _Manager(**vars(threaded)),
             get_context=lambda *_: module,
         )
     if "concurrent.futures" in imports:
         futures = import_module("concurrent.futures")
         vars(futures).update(ProcessPoolExecutor=futures.ThreadPoolExecutor)
+
+
+class _Manager(types.SimpleNamespace):
+    """Replaces `multiprocessing.Manager`. Threads share ordinary lists and dicts."""
+
+    def __enter__(self) -> _Manager:
+        return self
+
+    def __exit__(self, *_: object) -> None:
+        pass
 
 
 def _add_colab(files: Iterable[str]) -> None:

@@ -1,11 +1,14 @@
 """A kernel filter that blocks system calls, regardless of what the student's code does in Python.
 
-Homework only computes. It does not need other processes, sockets, other namespaces or tracing. So
+Most homework only computes. It needs no other processes, sockets, other namespaces or tracing. So
 the system calls for these fail with "operation not permitted" before the kernel processes them.
 This also blocks the system calls that most known escapes from namespaces use. The filter is a small
 program in the kernel's own packet-filter language (BPF): it loads the number of the system call,
 compares it with the list, and allows everything else. Threads are allowed, because NumPy and others
 use them: `clone` passes if its flags ask for a thread.
+
+A job that starts programs gets a second filter, which also allows `FOR_PROGRAMS`, and a `clone`
+that asks for no new namespace. All its programs inherit that filter.
 
 Source: Linux, Documentation/userspace-api/seccomp_filter.rst; numbers from
 arch/x86/entry/syscalls/syscall_64.tbl and include/uapi/asm-generic/unistd.h.
@@ -49,6 +52,7 @@ REFUSED = {
     "setdomainname": (171, 162),
 }  # fmt: skip
 """The blocked system calls, with their numbers."""
+FOR_PROGRAMS = ("fork", "vfork", "execve", "execveat", "symlink", "symlinkat")
 
 ARCHITECTURES = {"x86_64": (0, 0xC000003E), "aarch64": (1, 0xC00000B7)}
 """Machine → (column of `REFUSED`, the kernel's constant for it)."""
@@ -59,7 +63,7 @@ NUMBER_AT, ARCHITECTURE_AT, FLAGS_AT = 0, 4, 16
 """Where the kernel puts the number of the system call, the architecture, and the lower half of the
 first argument.
 """
-CLONE_THREAD = 0x00010000
+CLONE_THREAD, CLONE_NAMESPACES = 0x00010000, 0x7E020000
 X32_BIT = 0x40000000
 """Marks system calls of the x32 ABI, which have their own numbers."""
 
@@ -77,7 +81,7 @@ class _Program(ctypes.Structure):
     _fields_ = (("count", ctypes.c_ushort), ("code", ctypes.c_char_p))
 
 
-def program(machine: str) -> bytes | None:
+def program(machine: str, *, starts_programs: bool = False) -> bytes | None:
     """Return the filter for a machine ("x86_64", "aarch64"), 8 bytes per instruction; None if its
     numbers are not known.
 
@@ -87,21 +91,18 @@ def program(machine: str) -> bytes | None:
     if machine not in ARCHITECTURES:
         return None
     column, architecture = ARCHITECTURES[machine]
-    numbers = sorted(
-        {
-            number
-            for numbers in REFUSED.values()
-            for number in [numbers[column]]
-            if number is not None
-        }
-    )
+    allowed = FOR_PROGRAMS if starts_programs else ()
+    refused = (numbers[column] for name, numbers in REFUSED.items() if name not in allowed)
+    numbers = sorted({number for number in refused if number is not None})
     # The instructions are created from last to first, so that the distance of each jump is known.
-    # The blocked calls fail with the same error, except for two. `clone` may create threads.
+    # The blocked calls fail with the same error, except for two. `clone` depends on its flags.
     # `clone3` is reported as unknown, because glibc then uses `clone` instead.
     code = [
         _step(RETURN, ALLOW),
         _step(LOAD_WORD, FLAGS_AT),
-        _step(JUMP_IF_BITS, CLONE_THREAD, no=2),
+        _step(JUMP_IF_BITS, CLONE_NAMESPACES, yes=2)
+        if starts_programs
+        else _step(JUMP_IF_BITS, CLONE_THREAD, no=2),
         _step(RETURN, ALLOW),
         _step(RETURN, NOT_KNOWN),
         _step(RETURN, NOT_PERMITTED),
@@ -124,9 +125,9 @@ def program(machine: str) -> bytes | None:
     return b"".join([*head, *code])
 
 
-def loaded(machine: str) -> Any:
+def loaded(machine: str, *, starts_programs: bool = False) -> Any:
     """Return the filter for a machine in the kernel's format; None if there is none."""
-    code = program(machine)
+    code = program(machine, starts_programs=starts_programs)
     return None if code is None else ctypes.byref(_Program(len(code) // 8, code))
 
 

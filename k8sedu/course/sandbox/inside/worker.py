@@ -214,7 +214,10 @@ def run(job: dict[str, Any], write: Callable[[bytes], None], *, more: int = -1) 
     _alarm.listen()
     _allow_recursion(RECURSION_USUAL)
     sys.setrecursionlimit = lambda depth: _allow_recursion(min(depth, RECURSION_MOST))
-    jupyter.prepare(job["files"], job["imports"])
+    starts_programs = job["starts_programs"]
+    jupyter.prepare(job["files"], job["imports"], starts_programs=starts_programs)
+    if starts_programs:
+        write = _only_here(write)
     module = types.ModuleType("__main__")
     setattr(module, FIGURES, figures.drawn)
     setattr(module, JUDGE, jupyter.Judges())
@@ -224,7 +227,8 @@ def run(job: dict[str, Any], write: Callable[[bytes], None], *, more: int = -1) 
     _printed.begin(job["limits"]["output_bytes"])
     sys.stdout = sys.stderr = _stream
     notebook = _Notebook(job, module.__dict__, tell)
-    notebook.shell = ipython.Shell(module) if job["needs_ipython"] else None
+    if job["needs_ipython"]:
+        notebook.shell = ipython.Shell(module, starts_programs=starts_programs)
     notebook.run_cells()
     notebook.run_again()
     notebook.states.finish()
@@ -232,6 +236,14 @@ def run(job: dict[str, Any], write: Callable[[bytes], None], *, more: int = -1) 
     told = _told(more) if more >= 0 else b""
     if told:
         notebook.make(dict(enumerate(_loads(told))))
+
+
+def _only_here(write: Callable[[bytes], None]) -> Callable[[bytes], None]:
+    """Return a function that writes in this process. It ends a copy that a cell has forked, which
+    would otherwise run the rest of the notebook a second time.
+    """
+    own, current, end = os.getpid(), os.getpid, os._exit
+    return lambda line: write(line) if current() == own else end(0)
 
 
 class _Notebook:
@@ -359,15 +371,18 @@ def _cell(
 def _exec(code: types.CodeType, source: str, names: dict[str, Any]) -> None:
     """Run a cell's code. If it lacks something that the student's machine had, such as a module, a
     folder, the network or a person who answers `input()`, only the statements that need it are
-    skipped.
+    skipped. Programs print other things here, so in a cell that reads their output, any error may
+    have such a cause.
     """
+    reads_programs = "getoutput(" in source or "subprocess" in source
+    lacks = (Exception,) if reads_programs else (ImportError, NameError, EOFError, OSError)
     first: Exception | None = None
     absent: set[str] = set()
     while True:
         try:
             jupyter.run(code, names)
             break
-        except (ImportError, NameError, EOFError, OSError) as error:
+        except lacks as error:
             rest = _rest(code.co_filename, source, error, absent)
             if rest is None:
                 raise
@@ -381,18 +396,8 @@ def _rest(file: str, source: str, error: Exception, absent: set[str]) -> types.C
     have bound to `absent`. Return None if it failed because of an undefined name that is not in
     `absent`.
     """
-    body, trace = ast.parse(source).body, error.__traceback__
-    while trace and trace.tb_frame.f_code.co_filename != file:
-        trace = trace.tb_next
-    line = trace.tb_lineno if trace else 0
-    at = next(
-        (
-            at
-            for at, statement in enumerate(body)
-            if statement.lineno <= line <= (statement.end_lineno or 0)
-        ),
-        _len(body) - 1,
-    )
+    body = ast.parse(source).body
+    at = _failed_at(body, file, error)
     statement, rest = body[at], body[at + 1 :]
     if isinstance(statement, ast.Import | ast.ImportFrom):
         lost = next(
@@ -417,6 +422,18 @@ def _rest(file: str, source: str, error: Exception, absent: set[str]) -> types.C
         if isinstance(getattr(node, "ctx", None), ast.Store) and hasattr(node, "id")
     )
     return jupyter.compiled(ast.Module(rest, []), file)
+
+
+def _failed_at(body: list[ast.stmt], file: str, error: Exception) -> int:
+    """Return the index of the statement that raised the error. A line may have several."""
+    trace = error.__traceback__
+    while trace and trace.tb_frame.f_code.co_filename != file:
+        trace = trace.tb_next
+    if trace is None:
+        return _len(body) - 1
+    line, _, column, _ = list(trace.tb_frame.f_code.co_positions())[trace.tb_lasti // 2]
+    ends = ((each.end_lineno or 0, each.end_col_offset or 0) for each in body[:-1])
+    return sum(end <= (line or 0, column or 0) for end in ends)
 
 
 def _call(

@@ -23,9 +23,10 @@ import select
 import signal
 import socket
 import sys
-from typing import Any
+import time
+from typing import Any, NamedTuple
 
-from k8sedu.course.sandbox.inside import SCRATCH, confine, worker
+from k8sedu.course.sandbox.inside import SCRATCH, confine, usage, worker
 
 MESSAGE_BYTES = 65_536
 REHEARSALS = 20
@@ -35,6 +36,16 @@ _failed: set[str] = set()
 """Packages that could not be imported; they are not tried again."""
 
 
+class _Own(NamedTuple):
+    """The zygote's descriptors, which each child closes."""
+
+    control: socket.socket
+    namespace: int
+    """Its process namespace."""
+    proc: int
+    """Its folder /proc, which is no longer mounted."""
+
+
 def main(descriptor: int, preload: list[str]) -> None:
     """Import the modules, report that the zygote is ready, and run jobs until the other side closes
     the connection.
@@ -42,7 +53,7 @@ def main(descriptor: int, preload: list[str]) -> None:
     control = socket.socket(fileno=descriptor)
     for name in preload:
         importlib.import_module(name)
-    own_processes = os.open("/proc/self/ns/pid", os.O_RDONLY)
+    own = _Own(control, os.open("/proc/self/ns/pid", os.O_RDONLY), os.open("/proc", os.O_RDONLY))
     confine.give_up_for_good()
     _speak()
     _rehearse()
@@ -54,7 +65,7 @@ def main(descriptor: int, preload: list[str]) -> None:
             return
         limits = json.loads(message)
         bring(limits.pop("imports"))
-        answer = serve(limits, descriptors, control, own_processes)
+        answer = serve(limits, descriptors, own)
         for inherited in descriptors:
             os.close(inherited)
         control.send(json.dumps(answer).encode())
@@ -96,6 +107,7 @@ def _rehearse() -> None:
     job = json.dumps(
         {"cells": [cell], "calls": calls, "kept": [], "given": {}, "limits": limits, "word": ""}
         | {"files": {}, "imports": [], "restores_given": True, "needs_ipython": False}
+        | {"starts_programs": False}
     )
     for _ in range(REHEARSALS):
         worker.run(json.loads(job), lambda _: None)
@@ -110,17 +122,15 @@ def _share() -> None:
     gc.freeze()
 
 
-def serve(
-    limits: dict[str, Any], descriptors: list[int], control: socket.socket, own_processes: int
-) -> dict[str, Any]:
+def serve(limits: dict[str, Any], descriptors: list[int], own: _Own) -> dict[str, Any]:
     """Run one job in its own child, which is the first process of a new process namespace."""
-    confine.own_files(limits["files_bytes"])
+    confine.own_files(limits["files_bytes"], starts_programs=limits["starts_programs"])
     confine.unshare(confine.CLONE_NEWPID)
     child = os.fork()
     if child == 0:
-        live(limits, descriptors, control.fileno())
-    confine.enter(own_processes, confine.CLONE_NEWPID)
-    was_killed = watch(child, control, limits["wall_s"])
+        live(limits, descriptors, own.control.fileno())
+    confine.enter(own.namespace, confine.CLONE_NEWPID)
+    was_killed = watch(child, own, limits)
     _, status, used = os.wait4(child, 0)
     confine.no_files()
     return {
@@ -130,19 +140,25 @@ def serve(
     }
 
 
-def watch(child: int, control: socket.socket, wall_s: float) -> str:
-    """Wait until the child exits. Kill it if its time is up ("time") or if the trusted side
-    requests it ("asked").
+def watch(child: int, own: _Own, limits: dict[str, Any]) -> str:
+    """Wait until the child exits, which ends all processes of its job. Kill it if the trusted side
+    requests it ("asked") or if the job exceeds a limit, and return the reason.
     """
-    handle = os.pidfd_open(child)
+    handle, end_s = os.pidfd_open(child), time.monotonic() + limits["wall_s"]
+    period_s = usage.PERIOD_S if limits["starts_programs"] else limits["wall_s"]
     try:
-        ready, _, _ = select.select([handle, control.fileno()], [], [], wall_s)
-        if handle in ready:
-            return ""
-        if control.fileno() in ready:
-            control.recv(MESSAGE_BYTES)
+        reason = ""
+        while not reason:
+            ready, _, _ = select.select([handle, own.control.fileno()], [], [], period_s)
+            if handle in ready:
+                return ""
+            if ready:
+                own.control.recv(MESSAGE_BYTES)
+                reason = "asked"
+            else:
+                reason = "time" if time.monotonic() >= end_s else usage.exceeded(own.proc, limits)
         os.kill(child, signal.SIGKILL)
-        return "asked" if control.fileno() in ready else "time"
+        return reason
     finally:
         os.close(handle)
 
@@ -158,7 +174,7 @@ def live(limits: dict[str, Any], descriptors: list[int], control: int) -> None:
         os.chdir(SCRATCH)
         text = os.read(job, os.fstat(job).st_size)
         _arrange(results, output, more)
-        confine.drop_rights(limits)
+        confine.drop_rights(limits, starts_programs=limits["starts_programs"])
         sys.path.insert(0, "")  # the student's own modules
         worker.run(json.loads(text), worker.writer(RESULTS), more=MORE)
         code = 0
@@ -187,5 +203,5 @@ def _arrange(results: int, output: int, more: int) -> None:
         (RESULTS, results),
         (MORE, more),
     ):
-        os.dup2(source, target)
+        os.dup2(source, target, inheritable=target < RESULTS)
     os.closerange(MORE + 1, 1024)

@@ -4,12 +4,15 @@ from __future__ import annotations
 
 import json
 from collections.abc import Callable
+from pathlib import Path
 from typing import Any
 
 import pytest
 
 from k8sedu.course.homework.answers.own_code import own_code
 from k8sedu.course.homework.assignment import notebook as nb
+from k8sedu.course.homework.assignment.checking import Finding, Report
+from k8sedu.course.homework.marking.at_home import DIFFERS
 from k8sedu.course.homework.marking.evidence import has_sandbox
 from k8sedu.course.homework.marking.marking import mark
 from k8sedu.course.homework.marking.results import Result
@@ -209,17 +212,57 @@ IN_JUPYTER = {
         f"from k8sedu.course.homework import close_to\nclose_to(1, within=1)\n{ANSWER}",
         [],
     ),
+    "a statement that fails in the middle of a line": (
+        ANSWER.replace('"future"', "late"),
+        ["late = 'fut'; name = input(); late += 'ure'"],
+    ),
+    "a manager and a pipe": (
+        ANSWER.replace('"future"', "late"),
+        [
+            "import multiprocessing as mp\nhere, there = mp.Pipe()\nwith mp.Manager() as manager:\n"
+            "    here.send(manager.list(['future'])[0])\nlate = there.recv()"
+        ],
+    ),
+    "a look at the names": (
+        ANSWER.replace('"future"', "late"),
+        ["late = 'In' in dir() and 'future'"],
+    ),
+    "the source of a function": (
+        ANSWER.replace('"future"', "late"),
+        ["def future(): pass", "import inspect\nlate = inspect.getsource(future)[4:10]"],
+    ),
     "a builtin hidden below": (
         ANSWER.replace("wanted > current", "max(wanted, current) > current"),
         [],
     ),
 }
+WITH_PROGRAMS = {
+    "commands with a variable": [
+        "word = 'future'\n!echo {word} > a\n!cp a b",
+        "late = open('b').read()",
+    ],
+    "the output of a command": ["lines = !echo erutuf | tr -d x\nlate = lines[0][::-1]"],
+    "%%bash": ["%%bash --out late\nfor part in fut ure; do printf $part; done"],
+    "a script in Python": [
+        "%%writefile a.py\nprint('future')",
+        "late = !python a.py",
+        "late = late[0]",
+    ],
+    "subprocess": ["import subprocess\nlate = subprocess.getoutput('echo future')"],
+    "a library": ["import shutil, os\nos.symlink('future', 'a')\nlate = os.readlink('a')"],
+    "the list of users": ["import os, pwd\nlate = pwd.getpwuid(os.getuid()) and 'future'"],
+}
+"""Cells that bind the name `late` with the help of the system."""
+NEEDS_SANDBOX = pytest.mark.skipif(not has_sandbox(), reason="programs only run in a sandbox")
 
 
-@pytest.mark.parametrize("name", IN_JUPYTER)
+@pytest.mark.parametrize(
+    "name", [*IN_JUPYTER, *(pytest.param(name, marks=NEEDS_SANDBOX) for name in WITH_PROGRAMS)]
+)
 def test_what_works_in_jupyter_has_its_points(etcd_class: Any, name: str) -> None:
     """All cells run from top to bottom, whatever binds or changes a name."""
-    answer, cells = IN_JUPYTER[name]
+    with_late = ANSWER.replace('"future"', "late.strip()")
+    answer, cells = IN_JUPYTER.get(name) or (with_late, WITH_PROGRAMS[name])
 
     def add(there: Cells) -> None:
         place = at(there, "q4a")
@@ -287,10 +330,51 @@ def test_a_failed_cell_is_named_only_if_points_were_lost_below_it(etcd_class: An
     assert full.notes == ()
     assert [flag for flag in full.flags if "ended Python" in flag]
     lost = marked(etcd_class, {"q4a": "answer = 3"}, add)
-    assert [text.partition(":")[0] for text in lost.notes] == [
-        "the cell #4 has commands that do not run here",
-        "the cell #4 did not finish (error)",
-    ]
+    commands, error = lost.notes
+    assert commands.startswith("the cell #4 has commands that")
+    assert commands.endswith(": !pip install numpy")
+    assert error.startswith("the cell #4 did not finish (error)")
+
+
+def test_notes_on_cells_do_not_reveal_hidden_checks(etcd_class: Any) -> None:
+    """The notes on a cell that fails are the same, whether the hidden checks pass or not."""
+
+    def add(cells: Cells) -> None:
+        cells.insert(3, own("!ls\n1 / 0"))
+
+    right = marked(etcd_class, {"q4a": ANSWER}, add)
+    wrong = marked(etcd_class, {"q4a": ANSWER.replace("wanted <", "wanted <=")}, add)
+    assert wrong.raw < right.raw
+    assert not any(question.shows_fault for question in wrong.questions)
+    assert wrong.notes == right.notes
+
+
+def test_no_command_runs_without_a_sandbox(etcd_class: Any, tmp_path: Path) -> None:
+    """An honest command could change the grader's machine."""
+    notebook = etcd_class.hand_in({"q4a": f"!touch {tmp_path}/left\nanswer = 3"})
+    result = mark(etcd_class.assignment, notebook, student="ada", seed=SEED, unsandboxed=True)
+    assert not (tmp_path / "left").exists()
+    assert "do not run without a sandbox" in result.notes[0]
+
+
+@pytest.mark.parametrize("has_metadata", [True, False], ids=["whole", "without metadata"])
+@pytest.mark.parametrize("fault", ["", "gave 1"], ids=["passed", "failed"])
+def test_checks_that_passed_only_at_home_are_reported(
+    etcd_class: Any, fault: str, has_metadata: bool
+) -> None:
+    """The saved output earns no points, but the grader is notified."""
+    report = Report("q4a", (Finding("one", ""), Finding("two", fault)))
+
+    def save(cells: Cells) -> None:
+        for cell in cells:
+            if cell["metadata"].get("nbgrader", {}).get("grade_id", "").startswith("q4"):
+                cell["outputs"] = [{"data": {"text/html": [report._repr_html_()]}}]
+            cell["metadata"] = cell["metadata"] if has_metadata else {}
+
+    result = marked(etcd_class, {"q4a": "from only_at_home import answer"}, save)
+    assert result.raw < 36
+    assert list(result.flags) == ([] if fault else [DIFFERS.format("q4a")])
+    assert marked(etcd_class, {}, save).flags == ()
 
 
 def test_a_helper_may_be_below(etcd_class: Any) -> None:
