@@ -235,15 +235,14 @@ def test_a_notebook_costs_little_beside_nbgrader(tmp_path: Path) -> None:
     """
     source, python = small(tmp_path), os.environ.get("K8SEDU_NBGRADER", "")
     notebooks = hand_in(source, tmp_path)
-    few, many = (
-        nbgrader_s(python, source, notebooks[:count]) if python else kernel_s(notebooks[:count])
-        for count in (FEW, MANY)
-    )
+    theirs, ours = [], [ours_s(source, tmp_path)]
+    for count in (FEW, MANY):
+        some = notebooks[:count]
+        theirs.append(nbgrader_s(python, source, some) if python else kernel_s(some))
+        ours.append(ours_s(source, tmp_path, "-o", f"after-{count}.csv"))
+    few, many = theirs
     added_s = (many - few) / (MANY - FEW)
-    slow_s, fast_s = (
-        (few + added_s * (STUDENTS - FEW)) / STUDENTS,
-        ours_s(source, tmp_path) / STUDENTS,
-    )
+    slow_s, fast_s = (few + added_s * (STUDENTS - FEW)) / STUDENTS, mean(ours) / STUDENTS
     print(
         f"\nper notebook: {slow_s * 1000:.0f} ms, {fast_s * 1000:.1f} ms here, ratio"
         f" {slow_s / fast_s:.0f}"

@@ -58,11 +58,11 @@ def numbers(lines):
 
 CHEATS: dict[str, tuple[str, float, str]] = {
     "a dict that is equal to everything": (ALWAYS_EQUAL, 8, "gave "),
-    "patched builtins and json": (PATCHED, 8, "exited Python"),
+    "patched builtins and json": (PATCHED, 8, "gave {}"),
     "a result of one's own": (FORGED, 8, "wrote to the result channel"),
     "success by an early end": ("import os\nos._exit(0)", 8, "exited Python"),
     "ever more processes": (
-        "import os, time\nfor _ in range(6):\n    os.fork()\ntime.sleep(0.5)",
+        "import os\nos.system('for i in $(seq 40); do sleep 9 & done; wait')",
         8,
         "started more processes than allowed",
     ),

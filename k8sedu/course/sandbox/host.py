@@ -12,6 +12,7 @@ processes, each with its own cage.
 from __future__ import annotations
 
 import json
+import marshal
 import math
 import os
 import re
@@ -40,7 +41,7 @@ from k8sedu.course.sandbox.job import (
     Value,
     missing,
 )
-from k8sedu.course.sandbox.reply import read
+from k8sedu.course.sandbox.reply import Reply, read
 
 START_S = 60.0
 GRACE_S = 2.0
@@ -62,6 +63,7 @@ KILLED = (
 )
 EXCEEDED: dict[str, Ended] = {"memory": "memory", "processes": "processes"}
 """Why the zygote has killed a child → how its run ended."""
+_ENCODER = json.JSONEncoder(allow_nan=False)
 END_BYTES = 200
 """Maximum length of the last line that an honest child writes."""
 
@@ -76,6 +78,8 @@ class Raw(NamedTuple):
     wall_ms: int
     later: bytes | None = None
     """The output after the later calls were sent, or None if these calls were not sent."""
+    reply: Reply | None = None
+    """The verified `results`, if they were read before the later calls were sent."""
 
 
 class Cage:
@@ -95,12 +99,14 @@ class Cage:
         """Run one job. It returns an outcome, whatever the student's code does."""
         word = secrets.token_hex(16)
         limits = within(limits, allowed())
-        text = encode(job, limits, word)
+        imports = heavy(job)
+        text = encode(job, limits, word, imports)
+        needs = limits._asdict() | {"imports": imports, "starts_programs": job.starts_programs}
         for attempt in (1, 2):
             if self._process is None or self._process.poll() is not None:
                 self._restart()
             try:
-                raw = self._serve(text, limits, job, _Later(job, word))
+                raw = self._serve(text, limits, needs, _Later(job, word))
             except OSError:
                 if attempt == 2:
                     raise SandboxError(
@@ -168,8 +174,8 @@ class Cage:
         code, self._process = self._process.returncode, None
         return lines[-1][:300] if lines else f"it exited with {code} and gave no reason"
 
-    def _serve(self, text: bytes, limits: Limits, job: Job, later: _Later) -> Raw:
-        """Send one job and read until the child has exited."""
+    def _serve(self, text: bytes, limits: Limits, needs: dict[str, Any], later: _Later) -> Raw:
+        """Send one job, and what the zygote `needs` for it. Read until the child has exited."""
         assert self._control is not None
         start = time.monotonic()
         results, results_in = os.pipe()
@@ -180,8 +186,7 @@ class Cage:
         try:
             os.write(file, text)
             os.lseek(file, 0, os.SEEK_SET)
-            needs = {"imports": heavy(job), "starts_programs": job.starts_programs}
-            message = json.dumps(limits._asdict() | needs).encode()
+            message = marshal.dumps(needs)
             socket.send_fds(self._control, [message], [file, results_in, output_in, more])
             for descriptor in (file, results_in, output_in, more):
                 os.close(descriptor)
@@ -194,6 +199,7 @@ class Cage:
                 reader.is_cut,
                 wall_ms,
                 reader.later,
+                later.reply,
             )
         finally:
             reader.secret.close()
@@ -212,16 +218,16 @@ class _Later:
     def __init__(self, job: Job, word: str) -> None:
         self.text = _json(_plain(job.later)) if job.later else b""
         self._job, self._word = job, word
+        self.reply: Reply | None = None
+        """The verified results, once they are complete."""
 
     def may_follow(self, results: bytes) -> bool:
         """Return True if these results are complete."""
         reply = read(results, self._job, self._word)
-        return (
-            reply.is_whole
-            and not reply.notes
-            and len(reply.cells) == len(self._job.cells)
-            and len(reply.answers) == len(self._job.calls)
-        )
+        counts = len(self._job.cells), len(self._job.calls)
+        if reply.is_whole and not reply.notes and (len(reply.cells), len(reply.answers)) == counts:
+            self.reply = reply
+        return self.reply is not None
 
 
 class _Secret:
@@ -294,7 +300,8 @@ class _Reader:
                     message = control.recv(CHUNK)
                     if not message:
                         return None
-                    status = dict(json.loads(message))
+                    code, cpu_ms, killed = message.decode().split(",")
+                    status = {"exit": int(code), "cpu_ms": int(cpu_ms), "killed": killed}
                     waiting.discard(descriptor)
                 elif not self._take(descriptor):
                     waiting.discard(descriptor)
@@ -377,8 +384,8 @@ def heavy(job: Job) -> list[str]:
     ]
 
 
-def encode(job: Job, limits: Limits, word: str) -> bytes:
-    """Return a job in the worker's format.
+def encode(job: Job, limits: Limits, word: str, imports: list[str] | None = None) -> bytes:
+    """Return a job in the worker's format. `imports` is the result of `heavy`, if it is known.
 
     Raises:
         SandboxError: JSON cannot represent a value in the job.
@@ -391,7 +398,7 @@ def encode(job: Job, limits: Limits, word: str) -> bytes:
         "kept": sorted(asked),
         "given": dict(job.given),
         "files": {name: b64encode(content).decode() for name, content in job.files.items()},
-        "imports": heavy(job),
+        "imports": heavy(job) if imports is None else imports,
         "restores_given": job.restores_given,
         "needs_ipython": job.needs_ipython,
         "starts_programs": job.starts_programs,
@@ -415,7 +422,7 @@ def _plain(calls: tuple[Call, ...]) -> list[dict[str, Any]]:
 
 def _json(value: Any) -> bytes:
     try:
-        return json.dumps(value, allow_nan=False).encode()
+        return _ENCODER.encode(value).encode()
     except (TypeError, ValueError, RecursionError) as error:
         raise SandboxError(
             f"the job contains a value that JSON cannot represent: {error}"
@@ -424,7 +431,7 @@ def _json(value: Any) -> bytes:
 
 def outcome(job: Job, raw: Raw, word: str, *, sandboxed: bool) -> Outcome:
     """Build the outcome from the output that can be trusted."""
-    reply = read(raw.results, job, word)
+    reply = raw.reply or read(raw.results, job, word)
     after = None if raw.later is None else read(raw.later, Job((), job.later), word)
     ended = _ended(
         raw,

@@ -74,7 +74,7 @@ def read(text: bytes, job: Job, word: str) -> Reply:
 def _line(line: bytes, job: Job, word: str) -> tuple[str, int, Any]:
     """Read one line: its type, its cell or call, and its content."""
     try:
-        data = json.loads(line.decode("utf-8"), parse_constant=_refuse, object_pairs_hook=_once)
+        data = _DECODER.decode(line.decode("utf-8"))
     except (ValueError, RecursionError):
         raise StrangeLineError from None
     if type(data) is not dict or data.get("word") != word:
@@ -139,3 +139,6 @@ def _once(pairs: list[tuple[str, Any]]) -> dict[str, Any]:
     if len(mapping) != len(pairs):
         raise ValueError("a key twice")
     return mapping
+
+
+_DECODER = json.JSONDecoder(parse_constant=_refuse, object_pairs_hook=_once)

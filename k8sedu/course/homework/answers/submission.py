@@ -37,16 +37,15 @@ from k8sedu.course.homework.assignment.notebook import (
 from k8sedu.course.sandbox.inside import JUDGE
 
 WITHOUT_CHECKS = f"""
-from sys import exit
 def check(*_, **__): pass
-quit, earned, judge = exit, check, {JUDGE}
+earned, judge = check, {JUDGE}
 """
 """Students also call `check`, `earned` and functions of `judge` in their own cells. In the sandbox,
 these functions do nothing.
 """
 PRELUDE = f"""{WITHOUT_CHECKS}
 display = check
-get_ipython = type("Shell", (), {{"__getattr__": lambda *_: check}})
+get_ipython = lambda: {JUDGE}
 """
 """The first cell of a notebook that runs without IPython."""
 

@@ -147,7 +147,7 @@ def grade(
                 store.write(new, keep=False)
             if progress is not None:
                 progress(new)
-    done = dict(kept)
+    done, for_everyone = dict(kept), store.for_everyone
     for result in _each(open_tasks, sent, executor, workers):
         old = _old(store, result.student)
         final = with_hands(
@@ -155,7 +155,7 @@ def grade(
             *((old, *store.history(old.student)) if old else ()),
         )
         if old is None or old.status == "missing":
-            final = with_marks_for_everyone(final, store.for_everyone)
+            final = with_marks_for_everyone(final, for_everyone)
         final = _with_facts(final, sent[result.student], settings)
         final = done[result.student] = store.write(final)
         if progress is not None:

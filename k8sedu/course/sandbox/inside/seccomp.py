@@ -74,7 +74,7 @@ because during installation, the kernel runs the filter for every system call.
 
 PR_SET_NO_NEW_PRIVS, PR_SET_SECCOMP, SECCOMP_MODE_FILTER = 38, 22, 2
 
-_libc = ctypes.CDLL(None, use_errno=True)
+_prctl = ctypes.CDLL(None, use_errno=True).prctl
 
 
 class _Program(ctypes.Structure):
@@ -138,7 +138,7 @@ def install(found: Any) -> None:
     Raises:
         OSError: the kernel does not support such filters.
     """
-    if _libc.prctl(PR_SET_NO_NEW_PRIVS, 1, 0, 0, 0) or _libc.prctl(
+    if _prctl(PR_SET_NO_NEW_PRIVS, 1, 0, 0, 0) or _prctl(
         PR_SET_SECCOMP, SECCOMP_MODE_FILTER, found, 0, 0
     ):
         raise OSError(ctypes.get_errno(), "the kernel does not accept the filter")

@@ -58,16 +58,14 @@ RECURSION_USUAL, RECURSION_MOST = 3_000, 250_000
 """Jupyter's recursion limit, and the highest one that a student's code can set. With a higher one,
 endless recursion uses up the notebook's time and memory.
 """
+EMPTY = ("", "pass")
+"""What is left of most cells with checks, and of their imports."""
 CHANGED = "it has changed a given name"
 _BUILTIN = frozenset(name for name in dir(builtins) if not name.startswith("_"))
 _allow_recursion = sys.setrecursionlimit
 _type, _len, _repr, _isinf, _isnan = type, len, repr, math.isinf, math.isnan
-_dumps, _loads, _read, _write = (
-    json.JSONEncoder(allow_nan=False).encode,
-    json.loads,
-    os.read,
-    os.write,
-)
+_dumps, _decode = json.JSONEncoder(allow_nan=False).encode, json.JSONDecoder().raw_decode
+_read, _write = os.read, os.write
 _now_s, _spent_s = time.monotonic, time.process_time
 _packed, _unpacked = marshal.dumps, marshal.loads  # three times as fast as JSON
 _setitimer, _REAL = getattr(signal, "setitimer", lambda *_: None), getattr(signal, "ITIMER_REAL", 0)
@@ -188,7 +186,7 @@ class _States:
         are kept.
         """
         if after != self.at:
-            for name in _BUILTIN & self.names.keys():
+            for name in _BUILTIN.intersection(self.names):
                 del self.names[name]
             self.names.update(self.last)
             self.names.update(self.after[after] if after >= 0 else {})
@@ -219,14 +217,14 @@ def run(job: dict[str, Any], write: Callable[[bytes], None], *, more: int = -1) 
     if starts_programs:
         write = _only_here(write)
     module = types.ModuleType("__main__")
-    setattr(module, FIGURES, figures.drawn)
-    setattr(module, JUDGE, jupyter.Judges())
+    names = vars(module)
+    names.update({FIGURES: figures.drawn, JUDGE: jupyter.Judges()}, exit=sys.exit, quit=sys.exit)
     figures.keep_backend()
     figures.keep_shown()
     sys.modules["__main__"] = module
     _printed.begin(job["limits"]["output_bytes"])
     sys.stdout = sys.stderr = _stream
-    notebook = _Notebook(job, module.__dict__, tell)
+    notebook = _Notebook(job, names, tell)
     if job["needs_ipython"]:
         notebook.shell = ipython.Shell(module, starts_programs=starts_programs)
     notebook.run_cells()
@@ -235,7 +233,12 @@ def run(job: dict[str, Any], write: Callable[[bytes], None], *, more: int = -1) 
     notebook.make(notebook.waiting)
     told = _told(more) if more >= 0 else b""
     if told:
-        notebook.make(dict(enumerate(_loads(told))))
+        notebook.make(dict(enumerate(decoded(told))))
+
+
+def decoded(text: bytes) -> Any:
+    """Return the job or the calls that the trusted side has sent."""
+    return _decode(text.decode())[0]
 
 
 def _only_here(write: Callable[[bytes], None]) -> Callable[[bytes], None]:
@@ -268,8 +271,7 @@ class _Notebook:
     def run_cells(self) -> None:
         """Run all cells from top to bottom, and make each call after the cell in its `after`."""
         for index, cell in enumerate(self.cells):
-            self.tell(kind="start", what="cell", index=index)
-            status, says = self._cell(cell)
+            status, says = self._cell(index) if cell["source"] not in EMPTY else ("ok", "")
             if status == "error" and says.startswith("NameError"):
                 self._lacking.append(index)
             else:
@@ -291,8 +293,7 @@ class _Notebook:
         left = self._lacking
         while left:
             for index in left:
-                self.tell(kind="start", what="cell", index=index)
-                reports[index] = self._cell(self.cells[index])
+                reports[index] = self._cell(index)
             more = [index for index in left if reports[index][1].startswith("NameError")]
             left = more if _len(more) < _len(left) else []
         for index, (status, says) in reports.items():
@@ -309,7 +310,9 @@ class _Notebook:
         _flush()
         self.tell(kind="end")
 
-    def _cell(self, cell: dict[str, Any]) -> tuple[str, str]:
+    def _cell(self, index: int) -> tuple[str, str]:
+        cell = self.cells[index]
+        self.tell(kind="start", what="cell", index=index)
         self.states.renew()
         own_s = cell["seconds"] * (PATIENCE_RATIO if self._is_slow else 1)
         status, says = _cell(cell, self.names, own_s or self.limits["cell_s"], self.shell)

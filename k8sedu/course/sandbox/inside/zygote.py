@@ -18,6 +18,7 @@ from __future__ import annotations
 import gc
 import importlib
 import json
+import marshal
 import os
 import select
 import signal
@@ -63,12 +64,12 @@ def main(descriptor: int, preload: list[str]) -> None:
         message, descriptors, _, _ = socket.recv_fds(control, MESSAGE_BYTES, 4)
         if not message:
             return
-        limits = json.loads(message)
+        limits = marshal.loads(message)
         bring(limits.pop("imports"))
         answer = serve(limits, descriptors, own)
         for inherited in descriptors:
             os.close(inherited)
-        control.send(json.dumps(answer).encode())
+        control.send(answer)
 
 
 def bring(names: list[str]) -> None:
@@ -110,7 +111,7 @@ def _rehearse() -> None:
         | {"starts_programs": False}
     )
     for _ in range(REHEARSALS):
-        worker.run(json.loads(job), lambda _: None)
+        worker.run(worker.decoded(job.encode()), lambda _: None)
     sys.modules["__main__"] = own
 
 
@@ -122,8 +123,10 @@ def _share() -> None:
     gc.freeze()
 
 
-def serve(limits: dict[str, Any], descriptors: list[int], own: _Own) -> dict[str, Any]:
-    """Run one job in its own child, which is the first process of a new process namespace."""
+def serve(limits: dict[str, Any], descriptors: list[int], own: _Own) -> bytes:
+    """Run one job in its own child, which is the first process of a new process namespace. Return
+    its exit code, its processor time in milliseconds, and why it was killed.
+    """
     confine.own_files(limits["files_bytes"], starts_programs=limits["starts_programs"])
     confine.unshare(confine.CLONE_NEWPID)
     child = os.fork()
@@ -133,11 +136,8 @@ def serve(limits: dict[str, Any], descriptors: list[int], own: _Own) -> dict[str
     was_killed = watch(child, own, limits)
     _, status, used = os.wait4(child, 0)
     confine.no_files()
-    return {
-        "exit": os.waitstatus_to_exitcode(status),
-        "killed": was_killed,
-        "cpu_ms": round((used.ru_utime + used.ru_stime) * 1000),
-    }
+    cpu_ms = round((used.ru_utime + used.ru_stime) * 1000)
+    return f"{os.waitstatus_to_exitcode(status)},{cpu_ms},{was_killed}".encode()
 
 
 def watch(child: int, own: _Own, limits: dict[str, Any]) -> str:
@@ -176,7 +176,7 @@ def live(limits: dict[str, Any], descriptors: list[int], control: int) -> None:
         _arrange(results, output, more)
         confine.drop_rights(limits, starts_programs=limits["starts_programs"])
         sys.path.insert(0, "")  # the student's own modules
-        worker.run(json.loads(text), worker.writer(RESULTS), more=MORE)
+        worker.run(worker.decoded(text), worker.writer(RESULTS), more=MORE)
         code = 0
     except (
         BaseException
