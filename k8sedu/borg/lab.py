@@ -12,6 +12,7 @@ from __future__ import annotations
 
 from collections.abc import Callable, Iterator
 from dataclasses import replace
+from functools import lru_cache
 from typing import Any
 
 from k8sedu.borg.scoring import SCORERS
@@ -114,22 +115,22 @@ def lab(*, language: str | None = None, **plan: Any) -> Laboratory:
 def _with_menus(scene: Scene, frame: Frozen | None) -> Scene:
     """Add menus to the machines and replicas of a scene."""
     assert frame is not None
-    return replace(scene, shapes=tuple(_with_menu(shape, frame) for shape in scene.shapes))
+    menus = {
+        f"replica/{name}": REPLICA_DOWN if replica.role == "down" else REPLICA_UP
+        for name, replica in frame.more.replicas.items()
+    } | {
+        f"machine/{name}": MACHINE_UP if one.answers else MACHINE_CUT if one.works else MACHINE_DOWN
+        for name, one in frame.more.borglets.items()
+    }
+    shapes = [
+        _with_menu(shape, menus[shape.id]) if shape.id in menus else shape for shape in scene.shapes
+    ]
+    return replace(scene, shapes=tuple(shapes))
 
 
-def _with_menu(shape: Shape, frame: Frozen) -> Shape:
-    kind, _, name = shape.id.partition("/")
-    if kind == "replica" and name in frame.more.replicas:
-        return replace(
-            shape, menu=REPLICA_DOWN if frame.more.replicas[name].role == "down" else REPLICA_UP
-        )
-    if kind == "machine" and name in frame.more.borglets:
-        borglet = frame.more.borglets[name]
-        return replace(
-            shape,
-            menu=MACHINE_UP if borglet.answers else MACHINE_CUT if borglet.works else MACHINE_DOWN,
-        )
-    return shape
+@lru_cache(maxsize=256)  # most machines do not change from one scene to the next
+def _with_menu(shape: Shape, menu: str) -> Shape:
+    return replace(shape, menu=menu)
 
 
 def _controls(plan: Plan, draft: Draft) -> Iterator[Control]:

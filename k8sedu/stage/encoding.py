@@ -283,16 +283,14 @@ class Encoder:
     def shape(self, shape: Shape) -> dict[str, Json]:
         """Return an encoded shape without default values."""
         kind = KINDS[type(shape)]
-        usual = _defaults_of(kind)
-        given = ((name, getattr(shape, name)) for name in _names(kind))
-        written = {
-            name: self.field(name, value)
-            for name, value in given
-            if value != usual.get(name) and value != ()
-        }
+        written: dict[str, Json] = {"kind": kind}
+        for name, usual in _usual(kind):
+            value = getattr(shape, name)
+            if value not in (usual, ()):
+                written[name] = value if type(value) is int else self.field(name, value)
         if shape.details or shape.menu:
             written["clickable"] = True
-        return {"kind": kind} | written
+        return written
 
     def field(self, name: str, value: Json) -> Json:
         """Return an encoded field of a shape."""
@@ -302,11 +300,13 @@ class Encoder:
             return self.rows(value)
         if name == "name" or (name == "icon" and value):
             return self.icon(value)
-        if isinstance(value, Words | Countdown):
+        if isinstance(value, float):
+            return short(value)
+        if isinstance(value, (Words, Countdown)):
             return self.text(value)
         if isinstance(value, Ramp):
             return [value.start_us, value.end_us, short(value.start), short(value.end)]
-        return short(value) if isinstance(value, float) else value
+        return value
 
     def rows(self, details: tuple[Detail, ...]) -> list[list[Json]]:
         """Return the encoded rows of the panel."""
@@ -401,5 +401,7 @@ def short(value: float) -> float:
 
 
 @cache
-def _names(kind: str) -> tuple[str, ...]:
-    return tuple(field.name for field in fields(TYPES[kind]) if field.name not in {"id", "shapes"})
+def _usual(kind: str) -> tuple[tuple[str, Json], ...]:
+    """Return the encoded fields of a kind of shape, each with its default or None."""
+    names = (field.name for field in fields(TYPES[kind]) if field.name not in {"id", "shapes"})
+    return tuple((name, _defaults_of(kind).get(name)) for name in names)
