@@ -194,13 +194,17 @@ def test_a_dump_in_json_takes_a_few_bare_loads() -> None:
 @pytest.mark.parametrize("form", ["yaml", "json"])
 def test_ten_times_the_nodes_take_ten_times_as_long(form: str) -> None:
     """The time is proportional to the number of nodes, with a tolerance of a quarter for CPU
-    caches.
+    caches. The small text is read ten times, because a shorter measurement more often falls into a
+    moment in which the machine is fast.
     """
     small, large = (
         as_yaml([dump(nodes)]) if form == "yaml" else json.dumps(dump(nodes), indent=4)
         for nodes in (FEW, MANY)
     )
-    few, many = best_seconds(lambda: manifest.load(small), lambda: manifest.load(large))
+    ten, many = best_seconds(
+        lambda: all(manifest.load(small) for _ in range(10)), lambda: manifest.load(large)
+    )
+    few = ten / 10
     print(
         f"\n{form}: {few * 1e3:.0f} ms for {FEW} nodes, {many * 1e3:.0f} ms for {MANY}:"
         f" {many / few:.1f} times"
