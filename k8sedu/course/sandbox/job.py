@@ -55,6 +55,10 @@ class Cell(NamedTuple):
     """The time limit of this cell; by default, `Limits.cell_s`."""
     number: int = 0
     """The number of the cell in IPython's history, as in `Out[3]`; 0 if it has none."""
+    ran_at_home: bool = False
+    """True if the cell ran without an error on the student's machine. Then any error is caused by
+    a difference between the machines, so the statements after it still run.
+    """
 
 
 class Call(NamedTuple):

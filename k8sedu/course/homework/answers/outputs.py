@@ -32,9 +32,7 @@ def output_of(raw: Mapping[str, Any]) -> tuple[str, Pictures]:
     """Return the text and the pictures in a cell's output."""
     texts: list[str] = []
     pictures: list[tuple[str, str]] = []
-    outputs = raw.get("outputs")
-    for output in outputs if isinstance(outputs, list) else ():
-        content = output if isinstance(output, dict) else {}
+    for content in _outputs(raw):
         kinds = content.get("data")
         data = kinds if isinstance(kinds, dict) else {}
         texts += [_text(content.get("text")), _text(data.get("text/markdown"))]
@@ -47,9 +45,8 @@ def printed(raw: Mapping[str, Any]) -> str:
     of objects, such as `<Axes: >` above a plot, are left out.
     """
     lines: list[str] = []
-    outputs = raw.get("outputs")
-    for output in outputs if isinstance(outputs, list) else ():
-        if not isinstance(output, dict) or output.get("name") == "stderr":
+    for output in _outputs(raw):
+        if output.get("name") == "stderr":
             continue
         data = output.get("data")
         shown = _text(data.get("text/plain")) if isinstance(data, dict) else ""
@@ -59,14 +56,21 @@ def printed(raw: Mapping[str, Any]) -> str:
     return f"\n\n# output:\n{text}" if lines else ""
 
 
+def ran_without_error(raw: Mapping[str, Any]) -> bool:
+    """Return True if a cell has run, and its output shows no error."""
+    return bool(raw.get("execution_count")) and not any(
+        output.get("output_type") == "error" for output in _outputs(raw)
+    )
+
+
+def _outputs(raw: Mapping[str, Any]) -> list[dict[str, Any]]:
+    outputs = raw.get("outputs")
+    return [one for one in outputs if isinstance(one, dict)] if isinstance(outputs, list) else []
+
+
 def markup_of(raw: Mapping[str, Any]) -> str:
     """Return the HTML in a cell's output."""
-    outputs = raw.get("outputs")
-    kinds = (
-        (one.get("data") for one in outputs if isinstance(one, dict))
-        if isinstance(outputs, list)
-        else ()
-    )
+    kinds = (output.get("data") for output in _outputs(raw))
     return "".join(_text(data.get("text/html")) for data in kinds if isinstance(data, dict))
 
 

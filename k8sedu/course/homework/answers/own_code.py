@@ -18,6 +18,7 @@ from typing import NamedTuple
 from k8sedu.course.homework.answers.as_python import fenced, runnable, written_module
 from k8sedu.course.homework.answers.given_cells import Copy, copy_of
 from k8sedu.course.homework.answers.names import asked, names_of
+from k8sedu.course.homework.answers.outputs import ran_without_error
 from k8sedu.course.homework.answers.places import Places, code_for_a_person, places
 from k8sedu.course.homework.assignment.assignment import Assignment, is_trusted
 from k8sedu.course.homework.assignment.notebook import Cell, Notebook
@@ -41,6 +42,8 @@ class Piece(NamedTuple):
     """If a person marks the output, the grade_id of the answer to which the code belongs."""
     typed: tuple[int, str] = (0, "")
     """The cell's number in `In` and its text, unless it is locked or has checks."""
+    ran_at_home: bool = False
+    """True if the saved notebook shows that the cell ran without an error."""
 
     @property
     def is_answer(self) -> bool:
@@ -150,7 +153,8 @@ def _pieces(known: Places, submitted: Notebook) -> Iterator[Piece]:
             draws = known.cells[read[number]].grade_id if number in read else ""
             if not (is_stub and role and role.is_manual):
                 own, typed = "" if is_stub else source, (count, cell.source)
-                yield Piece(name, source, own, role, draws=draws, typed=typed)
+                ran = ran_without_error(submitted.data["cells"][number - 1])
+                yield Piece(name, source, own, role, draws=draws, typed=typed, ran_at_home=ran)
                 yield Piece(name, module, module, role, is_text=True, draws=draws)
 
 

@@ -91,6 +91,8 @@ class Prepared(NamedTuple):
     typed: tuple[tuple[int, str], ...] = ()
     """For each cell, its number in `In` and its text as the student typed it; or 0 and no text."""
     is_for_ipython: bool = False
+    ran_at_home: frozenset[str] = frozenset()
+    """The names of the cells that the saved notebook shows without an error."""
 
     def above(self, place: int) -> Prepared:
         """Return the notebook without the cells below this position."""
@@ -161,6 +163,7 @@ def prepare(assignment: Assignment, submitted: Notebook, *, is_lenient: bool = F
         },
         restores_given=is_lenient,
         typed=tuple(piece.typed for piece in code),
+        ran_at_home=frozenset(piece.name for piece in code if piece.ran_at_home),
     )
 
 

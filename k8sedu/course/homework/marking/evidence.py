@@ -144,7 +144,13 @@ def collect(
     limits = LIMITS._replace(**prepared.limits)
     limits = limits._replace(files_bytes=limits.files_bytes + sum(map(len, files.values())))
     cells = tuple(
-        sandbox.Cell(name, source, limits.cell_s * share if share < 1 else 0, count)
+        sandbox.Cell(
+            name,
+            source,
+            limits.cell_s * share if share < 1 else 0,
+            count,
+            name in prepared.ran_at_home,
+        )
         for name, source, share, (count, _) in zip(
             prepared.names, prepared.cells, prepared.shares, prepared.typed, strict=True
         )

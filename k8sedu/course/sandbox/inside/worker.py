@@ -58,6 +58,9 @@ RECURSION_USUAL, RECURSION_MOST = 3_000, 250_000
 """Jupyter's recursion limit, and the highest one that a student's code can set. With a higher one,
 endless recursion uses up the notebook's time and memory.
 """
+LACKS = (ImportError, NameError, EOFError, OSError)
+"""The errors of code that misses a module, a folder, the network or a person who answers `input()`.
+"""
 EMPTY = ("", "pass")
 """What is left of most cells with checks, and of their imports."""
 CHANGED = "it has changed a given name"
@@ -356,7 +359,8 @@ def _cell(
         if "import" in source:
             jupyter.find_new_modules()
         _alarm.set(seconds)
-        _exec(code, source, names)
+        reads_programs = "getoutput(" in source or "subprocess" in source  # they print other things
+        _exec(code, source, names, (Exception,) if cell["ran_at_home"] or reads_programs else LACKS)
     except BaseException as error:  # a student's code may raise anything
         _setitimer(_REAL, 0)
         if isinstance(error, MemoryError):
@@ -371,14 +375,12 @@ def _cell(
     return "ok", ""
 
 
-def _exec(code: types.CodeType, source: str, names: dict[str, Any]) -> None:
-    """Run a cell's code. If it lacks something that the student's machine had, such as a module, a
-    folder, the network or a person who answers `input()`, only the statements that need it are
-    skipped. Programs print other things here, so in a cell that reads their output, any error may
-    have such a cause.
+def _exec(
+    code: types.CodeType, source: str, names: dict[str, Any], lacks: tuple[type[Exception], ...]
+) -> None:
+    """Run a cell's code. The errors in `lacks` mean that it lacks something that the student's
+    machine had, so only the statements that need it are skipped.
     """
-    reads_programs = "getoutput(" in source or "subprocess" in source
-    lacks = (Exception,) if reads_programs else (ImportError, NameError, EOFError, OSError)
     first: Exception | None = None
     absent: set[str] = set()
     while True:

@@ -103,6 +103,7 @@ def _rehearse() -> None:
     """
     own = sys.modules["__main__"]
     cell = {"id": "", "source": "def answer(number):\n    return [number]\n", "seconds": 0}
+    cell["ran_at_home"] = False
     calls = [{"name": "answer", "arguments": [1], "after": 0, "is_labelled": False}]
     limits = {"cell_s": 1, "call_s": 1, "value_bytes": 100, "output_bytes": 100}
     job = json.dumps(

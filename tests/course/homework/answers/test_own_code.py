@@ -272,6 +272,27 @@ def test_what_works_in_jupyter_has_its_points(etcd_class: Any, name: str) -> Non
     assert points(etcd_class, {"q4a": answer}, add) == 36
 
 
+@pytest.mark.parametrize(
+    ("saved", "expected"),
+    [
+        ({"execution_count": 9}, 36),
+        ({"execution_count": None}, 33),
+        ({"execution_count": 9, "outputs": [{"output_type": "error"}]}, 33),
+    ],
+    ids=["ran", "never ran", "failed at home too"],
+)
+def test_a_cell_that_ran_at_home_continues_after_any_error(
+    etcd_class: Any, saved: dict[str, Any], expected: int
+) -> None:
+    """The first lines need the student's own machine, but the answer does not."""
+    lines = "import os, sys\nprint(os.environ['MY_TOKEN'])\nassert sys.platform == 'mine'\n"
+
+    def save(cells: Cells) -> None:
+        cells[at(cells, "q4a")].update(saved)
+
+    assert points(etcd_class, {"q4a": lines + ANSWER}, save) == expected
+
+
 def test_an_experiment_costs_nothing(etcd_class: Any) -> None:
     """A cell that never ends, or that changes what was given, affects no answer."""
 
