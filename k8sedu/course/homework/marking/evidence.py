@@ -378,8 +378,8 @@ def _of_cells(outcome: sandbox.Outcome, sources: Sequence[str]) -> Iterator[tupl
     """Yield the cells that failed, with Python's own message, and those with shell commands."""
     english, chinese = (
         (
-            "that have no network here, and only the system's programs",
-            "在这里不能联网，也只能使用系统自带的程序",
+            "that run here without the network and without your own computer's files",
+            "在这里不能联网，也访问不到你自己电脑上的文件",
         )
         if outcome.sandboxed
         else ("that do not run without a sandbox", "在没有沙箱时不会运行")
