@@ -244,7 +244,7 @@ class Decision:
     @property
     def scored(self) -> bool:
         """Whether the nodes were scored."""
-        return self.scores is not None
+        return self.total is not None
 
     @property
     def totals(self) -> dict[str, int]:

@@ -273,6 +273,8 @@ class Framework:
         total = decision.total = decision.scores.total
         if tie_break is ties.first:
             decision.place = int(total.argmax())
+        elif tie_break is ties.heap_order:
+            decision.place = ties.top_of_heap(total)
         else:
             decision.place = tie_break(decision.feasible, total.tolist())
         decision.node = self.table.name_of(int(decision.rows[decision.place]))

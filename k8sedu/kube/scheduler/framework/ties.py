@@ -15,6 +15,9 @@ from functools import lru_cache
 from random import Random
 from typing import TypeAlias
 
+import numpy as np
+from numpy.typing import NDArray
+
 from k8sedu.kube.scheduler.releases import has
 
 TieBreak: TypeAlias = Callable[[Sequence[str], Sequence[int]], int]
@@ -66,7 +69,15 @@ def heap_order(names: Sequence[str], totals: Sequence[int]) -> int:  # noqa: ARG
     >>> heap_order(["a", "b", "c"], [1, 7, 7])
     1
     """
-    return max(_depth_first(len(totals)), key=totals.__getitem__)
+    return top_of_heap(np.asarray(totals))
+
+
+def top_of_heap(totals: NDArray[np.int64]) -> int:
+    """Return the result of `heap_order` for an array. It needs no names, which take longer to look
+    up than the choice takes.
+    """
+    places = _depth_first(len(totals))
+    return int(places[totals[places].argmax()])
 
 
 def of_release(release: str, rng: Random) -> TieBreak:
@@ -79,11 +90,11 @@ def of_release(release: str, rng: Random) -> TieBreak:
 
 
 @lru_cache(maxsize=16)
-def _depth_first(size: int) -> tuple[int, ...]:
+def _depth_first(size: int) -> NDArray[np.intp]:
     """Return the positions of a heap: each parent, then its left side, then its right side."""
     places, waiting = [], [0]
     while waiting:
         if (place := waiting.pop()) < size:
             places.append(place)
             waiting += (2 * place + 2, 2 * place + 1)
-    return tuple(places)
+    return np.array(places, dtype=np.intp)

@@ -319,5 +319,5 @@ def test_a_decision_without_scores_keeps_its_node_and_totals() -> None:
     decision = schedule(pod(), Cluster([node("a"), node("b")]), PROFILE)
     small = decision.without_scores()
     assert (small.scores, small.node, small.totals) == (None, decision.node, decision.totals)
-    assert len(small.totals) == 2
+    assert (len(small.totals), small.scored) == (2, True)
     assert decision.scores is not None
