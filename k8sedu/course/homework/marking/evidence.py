@@ -143,18 +143,6 @@ def collect(
     files = prepared.files
     limits = LIMITS._replace(**prepared.limits)
     limits = limits._replace(files_bytes=limits.files_bytes + sum(map(len, files.values())))
-    cells = tuple(
-        sandbox.Cell(
-            name,
-            source,
-            limits.cell_s * share if share < 1 else 0,
-            count,
-            name in prepared.ran_at_home,
-        )
-        for name, source, share, (count, _) in zip(
-            prepared.names, prepared.cells, prepared.shares, prepared.typed, strict=True
-        )
-    )
     after = prepared.after
     visible, later = (
         tuple(
@@ -171,7 +159,7 @@ def collect(
         for is_wanted, at in ((False, first - 1), (True, last))
     )
     job = sandbox.Job(
-        cells,
+        _cells(prepared, limits),
         (*visible, *plots),
         {"given": given},
         later,
@@ -218,6 +206,17 @@ def collect(
         outcome.cells,
         tuple(_of_cells(outcome, prepared.cells)),
         dict(zip(prepared.plots, map(_pictures, drawn), strict=True)),
+    )
+
+
+def _cells(prepared: Prepared, limits: sandbox.Limits) -> tuple[sandbox.Cell, ...]:
+    """Return the cells for the sandbox, each with its time limit."""
+    seconds = (limits.cell_s * share if share < 1 else 0 for share in prepared.shares)
+    return tuple(
+        sandbox.Cell(name, source, most_s, count, name in prepared.ran_at_home)
+        for name, source, most_s, (count, _) in zip(
+            prepared.names, prepared.cells, seconds, prepared.typed, strict=True
+        )
     )
 
 
