@@ -284,7 +284,7 @@ class Encoder:
         """Return an encoded shape without default values."""
         kind = KINDS[type(shape)]
         written: dict[str, Json] = {"kind": kind}
-        for name, usual in _usual(kind):
+        for name, usual in _fields_with_defaults(kind):
             value = getattr(shape, name)
             if value not in (usual, ()):
                 written[name] = value if type(value) is int else self.field(name, value)
@@ -401,7 +401,7 @@ def short(value: float) -> float:
 
 
 @cache
-def _usual(kind: str) -> tuple[tuple[str, Json], ...]:
+def _fields_with_defaults(kind: str) -> tuple[tuple[str, Json], ...]:
     """Return the encoded fields of a kind of shape, each with its default or None."""
     names = (field.name for field in fields(TYPES[kind]) if field.name not in {"id", "shapes"})
     return tuple((name, _defaults_of(kind).get(name)) for name in names)

@@ -15,7 +15,7 @@ from k8sedu.course.sandbox import Cage, Call, Cell, Job, Limits, Outcome, Value
 
 pytestmark = pytest.mark.skipif(
     shutil.which("bwrap") is None,
-    reason="bubblewrap is not installed, so there is no sandbox to try",
+    reason="the sandbox needs bubblewrap, which is not installed",
 )
 
 LIMITS = Limits(cpu_s=10, wall_s=60, cell_s=30, memory_bytes=400 * 1024**2)

@@ -30,7 +30,7 @@ IMPORTS_CHECKS = re.compile(
 IN_PRELUDE = ("check", "earned", "judge")
 HISTORY = re.compile(r"\b(?:get_ipython|IPython|In|Out|_\d+|_+|_i+\d*)\b")
 """Matches the names with which plain Python uses IPython."""
-LOOKS_AROUND = re.compile(
+USES_ENVIRONMENT = re.compile(
     r"\b(?:subprocess|multiprocessing|ProcessPoolExecutor|getsource|__IPYTHON__)"
     r"|\b(?:system|popen|fork)\(|\b(?:dir|globals|locals|vars)\(\)"
 )
@@ -93,7 +93,7 @@ def needs_ipython(source: str) -> bool:
         tree_of(source) is None
         or any(map(HISTORY.fullmatch, names.needs - names.gives))
         or "display_id" in source
-        or LOOKS_AROUND.search(source) is not None
+        or USES_ENVIRONMENT.search(source) is not None
     )
 
 

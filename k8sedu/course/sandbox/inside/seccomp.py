@@ -53,6 +53,7 @@ REFUSED = {
 }  # fmt: skip
 """The blocked system calls, with their numbers."""
 FOR_PROGRAMS = ("fork", "vfork", "execve", "execveat", "symlink", "symlinkat")
+"""The blocked system calls that a job may use if it starts programs."""
 
 ARCHITECTURES = {"x86_64": (0, 0xC000003E), "aarch64": (1, 0xC00000B7)}
 """Machine → (column of `REFUSED`, the kernel's constant for it)."""

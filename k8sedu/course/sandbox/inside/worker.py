@@ -58,11 +58,10 @@ RECURSION_USUAL, RECURSION_MOST = 3_000, 250_000
 """Jupyter's recursion limit, and the highest one that a student's code can set. With a higher one,
 endless recursion uses up the notebook's time and memory.
 """
-LACKS = (ImportError, NameError, EOFError, OSError)
-"""The errors of code that misses a module, a folder, the network or a person who answers `input()`.
-"""
+ENVIRONMENT_ERRORS = (ImportError, NameError, EOFError, OSError)
+"""The errors that a missing module, file, network or keyboard causes."""
 EMPTY = ("", "pass")
-"""What is left of most cells with checks, and of their imports."""
+"""Cells that are skipped. Most cells with checks, or with their import, arrive in this form."""
 CHANGED = "it has changed a given name"
 _BUILTIN = frozenset(name for name in dir(builtins) if not name.startswith("_"))
 _allow_recursion = sys.setrecursionlimit
@@ -360,7 +359,12 @@ def _cell(
             jupyter.find_new_modules()
         _alarm.set(seconds)
         reads_programs = "getoutput(" in source or "subprocess" in source  # they print other things
-        _exec(code, source, names, (Exception,) if cell["ran_at_home"] or reads_programs else LACKS)
+        _exec(
+            code,
+            source,
+            names,
+            (Exception,) if cell["ran_at_home"] or reads_programs else ENVIRONMENT_ERRORS,
+        )
     except BaseException as error:  # a student's code may raise anything
         _setitimer(_REAL, 0)
         if isinstance(error, MemoryError):

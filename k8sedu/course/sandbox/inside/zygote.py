@@ -44,7 +44,7 @@ class _Own(NamedTuple):
     namespace: int
     """Its process namespace."""
     proc: int
-    """Its folder /proc, which is no longer mounted."""
+    """Its folder /proc, which stays readable through this descriptor after it is unmounted."""
 
 
 def main(descriptor: int, preload: list[str]) -> None:
@@ -134,11 +134,11 @@ def serve(limits: dict[str, Any], descriptors: list[int], own: _Own) -> bytes:
     if child == 0:
         live(limits, descriptors, own.control.fileno())
     confine.enter(own.namespace, confine.CLONE_NEWPID)
-    was_killed = watch(child, own, limits)
+    reason = watch(child, own, limits)
     _, status, used = os.wait4(child, 0)
     confine.no_files()
     cpu_ms = round((used.ru_utime + used.ru_stime) * 1000)
-    return f"{os.waitstatus_to_exitcode(status)},{cpu_ms},{was_killed}".encode()
+    return f"{os.waitstatus_to_exitcode(status)},{cpu_ms},{reason}".encode()
 
 
 def watch(child: int, own: _Own, limits: dict[str, Any]) -> str:

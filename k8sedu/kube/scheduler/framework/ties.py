@@ -19,6 +19,7 @@ import numpy as np
 from numpy.typing import NDArray
 
 from k8sedu.kube.scheduler.releases import has
+from k8sedu.kube.scheduler.statuses import Ints
 
 TieBreak: TypeAlias = Callable[[Sequence[str], Sequence[int]], int]
 """Called with the names and totals of all feasible nodes in the order of the search. Returns the
@@ -72,7 +73,7 @@ def heap_order(names: Sequence[str], totals: Sequence[int]) -> int:  # noqa: ARG
     return top_of_heap(np.asarray(totals))
 
 
-def top_of_heap(totals: NDArray[np.int64]) -> int:
+def top_of_heap(totals: Ints) -> int:
     """Return the result of `heap_order` for an array. It needs no names, which take longer to look
     up than the choice takes.
     """

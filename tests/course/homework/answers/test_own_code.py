@@ -249,7 +249,7 @@ WITH_PROGRAMS = {
         "late = late[0]",
     ],
     "subprocess": ["import subprocess\nlate = subprocess.getoutput('echo future')"],
-    "a library": ["import shutil, os\nos.symlink('future', 'a')\nlate = os.readlink('a')"],
+    "a symbolic link": ["import os\nos.symlink('future', 'a')\nlate = os.readlink('a')"],
     "the list of users": ["import os, pwd\nlate = pwd.getpwuid(os.getuid()) and 'future'"],
 }
 """Cells that bind the name `late` with the help of the system."""
