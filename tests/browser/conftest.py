@@ -17,6 +17,22 @@ from k8sedu.stage.sessions import FILE
 InLab = Callable[..., Watched]
 
 
+class Desk(Watched):
+    """The page with JupyterLab, which all tests share."""
+
+    def no_failed_requests(self) -> None:
+        """Check that no request failed, no script raised an error, and every widget has its model.
+
+        JupyterLab waits two seconds for a missing model, even after its notebook is closed. Its
+        message in the console may therefore belong to an earlier test. It writes the same message
+        into the notebook, so that one is checked instead.
+        """
+        self.errors[:] = [error for error in self.errors if "widget model not found" not in error]
+        super().no_failed_requests()
+        missing = self.page.get_by_text("Error displaying widget: model not found")
+        assert missing.count() == 0, "a widget in this notebook has no model"
+
+
 @pytest.fixture(scope="session")
 def profiles(browser: Any) -> Callable[..., Any]:
     """Return a function that returns a profile with these options. Tests share it, because a new
@@ -60,17 +76,11 @@ def desk(lab: Lab, browser: Any) -> Iterator[Watched]:
     """Return a page with JupyterLab, which is loaded once."""
     context = browser.new_context(viewport={"width": 1400, "height": 1200})
     context.set_default_timeout(PATIENCE_MS)
-    watched = Watched(context.new_page())
+    watched = Desk(context.new_page())
     watched.page.goto(f"{lab.url}/lab")
     watched.page.wait_for_selector(".jp-Launcher")
     yield watched
     context.close()
-
-
-CLOSED = "widget model not found"
-"""Message of JupyterLab if the previous notebook was closed while it was drawing; this one is not
-affected.
-"""
 
 
 @pytest.fixture
@@ -84,7 +94,6 @@ def in_lab(lab: Lab, desk: Watched) -> Iterator[InLab]:
         lab.run_all(desk.page, name)
         # A question or task has a hidden copy, for the time without a kernel.
         desk.page.locator(shows).locator("visible=true").first.wait_for()
-        desk.errors[:] = [told for told in desk.errors if CLOSED not in told]
         return desk
 
     desk.forget()
