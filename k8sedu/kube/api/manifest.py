@@ -330,7 +330,7 @@ def _is_too_deep(value: Any) -> bool:
     """Return whether a value is nested beyond the limit. The check goes level by level, so it works
     for any depth.
     """
-    level = [value]
+    level = [value] if isinstance(value, dict | list) else []
     for _ in range(MOST_NESTED):
         inside = [part.values() if isinstance(part, dict) else part for part in level]
         level = [item for part in inside for item in part if isinstance(item, dict | list)]

@@ -5,7 +5,7 @@ import pickle
 from collections.abc import Callable
 
 import pytest
-from hypothesis import given
+from hypothesis import example, given
 from hypothesis import strategies as st
 
 from k8sedu.kube.api.manifest import ManifestError, load, to_json, to_yaml
@@ -304,6 +304,8 @@ PIECES = [
 
 
 @given(st.text(max_size=40) | st.lists(st.sampled_from(PIECES), max_size=12).map("".join))
+@example("&a name: *a")
+@example("{} 1")
 def test_any_text_is_read_or_told(text: str) -> None:
     """For any input, the result is either objects or an error of one sentence."""
     lines = 1

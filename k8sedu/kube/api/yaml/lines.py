@@ -56,7 +56,8 @@ class Lines:
     def __init__(self, text: str, before: int = 0) -> None:
         self.first = before + 1
         self.next: Callable[[], Any] = getattr(yaml, "CBaseLoader", yaml.BaseLoader)(text).get_event
-        self.anchors: dict[str, Part] = {}
+        self.anchors: dict[str, tuple[Any, Part]] = {}
+        """Name → the first event of the anchored value, and its lines."""
 
     def document(self) -> Part:
         """Return the first document."""
@@ -68,10 +69,10 @@ class Lines:
     def part(self, event: Any, line: int) -> Part:
         """Return the line numbers of the value that starts with `event`."""
         if type(event) is yaml.AliasEvent:
-            return Part(line, self.anchors[event.anchor].inside)
+            return Part(line, self.anchors[event.anchor][1].inside)
         made = Part(line, self._inside(event))
         if event.anchor is not None:
-            self.anchors[event.anchor] = made
+            self.anchors[event.anchor] = event, made
         return made
 
     def _inside(self, event: Any) -> dict[str, Part] | list[Part] | None:
@@ -90,8 +91,9 @@ class Lines:
         while type(event := self.next()) not in {yaml.SequenceEndEvent, yaml.MappingEndEvent}:
             yield event
 
-    @staticmethod
-    def _name(key: Any) -> str:
-        if type(key) is not yaml.ScalarEvent:
-            return f"*{key.anchor}"
+    def _name(self, key: Any) -> str:
+        """Return the text of a key. Like any value, it may have an anchor or be an alias."""
+        if key.anchor is not None:
+            self.part(key, key.start_mark.line + self.first)
+            key, _ = self.anchors[key.anchor]
         return plain_key(key.value) if key.implicit[0] else str(key.value)

@@ -158,3 +158,9 @@ def test_what_is_written_is_read_again(value: Any) -> None:
 def test_a_text_stays_a_text(word: str) -> None:
     """A string is quoted whenever it would otherwise be read as a different type."""
     assert next(documents(to_text({"a": word}))).value == {"a": word}
+
+
+def test_lines_of_anchored_keys() -> None:
+    """An anchored key may be used again, as a value or as a key."""
+    node = next(documents("&x app: web\nname: *x\nlabels:\n  tier: db\n  *x : web\n")).node
+    assert [line_of(node, path) for path in ("app", "name", "labels.app")] == [1, 2, 5]
