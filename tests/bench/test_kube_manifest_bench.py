@@ -194,15 +194,15 @@ def test_a_dump_in_json_takes_a_few_bare_loads() -> None:
 @pytest.mark.parametrize("form", ["yaml", "json"])
 def test_ten_times_the_nodes_take_ten_times_as_long(form: str) -> None:
     """The time is proportional to the number of nodes, with a tolerance of a quarter for CPU
-    caches. The small text is read ten times, because a shorter measurement more often falls into a
-    moment in which the machine is fast.
+    caches. One large text is compared with ten small ones, whose objects are all kept, so that both
+    measurements take equally long and need the same memory.
     """
-    small, large = (
+    large, *small = (
         as_yaml([dump(nodes)]) if form == "yaml" else json.dumps(dump(nodes), indent=4)
-        for nodes in (FEW, MANY)
+        for nodes in (MANY, *[FEW] * 10)
     )
     ten, many = best_seconds(
-        lambda: all(manifest.load(small) for _ in range(10)), lambda: manifest.load(large)
+        lambda: [manifest.load(text) for text in small], lambda: manifest.load(large), turns=10
     )
     few = ten / 10
     print(
