@@ -487,8 +487,9 @@ def shallow(value: Value | Quantity) -> Any:
     if isinstance(value, Quantity):
         return str(value)
     kind: Any = type(value)
-    given = value.__dict__
-    written = {wire: given[name] for name, wire in _written(kind, tuple(given))}
+    given, written = value.__dict__, {}
+    for name, wire in _written(kind, tuple(given)):  # a comprehension is slower in Python 3.11
+        written[wire] = given[name]
     return {**written, **given["extra"]} if "extra" in given else written
 
 
@@ -530,10 +531,8 @@ def opened(value: Any) -> Any:
     if isinstance(value, Value):
         if hasattr(value, "is_parsed"):
             return value
-        return {
-            wire: plain(part) if value.gives("extra") else opened(part)
-            for wire, part in shallow(value).items()
-        }
+        convert = plain if value.gives("extra") else opened
+        return {wire: convert(part) for wire, part in shallow(value).items()}
     return str(value) if kind is Quantity else value
 
 

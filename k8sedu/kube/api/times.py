@@ -226,6 +226,7 @@ the length of the smaller unit in seconds.
 """
 
 
+@lru_cache(maxsize=4096)
 def _seconds(text: str) -> int:
     match = TIME.fullmatch(text)
     assert match is not None

@@ -166,8 +166,8 @@ class Storage:
         if first <= self.store.compact_revision:  # the record of a deletion may have been compacted
             self._lists.clear()
             return
-        for _, kv in self.hub.changes(first):
-            folder = kv.key.rpartition(b"/")[0]  # the namespace's; its parent is the kind's
+        for folder in sorted({kv.key.rpartition(b"/")[0] for _, kv in self.hub.changes(first)}):
+            # the folder is the namespace's; its parent is the kind's
             self._lists.pop(folder + b"/", None)
             self._lists.pop(folder.rpartition(b"/")[0] + b"/", None)
 

@@ -136,8 +136,10 @@ class Watch:
     def _read_on(self, news: News) -> None:
         last = news.read()
         while self._heard is not last:
-            self._heard = cast(Link, self._heard.next)
-            event = cast(WatchEvent, self._heard.event)
+            assert self._heard.next is not None
+            self._heard = self._heard.next
+            event = self._heard.event
+            assert event is not None
             self.tell(event)
             if event.type == "ERROR":
                 self.close()

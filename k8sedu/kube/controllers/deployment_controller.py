@@ -266,8 +266,8 @@ class DeploymentController:
         """Queue the Deployment of a deleted Pod: with `Recreate` it may have been waiting for this
         deletion.
         """
-        owner = change.object.controller
-        if change.type == "deleted" and owner is not None and owner.kind == ReplicaSet.KIND:
+        owner = change.object.controller if change.type == "deleted" else None
+        if owner is not None and owner.kind == ReplicaSet.KIND:
             deployment = self.sets.cache.get(f"{change.object.namespace}/{owner.name}")
             if deployment is not None and deployment.controller is not None:
                 self.loop.queue.add(f"{deployment.namespace}/{deployment.controller.name}")

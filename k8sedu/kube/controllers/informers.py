@@ -84,7 +84,7 @@ class Cache(Generic[ObjectT]):
         self._objects: dict[str, ObjectT] = {}
         self._found: dict[str, dict[str, dict[str, Hashable]]] = {name: {} for name in self.indexes}
         """Index → value → key → the category of that object."""
-        self._values: dict[str, list[list[str]]] = {}
+        self._values: dict[str, list[tuple[str, ...]]] = {}
         """Key → the values under which each index finds that object."""
 
     def __len__(self) -> int:
@@ -115,8 +115,8 @@ class Cache(Generic[ObjectT]):
         old = self._objects.get(key)
         self._objects[key] = found
         if self.indexes:
-            sort, before = self.sort(found), self._values.get(key) or [[]] * len(self.indexes)
-            values = self._values[key] = [list(of(found)) for of in self.indexes.values()]
+            sort, before = self.sort(found), self._values.get(key) or [()] * len(self.indexes)
+            values = self._values[key] = [tuple(of(found)) for of in self.indexes.values()]
             for places, now, earlier in zip(self._found.values(), values, before, strict=True):
                 if now != earlier:
                     _leave(places, earlier, key)

@@ -171,14 +171,9 @@ def reported(pod: Pod, own: PodStatus, *, may_run: bool) -> PodStatus:
     """
     known = pod.status
     shared = {DISRUPTED} if own.phase in FINISHED and not may_run else set()
-    conditions = tuple(
-        condition for condition in own.conditions if condition.type in {*OWN, *TYPES, *shared}
-    )
-    foreign = tuple(
-        condition
-        for condition in known.conditions
-        if condition.type not in {condition.type for condition in conditions} | {*OWN, *TYPES}
-    )
+    types = {*OWN, *TYPES, *shared.intersection(condition.type for condition in own.conditions)}
+    conditions = tuple(condition for condition in own.conditions if condition.type in types)
+    foreign = tuple(condition for condition in known.conditions if condition.type not in types)
     status = own.evolve(conditions=foreign + conditions)
     if own.phase in FINISHED and known.phase not in FINISHED and may_run:
         status = status.without("phase", "reason", "message").evolve(

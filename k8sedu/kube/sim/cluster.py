@@ -307,7 +307,7 @@ class Cluster:
     @property
     def now_ms(self) -> int:
         """The simulated time in milliseconds, the unit of the API server and the controllers."""
-        return self.now_us // 1_000
+        return int(self.env.now) // 1_000
 
     def later(self, delay_us: int, action: Callable[[], object]) -> None:
         """Call `action` after a delay."""

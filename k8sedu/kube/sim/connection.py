@@ -324,19 +324,18 @@ class Connection:
             if not self.cluster.survives(error, "kube-apiserver"):
                 raise
             raise InternalError(f"{type(error).__name__}: {error}") from error
-        if server.storage.revision != before:
-            self.cluster.recording.written += server.storage.revision - before
+        after = server.storage.revision
+        if after != before:
+            self.cluster.recording.written += after - before
             may_be_gone = verb in {"delete", "evict"} or answer.metadata.deletion_timestamp
             is_gone = (
                 bool(may_be_gone)
                 and server.storage.get(type(answer), answer.namespace, answer.name) is None
             )
             self.cluster.recording.wrote(self, verb, answer, is_gone=is_gone)
-            self._remember(server.storage.revision)
+            self._remember(after)
             self.cluster.announce(type(answer))
-            if (
-                server.storage.revision > before + 1
-            ):  # at admission, the API server also updates the usage of quotas
+            if after > before + 1:  # at admission, the API server also updates the usage of quotas
                 self.cluster.announce(ResourceQuota)
             if (
                 verb == "evict"

@@ -18,6 +18,7 @@ from collections.abc import Iterator, Mapping
 from functools import lru_cache
 from typing import NamedTuple
 
+from k8sedu.kube.api.memoize import memoized
 from k8sedu.kube.api.objects.pod import Container, Pod, PodSpec
 from k8sedu.kube.api.quantity import Quantity
 from k8sedu.kube.scheduler.releases import has
@@ -159,11 +160,20 @@ def info_of(pod: Pod | PodInfo, release: str) -> PodInfo:
     return pod if isinstance(pod, PodInfo) else PodInfo(pod, release)
 
 
-@lru_cache(maxsize=1024)
 def amounts_of(spec: PodSpec, release: str = "1.35") -> Amounts:
     """Return the requests of a Pod with this spec. They are cached for Pods of the same
-    template.
+    template, on any node.
     """
+    return _of_spec(spec, release)
+
+
+@memoized
+def _of_spec(spec: PodSpec, release: str) -> Amounts:
+    return _of_template(spec.without("node_name"), release)
+
+
+@lru_cache(maxsize=1024)
+def _of_template(spec: PodSpec, release: str) -> Amounts:
     spec = _as_stored(spec)
     asked = whole(pod_requests(spec))
     nonzero = _guessing(spec, asked)
