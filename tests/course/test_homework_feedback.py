@@ -256,6 +256,14 @@ def test_an_answer_is_text_and_no_page(raft_class: Any, ada: Result) -> None:
     assert "x<script>" not in re.sub(r"<script.*?</script>", "", page, flags=re.DOTALL)
 
 
+def test_an_answer_is_shown_as_it_was_typed(raft_class: Any) -> None:
+    """The page has the student's magics and shell commands, not the Python that replaces them."""
+    answer = "%time size = 3\n!echo one two\ndef wins(votes, old, new):\n    return True"
+    result = raft_class.mark({"q8": answer}, student="ada")
+    stored = from_json(json.loads(json.dumps(as_json(result))), "x")
+    assert f"<pre>{answer}</pre>" in feedback.page(raft_class.assignment, stored)
+
+
 def test_late_and_unsandboxed_work_is_told(raft_class: Any, ada: Result) -> None:
     """The page says how late the submission was, and whether there was no sandbox; in Chinese on
     request.

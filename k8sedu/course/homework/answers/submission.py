@@ -93,6 +93,8 @@ class Prepared(NamedTuple):
     is_for_ipython: bool = False
     ran_at_home: frozenset[str] = frozenset()
     """The names of the cells that the saved notebook shows without an error."""
+    as_typed: tuple[tuple[str, str], ...] = ()
+    """The name and the original text of each answer that was converted to plain Python."""
 
     def above(self, place: int) -> Prepared:
         """Return the notebook without the cells below this position."""
@@ -164,7 +166,18 @@ def prepare(assignment: Assignment, submitted: Notebook, *, is_lenient: bool = F
         restores_given=is_lenient,
         typed=tuple(piece.typed for piece in code),
         ran_at_home=frozenset(piece.name for piece in code if piece.ran_at_home),
+        as_typed=tuple(_as_typed(assignment, code)),
     )
+
+
+def _as_typed(assignment: Assignment, code: Sequence[Piece]) -> Iterable[tuple[str, str]]:
+    """Yield the answers that the student typed differently than they run here, such as those with a
+    magic. If an answer appears twice, the last one counts.
+    """
+    for name, piece in {piece.name: piece for piece in code if piece.own}.items():
+        _, text = piece.typed
+        if name in assignment.answers and text not in ("", piece.own):
+            yield name, text
 
 
 def _modules(assignment: Assignment, submitted: Notebook) -> Iterable[tuple[str, str]]:

@@ -437,6 +437,7 @@ def _marked_questions(assignment: Assignment, submitted: Notebook, examined: Exa
         max=assignment.points,
         code=tuple((name, source[:CODE_MAX]) for name, source in prepared.code),
         language=assignment.language,
+        as_typed=tuple((name, text[:CODE_MAX]) for name, text in prepared.as_typed),
     )
 
 

@@ -215,6 +215,8 @@ class Result(NamedTuple):
     """The last deadline of the class, if it has not passed. Until then, feedback contains nothing
     about hidden checks. This field is set when feedback is written.
     """
+    as_typed: tuple[tuple[str, str], ...] = ()
+    """The original text of the answers that `code` has in a converted form, by grade_id."""
 
     @property
     def raw(self) -> float:
@@ -531,6 +533,7 @@ def from_json(data: Mapping[str, Any], where: str) -> Result:
                 **data,
                 **plain,
                 "code": code,
+                "as_typed": _pairs(data.get("as_typed", ())),
                 "bonus": _hand(data.get("bonus")),
                 "change": Change(**data["change"]) if data.get("change") else None,
                 "group": tuple(data.get("group", ())),

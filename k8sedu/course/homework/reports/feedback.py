@@ -291,7 +291,7 @@ def _section(
     """
     question, code = (
         next(question for question in assignment.questions if question.id == result.id),
-        dict(whole.code),
+        dict((*whole.code, *whole.as_typed)),
     )
     notes = [
         *([reason(result.id, result.hand, lang)] if result.hand else []),
