@@ -75,10 +75,23 @@ def pytest_pycollect_makemodule(module_path: Path, parent: Any) -> None:
             in_small(module_path, name)
 
 
+class Stopwatch:
+    """Measures CPU time without garbage collection, which scans the objects of all earlier tests
+    and can take seconds.
+    """
+
+    def __init__(self) -> None:
+        self.start = time.process_time()
+
+    def collecting(self, phase: str, _: object) -> None:
+        """Move the start forward by the duration of a collection."""
+        self.start += time.process_time() * (1 if phase == "stop" else -1)
+
+
 @pytest.fixture(autouse=True)
 def takes_turns(request: pytest.FixtureRequest) -> Iterator[None]:
-    """Exclude objects of earlier tests from garbage collection, because a failed test keeps all its
-    values and would slow a small benchmark down.
+    """Keep the objects of earlier tests from slowing a benchmark down, and limit the time of a
+    small one.
     """
     if is_measured(request.config):
         gc.collect()
@@ -88,9 +101,11 @@ def takes_turns(request: pytest.FixtureRequest) -> Iterator[None]:
     else:
         if "benchmark" in request.fixturenames:  # it would repeat the call for a second
             request.getfixturevalue("benchmark").disabled = True
-        start = time.process_time()
+        watch = Stopwatch()
+        gc.callbacks.append(watch.collecting)
         yield
-        used_s = time.process_time() - start
+        gc.callbacks.remove(watch.collecting)
+        used_s = time.process_time() - watch.start
         assert used_s < MOST_S, f"took {used_s:.1f} s in small: make IN_SMALL smaller"
 
 
