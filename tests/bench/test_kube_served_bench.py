@@ -11,6 +11,7 @@ import threading
 import time
 from collections.abc import Callable, Iterator
 from contextlib import contextmanager
+from functools import cache, partial
 from http.server import BaseHTTPRequestHandler, ThreadingHTTPServer
 from pathlib import Path
 from typing import Any
@@ -70,14 +71,17 @@ def answer_of(served: ServedCluster, path: str) -> Answer:
 
 
 @contextmanager
-def from_memory(answers: dict[str, Answer]) -> Iterator[str]:
-    """A server with prepared responses."""
+def from_memory(respond: Callable[[str], Answer]) -> Iterator[str]:
+    """A server that keeps the first response for each path. The responses cannot be prepared,
+    because the path of a list's second page depends on the revision of the first.
+    """
+    remembered = cache(respond)
 
     class Handler(BaseHTTPRequestHandler):
         protocol_version = "HTTP/1.1"
 
         def do_GET(self) -> None:
-            answer = answers[self.path]
+            answer = remembered(self.path)
             self.send_response(200)
             self.send_header("Content-Type", answer.content_type)
             self.send_header("Content-Length", str(len(answer.body)))
@@ -112,8 +116,7 @@ def test_get_pods(benchmark: BenchmarkFixture, tmp_path: Path) -> None:
             )
         shell = Shell(served, tmp_path, "1.35")
         assert shell.run("kubectl get pods")[0].count("\n") == PODS + 1
-        answers = {asked.path: answer_of(served, asked.path) for asked in served.requests}
-        with from_memory(answers) as address:
+        with from_memory(partial(answer_of, served)) as address:
             lines = ("kubectl get pods", f"kubectl get pods --server {address}")
             here, raw = (min(_seconds(shell, line) for _ in range(5)) for line in lines)
         benchmark.extra_info["times as long as from memory"] = round(here / raw, 2)
