@@ -81,11 +81,14 @@ class Stopwatch:
     """
 
     def __init__(self) -> None:
-        self.start = time.process_time()
+        self.start = self.paused = time.process_time()
 
     def collecting(self, phase: str, _: object) -> None:
         """Move the start forward by the duration of a collection."""
-        self.start += time.process_time() * (1 if phase == "stop" else -1)
+        if phase == "start":
+            self.paused = time.process_time()
+        else:
+            self.start += time.process_time() - self.paused
 
 
 @pytest.fixture(autouse=True)

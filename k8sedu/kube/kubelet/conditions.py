@@ -25,7 +25,7 @@ REASONS = {"Succeeded": "PodCompleted", "Failed": "PodFailed"}
 
 
 @lru_cache(maxsize=1024)
-def _shared(**fields: Any) -> Condition:
+def _condition(**fields: Any) -> Condition:
     """Return the condition with these fields. Most Pods have the same conditions, so they share
     them, and the API server does not need to parse them again.
     """
@@ -37,7 +37,7 @@ def conditions_of(
 ) -> tuple[Condition, ...]:
     """Return the kubelet's conditions, without the times at which they changed."""
     ready = containers_ready(pod, statuses, phase)
-    sandbox = _shared(
+    sandbox = _condition(
         type="PodReadyToStartContainers", status="False" if seen.needs_sandbox else "True"
     )
     return (
@@ -45,7 +45,7 @@ def conditions_of(
         _initialized(pod, statuses, phase),
         pod_ready(pod, ready),
         ready,
-        _shared(type="PodScheduled", status="True"),
+        _condition(type="PodScheduled", status="True"),
     )
 
 
@@ -54,15 +54,15 @@ def containers_ready(pod: Pod, statuses: Mapping[str, ContainerStatus], phase: s
     ready.
     """
     if phase in FINISHED:
-        return _shared(type="ContainersReady", status="False", reason=REASONS[phase])
+        return _condition(type="ContainersReady", status="False", reason=REASONS[phase])
     asked = [container.name for container in pod.spec.init_containers if is_sidecar(container)] + [
         container.name for container in pod.spec.containers
     ]
     unready = [name for name in asked if not statuses[name].ready]
     if not unready:
-        return _shared(type="ContainersReady", status="True")
+        return _condition(type="ContainersReady", status="True")
     message = f"containers with unready status: [{' '.join(unready)}]"
-    return _shared(
+    return _condition(
         type="ContainersReady", status="False", reason="ContainersNotReady", message=message
     )
 
@@ -70,7 +70,7 @@ def containers_ready(pod: Pod, statuses: Mapping[str, ContainerStatus], phase: s
 def pod_ready(pod: Pod, containers: Condition) -> Condition:
     """Return the condition Ready, which is true if the Pod may receive requests."""
     if containers.status != "True":
-        return _shared(**vars(containers) | {"type": "Ready"})
+        return _condition(**vars(containers) | {"type": "Ready"})
     statuses = {condition.type: condition.status for condition in pod.status.conditions}
     missing = [
         _missing(gate.condition_type, statuses)
@@ -78,8 +78,8 @@ def pod_ready(pod: Pod, containers: Condition) -> Condition:
         if statuses.get(gate.condition_type) != "True"
     ]
     if not missing:
-        return _shared(type="Ready", status="True")
-    return _shared(
+        return _condition(type="Ready", status="True")
+    return _condition(
         type="Ready", status="False", reason="ReadinessGatesNotReady", message=", ".join(missing)
     )
 
@@ -95,18 +95,18 @@ def _initialized(pod: Pod, statuses: Mapping[str, ContainerStatus], phase: str) 
     sidecars have started. It stays true once a main container has started.
     """
     if phase == "Succeeded":
-        return _shared(type="Initialized", status="True", reason="PodCompleted")
+        return _condition(type="Initialized", status="True", reason="PodCompleted")
     if any(_has_started(statuses[container.name]) for container in pod.spec.containers):
-        return _shared(type="Initialized", status="True")
+        return _condition(type="Initialized", status="True")
     rest = [
         container.name
         for container in pod.spec.init_containers
         if not _is_past(statuses[container.name], container)
     ]
     if not rest:
-        return _shared(type="Initialized", status="True")
+        return _condition(type="Initialized", status="True")
     message = f"containers with incomplete status: [{' '.join(rest)}]"
-    return _shared(
+    return _condition(
         type="Initialized", status="False", reason="ContainersNotInitialized", message=message
     )
 
@@ -135,5 +135,5 @@ def since(
         when = (
             old.last_transition_time if old is not None and old.status == condition.status else now
         )
-        made.append(_shared(**vars(condition) | {"last_transition_time": when}))
+        made.append(_condition(**vars(condition) | {"last_transition_time": when}))
     return tuple(made)

@@ -169,6 +169,7 @@ def amounts_of(spec: PodSpec, release: str = "1.35") -> Amounts:
 
 @memoized
 def _of_spec(spec: PodSpec, release: str) -> Amounts:
+    """Store the result with the spec, because hashing a spec is slow."""
     return _of_template(spec.without("node_name"), release)
 
 
