@@ -10,7 +10,7 @@ from house.letters import Eye, faults, letters, unreadable
 
 from k8sedu.language import Words
 from k8sedu.stage import Group, Label, Rect, Scene, Shape
-from k8sedu.stage.lecture import MOST_STEPS, SMALLEST
+from k8sedu.stage.lecture import MOST_STEPS, SMALLEST, WIDTH
 
 EYE = Eye(0, "light", "en")
 LONGEST = 66
@@ -34,7 +34,7 @@ def test_a_slide_can_be_read_from_six_metres(name: str) -> None:
     assert lecture is not None, f"{name} has no picture for a slide; see k8sedu.stage.lecture"
     assert not unreadable(lecture)
     sizes = {
-        line.size
+        line.size * WIDTH / frame.scene.width
         for frame in lecture.frames
         for line in letters(frame.scene.shapes, Eye(frame.time_us, "light", "en"))
     }

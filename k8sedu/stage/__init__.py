@@ -8,6 +8,8 @@ Read in this order:
 - `theme`, `icons`, `text_metrics`: the colors of roles, the outlines of icons, and the width of
   text
 - `scene`: one instant as shapes, with a caption that explains it
+- `forms`: the paper of one drawing on a page, a slide and a phone; `axis`, `notes`, `signs`: a
+  time axis with a playhead, labels that avoid each other, and parts that all drawings share
 - `panels`: the layout of a wide scene on a telephone
 - `document`: a film of scenes, with bands, marks, jumps, menus, controls
 - `drawing`, `svg`: shapes, stills and film strips as SVG, always with the same bytes
@@ -15,8 +17,9 @@ Read in this order:
 - `player`: the live widget and the standalone HTML file; its JavaScript is in `js/`
 - `clocks`: players side by side with a common clock
 - `explore`: a player with menus and controls that rerun the simulation
+- `splice`: a film that keeps its frames before a fork
 - `history`: the actions in a laboratory: undo, step back, fork
-- `charts`: the same look for matplotlib
+- `charts`: the same look for matplotlib; `figure`: a scene as a matplotlib figure
 
 The stage is part of the views: it does not import any simulation, and only receives values.
 """
@@ -44,6 +47,7 @@ if TYPE_CHECKING:
     from k8sedu.stage.document import Legend as Legend
     from k8sedu.stage.document import Mark as Mark
     from k8sedu.stage.document import Prompt as Prompt
+    from k8sedu.stage.document import Range as Range
     from k8sedu.stage.document import Slider as Slider
     from k8sedu.stage.document import TextBox as TextBox
     from k8sedu.stage.document import Toggle as Toggle

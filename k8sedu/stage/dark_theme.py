@@ -17,9 +17,10 @@ from k8sedu.stage.theme import PALETTE, PAPER, Theme, colour, readable
 EXCHANGE = {
     colour(role).upper(): colour(role, "dark")
     for role in (
-        *(f"tint:{name}" for name in PALETTE),
+        *(f"{shade}:{name}" for shade in ("text", "wash", "tint") for name in PALETTE),
         *PAPER["light"],
     )  # the paper comes last, so that it takes precedence if two colors are equal
+    if colour(role) not in PALETTE.values()
 }
 """Light color → dark color of the same role, for all roles that differ."""
 

@@ -10,7 +10,7 @@ Left out: sound, and several films in one document. To show films side by side, 
 
 from __future__ import annotations
 
-from bisect import bisect_right
+from bisect import bisect_left, bisect_right
 from collections.abc import Callable, Iterable, Iterator, Mapping, Sequence
 from dataclasses import dataclass, field, replace
 from functools import cached_property
@@ -99,6 +99,20 @@ class Slider(NamedTuple):
     form: str = "{}"
 
 
+class Range(NamedTuple):
+    """A slider with two ends, such as the range of a timeout. The lab gets its value as a text
+    such as "150 300". `form` is its format, with `{}` for each end.
+    """
+
+    id: str
+    label: str | Words
+    low: float
+    high: float
+    step: float
+    value: tuple[float, float]
+    form: str = "{}–{}"
+
+
 class Choice(NamedTuple):
     """A control for choosing one of a few named values."""
 
@@ -121,6 +135,8 @@ class Button(NamedTuple):
 
     id: str
     label: str | Words
+    is_harmful: bool = False
+    """Whether the action is a fault, such as a crash. The button then has the color of failure."""
 
 
 class TextBox(NamedTuple):
@@ -148,7 +164,7 @@ class Prompt(NamedTuple):
     failed: bool = False
 
 
-Control: TypeAlias = Slider | Choice | Toggle | Button | TextBox | Prompt
+Control: TypeAlias = Slider | Range | Choice | Toggle | Button | TextBox | Prompt
 
 
 @dataclass(frozen=True, slots=True, kw_only=True)
@@ -173,9 +189,13 @@ class Document:
         plays: whether a film in a laboratory starts to play when it replaces another one. If a
             laboratory opens at the end of its first film, this film plays once, unless the reader's
             system is set to reduced motion.
+        until: the frame at which a film that `plays` pauses: the consequence of an action.
+        notice: what a lab has to say about the last action, such as that it dropped later steps.
         lasts_s: the maximum duration, in seconds, of a film that starts by itself.
         language, theme: the initial values; `None` and "auto" follow the page.
         lecture: the film to show instead on a slide and in full screen; see `k8sedu.stage.lecture`.
+        phone: the same steps in the arrangement for a phone, usually as `LazyFrames`; see
+            `k8sedu.stage.forms`.
     """
 
     title: str | Words
@@ -194,16 +214,24 @@ class Document:
     end_us: int | None = None
     start: int | None = None
     plays: bool = False
+    until: int | None = None
+    notice: str | Words = ""
     lasts_s: float | None = None
     language: str | None = None
     theme: Literal["auto", "light", "dark"] = "auto"
     lecture: Document | None = None
+    phone: Sequence[Frame] | None = None
 
     def __post_init__(self) -> None:
         """Raise an error if there are no frames, or if their order or sizes are not valid."""
         if not self.frames:
             raise DocumentError("the document has no frames, expected at least one")
-        if not isinstance(self.frames, LazyFrames):
+        if self.phone is not None and len(self.phone) != len(self.frames):
+            raise DocumentError(
+                f"the document has {len(self.phone)} frames for a phone, expected"
+                f" {len(self.frames)} as on a page"
+            )
+        if not isinstance(self.frames, CheckedFrames):
             _check(self.frames)
 
     @property
@@ -218,6 +246,10 @@ class Document:
         later.
         """
         return max(bisect_right(self.frames, time_us, key=lambda frame: frame.time_us) - 1, 0)
+
+    def steps_before(self, time_us: float) -> int:
+        """Return the number of frames that are earlier than a given time."""
+        return bisect_left(self.frames, time_us, key=lambda frame: frame.time_us)
 
     def frame_at(self, time_us: float) -> Frame:
         """Return the frame that is shown at a given time."""
@@ -237,7 +269,17 @@ class Document:
         return replace(self, frames=tuple(draw()))
 
 
-class LazyFrames(Sequence[Frame]):
+class CheckedFrames(Sequence[Frame]):
+    """Frames that check their own order and sizes, so that a document need not read them."""
+
+    def __eq__(self, other: object) -> bool:
+        """Compare as the tuple of the frames does."""
+        return tuple(self) == other
+
+    __hash__ = None  # type: ignore[assignment] # a document cannot be hashed either
+
+
+class LazyFrames(CheckedFrames):
     """Frames that are drawn when the first one is read.
 
     A page already contains the first film of a laboratory. So its Python does not draw this film,
@@ -273,12 +315,6 @@ class LazyFrames(Sequence[Frame]):
     def __iter__(self) -> Iterator[Frame]:
         """Yield the frames in order."""
         return iter(self._frames)
-
-    def __eq__(self, other: object) -> bool:
-        """Compare as the tuple of the frames does."""
-        return self._frames == other
-
-    __hash__ = None  # type: ignore[assignment] # a document cannot be hashed either
 
 
 def _check(frames: Sequence[Frame]) -> None:

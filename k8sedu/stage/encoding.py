@@ -24,7 +24,7 @@ from k8sedu.stage.icons import outline
 from k8sedu.stage.motion import Countdown, Ramp, Text
 from k8sedu.stage.pacing import poster, stops
 from k8sedu.stage.panels import Panel
-from k8sedu.stage.scene import Scene, walk
+from k8sedu.stage.scene import Handle, Scene, walk
 from k8sedu.stage.shapes import (
     Arc,
     Circle,
@@ -118,6 +118,8 @@ class Encoder:
             "source": document.source,
             "program": document.program,
             "plays": document.plays,
+            "until": document.until,
+            "notice": self.text(document.notice),
             "lasts_s": document.lasts_s,
             "bands": [
                 [*band[:2], self.text(band.text), canonical(band.role), band.faint]
@@ -149,6 +151,9 @@ class Encoder:
                 .items()
                 if name != "defaults"
             }
+        if document.phone:
+            small = replace(document, frames=document.phone, phone=None, lecture=None)
+            film["phone"] = Encoder().film(small)
         return film | {
             "defaults": defaults(),
             "words": [list(pair) for pair in self.words],
@@ -199,7 +204,7 @@ class Encoder:
         """Yield each frame as the difference from the previous one."""
         shown: dict[int, Placed] = {}
         present: set[str] = set()
-        last_frame: dict[str, Json] = {}
+        last_frame: dict[str, Json] = {"h": "", "w": [], "n": [], "i": 0, "g": []}
         written: dict[str, dict[str, Json]] = {}
         panels: tuple[Panel, ...] = ()
         for frame in frames:
@@ -234,6 +239,11 @@ class Encoder:
             "u": self.text(scene.subtitle),
             "f": scene.focus or "",
             "d": self.rows(scene.details),
+            "h": self.text(scene.title),
+            "w": [short(number) for number in scene.axis or ()],
+            "n": [self.text(name) for name in scene.stages],
+            "i": scene.stage,
+            "g": [_handle(handle) for handle in scene.handles],
         }
 
     def flat(self, scene: Scene) -> Iterator[Placed]:
@@ -334,6 +344,11 @@ def _panel(panel: Panel) -> list[Json]:
     """Return an encoded panel without the default values at its end."""
     boxes = [box and [short(number) for number in box] for box in (panel.source, panel.target)]
     return [*boxes, list(panel.ids), panel.lines][: 4 if panel.lines > 1 else 2 + bool(panel.ids)]
+
+
+def _handle(handle: Handle) -> list[Json]:
+    stops = [[short(x), value] for x, value in handle.stops]
+    return [handle.shape, handle.control, stops, handle.value]
 
 
 def _joined(parts: Iterable[Placed]) -> Placed:

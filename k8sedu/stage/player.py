@@ -41,6 +41,7 @@ from k8sedu.stage.theme import Theme
 
 if TYPE_CHECKING:
     from ipywidgets import DOMWidget
+    from matplotlib.axes import Axes
 
 SAVES = 'The player\'s `.save("film.html")` writes one self-contained file.'
 Given = ParamSpec("Given")
@@ -142,6 +143,28 @@ class Player(anywidget.AnyWidget):
         return still(
             frame.scene,
             frame.time_us,
+            title=self.film.title,
+            theme=theme,
+            language=language or self.film.language,
+        )
+
+    def figure(
+        self,
+        step: int | None = None,
+        *,
+        ax: Axes | None = None,
+        theme: Theme = "light",
+        language: str | None = None,
+    ) -> Axes:
+        """Draw one step with matplotlib, for a paper. Negative steps count from the end."""
+        from k8sedu.stage.figure import figure
+
+        number = self.step if step is None else step
+        frame = self.film.frames[_known(self.film, number + len(self.film.frames) * (number < 0))]
+        return figure(
+            frame.scene,
+            frame.time_us,
+            ax=ax,
             title=self.film.title,
             theme=theme,
             language=language or self.film.language,

@@ -15,9 +15,11 @@ from __future__ import annotations
 
 from collections.abc import Iterator
 from dataclasses import dataclass, field
+from typing import NamedTuple
 
 from k8sedu.errors import K8sEduError
 from k8sedu.language import Words
+from k8sedu.stage.axis import TimeAxis
 from k8sedu.stage.panels import Panel
 from k8sedu.stage.shapes import Detail, Group, Shape
 
@@ -30,6 +32,19 @@ class SceneError(K8sEduError, ValueError):
     """Raised for an invalid scene."""
 
 
+class Handle(NamedTuple):
+    """A shape that the reader of a lab moves sideways, by dragging or with the arrow keys.
+
+    `stops` are its possible places from left to right, each an x coordinate on the stage with the
+    value that the lab then gets for `control`. The shape is now at the stop with `value`.
+    """
+
+    shape: str
+    control: str
+    stops: tuple[tuple[float, float], ...]
+    value: float
+
+
 @dataclass(frozen=True, slots=True, kw_only=True)
 class Scene:
     """One instant as shapes.
@@ -39,11 +54,16 @@ class Scene:
         card: the shapes on the card, an area of `card_width` × `card_height`; the player shows the
             details of the selected shape below it.
         caption: one sentence that explains the step; the part between `**` is bold.
+        title: what has happened up to this step, as a headline; by default, the film's title.
         subtitle: text to the right of the title; the player adds the time.
         focus: id of the most important shape in this step; its details are shown until you select a
             different shape.
         card_width: width of the card; 0 for no card, in which case the stage should be 904 wide.
         panels: the layout on a telephone, for a picture that is too wide there; see `panels`.
+        axis: the time axis of the picture, on which the player then puts its scrubber.
+        stages: the names of the steps of the current operation, for the scrubber of a picture
+            without time; `stage` is the number of this step among them.
+        handles: the shapes that can be dragged in a lab.
 
     >>> from k8sedu.stage.shapes import Circle
     >>> scene = Scene(
@@ -57,6 +77,7 @@ class Scene:
     shapes: tuple[Shape, ...]
     card: tuple[Shape, ...] = ()
     caption: str | Words = ""
+    title: str | Words = ""
     subtitle: str | Words = ""
     details: tuple[Detail, ...] = ()
     focus: str | None = None
@@ -65,6 +86,10 @@ class Scene:
     card_width: float = CARD_WIDTH
     card_height: float = field(default=0.0)
     panels: tuple[Panel, ...] = ()
+    axis: TimeAxis | None = None
+    stages: tuple[str | Words, ...] = ()
+    stage: int = 0
+    handles: tuple[Handle, ...] = ()
 
     def find(self, id: str) -> Shape:  # noqa: A002 - the field's own name
         """Return the shape with this id, on the stage or the card.

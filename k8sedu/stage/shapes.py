@@ -7,8 +7,10 @@ or fades the shape with the same id, so nothing jumps. Every coordinate and the 
 
 Roles for `fill` and `stroke` are those of `k8sedu.stage.theme`: `paper card line muted ink`,
 `blue orange green purple sky vermillion yellow grey`, `term-1`, `term-2`, … (cycling),
-`accent good bad`, any of these as `tint:term-3` (a pale version) or `on:term-3` (a readable text
-color on it). `None` draws nothing.
+`accent good bad`. A color also has the shades `tint:term-3` (pale), `wash:term-3` (paler, for an
+area), `text:term-3` (for colored text) and `on:term-3` (for text on it). `None` draws nothing.
+
+Shapes whose ids end with the same `#name` belong together: pointing at one lights them all.
 
 Left out: images, gradients, filters, and text that wraps.
 """
@@ -39,7 +41,8 @@ class Shape:
         width: width of the outline in px.
         layer: higher layers are drawn above lower ones. Within a layer or group, later shapes are
             above earlier ones.
-        label: the accessible name, required for shapes with `details` or a `menu`.
+        label: the accessible name, which also appears when the reader points at the shape. It is
+            required for shapes with `details` or a `menu`.
         details: rows to show in the panel when the shape is selected. They make the shape clickable
             and reachable with Tab.
         menu: name of a menu of the document; a live laboratory opens it when the shape is clicked.

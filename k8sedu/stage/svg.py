@@ -29,6 +29,7 @@ MARGIN = 28.0
 HEADER = 52.0
 GAP = 12.0
 ROW, LINE = 23.0, 18.0
+LINE_OF_CAPTION = 20.0
 
 
 def still(
@@ -40,8 +41,8 @@ def still(
     language: str | None = None,
     selected: str | None = None,
 ) -> str:
-    """Return one instant as a complete SVG, 960 px wide, with title, stage, card, details of the
-    selected shape, and caption.
+    """Return one instant as a complete SVG, with title, caption, stage, card, and the details of
+    the selected shape.
 
     >>> from k8sedu.stage.shapes import Circle
     >>> picture = still(Scene(shapes=(Circle("node/n1", 100, 100, 34, fill="term-1"),)))
@@ -49,15 +50,21 @@ def still(
     True
     """
     pen = Pen(time_us, theme, language)
-    caption = _caption(scene, pen, scene.width + GAP * bool(scene.card_width) + scene.card_width)
-    top = HEADER if title or scene.subtitle else 16.0
-    width = 2 * MARGIN + scene.width + (GAP + scene.card_width if scene.card_width else 0)
-    height = top + scene.height + (GAP + 16 + 24 * len(caption) if caption else 0) + 16
+    inner = scene.width + (GAP + scene.card_width if scene.card_width else 0)
+    caption = _caption(scene, pen, inner + 32, 14)
+    title = scene.title or title
+    head = HEADER - 10 if title or scene.subtitle else 8.0
+    top = head + LINE_OF_CAPTION * len(caption) + GAP
+    width = 2 * MARGIN + inner
+    height = top + scene.height + 16
     parts = [
         _header(pen, title, scene.subtitle, width),
+        *(
+            _line(line, MARGIN, head + 16 + LINE_OF_CAPTION * row, 14)
+            for row, line in enumerate(_balanced(caption))
+        ),
         f'<g transform="translate({fixed(MARGIN)},{fixed(top)})">{drawn(scene.shapes, pen)}</g>',
         _card(scene, pen, top, selected) if scene.card_width else "",
-        _caption_box(caption, pen, top + scene.height + GAP, width),
     ]
     return _page(
         parts, width, height, pen, pen.text(title) or pen.text(scene.caption).replace("**", "")
@@ -229,25 +236,9 @@ def _row(row: Detail, pen: Pen, x: float, y: float, width: float) -> str:
     )
 
 
-def _caption(scene: Scene, pen: Pen, width: float, size: float = 15) -> list[str]:
+def _caption(scene: Scene, pen: Pen, width: float, size: float) -> list[str]:
     text = text_at(scene.caption, pen.time_us, pen.language)
     return wrap(text, width - 32, size) if text else []
-
-
-def _caption_box(lines: list[str], pen: Pen, y: float, width: float) -> str:
-    if not lines:
-        return ""
-    box = (
-        f'<rect x="{fixed(MARGIN)}" y="{fixed(y)}" width="{fixed(width - 2 * MARGIN)}"'
-        f' height="{16 + 24 * len(lines)}" rx="8" '
-    )
-    return (
-        box
-        + f'fill="{pen.colour("card")}"/>'
-        + "".join(
-            _line(line, MARGIN + 16, y + 25 + 24 * i, 15) for i, line in enumerate(_balanced(lines))
-        )
-    )
 
 
 def _balanced(lines: list[str]) -> list[str]:

@@ -11,12 +11,26 @@ from __future__ import annotations
 
 import re
 import unicodedata
-from functools import cache
+from functools import cache, lru_cache
 from typing import overload
 
 from k8sedu.language import Words
 
+BOLD = 1.13
+"""How much wider bold letters are."""
 
+
+def widest(text: str | Words, size: float = 13, *, weight: int = 400) -> float:
+    """Return the room that a label needs in the language in which it is wider.
+
+    >>> widest(Words("n1", "节点一"), 10)
+    30.0
+    """
+    texts = text if isinstance(text, Words) else (text,)
+    return max(text_width(each, size) for each in texts) * (BOLD if weight >= 600 else 1.0)
+
+
+@lru_cache(maxsize=8192)
 def text_width(text: str, size: float = 13) -> float:
     """Return the estimated width of a line of text in px.
 

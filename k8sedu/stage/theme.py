@@ -3,7 +3,8 @@
 The palette is by Okabe and Ito, whose colors are distinguishable with any kind of color vision.
 Terms cycle through it. `on:` is a readable text color on a role (with a contrast of at least 4.5 :
 1, tested for every role). `tint:` is a pale, opaque version of a color, so that a pale box hides
-the lines behind it.
+the lines behind it; `wash:` is paler still, for the ground of a whole area. `text:` is the shade of
+a color in which text can be read on paper, on any wash, and on its own tint.
 
 Source: Okabe and Ito, "Color Universal Design" (2008); WCAG 2.1, relative luminance and contrast
 ratio.
@@ -12,6 +13,7 @@ Left out: custom themes.
 
 from __future__ import annotations
 
+from functools import cache
 from typing import Literal, TypeAlias
 
 from k8sedu.errors import K8sEduError
@@ -54,6 +56,8 @@ ALIASES = {"accent": "blue", "good": "green", "bad": "vermillion"}
 DARK_INK = "#111418"
 LIGHT_INK = "#FFFFFF"
 TINT = {"light": 0.28, "dark": 0.34}
+WASH = {"light": 0.09, "dark": 0.13}
+SHADES = ("tint", "wash", "on", "text")
 ENOUGH = 4.6
 """Minimum contrast of text, slightly above 4.5."""
 
@@ -62,6 +66,7 @@ class RoleError(K8sEduError, ValueError):
     """Raised for an unknown color role."""
 
 
+@cache
 def canonical(role: str) -> str:
     """Return the canonical name of a role: terms become their colors, and aliases are resolved.
 
@@ -77,7 +82,7 @@ def canonical(role: str) -> str:
             )
         name = TERM_COLOURS[(int(number) - 1) % len(TERM_COLOURS)]
     name = ALIASES.get(name, name)
-    if (name not in PALETTE and name not in PAPER["light"]) or prefix not in {"", "tint", "on"}:
+    if (name not in PALETTE and name not in PAPER["light"]) or prefix not in {"", *SHADES}:
         raise RoleError(
             f"unknown role {role!r}, expected a colour such as 'blue', 'term-3', 'ink',"
             " 'tint:blue' or 'on:blue'"
@@ -85,6 +90,7 @@ def canonical(role: str) -> str:
     return prefix + colon + name
 
 
+@cache
 def colour(role: str | None, theme: Theme = "light") -> str:
     """Return the color of a role as `#RRGGBB`, or "none".
 
@@ -95,15 +101,29 @@ def colour(role: str | None, theme: Theme = "light") -> str:
         return "none"
     prefix, _, name = canonical(role).rpartition(":")
     plain = PALETTE.get(name) or PAPER[theme][name]
-    if prefix == "tint":
-        return mix(plain, PAPER[theme]["paper"], TINT[theme])
+    if prefix in {"tint", "wash"}:
+        return mix(plain, PAPER[theme]["paper"], (TINT if prefix == "tint" else WASH)[theme])
+    if prefix == "text":
+        return _text_shade(plain, theme)
     return readable_on(plain) if prefix == "on" else plain
 
 
 def roles() -> tuple[str, ...]:
     """Return the canonical names of all roles."""
-    plain = (*PAPER["light"], *PALETTE)
-    return (*plain, *(f"tint:{name}" for name in PALETTE), *(f"on:{name}" for name in PALETTE))
+    shaded = (f"{shade}:{name}" for shade in SHADES for name in PALETTE)
+    return (*PAPER["light"], *PALETTE, *shaded)
+
+
+def _text_shade(plain: str, theme: Theme) -> str:
+    """Darken a color (in the dark theme, lighten it) until it can be read on its pale grounds."""
+    paper = PAPER[theme]["paper"]
+    grounds = [mix(each, paper, WASH[theme]) for each in PALETTE.values()]
+    grounds.append(mix(plain, paper, TINT[theme]))
+    extreme = "#000000" if theme == "light" else "#FFFFFF"
+    shades = (mix(plain, extreme, percent / 100) for percent in range(100, -1, -2))
+    return next(
+        shade for shade in shades if min(contrast(shade, ground) for ground in grounds) >= ENOUGH
+    )
 
 
 def mix(front: str, back: str, share: float) -> str:

@@ -34,6 +34,7 @@ PACKAGES = {
         "anywidget",
         "ipywidgets",
         "matplotlib",
+        "fontTools",
         "mpl_toolkits",
         "networkx",
         "numpy",

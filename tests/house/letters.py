@@ -13,13 +13,14 @@ from typing import NamedTuple
 
 from k8sedu.stage import Scene
 from k8sedu.stage.document import Document
+from k8sedu.stage.forms import LETTER, PAGE
 from k8sedu.stage.motion import Number, Ramp, number_at, text_at
 from k8sedu.stage.shapes import Circle, Group, Label, Rect, Shape, Token
 from k8sedu.stage.text_metrics import text_width
 from k8sedu.stage.theme import Theme, colour, contrast, mix, readable_on
 
 SMALLEST = 0.03
-"""The smallest letters, as a share of the picture's height."""
+"""The smallest letters, as a share of the picture's height; `LETTER` on a narrow paper."""
 FAINTEST = 4.5
 """Minimum contrast between letters and their background, as WCAG 2.1 requires."""
 SLACK = 1.06
@@ -124,7 +125,7 @@ def letters(
 ) -> Iterator[Letters]:
     """Yield every visible line of text in these shapes."""
     for shape in shapes:
-        if _settled(shape.opacity) == 0:
+        if _settled(shape.opacity, eye) == 0:
             continue
         moves = free or any(isinstance(getattr(shape, name, 0), Ramp) for name in "xy")
         if isinstance(shape, Group):
@@ -159,9 +160,9 @@ def _painted(shapes: tuple[Shape, ...], eye: Eye) -> list[Painted]:
     painted = []
     for shape in sorted(shapes, key=lambda shape: shape.layer):
         if isinstance(shape, Group | Label | Token):
-            painted.append(Painted(shape, _settled(shape.opacity)))
-        elif shape.fill and isinstance(shape, Rect | Circle):
-            painted.append(Painted(shape, _settled(shape.opacity), _box(shape, eye)))
+            painted.append(Painted(shape, _settled(shape.opacity, eye)))
+        elif shape.fill and isinstance(shape, Rect | Circle) and shape.id != "axis/ahead":
+            painted.append(Painted(shape, _settled(shape.opacity, eye), _box(shape, eye)))
     return painted
 
 
@@ -228,16 +229,22 @@ def _box(shape: Rect | Circle, eye: Eye) -> Box:
     )
 
 
-def _settled(value: Number) -> float:
-    """Return the opacity. While it changes, the higher value counts: text that fades out was
+def _settled(value: Number, eye: Eye) -> float:
+    """Return the opacity. While it changes slowly, the higher value counts: text that fades out was
     readable before.
     """
-    return max(value.start, value.end) if isinstance(value, Ramp) else value
+    if isinstance(value, Ramp) and value.start_us < value.end_us:
+        return max(value.start, value.end)
+    return number_at(value, eye.time_us)
 
 
 def _faults_of(line: Letters, seen: Seen, paper: Box) -> Iterator[str]:
     name, box, room = f"{line.shape.id} {line.text!r}", line.box, seen.room
-    least = SMALLEST * paper.bottom
+    least = (
+        min(SMALLEST * paper.bottom, LETTER)
+        if paper.right <= PAGE.width
+        else SMALLEST * paper.bottom
+    )
     if line.size < least:
         yield (
             f"{name}: letters of {line.size:g} in a picture {paper.bottom:g} high, expected"

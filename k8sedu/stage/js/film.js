@@ -4,6 +4,7 @@
 export function decodeFilm(data) {
   const frames = [];
   let shapes = new Map(), caption = "", subtitle = "", focus = "", details = [], panels = [];
+  let title = "", axis = [], stages = [], stage = 0, handles = [];
   for (const step of data.frames) {
     shapes = new Map(shapes);
     for (const row of step.x ?? []) shapes.delete(data.ids[row]);
@@ -17,7 +18,12 @@ export function decodeFilm(data) {
     focus = step.f ?? focus;
     details = step.d ?? details;
     panels = step.p?.map((row) => data.panels[row]) ?? panels;
-    frames.push({ time: step.t, kind: step.k, actor: step.a, caption, subtitle, focus, details, panels, shapes });
+    title = step.h ?? title;
+    axis = step.w ?? axis;
+    stages = step.n ?? stages;
+    stage = step.i ?? stage;
+    handles = step.g ?? handles;
+    frames.push({ time: step.t, kind: step.k, actor: step.a, caption, subtitle, focus, details, panels, shapes, title, axis, stages, stage, handles });
   }
   return { ...data, frames, times: frames.map((frame) => frame.time) };
 }
