@@ -1,0 +1,162 @@
+"""Who leads an etcd cluster at which time, the gaps without a leader, and the faults of the run.
+
+The leader is the winner of the latest term, until it crashes, is paused or steps down. A leader
+that is cut off does not know it at first, so it still counts until it steps down or is replaced.
+
+Left out: an old leader that has not heard of its successor yet. It cannot commit anything.
+"""
+
+from __future__ import annotations
+
+from bisect import bisect_left, bisect_right
+from collections.abc import Iterable
+from operator import attrgetter
+from typing import NamedTuple
+
+from k8sedu.etcd.faults import FAULTS
+from k8sedu.language import Words
+from k8sedu.trace import Step, Trace
+
+COLORS = ("blue", "purple", "green", "sky")
+"""The colors of successive leaders. Orange and vermillion mean action and failure."""
+KINDS = FAULTS.shown() | {
+    f"client_{name}": FAULTS[name] for name in ("crash", "restart", "pause", "resume")
+}
+"""Kind of step → the kind of fault that it records."""
+REPAIRS = frozenset({"restart", "resume", "heal", "client_restart", "client_resume"})
+ENDINGS = frozenset({"crash", "pause", "become_follower"})
+"""The kinds of steps with which a leader stops leading."""
+
+_START, _TIME = attrgetter("start_us"), attrgetter("time_us")
+
+
+class Reign(NamedTuple):
+    """A period with one leader, or a gap. It lasts until the next one begins."""
+
+    start_us: int
+    leader: str
+    """The leader's name; empty in a gap."""
+    term: int
+    """The leader's term; in a gap, that of the last leader."""
+    cause: str
+    """The kind of step that began it: start, become_leader, resume, or one of `ENDINGS`."""
+    former: str = ""
+    """The last leader before it."""
+    elections: int = 0
+    """The number of elections that have been won up to its start."""
+
+    @property
+    def is_gap(self) -> bool:
+        """Whether there is no leader."""
+        return not self.leader
+
+    @property
+    def role(self) -> str:
+        """Its color."""
+        return "vermillion" if self.is_gap else COLORS[(self.elections - 1) % len(COLORS)]
+
+
+class Incident(NamedTuple):
+    """A fault that took effect, or its repair."""
+
+    time_us: int
+    step: int
+    """The index of its step in the trace."""
+    kind: str
+    """The kind of its step, such as crash, partition or client_pause."""
+    actor: str
+    text: Words
+    icon: str
+
+    @property
+    def id(self) -> str:
+        """The id of its mark on a time axis."""
+        return f"fault/{self.time_us}/{self.step}"
+
+    @property
+    def is_repair(self) -> bool:
+        """Whether it ends a fault."""
+        return self.kind in REPAIRS
+
+
+class Leadership(NamedTuple):
+    """The reigns and incidents of a run, in order of time.
+
+    >>> from k8sedu import etcd
+    >>> run = etcd.simulate(faults=["at 0 timeout n1", "at 500 crash n1"], duration_ms=4_000)
+    >>> leaders = Leadership.of(run)
+    >>> [reign.cause for reign in leaders.reigns], leaders.at(400_000).leader
+    (['start', 'become_leader', 'crash', 'become_leader'], 'n1')
+    """
+
+    reigns: tuple[Reign, ...] = (Reign(0, "", 0, "start"),)
+    incidents: tuple[Incident, ...] = ()
+    end_us: int = 0
+
+    @classmethod
+    def of(cls, trace: Trace) -> Leadership:
+        """Read a whole run. It needs no frames."""
+        return cls()._read(trace, trace.duration_us)
+
+    def forked(self, trace: Trace, fork_us: int) -> Leadership:
+        """Return the leadership of a run that is the same as this one before a time. Only the steps
+        from that time on are read.
+        """
+        fork_us = min(fork_us, self.end_us)
+        kept = Leadership(
+            self.reigns[: max(bisect_left(self.reigns, fork_us, key=_START), 1)],
+            self.incidents[: bisect_left(self.incidents, fork_us, key=_TIME)],
+        )
+        return kept._read(trace.between(fork_us, trace.duration_us + 1), trace.duration_us)
+
+    def at(self, time_us: float) -> Reign:
+        """Return the reign or the gap at a time."""
+        return self.reigns[self._place(time_us)]
+
+    def spans(self, start_us: int, end_us: int) -> list[tuple[Reign, int]]:
+        """Return the reigns and gaps that touch a period, each with the time at which it ends."""
+        first = self._place(start_us - 1)
+        reigns = self.reigns[first : self._place(end_us) + 2]
+        ends = [*(reign.start_us for reign in reigns[1:]), self.end_us]
+        return [each for each in zip(reigns, ends, strict=True) if each[0].start_us <= end_us]
+
+    def between(self, start_us: int, end_us: int) -> tuple[Incident, ...]:
+        """Return the incidents of a period, including both ends."""
+        first = bisect_left(self.incidents, start_us, key=_TIME)
+        return self.incidents[first : bisect_right(self.incidents, end_us, key=_TIME)]
+
+    def _place(self, time_us: float) -> int:
+        return max(bisect_right(self.reigns, time_us, key=_START) - 1, 0)
+
+    def _read(self, steps: Iterable[Step], end_us: int) -> Leadership:
+        reigns, incidents = list(self.reigns), list(self.incidents)
+        for step in steps:
+            if step.kind in KINDS:
+                incidents.append(_incident(step))
+            if step.kind in _CHANGES and (reign := _after(reigns[-1], step)):
+                reigns.append(reign)
+        return Leadership(tuple(reigns), tuple(incidents), end_us)
+
+
+_CHANGES = ENDINGS | {"become_leader", "resume"}
+
+
+def _after(now: Reign, step: Step) -> Reign | None:
+    """Return the reign or gap that a step begins, if any."""
+    last = now.leader or now.former
+    new = now._replace(start_us=step.time_us, cause=step.kind, former=last)
+    if step.kind == "become_leader":
+        won = new._replace(leader=step.actor, term=step.detail["term"], elections=now.elections + 1)
+        return won if won.term >= now.term else None
+    if step.actor != last:
+        return None
+    is_paused = now.cause == "pause"
+    if step.kind == "resume":
+        return new._replace(leader=last) if is_paused else None
+    return new._replace(leader="") if now.leader or is_paused else None
+
+
+def _incident(step: Step) -> Incident:
+    kind = KINDS[step.kind]
+    text = Words(*(each.format(n=step.actor) for each in kind.caption))
+    return Incident(step.time_us, step.index, step.kind, step.actor, text, kind.icon or "bolt")
