@@ -13,7 +13,7 @@ from __future__ import annotations
 import hashlib
 import json
 import shutil
-from collections.abc import Sequence
+from collections.abc import Mapping, Sequence
 from pathlib import Path
 from typing import TYPE_CHECKING, Any, ClassVar, NamedTuple
 
@@ -28,6 +28,7 @@ if TYPE_CHECKING:
     from k8sedu.course.steps.progress import Progress
     from k8sedu.course.steps.questions import Question
     from k8sedu.course.steps.tasks import Check, Task
+    from k8sedu.stage.explore import Explorer
 
 RECORD = ".k8sedu-lessons.json"
 """The file in the student's folder that records the copied lessons: relative path → SHA-256 of the
@@ -77,13 +78,22 @@ def begin(lesson: str) -> None:
     _Current.lesson = lesson
 
 
-def ask(text: str) -> Question:
+def ask(
+    text: str,
+    *,
+    on: Explorer | None = None,
+    at_ms: float | None = None,
+    values: Mapping[str, object] | None = None,
+) -> Question:
     """Ask a question, and return it. Its `reveal` shows what happens, after the reader has
     answered.
 
     Args:
         text: the question with its choices, replies and answer; `k8sedu.course.steps.markup` shows
             how to write it.
+        on: a lab. The question then appears beside its picture, and must have choices.
+        at_ms: the time at which this lab waits for the answer; by default, the time on screen.
+        values: the values for `{name}` in the texts beside this lab.
 
     Raises:
         StepError: the text has no right answer.
@@ -92,26 +102,31 @@ def ask(text: str) -> Question:
 
     question = Question(text, _Current.progress())
     _Current.steps.append(question)
-    question.card.show()
+    if on is None:
+        question.card.show()
+    else:
+        question.show_beside(on, at_ms, values or {})
     return question
 
 
-def task(text: str, check: Check, *, on: Any) -> Task:
+def task(text: str, check: Check, *, on: Any, controls: Sequence[str] | None = None) -> Task:
     """Set a task that checks itself.
 
     Args:
         text: the task with its hints, replies and solution; see `k8sedu.course.steps.markup`.
         check: a function that returns whether the task is done, the name of a "not yet" reply, or
             a `verdict`.
-        on: a laboratory, which is checked after each action; or the name of a variable that the
-            reader sets, which is checked after each cell.
+        on: a lab, which shows the task beside its picture and is checked as far as the reader has
+            seen its run; or the name of a variable that the reader sets, which is checked after
+            each cell.
+        controls: the ids of the lab's controls that the task needs; by default, all.
 
     Raises:
-        StepError: the text has no solution.
+        StepError: the text has no solution, or the lab lacks one of the controls.
     """
     from k8sedu.course.steps.tasks import Task
 
-    given = Task(text, check, on, _Current.progress())
+    given = Task(text, check, on, _Current.progress(), controls=controls)
     _Current.steps.append(given)
     given.show()
     return given

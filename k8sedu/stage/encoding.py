@@ -15,7 +15,7 @@ from __future__ import annotations
 from collections.abc import Iterable, Iterator
 from dataclasses import MISSING, fields, replace
 from functools import cache
-from typing import Any, TypeAlias
+from typing import Any, NamedTuple, TypeAlias
 
 from k8sedu.language import Words, language
 from k8sedu.stage.document import Control, Document, Frame
@@ -60,9 +60,26 @@ TYPES = {name: kind for kind, name in KINDS.items()}
 ROLES = ("fill", "stroke", "text_fill", "halo")
 
 
+class TableSizes(NamedTuple):
+    """The numbers of rows in the tables of an encoded film."""
+
+    words: int = 0
+    ids: int = 0
+    panels: int = 0
+
+
 def encode(document: Document) -> dict[str, Json]:
-    """Return the film as values for `json.dumps`. O(shapes in all scenes)."""
-    return Encoder().film(document)
+    """Return the film in all its forms as values for `json.dumps`. O(shapes in all scenes)."""
+    film = Encoder().film(document)
+    small = phone_of(document)
+    return film if small is None else film | {"phone": Encoder().film(small)}
+
+
+def phone_of(document: Document) -> Document | None:
+    """Return the film in its arrangement for a phone, if it has one."""
+    if document.phone is None:
+        return None
+    return replace(document, frames=document.phone, phone=None, lecture=None)
 
 
 def defaults() -> dict[str, dict[str, Json]]:
@@ -83,10 +100,13 @@ def _defaults_of(kind: str) -> dict[str, Json]:
 class Encoder:
     """Encodes a film, and collects its strings, icons, panels and shape ids in tables."""
 
-    def __init__(self) -> None:
-        """Start with empty tables. The table of ids is complete before the first frame is
-        encoded.
+    def __init__(self, after: TableSizes | None = None) -> None:
+        """Start with empty tables, whose rows are numbered after those of earlier frames. The table
+        of ids is complete before the first frame is encoded.
         """
+        self.after = after or TableSizes()
+        self.sizes: list[TableSizes] = []
+        """The sizes of the tables after each frame."""
         self.words: dict[Words, int] = {}
         self.ids: dict[str, int] = {}
         self.icons: dict[str, tuple[str, bool]] = {}
@@ -94,14 +114,21 @@ class Encoder:
         self._parts: dict[tuple[int, bool], Placed] = {}
 
     def film(self, document: Document) -> dict[str, Json]:
-        """Return the encoded film. The tables come last, because they grow while the rest is
-        encoded.
+        """Return the encoded film, without its arrangement for a phone."""
+        timing = {"stops": [list(stop) for stop in stops(document)], "poster": poster(document)}
+        return self.rest(document, 0) | timing
+
+    def rest(self, document: Document, first: int) -> dict[str, Json]:
+        """Return the film from a frame on, without its timing. The frames are encoded first, so
+        that a patch can keep the rows that they use, and the tables last, because they grow.
         """
         scene = document.frames[0].scene
-        self.ids = {
-            key: number
-            for number, key in enumerate(arranged(frame.scene for frame in document.frames))
-        }
+        frames = document.frames[first:]
+        order = arranged(frame.scene for frame in frames)
+        self.ids = {key: number for number, key in enumerate(order, self.after.ids)}
+        steps = list(with_progress(self.frames(frames), len(frames), ENCODING))
+        if first and steps:
+            steps[0]["r"] = 1  # the browser must forget the shapes and texts of the frame before
         film = {
             "version": VERSION,
             "title": self.text(document.title),
@@ -110,9 +137,7 @@ class Encoder:
             "spotlight": document.spotlight,
             "slowdown": document.slowdown,
             "end_us": document.last_us,
-            "stops": [list(stop) for stop in stops(document)],
             "start": document.start,
-            "poster": poster(document),
             "language": document.language or language(),
             "theme": document.theme,
             "source": document.source,
@@ -139,9 +164,8 @@ class Encoder:
                 for name, menu in document.menus.items()
             },
             "controls": [self.control(control) for control in document.controls],
-            "frames": list(
-                with_progress(self.frames(document.frames), len(document.frames), ENCODING)
-            ),
+            "frames": steps,
+            "has_phone": document.phone is not None,
         }
         if document.lecture:  # a complete film, except for the defaults
             film["lecture"] = {
@@ -151,9 +175,6 @@ class Encoder:
                 .items()
                 if name != "defaults"
             }
-        if document.phone:
-            small = replace(document, frames=document.phone, phone=None, lecture=None)
-            film["phone"] = Encoder().film(small)
         return film | {
             "defaults": defaults(),
             "words": [list(pair) for pair in self.words],
@@ -167,7 +188,9 @@ class Encoder:
         row number and, if it is not ms, unit.
         """
         if isinstance(text, Words):
-            return self.words.setdefault(text, len(self.words)) if text.en != text.zh else text.en
+            if text.en == text.zh:
+                return text.en
+            return self.words.setdefault(text, self.after.words + len(self.words))
         if isinstance(text, Countdown):
             return [
                 text.due_us,
@@ -212,7 +235,8 @@ class Encoder:
             now = dict(zip(map(id, parts), parts, strict=True))
             old = _joined(part for key, part in shown.items() if key not in now)
             new = _joined(part for key, part in now.items() if key not in shown)
-            present = (present - old.keys()) | new.keys()
+            present.difference_update(old)
+            present.update(new)
             if len(present) < sum(map(len, parts)):
                 frame.scene.check()  # raises an error that names the duplicate
             step: dict[str, Json] = {"t": frame.time_us, "k": frame.kind, "a": frame.actor}
@@ -224,12 +248,18 @@ class Encoder:
             last_frame |= step
             if frame.scene.panels != panels:
                 panels = frame.scene.panels
-                step["p"] = [self.panels.setdefault(panel, len(self.panels)) for panel in panels]
+                step["p"] = [
+                    self.panels.setdefault(panel, self.after.panels + len(self.panels))
+                    for panel in panels
+                ]
             if gone := [self.ids[key] for key in old if key not in new]:
                 step["x"] = gone
             if changes := dict(self.changes(old, new, written)):
                 step["s"] = changes
             shown = now
+            words, ids, rows = self.after
+            sizes = words + len(self.words), ids + len(self.ids), rows + len(self.panels)
+            self.sizes.append(TableSizes(*sizes))
             yield step
 
     def sayings(self, scene: Scene) -> dict[str, Json]:

@@ -35,8 +35,11 @@ from k8sedu.files import write_whole
 from k8sedu.language import Words, language
 from k8sedu.stage.document import Document
 from k8sedu.stage.history import History
+from k8sedu.stage.on_screen import OnScreen, shown_part
 from k8sedu.stage.player import Player
 from k8sedu.stage.sessions import Session, cell_id
+from k8sedu.stage.splice import beginning_of
+from k8sedu.trace import Trace
 
 
 class Event(NamedTuple):
@@ -96,6 +99,13 @@ class Explorer(Player):
 
     kept = traitlets.Int(0).tag(sync=True)
     """The number of actions from an earlier session."""
+    card = traitlets.Dict().tag(sync=True)
+    """The task or question beside the picture; see `k8sedu.course.steps.beside`."""
+    on_card: Callable[[dict[str, Any]], None] | None = None
+    """The function that hears what the reader does on the card."""
+    is_watched = False
+    """Whether the current action comes from a browser, which reports where its playhead stops."""
+    _waits_us: int | None = None
     is_resuming = False
     """Whether actions from an earlier session are currently being repeated. During this time, only
     the run matters, so a laboratory may return its old film.
@@ -136,6 +146,42 @@ class Explorer(Player):
         """
         self.show(replace(self.film, start=self.film.step_at(time_us)))
 
+    @property
+    def pause_step(self) -> int:
+        """The step that shows the consequence of the last action, where its playback pauses."""
+        film = self.film
+        if film.plays:
+            return len(film.frames) - 1 if film.until is None else film.until
+        return min(self.step, len(film.frames) - 1) if film.start is None else film.start
+
+    def on_screen(self, step: int | None = None) -> Any:
+        """Return the lab as the reader sees it, now or at a step: its `trace` ends there."""
+        last = len(self.film.frames) - 1
+        return OnScreen(self, min(self.step if step is None else step, last))
+
+    def trace_until(self, step: int) -> Trace:
+        """Return the run as far as the film has shown it at a step. A lab whose film does not
+        follow the time of its run has its own version of this method.
+        """
+        trace: Trace = self.trace  # type: ignore[attr-defined]  # only some labs have a run
+        return shown_part(trace, self.film, step) if self.film.pace == "time" else trace
+
+    def wait_at(self, time_us: int | None) -> None:
+        """Let the animation end at a time, until a question is answered. With None, it plays on."""
+        if time_us == self._waits_us:
+            return
+        self._waits_us = time_us
+        if time_us is None:
+            self.show(replace(self.film, start=None, plays=True, until=None))
+        else:
+            self.show(replace(self.film, start=self.film.step_at(time_us), plays=False))
+
+    def _send_film(self, document: Document, *, is_whole: bool = False) -> None:
+        """Send a film, but nothing that would give away the answer to an open question."""
+        if self._waits_us is not None:
+            document = beginning_of(document, self._waits_us)
+        super()._send_film(document, is_whole=is_whole)
+
     def act(self, event: Event) -> None:
         """Handle an event as if the reader had caused it. If k8sedu raises an error, the picture
         shows its message.
@@ -169,6 +215,11 @@ class Explorer(Player):
     def press(self, control: str, *, value: float | str | bool | None = None) -> None:
         """Press a button or set another control below the picture."""
         self.act(Event(self.now_us, self.step, control=control, value=value))
+
+    @property
+    def is_acting(self) -> bool:
+        """Whether an event is being handled."""
+        return self._is_acting
 
     @contextmanager
     def _acting(self) -> Iterator[None]:
@@ -236,20 +287,29 @@ class Explorer(Player):
 
     @property
     def run_digest(self) -> str:
-        """A short text that identifies the steps of the film, in any language."""
-        steps = [(frame.time_us, frame.kind, frame.actor) for frame in self.film.frames]
-        return sha256(json.dumps(steps).encode()).hexdigest()[:16]
+        """A short text that identifies the run by its length and its last steps. It does not
+        depend on the language, and in a lab with a `trace` not on the picture either.
+        """
+        steps = getattr(self, "trace", None) or self.film.frames
+        last = [(step.time_us, step.kind, step.actor) for step in steps[-DIGESTED_STEPS:]]
+        return sha256(json.dumps([len(steps), last]).encode()).hexdigest()[:16]
 
     def _answered(self, widget: object, content: dict[str, Any], buffers: object) -> None:
         super()._answered(widget, content, buffers)
-        if content.get("control") == AFRESH:
+        if "card" in content and self.on_card is not None:
+            self.on_card(content)
+        elif content.get("control") == AFRESH:
             self.start_afresh()
         elif "action" in content or "control" in content:
             event = Event(**{name: content[name] for name in Event._fields if name in content})
             if event.is_playing and self._is_story and len(self.events) == self._beginning.events:
                 film = self.film  # the action applies to the end of the opening film
                 event = event._replace(time_us=film.last_us, step=len(film.frames) - 1)
-            self.act(event)
+            self.is_watched = True
+            try:
+                self.act(event)
+            finally:
+                self.is_watched = False
             if self._session is not None and self.events and self.events[-1] is event:
                 self._actions.append(event)
                 # If later cells have acted too, the reader's actions alone give another run.
@@ -306,10 +366,12 @@ class Explorer(Player):
         self.is_resuming = False
         self.kept = len(self._actions)
         if self.kept:
-            film, end = self.film, len(self.film.frames) - 1
-            self.show(replace(film, start=end if film.plays else film.start or end, plays=False))
+            film = self.film
+            start = self.pause_step if film.plays else film.start or len(film.frames) - 1
+            self.show(replace(film, start=start, plays=False))
 
 
+DIGESTED_STEPS = 1_000
 AFRESH = "afresh"
 """The id of the button that discards the actions from an earlier session."""
 OTHER_RUN = Words(

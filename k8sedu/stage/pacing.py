@@ -100,13 +100,13 @@ def _captioned_steps(document: Document) -> frozenset[int]:
     routine = {
         kind for kind, count in counts.items() if count > max(8, ROUTINE_SHARE * len(frames))
     }
-    steps, ever, lately = {0}, {frames[0].kind}, set[str]()
+    steps, ever, lately = [0], {frames[0].kind}, set[str]()
     for number, frame in enumerate(frames[1:], start=1):
         if number in turns and _plain_ms(document, number - 1) > LONGEST_MOVE_MS:
             lately.clear()
         is_new = frame.kind not in ever or (frame.kind not in routine and frame.kind not in lately)
-        if (number in turns or is_new) and frame.scene.caption != frames[max(steps)].scene.caption:
-            steps.add(number)
+        if (number in turns or is_new) and frame.scene.caption != frames[steps[-1]].scene.caption:
+            steps.append(number)
         ever.add(frame.kind)
         lately.add(frame.kind)
     return frozenset(steps)
@@ -170,7 +170,8 @@ def poster(document: Document) -> int:
     """
     if document.plays and document.start is None:
         return len(document.frames) - 1
-    sizes = [sum(map(_size, frame.scene.shapes)) for frame in document.frames]
+    known: dict[int, int] = {}
+    sizes = [sum(_size(shape, known) for shape in frame.scene.shapes) for frame in document.frames]
     enough = max(sizes) / 2
     return (
         0
@@ -179,9 +180,15 @@ def poster(document: Document) -> int:
     )
 
 
-def _size(shape: Shape) -> int:
-    """Return the number of shapes that a shape consists of."""
-    return 1 + sum(map(_size, shape.shapes)) if isinstance(shape, Group) else 1
+def _size(shape: Shape, known: dict[int, int]) -> int:
+    """Return the number of shapes that a shape consists of. Frames share most of their groups, so
+    `known` keeps their sizes.
+    """
+    if not isinstance(shape, Group):
+        return 1
+    if id(shape) not in known:
+        known[id(shape)] = 1 + sum(_size(part, known) for part in shape.shapes)
+    return known[id(shape)]
 
 
 class Length(NamedTuple):

@@ -20,6 +20,7 @@ import gzip
 import json
 import os
 from collections.abc import Callable, Sequence
+from dataclasses import replace
 from html import escape
 from inspect import getdoc, signature
 from pathlib import Path
@@ -32,8 +33,9 @@ from k8sedu.files import write_whole
 from k8sedu.language import Words, language
 from k8sedu.progress import doing
 from k8sedu.stage.document import Document, DocumentError
-from k8sedu.stage.encoding import encode
+from k8sedu.stage.encoding import Encoder, encode, phone_of
 from k8sedu.stage.frame_progress import DRAWING
+from k8sedu.stage.patches import Encoded, next_film, whole
 from k8sedu.stage.sentence import NO_RUN, Sentence
 from k8sedu.stage.source import module, page_script
 from k8sedu.stage.svg import film_strip, still
@@ -69,6 +71,8 @@ class Player(anywidget.AnyWidget):
 
     _esm = traitlets.Unicode().tag(sync=True)
     document = traitlets.Dict().tag(sync=True)
+    patch = traitlets.Dict().tag(sync=True)
+    """The change from the film before to `document`, which is then not sent again."""
     step = traitlets.Int(0).tag(sync=True)
     live = traitlets.Bool(default_value=False).tag(sync=True)
     key = traitlets.Unicode().tag(sync=True)
@@ -77,6 +81,11 @@ class Player(anywidget.AnyWidget):
     """Players with the same clock on a page show the same instant; see `clocks`."""
     is_private = False
     """Whether only the owner can read the saved page, as for a private trace."""
+    _sent: Encoded | None = None
+    """The film that the browser has."""
+    _edition = 0
+    _has_patches = False
+    _is_on_phone = False
 
     def __init__(self, document: Document, *, step: int = 0) -> None:
         """Show a document, starting at a step."""
@@ -95,7 +104,8 @@ class Player(anywidget.AnyWidget):
         """Encode the first film only when the front end needs it. A notebook needs it immediately;
         a page with its own Python already contains it.
         """
-        return encode(self.film)
+        self._sent = whole(self.film, with_phone=self._is_on_phone)
+        return self._sent.json | {"edition": self._edition}
 
     @property
     def recipe(self) -> str:
@@ -108,13 +118,38 @@ class Player(anywidget.AnyWidget):
         """Replace the document. The current time stays the same unless the document has a
         `start`.
         """
-        if document is self.film:
-            _ = self.document  # encode the film now, so that it is not sent twice
         self.film = document
         with self.hold_sync():  # if the step arrived later than the film, the film would stop
-            self.document = encode(document)
+            self._send_film(document)
             if document.start is not None:
                 self.step = _known(document, document.start)
+
+    def _send_film(self, document: Document, *, is_whole: bool = False) -> None:
+        """Send a film to the browser, as a patch if the browser has its first frames."""
+        if self._sent is None or is_whole:
+            self._sent, patch = whole(document, with_phone=self._is_on_phone), None
+        else:
+            self._sent, patch = next_film(self._sent, document, with_phone=self._is_on_phone)
+        self._edition += 1
+        edition = {"edition": self._edition}
+        self._has_patches = patch is not None
+        if patch is None:
+            self.document = self._sent.json | edition
+            return
+        # A change in place is not sent, but a browser that connects later still gets the new film.
+        self.document.clear()
+        self.document.update(self._sent.json | edition)
+        self.patch = patch | {"base": self._edition - 1, "rest": patch["rest"] | edition}
+
+    def encoded(self) -> dict[str, Any]:
+        """Return the film in all its forms, for a page that cannot ask for more."""
+        if self.document["language"] != (self.film.language or language()):
+            return encode(self.film)
+        film = {name: value for name, value in self.document.items() if name != "edition"}
+        small = phone_of(self._sent.film if self._sent else self.film)
+        if small is not None and "phone" not in film:
+            film["phone"] = Encoder().film(small)
+        return film
 
     @doing(DRAWING)
     def to_html(self) -> str:
@@ -200,6 +235,8 @@ class Player(anywidget.AnyWidget):
 
     def _ipython_display_(self) -> None:
         """Show the film as HTML, and the live widget, which replaces it while there is a kernel."""
+        if self._has_patches:  # a new view has missed them
+            self.send_state("document")
         show_beside(
             self,
             self.page_part(beside=True),
@@ -217,12 +254,18 @@ class Player(anywidget.AnyWidget):
             else ""
         )
         attributes += f' data-recipe="{escape(self.recipe)}"' if beside and self.recipe else ""
-        spoken = self.film.language or language()
-        is_current = self.document["language"] == spoken
-        return page_part(self.film, attributes, encoded=self.document if is_current else None)
+        return page_part(self.film, attributes, encoded=self.encoded())
 
     def _answered(self, _widget: object, content: dict[str, Any], _buffers: object) -> None:
         """Handle a request from the browser."""
+        self._is_on_phone |= bool(content.get("is_phone"))
+        if not content.get("can_patch", True):  # the browser has the film that came with its page
+            self._sent = None
+        if content.get("whole") == "missed":
+            self._send_film(self.film, is_whole=True)
+        if content.get("whole") == "phone":
+            # The browser is in the middle of this film, so the film must not start again.
+            self._send_film(replace(self.film, start=None, plays=False), is_whole=True)
         if content.get("save"):
             self.send(self._saved())
 

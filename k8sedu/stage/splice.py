@@ -82,6 +82,25 @@ def continued(before: Document, rest: Document, *, kept: int) -> Document:
     )
 
 
+def beginning_of(film: Document, time_us: int) -> Document:
+    """Return a film up to a time, for watching only."""
+    kept = film.step_at(time_us) + 1
+    return replace(
+        film,
+        frames=_joined(film.frames, kept, ()),
+        phone=film.phone and _joined(film.phone, kept, ()),
+        bands=_bands(film.bands, (), time_us),
+        marks=tuple(mark for mark in film.marks if mark.time_us <= time_us),
+        jumps=(),
+        menus={},
+        controls=(),
+        end_us=time_us,
+        start=film.start and min(film.start, kept - 1),
+        until=None,
+        lecture=None,
+    )
+
+
 def shared(one: Sequence[Frame], other: Sequence[Frame]) -> int:
     """Return how many first frames two films share because of `continued`. No frame is read."""
     count = 0

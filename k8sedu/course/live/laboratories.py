@@ -27,6 +27,7 @@ LABORATORIES = (
     "raft.lab",
     "etcd.lab",
     "etcd.lease_lab",
+    "etcd.term_lab",
     "docker.lab",
     "mesos.lab",
     "swarm.lab",
@@ -191,7 +192,7 @@ class Room:
         return {
             "key": key,
             "recipe": recipe,
-            "document": player.document,
+            "document": player.document if player.live else player.encoded(),
             "step": player.step,
             "live": player.live,
         }

@@ -75,15 +75,17 @@ class Card(anywidget.AnyWidget):
         if any(self.state.get(name) != value for name, value in state.items()):
             self.state = {**self.state, **state}
 
-    def show(self) -> None:
-        """Display the card in the current cell."""
+    def show(self, *, is_carried: bool = False) -> None:
+        """Display the card in the current cell. If a lab carries the card, the cell gets only the
+        HTML version, which is hidden while the lab works.
+        """
         if not Progress.is_on:  # while a page or a deck is built
             display(self._forms(), raw=True)
             return
         self._place = display(self._forms(), raw=True, display_id=True)
         bundle: Any = self._repr_mimebundle_() or {}
         live = bundle[0] if isinstance(bundle, tuple) else bundle
-        if WIDGET in live:
+        if WIDGET in live and not is_carried:
             display({WIDGET: live[WIDGET], "text/plain": ""}, raw=True)
 
     def _update(self) -> None:

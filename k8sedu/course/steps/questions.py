@@ -9,10 +9,11 @@ run, in either order.
 
 from __future__ import annotations
 
-from collections.abc import Callable
+from collections.abc import Callable, Mapping
 from typing import TYPE_CHECKING, Any
 
 from k8sedu.course.predictions import BLANK, display
+from k8sedu.course.steps.beside import Beside, Posed
 from k8sedu.course.steps.card import Card
 from k8sedu.course.steps.forms import Form, StepError, form_of, html, with_values
 from k8sedu.course.steps.markup import parts
@@ -21,6 +22,7 @@ from k8sedu.language import Words
 
 if TYPE_CHECKING:
     from k8sedu.course.steps.tasks import Task
+    from k8sedu.stage.explore import Explorer
 
 TASK_FIRST = Words(
     "Finish the task above to see the answer.", "先完成上面的任务，答案会出现在这里。"
@@ -63,6 +65,25 @@ class Question:
         guessing.
         """
         return self.answer is not None or bool(self.card.state.get("skipped"))
+
+    def show_beside(self, lab: Explorer, at_ms: float | None, values: Mapping[str, object]) -> None:
+        """Show the question beside a lab, whose animation waits at a time for the answer.
+
+        Raises:
+            StepError: the question has no choices.
+        """
+        if self.form["type"] != "choice":
+            raise StepError(
+                f"the question {self.name.splitlines()[0]!r} is to stand beside a lab, so it needs"
+                " choices; leave out on= for other kinds"
+            )
+        filled = with_values({"form": self.form, "answer": html(self._answer)}, values)
+        self.card.card = {**self.card.card, **filled}
+        self.card.plain = _plain(filled["form"])
+        if Progress.is_on:
+            waits_us = lab.now_us if at_ms is None else round(at_ms * 1000)
+            Beside.of(lab).add(Posed(self.name, self.card, waits_us=waits_us))
+        self.card.show(is_carried=Progress.is_on)
 
     def _ipython_display_(self) -> None:
         """Show nothing at the end of a cell, because the card is already on the screen."""

@@ -1,6 +1,6 @@
 """Tasks that check themselves.
 
-    lessons.task(TEXT, came_back, on=cluster)       # after each action in a laboratory
+    lessons.task(TEXT, came_back, on=cluster)       # beside a lab, with what is on screen
     lessons.task(TEXT, has_probe, on="manifest")    # after each cell, with the value of a variable
 
 A check returns whether the task is done. It can also return the name of a `not yet` reply, or a
@@ -10,11 +10,12 @@ A check returns whether the task is done. It can also return the name of a `not 
 from __future__ import annotations
 
 import re
-from collections.abc import Callable
+from collections.abc import Callable, Sequence
 from functools import cached_property
 from textwrap import dedent
 from typing import Any, TypeAlias
 
+from k8sedu.course.steps.beside import Beside, Posed, known_controls
 from k8sedu.course.steps.card import Card
 from k8sedu.course.steps.forms import StepError, html, items_of, with_values
 from k8sedu.course.steps.markup import Marked, parts
@@ -22,6 +23,7 @@ from k8sedu.course.steps.progress import Progress
 from k8sedu.course.steps.verdict import Verdict
 from k8sedu.errors import K8sEduError
 from k8sedu.language import Words
+from k8sedu.stage.explore import Explorer
 
 STOPPED = Words("The check stopped: {}", "检查中断：{}")
 GONE = Words(
@@ -37,10 +39,21 @@ Check: TypeAlias = Callable[[Any], "bool | str | Verdict"]
 class Task:
     """One task of a lesson."""
 
-    def __init__(self, text: str, check: Check, on: Any, progress: Progress) -> None:
+    def __init__(
+        self,
+        text: str,
+        check: Check,
+        on: Any,
+        progress: Progress,
+        *,
+        controls: Sequence[str] | None = None,
+    ) -> None:
         """Read the text. `show` displays the task and begins to check it."""
         self._text: Marked = parts(text)
         self._check, self._on, self._progress = check, on, progress
+        self._controls = known_controls(on, controls) if isinstance(on, Explorer) else None
+        self._due_step: int | None = None
+        """The step that shows the consequence of the reader's last action."""
         self.name = self._text.body
         if not self._text.text("solution") or not self._text.text("done"):
             raise StepError(f"the task {self.name!r} needs the parts 'solution:' and 'done:'")
@@ -63,27 +76,66 @@ class Task:
 
     def show(self) -> None:
         """Display the task, and check it after each action or each cell."""
-        self.card.show()
+        is_carried = isinstance(self._on, Explorer) and Progress.is_on
+        if is_carried:
+            Beside.of(self._on).add(Posed(self.name, self.card, self._controls))
+        self.card.show(is_carried=is_carried)
         if isinstance(self._on, str):
             from IPython import get_ipython
 
             shell = get_ipython()
             if shell is not None:
                 shell.events.register("post_run_cell", lambda _=None: self.look())
+        elif isinstance(self._on, Explorer):
+            self._on.listeners.append(self._acted)
+            self._on.observe(lambda _: self._moved(), "step")
+            if self._on.kept:
+                self._due_step = self._on.pause_step
         else:
             self._on.listeners.append(self.look)
+
+    def _acted(self) -> None:
+        """Wait until the picture shows what the action leads to. An action from Python has no
+        playhead to wait for.
+        """
+        lab = self._on
+        self._due_step = lab.pause_step
+        if lab.is_watched and lab.step < lab.pause_step:
+            self._withdraw()
+        else:
+            self.look()
+
+    def _moved(self) -> None:
+        """Judge the step at which the reader has stopped. An earlier step than the consequence may
+        be a passing state, or the time before the action.
+        """
+        if self._due_step is None or self._on.is_acting:
+            return
+        if self._on.step >= self._due_step:
+            self.look()
+        else:
+            self._withdraw()
+
+    def _withdraw(self) -> None:
+        if not self.is_done:
+            self.card.change(reply=None)
 
     def _ipython_display_(self) -> None:
         """Show nothing at the end of a cell, because `show` has displayed the task already."""
 
-    def judge(self) -> Verdict:
-        """Run the check on the current state."""
+    def judge(self, step: int | None = None) -> Verdict:
+        """Run the check. In a lab, it sees the run up to `step`: by default, the step on screen or
+        the one at which the playback will pause.
+        """
         subject = self._on
         if isinstance(subject, str):
             names = _namespace()
             if subject not in names:
                 return Verdict(is_done=False)
             subject = names[subject]
+        elif isinstance(subject, Explorer):
+            seen = max(subject.step, self._due_step or 0) if step is None else step
+            subject = subject.on_screen(seen)
         result = self._check(subject)
         if isinstance(result, str):
             return Verdict(is_done=False, reply=result)
@@ -131,12 +183,19 @@ class Task:
     def problems(self) -> list[str]:
         """Return the problems of the task, after trying it once as a reader would."""
         found = [] if items_of(self._text, "hint") else [f"{self.name!r} has no hint"]
-        if self.judge().is_done:
+        if self._can_be_seen_done():
             found.append(f"{self.name!r} is already solved before the reader begins")
         self.solve()
-        if not self.judge().is_done:
+        if not self._can_be_seen_done():
             found.append(f"{self.name!r} is not solved by its own solution")
         return found
+
+    def _can_be_seen_done(self) -> bool:
+        """Return whether the task is done where the lab pauses, or after playing on to the end."""
+        if not isinstance(self._on, Explorer):
+            return self.judge().is_done
+        steps = self._on.pause_step, len(self._on.film.frames) - 1
+        return any(self.judge(step).is_done for step in steps)
 
 
 def _namespace() -> dict[str, Any]:

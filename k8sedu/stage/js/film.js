@@ -1,11 +1,17 @@
 // A film as it arrives (differences between scenes, see encoding.py) and as the player wants it: one Map of shapes per frame.
 // What did not change between two frames is the same object in both Maps, so "did it change?" is one comparison of references.
 
+const decodedSteps = new WeakMap(); // a patched film has the very same steps before its fork
+const BEFORE_FIRST = { shapes: new Map(), caption: "", subtitle: "", focus: "", details: [], panels: [], title: "", axis: [], stages: [], stage: 0, handles: [] };
+
 export function decodeFilm(data) {
   const frames = [];
-  let shapes = new Map(), caption = "", subtitle = "", focus = "", details = [], panels = [];
-  let title = "", axis = [], stages = [], stage = 0, handles = [];
   for (const step of data.frames) {
+    if (decodedSteps.has(step)) {
+      frames.push(decodedSteps.get(step));
+      continue;
+    }
+    let { shapes, caption, subtitle, focus, details, panels, title, axis, stages, stage, handles } = (!step.r && frames.at(-1)) || BEFORE_FIRST;
     shapes = new Map(shapes);
     for (const row of step.x ?? []) shapes.delete(data.ids[row]);
     for (const [row, change] of Object.entries(step.s ?? {})) {
@@ -24,6 +30,7 @@ export function decodeFilm(data) {
     stage = step.i ?? stage;
     handles = step.g ?? handles;
     frames.push({ time: step.t, kind: step.k, actor: step.a, caption, subtitle, focus, details, panels, shapes, title, axis, stages, stage, handles });
+    decodedSteps.set(step, frames.at(-1));
   }
   return { ...data, frames, times: frames.map((frame) => frame.time) };
 }

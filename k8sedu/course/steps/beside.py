@@ -1,0 +1,193 @@
+"""The card beside a lab's picture: the lab's tasks and questions, one at a time.
+
+A task or a question keeps its state in its own `Card`, as it does without a lab. This module shows
+that state in the lab (`stage/js/task.js`), and passes on what the reader does there.
+
+Left out: cards in a saved page. A check is a Python function of the lesson, which a page lacks.
+"""
+
+from __future__ import annotations
+
+from collections.abc import Sequence
+from typing import Any, NamedTuple
+
+from k8sedu.course.steps.card import WORDS, Card
+from k8sedu.course.steps.forms import StepError
+from k8sedu.language import Words
+from k8sedu.stage.explore import Explorer
+from k8sedu.stage.history import UNDO
+
+HEADINGS = {
+    "task": (Words("Task", "任务"), Words("Task {} of {}", "任务 {}/{}")),
+    "question": (Words("Question", "问题"), Words("Question {} of {}", "问题 {}/{}")),
+}
+SOLVED = Words("Solved", "已完成")
+NOT_YET = Words("Not yet", "还没完成")
+CORRECT = Words("Correct", "回答正确")
+NOT_QUITE = Words("Not quite", "不太对")
+SKIPPED = Words("The answer", "答案")
+NEXT = Words("Next", "下一个")
+SKIP = Words("Skip", "跳过")
+
+
+class Posed(NamedTuple):
+    """A task or a question on a lab."""
+
+    name: str
+    card: Card
+    controls: tuple[str, ...] | None = None
+    """The ids of the controls beside it; None for all."""
+    waits_us: int | None = None
+    """The time at which the animation waits for the answer to a question."""
+
+    @property
+    def is_finished(self) -> bool:
+        """Whether the task is solved, or the question answered or skipped."""
+        state = self.card.state
+        return bool(state.get("done") or state.get("skipped")) or state.get("answer") is not None
+
+
+class Beside:
+    """The cards of one lab."""
+
+    def __init__(self, lab: Explorer) -> None:
+        """Begin without cards."""
+        self._lab = lab
+        self.posed: list[Posed] = []
+        self._number = 0
+
+    @classmethod
+    def of(cls, lab: Explorer) -> Beside:
+        """Return the cards of a lab."""
+        if not isinstance(lab.on_card, Beside):
+            lab.on_card = cls(lab)
+        return lab.on_card
+
+    def add(self, posed: Posed) -> None:
+        """Add a card, or replace the one with the same name if its cell runs again. The lab then
+        shows the first card that is not finished.
+        """
+        names = [each.name for each in self.posed]
+        if posed.name in names:
+            self.posed[names.index(posed.name)] = posed
+        else:
+            self.posed.append(posed)
+        posed.card.observe(lambda _: self._show(), "state")
+        unfinished = (number for number, each in enumerate(self.posed) if not each.is_finished)
+        self._number = next(unfinished, len(self.posed) - 1)
+        self._show()
+
+    def __call__(self, message: dict[str, Any]) -> None:
+        """Carry out what the reader does on the card."""
+        posed = self.posed[self._number]
+        card = posed.card
+        match message["card"]:
+            case "hint":
+                card.change(hints=card.state.get("hints", 0) + 1)
+            case "solution":
+                card.change(solved=True)
+            case "answer" if not posed.is_finished:
+                card.change(answer=message["choice"])
+            case "skip":
+                card.change(skipped=True)
+            case "next":
+                self._number = (self._number + 1) % len(self.posed)
+                self._show()
+
+    def _show(self) -> None:
+        posed = self.posed[self._number]
+        kind = posed.card.card["kind"]
+        alone, among = HEADINGS[kind]
+        count = len(self.posed)
+        heading = among.in_().format(self._number + 1, count) if count > 1 else alone.in_()
+        content = _task(posed) if kind == "task" else _question(posed)
+        if count > 1:
+            content["buttons"].append(_button("next", NEXT, is_main=posed.is_finished))
+        self._lab.card = {
+            "kind": kind,
+            "keys": [each.card.key for each in self.posed],
+            "heading": heading,
+            "progress": [self._progress(each) for each in self.posed],
+            **content,
+        }
+        self._lab.wait_at(None if posed.is_finished else posed.waits_us)
+
+    def _progress(self, posed: Posed) -> str:
+        if posed is self.posed[self._number]:
+            return "now"
+        return "done" if posed.is_finished else "open"
+
+
+def known_controls(lab: Explorer, ids: Sequence[str] | None) -> tuple[str, ...] | None:
+    """Return the ids of a task's controls. Undo is always among them.
+
+    Raises:
+        StepError: the lab has no control with one of the ids.
+    """
+    if ids is None:
+        return None
+    wanted = (ids,) if isinstance(ids, str) else tuple(ids)
+    offered = [control.id for control in lab.film.controls]
+    for name in wanted:
+        if name not in offered:
+            raise StepError(
+                f"the lab has no control {name!r}, expected one of {', '.join(offered)}"
+            )
+    return tuple(dict.fromkeys((*wanted, UNDO.id)))
+
+
+def _task(posed: Posed) -> dict[str, Any]:
+    content, state = posed.card.card, posed.card.state
+    hints = content["hints"][: state.get("hints", 0)]
+    notes = [*hints, content["solution"]] if state.get("solved") else hints
+    buttons, verdict = [], None
+    if posed.is_finished:
+        notes = []
+        verdict = _verdict("right", SOLVED, state.get("reply") or content["done"])
+    else:
+        if state.get("reply") is not None:
+            verdict = _verdict("open", NOT_YET, state["reply"])
+        if len(hints) < len(content["hints"]):
+            buttons.append(_button("hint", WORDS["hint"]))
+        elif not state.get("solved"):
+            buttons.append(_button("solution", WORDS["solution"]))
+    return {
+        "text": content["text"],
+        "controls": None if posed.controls is None else list(posed.controls),
+        "choices": [],
+        "verdict": verdict,
+        "notes": notes,
+        "buttons": buttons,
+    }
+
+
+def _question(posed: Posed) -> dict[str, Any]:
+    form, chosen = posed.card.card["form"], posed.card.state.get("answer")
+    explanation = posed.card.card["answer"]
+    marks, verdict = {}, None
+    if chosen is not None:
+        marks = {chosen: "wrong", form["right"]: "right"}
+        word = CORRECT if chosen == form["right"] else NOT_QUITE
+        verdict = _verdict(marks[chosen], word, form["choices"][chosen]["reply"] + explanation)
+    elif posed.is_finished:
+        marks = {form["right"]: "right"}
+        verdict = _verdict("open", SKIPPED, explanation)
+    return {
+        "text": form["text"],
+        "controls": [],
+        "choices": [
+            {"label": choice["label"], "mark": marks.get(number, ""), "is_chosen": number == chosen}
+            for number, choice in enumerate(form["choices"])
+        ],
+        "verdict": verdict,
+        "notes": [],
+        "buttons": [] if posed.is_finished else [_button("skip", SKIP)],
+    }
+
+
+def _verdict(kind: str, word: Words, text: str) -> dict[str, str]:
+    return {"kind": kind, "word": word.in_(), "text": text}
+
+
+def _button(name: str, label: Words, *, is_main: bool = False) -> dict[str, Any]:
+    return {"id": name, "label": label.in_(), "is_main": is_main}

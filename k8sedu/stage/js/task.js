@@ -1,0 +1,159 @@
+// The card beside a lab's picture: a task or a question, its controls, and its verdict.
+// Python writes the card (course/steps/beside.py) and hears what the reader does on it.
+
+import { h } from "./parts.js";
+
+/**
+ * @typedef {object} Card
+ * @property {"task" | "question"} kind
+ * @property {string[]} keys the cards that this lab carries; their copies in the notebook hide
+ * @property {string} heading such as "Task 2 of 3"
+ * @property {string[]} progress "done", "now" or "open" for each card
+ * @property {string} text HTML by the lesson's author, as are the other texts
+ * @property {string[] | null} controls null for all
+ * @property {{label: string, mark: string, is_chosen: boolean}[]} choices
+ * @property {{kind: string, word: string, text: string} | null} verdict
+ * @property {string[]} notes the hints so far, and the solution
+ * @property {{id: string, label: string, is_main: boolean}[]} buttons
+ * @typedef {import("./patches.js").Model} Model
+ * @typedef {{model: Model, clock: {playing: boolean}, controls: {named(ids: string[] | null): Element[]}}} Host
+ */
+
+const TASK_STYLE = `
+.task { display: flex; flex-direction: column; gap: .7em; min-height: 0; flex: 1; line-height: 1.4 }
+.task[hidden], .task [hidden] { display: none }
+.task p { margin: 0 0 .5em }
+.task p:last-child { margin-bottom: 0 }
+.task pre { margin: .3em 0; white-space: pre-wrap; overflow-wrap: anywhere }
+.task code { font-size: .92em; overflow-wrap: anywhere }
+.task a { color: var(--text-blue) }
+.task-head { display: flex; align-items: center; gap: 4px; color: var(--muted) }
+.task-head span:first-child { flex: 1 }
+.task-head i { width: 20px; height: 5px; border-radius: 3px; background: var(--line) }
+.task-head i.done { background: var(--green) }
+.task-head i.now { background: var(--blue) }
+.task-body { flex: 1 1 auto; min-height: 3em; overflow-y: auto }
+.task-note { margin-top: .7em; padding-left: .7em; border-left: 3px solid var(--line) }
+.task-controls, .task-choices { display: flex; flex-direction: column; gap: .55em }
+.task-controls:empty, .task-choices:empty { display: none }
+.task .task-choice { display: flex; gap: .5em; justify-content: space-between; height: auto; padding: .5em .7em; text-align: left;
+  white-space: normal; font: inherit; color: var(--ink); background: var(--paper); border: 1px solid var(--grey); border-radius: 8px }
+.task .task-choice[aria-pressed="true"] { font-weight: 600; border: 2px solid var(--blue) }
+.task .task-choice.right { border: 2px solid var(--green) }
+.task .task-choice.wrong { border: 2px solid var(--vermillion) }
+.task-verdict { flex: 0 1 auto; min-height: 0; overflow-y: auto }
+.task-verdict > div { padding: .65em .8em; border: 1px solid var(--orange); border-radius: 8px; background: var(--wash-orange) }
+.task-verdict .task-word { display: block; margin-bottom: .25em; font-size: 1.1em; color: var(--text-orange) }
+.task-verdict > .right { border-color: var(--green); background: var(--wash-green) }
+.task-verdict > .right .task-word { color: var(--text-green) }
+.task-verdict > .wrong { border-color: var(--vermillion); background: var(--wash-vermillion) }
+.task-verdict > .wrong .task-word { color: var(--text-vermillion) }
+.task-buttons { display: flex; gap: .6em }
+.task-buttons button { flex: 1; justify-content: center }
+`;
+
+/** @type {Record<string, string>} */
+const VERDICT_SIGNS = { right: "✓", wrong: "✕", open: "…" };
+
+/**
+ * @param {string} tag
+ * @param {string} html
+ * @param {Record<string, string>} attributes
+ * @returns {HTMLElement}
+ */
+const authored = (tag, html, attributes = {}) => Object.assign(h(tag, attributes), { innerHTML: html });
+
+export class TaskCard {
+  /** @param {Host} player */
+  constructor(player) {
+    this.player = player;
+    this.head = h("div", { class: "task-head" });
+    this.body = h("div", { class: "task-body", tabindex: "0" });
+    this.choices = h("div", { class: "task-choices" });
+    this.controls = h("div", { class: "task-controls" });
+    this.verdict = h("div", { class: "task-verdict", role: "status", tabindex: "0" });
+    this.buttons = h("div", { class: "task-buttons" });
+    const parts = [this.head, this.body, this.choices, this.controls, this.verdict, this.buttons];
+    this.element = h("div", { class: "task", role: "group", hidden: true }, h("style", {}, TASK_STYLE), ...parts);
+  }
+
+  /** @returns {Card | undefined} */
+  get card() {
+    const card = this.player.model.get("card");
+    return card?.kind ? card : undefined;
+  }
+
+  get isShown() {
+    return Boolean(this.card);
+  }
+
+  fill() {
+    const { card } = this;
+    this.element.hidden = !card;
+    if (!card) return;
+    const page = /** @type {{k8seduCards?: Set<string>}} */ (/** @type {unknown} */ (window));
+    for (const key of card.keys) (page.k8seduCards ??= new Set()).add(key);
+    const focused = this.element.querySelector("[data-part]:focus")?.getAttribute("data-part");
+    this.element.setAttribute("aria-label", card.heading);
+    const segments = card.progress.length > 1 ? card.progress.map((state) => h("i", { class: state })) : [];
+    this.head.replaceChildren(h("span", {}, card.heading), ...segments);
+    this.showText(card);
+    this.controls.replaceChildren(...this.player.controls.named(card.controls));
+    this.buttons.replaceChildren(...card.buttons.map((each) => this.button(each)));
+    this.showVerdict();
+    // The button that had the focus may be gone, and the keyboard must stay in the card.
+    if (focused) (this.element.querySelector(`[data-part="${focused}"]`) ?? this.body).focus({ preventScroll: true });
+  }
+
+  /** @param {Card} card */
+  showText({ text, notes }) {
+    const hasNewNote = notes.length > this.body.querySelectorAll(".task-note").length;
+    const { scrollTop } = this.body;
+    this.body.replaceChildren(authored("div", text), ...notes.map((note) => authored("div", note, { class: "task-note" })));
+    this.body.scrollTop = hasNewNote ? this.body.scrollHeight : scrollTop;
+  }
+
+  // A verdict is about what is on screen, so it waits while the animation plays. Call this when playing starts or stops.
+  showVerdict() {
+    const { card } = this;
+    if (!card) return;
+    const verdict = this.player.clock.playing ? null : card.verdict;
+    const hadFocus = this.choices.matches(":focus-within");
+    this.choices.replaceChildren(...card.choices.map((choice, number) => this.choice(choice, number, Boolean(verdict))));
+    if (hadFocus) this.choices.querySelector('[aria-pressed="true"]')?.focus({ preventScroll: true });
+    this.verdict.tabIndex = verdict ? 0 : -1;
+    if (!verdict) return this.verdict.replaceChildren();
+    const word = h("b", { class: "task-word" }, h("span", { "aria-hidden": "true" }, `${VERDICT_SIGNS[verdict.kind]} `), verdict.word);
+    const box = h("div", { class: verdict.kind }, word, authored("div", verdict.text));
+    // A screen reader would repeat a verdict that is written again.
+    if (box.outerHTML !== this.verdict.innerHTML) this.verdict.replaceChildren(box);
+  }
+
+  /**
+   * @param {Card["choices"][number]} choice
+   * @param {number} number
+   * @param {boolean} isJudged
+   */
+  choice({ label, mark, is_chosen: isChosen }, number, isJudged) {
+    const shown = isJudged ? mark : "";
+    const attributes = {
+      type: "button",
+      class: `task-choice ${shown}`,
+      "data-part": `choice-${number}`,
+      "aria-pressed": String(isChosen),
+      onclick: () => this.player.model.send({ card: "answer", choice: number }),
+    };
+    return h("button", attributes, authored("span", label), h("span", {}, VERDICT_SIGNS[shown] ?? ""));
+  }
+
+  /** @param {Card["buttons"][number]} button */
+  button({ id, label, is_main: isMain }) {
+    const attributes = {
+      type: "button",
+      class: isMain ? "strong" : "",
+      "data-part": id,
+      onclick: () => this.player.model.send({ card: id }),
+    };
+    return h("button", attributes, label);
+  }
+}
