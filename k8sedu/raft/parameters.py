@@ -11,6 +11,7 @@ from __future__ import annotations
 
 import math
 from collections.abc import Iterable, Mapping, Sequence
+from functools import lru_cache, partial
 from typing import Any, NamedTuple, TypeVar
 
 from k8sedu.errors import K8sEduError
@@ -303,7 +304,7 @@ def thawed(kind: type[P], plain: Mapping[str, Any], system: str) -> P:
     return kind(
         **{
             **plain,
-            "faults": read_faults(plain["faults"], system),
+            "faults": read_faults(map(partial(_parsed, system), plain["faults"])),
             "clients": type(usual.clients)(**{**clients, "keys": tuple(clients["keys"])}),
             "network": Network(**network, slow_links=links),
             "config": Config(**plain["config"]),
@@ -311,6 +312,12 @@ def thawed(kind: type[P], plain: Mapping[str, Any], system: str) -> P:
             "disk_us": tuple(plain["disk_us"]),
         }
     )
+
+
+@lru_cache(maxsize=4_096)
+def _parsed(system: str, line: str) -> Fault:
+    """Return the fault in a line. A lab reads all lines of its run again for each action."""
+    return read_faults((line,), system)[0]
 
 
 NETWORK = ("delay_ms", "loss", "duplication", "reordering")

@@ -11,6 +11,7 @@ Read in this order:
 5. `recorder`: how a run becomes a `Trace`
 6. `scenario`: an experiment as a text file that tests, notebooks and slides share; `reruns`: repeat
    a run, or fork it with a different future
+7. `checkpoints` and `saved_state`: how a fork resumes in the middle of a run
 
 Nothing in this package depends on a particular system: the network treats all nodes alike. Nothing
 in this package needs SimPy either; the systems' drivers (`<system>/sim.py`) import it.

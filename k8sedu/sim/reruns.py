@@ -11,8 +11,8 @@ A release that corrects a model simulates some runs differently than the release
 whatever continues a run compares the repeated steps with the stored ones, and refuses to continue
 if they differ.
 
-Left out: saved states of the old run. A fork reruns the simulation from the start, which is exact
-and takes no memory.
+A run that such a fork returns carries checkpoints (`k8sedu.sim.checkpoints`), so its own forks
+simulate only from there. A plain run takes none and costs no more for it.
 """
 
 from __future__ import annotations
@@ -23,7 +23,9 @@ from itertools import zip_longest
 from pathlib import Path
 from typing import Any, NamedTuple, Protocol, SupportsIndex
 
+from k8sedu.sim.checkpoints import Checkpoints
 from k8sedu.sim.faults import Fault, read_faults
+from k8sedu.sim.saved_state import Accesses
 from k8sedu.sim.scenario import Scenario, SimulationError, read
 from k8sedu.trace import Step, Trace, TraceStepError
 
@@ -39,6 +41,33 @@ class Run(Protocol):
         """Run the simulation and return its trace."""
 
 
+class Fork(NamedTuple):
+    """The time at which a run leaves an earlier one, and the checkpoints of that run."""
+
+    at_us: int
+    checkpoints: Checkpoints
+
+
+class Resumable(NamedTuple):
+    """What a system provides so that its forks resume from checkpoints."""
+
+    run: Callable[..., Trace]
+    """Like `Run`, with the additional keyword `fork`."""
+    accesses: Accesses
+    setup: Callable[[Any], object]
+    """Returns what a run reads of its faults and its duration before it starts."""
+
+
+class Resumption(NamedTuple):
+    """The checkpoints that a run shares with its forks."""
+
+    setup: object
+    idle: list[Checkpoints]
+    """Empty while a fork uses the checkpoints. They belong to one simulation, so a fork in another
+    thread starts from time 0.
+    """
+
+
 class Reruns(NamedTuple):
     """What a system provides so that its runs can be repeated."""
 
@@ -50,6 +79,7 @@ class Reruns(NamedTuple):
     read: Callable[[Scenario], tuple[Any, int]]
     """Converts a scenario to parameters and a seed."""
     run: Run
+    resumable: Resumable | None = None
 
     def fork(
         self,
@@ -142,6 +172,11 @@ class Reruns(NamedTuple):
         """Return the run with these parameters, whose steps before `future_us` must be those of
         the trace.
         """
+        resumption = trace.resumption
+        if self.resumable and resumption and resumption.setup == self.resumable.setup(parameters):
+            # this process has simulated the trace, so there is nothing to compare
+            future_us = _past_us(trace, parameters, future_us)
+            return self._resumed(trace, parameters, future_us, resumption)
         repeated, changed = self._repeated(trace, parameters, future_us)
         if changed is not None:
             raise DifferentPastError(
@@ -150,15 +185,37 @@ class Reruns(NamedTuple):
             )
         return repeated
 
+    def _resumed(
+        self, trace: Trace, parameters: Any, future_us: int, resumption: Resumption | None
+    ) -> Trace:
+        """Return the run with these parameters, and with a checkpoint just before `future_us`."""
+        frames = trace[0].frame is not None
+        if self.resumable is None:
+            return self.run(parameters, seed=trace.seed, frames=frames, check=None)
+        # without an earlier resumption, nothing is known about the steps of the trace
+        shared_us = future_us if resumption else 0
+        resumption = resumption or Resumption(self.resumable.setup(parameters), [])
+        try:
+            checkpoints = resumption.idle.pop()
+        except IndexError:
+            checkpoints = Checkpoints(self.resumable.accesses)
+        # one microsecond earlier, so that the next fork can add a fault at the same time
+        fork = Fork(max(future_us - 1, 0), checkpoints)
+        try:
+            run = self.resumable.run(
+                parameters, seed=trace.seed, frames=frames, check=None, fork=fork
+            )
+        finally:
+            resumption.idle[:] = [checkpoints]
+        return run.forked_from(trace, at_us=shared_us, resumption=resumption)
+
     def _repeated(self, trace: Trace, parameters: Any, future_us: int) -> tuple[Trace, Step | None]:
         """Return the run with these parameters, and the first step before `future_us` in which it
         differs from the trace.
         """
         frames = trace[0].frame is not None
-        # The step "end" is not part of the past: it moves if the duration changes.
-        end_us = trace.duration_us + (trace[-1].kind != "end")
-        future_us = min(future_us, end_us, parameters.duration_us)
-        repeated = self.run(parameters, seed=trace.seed, frames=frames, check=None)
+        future_us = _past_us(trace, parameters, future_us)
+        repeated = self._resumed(trace, parameters, future_us, None)
         changed = _first_difference(trace, repeated, future_us)
         if changed is not None and (trace.where("violation") or repeated.where("violation")):
             # A violation ends a run only if invariants are checked, and a trace does not say
@@ -179,6 +236,14 @@ class Reruns(NamedTuple):
         """
         parameters, seed = self.read(scenario if isinstance(scenario, Scenario) else read(scenario))
         return self.run(parameters, seed=seed, frames=frames, check=check)
+
+
+def _past_us(trace: Trace, parameters: Any, future_us: int) -> int:
+    """Return the time before which a fork with these parameters has the steps of the trace."""
+    # The step "end" is not part of the past: it moves if the duration changes.
+    end_us = trace.duration_us + (trace[-1].kind != "end")
+    past_us: int = min(future_us, end_us, parameters.duration_us)
+    return past_us
 
 
 def _first_difference(trace: Trace, repeated: Trace, future_us: int) -> Step | None:

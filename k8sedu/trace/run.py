@@ -4,8 +4,8 @@ A step may carry a *frame*, the frozen state of the whole model after the step. 
 parts that did not change, so recording them is cheap. A file stores each frame as its difference
 from the previous one.
 
-Left out: an index for searching. `where` reads every step, since runs made for viewing have
-thousands of steps, not millions.
+Left out: an index for actors and details. `where` remembers the steps of each kind that it was
+asked for, and searches these.
 """
 
 from __future__ import annotations
@@ -15,11 +15,13 @@ import html
 import json
 import os
 import stat
-from bisect import bisect_right
+from bisect import bisect_left, bisect_right
 from collections import Counter
 from collections.abc import Iterator
-from dataclasses import dataclass, field
-from operator import attrgetter
+from dataclasses import dataclass, field, replace
+from functools import partial
+from itertools import compress, count
+from operator import attrgetter, is_not
 from pathlib import Path
 from typing import Any, NamedTuple, SupportsIndex, overload
 
@@ -105,6 +107,28 @@ class Trace:
     """Whether only the owner can read the saved file. The session of a served cluster is private,
     because it can contain real passwords; so is a trace from a private file.
     """
+    resumption: Any = field(default=None, compare=False, init=False)
+    """What a fork of this run can resume from; see `k8sedu.sim.reruns`. Copies omit it."""
+    _kinds: dict[str, tuple[int, tuple[Step, ...]]] = field(
+        default_factory=dict, compare=False, init=False
+    )
+    """Kind → the number of steps that `where` has searched, and those of this kind among them."""
+
+    def __reduce__(self) -> tuple[Any, ...]:
+        new = partial(Trace, is_private=self.is_private)
+        return new, (self.system, self.seed, self.parameters, self.steps)
+
+    def forked_from(self, before: Trace, *, at_us: int, resumption: Any) -> Trace:
+        """Return this trace as a fork of a run that has the same steps before `at_us`. `where` then
+        searches only the later steps.
+        """
+        forked = replace(self)
+        object.__setattr__(forked, "resumption", resumption)
+        shared = bisect_left(before.steps, at_us, key=attrgetter("time_us"))
+        for kind, (searched, found) in before._kinds.copy().items():
+            kept = found[: bisect_left(found, at_us, key=attrgetter("time_us"))]
+            forked._kinds[kind] = min(searched, shared), kept
+        return forked
 
     def __len__(self) -> int:
         return len(self.steps)
@@ -173,14 +197,23 @@ class Trace:
         self, kind: str | None = None, *, actor: str | None = None, **detail: Any
     ) -> tuple[Step, ...]:
         """Return the steps of this kind and actor whose detail has these values."""
+        steps = tuple(self.steps) if kind is None else self._of_kind(kind)
+        if actor is None and not detail:
+            return steps
         wanted = detail.items()
         return tuple(
             step
-            for step in self.steps
-            if (kind is None or step.kind == kind)
-            and (actor is None or step.actor == actor)
+            for step in steps
+            if (actor is None or step.actor == actor)
             and (not wanted or wanted <= step.detail.items())
         )
+
+    def _of_kind(self, kind: str) -> tuple[Step, ...]:
+        searched, found = self._kinds.get(kind, (0, ()))
+        if searched < len(self.steps):
+            found += tuple([step for step in self.steps[searched:] if step.kind == kind])
+            self._kinds[kind] = len(self.steps), found
+        return found
 
     def between(self, start_us: int, end_us: int) -> tuple[Step, ...]:
         """Return the steps from the start up to, but not including, the end."""
@@ -195,9 +228,10 @@ class Trace:
         """Return the first index at which two runs differ, ignoring frames; if there is none,
         return the length of the shorter run.
         """
-        for mine, theirs in zip(self.steps, other.steps, strict=False):
-            if mine[:5] != theirs[:5]:
-                return mine.index
+        # a fork shares the steps of its past, which need no comparison
+        for place in compress(count(), map(is_not, self.steps, other.steps)):
+            if self.steps[place][:5] != other.steps[place][:5]:
+                return self.steps[place].index
         return min(len(self), len(other))
 
     def digest(self) -> str:

@@ -20,10 +20,11 @@ from __future__ import annotations
 from collections.abc import Iterable
 from functools import partial
 
-from k8sedu.collector import collector_asleep
-from k8sedu.etcd.agreement import Agreement
+from k8sedu.etcd.agreement import Agreement, Applied
+from k8sedu.etcd.api import KeyValue
 from k8sedu.etcd.faults import FAULTS
 from k8sedu.etcd.parameters import Clients, Parameters
+from k8sedu.etcd.revision import Revision
 from k8sedu.etcd.sim.clients import Client
 from k8sedu.etcd.sim.member import Member, Wal
 from k8sedu.etcd.sim.replay import run_commands
@@ -32,16 +33,17 @@ from k8sedu.etcd.sim.world import Cluster
 from k8sedu.limits import check_numbers
 from k8sedu.raft.checker import Checker
 from k8sedu.raft.config import Config
-from k8sedu.raft.messages import Snapshot
+from k8sedu.raft.messages import Entry, Message, Snapshot
 from k8sedu.raft.parameters import ClientsError, check_steps, gather
 from k8sedu.raft.rules import ALL_RULES, Rules
 from k8sedu.raft.settings import read_settings, write_settings
 from k8sedu.raft.sim import judged_invariants
-from k8sedu.sim.agenda import AFTER_ALL
+from k8sedu.raft.sim.driver import drive
 from k8sedu.sim.faults import Fault
 from k8sedu.sim.network import Network, Wire
 from k8sedu.sim.recorder import Recorder
-from k8sedu.sim.reruns import Reruns
+from k8sedu.sim.reruns import Fork, Reruns, Resumable
+from k8sedu.sim.saved_state import Accesses
 from k8sedu.sim.scenario import Scenario, SimulationError
 from k8sedu.sim.seeds import stream
 from k8sedu.trace import Trace
@@ -150,19 +152,23 @@ def scenario_of(trace: Trace, *, name: str = "scenario") -> Scenario:
     return write_settings(Parameters.thaw(trace.parameters), "etcd", seed=trace.seed, name=name)
 
 
-def _run(parameters: Parameters, *, seed: int, frames: bool, check: bool | None) -> Trace:
+def _run(
+    parameters: Parameters, *, seed: int, frames: bool, check: bool | None, fork: Fork | None = None
+) -> Trace:
     check_numbers(seed=seed)
     recorder = Recorder("etcd", seed=seed, parameters=parameters.frozen(), frames=frames)
-    check_steps(
-        parameters,
-        recorder.step_limit,
-        busy_clients=parameters.clients.writers + parameters.clients.counters,
-    )
+    busy_clients = parameters.clients.writers + parameters.clients.counters
+    check_steps(parameters, recorder.step_limit, busy_clients=busy_clients)
+    checks = frames if check is None else check
+    new_world = partial(_world, parameters, recorder, seed=seed, checks=checks)
+    return drive(new_world, parameters, FAULTS, fork)
+
+
+def _world(parameters: Parameters, recorder: Recorder, *, seed: int, checks: bool) -> Cluster:
     members = {
         name: _member(name, number, parameters, seed)
         for number, name in enumerate(parameters.names, start=1)
     }
-    checks = frames if check is None else check
     world = Cluster(
         members,
         agreement=Agreement() if checks else None,
@@ -185,15 +191,7 @@ def _run(parameters: Parameters, *, seed: int, frames: bool, check: bool | None)
         world.add_client(
             Client(name, world, parameters.clients, stream(seed, "client", name), behavior=behavior)
         )
-    for fault in parameters.faults:
-        world.after(fault.at_us, lambda fault: FAULTS.do(world, fault), fault, priority=AFTER_ALL)
-    with collector_asleep(), recorder.running(parameters.duration_us):
-        world.start()
-        world.run(parameters.duration_us)
-        if not world.is_over:
-            world.record("end", "")
-    world.clear()
-    return recorder.trace()
+    return world
 
 
 def _member(name: str, number: int, parameters: Parameters, seed: int) -> Member:
@@ -222,7 +220,12 @@ def _member(name: str, number: int, parameters: Parameters, seed: int) -> Member
     )
 
 
+ACCESSES = Accesses(Entry, Message, Rules, Network, Revision, KeyValue, Applied)
 RERUNS = Reruns(
-    "etcd", Parameters.thaw, partial(read_settings, kind=Parameters, system="etcd"), _run
+    "etcd",
+    Parameters.thaw,
+    partial(read_settings, kind=Parameters, system="etcd"),
+    _run,
+    Resumable(_run, ACCESSES, lambda parameters: judged_invariants(parameters.faults)),
 )
 fork, rerun, run_scenario = RERUNS.fork, RERUNS.rerun, RERUNS.run_scenario

@@ -15,26 +15,26 @@ from __future__ import annotations
 from collections.abc import Iterable, Mapping, Sequence
 from functools import partial
 
-from k8sedu.collector import collector_asleep
 from k8sedu.limits import check_numbers
 from k8sedu.raft.checker import Checker
 from k8sedu.raft.config import Config
 from k8sedu.raft.faults import FAULTS
 from k8sedu.raft.invariants import PROMISES
-from k8sedu.raft.messages import Entry, Snapshot
+from k8sedu.raft.messages import Entry, Message, Snapshot
 from k8sedu.raft.parameters import Clients, Parameters, check_steps, gather
 from k8sedu.raft.ready import HardState
 from k8sedu.raft.rules import ALL_RULES, Rules
 from k8sedu.raft.settings import read_settings, write_settings
 from k8sedu.raft.sim.clients import Client
+from k8sedu.raft.sim.driver import drive
 from k8sedu.raft.sim.server import Server
 from k8sedu.raft.sim.world import World
 from k8sedu.raft.storage import Storage
-from k8sedu.sim.agenda import AFTER_ALL
 from k8sedu.sim.faults import Fault
 from k8sedu.sim.network import Network, Wire
 from k8sedu.sim.recorder import Recorder
-from k8sedu.sim.reruns import Reruns
+from k8sedu.sim.reruns import Fork, Reruns, Resumable
+from k8sedu.sim.saved_state import Accesses
 from k8sedu.sim.scenario import Scenario, SimulationError
 from k8sedu.sim.seeds import stream
 from k8sedu.trace import Trace
@@ -121,10 +121,19 @@ def scenario_of(trace: Trace, *, name: str = "scenario") -> Scenario:
     return write_settings(Parameters.thaw(trace.parameters), "raft", seed=trace.seed, name=name)
 
 
-def _run(parameters: Parameters, *, seed: int, frames: bool, check: bool | None) -> Trace:
+def _run(
+    parameters: Parameters, *, seed: int, frames: bool, check: bool | None, fork: Fork | None = None
+) -> Trace:
     check_numbers(seed=seed)
     recorder = Recorder("raft", seed=seed, parameters=parameters.frozen(), frames=frames)
-    check_steps(parameters, recorder.step_limit, busy_clients=parameters.clients.count)
+    busy_clients = parameters.clients.count
+    check_steps(parameters, recorder.step_limit, busy_clients=busy_clients)
+    checks = frames if check is None else check
+    new_world = partial(_world, parameters, recorder, seed=seed, checks=checks)
+    return drive(new_world, parameters, FAULTS, fork)
+
+
+def _world(parameters: Parameters, recorder: Recorder, *, seed: int, checks: bool) -> World:
     names = parameters.names
     servers = {name: _server(name, parameters, seed) for name in names}
     checker = (
@@ -132,7 +141,7 @@ def _run(parameters: Parameters, *, seed: int, frames: bool, check: bool | None)
             [server.node for server in servers.values()],
             invariants=judged_invariants(parameters.faults),
         )
-        if (frames if check is None else check)
+        if checks
         else None
     )
     world = World(
@@ -142,15 +151,7 @@ def _run(parameters: Parameters, *, seed: int, frames: bool, check: bool | None)
         name = f"c{number}"
         world.clients[name] = Client(name, world, parameters.clients, stream(seed, "client", name))
         world.network_rng[name] = stream(seed, "network", name)
-    for fault in parameters.faults:
-        world.after(fault.at_us, lambda fault: FAULTS.do(world, fault), fault, priority=AFTER_ALL)
-    with collector_asleep(), recorder.running(parameters.duration_us):
-        world.start()
-        world.run(parameters.duration_us)
-        if not world.is_over:
-            world.record("end", "")
-    world.clear()
-    return recorder.trace()
+    return world
 
 
 def judged_invariants(faults: Sequence[Fault]) -> tuple[str, ...] | None:
@@ -178,7 +179,12 @@ def _server(name: str, parameters: Parameters, seed: int) -> Server:
     )
 
 
+ACCESSES = Accesses(Entry, Message, Rules, Network)
 RERUNS = Reruns(
-    "raft", Parameters.thaw, partial(read_settings, kind=Parameters, system="raft"), _run
+    "raft",
+    Parameters.thaw,
+    partial(read_settings, kind=Parameters, system="raft"),
+    _run,
+    Resumable(_run, ACCESSES, lambda parameters: judged_invariants(parameters.faults)),
 )
 fork, rerun, run_scenario = RERUNS.fork, RERUNS.rerun, RERUNS.run_scenario

@@ -1,0 +1,63 @@
+"""Run a world to its end: from time 0, or from a checkpoint near a fork. etcd uses this, too."""
+
+from __future__ import annotations
+
+from collections.abc import Callable, Iterable
+from typing import Any
+
+from k8sedu.collector import collector_asleep
+from k8sedu.raft.sim.world import World
+from k8sedu.sim.agenda import AFTER_ALL
+from k8sedu.sim.faults import Fault
+from k8sedu.sim.kinds import Kinds
+from k8sedu.sim.reruns import Fork
+from k8sedu.trace import Trace
+
+
+def drive(
+    new_world: Callable[[], World], parameters: Any, kinds: Kinds, fork: Fork | None
+) -> Trace:
+    """Run the faults of these parameters, and return the trace.
+
+    Args:
+        new_world: returns the world at time 0.
+        parameters: the parameters of the run.
+        kinds: the faults that the world supports.
+        fork: if given, the run resumes from an earlier checkpoint, and takes one at the fork.
+    """
+    faults = parameters.faults
+    with collector_asleep():
+        resumed, from_us = fork.checkpoints.resume(fork.at_us, faults=faults) if fork else (None, 0)
+        world: World = resumed or new_world()
+        recorder = world.recorder
+        if resumed is not None:
+            recorder.parameters = parameters.frozen()
+        with recorder.running(parameters.duration_us):
+            if resumed is None:
+                world.start()
+            if fork is not None and fork.at_us > from_us:
+                _plan(world, kinds, (each for each in faults if from_us <= each.at_us < fork.at_us))
+                from_us = fork.at_us
+                _take_checkpoint(world, fork, faults)
+            if not world.is_over:
+                _plan(world, kinds, (each for each in faults if each.at_us >= from_us))
+                world.run(parameters.duration_us)
+            if not world.is_over:
+                world.record("end", "")
+    world.clear()
+    return recorder.trace()
+
+
+def _plan(world: World, kinds: Kinds, faults: Iterable[Fault]) -> None:
+    """Schedule faults. Only they have their priority, so it does not matter when this is done."""
+    for fault in faults:
+        delay_us = fault.at_us - world.now_us
+        world.after(delay_us, lambda fault: kinds.do(world, fault), fault, priority=AFTER_ALL)
+
+
+def _take_checkpoint(world: World, fork: Fork, faults: tuple[Fault, ...]) -> None:
+    """Run up to the fork, and save the world."""
+    world.run(fork.at_us - 1)
+    if not world.is_over:
+        # the numbers only order the calls, so they need not go back
+        fork.checkpoints.take(world, fork.at_us, faults=faults, without=[world.numbers])
