@@ -2,8 +2,8 @@
 
 The source consists of small ES modules in `js/`, which Node can import and test one by one. A
 notebook or an exported file needs a single module, so they are joined in reading order, without
-`import … from "./…"` lines, the word `export`, comment lines and indentation. The colors come from
-`theme`, so they are the same in Python and JavaScript.
+`import … from "./…"` lines, the word `export`, comment lines, JSDoc and indentation. The colors come
+from `theme`, so they are the same in Python and JavaScript.
 
 Left out: a bundler. Joining takes twenty lines and does not need Node.
 """
@@ -19,8 +19,9 @@ from k8sedu.stage.theme import PALETTE, PAPER, Theme, colour, grey_of, roles
 
 MODULES = (
     *("film", "clock", "extent", "squeeze", "paint", "words", "parts", "boxes", "details"),
-    *("prompt", "controls", "kernel", "keys", "camera", "fold", "slim", "panels", "telephone"),
-    *("layout", "spotlight", "together", "arrival", "player"),
+    *("chapters", "scrubber", "transport", "curtain", "pointing", "handles", "fields", "terminal"),
+    *("task", "column", "patches", "kernel", "keys", "camera", "fold", "slim", "panels"),
+    *("telephone", "layout", "spotlight", "together", "arrival", "player"),
 )
 LIVE_PARTS = ("python", "pages", "links", "cells", "live")
 FOLDER = files("k8sedu.stage") / "js"
@@ -90,7 +91,8 @@ def _variables(theme: Theme) -> str:
 
 
 def _slim(text: str) -> str:
-    lines = (line.strip() for line in text.splitlines())
+    untyped = re.sub(r"/\*\*\s.*?\*/", "", text, flags=re.DOTALL)
+    lines = (line.strip() for line in untyped.splitlines())
     return "\n".join(line for line in lines if line and not line.startswith("//"))
 
 

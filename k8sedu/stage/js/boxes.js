@@ -9,34 +9,40 @@ export class Boxes {
     this.element = h("div", { class: "over" });
   }
 
-  open(box, { x, y } = {}) {
+  open(box, { x, y, isEnd } = {}) {
     this.shut();
-    this.opened = this.player.root.getRootNode().activeElement ?? this.player.root;
+    const { root } = this.player;
+    this.opened = root.getRootNode().activeElement ?? root;
     this.element.replaceChildren(box);
     if (x === undefined) box.classList.add("middle");
     else {
-      const room = this.player.root.getBoundingClientRect();
-      box.style.left = `${Math.max(8, Math.min(x - room.left, room.width - box.offsetWidth - 8))}px`;
-      box.style.top = `${Math.max(8, Math.min(y - room.top, room.height - box.offsetHeight - 8))}px`;
+      const room = root.getBoundingClientRect(), scale = room.width / root.offsetWidth; // a slide is scaled
+      box.style.left = `${Math.max(8, Math.min((x - room.left) / scale - (isEnd ? box.offsetWidth : 0), root.offsetWidth - box.offsetWidth - 8))}px`;
+      box.style.top = `${Math.max(8, Math.min((y - room.top) / scale, root.offsetHeight - box.offsetHeight - 8))}px`;
     }
-    box.querySelector("button")?.focus({ preventScroll: true });
+    box.querySelector("button, input")?.focus({ preventScroll: true });
   }
 
   shut() {
     if (!this.opened) return;
     this.element.replaceChildren();
+    this.player.root.focus({ preventScroll: true }); // the shape that opened the box may be gone
     this.opened.focus?.({ preventScroll: true });
     this.opened = undefined;
+    this.player.details.mark();
   }
 
-  menu(sprite, rows) {
-    const box = sprite.element.getBoundingClientRect();
+  // The actions of a shape, under its details if no card shows them.
+  menu(sprite, rows, details = "") {
+    const box = sprite.element.getBoundingClientRect(), name = this.player.say(sprite.shape.label);
     const choose = (action) => {
       this.shut();
       this.player.ask({ action, shape: sprite.id });
     };
-    this.open(menuOf(rows.map(([name, label]) => [name, this.player.say(label)]), choose), { x: box.right + 6, y: box.top });
-    this.element.firstChild.setAttribute("aria-label", this.player.say(sprite.shape.label));
+    const menu = rows.length ? menuOf(rows.map(([action, label]) => [action, this.player.say(label)]), choose) : "";
+    if (menu) menu.setAttribute("aria-label", name);
+    const about = details && h("div", { role: "status" }, details);
+    this.open(h("div", { class: "menu" }, about, menu), { x: box.right + 6, y: box.top });
   }
 
   help() {
@@ -71,7 +77,7 @@ export class Boxes {
   }
 
   copied(value, rows) {
-    const text = h("textarea", { readonly: true, rows, spellcheck: "false" });
+    const text = h("textarea", { readonly: true, rows, spellcheck: "false", "aria-label": this.player.word("copy") });
     text.value = value;
     const copy = button(this.player.word("copy"), async () => {
       text.select();

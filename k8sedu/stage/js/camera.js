@@ -45,7 +45,7 @@ export class Camera {
   // Show the whole paper, or on a telephone as much of it as can be read.
   fit(room) {
     const { player } = this, { film, language } = player;
-    if (!player.isTelephone) [this.x, this.wide, this.first, this.last] = [0, film.paper[0], 0, 0];
+    if (!player.isTelephone || film.isPhone) [this.x, this.wide, this.first, this.last] = [0, film.paper[0], 0, 0];
     else {
       if (this.film !== film || this.language !== language) [this.film, this.language, this.needs] = [film, language, needs(film, (text) => player.say(text))];
       const { left, right, letters } = this.needs, fit = room / (right - left), least = LETTERS / letters;

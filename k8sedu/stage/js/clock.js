@@ -6,6 +6,8 @@ import { indexAt } from "./film.js";
 
 export const EASE_MS = 320;
 
+const BRISK = 2; // after an action, a film plays at least this much faster
+
 export const ease = (p) => (p >= 1 ? 1 : p <= 0 ? 0 : 1 - (1 - p) ** 3);
 
 export class Clock {
@@ -113,6 +115,14 @@ export class Clock {
   playWithin(milliseconds) {
     this.play();
     this.hurry = Math.max(1, (this.length - this.at) / milliseconds);
+  }
+
+  // Play on briskly to a frame and pause there, in so many milliseconds at most.
+  playTo(index, milliseconds) {
+    if (this.index >= index) return this.pause();
+    this.play();
+    this.until = Math.min(this.until, index);
+    this.hurry = Math.max(BRISK, (this.starts[this.until] - this.at) / milliseconds);
   }
 
   advance(passed) {

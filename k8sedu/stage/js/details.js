@@ -14,16 +14,18 @@ export class Details {
   choose(sprite) {
     this.selected = sprite.id;
     this.show();
-    this.mark();
     const rows = this.player.isLive && this.player.film.menus[sprite.shape.menu];
     if (rows?.length === 1 && !this.player.say(rows[0][1])) this.player.ask({ action: rows[0][0], shape: sprite.id });
+    else if (!this.player.film.paper[2] && sprite.shape.details?.length) this.player.boxes.menu(sprite, rows || [], this.rows);
     else if (rows?.length) this.player.boxes.menu(sprite, rows);
+    this.mark();
   }
 
   // The rows below the card: of the chosen shape if it is there, else of the shape that this step is about.
   show() {
     const { clock, language } = this.player, frame = clock.film.frames[clock.index];
     const shown = [this.selected, frame.focus].find((id) => frame.shapes.get(id)?.details?.length);
+    if (shown !== this.selected && this.player.boxes.element.contains(this.rows)) this.player.boxes.shut();
     const rows = shown === undefined ? frame.details : frame.shapes.get(shown).details;
     const texts = rows.map((row) => row.map((text) => this.player.say(text)));
     const key = JSON.stringify([shown, shown === this.selected, language, texts]);
@@ -55,10 +57,11 @@ export class Details {
   // A ring around the chosen shape. A group carries its ring along.
   mark() {
     this.ring?.remove();
-    this.marked?.element.removeAttribute("aria-pressed");
-    this.marked = this.player.stage.sprites.get(this.selected);
+    this.marked?.element.removeAttribute("aria-current");
+    const { stage, film, boxes } = this.player;
+    this.marked = film.paper[2] || boxes.opened ? stage.sprites.get(this.selected) : undefined; // the ring says which shape the rows are about
     if (!this.marked) return;
-    this.marked.element.setAttribute("aria-pressed", "true");
+    this.marked.element.setAttribute("aria-current", "true");
     const { shape, element } = this.marked;
     if (element.tagName !== "g") return;
     const box = shape.kind === "token" ? { x: -shape.r, y: -shape.r, width: 2 * shape.r, height: 2 * shape.r } : element.getBBox();

@@ -5,6 +5,7 @@ import { download } from "./parts.js";
 export function ask(player, question) {
   const { clock, model, root } = player, isPlaying = clock.playing;
   clock.stand();
+  player.terminal.asked();
   player.settled(); // before the question: Python would send this place back after its answer, and the new film would stop there
   player.run();
   root.setAttribute("aria-busy", "true");
@@ -22,6 +23,8 @@ async function hasKernel(model) {
 
 export function receive(player, message) {
   player.root.removeAttribute("aria-busy");
+  if (message.done || message.error) player.terminal.done(!message.done);
+  if (message.error) player.handles.putBack();
   if (message.error) player.boxes.tell(message.error);
   if (message.html) download(message.html, message.name);
 }

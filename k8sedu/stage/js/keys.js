@@ -3,13 +3,14 @@
 export function press(player, event) {
   event.stopPropagation();
   if (event.ctrlKey || event.metaKey || event.altKey) return;
-  if (event.key === "Escape") return player.boxes.shut();
+  if (event.key === "Escape") return player.pointing.clear(), player.boxes.shut();
   const path = event.composedPath(), target = path[0];
-  if (target.matches("input, select, textarea") || path.includes(player.boxes.element)) return;
+  if (target.matches("input, select, textarea, .log") || path.includes(player.boxes.element)) return;
+  if (target.sprite && player.handles.press(target.sprite, event)) return event.preventDefault();
   const act = actions(player, event.shiftKey ? 10 : 1)[event.key.length === 1 ? event.key.toLowerCase() : event.key];
   const isPress = event.key === " " || event.key === "Enter";
-  if (isPress && target.matches("button")) return;
-  if (isPress && target.sprite) player.details.choose(target.sprite);
+  if (isPress && target.matches("button, summary, a")) return;
+  if (isPress && target.sprite?.shape.clickable) player.details.choose(target.sprite);
   else if (act) act();
   else return;
   event.preventDefault();
@@ -21,11 +22,13 @@ function actions(player, far) {
     " ": () => (oneByOne ? player.advance() : player.toggle()),
     ArrowLeft: () => (oneByOne ? player.advance(-1) : player.by(-far)),
     ArrowRight: () => (oneByOne ? player.advance() : player.by(far)),
+    PageUp: () => player.scrubber.leap(-1),
+    PageDown: () => player.scrubber.leap(1),
     Home: () => player.go(0),
     End: () => player.go(last),
-    "+": () => player.faster(1),
-    "=": () => player.faster(1),
-    "-": () => player.faster(-1),
+    "+": () => player.transport.faster(1),
+    "=": () => player.transport.faster(1),
+    "-": () => player.transport.faster(-1),
     s: () => player.setOneByOne(!oneByOne),
     f: () => player.fullScreen(),
     "?": () => player.boxes.help(),

@@ -1,9 +1,13 @@
 // Where the parts of a player stand, and how large they are: picture, caption and Play are always on one screen.
 
-const WIDE = 760; // narrower than this, the card moves below the buttons
-const TINY = 600; // and here in any case: a telephone held upright, a film beside another
+import { widthOf } from "./extent.js";
+
+const PICTURE = [752, 904]; // least and greatest width of a picture with its card, in units of --u
+const COLUMN = 284; // with the gap before it
+const EDGES_BESIDE = 24;
+const WIDE = 860; // narrower than this, the column moves below the picture
+const TINY = 600; // and here the card of a picture, too: a telephone held upright, a film beside another
 const SMALLEST = 0.6; // letters of 13 px become no smaller than this share of it
-const READABLE = 0.85; // a laboratory, which has more below its picture, rather takes the whole height than letters smaller than this
 const OF_NOTEBOOK = 0.785; // of its height: the next cell stands below, which JupyterLab scrolls into view after Shift+Enter
 const BARS = 160; // px of an editor's window above and below its notebook
 
@@ -14,32 +18,37 @@ export class Layout {
 
   // Letters grow with the width and shrink with the height that can be seen.
   measure() {
-    const { root, main, card, footer, controls, scrubber, camera } = this.player, width = root.clientWidth;
-    if (!width || !this.player.buttons.firstChild) return;
-    const [room, visible] = this.heights(), isNarrow = width < TINY || (width < WIDE && width < visible), home = isNarrow ? root : main;
+    const { root, controls, scrubber, camera, film, isShort, isLecture, isLive, el } = this.player, width = root.clientWidth;
+    if (!width || !scrubber.chapters.length) return;
+    const [room, visible] = this.heights(), isNarrow = width < TINY, isQuiet = isLecture && !isLive && !isNarrow;
+    const isBeside = controls.isShown && !isQuiet && (width >= WIDE || (!isNarrow && width > visible));
+    const isBare = Boolean(el.closest("[data-bare]")); // a page with buttons of its own
     root.classList.toggle("narrow", isNarrow);
+    root.classList.toggle("beside", isBeside);
     root.classList.toggle("thumb", this.player.isTelephone);
-    root.classList.toggle("bare", Boolean(this.player.el.closest("[data-bare]"))); // a page with buttons of its own
-    root.classList.toggle("full", document.fullscreenElement === this.player.el);
-    root.classList.toggle("slide", Boolean(this.player.el.closest(".frame")));
-    root.classList.toggle("lecture", this.player.isShort);
-    root.classList.toggle("quiet", this.player.isLecture && !this.player.isLive && !isNarrow);
-    if (card.parentElement !== home && this.player.film.paper[2]) home === main ? this.player.stageSvg.after(card) : footer.after(card);
-    let unit = isNarrow ? 1 : Math.max(SMALLEST, width / 960);
+    root.classList.toggle("phone", Boolean(film.isPhone));
+    root.classList.toggle("bare", isBare);
+    root.classList.toggle("full", document.fullscreenElement === el);
+    root.classList.toggle("slide", Boolean(el.closest(".frame")));
+    root.classList.toggle("lecture", isShort && !isNarrow);
+    root.classList.toggle("quiet", isQuiet);
+    const fills = isShort && !isBeside, [least, most] = PICTURE;
+    const picture = fills ? 960 : Math.max(least, Math.min(most, film.paper[0] + (film.paper[2] && film.paper[2] + 12)));
+    const natural = picture + (isBeside ? COLUMN : 0) + (fills ? 0 : EDGES_BESIDE);
+    root.style.setProperty("--picture", picture);
+    let unit = isNarrow ? 1 : Math.max(SMALLEST, Math.min(width / natural, isLecture ? Infinity : Math.max(1, width / 960)));
     for (let tries = 0; tries < 3; tries++) {
-      root.style.setProperty("--u", `${Math.round(unit * 1000) / 1000}px`);
+      root.style.setProperty("--u", `${Math.floor(unit * 1000) / 1000}px`);
       this.reserve();
-      this.tighten();
-      controls.sort();
       const high = this.height();
       if (room >= high || isNarrow) break;
-      const fitted = (height) => unit * (height / high) * 0.995, least = this.player.isLive ? Math.min(READABLE, fitted(visible)) : 0;
-      if (least >= unit) break;
-      unit = Math.max(SMALLEST, least, fitted(room));
+      // Letters of their own size matter more than a view of the next cell.
+      const fitted = (height) => unit * (height / high) * 0.995, readable = Math.min(1, fitted(visible));
+      if (readable >= unit) break;
+      unit = Math.max(SMALLEST, readable, fitted(room));
     }
-    camera.fit(main.clientWidth);
+    camera.fit(this.player.picture.clientWidth);
     scrubber.tidy();
-    scrubber.show();
   }
 
   // In a hall the buttons stand over the picture, while the mouse moves.
@@ -50,19 +59,10 @@ export class Layout {
     this.sleep = setTimeout(() => root.classList.remove("awake"), 2500);
   }
 
-  // One row of buttons: the words beside them go first, then those that keys and the scrubber stand for.
-  tighten() {
-    const { buttons } = this.player;
-    for (const size of ["", "tight", "tighter"]) {
-      buttons.dataset.size = size;
-      if (buttons.lastChild.offsetTop <= buttons.firstChild.offsetTop + 4) return;
-    }
-  }
-
-  // From the upper edge to below the last row of buttons.
+  // Of the picture with all that is above and below it, and of the column if it is beside.
   height() {
-    const { root, caption, footer } = this.player, last = root.classList.contains("quiet") ? caption : footer;
-    return last.offsetTop + last.offsetHeight + parseFloat(getComputedStyle(root).paddingBottom);
+    const { root, picture } = this.player, { paddingTop, paddingBottom } = getComputedStyle(root);
+    return picture.offsetHeight + parseFloat(paddingTop) + parseFloat(paddingBottom);
   }
 
   // How high a film may be, and what the reader sees at once: the window, or the pane that scrolls. That is the outermost one: the boxes of a
@@ -85,11 +85,10 @@ export class Layout {
   // Room for the longest caption of the film, so that nothing below moves when a caption has two lines.
   reserve() {
     const { root, caption, film } = this.player;
-    const style = getComputedStyle(caption), pen = document.createElement("canvas").getContext("2d");
-    pen.font = style.font;
+    const style = getComputedStyle(caption), size = parseFloat(style.fontSize);
     const room = caption.clientWidth - 2 * parseFloat(style.paddingLeft);
     const texts = new Set(film.frames.map((frame) => frame.caption));
-    const widest = Math.max(0, ...[...texts].map((text) => pen.measureText(this.player.say(text)).width));
+    const widest = Math.max(0, ...[...texts].map((text) => widthOf(this.player.say(text), { size: 100 }))) * (size / 100);
     root.style.setProperty("--lines", Math.max(1, Math.ceil((widest * 1.04) / Math.max(room, 1))));
   }
 }

@@ -89,7 +89,7 @@ class Sprite {
     if (shape.kind === "path") this.write("d", shape.d);
     if (shape.kind === "rect") this.set("rx", shape.r);
     if (shape.kind === "label") this.dressLabel(shape);
-    if (shape.clickable) this.makeClickable();
+    this.offer();
     this.counts = Array.isArray(shape.text);
     this.moving = this.numbers.filter((key) => Array.isArray(shape[key]));
     this.moves = this.counts || this.moving.length > 0;
@@ -132,10 +132,33 @@ class Sprite {
     this.element.replaceChildren(...parts);
   }
 
-  makeClickable() {
-    this.write("class", "clickable");
-    this.write("role", "button");
-    this.write("tabindex", 0);
+  // What the shape is to a pointer, the Tab key and a screen reader. A button cannot contain buttons, so such a shape is a group.
+  offer() {
+    const { shape, range, isCovered, holdsButtons } = this, isActive = Boolean(shape.clickable || range), isNamed = shape.label != null;
+    if (!isActive && !isNamed && !this.written.role && !this.id.includes("#")) return;
+    const passive = shape.kind === "group" ? "group" : "img", active = holdsButtons ? "group" : "button";
+    const role = isActive ? active : isNamed && passive;
+    this.element.classList.add("pointable");
+    this.element.classList.toggle("clickable", isActive);
+    this.write("role", range ? "slider" : role || undefined);
+    this.write("tabindex", isActive && !isCovered ? 0 : undefined);
+    this.write("aria-hidden", isCovered || undefined);
+    ["min", "max", "now"].forEach((name, i) => this.write(`aria-value${name}`, range?.[i]));
+  }
+
+  cover(isCovered) {
+    if (isCovered === Boolean(this.isCovered)) return;
+    this.isCovered = isCovered;
+    this.offer();
+  }
+
+  slide(range) {
+    this.range = range;
+    this.offer();
+  }
+
+  get isVisible() {
+    return !this.leaving && this.element.isConnected && !this.element.closest("[visibility]");
   }
 
   // Texts, in the reader's language; a countdown also follows the time.
@@ -146,7 +169,7 @@ class Sprite {
       if (shape.room || this.element.hasAttribute("textLength")) this.squeeze(text);
       else if (text !== this.textShown) this.element.textContent = this.textShown = text;
     }
-    if (shape.clickable) this.write("aria-label", textAt(shape.label, stage.film.words, stage.language, time));
+    this.write("aria-label", shape.label == null ? undefined : textAt(shape.label, stage.film.words, stage.language, time));
   }
 
   // The whole element is condensed, because not all browsers can do this with one of its lines.
@@ -162,7 +185,8 @@ class Sprite {
   write(name, value) {
     if (this.written[name] === value) return;
     this.written[name] = value;
-    this.element.setAttribute(name, value);
+    if (value === undefined) this.element.removeAttribute(name);
+    else this.element.setAttribute(name, value);
   }
 
   set(name, value) {
@@ -187,6 +211,7 @@ class Sprite {
   fade(opacity) {
     const rounded = Math.max(0, Math.round(opacity * 100) / 100);
     if (rounded !== this.opacity) this.element.style.opacity = this.opacity = rounded;
+    this.write("visibility", rounded ? undefined : "hidden"); // so it takes neither clicks nor the focus
   }
 
   target(key, time) {
@@ -201,7 +226,8 @@ class Sprite {
   }
 
   glide(key, distance, now) {
-    if (Math.abs(distance) > 0.01 && this.stage.glideMs) this.glides.set(key, { distance, start: now });
+    const isClock = this.id.startsWith("axis/"); // curtain and playhead are always where the scrubber is
+    if (Math.abs(distance) > 0.01 && this.stage.glideMs && !isClock) this.glides.set(key, { distance, start: now });
     else this.glides.delete(key);
   }
 
@@ -256,6 +282,7 @@ export class Stage {
     const before = this.shapes ?? new Map();
     this.shapes = frame.shapes;
     for (const [id, sprite] of this.sprites) if (frame.shapes.get(id)?.kind !== sprite.shape.kind) this.remove(id, sprite, frame.shapes, now);
+    this.reorder();
     for (const [id, shape] of frame.shapes) {
       const sprite = this.sprites.get(id);
       if (!sprite) this.add(id, shape, time, now, isFirst);
@@ -263,6 +290,22 @@ export class Stage {
         sprite.change(shape, time, now);
         this.restless.add(sprite);
       }
+    }
+  }
+
+  // Another film, or another piece of a patched one, numbers its shapes anew.
+  reorder() {
+    const homes = new Set();
+    for (const [id, sprite] of this.sprites) {
+      const { order } = this.shapes.get(id);
+      if (order !== sprite.order) homes.add(sprite.element.parentElement);
+      sprite.order = order;
+    }
+    for (const home of homes) {
+      const sorted = [...home.children].filter(({ sprite }) => sprite).sort((a, b) => a.sprite.order - b.sprite.order);
+      const focused = home.querySelector(":focus");
+      sorted.forEach((element, place) => element !== home.children[place] && home.insertBefore(element, home.children[place]));
+      focused?.focus({ preventScroll: true });
     }
   }
 
@@ -274,9 +317,16 @@ export class Stage {
     for (let child = home.lastElementChild; child?.sprite && child.sprite.order > sprite.order; child = child.previousElementSibling) next = child;
     home.insertBefore(sprite.element, next);
     this.sprites.set(id, sprite);
+    if (shape.clickable) for (const group of this.lineOf(sprite).slice(1)) (group.holdsButtons = true), group.offer();
     sprite.translate(time);
     if (!isFirst) sprite.enter(time, now);
     this.restless.add(sprite);
+  }
+
+  // A shape and the groups around it, the innermost first.
+  lineOf(sprite) {
+    const group = sprite.element.parentElement?.sprite;
+    return group ? [sprite, ...this.lineOf(group)] : [sprite];
   }
 
   // A shape whose group leaves too simply goes with it.
@@ -284,8 +334,8 @@ export class Stage {
     this.sprites.delete(id);
     const parent = sprite.shape.parent;
     if (parent !== undefined && !shapes.has(parent)) return void this.restless.delete(sprite);
-    sprite.element.removeAttribute("tabindex");
-    sprite.element.classList.remove("clickable");
+    if (sprite.written.role) sprite.cover(true);
+    sprite.element.classList.remove("clickable", "pointable");
     if (!this.glideMs) return this.drop(sprite);
     sprite.leave(now);
     this.leaving.add(sprite);

@@ -5,22 +5,29 @@ import { showOnArrival } from "./arrival.js";
 import { Boxes } from "./boxes.js";
 import { Camera } from "./camera.js";
 import { Clock } from "./clock.js";
-import { Controls } from "./controls.js";
+import { Column } from "./column.js";
+import { Curtain } from "./curtain.js";
 import { Details } from "./details.js";
-import { decodeFilm, indexAt, instant, textAt } from "./film.js";
+import { decodeFilm, indexAt, textAt } from "./film.js";
+import { Handles } from "./handles.js";
 import { ask, receive } from "./kernel.js";
 import { press } from "./keys.js";
 import { Layout } from "./layout.js";
 import { GLIDE_MS, Stage, svg } from "./paint.js";
-import { Scrubber, button, h, sentence, sign } from "./parts.js";
+import { h, sentence } from "./parts.js";
+import { withPatches } from "./patches.js";
+import { Pointing } from "./pointing.js";
+import { Scrubber } from "./scrubber.js";
 import { Spotlight } from "./spotlight.js";
+import { TaskCard } from "./task.js";
+import { Terminal } from "./terminal.js";
 import { join, lead, leave } from "./together.js";
 import { forTelephone } from "./telephone.js";
+import { Transport } from "./transport.js";
 import { WORDS } from "./words.js";
 
 const TELEPHONE = 600; // px; a narrower window is a telephone held upright
-const THUMB = 24; // px around a touch in which a thumb may mean a shape
-const SPEEDS = [0.25, 0.5, 0.75, 1, 1.5, 2, 3, 5, 10];
+const CONSEQUENCE_S = 6; // after an action, its consequence is on the screen within this time
 
 // The program that shows the notebook, if the film can use its background, and whether its theme is dark (undefined if it does not say).
 // VS Code's and Colab's widget packages define JupyterLab's variables, too, but with a white background in every theme.
@@ -54,14 +61,15 @@ export class Player {
     this.isTelephone = !this.isLecture && innerWidth < TELEPHONE;
   }
 
-  // A film may have a shorter one with larger letters for lectures. On a telephone, the one that fits better is shown, in a layout of its own.
-  // Where a click stops a server in a laboratory, it is always the whole one.
+  // A film may have a shorter one with larger letters for lectures. A telephone shows the film's own form for phones; without one, the one that fits
+  // better, in a layout of its own. Where a click stops a server in a laboratory, it is always the whole one.
   decoded() {
-    const whole = this.model.get("document"), { defaults, theme, language, lecture, controls, menus } = whole;
+    const whole = this.model.get("document"), { defaults, theme, language, lecture, phone, controls, menus } = whole;
     const short = () => lecture && decodeFilm({ ...lecture, defaults, theme, language, isShort: true });
-    const film = this.isTelephone
-      ? forTelephone([decodeFilm(whole), !(controls?.length && Object.keys(menus).length) && short()].filter(Boolean), this.language ?? language)
-      : (this.isLecture && short()) || decodeFilm(whole);
+    let film;
+    if (!this.isTelephone) film = (this.isLecture && short()) || decodeFilm(whole);
+    else if (phone) film = decodeFilm({ ...phone, isPhone: true });
+    else film = forTelephone([decodeFilm(whole), !(controls?.length && Object.keys(menus).length) && short()].filter(Boolean), this.language ?? language);
     film.end = film.end_us;
     return film;
   }
@@ -102,25 +110,29 @@ export class Player {
   // ---- what stands where
 
   build() {
-    const [, , cardWidth, cardHeight] = this.model.get("document").paper;
     this.stageSvg = svg("svg", { class: "stage", role: "group" });
     this.cardSvg = svg("svg", { role: "group" });
     this.title = h("h2");
     this.subtitle = h("p", { class: "subtitle" });
     this.details = new Details(this);
-    this.card = h("aside", {}, h("div", { class: "sheet" }, cardHeight ? this.cardSvg : "", this.details.rows, this.details.hint));
+    this.card = h("div", { class: "inset" }, h("div", { class: "sheet", role: "group", tabindex: "0" }, this.cardSvg, this.details.hint));
     this.caption = h("p", { class: "caption", "aria-live": "polite" });
-    this.scrubber = new Scrubber(this.clock, (share) => this.seek(() => this.clock.seekFraction(share)));
-    this.buttons = h("div", { class: "buttons" });
-    this.controls = new Controls(this);
+    this.main = h("div", { class: "scene" }, this.stageSvg, this.card);
+    this.scrubber = new Scrubber(this);
+    this.transport = new Transport(this);
+    this.curtain = new Curtain(this);
+    this.pointing = new Pointing(this);
+    this.handles = new Handles(this);
+    this.terminal = new Terminal(this);
+    this.task = new TaskCard(this);
+    this.controls = new Column(this);
     this.boxes = new Boxes(this);
     this.camera = new Camera(this);
     this.layout = new Layout(this);
-    this.main = h("main", {}, this.stageSvg, cardWidth ? this.card : "");
-    this.footer = h("footer", {}, this.buttons, this.controls.row);
-    this.main.append(this.controls.sheet);
-    const header = h("header", {}, this.title, this.subtitle);
-    this.root = h("section", { class: "player", tabindex: "0" }, header, this.main, this.caption, this.scrubber.element, this.footer, this.boxes.element);
+    const headline = h("div", { class: "headline" }, this.title, this.subtitle);
+    this.picture = h("div", { class: "picture" }, headline, this.caption, this.main, this.transport.element, this.controls.below);
+    const above = [this.boxes.element, this.pointing.tip, this.curtain.element];
+    this.root = h("section", { class: "player", role: "group", tabindex: "0" }, this.picture, this.controls.element, ...above);
     const shadow = this.el.shadowRoot ?? this.el.attachShadow({ mode: "open" });
     shadow.replaceChildren(h("style", {}, STYLE), this.root);
     this.el.setAttribute("data-lm-suppress-shortcuts", "true"); // JupyterLab looks for this before it runs a shortcut
@@ -129,54 +141,23 @@ export class Player {
 
   // Everything that depends on the film or the language.
   furnish() {
-    const { film, clock } = this, say = (text) => this.say(text);
+    const { film } = this;
     const [width, , cardWidth, cardHeight] = film.paper;
     this.cardSvg.setAttribute("viewBox", `0 0 ${cardWidth || 1} ${cardHeight || 1}`);
     this.main.style.setProperty("--columns", `minmax(0, ${width}fr) minmax(0, ${cardWidth || 1}fr)`);
     this.root.setAttribute("lang", this.language === "zh" ? "zh-Hans" : "en");
-    this.root.setAttribute("aria-label", say(film.title));
-    this.title.textContent = say(film.title);
-    this.scrubber.fill(film, say, this.word("position"), (time) => this.go(indexAt(film.times, time)));
-    const move = (name, act) => button("", act, { name, hint: this.word(name) });
-    this.playButton = h("button", { type: "button", class: "play strong", onclick: () => this.toggle() });
-    this.jumps = film.jumps.map(([label, steps, short]) => Object.assign(button(say(short), () => this.nextOf(steps), { hint: say(label) }), { steps }));
-    this.oneButton = button("", () => this.setOneByOne(!clock.oneByOne), { name: "one", hint: this.word("one") });
-    this.oneButton.setAttribute("aria-pressed", clock.oneByOne);
-    const [first, back] = [move("first", () => this.go(0)), move("back", () => this.by(-1))];
-    const [forward, last] = [move("forward", () => this.by(1)), move("last", () => this.go(clock.last))];
-    for (const end of [first, last]) end.classList.add("end");
-    this.buttons.replaceChildren(
-      h("div", {}, first, back, this.playButton, forward, last, this.oneButton),
-      this.jumps.length ? h("div", { class: "control jumps" }, h("span", {}, this.word("next")), ...this.jumps) : "",
-      h("label", { class: "control speed" }, h("span", {}, this.word("speed")), this.speedSlider(), (this.speedShown = h("output"))),
-      h("div", { class: "right" }, ...this.rightButtons()),
-    );
-    this.controls.fill(this.isLive);
-    this.showSpeed();
+    this.root.setAttribute("aria-label", this.say(film.title));
+    this.card.hidden = !cardWidth;
+    this.cardSvg.toggleAttribute("hidden", !cardHeight);
+    this.card.firstChild.setAttribute("aria-label", this.word("details"));
+    if (cardWidth) this.details.hint.before(this.details.rows);
+    this.transport.fill();
+    this.controls.fill();
     this.layout.measure();
   }
 
   get isLive() {
     return Boolean(this.model.get("live"));
-  }
-
-  speedSlider() {
-    const oninput = (event) => this.setSpeed(event.target.value);
-    this.speed = h("input", { type: "range", min: 0, max: SPEEDS.length - 1, step: 1, oninput, "aria-label": this.word("speed") });
-    return this.speed;
-  }
-
-  rightButtons() {
-    const other = h("button", { type: "button", onclick: () => this.speak(this.language === "zh" ? "en" : "zh") }, this.language === "zh" ? "EN" : "中");
-    other.setAttribute("aria-label", WORDS.language[this.language === "zh" ? 1 : 0]);
-    return [
-      ...(this.film.source && !this.isLive ? [button("", () => this.boxes.source(), { name: "source", hint: this.word("scenario") })] : []),
-      other,
-      button("", () => this.boxes.help(), { name: "keys", hint: this.word("keys") }),
-      button("", () => this.fullScreen(), { name: "full", hint: this.word("full") }),
-      ...(this.model.link ? [button("", () => this.boxes.link(), { name: "link", hint: this.word("link") })] : []),
-      button("", () => this.ask({ save: true }), { name: "save", hint: this.word("saveHint") }),
-    ];
   }
 
   // ---- what the page tells
@@ -198,11 +179,12 @@ export class Player {
     addEventListener("resize", () => this.enterOrLeave(), { signal });
     this.root.addEventListener("keydown", (event) => press(this, event));
     for (const kind of ["keyup", "keypress"]) this.root.addEventListener(kind, (event) => event.stopPropagation());
-    this.root.addEventListener("click", (event) => this.clear(event.composedPath()), true); // before the click opens something else
-    this.root.addEventListener("click", (event) => this.click(event));
+    this.root.addEventListener("click", (event) => this.clear(event), true); // before the click opens something else
     this.onDocument = () => this.replace();
     this.onStep = () => !this.isShort && this.model.get("step") !== this.clock.index && this.go(this.model.get("step"));
     this.onMessage = (message) => receive(this, message);
+    this.onCard = () => (this.controls.arrange(), this.layout.measure());
+    this.model.on("change:card", this.onCard);
     this.model.on("change:document", this.onDocument);
     this.model.on("change:step", this.onStep);
     this.model.on("change:kept", this.onDocument);
@@ -217,6 +199,7 @@ export class Player {
     this.bodyWatch.disconnect();
     this.sizeWatch.disconnect();
     this.openingWatch?.disconnect();
+    this.model.off("change:card", this.onCard);
     this.model.off("change:document", this.onDocument);
     this.model.off("change:step", this.onStep);
     this.model.off("change:kept", this.onDocument);
@@ -251,11 +234,6 @@ export class Player {
     this.run();
   }
 
-  nextOf(steps) {
-    const next = steps.find((step) => step > this.clock.goal);
-    if (next !== undefined) this.go(next);
-  }
-
   toggle() {
     if (this.clock.playing) this.clock.pause();
     else {
@@ -265,26 +243,10 @@ export class Player {
     this.run();
   }
 
-  setSpeed(row) {
-    this.clock.speed = SPEEDS[Math.max(0, Math.min(SPEEDS.length - 1, row))];
-    this.showSpeed();
-  }
-
-  faster(turn) {
-    this.setSpeed(SPEEDS.indexOf(this.clock.speed) + turn);
-  }
-
-  showSpeed() {
-    this.speed.value = SPEEDS.indexOf(this.clock.speed);
-    this.speedShown.textContent = `${this.clock.speed}×`;
-    this.speed.setAttribute("aria-valuetext", this.speedShown.textContent);
-  }
-
   // Stop at every step that tells something, until the reader goes on; or play through.
   setOneByOne(isOn) {
     this.clock.pause();
     this.clock.oneByOne = isOn;
-    this.oneButton.setAttribute("aria-pressed", isOn);
     this.run();
   }
 
@@ -329,32 +291,31 @@ export class Player {
     const { clock, stage } = this;
     if (this.isPoster && clock.busy) this.isPoster = false;
     const isNew = clock.index !== this.indexShown || clock.film.frames[clock.index] !== this.frameShown;
-    if (isNew) stage.cut(clock.film.frames[clock.index], clock.time, now, this.frameShown === undefined);
+    const focused = this.el.shadowRoot.activeElement;
+    if (isNew) this.cut(clock.film.frames[clock.index], now);
     const isGliding = stage.show(clock.time, now);
+    this.curtain.show();
     this.showTime();
-    if (isNew) this.showFrame();
+    if (isNew) this.showFrame(), this.handles.show(focused);
     else this.details.count();
+    if (focused?.sprite && !this.el.shadowRoot.activeElement?.sprite?.isVisible) this.root.focus({ preventScroll: true }); // or keys would reach the notebook
     if (clock.playing !== this.playingShown) this.showPlaying(), this.showFrame();
     return isGliding;
   }
 
-  showTime() {
-    const { film, index, time } = this.clock;
-    const isFirst = this.isPoster || (!index && !this.clock.busy);
-    const when = film.pace === "time" ? `${this.clock.hurries ? "» " : ""}${instant(time, film)}` : this.word("step", index, film.frames.length - 1);
-    const shown = film.frames.length < 2 ? "" : isFirst ? this.length() : when;
-    if (shown !== this.whenShown) {
-      this.subtitle.textContent = [this.say(film.frames[index].subtitle), (this.whenShown = shown)].filter(Boolean).join(" · ");
-    }
-    this.scrubber.show();
-    this.root.style.setProperty("--done", film.frames.length < 2 ? 0 : index / this.clock.last);
+  // Shapes glide to the next frame, except into another window of time, and where the reader has already dragged them there.
+  cut(frame, now) {
+    const { stage } = this, { glideMs } = stage;
+    if (this.wasDragged || String(frame.axis) !== String(this.frameShown?.axis)) stage.glideMs = 0;
+    stage.cut(frame, this.clock.time, now, this.frameShown === undefined);
+    stage.glideMs = glideMs;
+    this.wasDragged = false;
   }
 
-  // How many steps the film tells, and how long they take: "14 steps, about 1 min". Nothing for a single step.
-  length() {
-    const steps = this.film.stops.filter(([read]) => read).length, seconds = this.clock.length / this.clock.speed / 1000;
-    const lasts = seconds < 55 ? `${Math.max(5, Math.round(seconds / 5) * 5)} s` : `${Math.round(seconds / 60)} min`;
-    return steps > 1 ? this.word("length", steps, lasts) : "";
+  showTime() {
+    const { index, last } = this.clock;
+    this.scrubber.show();
+    if (this.isLecture) this.root.style.setProperty("--done", last ? index / last : 0);
   }
 
   showFrame() {
@@ -363,7 +324,10 @@ export class Player {
     this.frameShown = film.frames[index];
     const caption = this.say(film.frames[playing || this.clock.oneByOne ? told[index] : index].caption); // what happens together has one caption
     if (caption !== this.captionShown) this.caption.replaceChildren(...sentence((this.captionShown = caption)));
-    for (const jump of this.jumps) jump.disabled = !jump.steps.some((step) => step > index);
+    const title = this.say(this.frameShown.title) || this.say(film.title);
+    if (title !== this.title.textContent) this.title.textContent = this.title.title = title;
+    this.subtitle.textContent = this.subtitle.title = this.say(this.frameShown.subtitle);
+    this.pointing.show();
     this.spotlight.show(playing || this.clock.oneByOne ? told[index] : undefined);
     this.details.show();
     this.details.mark();
@@ -373,12 +337,14 @@ export class Player {
   showPlaying() {
     const { playing } = this.clock;
     this.playingShown = playing;
-    this.playButton.replaceChildren(sign(playing ? "pause" : "play"), this.word(playing ? "pause" : "play"));
+    this.transport.showPlaying();
+    this.task.showVerdict();
     this.caption.setAttribute("aria-live", playing ? "off" : "polite"); // while playing it would talk without end
   }
 
   settled() {
-    this.scrubber.announce(this.word("step", this.clock.index, this.clock.last));
+    this.scrubber.announce();
+    this.curtain.guard();
     this.el.dispatchEvent(new CustomEvent("k8sedu-step", { bubbles: true }));
     if (this.isPoster || this.isShort || this.model.get("step") === this.clock.index) return;
     this.model.set("step", this.clock.index);
@@ -387,7 +353,7 @@ export class Player {
 
   // Show everything anew, at once.
   settle(isFirst = false) {
-    this.indexShown = this.playingShown = this.captionShown = this.whenShown = undefined;
+    this.indexShown = this.playingShown = this.captionShown = undefined;
     this.stage.language = this.language;
     if (isFirst) this.open();
     this.show(performance.now());
@@ -415,6 +381,7 @@ export class Player {
       if (seen.has(key) || this.clock.busy || this.clock.index !== this.clock.last) return;
       if (key) seen.add(key);
       this.clock.jump(0);
+      this.curtain.forget();
       this.start();
       this.run();
     }, { threshold: 0.6 });
@@ -424,25 +391,10 @@ export class Player {
   // ---- choosing shapes
 
   // A click elsewhere puts away what lies above the picture.
-  clear(path) {
+  clear(event) {
+    const path = event.composedPath(), closesOptions = path.includes(this.transport.options) && this.boxes.element.querySelector(".options");
+    if (closesOptions) event.stopPropagation();
     if (!path.includes(this.boxes.element)) this.boxes.shut();
-    this.controls.hush(path);
-  }
-
-  click(event) {
-    const path = event.composedPath(), hit = path.map((element) => element.sprite).find((sprite) => sprite?.shape.clickable);
-    const sprite = hit ?? (event.pointerType === "touch" && path.includes(this.stageSvg) ? this.nearest(event) : undefined);
-    if (sprite) this.details.choose(sprite);
-  }
-
-  // The shape that a thumb means, which is broader than a message.
-  nearest({ clientX, clientY }) {
-    const distance = (sprite) => {
-      const { left, right, top, bottom } = sprite.element.getBoundingClientRect();
-      return Math.hypot(Math.max(left - clientX, clientX - right, 0), Math.max(top - clientY, clientY - bottom, 0));
-    };
-    const near = [...this.stage.sprites.values()].filter(({ shape }) => shape.clickable).map((sprite) => [distance(sprite), sprite]);
-    return near.filter(([far]) => far < THUMB).sort(([a], [b]) => a - b)[0]?.[1];
   }
 
   // ---- full screen
@@ -466,17 +418,23 @@ export class Player {
     this.root.removeAttribute("aria-busy");
     this.film = this.stage.film = this.decoded();
     this.clock.replace(this.film);
+    this.curtain.forget();
+    this.wasDragged = this.handles.answered();
     this.furnish();
+    this.terminal.answered();
     this.dress();
     if (this.film.plays) this.start();
     else if (this.isLive) this.clock.pause();
     this.settle();
   }
 
-  // A film that begins by itself, and may have to be over soon.
+  // A film that begins by itself. It may have to be over soon, or pause at the consequence of an action.
   start() {
-    const { lasts_s: seconds } = this.film;
-    if (seconds) this.clock.playWithin(seconds * 1000);
+    const { lasts_s: seconds } = this.film, { until, frames } = this.model.get("document");
+    const goal = until == null ? undefined : this.placeOf(Math.min(until, frames.length - 1));
+    if (goal !== undefined && this.isStill()) this.clock.pause(), goal > this.clock.index && this.clock.jump(goal);
+    else if (goal !== undefined) this.clock.playTo(goal, (seconds || CONSEQUENCE_S) * 1000);
+    else if (seconds) this.clock.playWithin(seconds * 1000);
     else this.clock.play();
   }
 
@@ -493,7 +451,7 @@ export default {
     const home = document.createElement("div");
     el.append(home);
     if (model.get("key")) (window.k8seduLive ??= new Set()).add(model.get("key"));
-    const player = new Player(model, home);
+    const player = new Player(withPatches(model), home);
     showOnArrival(home);
     return () => player.close();
   },

@@ -1,6 +1,7 @@
 // The card beside a lab's picture: a task or a question, its controls, and its verdict.
 // Python writes the card (course/steps/beside.py) and hears what the reader does on it.
 
+import { keepChildren } from "./fields.js";
 import { h } from "./parts.js";
 
 /**
@@ -20,7 +21,7 @@ import { h } from "./parts.js";
  */
 
 const TASK_STYLE = `
-.task { display: flex; flex-direction: column; gap: .7em; min-height: 0; flex: 1; line-height: 1.4 }
+.task { display: flex; flex-direction: column; gap: .7em; min-height: 0; flex: 1; padding: 1em 1.15em; font-size: 1.077em; line-height: 1.4; overflow: hidden auto; scrollbar-width: thin }
 .task[hidden], .task [hidden] { display: none }
 .task p { margin: 0 0 .5em }
 .task p:last-child { margin-bottom: 0 }
@@ -32,16 +33,19 @@ const TASK_STYLE = `
 .task-head i { width: 20px; height: 5px; border-radius: 3px; background: var(--line) }
 .task-head i.done { background: var(--green) }
 .task-head i.now { background: var(--blue) }
-.task-body { flex: 1 1 auto; min-height: 3em; overflow-y: auto }
+.task-body { flex: 1 1 auto; min-height: 5.6em; overflow-y: auto; scrollbar-width: thin; user-select: text }
 .task-note { margin-top: .7em; padding-left: .7em; border-left: 3px solid var(--line) }
-.task-controls, .task-choices { display: flex; flex-direction: column; gap: .55em }
+.task-choices { display: flex; flex-direction: column; gap: .55em }
+.task-controls { display: flex; flex-wrap: wrap; gap: .7em .55em }
+.task-head, .task-controls, .task-verdict { font-size: .93em }
 .task-controls:empty, .task-choices:empty { display: none }
 .task .task-choice { display: flex; gap: .5em; justify-content: space-between; height: auto; padding: .5em .7em; text-align: left;
   white-space: normal; font: inherit; color: var(--ink); background: var(--paper); border: 1px solid var(--grey); border-radius: 8px }
 .task .task-choice[aria-pressed="true"] { font-weight: 600; border: 2px solid var(--blue) }
 .task .task-choice.right { border: 2px solid var(--green) }
 .task .task-choice.wrong { border: 2px solid var(--vermillion) }
-.task-verdict { flex: 0 1 auto; min-height: 0; overflow-y: auto }
+.task-verdict { flex: 0 1 auto; min-height: 5.6em; overflow-y: auto; scrollbar-width: thin }
+.task-verdict:empty { min-height: 0; margin-top: -.7em }
 .task-verdict > div { padding: .65em .8em; border: 1px solid var(--orange); border-radius: 8px; background: var(--wash-orange) }
 .task-verdict .task-word { display: block; margin-bottom: .25em; font-size: 1.1em; color: var(--text-orange) }
 .task-verdict > .right { border-color: var(--green); background: var(--wash-green) }
@@ -49,7 +53,8 @@ const TASK_STYLE = `
 .task-verdict > .wrong { border-color: var(--vermillion); background: var(--wash-vermillion) }
 .task-verdict > .wrong .task-word { color: var(--text-vermillion) }
 .task-buttons { display: flex; gap: .6em }
-.task-buttons button { flex: 1; justify-content: center }
+.task-buttons button { flex: 1 1 auto; min-height: 2.45em; border-radius: 8px }
+.task-buttons .strong { font-weight: 600 }
 `;
 
 /** @type {Record<string, string>} */
@@ -98,7 +103,7 @@ export class TaskCard {
     const segments = card.progress.length > 1 ? card.progress.map((state) => h("i", { class: state })) : [];
     this.head.replaceChildren(h("span", {}, card.heading), ...segments);
     this.showText(card);
-    this.controls.replaceChildren(...this.player.controls.named(card.controls));
+    keepChildren(this.controls, this.player.controls.named(card.controls));
     this.buttons.replaceChildren(...card.buttons.map((each) => this.button(each)));
     this.showVerdict();
     // The button that had the focus may be gone, and the keyboard must stay in the card.

@@ -1,0 +1,147 @@
+// The command prompt of a lab, under the transport bar. It keeps every command with its output, in a box of fixed height that scrolls.
+
+import { textAt } from "./film.js";
+import { h } from "./parts.js";
+
+/** @import { Control, Entry, Player } from "./types.js" */
+
+const SCROLLBACK = 200; // commands
+
+export class Terminal {
+  /** @param {Player} player */
+  constructor(player) {
+    this.player = player;
+    /** @type {Control | undefined} */
+    this.control = undefined;
+    /** @type {Entry[]} */
+    this.entries = [];
+    /** What the lab printed last, in English. */
+    this.printed = "";
+    /** The lines through which the arrow keys move, and the place among them. @type {{lines: string[], at: number} | undefined} */
+    this.recall = undefined;
+    this.log = h("div", { class: "log", role: "log", tabindex: "0" });
+    this.name = h("span", {});
+    this.known = h("datalist", { id: "known" });
+    this.input = h("input", { type: "text", spellcheck: "false", autocomplete: "off", autocapitalize: "off" });
+    this.input.addEventListener("keydown", (/** @type {KeyboardEvent} */ event) => this.press(event));
+    this.input.addEventListener("input", () => (this.recall = undefined));
+    this.element = h("div", { class: "prompt", hidden: true }, this.log, h("label", {}, this.name, this.input), this.known);
+  }
+
+  /** @param {Control | undefined} control */
+  fill(control) {
+    const { player, input } = this;
+    const isFirst = !this.control;
+    this.control = control;
+    this.element.hidden = !control;
+    if (!control) return;
+    this.name.textContent = player.say(control.label);
+    this.log.setAttribute("aria-label", player.word("output"));
+    input.name = control.id;
+    input.placeholder = control.known[0] ?? "";
+    // A phone has no arrow keys. Elsewhere, the browser's list would take these keys.
+    this.known.replaceChildren(...control.known.map((command) => h("option", { value: command })));
+    input.setAttribute("list", player.isTelephone ? "known" : "");
+    if (isFirst) this.answered();
+    else this.write();
+  }
+
+  /** A new film has arrived. Its output belongs to the oldest command that waits, or else to a button or menu. */
+  answered() {
+    const { control, entries } = this;
+    if (!control) return;
+    const output = this.output(control);
+    const entry = entries.find(({ isWaiting }) => isWaiting);
+    if (entry) Object.assign(entry, { output, hasFailed: control.failed, isWaiting: false });
+    else if (output.en && output.en !== this.printed) entries.push({ command: "", output, hasFailed: control.failed });
+    if (control.value && !this.input.value && (entry || output.en !== this.printed)) this.input.value = control.value; // to be corrected
+    this.printed = output.en;
+    entries.splice(0, entries.length - SCROLLBACK);
+    this.write();
+  }
+
+  /**
+   * Python has finished a request. Its film may still be on the way, and if the film is the same as before, none comes.
+   * @param {boolean} hasFailed
+   */
+  done(hasFailed) {
+    const entry = this.entries.find(({ isDone }) => isDone === false);
+    if (!entry || !this.control) return;
+    entry.isDone = true;
+    if (!entry.isWaiting) return;
+    if (hasFailed) entry.isWaiting = false;
+    else Object.assign(entry, { output: this.output(this.control), hasFailed: this.control.failed });
+    this.write();
+  }
+
+  /** Another request begins, so the next film is not for a command that is done. */
+  asked() {
+    for (const entry of this.entries) entry.isWaiting &&= !entry.isDone;
+  }
+
+  /** @param {Control} control */
+  output({ printed }) {
+    const { words } = this.player.film;
+    return { en: textAt(printed, words, "en", 0), zh: textAt(printed, words, "zh", 0) };
+  }
+
+  /** Bring the scrollback up to date. Entries keep their elements, so that a screen reader reads only what is new. */
+  write() {
+    const { player, log, entries } = this;
+    const before = log.textContent;
+    const rows = entries.map((entry) => this.row(entry));
+    for (const old of [...log.children]) if (!rows.includes(old)) old.remove();
+    log.append(...rows.filter((row) => row.parentElement !== log));
+    log.dataset.hint = player.isTelephone ? "" : player.word("promptKeys");
+    // A long table is read from its top.
+    if (log.textContent !== before) log.scrollTo(0, log.lastChild.offsetTop);
+  }
+
+  /** @param {Entry} entry */
+  row(entry) {
+    const row = (entry.element ??= h("div", {}, entry.command ? h("b", {}, `$ ${entry.command}`) : "", h("pre")));
+    const text = entry.output?.[this.player.language === "zh" ? "zh" : "en"] ?? "";
+    const pre = /** @type {HTMLElement} */ (row.lastElementChild);
+    if (pre.textContent !== text) pre.textContent = text;
+    pre.classList.toggle("failed", Boolean(entry.hasFailed));
+    pre.classList.toggle("wrapped", !/\S {2,}\S/.test(text)); // only a table keeps its long lines
+    return row;
+  }
+
+  /** @param {KeyboardEvent} event */
+  press(event) {
+    if (event.isComposing) return;
+    if (event.key === "Enter") this.submit();
+    else if (event.key === "ArrowUp") this.turn(-1);
+    else if (event.key === "ArrowDown") this.turn(1);
+    else return;
+    event.preventDefault();
+  }
+
+  submit() {
+    const command = this.input.value.trim();
+    if (!command || !this.control) return;
+    this.input.value = "";
+    this.recall = undefined;
+    this.entries.push({ command, isWaiting: true, isDone: false });
+    this.write();
+    this.player.ask({ control: this.control.id, value: command });
+  }
+
+  /**
+   * Above the line that you are typing are your earlier commands, and below it the lab's suggestions that contain it.
+   * @param {number} by
+   */
+  turn(by) {
+    if (!this.recall) {
+      const draft = this.input.value;
+      const commands = this.entries.map(({ command }) => command).filter(Boolean);
+      const earlier = commands.filter((command, number) => command !== commands[number + 1]);
+      const suggested = this.control?.known.filter((command) => command !== draft && command.includes(draft)) ?? [];
+      this.recall = { lines: [...earlier, draft, ...suggested], at: earlier.length };
+    }
+    const { recall } = this;
+    recall.at = Math.max(0, Math.min(recall.lines.length - 1, recall.at + by));
+    this.input.value = recall.lines[recall.at];
+  }
+}

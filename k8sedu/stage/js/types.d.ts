@@ -1,0 +1,146 @@
+// What the checked modules use of a decoded film (see encoding.py) and of the modules that have no types.
+
+import type { Column } from "./column.js";
+import type { Curtain } from "./curtain.js";
+import type { Handles } from "./handles.js";
+import type { Pointing } from "./pointing.js";
+import type { Scrubber } from "./scrubber.js";
+import type { Terminal } from "./terminal.js";
+
+/** A string, a row of the table of words, or a countdown. */
+export type Text = string | number | [number, string | number, number?];
+export type Say = (text: Text | undefined) => string;
+export type Send = (control: string, value: unknown) => void;
+export type Point = { clientX: number; clientY: number };
+export type Axis = { start: number; end: number; left: number; right: number; top: number; bottom: number };
+export type Chapter = { first: number; last: number };
+export type Handle = { control: string; stops: [number, number][]; home: number };
+
+/** A command in the scrollback. It waits for its film, and is done when Python has said so. */
+export interface Entry {
+  command: string;
+  output?: { en: string; zh: string };
+  hasFailed?: boolean;
+  isWaiting?: boolean;
+  isDone?: boolean;
+  element?: HTMLElement;
+}
+
+/** The fields of all kinds of controls; each kind has those of its class in document.py. */
+export interface Control {
+  kind: "button" | "toggle" | "choice" | "slider" | "range" | "textbox" | "prompt";
+  id: string;
+  label: Text;
+  value: any;
+  is_harmful: boolean;
+  options: [string, Text][];
+  low: number;
+  high: number;
+  step: number;
+  form: string;
+  rows: number;
+  apply: Text;
+  known: string[];
+  printed: Text;
+  failed: boolean;
+}
+
+export interface Frame {
+  axis: number[];
+  stages: Text[];
+  stage: number;
+  handles: [shape: string, control: string, stops: [number, number][], value: number][];
+}
+
+export interface Film {
+  frames: Frame[];
+  times: number[];
+  end: number;
+  pace: "time" | "step";
+  paper: number[];
+  stops: [read: number, move: number][];
+  bands: [start: number, end: number, text: Text, role: string, isFaint: boolean][];
+  marks: [time: number, icon: string, label: Text][];
+  jumps: [label: Text, steps: number[], short: Text][];
+  icons: Record<string, [string, boolean]>;
+  words: [string, string][];
+  menus: Record<string, [string, Text][]>;
+  controls: Control[];
+  source: string;
+  notice: Text;
+}
+
+export interface Clock {
+  time: number;
+  index: number;
+  goal: number;
+  last: number;
+  length: number;
+  speed: number;
+  playing: boolean;
+  oneByOne: boolean;
+  hurries: boolean;
+  fraction(time?: number): number;
+  seekFraction(share: number): void;
+  seek(time: number): void;
+  jump(index: number): void;
+  stand(): void;
+}
+
+export interface Sprite {
+  id: string;
+  order: number;
+  shape: { label?: Text; clickable?: boolean };
+  element: SVGElement;
+  leaving?: boolean;
+  isVisible: boolean;
+  write(name: string, value: string | number): void;
+  style(name: string, value: string): void;
+  cover(isCovered: boolean): void;
+  slide(range: [low: number, high: number, value: number] | undefined): void;
+}
+
+export interface Model {
+  get(name: string): any;
+  link?: () => Promise<string>;
+}
+
+export interface Player {
+  model: Model;
+  film: Film;
+  clock: Clock;
+  language: string;
+  isLive: boolean;
+  isPoster: boolean;
+  isTelephone: boolean;
+  root: HTMLElement;
+  main: HTMLElement;
+  stageSvg: SVGSVGElement;
+  stage: { sprites: Map<string, Sprite>; lineOf(sprite: Sprite): Sprite[] };
+  details: { choose(sprite: Sprite): void };
+  task: { element: HTMLElement; isShown: boolean; fill(): void };
+  boxes: {
+    opened?: Element;
+    open(box: HTMLElement, place?: { x: number; y: number; isEnd?: boolean }): void;
+    shut(): void;
+    help(): void;
+    source(): void;
+    link(): void;
+  };
+  controls: Column;
+  curtain: Curtain;
+  handles: Handles;
+  pointing: Pointing;
+  scrubber: Scrubber;
+  terminal: Terminal;
+  say: Say;
+  word(name: string, ...values: (string | number)[]): string;
+  ask(question: object): void;
+  by(steps: number): void;
+  go(index: number): void;
+  seek(act: () => void): void;
+  toggle(): void;
+  setOneByOne(isOn: boolean): void;
+  speak(language: string): void;
+  fullScreen(): void;
+}
