@@ -2,6 +2,7 @@
 terminal.
 
 - `lab`: choose a request, follow it through both trees, step back and try a different one
+- `term_lab`: stop, start and isolate members while a client writes, and watch term and revision
 - `lease_lab`: grant leases, attach keys, stop keep-alives, crash the leader; step back and try
   something else
 - `follow`: show live what happens when you send requests to a served model with `curl`
@@ -21,5 +22,7 @@ if TYPE_CHECKING:
     from k8sedu.etcd.lab.store import SCENES as SCENES
     from k8sedu.etcd.lab.store import Laboratory as Laboratory
     from k8sedu.etcd.lab.store import lab as lab
+    from k8sedu.etcd.lab.terms import TermLaboratory as TermLaboratory
+    from k8sedu.etcd.lab.terms import term_lab as term_lab
 
 attach(__name__)

@@ -2,7 +2,7 @@
 anything.
 
 - `play`: the animation of any run: the two trees of a store, the members of a cluster, the inside
-  of one member, leases, or transactions
+  of one member, term and revision, leases, or transactions
 - `member_scene`: one member from the inside: API, Raft, store, log and database, and the path of a
   request through them
 - `txn_card`: a transaction with if, then and else, and the values that its comparisons saw
@@ -31,6 +31,7 @@ if TYPE_CHECKING:
     from k8sedu.etcd.views.member_scene import member_scene as member_scene
     from k8sedu.etcd.views.members_film import members_film as members_film
     from k8sedu.etcd.views.story_film import story_film as story_film
+    from k8sedu.etcd.views.term_film import term_film as term_film
     from k8sedu.etcd.views.term_scene import term_revision_scene as term_revision_scene
     from k8sedu.etcd.views.timelines import points as points
     from k8sedu.etcd.views.timelines import received as received

@@ -1,8 +1,8 @@
 """One function that shows any trace of etcd as a film, with a choice of views.
 
 A run on one store (`etcd.run_commands`) has views of the two trees and of transactions. A cluster's
-run (`etcd.simulate`) has views of members, leases and transactions. A log (`etcd.write_log`, or the
-segments of any log) shows its records and bytes.
+run (`etcd.simulate`) has views of members, terms, leases and transactions. A log (`etcd.write_log`,
+or the segments of any log) shows its records and bytes.
 """
 
 from __future__ import annotations
@@ -15,6 +15,7 @@ from k8sedu.etcd.views.lease_film import lease_film
 from k8sedu.etcd.views.member_film import member_film
 from k8sedu.etcd.views.members_film import members_film
 from k8sedu.etcd.views.story_film import story_film
+from k8sedu.etcd.views.term_film import term_film
 from k8sedu.etcd.views.txn_film import txn_film
 from k8sedu.etcd.views.wal_film import wal_film
 from k8sedu.language import Words
@@ -22,11 +23,17 @@ from k8sedu.stage.document import Document
 from k8sedu.stage.player import Player
 from k8sedu.trace import Frozen, Trace
 
-View: TypeAlias = Literal["trees", "txn", "members", "member", "leases", "log"]
+View: TypeAlias = Literal["trees", "txn", "members", "member", "terms", "leases", "log"]
 
 FILMS: dict[str, dict[str, Callable[..., Document]]] = {
     "etcd-store": {"trees": story_film, "txn": txn_film},
-    "etcd": {"members": members_film, "member": member_film, "leases": lease_film, "txn": txn_film},
+    "etcd": {
+        "members": members_film,
+        "member": member_film,
+        "terms": term_film,
+        "leases": lease_film,
+        "txn": txn_film,
+    },
     "etcd-wal": {"log": wal_film},
 }
 """System of the trace → its views; the first one is the default."""
@@ -37,6 +44,7 @@ STRETCHES = {
     "trees": frozenset({"after"}),
     "members": TIMES,
     "member": TIMES | {"member"},
+    "terms": TIMES,
     "leases": TIMES,
 }
 """View → the arguments that select a part of the run."""
@@ -62,13 +70,15 @@ def play(
             transaction from `etcd.txn_account`; or the segments of a log as names with bytes, which
             are read record by record.
         view: "trees" or "txn" for a run on one store; "members", "member" (the inside of one
-            member), "leases" or "txn" for a cluster; "log" for a log.
+            member), "terms" (term, revision and log index), "leases" or "txn" for a cluster; "log"
+            for a log.
         title: the title of the film.
         language: the initial language, "en" or "zh".
         theme: the initial theme.
-        stretch: `start_ms` and `end_ms`, for a part of a cluster's run; for "members", "member" and
-            "leases". `member="n2"`, for "member". `after=3`, for "trees", to begin after three
-            requests. For segments, `first` and `last`, the numbers of the records to read.
+        stretch: `start_ms` and `end_ms`, for a part of a cluster's run; for "members", "member",
+            "terms" and "leases". `member="n2"`, for "member". `after=3`, for "trees", to begin
+            after three requests. For segments, `first` and `last`, the numbers of the records to
+            read.
 
     >>> from k8sedu import etcd
     >>> play(etcd.run_commands("put a 1"))

@@ -8,18 +8,19 @@ from __future__ import annotations
 
 from collections.abc import Iterable, Iterator, Sequence
 
-from k8sedu.etcd.views.leadership import ENDINGS, Incident, Leadership, Reign
+from k8sedu.etcd.views.leadership import ENDINGS, UNNAMED, Incident, Leadership, Reign
 from k8sedu.language import Words
 from k8sedu.stage.axis import NOTES, TimeAxis, duration, since
 from k8sedu.stage.box import Box
+from k8sedu.stage.drawing import fixed
 from k8sedu.stage.notes import Notes, Spot
-from k8sedu.stage.shapes import Group, Icon, Label, Line, Rect, Shape
+from k8sedu.stage.shapes import Group, Icon, Label, Line, Path, Rect, Shape
 from k8sedu.stage.text_metrics import widest
 
 HEIGHT = 26.0
 PADDING, SIGN = 8.0, 18.0
 """The room before a label, and the width of a fault's icon."""
-NO_LEADER = Words("no leader", "无领导者")
+NO_LEADER, SILENCE = Words("no leader", "无领导者"), Words("no response", "无响应")
 VERBS = {"crash": Words("crashes", "崩溃"), "pause": Words("pauses", "暂停")}
 
 
@@ -37,6 +38,9 @@ def leader_band(
     Gaps reach down to `axis.bottom`, so the first group belongs below all lanes.
 
     Args:
+        leaders: the leadership of the run.
+        axis: the window.
+        height: the height of the band.
         incidents: the faults to mark on the band; by default, all of the window.
         has_terms: whether a leader's label begins with its term.
         wash_bottom: if given, each leader's color continues down to there as a pale ground.
@@ -72,10 +76,11 @@ class _Band:
         name = f"{reign.start_us}/{reign.cause}"
         bottom = axis.bottom if reign.is_gap else wash_bottom
         if bottom is not None:
-            ground = f"wash:{reign.role}"
-            yield Rect(f"ground/{name}", box.x, box.y, box.w, bottom - box.y, fill=ground)
+            # A ground is no box that labels have to stay in, so it is not a `Rect`.
+            area = f"M0,0H{fixed(box.w)}V{fixed(bottom - box.y)}H0Z"
+            yield Path(f"ground/{name}", area, x=box.x, y=box.y, fill=f"wash:{reign.role}")
         if reign.is_gap:
-            yield Rect(f"gap/{name}", *box, fill="tint:vermillion", label=NO_LEADER)
+            yield Rect(f"gap/{name}", *box, fill="tint:vermillion", label=_gap_name(reign))
             if reign.cause in ENDINGS and axis.holds(reign.start_us):
                 edge = (box.x, box.y, box.x, axis.bottom)
                 yield Line(f"gap/{name}/edge", *edge, stroke="vermillion", width=1)
@@ -86,7 +91,8 @@ class _Band:
             f"{reign.leader} leads in term {reign.term}, from {duration(reign.start_us)}",
             f"{reign.leader} 从 {duration(reign.start_us)} 起担任任期 {reign.term} 的领导者",
         )
-        yield Rect(f"{mark}/{reign.leader}", *box, fill=reign.role, label=text)
+        tip = None if reign.leader == UNNAMED else text
+        yield Rect(f"{mark}/{reign.leader}", *box, fill=reign.role, label=tip)
 
     def sign(self, incident: Incident) -> Shape:
         """Draw the icon of a fault just before its time, where the band is already uncovered."""
@@ -108,7 +114,7 @@ class _Band:
         box, own = self._box(reign, end_us), f"band/{reign.start_us}/{reign.cause}"
         x, who = box.x + PADDING, reign.leader
         if reign.is_gap:
-            self._write(own, [NO_LEADER], x, box, fill=_ink(reign), weight=700)
+            self._write(own, [_gap_name(reign)], x, box, fill=_ink(reign), weight=700)
             return
         leads = Words(f"{who} leads", f"{who} 是领导者")
         if not has_terms:
@@ -116,7 +122,7 @@ class _Band:
             return
         term = Words(f"term {reign.term}", f"任期 {reign.term}")
         label = self._write(own, [term, str(reign.term)], x, box, fill=_ink(reign), weight=700)
-        if label is not None and label.text == term:
+        if label is not None and label.text == term and who != UNNAMED:
             x += widest(term, weight=700) + 4
             self._write(f"{own}/leader", [leads, who], x, box, fill=_ink(reign))
 
@@ -164,3 +170,7 @@ class _Band:
 
 def _ink(reign: Reign) -> str:
     return "text:vermillion" if reign.is_gap else f"on:{reign.role}"
+
+
+def _gap_name(gap: Reign) -> Words:
+    return SILENCE if gap.cause == "silence" else NO_LEADER

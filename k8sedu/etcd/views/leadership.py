@@ -27,6 +27,9 @@ REPAIRS = frozenset({"restart", "resume", "heal", "client_restart", "client_resu
 ENDINGS = frozenset({"crash", "pause", "become_follower"})
 """The kinds of steps with which a leader stops leading."""
 
+UNNAMED = "?"
+"""The leader of a term that is only known from the responses of a real cluster."""
+
 _START, _TIME = attrgetter("start_us"), attrgetter("time_us")
 
 
@@ -39,11 +42,15 @@ class Reign(NamedTuple):
     term: int
     """The leader's term; in a gap, that of the last leader."""
     cause: str
-    """The kind of step that began it: start, become_leader, resume, or one of `ENDINGS`."""
+    """The kind of step that began it: start, become_leader, resume, or one of `ENDINGS`. Between
+    the responses of two terms of a real cluster, it is silence.
+    """
     former: str = ""
     """The last leader before it."""
     elections: int = 0
     """The number of elections that have been won up to its start."""
+    step: int = -1
+    """The index of the step that began it."""
 
     @property
     def is_gap(self) -> bool:
@@ -125,6 +132,18 @@ class Leadership(NamedTuple):
         first = bisect_left(self.incidents, start_us, key=_TIME)
         return self.incidents[first : bisect_right(self.incidents, end_us, key=_TIME)]
 
+    def role_of(self, term: int) -> str:
+        """Return the color of a term's leader, or gray if the term has none."""
+        place = bisect_left(self.reigns, term, key=attrgetter("term"))
+        is_known = place < len(self.reigns) and self.reigns[place].term == term
+        return self.reigns[place].role if is_known else "grey"
+
+    def recolored(self, time_us: int) -> Leadership:
+        """Return the same leadership, in which the leader at a time has the first color."""
+        earlier = max(self.at(time_us).elections - 1, 0)
+        reigns = (reign._replace(elections=reign.elections - earlier) for reign in self.reigns)
+        return self._replace(reigns=tuple(reigns))
+
     def _place(self, time_us: float) -> int:
         return max(bisect_right(self.reigns, time_us, key=_START) - 1, 0)
 
@@ -144,7 +163,7 @@ _CHANGES = ENDINGS | {"become_leader", "resume"}
 def _after(now: Reign, step: Step) -> Reign | None:
     """Return the reign or gap that a step begins, if any."""
     last = now.leader or now.former
-    new = now._replace(start_us=step.time_us, cause=step.kind, former=last)
+    new = now._replace(start_us=step.time_us, cause=step.kind, former=last, step=step.index)
     if step.kind == "become_leader":
         won = new._replace(leader=step.actor, term=step.detail["term"], elections=now.elections + 1)
         return won if won.term >= now.term else None

@@ -1,7 +1,7 @@
 """Charts of a cluster's run: revisions and terms over time, and the events that watchers received.
 
 A term is the period of one leader; a revision is a version of the data. The first chart shows both:
-the line never falls, even when the color changes. Its data is a run of the model, or the responses
+the line never falls, even when the leader changes. Its data is a run of the model, or the responses
 of a real cluster, which have the same form: a time, a term, a revision.
 
 Left out: reads, which change neither.
@@ -9,14 +9,18 @@ Left out: reads, which change neither.
 
 from __future__ import annotations
 
-from collections.abc import Iterable, Mapping
-from itertools import groupby
+from collections.abc import Iterable, Iterator, Mapping
 from typing import Any, NamedTuple, TypeAlias
 
 from matplotlib.axes import Axes
 
+from k8sedu.etcd.views.leadership import Leadership
+from k8sedu.etcd.views.term_course import Course
+from k8sedu.etcd.views.term_film import overview
 from k8sedu.language import Words
 from k8sedu.stage import charts
+from k8sedu.stage.figure import figure
+from k8sedu.stage.incidents import Incident, mark
 from k8sedu.stage.theme import Theme, colour
 from k8sedu.trace import Trace
 
@@ -67,58 +71,18 @@ def points(source: Source) -> tuple[Point, ...]:
 def term_revision_timeline(
     source: Source, *, ax: Axes | None = None, language: str | None = None, theme: Theme = "light"
 ) -> Axes:
-    """Plot the revision over time, colored by the term in which it was written, with a line at
-    each change of term.
+    """Draw a whole run as a figure: terms, gaps and faults, writes, revisions, log entries, and the
+    revision of each member. Of a real cluster's responses, it shows terms, silences and revisions.
 
-    Each point is an applied entry; the line is flat if an entry changed nothing, such as a delete
-    that found nothing.
+    A hollow dot is an entry that changed nothing, such as a delete that found no key. The x
+    coordinates of the Axes are microseconds.
     """
-    timeline = points(source)
-    axes = charts.axes(ax, title=in_language(_title(timeline), language), y="revision", theme=theme)
-    duration_us = max(timeline[-1].time_us - timeline[0].time_us, 1) if timeline else 1
-    with charts.style(theme):
-        spans = [
-            (term, list(rows)) for term, rows in groupby(timeline, key=lambda point: point.term)
-        ]
-        for (term, rows), after in zip(spans, [*spans[1:], None], strict=True):
-            end_us = after[1][0].time_us if after else rows[-1].time_us
-            shade = colour(f"term-{term}", theme)
-            axes.axvspan(rows[0].time_us, end_us, color=shade, alpha=0.10, linewidth=0)
-            axes.step(
-                [*(point.time_us for point in rows), end_us],
-                [*(point.revision for point in rows), rows[-1].revision],
-                where="post",
-                color=shade,
-                linewidth=2,
-                marker="o",
-                markersize=3.5,
-                markevery=range(len(rows)),
-            )
-            label = f" term {term}" if end_us - rows[0].time_us > 0.09 * duration_us else f" {term}"
-            axes.text(
-                rows[0].time_us,
-                1.01,
-                label,
-                transform=axes.get_xaxis_transform(),
-                color=shade,
-                va="bottom",
-                fontsize=10,
-            )
-        axes.set_ylim(bottom=0)
-        axes.locator_params(axis="y", integer=True)
-    if timeline:
-        charts.time_axis(axes, start_us=min(0, timeline[0].time_us), end_us=timeline[-1].time_us)
-    axes.set_xlabel(in_language(TIME, language))
-    return axes
+    return figure(overview(course_of(source)), ax=ax, language=language, theme=theme)
 
 
-def _title(points_shown: tuple[Point, ...]) -> Words:
-    terms = len({point.term for point in points_shown})
-    last = points_shown[-1].revision if points_shown else 1
-    return Words(
-        f"Across {terms} term{'' if terms == 1 else 's'} the revision only grows, to {last}\n",
-        f"经过 {terms} 个 term，revision 只增不减，直到 {last}\n",
-    )
+def course_of(source: Source) -> Course:
+    """Read a run of the model, or the responses of a real cluster."""
+    return Course.of(source) if isinstance(source, Trace) else Course.recorded(points(source))
 
 
 # -- watches ---------------------------------------------------------------------------------------
@@ -156,15 +120,13 @@ def watch_lanes(
     each watcher has its own lane.
 
     The number beside a mark is the revision. A cross is a lost connection: the watch continues on
-    another member, from the last revision that it received plus one.
+    another member, from the last revision that it received plus one. Dashed lines mark faults and
+    elections.
     """
     news = received(trace)
     clients = sorted({row.client for row in news})
-    title = Words(
-        f"{len(clients)} watcher{'' if len(clients) == 1 else 's'}: every revision once, in order",
-        f"{len(clients)} 个 watcher：每个 revision 恰好一次，按顺序",
-    )
-    height = 1.6 + 0.6 * (len(clients) + 1)
+    title = _watch_title(trace, len(clients))
+    height = 2.1 + 0.6 * (len(clients) + 1)
     axes = charts.axes(ax, title=in_language(title, language), size=(7.6, height), theme=theme)
     made = {point.revision: point for point in reversed(points(trace)) if point.revision > 1}
     with charts.style(theme):
@@ -186,7 +148,33 @@ def watch_lanes(
         axes.tick_params(axis="y", length=0)
     charts.time_axis(axes, start_us=0, end_us=trace.duration_us)
     axes.set_xlabel(in_language(TIME, language))
+    mark(axes, _incidents(Leadership.of(trace)), theme=theme, language=language)
     return axes
+
+
+def _watch_title(trace: Trace, count: int) -> Words:
+    """Say whether each watch received its events once and in order, and whether one was ended."""
+    if not count:
+        return Words("No watcher received an event", "没有 watcher 收到事件")
+    en, zh = f"{count} watcher{'' if count == 1 else 's'}", f"{count} 个 watcher"
+    if any(step.detail.get("compact_revision") for step in trace.where("watch_canceled")):
+        return Words(f"{en}: a compaction ended a watch", f"{zh}：压缩使一个 watch 终止")
+    seen: dict[tuple[str, int], int] = {}
+    for step in trace.where("watch_event"):
+        watch = step.actor, step.detail["watch"]
+        if step.detail["first"] <= seen.get(watch, 0):
+            return Words(f"{en}: some events arrive again", f"{zh}：有些事件再次到达")
+        seen[watch] = step.detail["last"]
+    return Words(f"{en}: events arrive in order, none twice", f"{zh}：事件按顺序到达，没有重复")
+
+
+def _incidents(leaders: Leadership) -> Iterator[Incident]:
+    for each in leaders.incidents:
+        yield Incident(each.time_us, "repair" if each.is_repair else "fault", each.text)
+    for reign in leaders.reigns:
+        if reign.cause == "become_leader":
+            text = Words(f"{reign.leader} leads", f"{reign.leader} 成为领导者")
+            yield Incident(reign.start_us, "leader", text)
 
 
 def _lane(axes: Axes, lane: int, rows: list[tuple[int, int]], role: str, theme: Theme) -> None:
@@ -194,7 +182,7 @@ def _lane(axes: Axes, lane: int, rows: list[tuple[int, int]], role: str, theme: 
     shade = colour(role, theme)
     axes.axhline(lane, color=colour("line", theme), linewidth=1, zorder=0)
     axes.scatter([time_us for time_us, _ in rows], [lane] * len(rows), color=shade, s=30, zorder=3)
-    room_us = rows[-1][0] / 30 if rows else 0
+    room_us = rows[-1][0] / 45 if rows else 0
     free_us = -1.0
     for time_us, revision in rows:
         if time_us >= free_us:
@@ -206,8 +194,10 @@ def _lane(axes: Axes, lane: int, rows: list[tuple[int, int]], role: str, theme: 
                 ha="center",
                 va="bottom",
                 fontsize=10,
+                bbox={"color": colour("paper", theme), "pad": 0.5},
+                zorder=4,
             )
-            free_us = time_us + room_us
+            free_us = time_us + room_us * (len(str(revision + 1)) + 0.6)
 
 
 def _reconnects(axes: Axes, trace: Trace, clients: list[str], theme: Theme) -> None:

@@ -1,0 +1,345 @@
+"""A cluster's run as the moments at which a write, the log, or a member's revision changes.
+
+Each moment contains all that is needed to compute the next one. So after a fork, reading continues
+from the last moment before it.
+
+Left out: entries that are never committed. An entry counts when the first member applies it.
+"""
+
+from __future__ import annotations
+
+from collections.abc import Callable, Iterable, Iterator
+from typing import Any, NamedTuple
+
+from k8sedu.etcd import commands
+from k8sedu.etcd.api import TxnRequest
+from k8sedu.etcd.entry import KINDS
+from k8sedu.etcd.server import is_read_only
+from k8sedu.raft.quorum import majority
+from k8sedu.trace import Frozen, Step
+
+WRITES = frozenset({"put", "delete", "txn", "compact", "grant", "revoke", "alarm"})
+"""The commands that go through the log."""
+STATUS = {"crash": "stopped", "pause": "paused", "restart": "up", "resume": "up"}
+
+
+class Entry(NamedTuple):
+    """A committed entry. `kind` and `detail` are those of the step that applied it first."""
+
+    time_us: int = 0
+    term: int = 0
+    number: int = 0
+    """Its log index."""
+    revision: int = 1
+    """The revision after it."""
+    is_change: bool = False
+    kind: str = ""
+    detail: Frozen = Frozen()
+
+
+class Obstacle(NamedTuple):
+    """Why a write waits: `member` is stopped, paused or cut, holds it, or has no quorum."""
+
+    time_us: int
+    kind: str
+    member: str
+
+
+class Write(NamedTuple):
+    """A write that has been sent and not applied yet."""
+
+    step: int
+    sent_us: int
+    client: str
+    """Empty if the scenario sent it directly to a member."""
+    command: str
+    member: str = ""
+    """The member that has it, or to which it is on its way."""
+    term: int = 0
+    requests: tuple[str, ...] = ()
+    """The IDs that members gave to its attempts."""
+    obstacles: tuple[Obstacle, ...] = ()
+    retries_us: tuple[int, ...] = ()
+
+
+class Standing(NamedTuple):
+    """How far one member is."""
+
+    name: str
+    status: str = "up"
+    revision: int = 1
+    applied: int = 0
+    """The index of the last entry that it applied."""
+    source: int = 0
+    """The index of the entry that created its revision."""
+    is_cut: bool = False
+    """Whether a partition separates it from a majority."""
+    left_at: tuple[int, int] | None = None
+    """Its revision and applied index when it dropped out, until it has caught up."""
+
+    @property
+    def state(self) -> str:
+        """One of up, stopped, paused and cut."""
+        return "cut" if self.is_cut and self.status == "up" else self.status
+
+
+class Moment(NamedTuple):
+    """The state after one step.
+
+    `kind` is entry, caught_up, waits, retry, failed, the kind of a fault's step, or empty if the
+    step is routine.
+    """
+
+    time_us: int = 0
+    step: int = -1
+    kind: str = ""
+    actor: str = ""
+    entry: Entry = Entry()
+    """The latest entry."""
+    members: tuple[Standing, ...] = ()
+    waiting: tuple[Write, ...] = ()
+    write: Write | None = None
+    """The write that the step is about."""
+    missed: tuple[int, int] | None = None
+    """The `left_at` of a member that has just caught up."""
+    fell_us: int = -1
+    """When the revision last fell. Only a loss of committed entries can cause that."""
+
+    def member(self, name: str) -> Standing | None:
+        """Return the member with this name, if there is one."""
+        return next((each for each in self.members if each.name == name), None)
+
+
+def moments_after(now: Moment, steps: Iterable[Step]) -> Iterator[Moment]:
+    """Yield the moments of the steps that follow a moment.
+
+    >>> from k8sedu import etcd
+    >>> run = etcd.simulate(size=1, faults=['at 3000 request "put a 1"'], duration_ms=3_100)
+    >>> found = moments_after(Moment(members=(Standing("n1"),)), run)
+    >>> [(each.entry.number, each.entry.revision) for each in found if each.kind == "entry"]
+    [(1, 1), (2, 2)]
+    """
+    for step in steps:
+        read = READERS.get(step.kind)
+        if read is None:
+            continue
+        plain = Moment(
+            step.time_us, step.index, "", step.actor, now.entry, now.members, now.waiting
+        )
+        found = list(read(plain._replace(fell_us=now.fell_us), step))
+        now = found[-1] if found else now
+        yield from found
+
+
+def is_write(command: str) -> bool:
+    """Return whether a command goes through the log.
+
+    >>> is_write("delete a"), is_write("txn if mod a = 2 then get a")
+    (True, False)
+    """
+    if command.partition(" ")[0] not in WRITES:
+        return False
+    request = commands.parse(command)
+    return not (isinstance(request, TxnRequest) and is_read_only(request))
+
+
+# -- entries and members ---------------------------------------------------------------------------
+
+
+def _applied(now: Moment, step: Step) -> Iterator[Moment]:
+    detail = step.detail
+    term, index, revision = detail["term"], detail["index"], detail["revision"]
+    source = {"source": index} if detail["changed"] else {}
+    now = _with_member(now, step.actor, revision=revision, applied=index, **source)
+    if (term, index) <= (now.entry.term, now.entry.number):
+        yield _caught_up(now, step.actor)
+        return
+    write = next((each for each in now.waiting if detail["request"] in each.requests), None)
+    now = _with_member(now, step.actor, left_at=None) if _is_back(now, step.actor) else now
+    now = now._replace(
+        kind="entry",
+        entry=Entry(step.time_us, term, index, revision, detail["changed"], step.kind, detail),
+        waiting=tuple(each for each in now.waiting if each is not write),
+        write=write,
+        fell_us=step.time_us if revision < now.entry.revision else now.fell_us,
+    )
+    yield now
+    # No client repeats these writes, and a log has no entry of an old term after one of a new term.
+    yield from _failed(now, [each for each in now.waiting if 0 < each.term < term])
+
+
+def _installed(now: Moment, step: Step) -> Iterator[Moment]:
+    index = step.detail["index"]
+    now = _with_member(now, step.actor, revision=step.detail["revision"], applied=index, source=0)
+    yield _caught_up(now, step.actor)
+
+
+def _is_back(now: Moment, name: str) -> bool:
+    member = now.member(name)
+    return member is not None and member.left_at is not None and member.state == "up"
+
+
+def _caught_up(now: Moment, name: str) -> Moment:
+    member = now.member(name)
+    if member is None or not _is_back(now, name) or member.applied < now.entry.number:
+        return now
+    return _with_member(now, name, left_at=None)._replace(kind="caught_up", missed=member.left_at)
+
+
+def _status(now: Moment, step: Step) -> Iterator[Moment]:
+    name, detail = step.actor, step.detail
+    now = _with_member(now, name, status=STATUS[step.kind])
+    if step.kind == "restart":
+        revision, applied = left_at = detail["revision"], detail["consistent_index"]
+        now = _with_member(now, name, revision=revision, applied=applied, left_at=left_at, source=0)
+    now = _regrouped(now._replace(kind=step.kind))
+    yield now
+    if step.kind == "crash":
+        held = [each for each in now.waiting if each.member == name and not each.client]
+        yield from _failed(now, [each for each in held if not each.term])
+
+
+def _network(now: Moment, step: Step) -> Iterator[Moment]:
+    if step.frame is not None:
+        cut = _cut_off(step.frame)
+        members = tuple(each._replace(is_cut=each.name in cut) for each in now.members)
+        now = now._replace(members=members)
+    yield _regrouped(now._replace(kind=step.kind))
+
+
+def _cut_off(frame: Frozen) -> list[str]:
+    """Return the members that cannot exchange messages with a majority."""
+    blocked = {link for one, other in frame["blocked"] for link in ((one, other), (other, one))}
+    return [
+        name
+        for name, node in frame["nodes"].items()
+        if sum((name, other) not in blocked for other in node["voters"])
+        < majority(len(node["voters"]))
+        and node["voters"]
+    ]
+
+
+def _regrouped(now: Moment) -> Moment:
+    """Note which members have dropped out or are back, and which writes that stops."""
+    members = tuple(_noted(each, now.entry) for each in now.members)
+    now = now._replace(members=members)
+    waiting = (each if each.obstacles else _obstructed(now, each) for each in now.waiting)
+    return now._replace(waiting=tuple(waiting))
+
+
+def _noted(member: Standing, entry: Entry) -> Standing:
+    if member.state != "up":
+        return member._replace(left_at=member.left_at or (member.revision, member.applied))
+    return member._replace(left_at=None) if member.applied >= entry.number else member
+
+
+def _with_member(now: Moment, name: str, **changes: Any) -> Moment:
+    members = (each._replace(**changes) if each.name == name else each for each in now.members)
+    return now._replace(members=tuple(members))
+
+
+# -- writes ----------------------------------------------------------------------------------------
+
+
+def _sent(now: Moment, step: Step) -> Iterator[Moment]:
+    detail = step.detail
+    if not is_write(detail.get("command", "")):
+        return
+    if "serial" not in detail:
+        write = Write(step.index, step.time_us, "", detail["command"], step.actor)
+        yield from _taken(now._replace(waiting=(*now.waiting, write)), step, write)
+    elif detail["attempt"] == 1:
+        write = Write(step.index, step.time_us, step.actor, detail["command"], detail["to"])
+        yield _moved(now, write, _obstructed(now, write, is_direct=True))
+    elif (write := _of_client(now, step.actor)) is not None:
+        again = write._replace(member=detail["to"], retries_us=(*write.retries_us, step.time_us))
+        yield _moved(now, write, _obstructed(now, again, is_direct=True))._replace(kind="retry")
+
+
+def _received(now: Moment, step: Step) -> Iterator[Moment]:
+    write = _of_client(now, step.detail["client"])
+    if write is not None and write.command == step.detail["command"]:
+        yield from _taken(now, step, write)
+
+
+def _released(now: Moment, step: Step) -> Iterator[Moment]:
+    write = next((each for each in now.waiting if step.detail["request"] in each.requests), None)
+    if write is not None:
+        yield from _taken(now, step, write)
+
+
+def _taken(now: Moment, step: Step, write: Write) -> Iterator[Moment]:
+    """Follow a write that a member holds, forwards or appends."""
+    detail = step.detail
+    if not detail.get("accepted", True):
+        if not write.client:
+            yield from _failed(now, [write])
+        return
+    requests = tuple(dict.fromkeys((*write.requests, detail.get("request", ""))))
+    taken = write._replace(member=step.actor, requests=requests)
+    if detail.get("waits"):
+        yield _moved(now, write, _stopped_by(now, taken, "held", step.actor))
+        return
+    taken = taken._replace(term=0 if write.client else detail["term"])
+    sender = now.member(step.actor)
+    if "to" in detail and sender is not None and sender.is_cut:
+        yield _moved(now, write, _stopped_by(now, taken, "cut", step.actor))
+    else:
+        taken = taken._replace(member=detail.get("to", step.actor))
+        yield _moved(now, write, _obstructed(now, taken, is_forwarded="to" in detail))
+
+
+def _obstructed(
+    now: Moment, write: Write, *, is_direct: bool = False, is_forwarded: bool = False
+) -> Write:
+    """Add what stops a write at its member. A partition between members does not stop a client."""
+    member = now.member(write.member)
+    if member is None or (is_direct and member.status == "up"):
+        return write
+    if member.status != "up" or (member.is_cut and is_forwarded):
+        return _stopped_by(now, write, member.state, member.name)
+    # Spare members count here, too, so a quorum is only denied if it is certainly missing.
+    is_alone = 2 * sum(each.state == "up" for each in now.members) <= len(now.members)
+    has_spares = any(each.applied == 0 for each in now.members)
+    if member.is_cut or (is_alone and not has_spares):
+        return _stopped_by(now, write, "quorum", member.name)
+    return write
+
+
+def _stopped_by(now: Moment, write: Write, kind: str, member: str) -> Write:
+    return write._replace(obstacles=(*write.obstacles, Obstacle(now.time_us, kind, member)))
+
+
+def _moved(now: Moment, before: Write, after: Write) -> Moment:
+    kind = "waits" if len(after.obstacles) > len(before.obstacles) else ""
+    waiting = (*(each for each in now.waiting if each is not before), after)
+    return now._replace(kind=kind, waiting=waiting, write=after)
+
+
+def _abandoned(now: Moment, step: Step) -> Iterator[Moment]:
+    write = _of_client(now, step.actor)
+    yield from _failed(now, [write] if write else [])
+
+
+def _failed(now: Moment, writes: list[Write]) -> Iterator[Moment]:
+    for write in writes:
+        waiting = tuple(each for each in now.waiting if each is not write)
+        now = now._replace(kind="failed", waiting=waiting, write=write)
+        yield now
+
+
+def _of_client(now: Moment, client: str) -> Write | None:
+    return next((each for each in now.waiting if each.client == client), None)
+
+
+READERS: dict[str, Callable[[Moment, Step], Iterator[Moment]]] = {
+    **dict.fromkeys((*KINDS, "empty_entry", "member_change"), _applied),
+    **dict.fromkeys(STATUS, _status),
+    **dict.fromkeys(("partition", "heal"), _network),
+    **dict.fromkeys(("client_reply", "client_gives_up", "client_crash"), _abandoned),
+    "snapshot_installed": _installed,
+    "client_request": _sent,
+    "receive_client_request": _received,
+    "propose_waiting": _released,
+}
+"""Kind of step → the function that yields its moments."""
