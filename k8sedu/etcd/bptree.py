@@ -66,6 +66,17 @@ class Page(Generic[Record]):
         self.next: Page[Record] | None = None
         self.holes: list[Revision] = []
 
+    def view(self) -> PageView:
+        """Return the page as a value."""
+        return PageView(
+            self.id,
+            "leaf" if self.is_leaf else "branch",
+            tuple(self.keys),
+            () if self.is_leaf else tuple(child.id for child in self.items),
+            self.next.id if self.next else None,
+            tuple(self.holes),
+        )
+
 
 class BPlusTree(Generic[Record]):
     """A sorted map from revisions to records; appending costs O(1) on average, finding and deleting
@@ -148,18 +159,12 @@ class BPlusTree(Generic[Record]):
         """Return all pages level by level from the root down, each level from left to right."""
         floor = [self.root]
         while floor:
-            for page in floor:
-                children = () if page.is_leaf else tuple(child.id for child in page.items)
-                kind, follower = ("leaf" if page.is_leaf else "branch"), page.next
-                yield PageView(
-                    page.id,
-                    kind,
-                    tuple(page.keys),
-                    children,
-                    follower.id if follower else None,
-                    tuple(page.holes),
-                )
+            yield from (page.view() for page in floor)
             floor = [child for page in floor if not page.is_leaf for child in page.items]
+
+    def pages_to(self, revision: Revision) -> Iterator[PageView]:
+        """Yield the pages on the search path to a revision, from the root down."""
+        return (page.view() for page, _ in self._way(revision))
 
     def _leaf(self, revision: Revision) -> Page[Record]:
         """Return the leaf that contains the revision, or would contain it. For a new revision, this

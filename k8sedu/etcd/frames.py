@@ -19,6 +19,7 @@ frame.
 
 from __future__ import annotations
 
+from bisect import bisect_left, insort
 from typing import Any
 
 from k8sedu.etcd.api import KeyValue
@@ -55,6 +56,70 @@ def store_frame(store: Store, before: Frozen = EMPTY) -> Frozen:
         ),
     )
     return shared(frame, before)  # type: ignore[no-any-return]  # shared returns the same type
+
+
+def written_frame(store: Store, before: Frozen) -> Frozen:
+    """Build the frame of a traced store that has made one revision since the frame `before`.
+
+    The result equals that of `store_frame`, but only the nodes and pages on the paths of the new
+    records are read. The index must still have the events of this revision.
+    """
+    keys = dict.fromkeys(kv.key for _, kv in store.news)
+    return before.evolve(
+        revision=store.revision,
+        index=_written_index(store, list(keys), before["index"]),
+        pages=_written_pages(store, before["pages"]),
+        keys=_written_keys(store, list(keys), before["keys"]),
+    )
+
+
+def _written_index(store: Store, keys: list[bytes], before: Frozen) -> Frozen:
+    nodes = before["nodes"]
+    if not store.index.events:
+        holders = [_holder(store.index.root, key) for key in keys]
+        changed = {str(node.id): _node_frame(node) for node in holders}
+        return before.evolve(nodes=Frozen(nodes | changed))
+    touched = {number for event in store.index.events for number in event.nodes}
+    touched.update(number for key in keys for number in store.index.path(key))
+    every = {
+        str(node.id): _node_frame(node) if node.id in touched else nodes[str(node.id)]
+        for node in store.index.nodes()
+    }
+    return Frozen(root=str(store.index.root.id), nodes=Frozen(every))
+
+
+def _holder(node: Node[bytes, KeyIndex], key: bytes) -> Node[bytes, KeyIndex]:
+    while key not in node.keys:
+        node = node.children[bisect_left(node.keys, key)]
+    return node
+
+
+def _written_pages(store: Store, before: Frozen) -> Frozen:
+    # The page that was the last one has a new neighbor if it was full.
+    revisions = [Revision(store.revision, -1), *(revision for revision, _ in store.news)]
+    views = {view.id: view for each in revisions for view in store.backend.pages_to(each)}
+    pages = dict(before["pages"])
+    for number, view in views.items():
+        pages[str(number)] = shared(_page_frame(store, view), pages.get(str(number)))
+    root = str(store.backend.root.id)
+    if len(pages) > len(before["pages"]):
+        names = [root]
+        for name in names:  # level by level: the list grows while it is read
+            names += pages[name]["children"]
+        pages = {name: pages[name] for name in names}
+    return before.evolve(root=root, pages=Frozen(pages))
+
+
+def _written_keys(store: Store, keys: list[bytes], before: Frozen) -> Frozen:
+    changed = {readable(key): _key_frame(store, store.index.get(key)) for key in keys}
+    new = [name for name in changed if name not in before]
+    frames = before | changed
+    if not new:
+        return Frozen(frames)
+    names = list(before)
+    for name in new:
+        insort(names, name)
+    return Frozen(zip(names, map(frames.get, names), strict=True))
 
 
 def shared(new: Any, old: Any) -> Any:

@@ -3,12 +3,14 @@ from __future__ import annotations
 import urllib.request
 
 import pytest
+from house.laws import broken, said
 
 from k8sedu import etcd
 from k8sedu.etcd.commands import CommandError
 from k8sedu.etcd.errors import EtcdError
 from k8sedu.etcd.lab import SCENES, Laboratory
 from k8sedu.stage.explore import Event
+from k8sedu.stage.splice import shared
 
 
 def control(
@@ -20,7 +22,7 @@ def control(
 
 
 def test_what_is_picked_is_done() -> None:
-    """The user chooses a verb, a key and a value; the request is executed and added to the film."""
+    """The controls of saved sessions still choose a verb, a key and a value, and run them."""
     laboratory = etcd.lab()
     for name, value in (("verb", "put"), ("key", "/jobs"), ("value", "v2"), ("do", None)):
         control(laboratory, name, value)
@@ -34,17 +36,66 @@ def test_what_is_picked_is_done() -> None:
     assert laboratory.lines[1:] == ("get /jobs at 2", "compact 2")
 
 
-def test_doing_in_the_past_replaces_the_future() -> None:
-    """An action in the past replaces what followed it, and keeps what came before."""
-    laboratory = etcd.lab(scene="past")
+def test_looking_back_erases_nothing() -> None:
+    """A command that is given on an earlier step runs after all others, and the lab says so."""
+    laboratory = etcd.lab(["put /config v1", "put /config v2", "put /hosts up"])
     lines = laboratory.lines
-    step = next(
-        step.index
-        for step in laboratory.trace
-        if step.kind == "ask" and step.detail["command"] == lines[1]
-    )
-    control(laboratory, "do", step=step)
-    assert laboratory.lines == (*lines[:2], "put /config up")
+    control(laboratory, "command", "compact 3", step=3)
+    assert laboratory.lines == (*lines, "compact 3")
+    assert "after 2 later commands" in laboratory.film.notice.en
+    film = laboratory.film
+    assert (film.frames[film.start].kind, film.frames[film.until].kind) == ("ask", "answer")
+    control(laboratory, "undo")
+    assert laboratory.lines == lines
+
+
+def test_a_click_and_the_handle_read_a_key() -> None:
+    """A click opens a key's generations, and each place of the handle reads it at a revision."""
+    laboratory = etcd.lab(SCENES["read"][1][:-1])
+    menu = laboratory.film.frames[-1].scene.find("key//db").menu
+    laboratory.click("key//db", laboratory.film.menus[menu][0].name)
+    assert said(laboratory.film.frames[-1])["generation/2/name"] == "generation 2"
+    (handle,) = laboratory.film.frames[-1].scene.handles
+    assert [value for _, value in handle.stops] == list(range(1, 14))
+    answers = []
+    for revision in (5, 6, 8, 11):
+        control(laboratory, handle.control, revision)
+        assert laboratory.film.controls[0].value == revision
+        answers.append(laboratory.film.frames[laboratory.step].scene.title.en)
+    assert answers == [
+        "etcd rejects the request",
+        "At revision 6, /db is west",
+        "At revision 8, /db does not exist",
+        "At revision 11, /db is north",
+    ]
+
+
+def test_a_wrong_command_stays_in_the_prompt() -> None:
+    """The reader can correct the command, and the run does not change."""
+    laboratory = etcd.lab("put a 1")
+    control(laboratory, "command", "put a")
+    prompt = next(each for each in laboratory.film.controls if each.id == "command")
+    assert (prompt.value, prompt.failed, laboratory.lines) == ("put a", True, ("put a 1",))
+    assert "put KEY VALUE" in prompt.printed
+
+
+def test_a_continued_film_equals_the_whole_one() -> None:
+    """After commands and undos, run and film equal new ones, and only new frames were drawn."""
+    laboratory = etcd.lab(scene="past")
+    for number, command in enumerate(
+        (*SCENES["compact"][1], *SCENES["txn"][1], *SCENES["split"][1])
+    ):
+        before = laboratory.film.frames
+        control(laboratory, "command", command)
+        assert shared(before, laboratory.film.frames) == len(before)
+        if number % 5 == 4:
+            control(laboratory, "undo")
+    whole = etcd.lab(laboratory.lines)
+    assert laboratory.trace == whole.trace
+    assert tuple(laboratory.film.frames) == tuple(whole.film.frames)
+    assert tuple(laboratory.film.phone) == tuple(whole.film.phone)
+    assert laboratory.film.jumps == whole.film.jumps
+    assert broken(laboratory.film, most=10) == []
 
 
 @pytest.mark.parametrize("scene", sorted(SCENES))
@@ -88,7 +139,7 @@ def test_a_group_is_followed_through_its_leaders() -> None:
         assert "is answered by n1 in term 1" in captions[6]
         assert "is leader** in term 2" in captions[8]
         after = picture.film.frames[9].scene
-        assert {shape.id for shape in before.shapes if shape.id.startswith("record/")} < {
+        assert {shape.id for shape in before.shapes if shape.id.startswith("slot/")} < {
             shape.id for shape in after.shapes
         }
         assert after.find("record/8.0").fill == "orange"

@@ -16,21 +16,26 @@ etcd. Then each *change* is a step, because a watch reports nothing else:
 
     etcd.follow("http://127.0.0.1:2379")
 
-Left out: the path through the trees. A request is shown as one step, after it was answered.
+Left out: the steps of a request. It is shown once, after it was answered, and only a write has a
+thread.
 """
 
 from __future__ import annotations
 
+from collections.abc import Iterator
+from dataclasses import replace
 from typing import Any
 
 from k8sedu.etcd.api import KeyValue
 from k8sedu.etcd.errors import EtcdError
-from k8sedu.etcd.frames import EMPTY, readable, store_frame
+from k8sedu.etcd.frames import readable, store_frame
 from k8sedu.etcd.gateway import Gateway
 from k8sedu.etcd.remote import File, Remote
-from k8sedu.etcd.views.two_trees import NO_WALK, two_trees
+from k8sedu.etcd.views.tree_moments import Moment, at_rest, changed
+from k8sedu.etcd.views.two_trees import Painter
 from k8sedu.language import Words
-from k8sedu.stage.document import Document, Frame
+from k8sedu.stage.document import Document, Frame, LazyFrames
+from k8sedu.stage.forms import PAGE, PHONE
 from k8sedu.stage.player import Player
 from k8sedu.stage.scene import Scene
 from k8sedu.trace import Frozen
@@ -63,31 +68,45 @@ class Growing(Player):
             f"**While this notebook runs, {url} serves requests:** try it with curl.",
             f"**笔记本运行期间，{url} 会响应请求：** 请用 curl 试一试。",
         )
-        self._frames = [Frame(0, "start", "store", two_trees(frame, caption=start))]
+        self._painter = Painter(PAGE)
+        self._steps: list[tuple[Moment, Frame]] = []
+        self._append("start", at_rest(frame), start)
         super().__init__(self._film())
 
     def grow(self, kind: str, frame: Frozen, caption: Words, *, key: str = "") -> None:
-        """Add a step with the current store and its newest records marked."""
+        """Add a step with the current store and a thread to its new records, if it has any."""
         before, self._frame = self._frame, frame
-        walk = NO_WALK.evolve(
-            key=key, revisions=tuple(sorted(_revisions(frame) - _revisions(before)))
-        )
-        self._add(kind, two_trees(frame.evolve(walk=walk), caption=caption))
+        self._add(kind, changed(before, frame, key), caption)
 
-    def _add(self, kind: str, scene: Scene) -> None:
-        self._frames = [
-            *self._frames,
-            Frame(self._frames[-1].time_us + STEP_US, kind, "store", scene),
-        ][-STEPS_KEPT:]
+    def _add(self, kind: str, moment: Moment, caption: Words) -> None:
+        self._append(kind, moment, caption)
         self.show(self._film())
-        self.step = len(self._frames) - 1
+        self.step = len(self._steps) - 1
+
+    def _append(self, kind: str, moment: Moment, caption: Words) -> None:
+        time_us = self._steps[-1][1].time_us + STEP_US if self._steps else 0
+        frame = Frame(time_us, kind, "store", _scene(self._painter, moment, caption))
+        self._steps = [*self._steps, (moment, frame)][-STEPS_KEPT:]
 
     def _film(self) -> Document:
+        steps = self._steps
+
+        def on_a_phone() -> Iterator[Frame]:
+            painter = Painter(PHONE)
+            for moment, frame in steps:
+                yield frame._replace(scene=_scene(painter, moment, frame.scene.caption))
+
         return Document(
             title=Words("A live store", "正在服务的存储"),
-            frames=tuple(self._frames),
+            frames=tuple(frame for _, frame in steps),
+            phone=LazyFrames(len(steps), on_a_phone),
             pace="step",
+            spotlight=False,
         )
+
+
+def _scene(painter: Painter, moment: Moment, caption: str | Words) -> Scene:
+    return replace(painter.picture(moment), caption=caption)
 
 
 class Followed(Growing):
@@ -120,7 +139,7 @@ class Followed(Growing):
             "**The store has stopped.** Run the cell again to serve a new one.",
             "**存储已经停止。** 再次运行这个单元格即可启动新的存储。",
         )
-        self._add("stop", two_trees(self._frame, caption=caption))
+        self._add("stop", at_rest(self._frame), caption)
 
     def happened(self, name: str, kind: str, detail: dict[str, Any]) -> None:
         """Add a step for an event of a member, if it affects clients; the store does not change."""
@@ -130,7 +149,7 @@ class Followed(Growing):
             caption = Words(
                 *(text.format(name=name, term=detail.get("term", 0)) for text in STATES[kind])
             )
-            self._add(kind, two_trees(self._frame, caption=caption))
+            self._add(kind, at_rest(self._frame), caption)
 
 
 class Attached(Growing):
@@ -188,14 +207,6 @@ def follow(
 def _key(request: Any) -> str:
     key = getattr(request, "key", "")
     return readable(key) if isinstance(key, bytes) else str(key)
-
-
-def _revisions(frame: Frozen) -> set[str]:
-    return {
-        row[0]
-        for page in frame.get("pages", EMPTY).get("pages", EMPTY).values()
-        for row in page["records"]
-    }
 
 
 def _caption(request: Any, response: Any, *, is_group: bool) -> Words:

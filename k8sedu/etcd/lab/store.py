@@ -1,24 +1,29 @@
-"""The live laboratory of the store: put, get, delete and compact, and watch both trees change.
+"""The live lab of the store: put, get, delete and compact, and watch both trees change.
 
-Every action adds a command to the story, and the story is run again with it. So you can always step
-back and try something else: the new command replaces everything after the current step. You can
-copy the commands and run them anywhere else.
+Every action adds a command at the end of the run, wherever the playhead is. A store has a past of
+its own, so looking back must not change it: to see an earlier state, read at an earlier revision.
+Only Undo takes a command back. You can copy the commands and run them anywhere else.
 
-Left out: text input. You select keys and values, so a lecturer needs no keyboard; `Laboratory.run`
-accepts any command.
+Left out: forks. Undo the later commands to try something else.
 """
 
 from __future__ import annotations
 
+from bisect import bisect_right
 from collections.abc import Iterable
 from dataclasses import replace
 
-from k8sedu.etcd.sim.replay import run_commands
-from k8sedu.etcd.views.story_film import story_film
+from k8sedu.errors import K8sEduError
+from k8sedu.etcd.commands import CommandError, commands_in, words_of
+from k8sedu.etcd.sim.replay import Replay
+from k8sedu.etcd.views.story_captions import told as told_of
+from k8sedu.etcd.views.story_film import OPEN, Story
+from k8sedu.etcd.views.tree_generations import AT
+from k8sedu.etcd.views.tree_moments import Moment
 from k8sedu.language import Words
-from k8sedu.stage.document import Button, Choice, Control, Document, Slider
+from k8sedu.stage.document import Button, Choice, Control, Document, Prompt, Slider
 from k8sedu.stage.explore import Event, Explorer, opens, told
-from k8sedu.stage.history import UNDO, History
+from k8sedu.stage.history import UNDO, History, dropped
 from k8sedu.trace import Trace
 
 KEYS = ("/config", "/hosts", "/jobs", "/nodes/a", "/nodes/b", "/pods/web", "/svc/web")
@@ -26,6 +31,25 @@ VALUES = ("up", "down", "v1", "v2")
 
 SCENES: dict[str, tuple[Words, tuple[str, ...]]] = {
     "own": (Words("your commands", "自己的操作"), ()),
+    "read": (
+        Words("one read, two trees", "一次读取，两棵树"),
+        (
+            "put /api on",
+            "put /db east",
+            "put /web off",
+            "put /db west",
+            "put /web on",
+            "put /job idle",
+            "delete /db",
+            "put /cfg test",
+            "put /db north",
+            "put /log info",
+            "put /db south",
+            "put /net ipv6",
+            "compact 6",
+            "get /db at 11",
+        ),
+    ),
     "past": (
         Words("reading old revisions", "读取历史"),
         (
@@ -64,21 +88,29 @@ SCENES: dict[str, tuple[Words, tuple[str, ...]]] = {
         ),
     ),
 }
-"""Predefined stories by name."""
+"""Predefined scenarios by name."""
+COMMAND = "command"
+SIZES = {
+    "order": (Words("children per node", "每个节点的子节点数"), 3),
+    "page_records": (Words("records per page", "每页记录数"), 2),
+}
+"""Size of a tree → its label and its least value."""
 
 
 class Laboratory(Explorer):
     """An interactive store.
 
-    >>> laboratory = Laboratory(["put /nodes/a up"])
-    >>> laboratory.run("get /nodes/a at 2")
-    >>> laboratory.lines
-    ('put /nodes/a up', 'get /nodes/a at 2')
+    >>> laboratory = Laboratory(["put /nodes/a up", "put /nodes/a down"])
+    >>> laboratory.press("at", value=2)
+    >>> laboratory.run("delete /nodes/a")
+    >>> laboratory.lines[2:]
+    ('get /nodes/a at 2', 'delete /nodes/a')
     """
 
     def __init__(self, lines: Iterable[str] = (), *, order: int = 4, page_records: int = 4) -> None:
-        """Start with a story."""
+        """Start with these commands."""
         self.sizes = {"order": order, "page_records": page_records}
+        self._replay = Replay(order=order, page_records=page_records)
         self.history = History(tuple(lines), self._run_commands)
         self.picks: dict[str, str] = {
             "verb": "put",
@@ -86,7 +118,9 @@ class Laboratory(Explorer):
             "value": VALUES[0],
             "scene": "own",
         }
+        """The scenario, and the parts of the command that the control "do" runs."""
         self.revision = 0
+        self._story = Story.of(self.trace)
         super().__init__(self._film(), self._react, is_story=bool(self.lines))
 
     @property
@@ -96,57 +130,101 @@ class Laboratory(Explorer):
 
     @property
     def trace(self) -> Trace:
-        """The story so far."""
+        """The run so far."""
         return self.history.run
 
+    def trace_until(self, step: int) -> Trace:
+        """Return the run up to a step. The animation has one frame for each step of the run."""
+        return replace(self.trace, steps=self.trace[: step + 1])
+
     def _run_commands(self, lines: tuple[str, ...]) -> Trace:
-        return run_commands(
-            lines, order=self.sizes["order"], page_records=self.sizes["page_records"]
-        )
+        return self._replay.run(lines)
 
     @told
     def run(self, command: str) -> None:
-        """Add a command to the story, and show it.
+        """Add a command to the run, and show its answer.
 
         Raises:
             CommandError: the command is not valid.
         """
         self.history.change((*self.lines, command))
-        self.show(self._film())
-        self.step = len(self.film.frames) - 1
+        self.show(self._at_the_end())
 
-    def _react(self, event: Event) -> Document:
-        """Handle the user's event: a selection, a size, a predefined story, or "run"."""
+    def _react(self, event: Event) -> Document | None:
+        """Handle a command, a read of the past, a click on a key, or a setting."""
+        if event.action == OPEN:
+            return self._get(str(event.shape).removeprefix("key/"), 0, event)
+        if event.control == AT:
+            key = self._moment(event).key or self._story.moments[-1].key
+            return self._get(key, int(float(str(event.value))), event) if key else None
+        if event.control == COMMAND:
+            return self._typed(str(event.value or ""), event)
         if event.control == "do":
-            kept = self.lines if event.is_playing else self._lines_until(event.step)
-            self.history.change((*kept, self._command()))
-            self.picks["scene"] = "own"
-            asked = [step.index for step in self.trace if step.kind == "ask"]
-            return replace(self._film(), start=asked[-1], plays=True)
+            return self._added(self._picked_command(), event=event)
         if event.control == UNDO.id:
             self.history.undo()
-            film = self._film()
-            return replace(film, start=len(film.frames) - 1)
+            return self._at_the_end()
         if event.control == "clear":
-            self.history.change(())
-        elif event.control in self.sizes:
-            self.sizes[str(event.control)] = int(float(str(event.value)))
-            self.history.again()
-        elif event.control == "revision":
-            self.revision = int(float(str(event.value)))
-        elif event.control in self.picks:
-            self.picks[str(event.control)] = str(event.value)
-            if event.control == "scene":
-                self.history.change(SCENES[str(event.value)][1])
-                return replace(self._film(), start=0, plays=True)
+            return self._replaced("own")
+        if event.control == "scene":
+            return self._replaced(str(event.value))
+        self._set(str(event.control), str(event.value))
         return self._film()
 
-    def _lines_until(self, step: int) -> tuple[str, ...]:
-        """Return the commands up to a step of the film."""
-        asked = sum(earlier_step.kind == "ask" for earlier_step in self.trace.steps[: step + 1])
-        return self.lines[:asked]
+    def _set(self, name: str, value: str) -> None:
+        if name in self.sizes:
+            sizes = self.sizes | {name: int(float(value))}
+            self._replay = Replay(order=sizes["order"], page_records=sizes["page_records"])
+            self.sizes = sizes
+            self.history.again()
+        elif name == "revision":
+            self.revision = int(float(value))
+        elif name in self.picks:
+            self.picks[name] = value
 
-    def _command(self) -> str:
+    def _moment(self, event: Event) -> Moment:
+        """Return what the reader saw when acting."""
+        moments = self._story.moments
+        return moments[-1] if event.is_playing else moments[min(event.step, len(moments) - 1)]
+
+    def _get(self, key: str, revision: int, event: Event) -> Document:
+        last = self._story.moments[-1]
+        command = words_of("get", key, *(("at", revision) if revision else ()))
+        film = self._added(command, event=event)
+        if revision and last.verb == "get" and last.key == key:
+            # The reader has seen the path to this key, and wants the thread to follow the handle.
+            return replace(film, start=film.until, plays=False, until=None)
+        return film
+
+    def _typed(self, text: str, event: Event) -> Document | None:
+        commands = tuple(commands_in(text))
+        if not commands:
+            return None
+        try:
+            return self._added(*commands, event=event)
+        except CommandError as error:
+            return self._film(self._prompt()._replace(value=text, printed=str(error), failed=True))
+
+    def _added(self, *commands: str, event: Event) -> Document:
+        """Run commands after all others, and play them to the last answer."""
+        start, asks = len(self.trace), self.film.jumps[0].steps if self.film.jumps else ()
+        later = 0 if event.is_playing else len(asks) - bisect_right(asks, event.step)
+        self.history.change((*self.lines, *commands))
+        self.picks["scene"] = "own"
+        film = self._film()
+        return replace(
+            film, start=start, plays=True, until=len(film.frames) - 1, notice=_kept(later)
+        )
+
+    def _replaced(self, scene: str) -> Document:
+        """Replace all commands by those of a scenario."""
+        count = len(self.lines)
+        self.history.change(_commands_of(scene))
+        self.picks["scene"] = scene
+        return replace(self._film(), start=0, plays=bool(self.lines), notice=dropped(count))
+
+    def _picked_command(self) -> str:
+        """Return the command for "do", which saved sessions and programs use."""
         verb, key, value = self.picks["verb"], self.picks["key"], self.picks["value"]
         if verb == "put":
             return f"put {key} {value}"
@@ -154,59 +232,63 @@ class Laboratory(Explorer):
             return f"compact {self.revision}"
         return f"{verb} {key}" + (f" at {self.revision}" if verb == "get" and self.revision else "")
 
-    def _film(self) -> Document:
-        return story_film(self.trace, controls=self._controls())
+    def _at_the_end(self) -> Document:
+        return replace(self._film(), start=len(self.trace) - 1)
 
-    def _controls(self) -> tuple[Control, ...]:
-        verbs = (
-            ("put", "put"),
-            ("get", "get"),
-            ("delete", "delete"),
-            ("compact", Words("compact", "compact 压缩")),
+    def _film(self, prompt: Prompt | None = None) -> Document:
+        self._story = self._story.followed_by(self.trace)
+        return replace(self._story.film, controls=self._controls(prompt or self._prompt()))
+
+    def _prompt(self) -> Prompt:
+        last = self._story.moments[-1]
+        key, revision = words_of(last.key or KEYS[0]), last.frame["revision"]
+        known = (
+            f"put {key} {VALUES[-1]}",
+            f"get {key} at {revision}",
+            f"delete {key}",
+            f"compact {revision}",
+            "get / prefix",
+            f"txn if version {key} > 0 then put {key} up and put /jobs up",
         )
+        prompt = Prompt(COMMAND, Words("command", "命令"), known=known)
+        if last.kind == "refused":
+            return prompt._replace(printed=last.detail["message"], failed=True)
+        return prompt._replace(printed=told_of(last).title) if last.command else prompt
+
+    def _controls(self, prompt: Prompt) -> tuple[Control, ...]:
+        last = self._story.moments[-1]
+        revision = last.frame["revision"]
+        at = min(last.read_at, revision) if last.verb == "get" else revision
+        reading = Slider(AT, Words("read at revision", "读取的 revision"), 1, revision, 1, at)
+        scenes = tuple((name, words) for name, (words, _) in SCENES.items())
         return (
-            Choice("verb", Words("operation", "操作"), verbs, self.picks["verb"]),
-            Choice("key", Words("key", "键"), tuple((key, key) for key in KEYS), self.picks["key"]),
-            Choice(
-                "value",
-                Words("value", "值"),
-                tuple((value, value) for value in VALUES),
-                self.picks["value"],
-            ),
-            Button("do", Words("run", "执行")),
+            *([reading] if revision > 1 else []),
+            prompt,
             UNDO,
-            Slider(
-                "revision",
-                Words("revision (get, compact)", "revision（get、compact）"),
-                0,
-                40,
-                1,
-                self.revision,
+            Choice("scene", Words("scenario", "场景"), scenes, self.picks["scene"]),
+            *(
+                Slider(name, label, least, 8, 1, self.sizes[name])
+                for name, (label, least) in SIZES.items()
             ),
-            Choice(
-                "scene",
-                Words("story", "场景"),
-                tuple((name, words) for name, (words, _) in SCENES.items()),
-                self.picks["scene"],
-            ),
-            Slider(
-                "order",
-                Words("children per node", "每个节点的子节点数"),
-                3,
-                8,
-                1,
-                self.sizes["order"],
-            ),
-            Slider(
-                "page_records",
-                Words("records per page", "每页记录数"),
-                2,
-                8,
-                1,
-                self.sizes["page_records"],
-            ),
-            Button("clear", Words("empty store", "清空")),
+            Button("clear", Words("empty the store", "清空存储")),
         )
+
+
+def _kept(count: int) -> str | Words:
+    """Return the notice for a command that was given while the reader looked back."""
+    if not count:
+        return ""
+    later = "1 later command" if count == 1 else f"{count} later commands"
+    return Words(
+        f"Stepping back does not change the store, so this ran after {later}.",
+        f"回看不会改变存储，所以这条命令排在之后的 {count} 条命令后面执行。",
+    )
+
+
+def _commands_of(scene: str) -> tuple[str, ...]:
+    if scene not in SCENES:
+        raise K8sEduError(f"unknown scenario {scene!r}, expected one of {', '.join(SCENES)}.")
+    return SCENES[scene][1]
 
 
 @opens("etcd.lab")
@@ -217,16 +299,16 @@ def lab(
     order: int = 4,
     page_records: int = 4,
 ) -> Laboratory:
-    """Open the live laboratory of the store: empty, with your own commands, or with a predefined
-    story.
+    """Open the live lab of the store: empty, with your own commands, or with a predefined
+    scenario.
 
     Args:
         lines: commands, see `etcd.commands`.
-        scene: the name of a predefined story, one of `SCENES`.
+        scene: the name of a predefined scenario, one of `SCENES`.
         order: maximum number of children of an index node.
         page_records: number of records per page.
     """
     commands = lines.splitlines() if isinstance(lines, str) else lines
     return Laboratory(
-        SCENES[scene][1] if scene else commands, order=order, page_records=page_records
+        _commands_of(scene) if scene else commands, order=order, page_records=page_records
     )

@@ -14,7 +14,9 @@ Left out: time. Every step lasts one second.
 
 from __future__ import annotations
 
+from bisect import bisect_left
 from collections.abc import Iterable
+from contextlib import suppress
 from typing import Any
 
 from k8sedu.etcd import txn_trace
@@ -31,12 +33,11 @@ from k8sedu.etcd.api import (
 )
 from k8sedu.etcd.commands import commands_in, parse
 from k8sedu.etcd.errors import EtcdError
-from k8sedu.etcd.frames import readable, store_frame
+from k8sedu.etcd.frames import readable, store_frame, written_frame
 from k8sedu.etcd.ranges import bounds
 from k8sedu.etcd.revision import Revision
 from k8sedu.etcd.server import Server
-from k8sedu.sim.recorder import Recorder
-from k8sedu.trace import Frozen, Trace
+from k8sedu.trace import Frozen, Step, Trace
 
 STEP_US = 1_000_000
 SYSTEM = "etcd-store"
@@ -64,32 +65,84 @@ def run_commands(
         CommandError: a line is not a command.
         OrderError, PageSizeError: the size of a tree is not valid.
     """
-    commands = tuple(commands_in(lines))
-    requests = [parse(command) for command in commands]
-    server = Server(order=order, page_records=page_records, release=release, traced=True)
-    parameters = {
-        "lines": commands,
-        "order": order,
-        "page_records": page_records,
-        "release": release,
-    }
-    runner = _CommandRunner(server, Recorder(SYSTEM, seed=0, parameters=parameters))
-    for command, request in zip(commands, requests, strict=True):
-        runner.run(command, request)
-    return runner.recorder.trace()
+    return Replay(order=order, page_records=page_records, release=release).run(lines)
+
+
+class Replay:
+    """Runs one list of commands after another. The commands at the beginning that a list shares
+    with the one before are not recorded again: both traces have the same step objects.
+
+    >>> replay = Replay()
+    >>> first, second = replay.run(["put a 1"]), replay.run(["put a 1", "get a"])
+    >>> second[3] is first[3], second == run_commands(["put a 1", "get a"])
+    (True, True)
+    """
+
+    def __init__(self, *, order: int = 4, page_records: int = 4, release: str = "3.5.1") -> None:
+        """Begin with an empty store; the arguments are those of `run_commands`."""
+        self._settings = Frozen(order=order, page_records=page_records, release=release)
+        self._runner = _CommandRunner(self._server(), [])
+        self._commands: tuple[str, ...] = ()
+        self._ends = [len(self._runner.steps)]
+        """The number of steps before the first command, and after each command."""
+
+    def run(self, lines: str | Iterable[str]) -> Trace:
+        """Return the run of these commands on an empty store.
+
+        Raises:
+            CommandError: a line is not a command.
+        """
+        commands = tuple(commands_in(lines))
+        kept = self._shared(commands)
+        requests = [parse(command) for command in commands[kept:]]
+        if requests and kept < len(self._commands):
+            self._go_back(kept)
+        for command, request in zip(commands[kept:], requests, strict=True):
+            self._runner.run(command, request)
+            self._commands += (command,)
+            self._ends.append(len(self._runner.steps))
+        steps = tuple(self._runner.steps[: self._ends[len(commands)]])
+        return Trace(SYSTEM, 0, Frozen(lines=commands, **self._settings), steps)
+
+    def _server(self) -> Server:
+        return Server(**self._settings, traced=True)
+
+    def _shared(self, commands: tuple[str, ...]) -> int:
+        both = range(min(len(commands), len(self._commands)))
+        return bisect_left(both, 1, key=lambda n: commands[: n + 1] != self._commands[: n + 1])
+
+    def _go_back(self, kept: int) -> None:
+        """Forget the later commands. A store cannot undo, so a new one runs the earlier ones."""
+        server = self._server()
+        for command in self._commands[:kept]:
+            with suppress(EtcdError):
+                _do(server, parse(command))
+        for events in (server.store.index.events, server.store.backend.events):
+            (events or []).clear()
+        self._runner = _CommandRunner(server, self._runner.steps[: self._ends[kept]])
+        self._commands = self._commands[:kept]
+        del self._ends[kept + 1 :]
+
+
+def _do(server: Server, request: Any) -> Any:
+    if isinstance(request, WatchCreateRequest):
+        return server.hub.create(request)
+    return server.do(request, now_ms=0)
 
 
 class _CommandRunner:
-    """A store that records the steps of its requests."""
+    """A store that records the steps of its requests after those that led to its state."""
 
-    def __init__(self, server: Server, recorder: Recorder) -> None:
-        self.server, self.recorder = server, recorder
+    def __init__(self, server: Server, steps: list[Step]) -> None:
+        self.server, self.steps = server, steps
         self.store = server.store
-        self.now_us = 0
-        self.picture = store_frame(self.store)
         self.walk = Frozen(command="", key="", nodes=(), revisions=(), pages=())
         self.account: Frozen | None = None
-        self._step("start", {})
+        if steps:
+            self.picture = steps[-1].expect_frame().without("walk", "txn")
+        else:
+            self.picture = store_frame(self.store)
+            self._step("start", {})
 
     def run(self, command: str, request: Any) -> None:
         """Run one request, from command to response."""
@@ -101,7 +154,7 @@ class _CommandRunner:
         elif isinstance(request, PutRequest | RangeRequest | DeleteRangeRequest):
             self._walk_index(request)
         try:
-            response = self._do(request)
+            response = _do(self.server, request)
         except EtcdError as refusal:
             self.account = self.account and txn_trace.refused(self.account, refusal)
             self._step("refused", {"message": refusal.message, "code": refusal.code})
@@ -114,20 +167,10 @@ class _CommandRunner:
             self.account = txn_trace.finished(self.account, response, revision=self.store.revision)
         self._step("answer", {"revision": self.store.revision, **_answer(request, response)})
 
-    def _do(self, request: Any) -> Any:
-        if isinstance(request, WatchCreateRequest):
-            return self.server.hub.create(request)
-        return self.server.do(request, now_ms=0)
-
     def _step(self, kind: str, detail: dict[str, Any]) -> None:
-        self.recorder.record(
-            self.now_us,
-            kind,
-            "store",
-            detail,
-            self.picture.evolve(walk=self.walk, txn=self.account),
-        )
-        self.now_us += STEP_US
+        index = len(self.steps)
+        frame = self.picture.evolve(walk=self.walk, txn=self.account)
+        self.steps.append(Step(index, index * STEP_US, kind, "store", Frozen(detail), frame))
 
     # -- reading -----------------------------------------------------------------------------------
 
@@ -173,9 +216,17 @@ class _CommandRunner:
         verdicts = tuple(row["holds"] for row in self.account["txn"]["compare"])
         self._step("compare", {"verdicts": verdicts, "succeeded": all(verdicts)})
 
+    def _frame(self, request: Any) -> Frozen:
+        """Return the store after a request. A write reads only the paths that it has changed."""
+        if self.store.revision > self.picture["revision"]:
+            return written_frame(self.store, self.picture)
+        if isinstance(request, DeleteRangeRequest | TxnRequest):
+            return self.picture
+        return store_frame(self.store, self.picture)
+
     def _show_changes(self, request: Any) -> None:
         """Show the changes of the index, then those of the pages."""
-        before, after = self.picture, store_frame(self.store, self.picture)
+        before, after = self.picture, self._frame(request)
         index_events, page_events = self.store.index.events or [], self.store.backend.events or []
         counts = {"splits": _count(index_events, "split"), "merges": _count(index_events, "merge")}
         pages = {"splits": _count(page_events, "split"), "freed": _count(page_events, "free")}
@@ -183,9 +234,8 @@ class _CommandRunner:
         page_events.clear()
         if after is before:
             return
-        revisions = (
-            _new_revisions(before, after) if not isinstance(request, CompactionRequest) else ()
-        )
+        is_write = after["revision"] > before["revision"]
+        revisions = tuple(str(revision) for revision, _ in self.store.news) if is_write else ()
         self.walk = self.walk.evolve(revisions=revisions)
         self.picture = before.evolve(index=after["index"], keys=after["keys"])
         if after["index"] is not before["index"]:
@@ -198,7 +248,7 @@ class _CommandRunner:
             )
         )
         self.walk = self.walk.evolve(pages=way)
-        holes = len(_records(before) - _records(after))
+        holes = 0 if is_write else len(_records(before) - _records(after))
         kind = "pages_compact" if isinstance(request, CompactionRequest) else "pages_append"
         self._step(kind, {"revisions": revisions, "removed": holes, **pages})
 
@@ -218,11 +268,6 @@ def _revision(text: str) -> Revision:
 
 def _records(frame: Frozen) -> set[str]:
     return {row[0] for page in frame["pages"]["pages"].values() for row in page["records"]}
-
-
-def _new_revisions(before: Frozen, after: Frozen) -> tuple[str, ...]:
-    """Return the revisions that a request has written, in order."""
-    return tuple(sorted(_records(after) - _records(before), key=_revision))
 
 
 def _count(events: Iterable[Any], kind: str) -> int:

@@ -2,18 +2,34 @@
 
 from __future__ import annotations
 
-from collections.abc import Sequence
-from typing import Literal
+from bisect import bisect_left
+from collections.abc import Iterator, Sequence
+from dataclasses import replace
+from typing import Literal, NamedTuple
 
 from k8sedu.errors import K8sEduError
-from k8sedu.etcd.views.store_lecture import store_lecture
-from k8sedu.etcd.views.story_captions import caption
-from k8sedu.etcd.views.two_trees import two_trees
+from k8sedu.etcd.views.store_lecture import slides
+from k8sedu.etcd.views.tree_index import KEY_MENU
+from k8sedu.etcd.views.tree_moments import ENDS, Moment, moments_of
+from k8sedu.etcd.views.two_trees import Painter
 from k8sedu.language import Words
-from k8sedu.stage.document import Band, Control, Document, Frame, Jump, Legend, Mark
+from k8sedu.stage.document import Action, Control, Document, Frame, Jump, LazyFrames, Legend
+from k8sedu.stage.forms import PAGE, PHONE
+from k8sedu.stage.splice import continued
 from k8sedu.trace import Step, Trace
 
 TITLE = Words("Two trees: where a value is stored", "两棵树：值存放在哪里")
+STEP_US = 1_000_000
+OPEN = "open"
+"""The action of a click on a key."""
+LEGEND = (
+    Legend(Words("a key in the index, with its revisions", "索引中的键及其 revision"), role="blue"),
+    Legend(Words("a record in a page of the backend", "后端某一页中的记录"), role="grey"),
+    Legend(Words("the path of the current request", "当前请求经过的路径"), role="orange"),
+    Legend(Words("a tombstone: the key was deleted", "墓碑：键已被删除"), icon="tombstone"),
+    Legend(Words("a hole left by compaction (dashed)", "压缩留下的空洞（虚线）"), hollow=True),
+)
+"""The legend of the film."""
 
 
 class StoryError(K8sEduError, ValueError):
@@ -39,75 +55,84 @@ def story_film(
         raise StoryError(
             f"got a trace of {trace.system!r}, expected a trace from etcd.run_commands."
         )
-    answers = [0, *(step.index for step in trace if step.kind in ("answer", "refused"))]
+    answers = [0, *(step.index for step in trace if step.kind in ENDS)]
     if not 0 <= after < len(answers):
         raise StoryError(f"got after={after}, expected a number from 0 to {len(answers) - 1}.")
-    shown = trace[answers[after] :]
-    starts = [step for step in shown if step.kind == "ask"]
-    end_us = trace[-1].time_us + 1_000_000
-    return Document(
+    steps = trace[answers[after] :]
+    moments = list(moments_of(trace.steps))[answers[after] :]
+    film = _film(trace, steps, moments, Painters(Painter(PAGE), Painter(PHONE)))
+    return replace(
+        _with_useful_jumps(film),
         title=title or TITLE,
-        frames=tuple(
-            Frame(step.time_us, step.kind, step.actor, two_trees(step.frame, caption=caption(step)))
-            for step in shown
-            if step.frame
-        ),
-        bands=tuple(
-            Band(
-                step.time_us,
-                after_us,
-                step.detail["command"],
-                "blue" if number % 2 == 0 else "sky",
-                faint=number % 2 == 1,
-            )
-            for number, (step, after_us) in enumerate(
-                zip(starts, [*(step.time_us for step in starts[1:]), end_us], strict=False)
-            )
-        ),
-        marks=tuple(
-            Mark(step.time_us, "cross", Words("refused", "被拒绝"))
-            for step in shown
-            if step.kind == "refused"
-        ),
-        jumps=_jumps(shown),
-        legend=LEGEND,
-        source="\n".join(trace.parameters["lines"]),
-        pace="step",
-        end_us=end_us,
         language=language,
         theme=theme,
         controls=controls,
-        lecture=None if controls else store_lecture(shown, title or TITLE),
+        lecture=None if controls else slides(steps, moments, title or TITLE),
     )
 
 
-def _jumps(shown: Sequence[Step]) -> tuple[Jump, ...]:
-    asks = tuple(number for number, step in enumerate(shown) if step.kind == "ask")
-    splits = tuple(number for number, step in enumerate(shown) if step.detail.get("splits"))
-    buttons = [Jump(Words("request", "请求"), asks)]
-    if splits:
-        buttons.append(Jump(Words("split", "分裂"), splits))
-    return tuple(buttons)
+class Painters(NamedTuple):
+    """The painters of a film, for a page and for a phone."""
+
+    page: Painter
+    phone: Painter
 
 
-LEGEND = (
-    Legend(
-        Words(
-            "a key in the index, with its revisions (t: deleted)",
-            "索引中的键及其 revision（t 表示删除）",
-        ),
-        role="blue",
-    ),
-    Legend(
-        Words("a record in a page, under its revision", "页中的记录，以 revision 为序"),
-        role="grey",
-        hollow=True,
-    ),
-    Legend(Words("the path of the current request", "当前请求经过的路径"), role="orange"),
-    Legend(
-        Words("a hole left by compaction (dashed)", "压缩留下的空洞（虚线）"),
-        role="grey",
-        hollow=True,
-    ),
-)
-"""The legend of the film."""
+class Story(NamedTuple):
+    """The film of a lab, with the run that it shows and a moment for each step."""
+
+    trace: Trace
+    moments: tuple[Moment, ...]
+    film: Document
+    painters: Painters
+
+    @classmethod
+    def of(cls, trace: Trace) -> Story:
+        """Draw a whole run, with keys to click and a handle to drag."""
+        painters = Painters(Painter(PAGE, is_live=True), Painter(PHONE, is_live=True))
+        moments = tuple(moments_of(trace.steps))
+        film = _with_useful_jumps(_film(trace, trace.steps, moments, painters))
+        return cls(trace, moments, film, painters)
+
+    def followed_by(self, trace: Trace) -> Story:
+        """Return the story of another run. The steps that both runs share are not drawn again."""
+        old = self.trace
+        if trace is old:
+            return self
+        both = range(min(len(old), len(trace)))
+        kept = bisect_left(both, 1, key=lambda index: old[index] is not trace[index])
+        if kept == len(trace):  # the rest of a film needs a frame
+            kept -= len(self.moments[kept - 1].stages) or 1
+        if not kept:
+            return Story.of(trace)
+        steps = trace[kept:]
+        moments = tuple(moments_of(steps, self.moments[kept - 1].removed))
+        film = continued(self.film, _film(trace, steps, moments, self.painters), kept=kept)
+        return Story(trace, self.moments[:kept] + moments, _with_useful_jumps(film), self.painters)
+
+
+def _film(
+    trace: Trace, steps: Sequence[Step], moments: Sequence[Moment], painters: Painters
+) -> Document:
+    def frames(painter: Painter) -> Iterator[Frame]:
+        for step, moment in zip(steps, moments, strict=True):
+            yield Frame(step.time_us, step.kind, step.actor, painter.scene(moment))
+
+    asks = tuple(number for number, step in enumerate(steps) if step.kind == "ask")
+    splits = tuple(number for number, step in enumerate(steps) if step.detail.get("splits"))
+    return Document(
+        title=TITLE,
+        frames=tuple(frames(painters.page)),
+        phone=LazyFrames(len(steps), lambda: frames(painters.phone), steps[-1].time_us),
+        jumps=(Jump(Words("request", "请求"), asks), Jump(Words("split", "分裂"), splits)),
+        legend=LEGEND,
+        menus={KEY_MENU: (Action(OPEN, ""),)} if painters.page.is_live else {},
+        source="\n".join(trace.parameters["lines"]),
+        pace="step",
+        spotlight=False,
+        end_us=steps[-1].time_us + STEP_US,
+    )
+
+
+def _with_useful_jumps(film: Document) -> Document:
+    return replace(film, jumps=tuple(jump for jump in film.jumps if jump.steps))

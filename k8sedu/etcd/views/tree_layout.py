@@ -1,164 +1,105 @@
-"""The layout of the nodes and pages of the two trees, in which everything fits and nothing jumps.
+"""Where the parts of the two trees are: the areas of each form, the nodes, and the records.
 
-Leaves are side by side in the order of their keys; a parent is above the middle of its children. If
-there is not enough room, cells get narrower; if they would be too narrow to read, leaves far from
-the current path are left out and counted at the edge.
+A tree of any size is folded around the request. The index shows the path to the key, and as many
+neighbors as fit. The backend shows the request's record first, then the key's other records, then
+their neighbors. What is folded is counted.
 
-Left out: a balanced layout. A tree that grows to the right is drawn that way.
+Left out: shapes. `tree_index`, `tree_generations` and `tree_backend` draw them.
 """
 
 from __future__ import annotations
 
-from collections.abc import Mapping, Sequence
+import re
+from bisect import bisect_left
+from collections.abc import Iterable, Iterator, Sequence
+from functools import lru_cache
+from itertools import accumulate
 from typing import NamedTuple
 
-from k8sedu.stage.text_metrics import text_width
-from k8sedu.trace import Frozen
+from k8sedu.etcd.one_line import CONTROL
+from k8sedu.etcd.revision import Revision
+from k8sedu.etcd.views.tree_moments import Moment
+from k8sedu.etcd.views.tree_search import KeyHistory, Records, Slot
+from k8sedu.stage.box import Box
+from k8sedu.stage.forms import PAGE, PHONE, SLIDE, Form
+from k8sedu.stage.text_metrics import BOLD, fit, text_width
 
-CELL_MIN, CELL_MAX = 54.0, 92.0
-GAP = 14.0
 LETTERS = 14
+LONGEST = 48
+"""The most characters of a key or a value that a label can need."""
+SLOT_GAP, PAGE_GAP, FOLD = 5.0, 18.0, 34.0
+Rows = tuple[tuple[float, float], ...]
+"""The top and the height of each row of a tree."""
 
 
-class Box(NamedTuple):
-    """The place of a node or page: its upper left corner, and the width of each cell."""
-
-    x: float
-    y: float
-    cell: float
-    cells: int
-
-    @property
-    def width(self) -> float:
-        """The total width of the cells."""
-        return self.cell * max(self.cells, 1)
-
-    @property
-    def middle(self) -> float:
-        """The x position of the middle of the box."""
-        return self.x + self.width / 2
-
-
-class Layout(NamedTuple):
-    """The layout of a tree."""
-
-    boxes: dict[str, Box]
-    hidden_left: int
-    hidden_right: int
-    floors: int
-
-
-def place(
-    floors: Sequence[Sequence[str]],
-    sizes: Mapping[str, int],
-    children: Mapping[str, Sequence[str]],
-    *,
-    left: float,
-    width: float,
-    tops: Sequence[float],
-    wanted: Sequence[str] = (),
-    cell_max: float = CELL_MAX,
-    gap: float = GAP,
-) -> Layout:
-    """Assign a box to every node.
+class Areas(NamedTuple):
+    """The places of the parts in one form.
 
     Args:
-        floors: IDs level by level, the leaves last.
-        sizes: number of cells of each node.
-        children: IDs of each inner node's children.
-        left: left edge of the tree.
-        width: available width.
-        tops: the y position of each level.
-        wanted: IDs that must be visible, the most important last.
-        cell_max: maximum width of a cell.
-        gap: distance between leaves.
+        size: the size of names and values.
+        gutter: the room on the left for the names of the two trees.
+        index_rows, branch_rows: the rows of a tree with one level, with two levels, and so on.
+        slot_widths: the least and the greatest width of a record.
     """
-    leaves = list(floors[-1])
-    shown, cell = _window(leaves, sizes, width + gap, wanted, cell_max=cell_max, gap=gap)
-    boxes: dict[str, Box] = {}
-    x = left
-    for leaf in shown:
-        boxes[leaf] = Box(x, tops[-1], cell, sizes[leaf])
-        x += boxes[leaf].width + gap
-    for floor, top in reversed(list(zip(floors[:-1], tops, strict=False))):
-        for node in floor:
-            below = [boxes[child] for child in children[node] if child in boxes]
-            if below:
-                middle = (below[0].x + below[-1].x + below[-1].width) / 2
-                boxes[node] = Box(
-                    max(left, middle - cell * sizes[node] / 2), top, cell, sizes[node]
-                )
-        _part(
-            [boxes[node] for node in floor if node in boxes],
-            boxes,
-            [node for node in floor if node in boxes],
-        )
-    first = leaves.index(shown[0]) if shown else 0
-    return Layout(boxes, first, len(leaves) - first - len(shown), len(floors))
+
+    form: Form
+    size: float
+    gutter: float
+    index: Box
+    index_rows: tuple[Rows, ...]
+    request_y: float
+    strip: Box
+    backend: Box
+    branch_rows: tuple[Rows, ...]
+    leaves: Box
+    slot_widths: tuple[float, float]
 
 
-def _part(row: list[Box], boxes: dict[str, Box], names: list[str]) -> None:
-    """Move boxes of one level apart if they would overlap."""
-    end = 0.0
-    for name, box in zip(names, row, strict=True):
-        x = max(box.x, end)
-        boxes[name] = box._replace(x=x)
-        end = x + box.width + GAP / 2
+AREAS = {
+    "page": Areas(
+        form=PAGE,
+        size=14,
+        gutter=164,
+        index=Box(0, 0, 752, 240),
+        index_rows=(((66, 42),), ((10, 40), (76, 40)), ((8, 22), (45, 22), (81, 37))),
+        request_y=30,
+        strip=Box(12, 134, 728, 98),
+        backend=Box(0, 248, 752, 196),
+        branch_rows=(((264, 28),), ((256, 21), (288, 21))),
+        leaves=Box(12, 330, 728, 80),
+        slot_widths=(52, 90),
+    ),
+    "slide": Areas(
+        form=SLIDE,
+        size=17,
+        gutter=136,
+        index=Box(0, 0, 692, 168),
+        index_rows=(((38, 40),), ((5, 27), (50, 28))),
+        request_y=19,
+        strip=Box(8, 90, 676, 73),
+        backend=Box(0, 173, 692, 129),
+        branch_rows=(((180, 20),),),
+        leaves=Box(8, 215, 676, 64),
+        slot_widths=(70, 112),
+    ),
+    "phone": Areas(
+        form=PHONE._replace(height=570.0),
+        size=14,
+        gutter=90,
+        index=Box(0, 0, 366, 322),
+        index_rows=(((112, 42),), ((80, 40), (146, 40)), ((76, 22), (113, 22), (150, 37))),
+        request_y=46,
+        strip=Box(6, 204, 354, 112),
+        backend=Box(0, 330, 366, 240),
+        branch_rows=(((372, 28),), ((360, 21), (392, 21))),
+        leaves=Box(6, 434, 354, 80),
+        slot_widths=(46, 72),
+    ),
+}
+"""Name of a form → its areas."""
 
 
-def _window(
-    leaves: list[str],
-    sizes: Mapping[str, int],
-    width: float,
-    wanted: Sequence[str],
-    *,
-    cell_max: float,
-    gap: float,
-) -> tuple[list[str], float]:
-    """Return the visible leaves, and the width of a cell."""
-    shown = list(leaves)
-    focus = next(
-        (leaves.index(name) for name in reversed(wanted) if name in leaves), len(leaves) - 1
-    )
-    while True:
-        cells = sum(max(sizes[leaf], 1) for leaf in shown)
-        cell = (width - gap * len(shown)) / max(cells, 1)
-        if cell >= CELL_MIN or len(shown) == 1:
-            return shown, min(cell, cell_max)
-        middle = shown.index(leaves[focus])
-        del shown[0 if middle > (len(shown) - 1) / 2 else -1]
-
-
-def window(items: Sequence[str], wanted: str | None, most: int) -> range:
-    """Return the positions of the visible items if there is no room for all: the items around the
-    wanted one, or the last ones.
-
-    >>> (
-    ...     window(["a", "b", "c", "d", "e"], "b", 4),
-    ...     window(["a", "b", "c", "d", "e"], None, 4),
-    ...     window(["a", "b"], None, 4),
-    ... )
-    (range(0, 4), range(1, 5), range(0, 2))
-    """
-    middle = items.index(wanted) if wanted in items else len(items)
-    first = max(min(middle - most // 2, len(items) - most), 0)
-    return range(first, min(first + most, len(items)))
-
-
-def index_floors(index: Frozen) -> list[list[str]]:
-    """Return the nodes of the key index, level by level from the root."""
-    floors = [[index["root"]]]
-    while index["nodes"][floors[-1][0]]["children"]:
-        floors.append([child for node in floors[-1] for child in index["nodes"][node]["children"]])
-    return floors
-
-
-def page_floors(pages: Frozen) -> list[list[str]]:
-    """Return the pages of the store, level by level from the root."""
-    floors = [[pages["root"]]]
-    while pages["pages"][floors[-1][0]]["kind"] == "branch":
-        floors.append([child for page in floors[-1] for child in pages["pages"][page]["children"]])
-    return floors
+# -- texts -----------------------------------------------------------------------------------------
 
 
 def tail(text: str, width: float, size: float = LETTERS) -> str:
@@ -173,3 +114,194 @@ def tail(text: str, width: float, size: float = LETTERS) -> str:
     while text and text_width("…" + text, size) > width:
         text = text[1:]
     return "…" + text
+
+
+def printable(text: str) -> str:
+    r"""Return a key or a value as one visible line in which `**` does not mean bold.
+
+    >>> printable("a\nb"), printable("")
+    ('a·b', '""')
+    """
+    if not text.strip():
+        return f'"{text[:1]}"'
+    return re.sub(r"\*(?=\*)", "*\u2060", CONTROL.sub("·", text))
+
+
+@lru_cache(maxsize=4096)
+def key_text(key: str, width: float, size: float) -> str:
+    """Return the end of a key that fits into a width, even in bold."""
+    return tail(printable(key[-LONGEST:]), width / BOLD, size)
+
+
+@lru_cache(maxsize=4096)
+def value_text(value: str, width: float, size: float) -> str:
+    """Return the beginning of a value that fits into a width, even in bold."""
+    return fit(printable(value[:LONGEST]), width / BOLD, size)
+
+
+def bold_width(text: str, size: float) -> float:
+    """Return the room that `key_text` or `value_text` needs for a whole text."""
+    return text_width(printable(text[:LONGEST]), size) * BOLD + 0.01
+
+
+# -- rows of boxes ---------------------------------------------------------------------------------
+
+
+def around(center: int, widths: Sequence[float], room: float) -> range:
+    """Return the neighbors of `center` that fit into `room` together with it.
+
+    >>> around(4, [10] * 5, 35)
+    range(2, 5)
+    """
+    start, stop = center, center + 1
+    room -= widths[center]
+    while True:
+        shown = stop - start
+        if stop < len(widths) and widths[stop] <= room:
+            room -= widths[stop]
+            stop += 1
+        if start > 0 and widths[start - 1] <= room:
+            start -= 1
+            room -= widths[start]
+        if stop - start == shown:
+            return range(start, stop)
+
+
+def spread(
+    wanted: Sequence[float], widths: Sequence[float], left: float, right: float
+) -> list[float]:
+    """Return left edges near the wanted ones, so that boxes stay in order and within limits.
+
+    >>> spread([0, 5, 95], [10, 10, 10], 0, 100)
+    [0, 10, 90]
+    """
+    edges = []
+    after = sum(widths)
+    for x, width in zip(wanted, widths, strict=True):
+        edges.append(max(min(x, right - after), left))
+        left = edges[-1] + width
+        after -= width
+    return edges
+
+
+def edges_of(left: float, widths: Iterable[float]) -> list[float]:
+    """Return the edges of cells that touch each other, including the two outer ones."""
+    return list(accumulate(widths, initial=left))
+
+
+# -- the records -----------------------------------------------------------------------------------
+
+
+class Column(NamedTuple):
+    """The place of a slot, or of a fold that stands for several slots. A revision of the key is
+    drawn in the same column as its record.
+    """
+
+    x: float
+    w: float
+    slot: Slot
+    is_fold: bool
+
+    @property
+    def middle(self) -> float:
+        """The x coordinate of the column's center."""
+        return self.x + self.w / 2
+
+
+def columns(moment: Moment, records: Records, areas: Areas) -> list[Column]:
+    """Choose the slots that fit, and place them. `records` are those of `moment.final`."""
+    slots = records.slots
+    if not slots:
+        return []
+    focus = moment.anchor or Revision(moment.read_at, 2**62)
+    center = records.place(focus)
+    width = _slot_width(slots[max(center - 8, 0) : center + 9], areas)
+    chosen = list(range(len(slots))) if len(slots) * width < areas.leaves.w else []
+    if not chosen or _width(slots, chosen, width) > areas.leaves.w:
+        chosen = _chosen(slots, _wanted(moment, records, center), width, areas.leaves.w)
+    parts = list(_parts(slots, chosen))
+    right = areas.leaves.x + areas.leaves.w
+    x = min(areas.gutter + 8, right - _width(slots, chosen, width)) + 6.5
+    placed = []
+    for number, (slot, is_fold) in enumerate(parts):
+        if number:
+            x += _gap(parts[number - 1][0], slot)
+        placed.append(Column(x, FOLD if is_fold else width, slot, is_fold))
+        x += placed[-1].w
+    return placed
+
+
+def _slot_width(near: Sequence[Slot], areas: Areas) -> float:
+    least, most = areas.slot_widths
+    # A slide fills its width with few records.
+    needed = [100 if areas.form.name == "slide" and len(near) < 6 else least]
+    for slot in near:
+        if slot.record:
+            needed.append(bold_width(slot.record.key, 13) + 4)
+            needed.append(bold_width(slot.record.value, value_size(areas)) + 4)
+    return min(max(needed), most)
+
+
+def value_size(areas: Areas) -> float:
+    """Return the size of a record's value: large on a slide, where the value is the point."""
+    return areas.size if areas.form.name == "slide" else 13
+
+
+def _wanted(moment: Moment, records: Records, center: int) -> Iterator[int]:
+    """Yield numbers of slots, the most important first."""
+    yield center
+    read = records.place(Revision(moment.read_at, 2**62))
+    yield read
+    yield from (records.place(record.revision) for record in moment.records[1:5])
+    history = KeyHistory(moment.final, moment.key)
+    own = len(history.between(Revision(0), records.slots[center].last)) - 1
+    for number in (own - 1, own + 1, own - 2, own + 2):
+        if 0 <= number < len(history):
+            yield records.place(history[number])
+    for distance in range(1, 14):
+        near = (center - distance, center + distance)
+        yield from (place for place in near if 0 <= place < len(records.slots))
+
+
+def _chosen(slots: Sequence[Slot], wanted: Iterable[int], width: float, room: float) -> list[int]:
+    chosen: list[int] = []
+    misses = 0
+    for place in dict.fromkeys(wanted):
+        position = bisect_left(chosen, place)
+        chosen.insert(position, place)
+        # A slot adds at most itself, a fold and three gaps, so a short row needs no measuring.
+        is_short = len(chosen) * (width + FOLD + 2 * PAGE_GAP + 2 * SLOT_GAP) + FOLD + 13 < room
+        if not is_short and _width(slots, chosen, width) > room:
+            del chosen[position]
+            misses += 1
+        if misses > 4:
+            break
+    return chosen
+
+
+def _parts(slots: Sequence[Slot], chosen: Sequence[int]) -> Iterator[tuple[Slot, bool]]:
+    """Yield the chosen slots and the folds between them, each with whether it is a fold."""
+    start = 0
+    for place in (*chosen, len(slots)):
+        if place > start:
+            first, last = slots[start], slots[place - 1]
+            yield Slot(first.first, last.last, first.page if first.page == last.page else ""), True
+        if place < len(slots):
+            yield slots[place], False
+        start = place + 1
+
+
+def _width(slots: Sequence[Slot], chosen: Sequence[int], width: float) -> float:
+    total, previous = 13.0, None
+    for slot, is_fold in _parts(slots, chosen):
+        total += FOLD if is_fold else width
+        total += _gap(previous, slot) if previous else 0
+        previous = slot
+    return total
+
+
+def _gap(left: Slot, right: Slot) -> float:
+    """Return the distance between two columns, which includes the edges of their pages."""
+    if left.page == right.page:
+        return SLOT_GAP
+    return SLOT_GAP + (PAGE_GAP if left.page and right.page else PAGE_GAP / 3)

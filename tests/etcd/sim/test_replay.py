@@ -1,13 +1,19 @@
 from __future__ import annotations
 
+import json
+from contextlib import suppress
 from pathlib import Path
+from random import Random
 
 import pytest
 
 from k8sedu.etcd.bptree import PageSizeError
 from k8sedu.etcd.btree import OrderError
-from k8sedu.etcd.commands import CommandError
-from k8sedu.etcd.sim.replay import run_commands
+from k8sedu.etcd.commands import CommandError, parse
+from k8sedu.etcd.errors import EtcdError
+from k8sedu.etcd.frames import store_frame
+from k8sedu.etcd.mvcc import Store
+from k8sedu.etcd.sim.replay import Replay, run_commands
 from k8sedu.trace import Trace
 
 STORY = """
@@ -103,3 +109,22 @@ def test_what_cannot_be_told_is_refused(lines: str, order: int, error: type[Exce
         run_commands(lines, order=order)
     with pytest.raises(PageSizeError):
         run_commands("put a 1", page_records=0)
+
+
+@pytest.mark.parametrize(("order", "page_records"), [(3, 2), (4, 4)])
+def test_a_frame_after_a_write_equals_the_whole_frame(order: int, page_records: int) -> None:
+    """Reading only the changed paths gives the frame of the whole store, in the same order."""
+    rng = Random(order + page_records)
+    store = Store(order=order, page_records=page_records, traced=True)
+    lines, replay = [], Replay(order=order, page_records=page_records)
+    for _ in range(80):
+        one, two, three = (f"k{number}" for number in rng.sample(range(40), 3))
+        choices = [f"put {one} x"] * 6 + [
+            f"txn then put {one} y and put {two} y and put {three} y"
+        ] * 2
+        choices += [f"delete {one} prefix"] * 2 + [f"compact {store.revision}"]
+        lines.append(rng.choice(choices))
+        with suppress(EtcdError):
+            store.handle(parse(lines[-1]))
+        frame = replay.run(lines)[-1].frame.without("walk", "txn")
+        assert json.dumps(frame) == json.dumps(store_frame(store))

@@ -1,211 +1,285 @@
+"""The two trees say what the store contains and what a request does, for any run."""
+
 from __future__ import annotations
 
+import re
+from collections.abc import Iterator
+from functools import cache
+from itertools import pairwise
 from pathlib import Path
+from random import Random
 
 import pytest
+from house.laws import broken, said, shown
 
+from k8sedu import etcd
 from k8sedu.etcd import specimens
 from k8sedu.etcd.datadir import load
 from k8sedu.etcd.file_frames import database_frame
-from k8sedu.etcd.frames import store_frame
-from k8sedu.etcd.mvcc import Store
-from k8sedu.etcd.sim.replay import run_commands
-from k8sedu.etcd.views import play, story_film, two_trees
-from k8sedu.etcd.views.story_captions import SENTENCES, caption
-from k8sedu.etcd.views.story_film import StoryError
-from k8sedu.language import Words
-from k8sedu.stage.scene import Scene, walk
-from k8sedu.stage.shapes import Label, Rect
-from k8sedu.stage.svg import still
-from k8sedu.stage.text_metrics import text_width
-from k8sedu.trace import Trace
+from k8sedu.etcd.lab.store import KEYS, SCENES
+from k8sedu.etcd.views import story_film, two_trees
+from k8sedu.stage.document import Document, Frame
+from k8sedu.stage.forms import PAGE, PHONE, SLIDE
+from k8sedu.stage.scene import Scene
+from k8sedu.trace import Frozen, Step, Trace
 
-STORY = """
-put /config a
-put /hosts b
-put /nodes/a up
-delete /nodes/a
-put /svc/web v1
-put /nodes/a up
-put /jobs x
-txn if mod /jobs = 8 then put /jobs y and put /z 1
-put /nodes/a down
-get /nodes/a at 7
-get /nodes/ prefix
-get /nothing
-compact 7
-get /nodes/a at 3
-"""
+READ = SCENES["read"][1]
+NAMES = (
+    [f"/{letter}" for letter in "abcde"],
+    [f"/k{number:02}" for number in range(40)],
+    [*KEYS, "/registry/pods/default/web-7d4b9c-x2x9q", "/节点/一", "/a**b"],
+)
+SEEDS = range(6)
 
 
-@pytest.fixture(scope="module")
-def story() -> Trace:
-    """Return a story with every kind of step."""
-    return run_commands(STORY)
+def random_commands(seed: int, count: int) -> Iterator[str]:
+    """Yield commands of every kind, some of which fail."""
+    rng, names = Random(seed), NAMES[seed % 3]
+    yield "grant 7 60"
+    for number in range(count):
+        key, other = rng.sample(names, 2)
+        value = rng.choice(["up", "v2", "一个值", '""', '"a value that is much too long"'])
+        at = rng.randint(1, 2 + number * 2 // 3)
+        yield rng.choice(
+            [
+                *[f"put {key} {value}"] * 12,
+                *[f"get {key} at {at}", f"delete {key}"] * 3,
+                f"put {key} up lease 7",
+                f"get {key}",
+                f"get {key[:2]} prefix at {at}",
+                f"txn if version {key} > 0 then put {key} t and put {other} t else get {other}",
+                f"txn if value {key} = up then delete {key}",
+                f"compact {at}",
+                rng.choice([f"delete {key[:3]} prefix", "revoke 7", f"watch {key} from {at}"]),
+            ]
+        )
 
 
-def overlaps(scene: Scene) -> list[tuple[str, str]]:
-    """Return pairs of cells in the same tree that overlap."""
-    boxes = [
-        shape
-        for shape in walk(scene.shapes)
-        if isinstance(shape, Rect) and shape.id.split("/")[0] in ("key", "record", "strip")
+@cache
+def random_run(seed: int) -> tuple[Trace, Document]:
+    """Return a run with small, deep or wide trees, and its film."""
+    order, page_records = ((4, 4), (3, 2), (4, 3), (8, 8), (64, 64), (3, 4))[seed % 6]
+    trace = etcd.run_commands(random_commands(seed, 60), order=order, page_records=page_records)
+    return trace, story_film(trace)
+
+
+def pictures(seed: int, *kinds: str) -> Iterator[tuple[Step, Frame]]:
+    """Yield the steps of some kinds, each with its picture on a page and on a phone."""
+    trace, film = random_run(seed)
+    assert film.phone is not None
+    for step in trace:
+        if step.kind in kinds:
+            yield step, film.frames[step.index]
+            yield step, film.phone[step.index]
+
+
+def last(*commands: str, back: int = 1, **sizes: int) -> Frame:
+    """Return the last frame of a run, or an earlier one."""
+    return story_film(etcd.run_commands(commands, **sizes)).frames[-back]
+
+
+def rows(frame: Frozen) -> dict[str, tuple[str, str, bool, int]]:
+    """Return key, value, whether it is a tombstone, and lease of each record."""
+    return {row[0]: row[1:] for page in frame["pages"]["pages"].values() for row in page["records"]}
+
+
+def filled(frame: Frame, pattern: str, fill: str) -> set[str]:
+    """Return the names in the ids that match a pattern, for the shapes with one fill."""
+    found = ((re.fullmatch(pattern, name), shape) for name, shape in shown(frame).items())
+    return {match[1] for match, shape in found if match and shape.fill == fill}
+
+
+def ancestors(frame: Frozen, key: str) -> set[str]:
+    """Return the node of a key and all nodes above it, found without comparing keys."""
+    nodes = frame["index"]["nodes"]
+    parents = {child: name for name, node in nodes.items() for child in node["children"]}
+    path = [name for name, node in nodes.items() if key in node["keys"]]
+    while path[-1] in parents:
+        path.append(parents[path[-1]])
+    return set(path)
+
+
+def walked(frame: Frame) -> set[str]:
+    """Return the nodes of the index that are outlined in orange."""
+    boxes = ((re.fullmatch(r"node/(\d+)/box", name), box) for name, box in shown(frame).items())
+    return {match[1] for match, box in boxes if match and box.stroke == "orange"}
+
+
+@pytest.mark.parametrize("seed", SEEDS)
+def test_every_picture_is_legible(seed: int) -> None:
+    """No text overlaps, is cut or is empty, on a page, a slide and a phone."""
+    assert broken(random_run(seed)[1], most=14) == []
+
+
+@pytest.mark.parametrize("seed", SEEDS)
+def test_the_thread_follows_the_tree_that_is_drawn(seed: int) -> None:
+    """The orange nodes are those above the key, also when its put has just split them."""
+    for step, frame in pictures(seed, "index_change", "key_found"):
+        lit = filled(frame, r"key-box/(.*)", "tint:orange")
+        after = random_run(seed)[0][step.index + 1].frame
+        keys = [rows(after)[revision][0] for revision in step.detail["revisions"]]
+        assert keys[0] in lit
+        assert lit <= set(keys)
+        drawn = {name.split("/")[1] for name in shown(frame) if name.startswith("node/")}
+        assert walked(frame) == ancestors(step.frame, keys[0]) & drawn
+
+
+@pytest.mark.parametrize("seed", SEEDS)
+def test_orange_records_are_those_of_the_request(seed: int) -> None:
+    """The record that a request reads or writes is shown, below its revision, and no other is."""
+    for step, frame in pictures(seed, "store_walk", "pages_append"):
+        first, shapes = step.detail["revisions"][0], shown(frame)
+        lit = filled(frame, r"record/([\d.]+)", "orange")
+        assert first in lit
+        assert lit <= set(step.detail["revisions"])
+        middle = shapes[f"slot/{first}#{first}"].x + shapes[f"record/{first}"].w / 2
+        assert shapes[f"revision/{first}#{first}"].x == pytest.approx(middle)
+        assert "thread/record" in shapes
+    for _, frame in pictures(seed, "ask", "key_missing", "refused"):
+        assert not filled(frame, r"record/([\d.]+)", "orange")
+        assert "thread/record" not in shown(frame)
+
+
+@pytest.mark.parametrize("seed", SEEDS)
+def test_what_is_folded_is_counted(seed: int) -> None:
+    """Shown and folded records add up, a hole has no record, and the counts of keys are true."""
+    for step, frame in pictures(seed, "answer"):
+        texts, records = said(frame), rows(step.frame)
+        drawn = {name.split("/")[1] for name in texts if re.fullmatch(r"record/.*/key", name)}
+        folded = [int(text) for name, text in texts.items() if re.fullmatch(r"fold/.*/count", name)]
+        assert drawn <= records.keys()
+        assert len(drawn) + sum(folded) == len(records)
+        assert not {name.split("/")[1] for name in texts if name.endswith("/hole")} & records.keys()
+        for revision in drawn:
+            assert (f"record/{revision}/value" in texts) != records[revision][2]
+        keys = sum(name.startswith("key-name/") for name in texts)
+        every = len(step.frame["keys"])
+        assert (f"{keys} of {every} keys" in texts.values()) == (keys < every)
+
+
+@pytest.mark.parametrize("seed", SEEDS)
+def test_a_read_says_what_the_store_answers(seed: int) -> None:
+    """Title, caption and answer agree with the response, and the strip has all of the key."""
+    for step, frame in pictures(seed, "answer"):
+        words = step.frame["walk"]["command"].split()
+        if words[0] != "get" or "prefix" in words:
+            continue
+        texts, title = said(frame), frame.scene.title.en
+        at = words[-1] if "at" in words else step.frame["revision"]
+        assert title.startswith(f"At revision {at},")
+        assert texts["at/text"] == f"at {at}"
+        assert title.endswith("does not exist") == (step.detail["count"] == 0)
+        if step.detail["value"] in ("up", "v2"):
+            assert title.endswith(f"is {step.detail['value']}")
+            assert texts["answer"].endswith(step.detail["value"])
+            assert frame.scene.caption.en.endswith(f"revision {step.detail['mod_revision']}.")
+        own = {name for name, row in rows(step.frame).items() if row[0] == words[1]}
+        dots = {name for name in rows(step.frame) if f"revision/{name}/text" in texts}
+        folded = sum(int(text) for name, text in texts.items() if name.startswith("folded/"))
+        assert dots <= own
+        assert len(dots) + folded == len(own)
+
+
+@pytest.mark.parametrize("seed", SEEDS)
+def test_a_transaction_shows_its_verdict(seed: int) -> None:
+    """The sign beside a condition, the title and the branch in the request agree with the run."""
+    for step, frame in pictures(seed, "compare"):
+        is_true = step.detail["succeeded"]
+        assert shown(frame)["condition/icon"].name == ("check" if is_true else "cross")
+        assert ("is true" in frame.scene.title.en) == is_true
+        assert said(frame)["request/text"].startswith("then" if is_true else "else")
+
+
+def test_the_path_after_a_split() -> None:
+    """The seventh key splits a leaf: its middle key moves up, and the path ends in the new leaf."""
+    trace = etcd.run_commands(f"put {key} up" for key in KEYS)
+    film = story_film(trace)
+    root = trace[-1].frame["index"]["root"]
+    assert walked(film.frames[-1]) == {root, trace[-1].frame["index"]["nodes"][root].children[-1]}
+    assert said(film.frames[-3])["index/split"] == "split: /pods/web moves up"
+
+
+def test_a_read_of_the_past() -> None:
+    """The key has two generations, a tombstone and a compacted revision; the backend has holes."""
+    texts = said(last(*READ))
+    assert texts["key-revisions//db"] == "5, 8, 10, 12"
+    assert texts["index/why"] == "/db sorts before /job"
+    assert texts["answer"] == "answer: /db = north"
+    assert {"generation 1", "generation 2", "tombstone: deleted", "compacted"} <= {*texts.values()}
+    assert [name for name in texts if name.endswith("hole")] == [
+        "record/3.0/hole",
+        "record/4.0/hole",
     ]
-    return [
-        (one.id, other.id)
-        for number, one in enumerate(boxes)
-        for other in boxes[number + 1 :]
-        if one.x + one.w > other.x + 0.01
-        and other.x + other.w > one.x + 0.01
-        and one.y + one.h > other.y
-        and other.y + other.h > one.y
-    ]
 
 
-def check(scene: Scene) -> None:
-    """Check that cells do not overlap, that all are inside the picture, and that text fits."""
-    scene.check()
-    assert not overlaps(scene)
-    for shape in walk(scene.shapes):
-        if isinstance(shape, Rect):
-            assert -1 <= shape.x <= shape.x + shape.w <= scene.width + 1, shape.id
-            assert 0 <= shape.y <= shape.y + shape.h <= scene.height, shape.id
-        if isinstance(shape, Label):
-            assert shape.size >= 12, shape.id
+@pytest.mark.parametrize("at", [8, 9])
+def test_a_read_ends_at_the_tombstone(at: int) -> None:
+    """From the revision of a delete on, the thread ends at the tombstone."""
+    frame = last(*READ, f"get /db at {at}")
+    assert "revision/8.0/ring" in shown(frame)
+    assert frame.scene.caption.en == "The read never reaches the disk: it was deleted at 8."
 
 
-def test_every_step_is_a_sound_picture(story: Trace) -> None:
-    """In every step, no cells overlap, nothing leaves the picture, and no text is too small."""
-    for step in story:
-        check(two_trees(step.frame, caption=caption(step)))
-
-
-@pytest.mark.parametrize("keys", [1, 7, 30, 200])
-@pytest.mark.parametrize("order", [3, 4, 8, 64])
-def test_trees_of_any_size_fit(keys: int, order: int) -> None:
-    """From one key to two hundred, including long and Chinese names, the picture fits, and keys
-    without space are counted.
-    """
-    store = Store(order=order, page_records=order, traced=True)
-    for number in range(keys):
-        store.put(f"/registry/节点/worker-{number % (keys * 2 // 3 + 1)}", f"value {number}")
-    scene = two_trees(store_frame(store))
-    check(scene)
-    assert scene.find(f"strip/{store.revision}")
-    if keys == 200:
-        assert isinstance(scene.find("pages/left"), Label)
-
-
-def cut(scene: Scene) -> list[str]:
-    """Return the text of a record that is wider than its cell."""
-    cells = {
-        shape.id: shape
-        for shape in walk(scene.shapes)
-        if isinstance(shape, Rect) and shape.id.startswith("record/")
-    }
-    labels = [
-        shape
-        for shape in walk(scene.shapes)
-        if isinstance(shape, Label) and shape.id.startswith("record/")
-    ]
-    said = {
-        shape.id: shape.text.en if isinstance(shape.text, Words) else str(shape.text)
-        for shape in labels
-    }
-    return [
-        shape.id
-        for shape in labels
-        if text_width(said[shape.id], shape.size) > cells[shape.id.rpartition("/")[0]].w + 4
-    ]
-
-
-def test_a_walk_in_a_long_page_is_seen() -> None:
-    """Of a page with sixty records, those around the current one are drawn, and the others are
-    counted; the same holds for keys.
-    """
-    lines = [*(f"put /k{number:02} {number}" for number in range(60)), "get /k05"]
-    step = run_commands(lines, order=64, page_records=64)[-1]
-    scene = two_trees(step.frame)
-    check(scene)
-    assert scene.find("record/7.0").fill == "orange"
-    assert scene.find("key//k05").fill == "blue"
-    assert scene.find("page/1/name").text.en == "page 1: 15 of 60 records"  # type: ignore[union-attr]  # a label
-    assert scene.find("index/1/some").text.en == "11 of 60 keys"  # type: ignore[union-attr]
-    assert scene.find("walk/down")
-
-
-@pytest.mark.parametrize("name", ["datadir", "cluster/m1", "cluster/m3"])
-def test_pages_of_a_real_file(name: str) -> None:
-    """The pages of a real file are drawn with their own numbers, and text fits into their cells."""
-    member = load(specimens.path(name))
-    scene = two_trees(database_frame(member))
-    check(scene)
-    assert not cut(scene)
-    shown = {
-        shape.id.split("/")[1]
-        for shape in walk(scene.shapes)
-        if shape.id.startswith("page/") and shape.id.endswith("/name")
-    }
-    assert shown <= {str(page.number) for page in member.bolt.page_map() if page.owner == "key"}
-
-
-def test_the_walk_is_shown(story: Trace) -> None:
-    """During a search, its key, record and revision are marked and connected by a line."""
-    step = next(step for step in story if step.kind == "store_walk")
-    scene = two_trees(step.frame)
-    revision = step.detail["revisions"][0]
-    assert scene.find("key//nodes/a").fill == "blue"
-    assert scene.find(f"record/{revision}").fill == "orange"
-    assert scene.find("walk/down").stroke == "orange"
-
-
-def test_holes_stay_where_they_were(story: Trace) -> None:
-    """A compaction does not move records, and removed ones leave a dashed cell."""
-    before, after = (
-        next(step for step in story if step.kind == kind)
-        for kind in ("index_compact", "pages_compact")
+def test_errors_are_etcds_own() -> None:
+    """A read outside the history shows etcd's message."""
+    assert (
+        said(last(*READ, "get /db at 5"))["answer/text"] == "required revision has been compacted"
     )
-    one, other = two_trees(before.frame), two_trees(after.frame)
-    records = [
-        shape.id
-        for shape in one.shapes
-        if shape.id.startswith("record/") and isinstance(shape, Rect)
+    assert "future revision" in said(last(*READ, "get /db at 99"))["answer/text"]
+
+
+def test_sub_revisions_appear_only_in_a_transaction() -> None:
+    """A record is called 3.0 only if there is a 3.1."""
+    texts = said(last("put a 1", "txn then put a 2 and put b 2"))
+    assert [texts[f"record/{name}/revision"] for name in ("2.0", "3.0", "3.1")] == [
+        "2",
+        "3.0",
+        "3.1",
     ]
-    for name in records:
-        assert (one.find(name).x, one.find(name).y) == (other.find(name).x, other.find(name).y)  # type: ignore[attr-defined]  # boxes
-    assert sum(other.find(name).dashed for name in records) == after.detail["removed"] > 0
 
 
-def test_captions_in_both_languages(story: Trace) -> None:
-    """Every kind of step has a caption in English and Chinese that fits into two lines."""
-    kinds = {step.kind for step in story}
-    assert kinds <= SENTENCES.keys()
-    for step in story:
-        words = caption(step)
-        assert isinstance(words, Words)
-        assert words.en != words.zh
-        assert max(text_width(words.en, 15), text_width(words.zh, 15)) < 2 * 860
+def test_holes_stay_where_their_records_were() -> None:
+    """A compaction that empties no page moves nothing."""
+    before, after = (shown(last(*READ[:-1], back=back)) for back in (3, 2))
+    slots = [name for name in before if name.startswith("slot/")]
+    assert [before[name].x for name in slots] == [after[name].x for name in slots]
+    assert len(slots) == 12
 
 
-def test_a_real_member_in_the_same_picture() -> None:
-    """The directory of a real etcd is drawn as the same two trees."""
+def test_every_step_changes_the_stage() -> None:
+    """The reader sees something new at each step, and the scrubber names it."""
+    frames = story_film(etcd.run_commands([*READ, *SCENES["txn"][1], "grant 7 5"])).frames
+    for before, after in pairwise(frames):
+        assert before.scene.shapes != after.scene.shapes, after.scene.title
+        assert after.scene.stage == (0 if after.kind == "ask" else before.scene.stage + 1)
+
+
+def film_of(scenes: list[Scene]) -> Document:
+    """Return scenes as a film."""
+    return Document(title="", frames=[Frame(0, "open", "", scene) for scene in scenes])
+
+
+def test_pages_of_real_files() -> None:
+    """The file of a real member is drawn in every form, with its own page numbers."""
+    members = [load(specimens.path(name)) for name in ("datadir", "cluster/m1", "cluster/m3")]
+    frames = [database_frame(member) for member in members]
     folder = Path(__file__).parents[2] / "conformance/etcd/datadir"
-    scene = two_trees(store_frame(load(folder).server.store))
-    check(scene)
-    assert scene.find("record/43.0")
+    restored = etcd.store_frame(load(folder).server.store)
+    for form in (PAGE, SLIDE, PHONE):
+        assert broken(film_of([two_trees(frame, form=form) for frame in (*frames, restored)])) == []
+    for member, frame in zip(members, film_of([*map(two_trees, frames)]).frames, strict=True):
+        pages = {name.split("/")[1] for name in shown(frame) if name.startswith("page/")}
+        assert pages
+        assert pages <= {str(page.number) for page in member.bolt.page_map()}
 
 
-def test_the_film(story: Trace) -> None:
-    """The film has a frame for each step, buttons for requests, and the story as text."""
-    film = story_film(story, language="zh")
-    assert len(film.frames) == len(story)
-    assert film.source.splitlines()[0] == "put /config a"
-    assert len(film.jumps[0].steps) == len(film.source.splitlines())
-    assert "第 1 页" in still(film.frames[-1].scene, title=film.title, language="zh")
-    assert play(story).to_html().startswith("<!doctype html>")
-
-
-def test_another_trace_is_refused() -> None:
-    """A trace that is not a story is rejected with one sentence."""
-    with pytest.raises(StoryError, match=r"expected a trace from etcd\.run_commands"):
-        story_film(Trace("raft", 0, {}, run_commands("put a 1").steps))
+def test_keys_that_are_not_text() -> None:
+    """Bytes that are not UTF-8 sort differently as escapes, and the thread still finds them."""
+    store = etcd.Store(order=3)
+    for key in (b"a", b"b", b"c", b"d", b"\xff\n"):
+        store.put(key, b"\x00")
+    frame = etcd.store_frame(store)
+    walk = Frozen(command="", key="", nodes=(), revisions=("6.0",), pages=())
+    film = film_of([two_trees(frame.evolve(walk=walk))])
+    assert broken(film) == []
+    assert walked(film.frames[0]) == ancestors(frame, "\\xff\n")

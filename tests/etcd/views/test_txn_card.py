@@ -175,29 +175,6 @@ def test_a_story_and_a_cluster_are_played_as_cards() -> None:
         txn_film(etcd.run_commands("put a 1"))
 
 
-def test_the_trees_show_the_transaction_in_their_corner() -> None:
-    """While a story runs a transaction, its card is next to the index and above the pages, inside
-    the picture.
-    """
-    lines = [*(f"put /k{number} v" for number in range(20)), *REQUESTS[:2], "get /k1"]
-    for step, frame in zip(
-        etcd.run_commands(lines),
-        etcd.views.story_film(etcd.run_commands(lines)).frames,
-        strict=True,
-    ):
-        is_txn = step.frame["txn"] is not None
-        shown = [shape for shape in frame.scene.shapes if shape.id == "txn"]
-        assert bool(shown) == is_txn
-        for box in shown:
-            pages = [
-                shape
-                for shape in frame.scene.shapes
-                if shape.id.startswith("page/") and isinstance(shape, Rect)
-            ]
-            assert isinstance(box, Rect)
-            assert all(box.y + box.h < page.y for page in pages if page.x + page.w > box.x)
-
-
 def test_the_card_as_a_still_in_both_languages() -> None:
     """The card can be saved as SVG for the light and dark theme, and its caption has both
     languages.

@@ -1,0 +1,230 @@
+"""Look things up in the frame of a store: the path to a key, its revisions, and the records.
+
+The path is searched in the tree that the frame shows. The path that a request took earlier can be
+another one, because a put may split the nodes on its way.
+
+Left out: changing a store. `k8sedu.etcd.frames` describes the frame.
+"""
+
+from __future__ import annotations
+
+from bisect import bisect_left, bisect_right
+from collections.abc import Iterator
+from functools import lru_cache
+from itertools import accumulate, chain
+from typing import NamedTuple
+
+from k8sedu.etcd.revision import Revision
+from k8sedu.trace import Frozen
+
+EMPTY_STORE = Revision(1)
+"""The revision of a store without changes. It has no record."""
+
+
+class Record(NamedTuple):
+    """What the backend keeps under one revision."""
+
+    revision: Revision
+    key: str
+    value: str
+    is_tombstone: bool
+    lease: int
+
+
+class Slot(NamedTuple):
+    """A record, or a hole: the revisions from `first` to `last` that compaction has removed.
+    `page` is empty for a hole between two pages.
+    """
+
+    first: Revision
+    last: Revision
+    page: str
+    record: Record | None = None
+
+
+@lru_cache(maxsize=4096)
+def revision_of(text: str) -> Revision:
+    """Parse a revision as a frame writes it.
+
+    >>> revision_of("8t"), revision_of("10.1")
+    (Revision(main=8, sub=0), Revision(main=10, sub=1))
+    """
+    main, _, sub = text.removesuffix("t").partition(".")
+    return Revision(int(main), int(sub or 0))
+
+
+def key_path(frame: Frozen, key: str) -> list[tuple[str, int]]:
+    """Return the nodes from the root to a key, each with the key's position in it. For a missing
+    key, the path ends at the leaf where the key would be.
+    """
+    nodes = frame["index"]["nodes"]
+    name, path = frame["index"]["root"], []
+    while True:
+        keys, children = nodes[name]["keys"], nodes[name]["children"]
+        place = bisect_left(keys, key)
+        path.append((name, place))
+        if keys[place : place + 1] == (key,):
+            return path
+        if not children:
+            break
+        name = children[place]
+    # Bytes that are not UTF-8 are shown as escapes, which sort differently.
+    return _scanned(nodes, frame["index"]["root"], key) if key in frame["keys"] else path
+
+
+def _scanned(nodes: Frozen, name: str, key: str) -> list[tuple[str, int]]:
+    if key in nodes[name]["keys"]:
+        return [(name, nodes[name]["keys"].index(key))]
+    for place, child in enumerate(nodes[name]["children"]):
+        if below := _scanned(nodes, child, key):
+            return [(name, place), *below]
+    return []
+
+
+def record_at(frame: Frozen, revision: Revision) -> Record:
+    """Return the record of a revision that the backend contains."""
+    pages = frame["pages"]["pages"]
+    page = pages[frame["pages"]["root"]]
+    while page["children"]:
+        place = bisect_right(page["keys"], revision, key=revision_of)
+        page = pages[page["children"][max(place - 1, 0)]]
+    place = bisect_left(page["keys"], revision, key=revision_of)
+    return Record(revision, *page["records"][place][1:])
+
+
+def newest_record(frame: Frozen) -> Record | None:
+    """Return the last record of the backend, if it has one."""
+    pages = frame["pages"]["pages"]
+    page = pages[frame["pages"]["root"]]
+    while page["children"]:
+        page = pages[page["children"][-1]]
+    return record_at(frame, revision_of(page["keys"][-1])) if page["keys"] else None
+
+
+class KeyHistory:
+    """The revisions of one key in the index, numbered from 0 through all its generations.
+
+    >>> history = KeyHistory(Frozen(keys=Frozen(a=Frozen(lives=(("2", "3t"), ("5",))))), "a")
+    >>> history.newest(4), history.is_tombstone(1), history.generation(2)
+    (Revision(main=3, sub=0), True, 2)
+    """
+
+    def __init__(self, frame: Frozen, key: str) -> None:
+        """Read the key's generations. A key that is not in the index has none."""
+        lives = frame["keys"][key]["lives"] if key in frame["keys"] else ()
+        self.texts: list[str] = list(chain.from_iterable(lives))
+        self._ends = list(accumulate(map(len, lives)))
+
+    def __len__(self) -> int:
+        return len(self.texts)
+
+    def __getitem__(self, number: int) -> Revision:
+        return revision_of(self.texts[number])
+
+    def between(self, first: Revision, last: Revision) -> range:
+        """Return the numbers of the revisions from `first` to `last`, inclusive."""
+        start = bisect_left(self.texts, first, key=revision_of)
+        return range(start, bisect_right(self.texts, last, key=revision_of))
+
+    def count_up_to(self, main: int) -> int:
+        """Return how many revisions are not later than a main revision."""
+        return bisect_left(self.texts, Revision(main + 1), key=revision_of)
+
+    def newest(self, main: int) -> Revision | None:
+        """Return the newest revision up to a main revision. It may be a tombstone."""
+        count = self.count_up_to(main)
+        return self[count - 1] if count else None
+
+    def is_tombstone(self, number: int) -> bool:
+        """Return whether a revision deleted the key."""
+        return self.texts[number].endswith("t")
+
+    def generation(self, number: int) -> int:
+        """Return the generation of a revision. The oldest one in the index is generation 1."""
+        return bisect_right(self._ends, number) + 1
+
+
+class Leaf(NamedTuple):
+    """The slots of a leaf page, and what they were read from."""
+
+    page: Frozen
+    previous: Revision
+    slots: list[Slot]
+    revisions: list[Revision]
+
+
+class Records:
+    """All records and holes of the backend in the order of their revisions.
+
+    Attributes:
+        slots: the records and holes.
+        revisions: the revisions of the records.
+        parents: page → the branch page above it.
+    """
+
+    def __init__(self, frame: Frozen, before: Records | None = None) -> None:
+        """Read the pages. Leaves that have not changed since `before` are not read again."""
+        self.pages: Frozen = frame["pages"]
+        self.slots: list[Slot] = []
+        self.revisions: list[Revision] = []
+        self.parents: dict[str, str] = {}
+        self._leaves: dict[str, Leaf] = {}
+        known = before._leaves if before else {}
+        previous = EMPTY_STORE
+        for name in self._leaf_names():
+            page, leaf = self.pages["pages"][name], known.get(name)
+            if leaf is None or leaf.page is not page or leaf.previous != previous:
+                leaf = _leaf(name, page, previous)
+            self._leaves[name] = leaf
+            self.slots += leaf.slots
+            self.revisions += leaf.revisions
+            previous = self.slots[-1].last if self.slots else previous
+        self.slots += _gap(previous, frame["revision"] + 1, "")
+
+    def _leaf_names(self) -> list[str]:
+        pages, level = self.pages["pages"], [self.pages["root"]]
+        while pages[level[0]]["children"]:
+            below = {child: name for name in level for child in pages[name]["children"]}
+            self.parents |= below
+            level = list(below)
+        return level
+
+    def place(self, revision: Revision) -> int:
+        """Return the number of the last slot that does not begin after a revision, or else 0."""
+        return max(bisect_right(self.slots, revision, key=lambda slot: slot.first) - 1, 0)
+
+    def count(self, first: Revision, last: Revision) -> int:
+        """Return the number of records from `first` to `last`, inclusive."""
+        return bisect_right(self.revisions, last) - bisect_left(self.revisions, first)
+
+    def path(self, page: str) -> list[str]:
+        """Return the pages from the root down to a page."""
+        return [*self.path(self.parents[page]), page] if page in self.parents else [page]
+
+    def name(self, revision: Revision) -> str:
+        """Return "10", or "10.0" if the same transaction has written another record."""
+        is_shared = revision.sub or self.count(revision, Revision(revision.main + 1, -1)) > 1
+        return str(revision) if is_shared else str(revision.main)
+
+
+def _leaf(name: str, page: Frozen, previous: Revision) -> Leaf:
+    slots = list(_slots(name, page, previous))
+    return Leaf(page, previous, slots, [slot.first for slot in slots if slot.record])
+
+
+def _slots(name: str, page: Frozen, previous: Revision) -> Iterator[Slot]:
+    rows = {revision_of(row[0]): row for row in page["records"]}
+    for place, revision in enumerate(sorted([*rows, *map(revision_of, page["holes"])])):
+        yield from _gap(previous, revision.main, name if place else "")
+        record = Record(revision, *rows[revision][1:]) if revision in rows else None
+        yield Slot(revision, revision, name, record)
+        previous = revision
+
+
+def _gap(previous: Revision, following: int, page: str) -> list[Slot]:
+    """Return the hole between two revisions. Every revision once had a record, so a real file
+    shows its holes, too, although it does not list them.
+    """
+    if following - previous.main < 2:
+        return []
+    return [Slot(Revision(previous.main + 1), Revision(following - 1), page)]
