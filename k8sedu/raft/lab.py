@@ -1,8 +1,9 @@
 """The live laboratory: click a server to stop it, or a message to drop it, and watch Raft react.
 
 Every action of the user adds a fault to the run's plan, and the run is repeated with it. The seed
-is the same, so nothing changes up to the current moment; only the future is replaced. So you can
-always step back and try something else, and copy the plan as a scenario file. Settings that apply
+is the same, so nothing changes up to the current moment; only the future is replaced, and the lab
+plays on to the consequence. You can step back and try something else, and copy the plan as a
+scenario file. Settings that apply
 from the beginning, such as the size, restart the run.
 
 Source: the laboratory of RaftScope, with features that its users requested: stepping back, any
@@ -15,6 +16,7 @@ from __future__ import annotations
 
 from collections.abc import Callable
 from dataclasses import replace
+from functools import cache
 from importlib.resources import files
 from importlib.resources.abc import Traversable
 from typing import Any, NamedTuple
@@ -24,29 +26,37 @@ from k8sedu.language import Words
 from k8sedu.raft.config import Config
 from k8sedu.raft.parameters import Parameters
 from k8sedu.raft.sim import RERUNS, Clients, fork, rerun, run_scenario, scenario_of, simulate
-from k8sedu.raft.views.film import film
+from k8sedu.raft.views.consequences import consequence
+from k8sedu.raft.views.headlines import leaders
+from k8sedu.raft.views.live import LiveFilm
 from k8sedu.raft.views.menus import MENUS, controls
 from k8sedu.raft.views.moment import configuration
+from k8sedu.raft.views.partitions import cut_off, sides_of
+from k8sedu.raft.views.source import heartbeat_us
 from k8sedu.sim import faults as make
 from k8sedu.sim.faults import Fault
 from k8sedu.sim.scenario import Scenario, parse
 from k8sedu.stage.document import Document
 from k8sedu.stage.explore import Event, Explorer, opens
-from k8sedu.stage.history import UNDO, History
+from k8sedu.stage.history import UNDO, History, dropped
 from k8sedu.trace import Frozen, Trace
 
 FUTURE_MS = 2_000
 """Minimum time that the run continues after an action."""
+
+CAUSES = ("crash", "pause", "partition")
+"""The kinds of steps that can leave a group without its leader."""
 
 DELAY_MS = 20
 """The delay that the menu adds to a message."""
 
 
 class Titled(NamedTuple):
-    """A run, with its title if it is a predefined scene."""
+    """A run with its film, and with its title if it is a predefined scenario."""
 
     trace: Trace
     title: Words | None = None
+    live: LiveFilm | None = None
 
 
 class Laboratory(Explorer):
@@ -60,14 +70,14 @@ class Laboratory(Explorer):
     """
 
     def __init__(self, trace: Trace, *, title: Words | None = None) -> None:
-        """Open the laboratory on a run.
+        """Open the lab on a run.
 
         Raises:
             SimulationError: the run is not a result of `raft.simulate`.
         """
         RERUNS.parameters_of(trace)
-        self.history = History(Titled(trace, title), _film)
-        super().__init__(self.history.run, self._happen, is_story=title is not None)
+        self.history = History(_drawn(trace, title), _film)
+        super().__init__(self.history.run.document, self._happen, is_story=title is not None)
 
     @property
     def trace(self) -> Trace:
@@ -76,7 +86,7 @@ class Laboratory(Explorer):
 
     @property
     def title(self) -> Words | None:
-        """The title of the run, if it is a predefined scene."""
+        """The title of the run, if it is a predefined scenario."""
         return self.history.done.title
 
     @property
@@ -88,49 +98,60 @@ class Laboratory(Explorer):
         """Carry out a user's event, and return the new film."""
         if event.control == UNDO.id:
             self.history.undo()
-        else:
-            self.history.change(self._done(event))
+            return self.history.run.document
         if event.control == "scene":
-            return replace(self.history.run, start=0, plays=True)
-        return self.history.run
-
-    def _done(self, event: Event) -> Titled:
-        """Return the run after the event."""
-        if event.control == "scene":
-            return Titled(self.trace) if event.value == "free" else Titled(*scene(str(event.value)))
+            run = (self.trace, None) if event.value == "free" else scene(str(event.value))
+            self.history.change(_drawn(*run))
+            return replace(self.history.run.document, start=0, plays=True)
         if event.control in SETTINGS:
-            return Titled(
-                again(self.trace, **SETTINGS[event.control](self.trace, event.value)), self.title
-            )
-        return Titled(self._future(event), self.title)
+            return self._set(event.control, event.value)
+        return self._fork(event)
 
-    def _future(self, event: Event) -> Trace:
-        """Fork the run at the time of the event, with the faults that the user's action adds."""
-        now_ms = event.time_us / 1000
-        action = event.action or event.control or ""
-        added = FAULTS[action](
-            self.trace,
-            (event.shape or "").removeprefix("node/").removeprefix("message/"),
-            now_ms,
-            event.value,
-        )
-        here = self.trace.at(event.time_us)._replace(time_us=event.time_us)
-        return fork(
-            self.trace,
-            here,
-            added,
-            duration_ms=max(self.trace.parameters.duration_us / 1000, now_ms + FUTURE_MS),
-        )
+    def _set(self, control: str, value: Any) -> Document:
+        """Repeat the run with another setting."""
+        old = self.trace
+        trace = again(old, **SETTINGS[control](old, value))
+        if control == "longer":
+            self._continue(trace, old.duration_us)
+            return self.history.run.document
+        self.history.change(_drawn(trace, self.title))
+        if control != "timeouts":
+            return self.history.run.document
+        # The timeouts matter when a leader is missing, so the last such moment plays again.
+        causes = (step for kind in CAUSES for step in trace.where(kind))
+        cause = max(causes, key=lambda step: step.index, default=trace[0])
+        return self.history.run.playing(consequence(trace, cause.time_us), start=cause)
+
+    def _fork(self, event: Event) -> Document:
+        """Fork the run with the faults that the user's action adds, and play on to its result."""
+        old, action = self.trace, event.action or event.control or ""
+        if action not in FAULTS:
+            raise ActionError(f"unknown action {action!r}, expected one of {', '.join(FAULTS)}.")
+        target = (event.shape or "").rpartition("/")[2]
+        added = FAULTS[action](old, target, event.time_us / 1000, event.value)
+        now_us = added[0].at_us if added else event.time_us
+        here = old.at(now_us)._replace(time_us=now_us)
+        duration_ms = max(old.parameters.duration_us / 1000, now_us / 1000 + FUTURE_MS)
+        trace = fork(old, here, added, duration_ms=duration_ms)
+        self._continue(trace, min(now_us, event.time_us))
+        lost = len(old.parameters.faults) + len(added) - len(trace.parameters.faults)
+        return replace(self.history.run.playing(consequence(trace, now_us)), notice=dropped(lost))
+
+    def _continue(self, trace: Trace, fork_us: int) -> None:
+        self.history.change(Titled(trace, self.title, self.history.run.after(trace, fork_us)))
 
 
-def _film(run: Titled) -> Document:
-    """Return the run as an interactive film."""
-    document = film(
-        run.trace, title=run.title or Words("Raft laboratory", "Raft 实验室"), is_live=True
-    )
-    titles = {name: read_scene(file).title for name, file in scenes().items()}
-    below = controls(run.trace.parameters, titles, loss=last_loss(run.trace))
-    return replace(document, menus=MENUS, controls=below, source=scenario_of(run.trace).format())
+def _drawn(trace: Trace, title: Words | None) -> Titled:
+    return Titled(trace, title, LiveFilm.of(trace, title or Words("Raft lab", "Raft 实验")))
+
+
+def _film(run: Titled) -> LiveFilm:
+    """Return the film of a run with the lab's menus and controls."""
+    assert run.live is not None
+    beside = controls(run.trace.parameters, _scene_titles(), loss=last_loss(run.trace))
+    source = scenario_of(run.trace).format()
+    document = replace(run.live.document, menus=MENUS, controls=beside, source=source)
+    return run.live._replace(document=document)
 
 
 @opens("raft.lab")
@@ -185,6 +206,11 @@ def scene(name: str) -> tuple[Trace, Words]:
     return run_scenario(scenario), scenario.title
 
 
+@cache
+def _scene_titles() -> dict[str, Words]:
+    return {name: read_scene(file).title for name, file in scenes().items()}
+
+
 def read_scene(file: Traversable) -> Scenario:
     """Read a scenario file of the package."""
     return parse(file.read_text(encoding="utf-8"), where=file.name)
@@ -192,6 +218,10 @@ def read_scene(file: Traversable) -> Scenario:
 
 class SceneNameError(K8sEduError, LookupError):
     """No scene has this name."""
+
+
+class ActionError(K8sEduError, ValueError):
+    """An action of the lab is unknown, or not possible at this moment."""
 
 
 # -- actions --------------------------------------------------------------------------
@@ -235,10 +265,44 @@ def _membership(
     return [make.change(voters, learners=learners, at_ms=now_ms)] if voters else []
 
 
+def _stop_leader(trace: Trace, now_ms: float) -> list[Fault]:
+    """Return the crash of the leader. During an election, that is the crash of its winner, once it
+    has sent heartbeats.
+    """
+    if leading := leaders(trace.at_ms(now_ms).expect_frame()):
+        return [make.crash(leading[-1], at_ms=now_ms)]
+    won = next((step for step in trace.where("become_leader") if step.time_ms > now_ms), None)
+    if won is None:
+        raise ActionError("there is no leader to stop; restart servers or heal the network first.")
+    at_us = min(won.time_us + heartbeat_us(trace) * 3 // 2, trace.duration_us)
+    return [make.crash(won.actor, at_ms=at_us // 1000 + 1)]
+
+
+def _restart_all(trace: Trace, now_ms: float) -> list[Fault]:
+    nodes = trace.at_ms(now_ms).expect_frame()["nodes"]
+    stopped = [name for name, node in nodes.items() if node["status"] == "stopped"]
+    if not stopped:
+        raise ActionError("no server is stopped at this moment.")
+    return [make.restart(name, at_ms=now_ms) for name in stopped]
+
+
+def _reconnect(trace: Trace, node: str, now_ms: float) -> list[Fault]:
+    """Return the faults that bring a server back to the largest side; other sides stay cut off."""
+    frame = trace.at_ms(now_ms).expect_frame()
+    apart = cut_off(frame) - {node}
+    sides = sides_of(frame)
+    others = [rest for side in sides if (rest := [name for name in side if name in apart])]
+    again_cut = [make.partition(others, at_ms=now_ms)] if others and len(sides) > 1 else []
+    return [make.heal(at_ms=now_ms), *again_cut]
+
+
 Wish = Callable[[Trace, str, float, Any], list[Fault]]
 
 FAULTS: dict[str, Wish] = {
     "stop": lambda _, node, now, __: [make.crash(node, at_ms=now)],
+    "stop_leader": lambda trace, _, now, __: _stop_leader(trace, now),
+    "restart_all": lambda trace, _, now, __: _restart_all(trace, now),
+    "reconnect": lambda trace, node, now, __: _reconnect(trace, node, now),
     "restart": lambda _, node, now, __: [make.restart(node, at_ms=now)],
     "pause": lambda _, node, now, __: [make.pause(node, at_ms=now)],
     "resume": lambda _, node, now, __: [make.resume(node, at_ms=now)],
@@ -308,6 +372,20 @@ def _spread(trace: Trace, width: float) -> dict[str, Config]:
     )
 
 
+def _timeouts(trace: Trace, value: Any) -> dict[str, Config]:
+    """Return the configuration with a range of timeouts, given as "150 300" in milliseconds."""
+    ends = value if isinstance(value, list | tuple) else str(value).split()
+    try:
+        low, high = sorted(round(float(end) * 1000 / trace.parameters.tick_us) for end in ends)
+    except (ValueError, OverflowError):
+        raise ActionError(
+            f"got the timeouts {value!r}, expected two times such as '150 300'."
+        ) from None
+    return _config(
+        trace, election_ticks_min=low, election_ticks_max=high, heartbeat_ticks=max(low // 2, 1)
+    )
+
+
 def _delay(trace: Trace, longest_ms: float) -> dict[str, Any]:
     network = Parameters.thaw(trace.parameters).network
     return {"network": replace(network, delay_ms=(min(0.5, longest_ms), longest_ms))}
@@ -319,6 +397,8 @@ SETTINGS: dict[str, Callable[[Trace, Any], dict[str, Any]]] = {
     "seed": lambda trace, _: {"seed": trace.seed + 1},
     "longer": lambda trace, _: {"duration_us": trace.parameters.duration_us + FUTURE_MS * 1000},
     "delay": _delay,
+    "timeouts": _timeouts,
+    # Stored sessions of earlier releases set the two ends of the range separately.
     "timeout": _timeout,
     "range": _spread,
     "pre_vote": lambda trace, value: _config(trace, pre_vote=bool(value)),

@@ -6,6 +6,7 @@ from collections.abc import Callable, Sequence
 
 from k8sedu.language import Words
 from k8sedu.raft.faults import FAULTS
+from k8sedu.raft.views.account import HEARTBEATS, REPLICATION
 from k8sedu.raft.views.events import Event
 from k8sedu.raft.views.words import say
 from k8sedu.stage.document import Band, Jump, Mark
@@ -34,13 +35,19 @@ LOOKS: dict[str, tuple[str, Words]] = {
 """
 
 
-def bands(shown: Sequence[Event], *, end_us: int) -> tuple[Band, ...]:
-    """Return one band per term and leader; it is faint while the term has no leader yet."""
+def bands(
+    shown: Sequence[Event], *, end_us: int, led: tuple[int, str] = (0, "")
+) -> tuple[Band, ...]:
+    """Return one band per term and leader; it is faint while the term has no leader yet. `led` is
+    the term and the name of the last leader before these events.
+    """
     terms: list[tuple[int, int, str]] = []
     for event in shown:
         frame = event.last.frame
-        if frame is not None:
+        if frame is not None and not (terms and event.kinds <= REPLICATION):
             term, leader = reign(frame)
+            if not terms and term == led[0]:
+                leader = led[1]
             if terms and terms[-1][1] == term and not leader:
                 leader = terms[-1][2]  # a leader that crashed or stepped down still led this term
             if not terms or terms[-1][1:] != (term, leader):
@@ -75,10 +82,11 @@ def _band(start_us: int, end_us: int, term: int, leader: str) -> Band:
     return Band(start_us, end_us, text, f"term-{term}", faint=not leader)
 
 
-def marks(shown: Sequence[Event], *, end_us: int) -> tuple[Mark, ...]:
-    """Return the icons under the scrubber, spaced so that none overlap."""
-    start_us = shown[0].last.time_us
-    span_us = max(1, end_us - start_us)
+def marks(shown: Sequence[Event], *, end_us: int, is_live: bool = False) -> tuple[Mark, ...]:
+    """Return the icons under the scrubber, spaced so that none overlap. A lab keeps all but those of
+    commits, because its past must not depend on how long the run becomes.
+    """
+    span_us = max(1, end_us - shown[0].last.time_us)
     by_hand = {
         step: (kind.icon, kind.caption) for step, kind in FAULTS.shown().items() if kind.icon
     }
@@ -90,6 +98,7 @@ def marks(shown: Sequence[Event], *, end_us: int) -> tuple[Mark, ...]:
         (
             (rank, event.last.time_us, kind, event)
             for event, kinds in ((event, event.kinds) for event in shown)
+            if not kinds.isdisjoint(looks)
             for rank, kind in enumerate(ranked)
             if kind in kinds and (kind != "commit" or _is_by_majority(event))
         ),
@@ -98,7 +107,8 @@ def marks(shown: Sequence[Event], *, end_us: int) -> tuple[Mark, ...]:
     kept: list[Mark] = []
     for _, time_us, kind, event in wanted:
         room = 0.06 if kind == "commit" else 0.017
-        if all(abs(time_us - mark.time_us) >= room * span_us for mark in kept):
+        is_apart = is_live or all(abs(time_us - mark.time_us) >= room * span_us for mark in kept)
+        if is_apart and not (is_live and kind == "commit"):
             kept.append(_mark(event, kind, *looks[kind]))
     return tuple(sorted(kept, key=lambda mark: mark.time_us))
 
@@ -120,17 +130,21 @@ def jumps(shown: Sequence[Event], *, is_live: bool = False) -> tuple[Jump, ...]:
     """Return the buttons, each with its steps. Buttons without steps are left out, except in a
     laboratory, where they must not appear and disappear.
     """
+    faults = FAULTS.shown()
+    notable = [
+        (number, event) for number, event in enumerate(shown) if not event.kinds <= HEARTBEATS
+    ]
     wanted: tuple[tuple[Words, Callable[[Event], bool]], ...] = (
         (Words("violation", "违反"), lambda event: "violation" in event.kinds),
         (Words("election", "选举"), lambda event: bool(event.kinds & ELECTIONS)),
-        (Words("fault", "故障"), lambda event: not event.kinds.isdisjoint(FAULTS.shown())),
+        (Words("fault", "故障"), lambda event: not event.kinds.isdisjoint(faults)),
         (Words("commit", "提交"), _is_by_majority),
         (Words("request", "请求"), lambda event: "client_request" in event.kinds),
     )
     buttons = (
         Jump(
             Words(f"next {name.en}", f"下个{name.zh}"),
-            tuple(number for number, event in enumerate(shown) if stops(event)),
+            tuple(number for number, event in notable if stops(event)),
             name,
         )
         for name, stops in wanted

@@ -22,6 +22,7 @@ from k8sedu.raft.views import sentences
 from k8sedu.raft.views.canvas import Canvas
 from k8sedu.raft.views.kinds import look
 from k8sedu.raft.views.spans import Flight, Span, State, flights, names, spans, state
+from k8sedu.raft.views.words import term_role
 from k8sedu.stage.theme import Theme
 from k8sedu.trace import Step, Trace
 
@@ -110,11 +111,6 @@ def _band(
     else:
         is_told = canvas.text_across(*times, lane, term, role="ink")
     return ("", stood.term) if is_told else told
-
-
-def term_role(term: int) -> str:
-    """Return the color of a term; before the first term, there is no color."""
-    return f"term-{term}" if term else "grey"
 
 
 def _paint(canvas: Canvas, role: str, term: int) -> dict[str, Any]:

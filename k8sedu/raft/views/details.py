@@ -15,7 +15,7 @@ NONE = "–"
 
 
 def node_details(node: Frozen, note: Words | None = None) -> tuple[Detail, ...]:
-    """Return the rows of a server: role, vote or votes, log, timer, state. The rows are always the
+    """Return the rows of a server: role, vote or votes, log, state. The rows are always the
     same, so the panel does not jump. `note` is for servers without a vote.
     """
     index, term = last_entry(node)
@@ -23,7 +23,6 @@ def node_details(node: Frozen, note: Words | None = None) -> tuple[Detail, ...]:
         (node["id"], _role(node, note)),
         (Words("votes", "选票") if node["votes"] else Words("voted for", "投票给"), _votes(node)),
         (Words("log", "日志 log"), _log(node, index, term)),
-        (Words("timer", "定时器"), _timer(node)),
         (Words("state", "状态机"), state_text(node["machine"])),
     )
 
@@ -55,20 +54,6 @@ def _log(node: Frozen, index: int, term: int) -> Text:
         t=term,
         c=node["commit_index"],
     )
-
-
-def _timer(node: Frozen) -> Text:
-    if node["status"] != "up":
-        return NONE
-    if node["disk_busy_until_us"] is not None:
-        return Countdown(
-            node["disk_busy_until_us"], Words("disk write, {} ms left", "写盘，还剩 {} ms")
-        )
-    if node["timer_due_us"] is not None:
-        return Countdown(node["timer_due_us"])
-    if node["heartbeat_due_us"] is not None:
-        return Countdown(node["heartbeat_due_us"], Words("heartbeat in {} ms", "{} ms 后发心跳"))
-    return NONE
 
 
 def state_text(machine: Any) -> str:

@@ -1,260 +1,74 @@
-"""One moment of a Raft group as shapes: the ring of servers, the messages in flight, partitions,
-clients, and the logs.
+"""One moment of a Raft group as shapes: the ring of servers, the votes, the logs, and the lanes.
 
-`election_scene` draws a single step. A film draws hundreds of similar ones, so `Stage` caches
-shapes: frames share unchanged parts, and a server whose frame is the same object keeps its shapes.
+There is one drawing for a page, a slide and a phone. `election_scene` draws a single step. A film
+draws hundreds of similar ones, so `Stage` keeps each part until what it shows has changed.
 
 Left out: the layout of data centers. All servers are on one ring, whatever their network distance.
 """
 
 from __future__ import annotations
 
-from collections.abc import Callable, Mapping
-from operator import is_
+from collections.abc import Callable, Iterable, Iterator
+from functools import partial
 from typing import Any, NamedTuple
 
 from k8sedu.language import Words
-from k8sedu.raft.views import log_panel
+from k8sedu.raft.views import logs, partitions, servers, traffic
+from k8sedu.raft.views.account import Account
+from k8sedu.raft.views.arrangement import Arrangement, Ring, arrange
 from k8sedu.raft.views.captions import caption
 from k8sedu.raft.views.details import node_details
-from k8sedu.raft.views.flights import lost_at, lost_shape, message_shape
-from k8sedu.raft.views.layout import TIMER_GAP, Point, Ring
-from k8sedu.raft.views.moment import NOBODY, configuration
-from k8sedu.raft.views.nodes import LEARNER, OUTSIDE, node_shape, standing
-from k8sedu.raft.views.partitions import Barrier, barrier_shapes
-from k8sedu.raft.views.words import command, plural, say
-from k8sedu.stage.scene import STAGE_WIDTH, Scene
-from k8sedu.stage.shapes import Group, Icon, Label, Line, Rect, Shape
-from k8sedu.stage.text_metrics import fit, text_width
-from k8sedu.trace import Frozen, NoFramesError, Step
+from k8sedu.raft.views.events import Event
+from k8sedu.raft.views.extras import NO_EXTRAS, Extras
+from k8sedu.raft.views.lane_notes import Annotator, brackets
+from k8sedu.raft.views.lanes import Course, Lanes, lanes
+from k8sedu.raft.views.moment import NO_PAST, Past, configuration
+from k8sedu.raft.views.races import by_term, standing
+from k8sedu.raft.views.servers import ROLES, Look
+from k8sedu.raft.views.tally import ROUTINE_REFUSAL, tally
+from k8sedu.raft.views.windows import MOST_WATCHED, Beat, Window, lanes_of, longest_timeout_us
+from k8sedu.raft.views.words import plural, say
+from k8sedu.stage.axis import TimeAxis
+from k8sedu.stage.forms import PAGE, Form
+from k8sedu.stage.scene import Scene
+from k8sedu.stage.shapes import Group, Label, Rect, Shape
+from k8sedu.stage.text_metrics import fit
+from k8sedu.trace import Frozen, NoFramesError, Step, Trace
+
+FramesError = NoFramesError
+framed = Step.expect_frame
+LOST_KINDS = frozenset({"message_lost", "message_dropped"})
+Shapes = tuple[Shape, ...]
 
 
 def election_scene(
     step: Step,
     previous: Frozen | Step | None = None,
     *,
-    heartbeat_us: int = 0,
+    heartbeat_us: int = 0,  # noqa: ARG001 - earlier releases drew the leader's heartbeat timer
     is_live: bool = False,
 ) -> Scene:
     """Draw one step with its caption; `previous` is the previous step or frame.
+
+    A single step has no past, so the lanes begin at its time, and the tally has the votes of the
+    current candidates. For the whole picture, use `film(trace).frame_at(time_us).scene`.
 
     Raises:
         FramesError: the step has no frame.
     """
     before = previous.frame if isinstance(previous, Step) else previous
     frame = framed(step)
-    return Stage.of(frame, heartbeat_us=heartbeat_us, is_live=is_live).scene(
-        step, frame, caption(step, before, frame)
-    )
-
-
-FramesError = NoFramesError
-framed = Step.expect_frame
-LOST_KINDS = frozenset({"message_lost", "message_dropped"})
-REQUEST = 130.0
-"""Maximum width of the request that a client shows; the details panel has the full text."""
-
-
-class Loss(NamedTuple):
-    """A message that was just lost."""
-
-    number: int
-    place: Point
-    time_us: int
-
-
-class Stage:
-    """The stage of one run, on which each server and client keeps its place."""
-
-    def __init__(
-        self,
-        ring: Ring,
-        *,
-        heartbeat_us: int = 0,
-        is_live: bool = False,
-        subtitle: Words | str = "",
-    ) -> None:
-        self.ring, self.heartbeat_us, self.is_live, self.subtitle = (
-            ring,
-            heartbeat_us,
-            is_live,
-            subtitle,
-        )
-        self.rows = log_panel.Rows(len(ring.nodes))
-        self._drawn: dict[str, tuple[tuple[Any, ...], Any]] = {}
-        self._flights: dict[str, tuple[Frozen, Shape]] = {}
-
-    @classmethod
-    def of(cls, frame: Frozen, **settings: Any) -> Stage:
-        """Create the stage for the servers and clients of a frame."""
-        settings.setdefault("subtitle", members(frame))
-        return cls(Ring.of(tuple(frame["nodes"]), tuple(frame["clients"])), **settings)
-
-    def scene(
-        self,
-        step: Step,
-        frame: Frozen,
-        why: Words,
-        *,
-        focus: str | None = None,
-        losses: tuple[Loss, ...] = (),
-    ) -> Scene:
-        """Draw one moment."""
-        barrier = self.barrier(frame)
-        group = configuration(frame)
-        shapes = [
-            *self._keep(
-                "links",
-                (group["voters"], group["outgoing"], group["learners"], frame["blocked"]),
-                lambda: self._links(group, barrier),
-            ),
-            *self._keep(
-                "walls", (frame["blocked"],), lambda: tuple(barrier_shapes(barrier, self.ring))
-            ),
-            *self._keep("joint", (group["voters"], group["outgoing"]), lambda: joint_note(group)),
-            *(self._client(name, client) for name, client in frame["clients"].items()),
-            *(self._node(node, group) for node in frame["nodes"].values()),
-            *self._messages(frame["messages"], barrier),
-            *(lost_shape(*loss) for loss in losses),
-        ]
-        return Scene(
-            shapes=tuple(shapes),
-            card=self._card(frame),
-            caption=why,
-            subtitle=self.subtitle,
-            card_height=self.rows.card_height,
-            focus=focus or focus_of(step, frame),
-        )
-
-    def barrier(self, frame: Frozen) -> Barrier:
-        """Return the partition in this frame."""
-        blocked = frame["blocked"]
-        drawn: Barrier = self._keep(
-            "barrier", (blocked,), lambda: Barrier.of(tuple((a, b) for a, b in blocked), self.ring)
-        )
-        return drawn
-
-    def lost(self, number: int, message: Frozen, frame: Frozen, time_us: int) -> Loss:
-        """Return where and when a message was lost."""
-        return Loss(number, lost_at(message, self.ring, self.barrier(frame)), time_us)
-
-    # -- parts -------------------------------------------------------------------------------------
-
-    def _keep(self, name: str, key: tuple[Any, ...], draw: Callable[[], Any]) -> Any:
-        """Return the cached shapes of this name if `key` has not changed; otherwise draw them
-        again.
-        """
-        known = self._drawn.get(name)
-        if known is None or known[0] != key:
-            known = self._drawn[name] = key, draw()
-        return known[1]
-
-    def _same(self, name: str, key: tuple[Any, ...], draw: Callable[[], Any]) -> Any:
-        """Like `_keep`, but compare frames by identity, which is much faster."""
-        known = self._drawn.get(name)
-        if known is None or not all(map(is_, known[0], key)):
-            known = self._drawn[name] = key, draw()
-        return known[1]
-
-    def _node(self, node: Frozen, group: Frozen) -> Shape:
-        key = (node, group["voters"], group["outgoing"], group["learners"])
-        drawn: Shape = self._same(f"node/{node['id']}", key, lambda: self._draw_node(node, group))
-        return drawn
-
-    def _draw_node(self, node: Frozen, group: Frozen) -> Shape:
-        state = standing(node["id"], group)
-        details = node_details(node, state.note if state in (LEARNER, OUTSIDE) else None)
-        return node_shape(
-            node,
-            self.ring,
-            group=group,
-            heartbeat_us=self.heartbeat_us,
-            details=details,
-            is_live=self.is_live,
-        )
-
-    def _links(self, group: Frozen, barrier: Barrier) -> tuple[Shape, ...]:
-        """Draw a thin line for every link."""
-        members = (
-            tuple(dict.fromkeys((*group["voters"], *group["outgoing"], *group["learners"])))
-            or self.ring.nodes
-        )
-        names = [name for name in self.ring.nodes if name in members]
-        pairs = [(a, b) for number, a in enumerate(names) for b in names[number + 1 :]]
-        return tuple(self._link(a, b) for a, b in pairs if not {(a, b), (b, a)} <= barrier.blocked)
-
-    def _link(self, a: str, b: str) -> Shape:
-        start, end = self.ring.place(a), self.ring.place(b)
-        far = self.ring.radius + TIMER_GAP
-        first, last = start.towards(end, far), end.towards(start, far)
-        return Line(
-            f"link/{a}/{b}", *(round(value, 1) for value in (*first, *last)), width=1, opacity=0.6
-        )
-
-    def _messages(self, messages: Mapping[str, Frozen], barrier: Barrier) -> list[Shape]:
-        """Draw the messages in flight; a message keeps its path even if a partition begins or ends
-        meanwhile.
-        """
-        flights = {}
-        for number, message in messages.items():
-            known = self._flights.get(number)
-            if known is None or (known[0] is not message and known[0] != message):
-                known = (
-                    message,
-                    message_shape(
-                        number, message, self.ring, barrier=barrier, is_live=self.is_live
-                    ),
-                )
-            flights[number] = known
-        self._flights = flights
-        return [shape for _, shape in flights.values()]
-
-    def _client(self, name: str, client: Frozen) -> Shape:
-        drawn: Shape = self._keep(
-            f"client/{name}", (client,), lambda: client_shape(name, client, self.ring.place(name))
-        )
-        return drawn
-
-    def _card(self, frame: Frozen) -> tuple[Shape, ...]:
-        """Draw the logs, one row per server."""
-        first, leader = log_panel.window(frame), log_panel.pointer_leader(frame)
-        nodes = list(frame["nodes"].values())
-        places = self._keep("places", (first,), lambda: self._places(first))
-        rows = [self._log(node, number, first, leader) for number, node in enumerate(nodes)]
-        return (*places, *(shape for row in rows for shape in row))
-
-    def _places(self, first: int) -> tuple[Shape, ...]:
-        empty = (
-            log_panel.empty_row(name, number, self.rows)
-            for number, name in enumerate(self.ring.nodes)
-        )
-        return (*log_panel.header(first), *empty)
-
-    def _log(
-        self, node: Frozen, number: int, first: int, leader: Frozen | None
-    ) -> tuple[Shape, ...]:
-        view = leader if leader is not None and node["id"] in leader["next_index"] else None
-        drawn: tuple[Shape, ...] = self._keep(
-            f"log/{node['id']}",
-            (
-                node["log"],
-                node["snapshot_index"],
-                node["commit_index"],
-                node["status"],
-                first,
-                view
-                and (
-                    view["id"],
-                    view["next_index"].get(node["id"]),
-                    view["match_index"].get(node["id"]),
-                ),
-            ),
-            lambda: log_panel.log_row(node, number, self.rows, first, view),
-        )
-        return drawn
-
-
-# -- smaller parts --------------------------------------------------------------------------------
+    event = Event((step,), before)
+    first = Event((step._replace(kind="start"),), None)
+    known = Account(races=standing(before or frame)).after(first)
+    beats = (Beat(event, known.after(event), step.time_us),)
+    trace = Trace("raft", 0, Frozen(), (step._replace(index=0),))
+    full_us = longest_timeout_us(trace)
+    end_us = step.time_us + full_us
+    window = Window(step.time_us, end_us, step.time_us, known, beats, lanes_of(beats), 0)
+    stage = Stage(PAGE, tuple(frame["nodes"]), Setting(full_us, is_live=is_live))
+    stage.open(Course.of(trace, window))
+    return stage.scene(beats[0], caption(step, before, frame), subtitle=members(frame))
 
 
 def members(frame: Frozen) -> Words:
@@ -263,68 +77,290 @@ def members(frame: Frozen) -> Words:
     return say("{m}", "{size} 个成员", m=plural(size, "member"), size=size)
 
 
-def focus_of(step: Step, frame: Frozen) -> str | None:
-    """Return the server that the step is about."""
-    return f"node/{step.actor}" if step.actor in frame["nodes"] else None
+class Setting(NamedTuple):
+    """What is the same in all pictures of a run."""
+
+    full_us: int
+    """The time that a full ring stands for."""
+    past: Past = NO_PAST
+    extras: Extras = NO_EXTRAS
+    is_live: bool = False
+    shows_all: bool = False
+    """Whether the ring has every message, also acknowledgements."""
 
 
-def joint_note(group: Frozen) -> tuple[Shape, ...]:
-    """Show both groups in the corner while two majorities are needed."""
-    if group is NOBODY or not group["outgoing"]:
-        return ()
-    lines = (
-        Words("joint configuration", "联合配置 joint"),
-        say("new: {v}", "新：{v}", v=" ".join(group["voters"])),
-        say("old: {v}", "旧：{v}", v=" ".join(group["outgoing"])),
-    )
-    return tuple(
-        Label(
-            f"joint/{number}",
-            4,
-            340 + 17 * number,
-            text,
-            size=12,
-            weight=600 if number == 0 else 400,
-            anchor="start",
-            fill="muted",
+class Stage:
+    """The picture of one run in one form, on which each server keeps its place."""
+
+    def __init__(self, form: Form, names: tuple[str, ...], setting: Setting) -> None:
+        """Begin without a window; call `open` before the first scene."""
+        self.setting, self.names = setting, names
+        self.is_brief = form.name == "slide"
+        self.arrangements = {each: arrange(form, names, has_logs=each) for each in (False, True)}
+        self.axis: TimeAxis | None = None
+        self._grid: Lanes | None = None
+        self._window: Shapes = ()
+        self._drawn: dict[object, tuple[object, Any]] = {}
+        self._flights: dict[str, tuple[Frozen, Ring, Shape]] = {}
+
+    def open(self, course: Course) -> None:
+        """Draw the lanes of a window, which the following scenes share."""
+        box = self.arrangements[False].lanes
+        assert box is not None
+        grid = self._grid = Lanes.of(course.window, box, len(self.names))
+        self.axis = grid.axis
+        self._window = (
+            lanes(course, grid, self.setting.full_us),
+            brackets(course, grid),
+            Annotator(course, grid).drawn(),
+            *grid.axis.shapes(),
+            *self._more_lanes(grid),
         )
-        for number, text in enumerate(lines)
-    )
+
+    def scene(self, beat: Beat, why: str | Words, **fields: Any) -> Scene:
+        """Draw one moment on a page or a phone; `fields` are those of `Scene`."""
+        frame, account = framed(beat.event.last), beat.account
+        parts = self.arrangements[account.has_logs]
+        shapes = (
+            *self.surroundings(frame, account, parts),
+            *self.servers(frame, account, parts.ring),
+            *self._refusals(beat, parts.ring),
+            *self._messages(beat, parts.ring),
+            *self._logs(frame, account, parts),
+            *self._window,
+        )
+        fields.setdefault("title", account.headline)
+        return parts.form.scene(shapes, caption=why, axis=self.axis, **fields)
+
+    def _keep(self, name: object, key: object, draw: Callable[[], Iterable[Shape]]) -> Shapes:
+        """Return the shapes of this name from last time, unless `key` has changed."""
+        known = self._drawn.get(name)
+        if known is None or known[0] != key:
+            known = self._drawn[name] = key, tuple(draw())
+        return known[1]  # type: ignore[no-any-return]  # `_drawn` also has looks
+
+    # -- the ring ----------------------------------------------------------------------------------
+
+    def surroundings(self, frame: Frozen, account: Account, parts: Arrangement) -> Iterator[Shape]:
+        """Draw what stands between and beside the servers: walls, votes and clients."""
+        ring, box, past = parts.ring, parts.votes, self.setting.past
+        if frame["blocked"]:
+            yield from self._keep(
+                "walls", (frame["blocked"], ring), lambda: partitions.walls(frame, ring)
+            )
+        if account.shows_votes and account.races:
+            key = account.races, ring
+            yield from self._keep(
+                "arrows", key, lambda: traffic.vote_arrows(by_term(account.races)[-1], ring)
+            )
+        if frame["clients"]:
+            yield from self._keep(
+                "clients", (frame["clients"], ring), lambda: [traffic.clients(frame, ring)]
+            )
+        if box is not None:
+            group = account.group
+            counts = account.races, account.is_settled, group["voters"], group["outgoing"], box
+            yield from self._keep("votes", counts, lambda: [tally(account, box, past)])
+
+    def servers(self, frame: Frozen, account: Account, ring: Ring) -> Iterable[Shape]:
+        """Draw the servers with their timers, and their names at the lanes."""
+        if len(self.names) > MOST_WATCHED:
+            return self._crowd(frame, account, ring)
+        shapes: list[Shape] = []
+        shared = account.group, account.reigns, frame["blocked"], ring, self._grid
+        for name, node in frame["nodes"].items():
+            known = self._drawn.get(name)
+            if known is None or known[0] != (node, shared):
+                known = self._drawn[name] = (node, shared), self._server(node, frame, account, ring)
+            shapes += known[1]
+        return shapes
+
+    def _look(self, node: Frozen, account: Account) -> Look:
+        note = self.setting.extras.note
+        return Look.of(node, account.group, account.reigns, note(node) if note else "")
+
+    def _server(self, node: Frozen, frame: Frozen, account: Account, ring: Ring) -> Shapes:
+        look = self._look(node, account)
+        name, is_brief, extra = look.name, self.is_brief, self.setting.extras.details
+        timer: Shapes = ()
+        if look.has_timer:
+            due_us, full_us = node["timer_due_us"], self.setting.full_us
+            timer = servers.timer(look, ring, due_us, full_us, is_brief=is_brief)
+        logged = node["log"][-1:], node["snapshot_index"], node["commit_index"], node["machine"]
+        voted = node["voted_for"], node["votes"]
+        state = look, ring, frame["blocked"], voted, logged, extra and extra(node)
+        return (
+            *self._keep(("node", name), state, lambda: [self._node(node, look, frame, ring)]),
+            *self._keep(
+                ("role", name),
+                (look, ring),
+                lambda: servers.description(look, ring, is_brief=is_brief),
+            ),
+            *timer,
+            *self._lane_name(look),
+        )
+
+    def _node(self, node: Frozen, look: Look, frame: Frozen, ring: Ring) -> Group:
+        note = ROLES[look.role] if look.role in ("learner", "outside") else None
+        details = node_details(node, note)
+        if self.setting.extras.details:
+            details = (*details[:-1], self.setting.extras.details(node))
+        menu = None
+        if self.setting.is_live:
+            menu = servers.menu_of(look, is_cut_off=look.name in partitions.cut_off(frame))
+        return Group(
+            f"node/{look.name}",
+            *ring.places[look.name],
+            self._keep(("disc", look.name), (look, ring), lambda: servers.disc(look, ring)),
+            layer=3 if look.role in servers.COLORS and len(self.names) > MOST_WATCHED else 2,
+            label=servers.spoken(look),
+            details=details if len(self.names) <= MOST_WATCHED else (),
+            menu=menu,
+        )
+
+    def _crowd(self, frame: Frozen, account: Account, ring: Ring) -> Shapes:
+        """Draw a large group as one shape without timers, which changes only with a role."""
+
+        def one(node: Frozen) -> Shapes:
+            look = self._look(node, account)._replace(has_timer=False, is_writing=False)
+            key = look, ring, frame["blocked"]
+            return self._keep(
+                ("node", look.name), key, lambda: [self._node(node, look, frame, ring)]
+            )
+
+        def draw() -> Iterator[Shape]:
+            dots = tuple(dot for node in frame["nodes"].values() for dot in one(node))
+            yield from self._keep("dots", dots, lambda: [Group("servers", 0, 0, dots, layer=2)])
+            for name in self._grid.names if self._grid else ():
+                yield from self._lane_name(self._look(frame["nodes"][name], account))
+
+        # Only an event that changes the account can change a role.
+        return self._keep("crowd", (account, ring, self._grid), draw)
+
+    def _refusals(self, beat: Beat, ring: Ring) -> Shapes:
+        """Put a cross on a server that has just refused its vote, or has a reason that lasts."""
+        account = beat.account
+        if not account.shows_votes or len(self.names) > MOST_WATCHED:
+            return ()
+        frame = framed(beat.event.last)
+        now = beat.event.last.actor if "refuse_vote" in beat.event.kinds else ""
+        names = {
+            name: None
+            for race in account.races[-1:]
+            for name, why in race.refused
+            if why != ROUTINE_REFUSAL and race.is_open(frame)
+        }
+        refusing = tuple(names | ({now: None} if now else {}))
+        return self._keep(
+            "refusals",
+            (refusing, ring),
+            lambda: (traffic.ballot(name, ring, "cross") for name in refusing),
+        )
+
+    def _messages(self, beat: Beat, ring: Ring) -> list[Shape]:
+        """Draw the messages in flight, and the cross of one that has just been lost."""
+        event, setting = beat.event, self.setting
+        frame = framed(event.last)
+        nodes, flights = frame["nodes"], {}
+        watched = self._grid.names if self._grid and len(nodes) > MOST_WATCHED else None
+        for number, message in frame["messages"].items():
+            receiver = message["receiver"]
+            if watched and (receiver not in watched or message["sender"] not in watched):
+                continue
+            is_futile = receiver in nodes and nodes[receiver]["status"] == "stopped"
+            if not setting.shows_all and (is_futile or message["kind"] == "heartbeat_reply"):
+                continue
+            known = self._flights.get(number)
+            if known is None or known[:2] != (message, ring):
+                known = (
+                    message,
+                    ring,
+                    traffic.flight(
+                        message, ring, has_logs=beat.account.has_logs, is_live=setting.is_live
+                    ),
+                )
+            flights[number] = known
+        self._flights = flights
+        shapes = [shape for _, _, shape in flights.values()]
+        if event.last.kind in LOST_KINDS and event.before is not None:
+            lost = event.before["messages"].get(str(event.last.detail.get("message")))
+            shapes += [traffic.loss(lost, ring, event.last.time_us)] if lost else []
+        return shapes
+
+    # -- logs and lanes ----------------------------------------------------------------------------
+
+    def _logs(self, frame: Frozen, account: Account, parts: Arrangement) -> Shapes:
+        box = parts.logs
+        if box is None or self._grid is None:
+            return ()
+        names = self._grid.names
+        nodes = [frame["nodes"][name] for name in names]
+        states = [
+            (node["log"][-1:], node["snapshot_index"], node["commit_index"], node["status"])
+            for node in nodes
+        ]
+
+        def draw() -> Iterator[Shape]:
+            shown = logs.columns(nodes, box)
+            yield from self._keep("panel", names, lambda: [logs.panel(box, names)])
+            yield from self._keep("indexes", shown, lambda: [logs.indexes(shown, box)])
+            for number, node in enumerate(nodes):
+                place = number, len(nodes)
+                key = states[number], shown, place
+                yield from self._keep(
+                    ("log", node["id"]), key, partial(logs.log_row, node, shown, box, place)
+                )
+            everyone = list(frame["nodes"].values())
+            yield logs.footer(logs.newest(everyone, everyone), len(everyone), box)
+
+        is_large = len(nodes) < len(self.names)  # then the count has servers without a row
+        return self._keep("logs", (names, states, is_large and frame["nodes"]), draw)
+
+    def _lane_name(self, look: Look) -> Shapes:
+        grid = self._grid
+        if grid is None or look.name not in grid.names:
+            return ()
+        key = look.role, grid.y(look.name), grid.high
+        return self._keep(
+            ("lane", look.name), key, lambda: [lane_name(look, grid, is_live=self.setting.is_live)]
+        )
+
+    def _more_lanes(self, grid: Lanes) -> Iterator[Shape]:
+        if hidden := len(self.names) - len(grid.names):
+            y = grid.box.y + grid.box.h - grid.pitch / 2
+            text = say("+{k} more", "另 {k} 个", k=hidden) if grid.box.x > 90 else f"+{hidden}"
+            yield Label("lanes/more", grid.box.x - 10, y, text, anchor="end", fill="muted")
 
 
-def client_shape(name: str, client: Frozen, place: Point) -> Group:
-    """Draw a client at the edge, with its pending request."""
+def lane_name(look: Look, grid: Lanes, *, is_live: bool) -> Group:
+    """Write a server's name, and on a page its role, left of its lane. In a lab, a click on it
+    stops or starts the server.
+    """
+    own, right, is_down = f"switch/{look.name}", grid.box.x - 10, look.role == "stopped"
     parts: list[Shape] = [
-        Icon(f"client/{name}/person", 0, -6, "person", size=24, fill="muted"),
-        Label(f"client/{name}/name", 0, 15, name, size=12, fill="muted"),
+        Label(f"{own}/name", right, 0, fit(look.name, 30), weight=600, anchor="end")
     ]
-    if client["status"] == "waiting" and client["request"]:
-        text = fit(command(client["request"]), REQUEST, 12)
-        w = text_width(text, 12) + 12
-        x = min(
-            max(0, w / 2 - place.x), STAGE_WIDTH - place.x - w / 2
-        )  # keep a long one within the stage
-        box = round(x - w / 2, 1), -45, round(w, 1), 20
-        parts.append(
-            Rect(f"client/{name}/box", *box, r=4, fill="tint:yellow", stroke="muted", width=1)
+    if grid.box.x > 90:
+        weight, ink = (600, look.ink) if look.role in servers.COLORS else (400, "muted")
+        role = Label(
+            f"{own}/role", 6 * is_live, 0, ROLES[look.role], anchor="start", weight=weight, fill=ink
         )
-        parts.append(Label(f"client/{name}/request", round(x, 1), -35, text, size=12))
-    waits = (
-        say("waiting for {r}", "等待 {r}", r=client["request"])
-        if client["request"]
-        else Words("idle", "空闲")
+        parts.append(role)
+    if not is_live:
+        return Group(own, 0, grid.y(look.name), tuple(parts))
+    button = Rect(
+        f"{own}/button",
+        1,
+        -grid.high / 2,
+        right + 4,
+        grid.high,
+        r=5,
+        fill="paper",
+        stroke="line",
+        width=1,
     )
+    words = Words("Start {n}", "启动 {n}") if is_down else Words("Stop {n}", "停止 {n}")
+    menu = "start" if is_down else "stop"
     return Group(
-        f"client/{name}",
-        place.x,
-        place.y,
-        tuple(parts),
-        layer=2,
-        label=say("client {n}", "客户端 {n}", n=name),
-        details=(
-            (name, Words("client", "客户端")),
-            (Words("activity", "活动"), waits),
-            (Words("request number", "请求编号"), str(client["serial"])),
-            (Words("known leader", "已知的 leader"), client["leader"] or "–"),
-        ),
+        own, 0, grid.y(look.name), (button, *parts), label=say(*words, n=look.name), menu=menu
     )

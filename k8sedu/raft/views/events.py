@@ -27,7 +27,7 @@ class Event(NamedTuple):
     @property
     def step(self) -> Step:
         """The most important step."""
-        return telling(self.steps)
+        return self.steps[0] if len(self.steps) == 1 else telling(self.steps)
 
     @property
     def last(self) -> Step:
@@ -40,15 +40,17 @@ class Event(NamedTuple):
         return frozenset(step.kind for step in self.steps)
 
 
-def events(trace: Trace) -> tuple[Event, ...]:
-    """Group the steps of a trace into events."""
+def events(trace: Trace, *, first: int = 0) -> tuple[Event, ...]:
+    """Group the steps of a trace into events, beginning with the step at the index `first`."""
     groups: list[Event] = []
     by_hand = FAULTS.shown()
-    for step in trace:
+    before = trace[first - 1].frame if first else None
+    for step in trace[first:]:
         if groups and step.kind not in by_hand and _continues(groups[-1].last, step):
-            groups[-1] = groups[-1]._replace(steps=(*groups[-1].steps, step))
+            groups[-1] = Event((*groups[-1].steps, step), groups[-1].before)
         else:
-            groups.append(Event((step,), groups[-1].last.frame if groups else None))
+            groups.append(Event((step,), before))
+        before = step.frame
     return tuple(groups)
 
 

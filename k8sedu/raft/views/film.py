@@ -1,34 +1,43 @@
-"""A run as a film: its events, their captions, and the scrubber.
+"""A run as a film: its steps, their captions, and the scrubber.
 
 A trace has more detail than a viewer needs. The film shows all steps of an event as one, with the
-caption of the most important step.
+caption of the most important step. Replies to heartbeats are no steps, except in a lab.
 
-Left out: a selection of important events. The film contains every message; use the buttons "next
-election" and "next fault" to skip.
+Left out: a selection of important events; use the buttons "next election" and "next fault" to skip.
+The film for slides has such a selection.
 """
 
 from __future__ import annotations
 
 from collections.abc import Iterator, Sequence
-from functools import partial
+from dataclasses import replace
+from functools import cached_property
 from typing import Literal
 
+from k8sedu.collector import collector_asleep
 from k8sedu.language import Words
-from k8sedu.raft.views.bands import bands, jumps, marks
+from k8sedu.raft.views.account import Account
+from k8sedu.raft.views.bands import JUMPS_MAX, bands, jumps, marks
 from k8sedu.raft.views.captions import caption
-from k8sedu.raft.views.election_scene import LOST_KINDS, FramesError, Loss, Stage, framed, members
+from k8sedu.raft.views.election_scene import FramesError, Setting, Stage, framed, members
 from k8sedu.raft.views.events import Event, between, events
-from k8sedu.raft.views.flights import LOST_US
-from k8sedu.raft.views.layout import Ring
+from k8sedu.raft.views.extras import NO_EXTRAS, Extras
+from k8sedu.raft.views.lanes import Course
 from k8sedu.raft.views.lecture import lecture_film
+from k8sedu.raft.views.lecture_captions import opening
 from k8sedu.raft.views.missing_rules import matters
 from k8sedu.raft.views.moment import Past
-from k8sedu.raft.views.source import heartbeat_us, scenario_text
+from k8sedu.raft.views.source import scenario_text
+from k8sedu.raft.views.windows import TIMEOUTS_WIDE, Beat, Cutter, Window, longest_timeout_us
 from k8sedu.raft.views.words import say
-from k8sedu.stage.document import Document, Frame, LazyFrames, Legend
+from k8sedu.stage.document import Document, Frame, Jump, LazyFrames, Legend
+from k8sedu.stage.forms import PAGE, PHONE, Form
 from k8sedu.stage.frame_progress import with_progress
 from k8sedu.stage.player import player_of
 from k8sedu.trace import Frozen, Trace
+
+SINGLE = 2
+"""A film that is at most this many windows long is drawn on one axis."""
 
 
 def film(
@@ -41,93 +50,149 @@ def film(
     end_ms: float | None = None,
     is_live: bool = False,
     source: str = "",
+    extras: Extras = NO_EXTRAS,
 ) -> Document:
-    """Show a run as a film.
+    """Show a run as an animation.
 
     `language` ("en" or "zh") and `theme` are the initial settings, which the viewer can change.
-    With `start_ms` and `end_ms`, the film shows only a part of the run. `source` is the text that
-    reproduces the run, if that is not a Raft scenario.
+    With `start_ms` and `end_ms`, the animation shows only a part of the run. A `title` takes the
+    place of the headline that says what has happened. `source` is the text that reproduces the run,
+    if that is not a Raft scenario, and `extras` is what another system adds to the picture.
 
     Raises:
         FramesError: the run was recorded with frames=False, or nothing happens in the time range.
     """
-    shown = between(events(trace), start_ms=start_ms, end_ms=end_ms)
-    if not shown:
-        raise FramesError(
-            f"nothing happens from {start_ms} to {end_ms} ms; choose times between 0 and"
-            f" {trace.duration_us / 1000:g} ms."
+    with collector_asleep():
+        setting = setting_of(trace, is_live=is_live, extras=extras)
+        script = Script(trace, setting, *_cut(trace, setting, start_ms, end_ms))
+        # Other systems and labs name the whole film, and still want to say what has happened.
+        script.has_headlines = title is None or is_live or extras is not NO_EXTRAS
+        name = title or default_title(trace)
+        return replace(
+            script.document(name),
+            source=source or scenario_text(trace),
+            language=language,
+            theme=theme,
+            lecture=None if is_live else lecture_film(name, script.beats, setting),
         )
-    end_us = round(end_ms * 1000) if end_ms is not None else trace.duration_us
-    draw = partial(frames, trace, shown, is_live=is_live)
-    return Document(
-        title=title or default_title(trace),
-        spotlight="crown",
-        frames=LazyFrames(len(shown), draw) if is_live else with_progress(draw(), len(shown)),
-        bands=bands(shown, end_us=end_us),
-        marks=marks(shown, end_us=end_us),
-        jumps=jumps(shown, is_live=is_live),
-        legend=LEGEND,
-        source=source or scenario_text(trace),
-        slowdown=50,
-        end_us=end_us,
-        language=language,
-        theme=theme,
-        lecture=None
-        if is_live
-        else lecture_film(title or default_title(trace), shown, Past.of(trace)),
-    )
 
 
 play = player_of(film, "play")
 
 
-def frames(trace: Trace, shown: Sequence[Event], *, is_live: bool) -> Iterator[Frame]:
-    """Draw a scene for each event. If an event has no server, the details panel keeps showing the
-    previous one.
+def setting_of(trace: Trace, *, is_live: bool, extras: Extras = NO_EXTRAS) -> Setting:
+    """Return what is the same in all pictures of a run. In the result of a search, every message
+    matters.
     """
-    first = framed(shown[0].last)
-    stage = Stage(
-        Ring.of(tuple(first["nodes"]), tuple(first["clients"])),
-        heartbeat_us=heartbeat_us(trace),
-        is_live=is_live,
-        subtitle=subtitle(trace, first),
-    )
-    losses: tuple[Loss, ...] = ()
-    focus: str | None = None
-    past = Past.of(trace)
-    for event in shown:
-        step, frame, time_us = event.step, framed(event.last), event.last.time_us
-        losses = (
-            *(loss for loss in losses if loss.time_us + LOST_US > time_us),
-            *_lost(stage, event, frame),
-        )
-        if step.actor in frame["nodes"]:
-            focus = f"node/{step.actor}"
-        missing = matters(event.steps, event.before, frame, past)
-        why = missing.caption if missing else caption(step, event.before, frame, past)
-        yield Frame(
-            time_us,
-            step.kind,
-            step.actor,
-            stage.scene(step, frame, why, focus=focus, losses=losses),
-        )
+    shows_all = is_live or "schedule" in trace.parameters
+    return Setting(longest_timeout_us(trace), Past.of(trace), extras, is_live, shows_all)
 
 
-def _lost(stage: Stage, event: Event, frame: Frozen) -> tuple[Loss, ...]:
-    """Return the message that was lost in this event, if any."""
-    step, number = event.step, event.step.detail.get("message")
-    message = (
-        event.before["messages"].get(str(number))
-        if event.before is not None and step.kind in LOST_KINDS
-        else None
-    )
-    if message is None and step.kind in LOST_KINDS:
-        message = frame["messages"].get(str(number))
-    return (
-        (stage.lost(number, message, frame, step.time_us),)
-        if message is not None and number is not None
-        else ()
-    )
+def cutter_of(setting: Setting, end_us: int) -> Cutter:
+    """Return the rules by which a long run is divided into windows."""
+    width_us = round(TIMEOUTS_WIDE * setting.full_us)
+    return Cutter(setting.past, width_us, end_us, shows_all=setting.shows_all)
+
+
+def _cut(
+    trace: Trace, setting: Setting, start_ms: float | None, end_ms: float | None
+) -> tuple[list[Window], int]:
+    """Return the windows of a part of a run, and the time at which that part ends."""
+    everything = events(trace)
+    shown = between(everything, start_ms=start_ms, end_ms=end_ms)
+    start_us = min(max(round((start_ms or 0) * 1000), 0), trace.duration_us)
+    end_us = round(end_ms * 1000) if end_ms is not None else trace.duration_us
+    if not shown or end_us < start_us:
+        raise FramesError(
+            f"nothing happens from {start_ms} to {end_ms} ms; choose times between 0 and"
+            f" {trace.duration_us / 1000:g} ms."
+        )
+    account = Account()
+    for event in everything:
+        if event is shown[0]:
+            break
+        account = account.after(event, setting.past)
+    cutter = cutter_of(setting, min(end_us, trace.duration_us))
+    span_us = max(end_us - start_us, 1_000)
+    if not setting.is_live and span_us <= SINGLE * cutter.width_us:
+        # The mark of the last step needs a little room before the edge.
+        is_tight = shown[-1].last.time_us > end_us - span_us // 50 and shown[-1].last.kind != "end"
+        cutter = cutter._replace(width_us=span_us + is_tight * span_us // 25, is_single=True)
+    return cutter.windows(shown, account, start_us), end_us
+
+
+class Script:
+    """The steps of a film with their captions, from which each form is drawn."""
+
+    def __init__(
+        self, trace: Trace, setting: Setting, windows: Sequence[Window], end_us: int
+    ) -> None:
+        """Keep the windows of a run, or of the rest of a run, without drawing them."""
+        self.trace, self.setting, self.windows, self.end_us = trace, setting, windows, end_us
+        self.beats = [beat for window in windows for beat in window.beats]
+        self.has_headlines = True
+
+    def document(self, title: str | Words) -> Document:
+        """Return the film. A lab's frames, and those for a phone, are drawn when they are needed."""
+        shown, is_live = [beat.event for beat in self.beats], self.setting.is_live
+        count, first_us, last_us = len(shown), self.beats[0].time_us, self.beats[-1].time_us
+        page = LazyFrames(count, lambda: self.frames(PAGE), last_us)
+        terms = bands(shown, end_us=self.end_us, led=self.windows[0].before.led)
+        signs = marks(shown, end_us=self.end_us, is_live=is_live)
+        return Document(
+            title=title,
+            spotlight=False,
+            frames=page if is_live else with_progress(self.frames(PAGE), count),
+            phone=LazyFrames(count, lambda: self.frames(PHONE), last_us),
+            bands=(terms[0]._replace(start_us=first_us), *terms[1:]),
+            marks=tuple(mark for mark in signs if mark.time_us >= first_us),
+            jumps=self._jumps(shown),
+            legend=LEGEND,
+            slowdown=50,
+            end_us=self.end_us,
+        )
+
+    def _jumps(self, shown: Sequence[Event]) -> tuple[Jump, ...]:
+        own = jumps(shown, is_live=self.setting.is_live)
+        if self.setting.extras.jump is None:
+            return own
+        label, short, kinds = self.setting.extras.jump
+        steps = tuple(number for number, event in enumerate(shown) if event.kinds & kinds)
+        return (*own[: JUMPS_MAX - 1], Jump(label, steps, short))
+
+    @cached_property
+    def _captions(self) -> list[str | Words]:
+        return [self._caption(beat) for beat in self.beats]
+
+    @cached_property
+    def _courses(self) -> list[Course]:
+        return [Course.of(self.trace, window) for window in self.windows]
+
+    def _caption(self, beat: Beat) -> str | Words:
+        event, past, retell = beat.event, self.setting.past, self.setting.extras.caption
+        if beat.time_us > event.last.time_us:
+            return opening(event, past)  # the film begins between two events
+        frame = framed(event.last)
+        missing = matters(event.steps, event.before, frame, past) if past.off else None
+        said = missing.caption if missing else caption(event.step, event.before, frame, past)
+        return retell(event, said) if retell else said
+
+    def frames(self, form: Form) -> Iterator[Frame]:
+        """Draw a scene for each step."""
+        first = framed(self.trace[0])
+        stage = Stage(form, tuple(first["nodes"]), self.setting)
+        fields: dict[str, str | Words] = {}
+        if form.name == "page":
+            fields["subtitle"] = subtitle(self.trace, first)
+        if not self.has_headlines:
+            fields["title"] = ""
+        captions = iter(self._captions)
+        for course in self._courses:
+            stage.open(course)
+            for beat in course.window.beats:
+                step = beat.event.step
+                scene = stage.scene(beat, next(captions), **fields)
+                yield Frame(beat.time_us, step.kind, step.actor, scene)
 
 
 def default_title(trace: Trace) -> Words:
@@ -144,37 +209,31 @@ def subtitle(trace: Trace, frame: Frozen) -> Words:
 
 
 LEGEND = (
-    Legend(Words("RequestVote: vote for me", "RequestVote：请投票给我"), letter="V", role="blue"),
-    Legend(
-        Words("PreVote: would you vote for me?", "PreVote：你会投给我吗？"),
-        letter="P",
-        role="blue",
-        hollow=True,
-    ),
-    Legend(
-        Words("AppendEntries: new log entries", "AppendEntries：新的日志条目"),
-        letter="A",
-        role="blue",
-    ),
-    Legend(Words("leader’s heartbeat", "leader 的心跳"), letter="H", role="sky"),
-    Legend(Words("InstallSnapshot", "InstallSnapshot：发送快照"), letter="S", role="blue"),
-    Legend(Words("TimeoutNow: take over", "TimeoutNow：请立即接任"), letter="T", role="blue"),
-    Legend(Words("client request", "客户端的请求"), letter="R", role="yellow"),
-    Legend(Words("reply: yes", "答复：同意"), icon="plus", role="good", hollow=True),
-    Legend(Words("reply: no", "答复：拒绝"), icon="minus", role="bad", hollow=True),
-    Legend(
-        Words("leader (colours are terms)", "leader 领导者（颜色表示 term）"),
-        icon="crown",
-        role="blue",
-    ),
+    Legend(Words("leader", "领导者（leader）"), icon="crown", role="blue"),
     Legend(
         Words(
-            "in the logs: the leader’s match index",
-            "日志下方：leader 确知已存到这里 (match)",
+            "ring and slope: time left on the election timer", "圆环和斜坡：选举定时器的剩余时间"
         ),
-        icon="dot",
-        role="ink",
+        icon="clock",
+        role="grey",
     ),
-    Legend(Words("message lost here", "消息在此丢失"), icon="cross", role="bad"),
+    Legend(Words("RequestVote", "RequestVote（请求投票）"), icon="question", role="orange"),
+    Legend(Words("PreVote", "PreVote（预投票）"), icon="question", role="orange", hollow=True),
+    Legend(Words("vote granted", "同意投票"), icon="check", role="green"),
+    Legend(Words("refused or lost", "被拒绝或丢失"), icon="cross", role="bad", hollow=True),
+    Legend(Words("heartbeat", "心跳（heartbeat）"), role="blue"),
+    Legend(
+        Words("AppendEntries with entries", "带有条目的 AppendEntries"), icon="plus", role="blue"
+    ),
+    Legend(Words("InstallSnapshot", "InstallSnapshot（发送快照）"), icon="snapshot", role="blue"),
+    Legend(Words("acknowledgement", "确认"), role="blue", hollow=True),
+    Legend(Words("client request", "客户端的请求"), role="purple"),
+    Legend(
+        Words(
+            "in a log, t2 is an entry of term 2 without a value", "日志中的 t2：任期 2 的无值条目"
+        ),
+        icon="box",
+        role="grey",
+    ),
 )
 """The legend of the film."""

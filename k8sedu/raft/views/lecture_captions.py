@@ -6,104 +6,126 @@ Events that are not in the table keep the first words of their long caption.
 
 from __future__ import annotations
 
-import json
 from collections.abc import Callable, Sequence
+from itertools import pairwise
 from typing import NamedTuple
 
 from k8sedu.language import Words
 from k8sedu.raft.views.captions import caption
 from k8sedu.raft.views.election_scene import framed
 from k8sedu.raft.views.events import Event
+from k8sedu.raft.views.logs import newest, value_of
 from k8sedu.raft.views.missing_rules import instead, matters
-from k8sedu.raft.views.moment import NO_PAST, Moment, Past, leader_of
-from k8sedu.raft.views.words import command, say
+from k8sedu.raft.views.moment import NO_PAST, Moment, Past, leader_of, running
+from k8sedu.raft.views.races import by_term
+from k8sedu.raft.views.windows import Beat
+from k8sedu.raft.views.words import say, word
 from k8sedu.stage.lecture import Ranking, beginning
+from k8sedu.stage.text_metrics import fit
 
 
 class Told(NamedTuple):
-    """An event with its short caption and its rank. Events with lower ranks matter more; those with
+    """A step with its short caption and its rank. Steps with lower ranks matter more; those with
     rank None are never shown.
     """
 
-    event: Event
+    beat: Beat
     caption: Words
     rank: int | None
 
 
-LONGEST = 30
-"""Maximum number of characters in a command on a slide."""
-
-
-def word(data: str) -> str:
-    """Return the value that a client wrote, such as "pizza" for "dinner=pizza"; short values keep
-    their key.
-
-    >>> word("c1:3 dinner=pizza"), word("x=4")
-    ('pizza', 'x=4')
-
-    An entry of etcd is a request as JSON; its kind and key are enough.
-
-    >>> word('{"id":"n1.1.3","put":{"key":"a","value":"1"}}')
-    'put a'
-    """
-    if data.startswith('{"id":'):
-        kind, request = list(json.loads(data).items())[-1]
-        return f"{kind.partition('_')[0]} {request.get('key', '')}".rstrip()
-    text = command(data)
-    if len(text) > LONGEST:
-        return text.partition(" ")[0]  # a transaction of etcd
-    _, _, written = text.partition("=")
-    return written if len(written) > 2 else text
-
-
-def told(shown: Sequence[Event], past: Past = NO_PAST) -> list[Told]:
-    """Give each event its caption and rank. The first event sets the scene, and a repeated kind
-    matters less than a new one.
+def told(beats: Sequence[Beat], past: Past = NO_PAST) -> list[Told]:
+    """Give each step its caption and rank. The first sets the scene, the last shows the outcome, and
+    a repeated kind matters less than a new one.
     """
     ranking = Ranking(RANKS, MOST_OF)
-    result = [Told(shown[0], _opening(shown[0], past), -1)]
-    for event in shown[1:]:
-        step = event.step
-        missing = matters(event.steps, event.before, framed(event.last), past)
-        if missing is not None:
-            result.append(Told(event, missing.short, -1))
+    result = [Told(beats[0], opening(beats[0].event, past), -2)]
+    for before, beat in pairwise(beats):
+        event = beat.event
+        if missing := matters(event.steps, event.before, framed(event.last), past):
+            result.append(Told(beat, missing.short, -1))
             continue
-        moment = Moment.of(step, event.before, framed(event.last), past)
-        write = CAPTIONS.get(step.kind)
-        words = (
-            write(moment)
-            if write
-            else beginning(caption(step, event.before, framed(event.last), past))
-        )
-        if words is not None and (rank := ranking.of(step.kind)) is not None:
-            result.append(Told(event, words, rank))
-    if (end := _closing(shown[-1])) is not None and result[-1].event is not shown[-1]:
-        result.append(Told(shown[-1], end, -1))
+        kind, words = _said(event, past)
+        if beat.account.is_settled and not before.account.is_settled and (split := _split(beat)):
+            kind, words = "split", split
+        if words is not None and (rank := ranking.of(kind)) is not None:
+            result.append(Told(beat, words, rank))
+    if result[-1].beat is not beats[-1] and (end := _closing(beats[-1], result[-1].beat)):
+        result.append(Told(beats[-1], end, -2))
+    if result[-1].beat.event.step.kind not in ("grant_vote", "refuse_vote"):
+        result[-1] = result[-1]._replace(rank=-2)
     return result
 
 
-def _closing(event: Event) -> Words | None:
-    """Return the caption for the end of a run whose newest value is not committed; otherwise
-    None.
-    """
-    nodes = framed(event.last)["nodes"].values()
-    running = [node for node in nodes if node["status"] != "stopped"]
-    rows = [tuple(row) for node in running for row in node["log"] if row[2] == "normal"]
-    if not rows:
-        return None
-    newest = max(rows)
-    if any(newest[1] <= node["commit_index"] and newest in node["log"] for node in running):
+def _said(event: Event, past: Past) -> tuple[str, Words | None]:
+    """Return the kind under which an event is ranked, and its caption."""
+    step = event.step
+    stale = next((s for s in event.steps if s.detail.get("why") == "log is behind"), None)
+    if stale is not None:
+        moment = Moment.of(stale, event.before, framed(event.last), past)
+        is_deposed = moment.old["role"] == "leader" != moment.node["role"]
+        return ("deposed", _deposed(moment)) if is_deposed else ("stale log", _refuses(moment))
+    if step.kind not in RANKS:
+        return step.kind, None
+    if write := CAPTIONS.get(step.kind):
+        return step.kind, write(Moment.of(step, event.before, framed(event.last), past))
+    return step.kind, beginning(caption(step, event.before, framed(event.last), past))
+
+
+def _split(beat: Beat) -> Words | None:
+    """Return the caption of a term in which all votes are counted, and no rival has enough."""
+    races = by_term(beat.account.races)[-1]
+    if len(races) < 2 or races[0].is_pre or any(race.is_won for race in races):
         return None
     return say(
-        "**{v} is not committed:** {n} of {s} servers have it.",
-        "**{v} 没有提交：**{s} 个节点中只有 {n} 个有它。",
-        v=word(newest[3]),
-        n=rows.count(newest),
-        s=len(nodes),
+        "**Split vote:** no candidate has a quorum in term {t}.",
+        "**选票分裂：**任期 {t} 没有候选人达到法定人数。",
+        t=races[0].term,
     )
 
 
-def _opening(event: Event, past: Past) -> Words:
+def _closing(last: Beat, shown: Beat) -> Words | None:
+    """Return the caption for the end of a run, if the newest value is not committed or the last
+    step that is `shown` does not have its fate; otherwise None.
+    """
+    nodes = list(framed(last.event.last)["nodes"].values())
+    found = newest([node for node in nodes if node["status"] != "stopped"], nodes)
+    if found is None:
+        return _led_by(last, shown) if last.account.has_logs else None
+    facts = {"v": fit(value_of(found.row), 130), "n": found.holders, "s": len(nodes)}
+    if not found.is_committed:
+        return say(
+            "**{v} is not committed:** {n} of {s} servers have it.",
+            "**{v} 没有提交：**{s} 个节点中只有 {n} 个有它。",
+            **facts,
+        )
+    if _values(last) == _values(shown):
+        return None
+    return say(
+        "**{v} stays:** {n} of {s} servers have it.",
+        "**{v} 留了下来：**{s} 个节点中有 {n} 个有它。",
+        **facts,
+    )
+
+
+def _values(beat: Beat) -> list[list[object]]:
+    nodes = framed(beat.event.last)["nodes"].values()
+    return [[row for row in node["log"] if row[2] != "no_op"] for node in nodes]
+
+
+def _led_by(last: Beat, shown: Beat) -> Words | None:
+    leader = leader_of(framed(last.event.last))
+    if leader is None or _values(last) == _values(shown):
+        return None
+    return say(
+        "**{n} replicates its log** to the others.",
+        "**{n} 把日志复制**给其他节点。",
+        n=leader["id"],
+    )
+
+
+def opening(event: Event, past: Past) -> Words:
+    """Describe the state in which a film begins."""
     frame = framed(event.last)
     if past.off:
         return say(
@@ -123,6 +145,8 @@ def _opening(event: Event, past: Past) -> Words:
             n=leader["id"],
             t=leader["term"],
         )
+    if event.last.time_us:
+        return Words("**No server leads** at this moment.", "此刻**没有 leader。**")
     return say(
         "**{s} servers start:** none of them leads.", "**{s} 个节点启动：**还没有 leader。", s=size
     )
@@ -132,9 +156,16 @@ def _opening(event: Event, past: Past) -> Words:
 
 
 def _asks(m: Moment) -> Words:
+    if m.old["role"] == "candidate":
+        return say(
+            "**{n} tries again** in term {t}: its timer has run out.",
+            "**{n} 再试一次：**定时器到期，进入任期 {t}。",
+            n=m.actor,
+            t=m.node["term"],
+        )
     return say(
-        "**{n} asks for votes:** it gets no heartbeat.",
-        "**{n} 请求投票：**它收不到心跳。",
+        "**{n} asks for votes:** its timer has run out.",
+        "**{n} 请求投票：**它的定时器到期了。",
         n=m.actor,
     )
 
@@ -172,6 +203,15 @@ def _refuses(m: Moment) -> Words:
     )
 
 
+def _deposed(m: Moment) -> Words:
+    return say(
+        "**{n} steps down,** but refuses {c}: that log is out of date.",
+        "**{n} 退位，**但不投给 {c}：对方的日志过旧。",
+        n=m.actor,
+        c=m.get("to"),
+    )
+
+
 def _leads(m: Moment) -> Words:
     return say(
         "**{n} leads term {t}:** {v} of {s} votes are enough.",
@@ -201,7 +241,7 @@ def _receives(m: Moment) -> Words | None:
         return None  # a client asks; the next step shows what the server does
     if m.get("client") and m.get("index") is None:
         return None  # a member of etcd reads, or waits for a leader: nothing is written
-    written = word(str(m.get("command", "")))
+    written = fit(word(m.get("command", "")), 100)
     if not m.get("accepted", True):
         return say(
             "**{n} refuses {v}:** it is not the leader.",
@@ -262,11 +302,18 @@ def _stops(m: Moment) -> Words:
         return say(
             "**{n} stops.** No server is left.", "**{n} 停止了。**没有节点可用了。", n=m.actor
         )
-    if m.old["role"] == "leader":
+    if m.old["role"] == "leader" and leader_of(m.after) is None:
         return say(
             "**{n} stops.** There is no leader.", "**{n} 停止了。**没有 leader 了。", n=m.actor
         )
-    return say("**{n} stops.** The others continue.", "**{n} 停止了。**其余节点继续。", n=m.actor)
+    return say(
+        "**{n} stops:** {k} of {s} servers {verb} left.",
+        "**{n} 停止了：**{s} 个节点还剩 {k} 个。",
+        n=m.actor,
+        k=(left := len(running(m.after))),
+        s=len(m.after["nodes"]),
+        verb="is" if left == 1 else "are",
+    )
 
 
 def _returns(m: Moment) -> Words:
@@ -336,6 +383,9 @@ RANKS = {
     "mistake": -1,
     "become_leader": 0,
     "crash": 0,
+    "split": 0,
+    "deposed": 0,
+    "stale log": 0,
     "partition": 0,
     "truncate": 0,
     "heal": 1,
@@ -355,5 +405,5 @@ RANKS = {
 }
 """Kind of step → its rank when it first happens; the other kinds are not shown."""
 
-MOST_OF = {"grant_vote": 2, "refuse_vote": 2, "become_candidate": 3}
+MOST_OF = {"grant_vote": 2, "refuse_vote": 2, "stale log": 2, "split": 2, "become_candidate": 3}
 """Kind of step → the maximum number of times that it is shown; more would show nothing new."""

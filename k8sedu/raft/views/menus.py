@@ -1,7 +1,6 @@
-"""The labels of the live laboratory: menus of servers and messages, and the controls below the
-player.
+"""The labels of the lab: menus of servers and messages, and the controls beside the picture.
 
-This module contains only names and labels; the laboratory implements the actions.
+This module contains only names and labels; the lab implements the actions.
 """
 
 from __future__ import annotations
@@ -10,7 +9,7 @@ from collections.abc import Mapping
 from typing import Any
 
 from k8sedu.language import Words
-from k8sedu.stage.document import Action, Button, Choice, Control, Slider, Toggle
+from k8sedu.stage.document import Action, Button, Choice, Control, Range, Slider, Toggle
 from k8sedu.stage.history import UNDO
 
 _ACTIONS = {
@@ -20,6 +19,7 @@ _ACTIONS = {
     "resume": Words("resume", "恢复运行"),
     "timeout": Words("time out now", "立刻超时"),
     "isolate": Words("isolate from all others", "与其他节点隔离"),
+    "reconnect": Words("reconnect", "重新连接"),
     "request": Words("send a request", "发送请求"),
     "snapshot": Words("take a snapshot", "做快照"),
     "transfer": Words("transfer leadership here", "把 leader 转让给它"),
@@ -35,68 +35,73 @@ def _menu(*names: str) -> tuple[Action, ...]:
     return tuple(Action(name, _ACTIONS[name]) for name in names)
 
 
-MENUS: Mapping[str, tuple[Action, ...]] = {
-    "node-up": _menu(
-        "stop", "pause", "isolate", "timeout", "request", "transfer", "snapshot", "learn", "leave"
+_OF_SERVERS = {
+    "node-up": (
+        *("stop", "pause", "isolate", "timeout", "request"),
+        *("transfer", "snapshot", "learn", "leave"),
     ),
-    "node-leader": _menu("stop", "pause", "isolate", "request", "snapshot", "leave"),
-    "node-outside": _menu("join", "learn", "stop"),
-    "node-learner": _menu("stop", "pause", "isolate", "join", "snapshot", "leave"),
-    "node-stopped": _menu("restart"),
-    "node-paused": _menu("resume", "stop"),
-    "message": _menu("drop", "delay"),
+    "node-leader": ("stop", "pause", "isolate", "request", "snapshot", "leave"),
+    "node-outside": ("join", "learn", "stop", "isolate"),
+    "node-learner": ("stop", "pause", "isolate", "join", "snapshot", "leave"),
+    "node-stopped": ("restart", "isolate"),
+    "node-paused": ("resume", "stop", "isolate"),
 }
-"""Menu of a shape → its actions."""
+
+MENUS: Mapping[str, tuple[Action, ...]] = {
+    **{name: _menu(*actions) for name, actions in _OF_SERVERS.items()},
+    **{
+        f"{name}-cut": _menu(*("reconnect" if each == "isolate" else each for each in actions))
+        for name, actions in _OF_SERVERS.items()
+    },
+    "message": _menu("drop", "delay"),
+    "stop": (Action("stop", ""),),
+    "start": (Action("restart", ""),),
+}
+"""Menu of a shape → its actions. A server that is cut off has "reconnect" in place of "isolate".
+"""
+
+BUTTONS = (
+    Button("stop_leader", Words("Stop the leader", "停止领导者"), is_harmful=True),
+    Button("restart_all", Words("Restart stopped servers", "重启已停止的节点")),
+    Button("request", Words("client request", "客户端请求")),
+    Button("heal", Words("heal network", "恢复网络")),
+    UNDO,
+)
+MORE_BUTTONS = (
+    Button("align", Words("align timers", "对齐定时器")),
+    Button("spread", Words("spread timers", "拉开定时器")),
+    Button("seed", Words("new seed", "换种子")),
+    Button("longer", Words("run 2 s longer", "再运行 2 秒")),
+)
 
 
 def controls(
     parameters: Mapping[str, Any], scenes: Mapping[str, Words], *, loss: float = 0.0
 ) -> tuple[Control, ...]:
-    """Return the controls with the settings of the current run."""
-    config, network = parameters["config"], parameters["network"]
-    shortest = config["election_ticks_min"]
-    delay_ms = network["delay_ms"]
+    """Return the controls with the settings of the current run, the important ones first."""
+    config, delay_ms = parameters["config"], parameters["network"]["delay_ms"]
     longest = delay_ms[1] if isinstance(delay_ms, list | tuple) else delay_ms
     options = (("free", Words("your run", "自己的运行")), *scenes.items())
-    buttons = [
-        Button("request", Words("client request", "客户端请求")),
-        Button("spread", Words("spread timers", "拉开定时器")),
-        Button("align", Words("align timers", "对齐定时器")),
-        Button("heal", Words("heal network", "恢复网络")),
-        Button("seed", Words("new seed", "换种子")),
-        UNDO,
-        Button("longer", Words("run 2 s longer", "再运行 2 秒")),
-    ]
+    lost = Words("loss from now on", "从现在起的丢失率")
+    checks = Words("CheckQuorum", "CheckQuorum 多数检查")
     return (
-        Choice("scene", Words("scene", "场景"), tuple(options), "free"),
-        *buttons,
+        _timeouts(parameters),
+        *BUTTONS,
+        Choice("scene", Words("scenario", "场景"), tuple(options), "free"),
         Slider("size", Words("servers", "节点数"), 1, 9, 1, parameters["size"]),
-        Slider("spares", Words("spare servers", "组外节点"), 0, 3, 1, parameters["spares"]),
-        Slider(
-            "loss",
-            Words("loss from now on", "从现在起的丢失率"),
-            0,
-            60,
-            5,
-            round(100 * loss),
-            "{} %",
-        ),
         Slider("delay", Words("delay up to", "最大延迟"), 1, 60, 1, longest, "{} ms"),
-        Slider(
-            "timeout", Words("shortest timeout", "最短选举超时"), 50, 600, 10, shortest, "{} ms"
-        ),
-        Slider(
-            "range",
-            Words("random range", "随机范围"),
-            0,
-            300,
-            10,
-            config["election_ticks_max"] - shortest,
-            "{} ms",
-        ),
+        Slider("loss", lost, 0, 60, 5, round(100 * loss), "{} %"),
+        Slider("spares", Words("spare servers", "组外节点"), 0, 3, 1, parameters["spares"]),
         Toggle("pre_vote", Words("PreVote", "PreVote 预投票"), config["pre_vote"]),
-        Toggle(
-            "check_quorum", Words("CheckQuorum", "CheckQuorum 多数检查"), config["check_quorum"]
-        ),
+        Toggle("check_quorum", checks, config["check_quorum"]),
         Toggle("clients", Words("clients", "客户端"), parameters["clients"]["count"] > 0),
+        *MORE_BUTTONS,
     )
+
+
+def _timeouts(parameters: Mapping[str, Any]) -> Range:
+    config, tick_ms = parameters["config"], parameters["tick_us"] / 1000
+    low = config["election_ticks_min"] * tick_ms
+    high = config["election_ticks_max"] * tick_ms
+    label = Words("election timeout", "选举超时")
+    return Range("timeouts", label, min(50, low), max(600, high), 10, (low, high), "{}–{} ms")

@@ -70,7 +70,7 @@ class Past(NamedTuple):
     def of(cls, trace: Trace) -> Past:
         """Read these facts from a run."""
         off = tuple(trace.parameters.get("rules_off", ()))
-        has_mistakes = any(step.kind == "mistake" for step in trace)
+        has_mistakes = bool(trace.where("mistake"))
         return cls(off, tuple(_votes(trace)) if off else (), has_mistakes)
 
     def vote_of(self, voter: str, term: int, before: int) -> str | None:
@@ -103,10 +103,9 @@ NO_PAST = Past()
 
 
 def _votes(trace: Trace) -> Iterator[Vote]:
-    for step in trace:
-        if step.frame is None or step.kind not in ("grant_vote", "become_candidate"):
-            continue
-        if not step.detail.get("pre"):
+    steps = (*trace.where("grant_vote"), *trace.where("become_candidate"))
+    for step in sorted(steps, key=lambda step: step.index):
+        if step.frame is not None and not step.detail.get("pre"):
             term = step.frame["nodes"][step.actor]["term"]
             yield Vote(step.index, term, step.actor, step.detail.get("to", step.actor))
 

@@ -18,8 +18,7 @@ from k8sedu.language import Words
 from k8sedu.raft.views.election_scene import framed
 from k8sedu.raft.views.events import Event, events
 from k8sedu.raft.views.moment import leader_of
-from k8sedu.raft.views.nodes import term_role
-from k8sedu.raft.views.words import say
+from k8sedu.raft.views.words import say, term_role
 from k8sedu.stage.document import Document, Frame
 from k8sedu.stage.lecture import Place, halo, lecture
 from k8sedu.stage.scene import Scene

@@ -1,67 +1,30 @@
-"""Draw network partitions: a wall between groups of servers, and a bar across an arrow for a link
-that is cut in one direction.
+"""Draw a network partition: walls between the servers of the ring, or a box around each side of a
+row.
 
-The frame lists only blocked links. Servers that reach each other in both directions form a group. A
-wall separates neighboring groups in the ring, and messages stop at it.
-
-Left out: walls that wind around single servers. Groups that alternate in the ring get a piece of
-wall in every gap between them.
+The frame lists only blocked links. Servers that reach each other form a side. A link that is cut
+although both ends are on one side, for example in one direction only, gets an arrow with a cross.
 """
 
 from __future__ import annotations
 
-import math
-from itertools import pairwise
-from typing import NamedTuple
+from collections.abc import Iterator
+from itertools import combinations, groupby
 
 from k8sedu.language import Words
-from k8sedu.raft.views.layout import RING, TOKEN, Point, Ring
+from k8sedu.raft.views.arrangement import Point, Ring, between
 from k8sedu.raft.views.words import say
-from k8sedu.stage.shapes import Icon, Line, Path, Shape
-
-OUTER = RING + 42
-"""Distance from the center to the end of a wall."""
+from k8sedu.stage.shapes import Icon, Line, Path, Rect, Shape
+from k8sedu.trace import Frozen
 
 Link = tuple[str, str]
+Sides = tuple[tuple[str, ...], ...]
+MOST_LINKED = 9
+"""In a larger group, the links between servers would only be a tangle."""
 
 
-class Barrier(NamedTuple):
-    """The current partition: curved walls, and links that are cut in one direction."""
-
-    blocked: frozenset[Link]
-    walls: tuple[tuple[Point, ...], ...]
-    one_way: tuple[Link, ...]
-
-    @classmethod
-    def of(cls, blocked: tuple[Link, ...], ring: Ring) -> Barrier:
-        """Create the walls and bars for these blocked links."""
-        cut = frozenset((sender, receiver) for sender, receiver in blocked)
-        sides = groups(ring.nodes, cut)
-        mutual = frozenset(link for link in cut if link[::-1] in cut)
-        divided = {name: number for number, side in enumerate(sides) for name in side}
-        walled = len(sides) > 1 and all(
-            (a, b) in mutual for a in ring.nodes for b in ring.nodes if divided[a] != divided[b]
-        )
-        if not walled:
-            return cls(cut, (), tuple(link for link in sorted(cut) if link in cut))
-        one_way = tuple(
-            link for link in sorted(cut) if divided.get(link[0]) == divided.get(link[1])
-        )
-        return cls(cut, _walls(ring, divided), one_way)
-
-    def stop(self, link: Link, start: Point, end: Point) -> Point | None:
-        """Return the point where a message on a blocked link stops; None if the link works."""
-        if link not in self.blocked:
-            return None
-        length = math.hypot(end.x - start.x, end.y - start.y) or 1.0
-        shares = [share for wall in self.walls for share in _crossings(start, end, wall)]
-        share = min(shares) if shares else 0.42
-        return start.between(end, max(0.05, share - (TOKEN + 6) / length))
-
-
-def groups(nodes: tuple[str, ...], cut: frozenset[Link]) -> tuple[tuple[str, ...], ...]:
-    """Return the groups of servers that reach each other in both directions, directly or through
-    others, in the order of the ring.
+def groups(nodes: tuple[str, ...], cut: frozenset[Link]) -> Sides:
+    """Return the groups of servers that reach each other in at least one direction, directly or
+    through others, in the order of the ring.
 
     >>> groups(
     ...     ("n1", "n2", "n3"), frozenset({("n1", "n2"), ("n2", "n1"), ("n1", "n3"), ("n3", "n1")})
@@ -80,120 +43,96 @@ def groups(nodes: tuple[str, ...], cut: frozenset[Link]) -> tuple[tuple[str, ...
     return tuple(sets)
 
 
-def _walls(ring: Ring, side: dict[str, int]) -> tuple[tuple[Point, ...], ...]:
-    """Return a curve between two contiguous groups, or otherwise a piece of wall in each gap."""
-    count = len(ring.nodes)
-    gaps = [i for i in range(count) if side[ring.nodes[i]] != side[ring.nodes[(i + 1) % count]]]
-    middles = [_gap_angle(ring, i) for i in gaps]
-    if count == 2:
-        return ((ring.at(0.0, OUTER), ring.at(0.0, 0.0), ring.at(math.pi, OUTER)),)
-    if len(gaps) == 2:
-        return (_curve(ring, middles[0], middles[1]),)
-    inner = 0.0 if len(gaps) == len(frozenset(side.values())) else 0.55 * RING
-    return tuple((ring.at(angle, inner), ring.at(angle, OUTER)) for angle in middles)
+def cut_links(frame: Frozen) -> frozenset[Link]:
+    """Return the blocked links between servers."""
+    nodes = frame["nodes"]
+    return frozenset((a, b) for a, b in frame["blocked"] if a in nodes and b in nodes)
 
 
-def _gap_angle(ring: Ring, number: int) -> float:
-    return ring.angles[number] + math.pi / len(ring.nodes)
+def sides_of(frame: Frozen) -> Sides:
+    """Return the sides of the partition in a frame; one side if there is none."""
+    names = tuple(frame["nodes"])
+    return groups(names, cut_links(frame)) if frame["blocked"] else (names,)
 
 
-def _curve(ring: Ring, first: float, second: float) -> tuple[Point, ...]:
-    """Return a curve from gap to gap that avoids the straight links inside both groups."""
-    step = 2 * math.pi / len(ring.nodes)
-    span = (second - first) % (2 * math.pi)
-    axis = first + span / 2
-    inside, outside = _reach(span, step), _reach(2 * math.pi - span, step)
-    middle = ring.at(axis, (inside - outside) / 2)
-    a, b = ring.at(first, OUTER), ring.at(second, OUTER)
-    bend = Point(2 * middle.x - (a.x + b.x) / 2, 2 * middle.y - (a.y + b.y) / 2)
-    return tuple(_bezier(a, bend, b, number / 24) for number in range(25))
-
-
-def _reach(span: float, step: float) -> float:
-    """Return how close the links inside a contiguous group that spans this angle come to the center
-    of the ring.
+def cut_off(frame: Frozen) -> frozenset[str]:
+    """Return the servers that can be reconnected: all but the largest side, or without sides, the
+    ends of the blocked links.
     """
-    half = max(0.0, (span - step) / 2)
-    return RING - 40 if half == 0 else RING * math.cos(half)
+    sides = sides_of(frame)
+    if len(sides) == 1:
+        return frozenset(name for link in cut_links(frame) for name in link)
+    return frozenset(frame["nodes"]) - frozenset(max(reversed(sides), key=len))
 
 
-def _bezier(a: Point, bend: Point, b: Point, t: float) -> Point:
-    x = (1 - t) ** 2 * a.x + 2 * t * (1 - t) * bend.x + t * t * b.x
-    y = (1 - t) ** 2 * a.y + 2 * t * (1 - t) * bend.y + t * t * b.y
-    return Point(round(x, 1), round(y, 1))
+def walls(frame: Frozen, ring: Ring) -> Iterator[Shape]:
+    """Draw the partition between the servers of a ring."""
+    names, cut, sides = tuple(ring.places), cut_links(frame), sides_of(frame)
+    side_of = {name: side for side in sides for name in side}
+    if len(sides) > 1:
+        neighbors = zip(names, (*names[1:], names[0]), strict=True)
+        gaps = [(a, b) for a, b in neighbors if side_of[a] != side_of[b]]
+        says = say("partition: {s}", "网络分区：{s}", s=" | ".join(" ".join(s) for s in sides))
+        yield from _wall(gaps, ring, says, is_whole=len(gaps) == len(sides))
+    if len(names) > MOST_LINKED:
+        return
+    for a, b in combinations(names, 2):
+        if len(sides) > 1 and not {(a, b), (b, a)} & cut:
+            start, end = ring.way(a, b)
+            yield Line(f"link/{a}/{b}", *start, *end, width=1.2)
+    for a, b in sorted(link for link in cut if side_of[link[0]] == side_of[link[1]]):
+        yield from _blocked(a, b, ring)
 
 
-def _crossings(start: Point, end: Point, wall: tuple[Point, ...]) -> list[float]:
-    """Return the points between start and end that cross a wall, as shares of the distance."""
-    crossings = []
-    for a, b in pairwise(wall):
-        dx, dy, ex, ey = end.x - start.x, end.y - start.y, b.x - a.x, b.y - a.y
-        turn = dx * ey - dy * ex
-        if abs(turn) > 1e-9:
-            share = ((a.x - start.x) * ey - (a.y - start.y) * ex) / turn
-            along = ((a.x - start.x) * dy - (a.y - start.y) * dx) / turn
-            if 0 <= share <= 1 and 0 <= along <= 1:
-                crossings.append(share)
-    return crossings
+def _wall(gaps: list[Link], ring: Ring, says: Words, *, is_whole: bool) -> Iterator[Shape]:
+    """Draw a wall through each gap. If the sides alternate, a wall up to the middle would also
+    separate servers that reach each other.
+    """
+    center = ring.center
+    ends = [_beyond(between(ring.places[a], ring.places[b], 0.5), ring) for a, b in gaps]
+    if len(ring.places) == 2:
+        ends = [(center[0], center[1] - 60), (center[0], center[1] + 60)]
+    pieces = [(between(end, center, 1.0 if is_whole else 0.4), end) for end in ends]
+    outline = "".join(f"M{a[0]},{a[1]}L{b[0]},{b[1]}" for a, b in pieces)
+    yield Path("wall", outline, stroke="bad", width=2.5, dashed=True, label=says)
+    yield Icon("wall/cross", *between(*pieces[0], 0.0 if is_whole else 0.5), "cross", fill="bad")
 
 
-# -- drawing ---------------------------------------------------------------------------------------
+def _beyond(gap: Point, ring: Ring) -> Point:
+    return between(ring.center, gap, 1.35)
 
 
-def barrier_shapes(barrier: Barrier, ring: Ring) -> list[Shape]:
-    """Draw the walls and bars."""
-    shapes: list[Shape] = []
-    for number, wall in enumerate(barrier.walls):
-        d = "M" + "L".join(f"{p.x:g},{p.y:g}" for p in wall)
-        shapes.append(Path(f"wall/{number}", d, stroke="line", width=13, layer=1))
-        shapes.append(
-            Path(
-                f"wall/{number}/seam",
-                d,
-                stroke="muted",
-                width=1.5,
-                dashed=True,
-                layer=1,
-                opacity=0.8,
-            )
+def _blocked(sender: str, receiver: str, ring: Ring) -> Iterator[Shape]:
+    start, end = ring.way(sender, receiver, aside=5)
+    own, stop = f"cut/{sender}/{receiver}", between(start, end, 0.5)
+    says = say("{a} cannot reach {b}", "{a} 无法到达 {b}", a=sender, b=receiver)
+    yield Line(own, *start, *stop, stroke="bad", dashed=True, label=says)
+    yield Icon(f"{own}/cross", *stop, "cross", size=13, fill="bad")
+
+
+def boxes(frame: Frozen, ring: Ring, voters: tuple[str, ...], high: float) -> Iterator[Shape]:
+    """Draw a box around each side of a row. The side with a majority has the strong frame."""
+    sides = sides_of(frame)
+    if len(sides) < 2:
+        return
+    side_of = {name: side for side in sides for name in side}
+    column = ring.box.w / len(ring.places)
+    for number, (side, run) in enumerate(groupby(ring.places, side_of.__getitem__)):
+        names = list(run)
+        left = round(ring.places[names[0]][0] - column / 2, 1)
+        has_majority = 2 * sum(name in voters for name in side) > len(voters)
+        yield Rect(
+            f"side/{number}",
+            left + 5,
+            3,
+            round(column * len(names) - 10, 1),
+            high - 6,
+            r=14,
+            fill="card",
+            stroke="good" if has_majority else "muted",
+            width=3 if has_majority else 1.3,
+            dashed=not has_majority,
+            layer=-2,
         )
-    for sender, receiver in barrier.one_way:
-        shapes += _bar(sender, receiver, ring)
-    return shapes
-
-
-def _bar(sender: str, receiver: str, ring: Ring) -> list[Shape]:
-    """Draw an arrow that ends at a cross, because this direction is blocked."""
-    start, end = ring.flight(sender, receiver)
-    stop = start.between(end, 0.42)
-    own = f"block/{sender}/{receiver}"
-    return [
-        Line(
-            own,
-            round(start.x, 1),
-            round(start.y, 1),
-            round(stop.x, 1),
-            round(stop.y, 1),
-            stroke="muted",
-            width=2,
-            dashed=True,
-            layer=1,
-        ),
-        Icon(
-            f"{own}/cross",
-            round(stop.x, 1),
-            round(stop.y, 1),
-            "cross",
-            size=18,
-            fill="muted",
-            layer=1,
-        ),
-    ]
-
-
-def cut_words(barrier: Barrier, ring: Ring) -> Words | None:
-    """Describe the partition in one line; return None if there is none."""
-    sides = groups(ring.nodes, barrier.blocked)
-    if not barrier.walls:
-        return None
-    return say("partition: {s}", "网络分区：{s}", s=" | ".join(" ".join(side) for side in sides))
+        if number:
+            yield Icon(f"side/{number}/cut", left, ring.box.level, "cross", size=20, fill="bad")

@@ -6,6 +6,7 @@ introduced, the Chinese word follows.
 
 from __future__ import annotations
 
+import json
 import re
 from collections.abc import Iterable
 
@@ -21,6 +22,8 @@ __all__ = [
     "joined",
     "plural",
     "say",
+    "term_role",
+    "word",
 ]
 
 MESSAGE_WORDS = {
@@ -110,3 +113,35 @@ def command(data: str) -> str:
     ('x=4', 'x=4')
     """
     return _SESSION.sub("", data, count=1) if _SESSION.match(data) else data
+
+
+LONGEST = 30
+"""Maximum number of characters in a command on a slide."""
+
+
+def word(data: object) -> str:
+    """Return the value that a client wrote, such as "pizza" for "dinner=pizza"; short values keep
+    their key.
+
+    >>> word("c1:3 dinner=pizza"), word("x=4")
+    ('pizza', 'x=4')
+
+    An entry of etcd is a request as JSON; its kind and key are enough.
+
+    >>> word('{"id":"n1.1.3","put":{"key":"a","value":"1"}}')
+    'put a'
+    """
+    data = str(data)
+    if data.startswith('{"id":'):
+        kind, request = list(json.loads(data).items())[-1]
+        return f"{kind.partition('_')[0]} {request.get('key', '')}".rstrip()
+    text = command(data)
+    if len(text) > LONGEST:
+        return text.partition(" ")[0]  # a transaction of etcd
+    _, _, written = text.partition("=")
+    return written if len(written) > 2 else text
+
+
+def term_role(term: int) -> str:
+    """Return the color of a term; before the first term, there is no color."""
+    return f"term-{term}" if term else "grey"

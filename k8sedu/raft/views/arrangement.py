@@ -1,0 +1,156 @@
+"""Where the parts of Raft's picture stand on a page, on a slide and on a phone.
+
+The parts are the same everywhere: servers, votes, logs and lanes. When logs appear, the ring gives
+up its labels to make room. A slide with logs puts the servers in a row, each above its log.
+"""
+
+from __future__ import annotations
+
+import math
+from typing import NamedTuple
+
+from k8sedu.raft.views.windows import MOST_LANES
+from k8sedu.stage.box import Box
+from k8sedu.stage.forms import Form
+
+Point = tuple[float, float]
+TIMER = 5.0
+"""The distance between a server's disc and its timer."""
+MOST_LABELED = 5
+NAMED = 12.0
+"""The smallest radius of a disc that has room for a name."""
+
+
+class Ring(NamedTuple):
+    """The places of the servers, and their size."""
+
+    box: Box
+    places: dict[str, Point]
+    radius: float
+    labels: str
+    """Where a server's role and term stand: "beside", "below" or "inside" its disc, or ""."""
+    size: float
+    """The size of a server's name."""
+
+    @classmethod
+    def around(cls, names: tuple[str, ...], box: Box, *, largest: float = 23.0) -> Ring:
+        """Place the servers clockwise on an ellipse that fills a box, the first one on top.
+
+        >>> ring = Ring.around(("n1", "n2", "n3"), Box(0, 0, 456, 228))
+        >>> ring.places["n1"], ring.labels
+        ((228.0, 32.0), 'beside')
+        """
+        count = len(names)
+        labels = _labels(count, box)
+        around = math.pi * (box.w + box.h - 70) / 2
+        radius = max(min(largest, box.w / 11 + 2, around / count / 2 - TIMER - 1), 2.5)
+        edge = radius + TIMER + 4
+        side = {"beside": edge + 74, "below": edge + 10, "": edge}[labels]
+        wide = min(box.w / 2 - side, 104 if labels == "beside" else 190)
+        high = box.h - 2 * edge - (13 if labels == "below" else 0)
+        units = _units(count)
+        places = {
+            name: (round(box.middle + x * wide, 1), round(box.y + edge + y * high, 1))
+            for name, (x, y) in zip(names, units, strict=True)
+        }
+        return cls(box, places, round(radius, 1), labels, max(13.0, round(radius * 0.65)))
+
+    @classmethod
+    def row(cls, names: tuple[str, ...], box: Box) -> Ring:
+        """Place the servers from left to right."""
+        column = box.w / len(names)
+        places = {
+            name: (round(box.x + (number + 0.5) * column, 1), box.level)
+            for number, name in enumerate(names)
+        }
+        radius = min(36.0, round(column / 2 - 10, 1))
+        return cls(box, places, radius, "inside", 18.0 if radius > 30 else 15.0)
+
+    @property
+    def center(self) -> Point:
+        """The middle of the ring."""
+        xs, ys = zip(*self.places.values(), strict=True)
+        return sum(xs) / len(xs), sum(ys) / len(ys)
+
+    def place(self, name: str) -> Point:
+        """Return the place of a server. All clients share the upper left corner."""
+        return self.places.get(name) or (self.box.x + 22, self.box.y + 14)
+
+    def way(self, sender: str, receiver: str, *, aside: float = 0.0) -> tuple[Point, Point]:
+        """Return the way of a message from edge to edge, `aside` to the right of the straight line."""
+        (x1, y1), (x2, y2) = self.place(sender), self.place(receiver)
+        length = math.hypot(x2 - x1, y2 - y1) or 1.0
+        dx, dy = (x2 - x1) / length, (y2 - y1) / length
+        edge = min(self.radius + TIMER + 4, length * 0.4)
+        return (
+            (round(x1 + dx * edge - dy * aside, 1), round(y1 + dy * edge + dx * aside, 1)),
+            (round(x2 - dx * edge - dy * aside, 1), round(y2 - dy * edge + dx * aside, 1)),
+        )
+
+
+def between(start: Point, end: Point, share: float) -> Point:
+    """Return the point at a share of the way from one point to another."""
+    x = start[0] + (end[0] - start[0]) * share
+    y = start[1] + (end[1] - start[1]) * share
+    return round(x, 1), round(y, 1)
+
+
+def _labels(count: int, box: Box) -> str:
+    if count <= MOST_LABELED and box.w >= 360:
+        return "beside"
+    return "below" if count <= box.w // 48 else ""
+
+
+def _units(count: int) -> list[Point]:
+    """Return points on a circle, stretched so that x is from −1 to 1, and y from 0 to 1."""
+    if count <= 2:
+        return [(0.0, 0.5)] if count == 1 else [(-0.8, 0.5), (0.8, 0.5)]
+    angles = [2 * math.pi * number / count for number in range(count)]
+    widest = max(math.sin(angle) for angle in angles)
+    deepest = max(1 - math.cos(angle) for angle in angles)
+    return [(math.sin(angle) / widest, (1 - math.cos(angle)) / deepest) for angle in angles]
+
+
+class Arrangement(NamedTuple):
+    """The areas of the parts. A part without an area is left out."""
+
+    form: Form
+    ring: Ring
+    votes: Box | None
+    logs: Box | None
+    lanes: Box | None
+    """The lanes themselves: the terms stand above this box, and the ruler below it."""
+
+
+def arrange(form: Form, names: tuple[str, ...], *, has_logs: bool) -> Arrangement:
+    """Return the arrangement for a group. The lanes do not move when the logs appear."""
+    if form.name == "phone":
+        return _phone(form, names, has_logs=has_logs)
+    if form.name == "slide":
+        return _slide(form, names, has_logs=has_logs)
+    lanes = Box(126, 270, 625, 148)
+    if not has_logs:
+        ring = Ring.around(names, Box(0, 0, 456, 232))
+        return Arrangement(form, ring, Box(471, 1, 280, 228), None, lanes)
+    ring = Ring.around(names, Box(0, 0, 240, 232), largest=20)
+    return Arrangement(form, ring, Box(246, 1, 222, 228), Box(475, 1, 276, 228), lanes)
+
+
+def _phone(form: Form, names: tuple[str, ...], *, has_logs: bool) -> Arrangement:
+    rows = min(len(names), MOST_LANES)
+    high = max(rows * 18, 115)
+    middle = Box(1, 204, 364, high + 54)
+    lanes = Box(44, middle.y + middle.h + 36, 321, high)
+    paper = form._replace(height=lanes.y + lanes.h + 26)
+    if not has_logs:
+        return Arrangement(paper, Ring.around(names, Box(0, 0, 366, 198)), middle, None, lanes)
+    ring = Ring.around(names, Box(0, 0, 156, 198))
+    return Arrangement(paper, ring, Box(159, 1, 206, 196), middle, lanes)
+
+
+def _slide(form: Form, names: tuple[str, ...], *, has_logs: bool) -> Arrangement:
+    if has_logs and len(names) <= MOST_LANES:
+        ring = Ring.row(names, Box(6, 22, 680, 92))
+        return Arrangement(form, ring, None, Box(6, 120, 680, 132), None)
+    ring = Ring.around(names, Box(0, 0, 400, 226), largest=26)
+    return Arrangement(form, ring, Box(411, 1, 280, 222), None, Box(8, 250, 683, 26))

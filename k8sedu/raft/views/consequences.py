@@ -1,0 +1,41 @@
+"""How far a lab plays after an action: up to the step that shows what has come of it."""
+
+from __future__ import annotations
+
+from k8sedu.raft.views.windows import longest_timeout_us
+from k8sedu.trace import Step, Trace
+
+DECISIVE = ("violation", "become_leader")
+RETURNS = ("restart", "resume")
+HEARD = ("receive_heartbeat", "receive_append_entries", "receive_install_snapshot")
+SETTLING = frozenset(
+    {"commit", "truncate", "become_follower", "restore_snapshot", "snapshot", "change_membership"}
+)
+"""The kinds of steps with which a group works off a request or a repair."""
+PATIENCE = 7
+"""For how many longest election timeouts a lab looks for a new leader."""
+
+
+def consequence(trace: Trace, now_us: int) -> Step:
+    """Return the step at which to pause after an action at this time.
+
+    >>> from k8sedu import raft
+    >>> run = raft.simulate(seed=7, faults=["at 500 crash n5"])
+    >>> consequence(run, 500_000).kind
+    'become_leader'
+    """
+    timeout_us = longest_timeout_us(trace)
+    later = trace.between(now_us, now_us + PATIENCE * timeout_us)
+    if decisive := next((step for step in later if step.kind in DECISIVE), None):
+        is_broken = trace[-1].kind == "violation" and trace[-1].time_us == decisive.time_us
+        return trace[-1] if is_broken else decisive
+    # A server that is back has rejoined when it hears its leader. The reader may want to act before
+    # it has caught up.
+    back = {step.actor for step in later if step.kind in RETURNS and step.time_us == now_us}
+    if heard := next((step for step in later if step.actor in back and step.kind in HEARD), None):
+        return heard
+    soon = trace.between(now_us, now_us + timeout_us)
+    if settled := [step for step in soon if step.kind in SETTLING]:
+        return settled[-1]
+    # Nothing comes of it. Two timeouts are long enough to see that, or to see an election fail.
+    return trace.at(now_us + 2 * timeout_us)

@@ -1,0 +1,273 @@
+"""Draw one lane per server on a linear time axis, once for each window.
+
+The color of a lane is the server's role, and the slope in it is the time left on its election
+timer. Requests and granted votes are arrows between the lanes. The peach band is the silence after
+the leader has crashed, until the first timer runs out.
+
+Left out: refusals, acknowledgements, and messages to a server that is down.
+"""
+
+from __future__ import annotations
+
+import math
+from collections.abc import Iterator
+from itertools import groupby
+from typing import NamedTuple
+
+from k8sedu.raft.views.account import ends_silence
+from k8sedu.raft.views.headlines import leaders
+from k8sedu.raft.views.traffic import spoken
+from k8sedu.raft.views.windows import Window
+from k8sedu.stage.axis import TimeAxis
+from k8sedu.stage.box import Box
+from k8sedu.stage.shapes import Group, Line, Path, Rect, Shape
+from k8sedu.trace import Frozen, Step, Trace
+
+ARROWS = {
+    "heartbeat": "blue",
+    "append_entries": "blue",
+    "install_snapshot": "blue",
+    "request_vote": "orange",
+    "pre_vote": "orange",
+    "timeout_now": "orange",
+    "request_vote_reply": "green",
+    "pre_vote_reply": "green",
+}
+"""Kind of message → the color of its arrow."""
+MOST_NAMED = 60
+"""With more arrows in a window, those of the leader are faint, and have no tooltips."""
+TERMS = 9.0
+"""The room of the terms' brackets above the lanes."""
+
+
+class Stretch(NamedTuple):
+    """A time in which a server keeps its role and its timer. The role includes "stopped"."""
+
+    start_us: int
+    end_us: int
+    role: str
+    term: int
+    due_us: int | None
+
+
+class Silence(NamedTuple):
+    """The time from a leader's crash to the first candidate; `is_over` is False if none came."""
+
+    start_us: int
+    end_us: int
+    is_over: bool
+
+
+class Course(NamedTuple):
+    """What happens in a window, as the lanes of every form need it."""
+
+    window: Window
+    steps: tuple[Step, ...]
+    """The steps of the window, after the last one before it."""
+    stretches: dict[str, list[Stretch]]
+    messages: list[Frozen]
+    silences: list[Silence]
+
+    @classmethod
+    def of(cls, trace: Trace, window: Window) -> Course:
+        """Read a window of a run. O(steps in the window)."""
+        inside = trace.between(window.start_us, window.until_us + 1)
+        # A step at the very end that opens the next window belongs to that one.
+        inside = inside[: window.last_index + 1 - inside[0].index] if inside else ()
+        first = inside[0].index if inside else window.last_index + 1
+        steps = (*trace[max(first - 1, 0) : first], *inside)
+        stretches = _stretches(steps, window)
+        return cls(window, steps, stretches, _messages(steps, window), _silences(steps, window))
+
+
+def _stretches(steps: tuple[Step, ...], window: Window) -> dict[str, list[Stretch]]:
+    found: dict[str, list[Stretch]] = {name: [] for name in window.lanes}
+    seen: dict[str, Frozen] = {}
+    for step in steps:
+        nodes, time_us = step.expect_frame()["nodes"], max(step.time_us, window.start_us)
+        for name, lane in found.items():
+            node = nodes[name]
+            if seen.get(name) is node:
+                continue
+            seen[name] = node
+            is_up = node["status"] == "up"
+            role = node["role"] if is_up else node["status"]
+            state = role, node["term"], node["timer_due_us"] if is_up else None
+            if lane and lane[-1][2:] == state:
+                continue
+            if lane:
+                lane[-1] = lane[-1]._replace(end_us=time_us)
+            lane.append(Stretch(time_us, window.until_us, *state))
+    return found
+
+
+def _messages(steps: tuple[Step, ...], window: Window) -> list[Frozen]:
+    found: dict[str, Frozen] = {}
+    dropped: dict[str, Step] = {}
+    for step in steps:
+        found.update(step.expect_frame()["messages"])
+        if step.kind in ("message_lost", "message_dropped"):
+            dropped[str(step.detail.get("message"))] = step
+    drawn = []
+    for number, message in found.items():
+        if (
+            message["kind"] not in ARROWS
+            or message["reject"]
+            or message["sent_us"] < window.start_us
+        ):
+            continue
+        if message["sender"] not in window.lanes or message["receiver"] not in window.lanes:
+            continue
+        end = dropped.get(number, steps[-1])
+        is_down = end.expect_frame()["nodes"][message["receiver"]]["status"] == "stopped"
+        if number not in dropped and not (is_down and message["due_us"] > end.time_us):
+            drawn.append(message)
+        elif not is_down:
+            drawn.append(message.evolve(lost=True))
+    return drawn
+
+
+def _silences(steps: tuple[Step, ...], window: Window) -> list[Silence]:
+    since_us = window.before.silent_since_us
+    if since_us is not None and since_us >= window.start_us:
+        since_us = None  # the steps of this window contain the crash
+    found = []
+    for before, step in zip(steps, steps[1:], strict=False):
+        if step.kind in ("crash", "pause") and leaders(before.expect_frame()) == [step.actor]:
+            since_us = step.time_us
+        elif since_us is not None and ends_silence(step):
+            found.append(Silence(since_us, step.time_us, is_over=True))
+            since_us = None
+    return (
+        found if since_us is None else [*found, Silence(since_us, window.until_us, is_over=False)]
+    )
+
+
+class Lanes(NamedTuple):
+    """The geometry of the lanes of one window."""
+
+    axis: TimeAxis
+    box: Box
+    names: tuple[str, ...]
+    pitch: float
+
+    @classmethod
+    def of(cls, window: Window, box: Box, servers: int) -> Lanes:
+        """Divide a box. If servers are left out, the last line says how many."""
+        lines = len(window.lanes) + (servers > len(window.lanes))
+        axis = TimeAxis(
+            window.start_us, window.end_us, box.x, box.x + box.w, box.y - TERMS, box.y + box.h
+        )
+        return cls(axis, box, window.lanes, min(box.h / lines, 40))
+
+    @property
+    def high(self) -> float:
+        """The height of a lane."""
+        return round(min(self.pitch - 2, max(self.pitch * 0.72, 16)), 1)
+
+    def x(self, time_us: float) -> float:
+        """Return the place of a time."""
+        return round(self.axis.x(time_us), 1)
+
+    def y(self, name: str) -> float:
+        """Return the middle of a server's lane."""
+        return round(self.box.y + (self.names.index(name) + 0.5) * self.pitch, 1)
+
+
+def lanes(course: Course, grid: Lanes, full_us: int) -> Group:
+    """Draw everything that the playhead uncovers."""
+    parts: list[Shape] = [band(silence, grid.axis, grid.box) for silence in course.silences]
+    for name, stretches in course.stretches.items():
+        parts += _lane(name, stretches, grid, full_us)
+    parts += _arrows(course.messages, grid, course.window.until_us)
+    return Group("lanes", 0, 0, tuple(parts))
+
+
+def band(silence: Silence, axis: TimeAxis, box: Box) -> Path:
+    """Draw the peach band of a time without a leader."""
+    left, right = round(axis.x(silence.start_us), 1), round(axis.x(silence.end_us), 1)
+    outline = f"M{left},{box.y}H{right}V{box.y + box.h - 2}H{left}Z"
+    return Path(f"silence/{silence.start_us}", outline, fill="tint:vermillion", opacity=0.5)
+
+
+def by_role(stretches: list[Stretch]) -> Iterator[tuple[str, list[Stretch]]]:
+    """Join the stretches in which a server keeps its role."""
+    for role, run in groupby(stretches, key=lambda stretch: stretch.role):
+        yield role, list(run)
+
+
+def _lane(name: str, stretches: list[Stretch], grid: Lanes, full_us: int) -> Iterator[Shape]:
+    y = grid.y(name)
+    top, bottom = round(y - grid.high / 2, 1), round(y + grid.high / 2, 1)
+    for number, (role, run) in enumerate(by_role(stretches)):
+        own = f"lane/{name}/{run[0].start_us}/{number}"
+        left, right = grid.x(run[0].start_us), grid.x(run[-1].end_us)
+        if role == "leader":
+            yield Rect(own, left, top, round(right - left, 1), grid.high, fill="blue")
+        elif role == "paused":
+            yield Line(own, left, bottom, right, bottom, stroke="grey", dashed=True)
+        elif role != "stopped":
+            color = "grey" if role == "follower" else "orange"
+            outline = f"M{left},{top}H{right}V{bottom}H{left}Z"
+            shade = {"follower": 0.1, "pre_candidate": 0.18, "candidate": 0.4}[role]
+            yield Path(own, outline, fill=color, opacity=shade)
+            if slopes := "".join(_slope(each, grid, bottom, full_us) for each in run):
+                yield Path(f"{own}/timer", slopes, fill=color, opacity=0.3)
+
+
+def _slope(stretch: Stretch, grid: Lanes, bottom: float, full_us: int) -> str:
+    if stretch.due_us is None or stretch.end_us <= stretch.start_us:
+        return ""
+    first, last = (
+        round(bottom - grid.high * min(max((stretch.due_us - time_us) / full_us, 0), 1), 1)
+        for time_us in stretch[:2]
+    )
+    left, right = grid.x(stretch.start_us), grid.x(stretch.end_us)
+    return f"M{left},{bottom}V{first}L{right},{last}V{bottom}Z"
+
+
+def _arrows(messages: list[Frozen], grid: Lanes, until_us: int) -> Iterator[Shape]:
+    crowd: list[str] = []
+    crosses: list[str] = []
+    for message in messages:
+        color = ARROWS[message["kind"]]
+        outline, cross = _arrow(message, grid, until_us)
+        crosses.append(cross)
+        if color == "blue" and len(messages) > MOST_NAMED:
+            crowd.append(outline)
+            continue
+        ink = "text:orange" if color == "orange" else color
+        yield Path(
+            f"arrow/{message['id']}",
+            outline,
+            fill=ink,
+            stroke=ink,
+            width=1.6 if color == "green" else 0.9,
+            opacity=0.75 if color == "blue" else 1.0,
+            label=spoken(message["kind"], message["sender"], message["receiver"]),
+        )
+    if crowd:
+        yield Path("arrows", "".join(crowd), fill="blue", stroke="blue", width=0.7, opacity=0.45)
+    if any(crosses):
+        yield Path("arrows/lost", "".join(crosses), stroke="bad", width=1.3)
+
+
+def _arrow(message: Frozen, grid: Lanes, until_us: int) -> tuple[str, str]:
+    """Return the outline of an arrow, and that of the cross at its end if the message is lost."""
+    sent_us, due_us = message["sent_us"], max(message["due_us"], message["sent_us"] + 1)
+    reach = 0.6 if message["lost"] else 1.0
+    share = min(reach, (until_us - sent_us) / (due_us - sent_us))
+    x1, y1 = grid.x(sent_us), grid.y(message["sender"])
+    x2 = grid.x(sent_us + share * (due_us - sent_us))
+    y2 = round(y1 + share * (grid.y(message["receiver"]) - y1), 1)
+    line = f"M{x1},{y1}L{x2},{y2}"
+    if share < reach:
+        return line, ""
+    if message["lost"]:
+        return line, f"M{x2 - 3:.1f},{y2 - 3:.1f}l6,6m0,-6l-6,6"
+    angle = math.atan2(y2 - y1, x2 - x1)
+    left, right = (
+        f"{x2 - 5 * math.cos(angle + turn):.1f},{y2 - 5 * math.sin(angle + turn):.1f}"
+        for turn in (0.38, -0.38)
+    )
+    return f"{line}M{x2},{y2}L{left}L{right}Z", ""

@@ -1,0 +1,245 @@
+"""Draw the logs: each entry is a box with its value, in the color of the term that wrote it.
+
+A committed entry is full; one that is not committed is pale and has a dashed edge. An entry without
+a value shows its term. Entries that have no room, or that a snapshot has replaced, are folded into
+one box with their last index, so a short log never looks empty.
+"""
+
+from __future__ import annotations
+
+from collections.abc import Iterator, Sequence
+from functools import lru_cache
+from typing import Any, NamedTuple
+
+from k8sedu.language import Words
+from k8sedu.raft.views.arrangement import Ring
+from k8sedu.raft.views.details import entry_details
+from k8sedu.raft.views.moment import entry_at, last_entry
+from k8sedu.raft.views.words import say, term_role, word
+from k8sedu.stage.box import Box
+from k8sedu.stage.shapes import Group, Label, Rect, Shape
+from k8sedu.stage.text_metrics import fit, text_width
+from k8sedu.trace import Frozen
+
+NARROW, WIDE, FOLD = 29.0, 56.0, 42.0
+"""The widths of an index without a value, of one with a value, and of the folded entries."""
+NAMES = 42.0
+HEADER, FOOTER = 32.0, 22.0
+MOST_LINES = 6
+"""The boxes below a server on a slide."""
+
+
+class Newest(NamedTuple):
+    """The newest value on some servers, and how many of them have it."""
+
+    row: Any
+    holders: int
+    is_committed: bool
+
+
+def value_of(row: Any) -> str | Words:
+    """Return the word in the box of an entry; empty if the entry has no value."""
+    _, _, kind, data = row
+    return Words("config", "配置") if kind == "change" else word(data)
+
+
+@lru_cache(maxsize=1024)
+def _box(own: str, row: Any, size: tuple[float, float], state: str) -> tuple[Shape, ...]:
+    """Draw an entry around the origin. `state` is "committed", "pending" or "down"."""
+    w, h = size
+    color = "grey" if state == "down" else term_role(row[0])
+    is_full = state == "committed"
+    letters = 17.0 if h >= 28 and w > 90 else 13.0
+    term = Words(f"term {row[0]}", f"任期 {row[0]}") if w > 60 else f"t{row[0]}"
+    text = fit(value_of(row) or term, w / (1.13 if letters > 13 else 1.0) - 1, letters)
+    fill = color if is_full else f"tint:{color}"
+    ink = f"on:{color}" if is_full else "ink"
+    is_pending = state == "pending"
+    return (
+        Rect(f"{own}/box", -w / 2, -h / 2, w, h, r=4, fill=fill, stroke=color, dashed=is_pending),
+        Label(
+            f"{own}/text", 0, 0, text, size=letters, weight=600 if letters > 13 else 400, fill=ink
+        ),
+    )
+
+
+@lru_cache(maxsize=1024)
+def _entry(name: str, row: Any, box: Box, state: str) -> Group:
+    own = f"entry/{name}/{row[1]}/{row[0]}"
+    details = entry_details(name, row, is_committed=state == "committed")
+    parts = _box(own, row, (box.w, box.h), state)
+    label = say("{n}: {e}", "{n}：{e}", n=name, e=details[0][1])
+    rows = details[:-1] if state == "down" else details
+    return Group(own, box.middle, box.level, parts, layer=2, label=label, details=rows)
+
+
+def _fold(node: Frozen, last: int, box: Box) -> Group:
+    """Draw the entries up to an index as one box, in the color of the last of them."""
+    own, row = f"earlier/{node['id']}", entry_at(node, last)
+    term = row[0] if row else node["snapshot_term"]
+    is_snapshot = last <= node["snapshot_index"]
+    says = Words("snapshot up to index {i}", "快照，到索引 {i}")
+    if not is_snapshot:
+        says = Words(
+            "entries 1 to {i}, the last of term {t}", "条目 1 到 {i}，最后一条属于任期 {t}"
+        )
+    text: str | Words = f"…{last}" if text_width(f"…{last}") < box.w else "…" + str(last)[-2:]
+    if box.w > 100:
+        short = (
+            Words("snapshot 1–{i}", "快照 1–{i}")
+            if is_snapshot
+            else Words("1–{i}: term {t}", "1–{i}：任期 {t}")
+        )
+        text = fit(say(*short, i=last, t=term), box.w)
+    edge = "ink" if is_snapshot else None
+    parts = (
+        Rect(f"{own}/box", *box, r=4, fill=f"wash:{term_role(term)}", stroke=edge, width=1),
+        Label(f"{own}/text", box.middle, box.level, text),
+    )
+    return Group(own, 0, 0, parts, layer=2, label=say(*says, i=last, t=term))
+
+
+# -- rows, on a page and on a phone ----------------------------------------------------------------
+
+
+def panel(box: Box, names: tuple[str, ...]) -> Group:
+    """Draw the frame of the logs, with the name of each server."""
+    title = Words("Logs", "日志")
+    parts: list[Shape] = [
+        Rect("logs/box", *box, r=10, stroke="line", width=1),
+        Label("logs/title", box.x + 8, box.y + 19, title, size=14, weight=600, anchor="start"),
+    ]
+    for number, name in enumerate(names):
+        y = _line(box, number, len(names)).level
+        parts.append(Label(f"logs/{name}", box.x + 10, y, fit(name, 32), anchor="start"))
+    return Group("logs", 0, 0, tuple(parts))
+
+
+def _line(box: Box, number: int, count: int) -> Box:
+    pitch = min((box.h - HEADER - FOOTER) / count, 34)
+    gap = 5 if pitch > 22 else 3
+    return Box(box.x, round(box.y + HEADER + number * pitch, 1), box.w, round(pitch - gap, 1))
+
+
+def columns(nodes: Sequence[Frozen], box: Box) -> tuple[tuple[int, float, float], ...]:
+    """Return the newest indexes that have room, each with its left edge and its width."""
+    room = box.w - NAMES - 10
+    widths: list[tuple[int, float]] = []
+    for index in range(max(last_entry(node)[0] for node in nodes), 0, -1):
+        rows = [row for node in nodes if (row := entry_at(node, index))]
+        wide = WIDE if any(row[3] for row in rows) or index > 999 else NARROW
+        room -= wide
+        if room < (FOLD if index > 1 else 0) or not rows:
+            break
+        widths.append((index, wide))
+    left = box.x + NAMES + 4 + (FOLD if not widths or widths[-1][0] > 1 else 0)
+    found = []
+    for index, wide in reversed(widths):
+        found.append((index, left, wide - 3))
+        left += wide
+    return tuple(found)
+
+
+def indexes(shown: tuple[tuple[int, float, float], ...], box: Box) -> Group:
+    """Write the index above each column."""
+    parts = tuple(
+        Label(f"index/{index}", left + wide / 2, box.y + 19, str(index), fill="muted")
+        for index, left, wide in shown
+    )
+    return Group("index", 0, 0, parts, label=Words("log index", "日志索引"))
+
+
+def log_row(
+    node: Frozen, shown: tuple[tuple[int, float, float], ...], box: Box, place: tuple[int, int]
+) -> Iterator[Shape]:
+    """Draw a log from left to right, as its server knows it. `place` is its row, and the number of
+    rows.
+    """
+    line = _line(box, *place)
+    last = last_entry(node)[0]
+    folded = min(shown[0][0] - 1, last) if shown else last
+    if folded:
+        yield _fold(node, folded, Box(box.x + NAMES + 4, line.y, FOLD - 3, line.h))
+    for index, left, wide in shown:
+        at, row = Box(left, line.y, wide, line.h), entry_at(node, index)
+        if row is not None:
+            state = "committed" if index <= node["commit_index"] else "pending"
+            yield _entry(
+                node["id"], tuple(row), at, "down" if node["status"] == "stopped" else state
+            )
+        elif index <= node["snapshot_index"]:
+            says = Words("in the snapshot", "已在快照中")
+            own = f"snapshot/{node['id']}/{index}"
+            yield Rect(own, *at, r=4, fill="wash:grey", stroke="ink", width=1, label=says)
+
+
+def footer(found: Newest | None, size: int, box: Box) -> Label:
+    """Say on how many servers the newest value is, or how to read a box."""
+    text = Words("dashed: not committed", "虚线：尚未提交")
+    if found is not None:
+        state = (
+            Words("committed", "已提交") if found.is_committed else Words("not committed", "未提交")
+        )
+        value = fit(value_of(found.row), 60)
+        text = say(
+            "{v}: on {k} of {s}, {c}",
+            "{v}：{k}/{s} 个节点，{c}",
+            v=value,
+            k=found.holders,
+            s=size,
+            c=state,
+        )
+    at = box.x + 10, box.y + box.h - 13
+    return Label("logs/count", *at, fit(text, box.w - 14), anchor="start", fill="muted")
+
+
+def newest(nodes: Sequence[Frozen], everyone: Sequence[Frozen]) -> Newest | None:
+    """Return the newest value in the logs of `nodes`. It is committed if any server knows so."""
+    # Only the end of a log can hold its newest value: a leader adds one empty entry per term.
+    ends = [row for node in nodes for row in node["log"][-MOST_LINES:] if row[3]]
+    if not ends:
+        return None
+    row = max(ends, key=lambda row: (row[0], row[1]))
+    holders = sum(_holds(node, row) for node in nodes)
+    return Newest(row, holders, is_committed(row, everyone))
+
+
+def _holds(node: Frozen, row: Any) -> bool:
+    return bool(entry_at(node, row[1]) == row or row[1] <= node["snapshot_index"])
+
+
+def is_committed(row: Any, nodes: Sequence[Frozen]) -> bool:
+    """Return whether some server knows that an entry is committed."""
+    return any(row[1] <= node["commit_index"] and entry_at(node, row[1]) == row for node in nodes)
+
+
+# -- columns, on a slide ---------------------------------------------------------------------------
+
+
+def log_columns(frame: Frozen, ring: Ring, box: Box, *, with_empty: bool) -> Iterator[Shape]:
+    """Draw each log below its server. Without `with_empty`, the empty entries of new leaders are
+    left out.
+    """
+    nodes = list(frame["nodes"].values())
+    kept = [[row for row in n["log"] if with_empty or row[2] != "no_op"] for n in nodes]
+    longest = max(
+        len(rows) + bool(n["snapshot_index"]) for n, rows in zip(nodes, kept, strict=True)
+    )
+    has_words = any(row[3] for rows in kept for row in rows)
+    lines = min(longest, 4 if has_words else MOST_LINES)
+    pitch = min(box.h / max(lines, 1), 42)
+    wide = round(min(box.w / len(nodes) - 22, 130), 1)
+    for node, rows in zip(nodes, kept, strict=True):
+        x = ring.places[node["id"]][0] - wide / 2
+        boxes = [
+            Box(x, round(box.y + n * pitch, 1), wide, round(pitch - 5, 1)) for n in range(lines)
+        ]
+        skipped = longest - lines + 1 - bool(node["snapshot_index"]) if longest > lines else 0
+        folded = rows[:skipped][-1][1] if rows[:skipped] else node["snapshot_index"]
+        if folded:
+            yield _fold(node, folded, boxes.pop(0))
+        for row, at in zip(rows[skipped:], boxes, strict=False):
+            state = "committed" if is_committed(row, nodes) else "pending"
+            yield _entry(
+                node["id"], tuple(row), at, "down" if node["status"] == "stopped" else state
+            )

@@ -1,0 +1,154 @@
+"""Divide a run into the windows of time that the lanes show, and choose the steps of each.
+
+A short run is one window. In a long one, a fault or an election that comes late in a window opens a
+new one, so that a cause and its consequence stand side by side. A window depends only on what
+happened before it, so a fork leaves all earlier windows as they are.
+"""
+
+from __future__ import annotations
+
+from collections.abc import Iterator, Sequence
+from typing import NamedTuple
+
+from k8sedu.raft.views.account import HEARTBEATS, REPLICATION, Account
+from k8sedu.raft.views.events import Event
+from k8sedu.raft.views.moment import Past
+from k8sedu.trace import Trace
+
+MOST_LANES = 9
+MOST_WATCHED = 12
+"""In a larger group, only the servers with a lane have timers and messages."""
+TIMEOUTS_WIDE = 2.5
+"""The width of a window in longest election timeouts: enough for a crash, a split vote and a win."""
+LEAD_IN, LATE = 0.12, 0.35
+"""Shares of a window: how much of the past it repeats, and from where on a cause comes too late."""
+CAUSES = frozenset({"crash", "pause", "partition", "heal"})
+ROLE_CHANGES = ("become_leader", "crash", "pause", "restart", "become_candidate", "resume")
+"""The kinds of steps that earn a server of a large group a lane, most important first."""
+
+
+class Beat(NamedTuple):
+    """One step of the film: an event, the account after it, and the time at which it is shown."""
+
+    event: Event
+    account: Account
+    time_us: int
+
+
+class Window(NamedTuple):
+    """A range of time with its steps. The lanes are drawn up to `until_us`, where the next window
+    takes over.
+    """
+
+    start_us: int
+    end_us: int
+    until_us: int
+    before: Account
+    """The account before the first step."""
+    beats: tuple[Beat, ...]
+    lanes: tuple[str, ...]
+    """The servers that have a lane."""
+    last_index: int
+    """The index in the trace of the window's last step."""
+
+
+def longest_timeout_us(trace: Trace) -> int:
+    """Return the time that a full ring stands for."""
+    ticks = trace.parameters.get("config", {}).get("election_ticks_max", 0)
+    timers = (node["timer_total_us"] for node in trace[0].expect_frame()["nodes"].values())
+    return int(max(ticks * trace.parameters.get("tick_us", 0), *timers, 1_000))
+
+
+class Cutter(NamedTuple):
+    """The rules by which one run is divided."""
+
+    past: Past
+    width_us: int
+    end_us: int
+    shows_all: bool
+    """Whether acknowledgements are steps, too. In a lab, the reader can drop any message."""
+    is_single: bool = False
+
+    def windows(self, shown: Sequence[Event], account: Account, start_us: int) -> list[Window]:
+        """Return the windows of these events. `account` is the one before them, and `start_us` the
+        beginning of the first window.
+        """
+        found: list[Window] = []
+        before = account
+        beats: list[Beat] = []
+        for event in shown:
+            time_us = max(event.last.time_us, start_us)
+            if beats and self._opens(event, account, time_us - start_us):
+                found.append(self._window(start_us, time_us, before, beats))
+                start_us = time_us - round(LEAD_IN * self.width_us)
+                before = account
+                beats = []
+            account = account.after(event, self.past)
+            beats.append(Beat(event, account, time_us))
+        return [*found, self._window(start_us, self.end_us, before, beats)]
+
+    def _opens(self, event: Event, account: Account, elapsed_us: int) -> bool:
+        if self.is_single or elapsed_us <= LATE * self.width_us:
+            return False
+        if elapsed_us > (1 - LEAD_IN) * self.width_us:
+            # An election that has begun may use the window up to its edge.
+            is_busy = account.shows_votes or account.silent_since_us is not None
+            return not is_busy or elapsed_us > self.width_us
+        return event.steps[0].kind in CAUSES
+
+    def _window(self, start_us: int, until_us: int, before: Account, beats: list[Beat]) -> Window:
+        end_us = start_us + self.width_us
+        lanes = lanes_of(beats)
+        kept = (beats[0], *self._visible(beats[1:], lanes))
+        last = beats[-1].event.last.index
+        return Window(start_us, end_us, min(until_us, end_us), before, kept, lanes, last)
+
+    def _visible(self, beats: Sequence[Beat], lanes: tuple[str, ...]) -> Iterator[Beat]:
+        for beat in beats:
+            event = beat.event
+            is_large = len(event.last.expect_frame()["nodes"]) > MOST_WATCHED
+            if is_large and _is_folded(event, lanes):
+                continue
+            if self.shows_all or not _is_unseen(event):
+                yield beat
+
+
+def _is_folded(event: Event, lanes: tuple[str, ...]) -> bool:
+    """Return whether an event is routine between the leader and a server without a lane."""
+    first = event.steps[0]
+    if first.actor in lanes and first.detail.get("sender", first.actor) in lanes:
+        return False
+    if event.last.kind == "commit" and event.last.detail.get("by") == "majority":
+        return False
+    return all(step.kind in REPLICATION or step.kind == "message_lost" for step in event.steps)
+
+
+def _is_unseen(event: Event) -> bool:
+    """Return whether an event only ends the flight of a message that is not drawn."""
+    step = event.last
+    if len(event.steps) > 1:
+        return False
+    if step.kind == "message_lost":
+        kind = f"receive_{step.detail.get('message_kind')}"
+        return kind in HEARTBEATS or step.detail.get("why") == "receiver is down"
+    if step.kind != "receive_heartbeat_reply":
+        return False
+    # A reply from a follower that lags makes the leader send entries.
+    newest = next(reversed(step.expect_frame()["messages"].values()), None)
+    return newest is None or (newest["sender"], newest["sent_us"]) != (step.actor, step.time_us)
+
+
+def lanes_of(beats: Sequence[Beat]) -> tuple[str, ...]:
+    """Return the servers that get a lane: all, or in a large group those that matter most."""
+    nodes = beats[0].event.last.expect_frame()["nodes"]
+    if len(nodes) <= MOST_LANES:
+        return tuple(nodes)
+    acting = sorted(
+        (ROLE_CHANGES.index(step.kind), step.index, step.actor)
+        for beat in beats
+        for step in beat.event.steps
+        if step.kind in ROLE_CHANGES
+    )
+    wanted = (beats[0].account.led[1], *(actor for _, _, actor in acting), *nodes)
+    chosen = [name for name in dict.fromkeys(wanted) if name][: MOST_LANES - 1]
+    return tuple(name for name in nodes if name in chosen)
