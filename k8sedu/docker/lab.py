@@ -26,7 +26,7 @@ from k8sedu.sim.faults import Fault, crash, request, restart
 from k8sedu.sim.scenario import Scenario
 from k8sedu.stage.document import Action, Button, Choice, Control, Document, Prompt
 from k8sedu.stage.explore import Event, Explorer, opens, told
-from k8sedu.stage.history import UNDO, History, fork
+from k8sedu.stage.history import UNDO, History, dropped, fork
 from k8sedu.trace import Frozen, Trace
 
 STEP_MS = 1_000
@@ -135,22 +135,23 @@ class Laboratory(Explorer):
         return (self.now_ms // STEP_MS + 1) * STEP_MS
 
     def _add(self, fault: Fault) -> None:
-        self.history.change(fork(self.plan, self.now_us, fault))
+        before = self.plan
+        self.history.change(fork(before, self.now_us, fault))
         self.printed = _output(self.trace, fault.at_us)
-        self._show()
+        self._show(plays=True, notice=dropped(len(before) + 1 - len(self.plan)))
 
-    def _show(self) -> None:
-        """Show the run at the first step that results from the last line of the plan."""
+    def _show(self, *, plays: bool = False, notice: str | Words = "") -> None:
+        """Show the run from the first step that results from the last line of the plan."""
         last_us = self.plan[-1].at_us if self.plan else 0
         here = next(step.index for step in self.trace if step.time_us >= last_us)
-        self.show(self._film(here))
+        self.show(replace(self._film(here), plays=plays, notice=notice))
         self.step = here
 
     def _film(self, step: int) -> Document:
         """Return the run as a film that opens at the given step."""
         whole = film(
             self.trace,
-            title=Words("One host: the laboratory", "一台宿主机：实验室"),
+            title=Words("One host: the lab", "一台宿主机：实验室"),
             language=self.language,
         )
         without_end = whole.frames[: len(self.trace) - 1] or whole.frames

@@ -230,6 +230,7 @@ def share_timeline(
     frameworks have work.
     """
     from k8sedu.stage import charts  # loads matplotlib, which a film does not need
+    from k8sedu.stage.incidents import incidents_of, mark
 
     ax = charts.axes(
         ax,
@@ -242,7 +243,9 @@ def share_timeline(
     pictured = [(step.time_us, step.frame.more.frameworks) for step in trace if step.frame]
     with charts.style(theme):
         names = list(pictured[0][1] if pictured else ())
-        ends = charts.apart([100 * pictured[-1][1][name].share for name in names], gap=4)
+        top = max((each.share for _, row in pictured for each in row.values()), default=0)
+        last = [100 * pictured[-1][1][name].share for name in names]
+        ends = charts.apart(last, gap=8 * top or 1)
         for number, name in enumerate(names):
             shade = colour(ROLES[number % len(ROLES)], theme)
             values = [100 * frameworks[name].share for _, frameworks in pictured]
@@ -251,6 +254,7 @@ def share_timeline(
                 trace.duration_us * 1.01, ends[number], name, color=shade, va="center", fontsize=10
             )
     charts.time_axis(ax, start_us=0, end_us=trace.duration_us * 1.12)
+    mark(ax, incidents_of(trace), theme=theme, language=language)
     return ax
 
 

@@ -111,3 +111,18 @@ def fork(lines: Iterable[Line], now_us: int, *added: Line) -> tuple[Line, ...]:
     ['at 100 crash n1', 'at 200 crash n2']
     """
     return (*(line for line in lines if line.at_us <= now_us), *added)
+
+
+def dropped(count: int) -> str | Words:
+    """Return the notice for an action that has replaced later ones; nothing if there were none.
+
+    >>> dropped(2).en
+    'This replaced 2 later actions. Undo brings them back.'
+    """
+    if count <= 0:
+        return ""
+    what, them = ("1 later action", "it") if count == 1 else (f"{count} later actions", "them")
+    return Words(
+        f"This replaced {what}. Undo brings {them} back.",
+        f"这一步取代了之后的 {count} 个操作。点击“撤销”可以恢复。",
+    )

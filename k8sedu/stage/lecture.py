@@ -186,6 +186,25 @@ def value(
     )
 
 
+def clock(at: Place, passed_us: int) -> Group:
+    """Draw the time that has passed, so that a question about time has its answer in the
+    picture. `at` is the center of the icon.
+
+    >>> [clock((0, 0), us).shapes[1].text.en for us in (7_640_000, 42_300_000, 353_000_000)]
+    ['7.6 s', '42 s', '5 min 53 s']
+    """
+    seconds = round(passed_us / 1e6, 1 if passed_us < 10_000_000 else None)
+    minutes, rest = divmod(round(seconds), 60)
+    text = Words(f"{seconds:g} s", f"{seconds:g} 秒")
+    if minutes:
+        text = Words(f"{minutes} min {rest} s", f"{minutes} 分 {rest} 秒")
+    parts = (
+        Icon("clock/icon", 0, 0, "clock", size=30, fill="muted"),
+        Label("clock/text", 24, 0, text, size=26, weight=600, anchor="start"),
+    )
+    return Group("clock", *at, parts)
+
+
 def person(
     name: str, x: float, y: float, text: str | Words, *, size: float = 84
 ) -> Iterator[Shape]:
@@ -253,7 +272,7 @@ def part(name: str, at: Place, text: str | Words, *, w: float = 200, is_lit: boo
 def block(
     name: str,
     box: tuple[float, float, float, float],
-    text: str,
+    text: str | Words,
     role: str | None,
     *,
     below: str | Words = "",

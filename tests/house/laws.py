@@ -99,14 +99,15 @@ def _unfinished(scene: Scene, eye: Eye) -> Iterator[str]:
 
 def _filled(frame: Frame) -> float:
     """Return the share of the stage's cells that have something in them. An area that is larger
-    than a quarter of the stage is a ground, not a thing.
+    than a quarter of the stage is a ground, unless it is the box of a thing in a group.
     """
     scene, cells = frame.scene, set()
     wide, high = scene.width / GRID, scene.height / GRID
     for shape, box in _placed(scene.shapes, frame.time_us):
         if box is None or shape.id == "axis/ahead":
             continue
-        if (box.right - box.left) * (box.bottom - box.top) > scene.width * scene.height / 4:
+        is_large = (box.right - box.left) * (box.bottom - box.top) > scene.width * scene.height / 4
+        if is_large and not shape.id.endswith("/box"):
             continue
         columns = range(max(int(box.left // wide), 0), min(int(box.right // wide) + 1, GRID))
         rows = range(max(int(box.top // high), 0), min(int(box.bottom // high) + 1, GRID))

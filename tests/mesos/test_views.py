@@ -87,8 +87,8 @@ def test_the_chart_has_a_line_for_each_framework(trace: Trace) -> None:
     """The name is at the end of the line."""
     ax = share_timeline(trace, language="zh")
     frameworks = trace[0].frame.more.frameworks  # type: ignore[union-attr]  # the run has pictures
-    assert len(ax.lines) == len(frameworks)
-    assert {text.get_text() for text in ax.texts} == set(frameworks)
+    assert len([line for line in ax.lines if not line.get_gid()]) == len(frameworks)
+    assert {text.get_text() for text in ax.texts} > set(frameworks)
 
 
 def test_the_laboratory_answers_a_slider_with_another_ledger() -> None:

@@ -166,7 +166,9 @@ def test_the_charts_say_what_happened(classic: Trace, services: Trace) -> None:
     interval without a leader.
     """
     ax = version_timeline(services, "web", language="zh")
-    assert len(ax.lines) == len(services.where("update_status"))
+    assert len([line for line in ax.lines if not line.get_gid()]) == len(
+        services.where("update_status")
+    )
     crosses = [line for line in slot_timeline(services, "web").lines if line.get_marker() == "x"]
     assert len(crosses) == len(
         [step for step in services.where("task_state") if step.detail.state == "failed"]

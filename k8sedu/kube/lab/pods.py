@@ -26,7 +26,7 @@ from k8sedu.sim.faults import Fault
 from k8sedu.sim.scenario import Scenario
 from k8sedu.stage.document import Action, Button, Control, Document, Prompt, TextBox
 from k8sedu.stage.explore import Event, Explorer, opens, told
-from k8sedu.stage.history import UNDO, History, fork
+from k8sedu.stage.history import UNDO, History, dropped, fork
 from k8sedu.stage.scene import Scene
 from k8sedu.stage.shapes import Shape
 from k8sedu.trace import Frozen, Trace
@@ -194,12 +194,13 @@ class PodLaboratory(Explorer):
                 )
                 return self._film()
             line = _line(as_line(text), now_us)
+            later = sum(each.at_us > line.at_us for each in self.history.done.lines)
             self.history.change(self.history.done.then(line))
         except K8sEduError as error:
             self.printed, self._typed = str(error), text
             return self._film()
         self.printed = _answer(self.trace, line) or line.format(SYSTEM)
-        return self._film(now_us, plays=True)
+        return replace(self._film(now_us, plays=True), notice=dropped(later))
 
     # -- the film ----------------------------------------------------------------------------------
 

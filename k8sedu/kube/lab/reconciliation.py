@@ -18,6 +18,7 @@ from k8sedu.sim.recorder import Recorder
 from k8sedu.sim.seeds import stream
 from k8sedu.stage.document import Document, Slider
 from k8sedu.stage.explore import Event, Explorer, opens
+from k8sedu.stage.history import UNDO, History, dropped
 from k8sedu.trace import Trace, freeze
 
 STORY: tuple[int | str, ...] = (3, "oldest")
@@ -35,14 +36,19 @@ class ReplicasLaboratory(Explorer):
 
     def __init__(self, *, seed: int = 0, language: str | None = None) -> None:
         """Open the laboratory with the film of `STORY`."""
-        self.orders, self.seed, self.language = list(STORY), seed, language
-        self._told = tell(self.orders, stream(seed, "reconciliation"))
+        self.seed, self.language = seed, language
+        self.history = History(STORY, lambda orders: tell(orders, stream(seed, "reconciliation")))
         super().__init__(self._film(), self._happen, is_story=True)
+
+    @property
+    def orders(self) -> list[int | str]:
+        """The actions so far: numbers of desired Pods, and names of deleted ones."""
+        return list(self.history.done)
 
     @property
     def moments(self) -> list[Moment]:
         """All steps so far."""
-        return [moment for snapshot in self._told for moment in snapshot]
+        return [moment for snapshot in self.history.run for moment in snapshot]
 
     @property
     def trace(self) -> Trace:
@@ -73,12 +79,15 @@ class ReplicasLaboratory(Explorer):
             step=1,
             value=wanted,
         )
-        return replace(film, controls=(slider,), start=start)
+        return replace(film, controls=(slider, UNDO), start=start)
 
     def _happen(self, event: Event) -> Document | None:
         """Add the reader's action after the current step. It replaces everything that came
         later.
         """
+        if event.control == UNDO.id:
+            self.history.undo()
+            return self._film(start=len(self.moments) - 1)
         order: int | str | None = None
         if event.control == "replicas" and isinstance(event.value, int | float):
             order = round(event.value)
@@ -86,17 +95,18 @@ class ReplicasLaboratory(Explorer):
             order = event.shape.removeprefix("pod/")
         if order is None:
             return None
-        orders = [*self.orders[: self._order_at(event.step) + 1], order]
-        self._told = tell(orders, stream(self.seed, "reconciliation"))
-        self.orders = orders
-        return self._film(start=len(self.moments) - len(self._told[-1]))
+        kept = self._order_at(event.step) + 1
+        notice = dropped(len(self.orders) - kept)
+        self.history.change((*self.orders[:kept], order))
+        film = self._film(start=len(self.moments) - len(self.history.run[-1]))
+        return replace(film, plays=True, notice=notice)
 
     def _order_at(self, step: int) -> int:
-        for number, moment in enumerate(self._told):
+        for number, moment in enumerate(self.history.run):
             if step < len(moment):
                 return number
             step -= len(moment)
-        return len(self._told) - 1
+        return len(self.history.run) - 1
 
 
 @opens("kube.replicas_lab")

@@ -38,6 +38,8 @@ def card(frame: Frozen, layout: Layout) -> Iterator[Shape]:
         )
         done = Words(" done", " 完成") if owner.startswith("Job/") else Words("", "")
         words = Words(f"{ready} of {wanted}{done.en}", f"{ready} / {wanted}{done.zh}")
+        if ready > wanted:  # while Pods are scaled down
+            words = Words(f"{ready}, wants {wanted}", f"{ready}，期望 {wanted}")
         if owner in frame.get("custom", ()):
             words = _of_custom(frame.custom[owner], ready)
         yield Label(f"owner/{owner}/count", RIGHT, y, words, size=LETTERS, anchor="end")

@@ -15,10 +15,10 @@ from typing import NamedTuple
 
 from matplotlib.axes import Axes
 
-from k8sedu.kube.views.cluster_failures import fault_mark
 from k8sedu.kube.views.cluster_layout import layout_of
 from k8sedu.kube.views.cluster_names import short_name
 from k8sedu.kube.views.cluster_traffic import with_traffic
+from k8sedu.kube.views.incidents import incidents_of
 from k8sedu.kube.views.looks import POD_LOOKS, pod_bar
 from k8sedu.kube.views.pod_spans import (
     Count,
@@ -31,7 +31,8 @@ from k8sedu.kube.views.pod_spans import (
 )
 from k8sedu.language import Words
 from k8sedu.stage import charts
-from k8sedu.stage.text_metrics import fit, text_width
+from k8sedu.stage.incidents import mark
+from k8sedu.stage.text_metrics import fit
 from k8sedu.stage.theme import Theme, colour
 from k8sedu.trace import Frozen, Trace
 
@@ -89,11 +90,11 @@ def rollout_timeline(
     with charts.style(theme):
         _layers(ax, trace, pod_counts, part, theme)
         _limits(ax, pod_counts, part, theme, language)
-        rows = _happenings(ax, trace, part, top, theme=theme, language=language)
         _losses(ax, trace, key, part, theme=theme, language=language)
-    ax.set_ylim(-1.1, top + 0.6 + 0.65 * max(2, rows))
+    ax.set_ylim(-1.1, top + 0.6)
     ax.set_yticks(range(0, top + 1, max(1, top // 5)))
     charts.time_axis(ax, start_us=part.start_us, end_us=part.end_us, unit="s", language=language)
+    mark(ax, incidents_of(trace, with_commands=True), theme=theme, language=language)
     return ax
 
 
@@ -153,6 +154,7 @@ def _layers(ax: Axes, trace: Trace, found: list[Count], part: Part, theme: Theme
             (versions(trace).get(owner, owner), colour(layout.colour_of(owner), theme))
             for owner in owners
         ],
+        top=0.22 + 0.24 * len(owners) / 3.8,  # above the lost requests and below the limits
     )
 
 
@@ -167,16 +169,16 @@ def versions(trace: Trace) -> dict[str, str]:
     return version_of
 
 
-def write_key(ax: Axes, lines: list[tuple[str, str]]) -> None:
-    """Draw the legend of the colors next to the chart."""
-    height = ax.get_figure(root=True).get_size_inches()[1]  # type: ignore[union-attr]  # charts.axes always has a figure
+def write_key(ax: Axes, lines: list[tuple[str, str]], *, top: float = 1) -> None:
+    """Draw the legend of the colors next to the chart, from a share of its height downward."""
     for number, (words, shade) in enumerate(lines):
-        ax.text(
-            1.015,
-            1 - 0.24 * number / height,
+        ax.annotate(
             words,
+            (1.015, top),
+            xycoords="axes fraction",
+            xytext=(0, -14 * number),
+            textcoords="offset points",
             color=shade,
-            transform=ax.transAxes,
             va="top",
             fontweight="bold",
         )
@@ -203,41 +205,6 @@ def _limits(ax: Axes, found: list[Count], part: Part, theme: Theme, language: st
             va="center",
             color=ink,
         )
-
-
-def _happenings(
-    ax: Axes, trace: Trace, part: Part, top: int, *, theme: Theme, language: str | None
-) -> int:
-    """Mark commands and faults, and return the number of rows with labels. If a label does not fit
-    into one of three rows, draw only its line.
-    """
-    free_us, rows = [part.start_us] * 3, 0
-    letter_us = (part.end_us - part.start_us) / 420
-    for step in trace:
-        if step.kind not in {"command", "fault"} or not part.has(step.time_us):
-            continue
-        shade = colour("vermillion" if step.kind == "fault" else "muted", theme)
-        ax.axvline(step.time_us, color=shade, linewidth=1)
-        is_fault = step.kind == "fault"
-        words = fault_mark(step)[1].in_(language) if is_fault else step.detail.text
-        text = fit(words.removeprefix("kubectl "), 170, 9)
-        wide_us = round(text_width(f"  {text}", 9) * letter_us)
-        is_left = step.time_us + wide_us > part.end_us  # the label would extend beyond the chart
-        from_us = step.time_us - wide_us if is_left else step.time_us
-        row = next((row for row, free in enumerate(free_us) if free <= from_us), None)
-        if row is not None:
-            free_us[row], rows = from_us + wide_us, max(rows, row + 1)
-            ax.annotate(
-                text,
-                (step.time_us, top + 0.55 + 0.65 * row),
-                xytext=(-4 if is_left else 4, 0),
-                textcoords="offset points",
-                ha="right" if is_left else "left",
-                color=shade,
-                fontsize=9,
-                bbox={"facecolor": colour("paper", theme), "linewidth": 0, "pad": 1},
-            )
-    return rows
 
 
 def _losses(
@@ -365,6 +332,7 @@ def pod_timeline(
     ax.set_yticks(range(len(keys)), list(map(short_name, keys)))
     ax.set_ylim(max(len(keys), 1) - 0.4, -0.6)
     charts.time_axis(ax, start_us=part.start_us, end_us=part.end_us, unit="s", language=language)
+    mark(ax, incidents_of(trace), theme=theme, language=language)
     return ax
 
 

@@ -38,6 +38,7 @@ from k8sedu.stage.lecture import (
     SMALLEST,
     Place,
     arriving,
+    clock,
     halo,
     halo_box,
     lecture,
@@ -45,7 +46,7 @@ from k8sedu.stage.lecture import (
     picture,
 )
 from k8sedu.stage.shapes import Circle, Group, Icon, Label, Line, Rect, Shape
-from k8sedu.stage.text_metrics import fit, text_width
+from k8sedu.stage.text_metrics import fit, text_width, widest
 from k8sedu.trace import Frozen, Trace
 
 LEFT, RIGHT, GAP, BOTTOM = 40.0, 1240.0, 20.0, 552.0
@@ -79,7 +80,7 @@ class Hall(NamedTuple):
     @property
     def top(self) -> float:
         """The upper edge of the nodes."""
-        return 270.0 if self.services else 110.0 if self.has_plane or self.layout.own else 30.0
+        return 270.0 if self.services else 110.0 if self.has_plane or self.layout.own else 64.0
 
     def node(self, name: str) -> Box:
         """Return the box of a node."""
@@ -139,14 +140,14 @@ def cluster_lecture(
     pictures = [first, *(told.moment.after for told in chosen[:-1])]
     pictures += [last] if chosen else []
     hall = _hall(trace, names, pictures)
-    frames = [
-        Frame(start_us, "start", "", picture(tuple(_picture(hall, first, None, 0)), opening(first)))
-    ]
+    scene = picture((*_picture(hall, first, None, 0), *_clock(hall, 0)), opening(first))
+    frames = [Frame(start_us, "start", "", scene)]
     for number, (told, frame) in enumerate(zip(chosen, pictures[1:], strict=True), start=1):
-        scene = picture(tuple(_picture(hall, frame, told, number)), told.caption)
+        time_us = max(told.moment.time_us, frames[-1].time_us)
+        shapes = (*_picture(hall, frame, told, number), *_clock(hall, time_us - start_us))
+        scene = picture(shapes, told.caption)
         step = told.moment.steps[0]
         between = arriving(frames[-1].scene, scene, _starts(hall, frame, number))
-        time_us = max(told.moment.time_us, frames[-1].time_us)
         frames += [Frame(time_us, step.kind, step.actor, each) for each in (between, scene)]
     return lecture(title, frames)
 
@@ -213,6 +214,16 @@ def _picture(hall: Hall, frame: Frozen, told: Told | None, number: int) -> Itera
     for name in hall.nodes:
         yield from _node(hall, name, frame, is_acting=name in subject)
     yield from _pods(hall, frame, subject)
+
+
+def _clock(hall: Hall, passed_us: int) -> Iterator[Shape]:
+    """Draw the clock where the row above the nodes has room for it."""
+    if hall.services:
+        yield clock((620, 42), passed_us)
+    elif not hall.layout.own:
+        yield clock((LEFT + 16, 30), passed_us)
+    elif not hall.has_plane:
+        yield clock((1020, 46), passed_us)
 
 
 def _clients(number: int) -> Iterator[Shape]:
@@ -369,7 +380,7 @@ def _pod(hall: Hall, frame: Frozen, key: str, box: Box, *, count: int) -> Group:
     ink = f"on:{role}" if is_ready else "ink"
     words: str | Words = STATES.get(state, POD_LOOKS[state].words)
     if is_ready or (count > 1 and state not in GONE):
-        words = f"×{count}" if count > 1 else ""
+        words = f"×{count}" if count > 1 else _remark(pod, box)
     has_room = max(text_width(text, SMALLEST) for text in Words(*_both(words))) < box.w - 4
     spread = min(28.0, box.h / 4.4)
     rect = Rect(
@@ -393,6 +404,16 @@ def _pod(hall: Hall, frame: Frozen, key: str, box: Box, *, count: int) -> Group:
         icon = POD_LOOKS[state].icon
         parts.append(Icon(f"{own}/state", 0, spread, icon, size=28, fill=ink))
     return Group(own, round(box.middle, 1), round(box.level, 1), tuple(parts), layer=1)
+
+
+def _remark(pod: Frozen, box: Box) -> str | Words:
+    """Return what sets a ready Pod apart from a new one, if its box has room for it."""
+    words: str | Words = ""
+    if pod.restarts:
+        words = Words(f"restart {pod.restarts}", f"重启 {pod.restarts} 次")
+    elif not pod.owner:
+        words = Words("no owner", "无属主")
+    return words if widest(words, SMALLEST) < box.w - 4 else ""
 
 
 def _both(words: str | Words) -> tuple[str, str]:
@@ -474,6 +495,7 @@ def _lost(name: str, x: float, y: float) -> Group:
                 size=30,
                 weight=700,
                 anchor="end" if is_right else "start",
+                halo="paper",
             ),
         ),
         layer=4,

@@ -9,11 +9,13 @@ from matplotlib.axes import Axes
 
 from k8sedu.kube.views.cluster_charts import drawn_part, write_key
 from k8sedu.kube.views.cluster_names import short_name
+from k8sedu.kube.views.incidents import incidents_of
 from k8sedu.kube.views.looks import pod_bar
 from k8sedu.kube.views.ordinals import COLOURS, Plan, disk_of, plan_of
 from k8sedu.kube.views.pod_spans import spans
 from k8sedu.language import Words
 from k8sedu.stage import charts
+from k8sedu.stage.incidents import mark
 from k8sedu.stage.theme import Theme, colour
 from k8sedu.trace import Trace
 
@@ -100,6 +102,7 @@ def ordinal_timeline(
     ax.set_yticks(range(len(keys)), list(map(short_name, keys)))
     ax.set_ylim(len(keys) - 0.4, -0.6)
     charts.time_axis(ax, start_us=part.start_us, end_us=part.end_us, unit="s", language=language)
+    mark(ax, incidents_of(trace), theme=theme, language=language)
     return ax
 
 

@@ -25,13 +25,14 @@ from k8sedu.kube.views.lecture_moments import (
 from k8sedu.kube.views.looks import POD_LOOKS, node_state, pod_state
 from k8sedu.language import Words
 from k8sedu.stage.document import Document, Frame
-from k8sedu.stage.lecture import SMALLEST, lecture, most_telling, picture
+from k8sedu.stage.lecture import SMALLEST, clock, lecture, most_telling, picture
 from k8sedu.stage.shapes import Group, Icon, Label, Line, Rect, Shape
 from k8sedu.stage.text_metrics import fit
 from k8sedu.trace import Frozen, Trace
 
-LEFT, RIGHT, TOP, BOTTOM, NAMES = 40.0, 1240.0, 8.0, 552.0, 150.0
+LEFT, RIGHT, TOP, BOTTOM, NAMES = 40.0, 1240.0, 8.0, 552.0, 180.0
 HEAD, GAP = 44.0, 18.0
+CLOCK = 18.0, 30.0
 STATES = {
     "Ready": Words("running", "运行中"),
     "Terminating": Words("stopping", "停止中"),
@@ -107,7 +108,7 @@ def ordinals_lecture(
             "start",
             "",
             picture(
-                tuple(_picture(first, rows, (), _written(trace, start_us - 1))),
+                (*_picture(first, rows, (), _written(trace, start_us - 1)), clock(CLOCK, 0)),
                 _opening(first, rows),
             ),
         )
@@ -115,7 +116,8 @@ def ordinals_lecture(
     for place in places:
         _, moment, (words, subject) = chosen[place]
         written = _written(trace, moment.time_us)
-        scene = picture(tuple(_picture(moment.after, rows, subject, written)), words)
+        time = clock(CLOCK, max(moment.time_us - start_us, 0))
+        scene = picture((*_picture(moment.after, rows, subject, written), time), words)
         step = moment.steps[0]
         frames.append(Frame(max(moment.time_us, frames[-1].time_us), step.kind, step.actor, scene))
     return lecture(title, frames)

@@ -9,9 +9,11 @@ from typing import NamedTuple
 
 from matplotlib.axes import Axes
 
+from k8sedu.kube.views.incidents import incidents_of
 from k8sedu.kube.views.scaling_run import Moment, ScalingRun, duration_text, scaling_run
 from k8sedu.language import Words
 from k8sedu.stage import charts
+from k8sedu.stage.incidents import mark
 from k8sedu.stage.theme import Theme, colour
 from k8sedu.trace import Trace
 
@@ -76,6 +78,7 @@ def scaling_timeline(
     charts.time_axis(
         ax, start_us=run.moments[0].time_us, end_us=run.duration_us, unit="s", language=language
     )
+    mark(ax, incidents_of(trace), theme=theme, language=language)
     return ax
 
 

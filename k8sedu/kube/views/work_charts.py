@@ -17,10 +17,12 @@ from matplotlib.path import Path
 from k8sedu.kube.views.cluster_charts import Part, drawn_part, write_key
 from k8sedu.kube.views.cluster_layout import COLOURS, layout_of
 from k8sedu.kube.views.cluster_names import short_name
+from k8sedu.kube.views.incidents import incidents_of
 from k8sedu.kube.views.looks import FAILED, pod_bar
 from k8sedu.kube.views.pod_spans import RunError, Span, changes, spans
 from k8sedu.language import Words
 from k8sedu.stage import charts
+from k8sedu.stage.incidents import mark
 from k8sedu.stage.theme import Theme, colour
 from k8sedu.trace import Frozen, Trace
 
@@ -99,6 +101,7 @@ def node_timeline(
     ax.set_yticks(range(len(there)), list(there))
     ax.set_ylim(len(there) - 0.4, -0.5)
     charts.time_axis(ax, start_us=part.start_us, end_us=part.end_us, unit="s", language=language)
+    mark(ax, incidents_of(trace), theme=theme, language=language)
     return ax
 
 
@@ -229,6 +232,7 @@ def job_timeline(
     ax.set_yticks(range(len(tries)), [short_name(attempt.key) for attempt in tries])
     ax.set_ylim(max(len(tries), 1) - 0.4, -0.6)
     charts.time_axis(ax, start_us=part.start_us, end_us=part.end_us, unit="s", language=language)
+    mark(ax, incidents_of(trace), theme=theme, language=language)
     return ax
 
 

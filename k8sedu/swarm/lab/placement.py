@@ -16,7 +16,7 @@ from k8sedu.stage.document import Button, Choice, Control, Document, Toggle
 from k8sedu.stage.explore import Event, Explorer, opens
 from k8sedu.stage.history import UNDO, History
 from k8sedu.swarm.classic import STRATEGIES
-from k8sedu.swarm.sim.by_hand import HOSTS, SIZES, Click, by_hand
+from k8sedu.swarm.sim.by_hand import GAP_MS, HOSTS, SIZES, Click, by_hand
 from k8sedu.swarm.views.film import film
 from k8sedu.trace import Trace
 
@@ -103,6 +103,7 @@ class Laboratory(Explorer):
 
     def _act(self, event: Event) -> Document | None:
         name, _, target = (event.control or "").partition("/")
+        clicks = len(self.clicks)
         if name == "strategy" and event.value in STRATEGIES:
             self.strategy = str(event.value)
             self.history.again()
@@ -116,7 +117,11 @@ class Laboratory(Explorer):
             self._click(Click("restart" if target in self._down() else "crash", target))
         elif name != UNDO.id or not self.history.undo():
             return None
-        return self.picture()
+        document = self.picture()
+        if len(self.clicks) <= clicks:
+            return document
+        click_us = len(self.clicks) * GAP_MS * 1000
+        return replace(document, start=max(document.steps_before(click_us) - 1, 0), plays=True)
 
     def _click(self, click: Click) -> None:
         self.history.change((*self.history.done, click))

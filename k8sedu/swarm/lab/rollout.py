@@ -119,7 +119,7 @@ class RolloutLaboratory(Explorer):
         else:
             return None
         self._trace = self._run()
-        return self.picture()
+        return replace(self.picture(), start=0)
 
 
 @opens("swarm.update_lab")

@@ -13,6 +13,7 @@ from matplotlib.axes import Axes
 
 from k8sedu.language import Words
 from k8sedu.stage import charts
+from k8sedu.stage.incidents import incidents_of, mark
 from k8sedu.stage.theme import Theme, colour
 from k8sedu.swarm.mode.task import STATES
 from k8sedu.swarm.views.update import BANDS, ROLES, SHORT
@@ -81,7 +82,9 @@ def version_timeline(
                 color=colour("ink", theme),
             )
         ax.set_ylim(0, top * 1.32)
+        ax.locator_params(axis="y", integer=True)
     charts.time_axis(ax, start_us=0, end_us=trace.duration_us)
+    mark(ax, incidents_of(trace), theme=theme, language=language)
     return ax
 
 
@@ -132,6 +135,7 @@ def slot_timeline(
         ax.set_yticks(range(len(rows)), [str(slot) if slot else node for slot, node in rows])
         ax.invert_yaxis()
     charts.time_axis(ax, start_us=0, end_us=trace.duration_us)
+    mark(ax, incidents_of(trace), theme=theme, language=language)
     return ax
 
 
@@ -147,7 +151,7 @@ def manager_timeline(
     ax = charts.axes(
         ax,
         title=Words(
-            "The leader over time; no decisions in grey periods", "领导者的变化；灰色时段无法做决定"
+            "The leader over time; no decisions in gray periods", "领导者的变化；灰色时段无法做决定"
         ).in_(language),
         theme=theme,
         size=(7.6, 2.4),
@@ -169,6 +173,7 @@ def manager_timeline(
         ax.set_yticks(range(len(names)), names)
         ax.set_ylim(len(names) - 0.5, -0.5)
     charts.time_axis(ax, start_us=0, end_us=trace.duration_us)
+    mark(ax, incidents_of(trace), theme=theme, language=language)
     return ax
 
 

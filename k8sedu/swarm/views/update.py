@@ -189,6 +189,8 @@ def _bands(steps: list[Step], service: str) -> Iterator[Band]:
         for step in steps
         if step.kind == "update_status" and step.actor == service
     ]
+    if not turns:  # without a leader among the managers, the update never begins
+        return
     for (start_us, status), end_us in zip(
         turns, [*(time_us for time_us, _ in turns[1:]), steps[-1].time_us], strict=True
     ):

@@ -13,6 +13,7 @@ from matplotlib.axes import Axes
 
 from k8sedu.language import Words
 from k8sedu.stage import charts
+from k8sedu.stage.incidents import incidents_of, mark
 from k8sedu.stage.theme import Theme, colour
 from k8sedu.trace import Trace
 from k8sedu.workload.outcome import Outcome, outcome
@@ -48,20 +49,9 @@ def utilisation_timeline(
             where="post",
             color=colour("blue", theme),
         )
-        for step in trace.where("machine_down"):
-            ax.axvline(
-                step.time_us, color=colour("vermillion", theme), linewidth=1, linestyle=(0, (3, 3))
-            )
-            ax.text(
-                step.time_us,
-                1.0,
-                f" {step.actor} ×",
-                transform=ax.get_xaxis_transform(),
-                fontsize=10,
-                va="bottom",
-            )
         ax.set_ylim(0, 105)
     charts.time_axis(ax, start_us=0, end_us=trace.duration_us)
+    mark(ax, incidents_of(trace), theme=theme, language=language)
     return ax
 
 

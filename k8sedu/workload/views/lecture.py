@@ -139,7 +139,8 @@ def _queue(frame: Frozen, colours: Mapping[str, str]) -> Iterator[Shape]:
         place = (30.0, TOP + 48 + 46 * number, 190.0, 40.0)
         yield block(f"queue/{job}", place, named(job, count), colours.get(job, "grey"))
     if len(jobs) > 9:
-        yield Label("queue/more", 30, TOP + 48 + 46 * 9 + 14, "…", size=28, anchor="start")
+        more = Words(f"+{len(jobs) - 9} more", f"另有 {len(jobs) - 9} 个")
+        yield Label("queue/more", 30, TOP + 48 + 46 * 9 + 14, more, size=28, anchor="start")
 
 
 def _machine(

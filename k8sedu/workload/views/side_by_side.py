@@ -16,6 +16,7 @@ from matplotlib.figure import Figure
 from k8sedu.errors import K8sEduError
 from k8sedu.language import Words
 from k8sedu.stage import charts
+from k8sedu.stage.incidents import Incident, incidents_of, mark
 from k8sedu.stage.theme import Theme, colour
 from k8sedu.trace import Frozen, Trace
 from k8sedu.workload.views.charts import SHADES, used_over_time, waits
@@ -100,36 +101,27 @@ def utilisation_lines(
                 linewidth=1.6,
             )
             ends[label] = (end_us, 100 * points[-1][1], role)
-        _failures(ax, runs, theme, language)
         ax.set_ylim(0, 105)
     charts.time_axis(ax, start_us=0, end_us=end_us)
+    mark(ax, _incidents(runs), theme=theme, language=language)
     name_ends(ax, ends, theme=theme)
     return ax
 
 
-def _failures(ax: Axes, runs: Mapping[str, Trace], theme: Theme, language: str | None) -> None:
-    """Mark the failures only once, since the same failures occur in all runs."""
-    trace = next(iter(runs.values()))
-    planned = [line.split() for line in trace.parameters.get("faults", ())]
-    for _, at_ms, kind, *words in planned:
-        if kind == "crash" and words:
-            is_machine = words[0] in trace.parameters.machines
-            at_us, dashes = float(at_ms) * 1000, (0, (3, 3)) if is_machine else (0, (1, 2))
-            ax.axvline(
-                at_us, color=colour("vermillion", theme), linewidth=1, linestyle=dashes, zorder=0
-            )
-            named = words[0] if is_machine else Words("master", "主控").in_(language)
-            ax.text(
-                at_us,
-                0.02,
-                f" {named} ×",
-                transform=ax.get_xaxis_transform(),
-                fontsize=9,
-                rotation=90,
-                va="bottom",
-                ha="right",
-                color=colour("vermillion", theme),
-            )
+def _incidents(runs: Mapping[str, Trace]) -> list[Incident]:
+    """Return the faults once, since they are usually the same in all runs, and each run's changes
+    of leader under its name.
+    """
+    faults: dict[tuple[int, str], Incident] = {}
+    leaders = []
+    for label, trace in runs.items():
+        for incident in incidents_of(trace):
+            if incident.what == "leader":
+                text = Words(f"{label}: new leader", f"{label}：新领导者")
+                leaders.append(incident._replace(text=text))
+            else:
+                faults.setdefault(incident[:2], incident)
+    return [*faults.values(), *leaders]
 
 
 def packing_chart(

@@ -213,7 +213,7 @@ def test_requests_have_a_lane_of_their_own() -> None:
         "web/requests",
     ]
     lost = sum(step.detail.lost for step in trace.where("requests"))
-    assert f"{lost} lost" in ax.texts[-1].get_text()
+    assert any(f"\n{lost} lost" in text.get_text() for text in ax.texts)
 
 
 def test_another_run_is_refused() -> None:

@@ -84,11 +84,10 @@ def test_a_page_shows_every_run(language: str, theme: str) -> None:
     """Each run has its name in every chart, failures are marked, and the page can be saved."""
     figure = views.comparison(RUNS, language=language, theme=theme)  # type: ignore[arg-type]  # one of the two themes
     texts = [text.get_text() for ax in figure.findobj(plt.Axes) for text in ax.texts]  # type: ignore[attr-defined]  # axes have texts
-    assert all(sum(text.startswith(name) for text in texts) == 3 for name in RUNS)
-    assert any(text.strip().startswith("m2 ×") for text in texts)
-    assert any(
-        text.strip().startswith("master ×" if language == "en" else "主控 ×") for text in texts
-    )
+    names = [text for text in texts if not text.endswith(("leader", "领导者"))]
+    assert all(sum(text.startswith(name) for text in names) == 3 for name in RUNS)
+    assert ("m2 crashes" if language == "en" else "m2 崩溃") in texts
+    assert any(text.startswith("master") for text in texts)
     assert len(charts.svg(figure)) > 10_000
 
 

@@ -17,6 +17,7 @@ from k8sedu.stage.lecture import (
     Ranking,
     beginning,
     block,
+    clock,
     halo_box,
     lecture,
     most_telling,
@@ -24,6 +25,7 @@ from k8sedu.stage.lecture import (
     picture,
 )
 from k8sedu.stage.shapes import Group, Icon, Label, Rect, Shape
+from k8sedu.stage.text_metrics import fit
 from k8sedu.trace import Frozen, Trace
 
 MIB = 1 << 20
@@ -60,20 +62,20 @@ SENTENCES = {
     "pause container": Words(
         "**pause starts first:** it holds the address.", "**pause 最先启动：**地址属于它。"
     ),
-    "kill": Words("**Somebody kills a container.**", "**有人杀死了一个容器。**"),
-    "liveness yes": Words("**Are you all right?** Yes.", "**你还好吗？**好。"),
-    "liveness no": Words("**Are you all right?** No.", "**你还好吗？**不好。"),
-    "liveness no answer": Words("**Are you all right?** No answer.", "**你还好吗？**没有回答。"),
+    "liveness yes": Words("**The liveness probe succeeds.**", "**存活探针成功。**"),
+    "liveness no": Words("**The liveness probe fails.**", "**存活探针失败。**"),
+    "liveness no answer": Words("**The liveness probe times out.**", "**存活探针超时。**"),
 }
 """Kind of beat → its caption. All other kinds use the beginning of their long caption."""
+PROBE, REQUESTS = Words("probe", "探针"), Words("requests", "请求")
 SIGNS = {
-    "liveness yes": ("check", "good"),
-    "liveness no": ("cross", "bad"),
-    "liveness no answer": ("question", "bad"),
-    "lost": ("cross", "bad"),
-    "answered": ("check", "good"),
+    "liveness yes": ("check", "good", PROBE),
+    "liveness no": ("cross", "bad", PROBE),
+    "liveness no answer": ("question", "bad", PROBE),
+    "lost": ("cross", "bad", REQUESTS),
+    "answered": ("check", "good", REQUESTS),
 }
-"""Kind of beat → the sign below the kubelet, and the sign's color."""
+"""Kind of beat → the sign below the kubelet, its color, and what it is about."""
 WAITS = Words("not started", "未启动")
 STOPPED = Words("stopped", "已停止")
 
@@ -87,23 +89,32 @@ def node_lecture(trace: Trace, shown: Sequence[Beat], title: str | Words) -> Doc
     frames = []
     for number in most_telling(range(len(shown)), ranks.get):
         beat = shown[number]
-        words = SENTENCES.get(beat.kind) or beginning(said(trace, beat))
-        scene = picture(tuple(_picture(beat)), words)
+        words = _caption(trace, beat)
+        time = clock((30, 44), beat.step.time_us)
+        scene = picture((time, *_picture(beat, shown[:number])), words)
         frames.append(Frame(beat.step.time_us + number, beat.kind, beat.step.actor, scene))
     return lecture(title, frames)
+
+
+def _caption(trace: Trace, beat: Beat) -> Words:
+    # The bold words of a kill do not say what is killed, and its whole caption is short.
+    if beat.kind == "kill":
+        return said(trace, beat)
+    return SENTENCES.get(beat.kind) or beginning(said(trace, beat))
 
 
 # -- the picture -----------------------------------------------------------------------------------
 
 
-def _picture(beat: Beat) -> Iterator[Shape]:
+def _picture(beat: Beat, earlier: Sequence[Beat]) -> Iterator[Shape]:
     frame = beat.step.frame
     assert frame is not None
     acts = "container" in beat.kind or beat.kind.startswith(("liveness", "restart"))
-    yield part("kubelet", (120, 200), "kubelet", w=190, is_lit=acts)
+    yield part("kubelet", (120, 150), "kubelet", w=190, is_lit=acts)
     if beat.kind in SIGNS:
-        icon, role = SIGNS[beat.kind]
-        yield Icon("answer", 120, 310, icon, size=80, fill=role)
+        icon, role, subject = SIGNS[beat.kind]
+        yield Icon("answer", 120, 256, icon, size=80, fill=role)
+        yield Label("answer/subject", 120, 318, subject, size=28)
     yield from _memory(frame.node)
     pods = list(frame.pods.items())[:MOST_PODS]
     for number, (name, pod) in enumerate(pods):
@@ -111,7 +122,8 @@ def _picture(beat: Beat) -> Iterator[Shape]:
         box = (LEFT + number * width + 14, TOP, width - 28, BOTTOM - TOP)
         if name == beat.pod:
             yield halo_box(f"halo/{name}", box, "orange")
-        yield from _pod(name, pod, box)
+        frames = (each.step.expect_frame() for each in earlier)
+        yield from _pod(name, pod, box, [each.pods[name] for each in frames if name in each.pods])
 
 
 def _memory(node: Frozen) -> Iterator[Shape]:
@@ -125,8 +137,12 @@ def _memory(node: Frozen) -> Iterator[Shape]:
     yield Label("memory/left", 120, 492, f"{left} MiB", size=36, weight=700)
 
 
-def _pod(name: str, pod: Frozen, box: tuple[float, float, float, float]) -> Iterator[Shape]:
-    """Draw a Pod as a house: `pause` is its floor, with the address."""
+def _pod(
+    name: str, pod: Frozen, box: tuple[float, float, float, float], past: Sequence[Frozen]
+) -> Iterator[Shape]:
+    """Draw a Pod as a house: `pause` is its floor, with the address. Below its name is what
+    `kubectl get pods` says. `past` has the Pod in the earlier steps.
+    """
     x, y, w, h = box
     is_gone = pod.phase in ("Failed", "Succeeded")
     yield Rect(
@@ -142,28 +158,47 @@ def _pod(name: str, pod: Frozen, box: tuple[float, float, float, float]) -> Iter
         dashed=is_gone,
     )
     yield Label(f"pod/{name}/name", x + w / 2, y + 30, f"Pod {name}", size=32, weight=700)
+    # The kubelet reports a stopped container a moment later, which would look like a contradiction.
+    if not pod.is_ready or all(each.state == "running" for each in pod.containers.values()):
+        status = fit(f"{pod.status} {pod.ready}", w - 16, SMALLEST)
+        yield Label(f"pod/{name}/status", x + w / 2, y + 66, status, size=SMALLEST)
     containers = list(pod.containers.items())
-    room = (h - 150) / max(len(containers), 1)
+    room = (h - 178) / max(len(containers), 1)
     for number, (own, container) in enumerate(containers):
-        place = (x + 18, y + 62 + number * room, w - 36, room - 14)
-        yield _container(f"pod/{name}/{own}", own, container, place)
+        place = (x + 18, y + 90 + number * room, w - 36, room - 14)
+        used = (each.containers[own].memory for each in reversed(past) if own in each.containers)
+        # The reason for an eviction is the memory that the container used before it.
+        last_bytes = next(filter(None, used), 0)
+        yield _container(f"pod/{name}/{own}", own, container, place, last_bytes)
     if pod.pause:
         floor = (x + 18, y + h - 78, w - 36, 60.0)
-        text = f"pause  {pod.ip}" if w > 380 else pod.ip
-        yield block(f"pod/{name}/pause", floor, text, "grey", size=28)
+        yield block(f"pod/{name}/pause", floor, _address(pod, past, w), "grey", size=28)
+
+
+def _address(pod: Frozen, past: Sequence[Frozen], width: float) -> str | Words:
+    """Return the address of a Pod, with the one before if there is room for it."""
+    before = [each.ip for each in past if each.ip and each.ip != pod.ip]
+    if before and width > 760:
+        return Words(f"pause: {pod.ip} (was {before[-1]})", f"pause：{pod.ip}（原为 {before[-1]}）")
+    return f"pause  {pod.ip}" if width > 380 else str(pod.ip)
 
 
 def _container(
-    name: str, own: str, container: Frozen, box: tuple[float, float, float, float]
+    name: str, own: str, container: Frozen, box: tuple[float, float, float, float], last_bytes: int
 ) -> Group:
     """Draw a container, which is filled while it is running and dashed otherwise."""
     if container.state == "running":
         below: str | Words = ""
         if container.memory:
-            asked = f" / {container.request // MIB}" if container.request else ""
-            below = f"{container.memory // MIB}{asked} MiB"
+            below = f"{container.memory // MIB} / {container.request // MIB} MiB"
         elif container.restarts:
             below = Words(f"restarted ×{container.restarts}", f"重启 ×{container.restarts}")
         return block(name, box, own, "blue", below=below, size=28)
     why = container.reason or (WAITS if container.state == "waiting" else STOPPED)
+    if container.restarts and not last_bytes:
+        why = Words(
+            f"stopped, restarted ×{container.restarts}", f"已停止，重启 ×{container.restarts}"
+        )
+    elif last_bytes and not container.reason:
+        why = f"{last_bytes // MIB} / {container.request // MIB} MiB"
     return block(name, box, own, None, below=why, size=28)

@@ -10,6 +10,7 @@ from __future__ import annotations
 
 from collections import Counter
 from collections.abc import Iterable, Iterator
+from dataclasses import replace
 from itertools import groupby
 from typing import NamedTuple
 
@@ -22,7 +23,9 @@ from k8sedu.kube.kubelet.views.layout import Layout, layout_of
 from k8sedu.kube.kubelet.views.room import state_of
 from k8sedu.kube.views.looks import POD_LOOKS, pod_bar
 from k8sedu.language import Words
+from k8sedu.sim.faults import Fault
 from k8sedu.stage import charts
+from k8sedu.stage.incidents import Incident, What, mark
 from k8sedu.stage.text_metrics import text_width
 from k8sedu.stage.theme import Theme, colour
 from k8sedu.trace import Frozen, Step, Trace
@@ -30,6 +33,11 @@ from k8sedu.trace import Frozen, Step, Trace
 LANE = 0.46
 """The height of a container's lane in inches."""
 PAUSE, REQUESTS = "pause", "requests"
+MARKED: dict[str, What] = {
+    **dict.fromkeys(("kill", "fill", "break", "disconnect"), "fault"),
+    **dict.fromkeys(("mend", "reconnect"), "repair"),
+}
+"""Kind of line → how the chart marks it."""
 TITLES = {
     "evicted": Words(
         "The kubelet evicts a Pod when its node runs out of memory",
@@ -70,6 +78,7 @@ TITLES = {
     "start": Words(
         "The pause container starts first, then the others", "pause 容器先启动，然后是其他容器"
     ),
+    "calm": Words("No container starts or ends in this period", "这段时间内没有容器启动或结束"),
 }
 """Event in a run → the default title of the chart. The most important event comes first."""
 SECOND_US = 1_000_000
@@ -172,7 +181,8 @@ def container_timeline(
         raise TimelineError(
             f"got the Pod {pod!r}, expected one of {', '.join(layout_of(trace).plots)}"
         )
-    title = title or TITLES[_news(trace, chosen_spans, lanes)]
+    end_us = trace.duration_us if end_s is None else round(end_s * 1e6)
+    title = title or TITLES[_news(trace, chosen_spans, lanes, round(start_s * 1e6), end_us)]
     ax = charts.axes(
         ax,
         title=title.in_(language) if isinstance(title, Words) else title,
@@ -190,13 +200,27 @@ def container_timeline(
             _requests(ax, trace, name, lanes[f"{name}/{REQUESTS}"], theme=theme, language=language)
     ax.set_yticks(range(len(lanes)), list(lanes))
     ax.set_ylim(len(lanes) - 0.4, -0.85)
-    end_us = trace.duration_us if end_s is None else round(end_s * 1e6)
     charts.time_axis(ax, start_us=round(start_s * 1e6), end_us=end_us, unit="s", language=language)
+    mark(ax, _incidents(trace), theme=theme, language=language)
     return ax
 
 
-def _news(trace: Trace, found: list[Span], lanes: dict[str, int]) -> str:
-    """Return the most important event in these lanes, which is one of the keys of `TITLES`."""
+def _incidents(trace: Trace) -> Iterator[Incident]:
+    """Yield the lines of the run that break or repair something, in the user's own words."""
+    for line in trace.parameters.lines:
+        fault = Fault.parse(line, trace.system)
+        if fault.kind in MARKED:
+            yield Incident(fault.at_us, MARKED[fault.kind], line.split(maxsplit=2)[2])
+
+
+def _news(
+    whole: Trace, all_spans: list[Span], lanes: dict[str, int], start_us: int, end_us: int
+) -> str:
+    """Return the most important event in these lanes and this time range, which is one of the keys
+    of `TITLES`.
+    """
+    trace = replace(whole, steps=whole.between(start_us, end_us + 1))
+    found = [span for span in all_spans if span.end_us >= start_us and span.start_us <= end_us]
     ends = [step for step in trace.where("exit") if step.actor in lanes]
     pods = {lane.partition("/")[0] for lane in lanes}
     events = [step for step in trace.where("event") if step.actor.partition("/")[0] in pods]
@@ -222,8 +246,9 @@ def _news(trace: Trace, found: list[Span], lanes: dict[str, int]) -> str:
         "lost": not ends and any(step.detail.lost for step in requests),
         "readiness": bool(failed) and not ends,
         "restart": bool(ends),
+        "start": any(span.start_us >= start_us for span in found),
     }
-    return next((name for name, is_there in happened.items() if is_there), "start")
+    return next((name for name, is_there in happened.items() if is_there), "calm")
 
 
 def _bar(ax: Axes, span: Span, lane: int, layout: Layout, theme: Theme) -> None:

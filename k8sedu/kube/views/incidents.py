@@ -1,0 +1,22 @@
+"""The faults, the changes of etcd's leader and the commands of a cluster's run, for its charts."""
+
+from __future__ import annotations
+
+from collections.abc import Iterator
+
+from k8sedu.kube.views.cluster_failures import fault_mark
+from k8sedu.language import Words
+from k8sedu.stage.incidents import Incident
+from k8sedu.trace import Trace
+
+
+def incidents_of(trace: Trace, *, with_commands: bool = False) -> Iterator[Incident]:
+    """Yield what happened to a cluster from outside, and each new leader of its etcd."""
+    for step in trace:
+        if step.kind == "fault":
+            yield Incident(step.time_us, "fault", fault_mark(step)[1])
+        elif step.kind == "elected":
+            text = Words(f"{step.actor} leads", f"{step.actor} 成为领导者")
+            yield Incident(step.time_us, "leader", text)
+        elif step.kind == "command" and with_commands:
+            yield Incident(step.time_us, "command", step.detail.text.removeprefix("kubectl "))

@@ -1,0 +1,164 @@
+"""The laws that hold for every animation and every chart over time, on seeded random runs.
+
+`make nightly` tries more seeds. What is particular to one picture is tested beside its view.
+"""
+
+from __future__ import annotations
+
+import os
+import re
+from itertools import combinations
+
+import matplotlib.pyplot as plt
+import pytest
+from house import runs
+from house.laws import broken, said
+from matplotlib.text import Text
+
+from k8sedu import borg, docker, etcd, kube, mesos, raft, swarm, workload
+from k8sedu.kube import apiserver, kubelet, proxy
+from k8sedu.stage.motion import text_at
+
+SEEDS = range(12 if os.environ.get("HYPOTHESIS_PROFILE") == "nightly" else 2)
+
+
+def manager(name):
+    """Return the function from a seed to a run of this cluster manager."""
+    return lambda seed: runs.of_manager(name, seed)
+
+
+ANIMATIONS = {
+    "raft": (runs.of_raft, raft.views.play),
+    "etcd members": (runs.of_etcd, lambda run: etcd.views.play(run, "members")),
+    "etcd member": (runs.of_etcd, lambda run: etcd.views.play(run, "member", member="n2")),
+    "etcd leases": (runs.of_etcd, lambda run: etcd.views.play(run, "leases")),
+    "etcd trees": (runs.of_store, etcd.views.play),
+    "etcd txn": (runs.of_store, lambda run: etcd.views.play(run, "txn")),
+    "etcd log": (runs.of_log, etcd.views.play),
+    "docker": (runs.of_docker, docker.views.play),
+    "mesos": (manager("mesos"), mesos.views.play),
+    "swarm": (manager("swarm"), swarm.views.play),
+    "swarm services": (runs.of_services, swarm.views.play),
+    "swarm update": (runs.of_services, swarm.views.play_update),
+    "borg": (manager("borg"), borg.views.play),
+    "borg cell": (manager("borg"), borg.views.architecture),
+    "cluster": (runs.of_cluster, kube.views.play),
+    "workloads": (runs.of_workloads, kube.views.play),
+    "ordinals": (runs.of_workloads, kube.views.play_ordinals),
+    "autoscaler": (runs.of_autoscaler, kube.views.scaling),
+    "node": (runs.of_node, kubelet.views.play),
+    "api server": (runs.of_api_server, apiserver.views.play),
+    "service": (runs.of_proxy, proxy.views.play),
+}
+CHARTS = {
+    "raft terms": (runs.of_raft, raft.views.term_timeline),
+    "raft messages": (runs.of_raft, raft.views.message_lanes),
+    "raft commits": (runs.of_raft, raft.views.commit_timeline),
+    "etcd terms": (runs.of_etcd, etcd.views.term_revision_timeline),
+    "etcd watches": (runs.of_etcd, etcd.views.watch_lanes),
+    "etcd leases": (runs.of_etcd, etcd.views.lease_timeline),
+    "docker": (runs.of_docker, docker.views.address_timeline),
+    "mesos": (manager("mesos"), mesos.views.share_timeline),
+    "utilization": (manager("borg"), workload.views.utilisation_timeline),
+    "side by side": (
+        manager("swarm"),
+        lambda run, **more: workload.views.utilisation_lines({"Swarm": run}, **more),
+    ),
+    "swarm versions": (
+        runs.of_services,
+        lambda run, **more: swarm.views.version_timeline(run, "web", **more),
+    ),
+    "swarm slots": (
+        runs.of_services,
+        lambda run, **more: swarm.views.slot_timeline(run, "web", **more),
+    ),
+    "swarm managers": (runs.of_services, swarm.views.manager_timeline),
+    "rollout": (runs.of_cluster, kube.views.rollout_timeline),
+    "pods": (runs.of_cluster, kube.views.pod_timeline),
+    "ordinals": (runs.of_workloads, kube.views.ordinal_timeline),
+    "daemons": (runs.of_workloads, kube.views.node_timeline),
+    "jobs": (runs.of_workloads, kube.views.job_timeline),
+    "autoscaler": (runs.of_autoscaler, kube.views.scaling_timeline),
+    "containers": (runs.of_node, kubelet.views.container_timeline),
+    "failover": (runs.of_proxy, proxy.views.failover_timeline),
+}
+SHARE = re.compile(r"(?<![\d.])(\d+) of (\d+)(?![\d.]|\s?[A-Z%])")
+NAME = re.compile(r"\b(?:[nmb]\d+|node-\d+|etcd-\d+|manager-\d+|web-[a-z\d-]+\b(?![-…]))\b")
+LEADERS = {"become_leader", "elected", "master_elected"}
+
+
+@pytest.mark.parametrize("seed", SEEDS)
+@pytest.mark.parametrize("name", ANIMATIONS)
+def test_an_animation_is_legible_and_speaks_of_its_run(name, seed):
+    """No text overlaps, is cut or is empty, and no stage is mostly empty. No share is larger than
+    its whole, and no caption names a machine or a Pod that the run does not have.
+    """
+    run_of, play = ANIMATIONS[name]
+    run = run_of(seed)
+    film = play(run).film
+    assert broken(film, most=12) == []
+    known = set(NAME.findall(repr([run.parameters, run[-1].frame, [step[2:5] for step in run]])))
+    for frame in (*film.frames, *(film.lecture.frames if film.lecture else ())):
+        scene = frame.scene
+        told = [text_at(words, frame.time_us, "en") for words in (scene.title, scene.caption)]
+        assert told[1].strip(), f"the step at {frame.time_us} µs has no caption"
+        for text in told:
+            assert all(any(each in whole for whole in known) for each in NAME.findall(text)), text
+        for text in (*told, *said(frame).values()):
+            assert all(int(part) <= int(whole) for part, whole in SHARE.findall(text)), text
+
+
+@pytest.mark.parametrize("seed", SEEDS)
+@pytest.mark.parametrize("name", CHARTS)
+def test_a_chart_marks_every_fault_and_leader_legibly(name, seed):
+    """Each fault of the plan and each new leader in the chart's range has a mark at its time, and
+    no text lies on another or outside the figure.
+    """
+    run_of, draw = CHARTS[name]
+    run = run_of(seed)
+    ax = draw(run, language=("en", "zh")[seed % 2])
+    try:
+        ax.figure.draw_without_rendering()
+        marks = {tuple(str(artist.get_gid()).split("/")[:2]) for artist in ax.figure.findobj()}
+        start_us, end_us = ax.get_xlim()
+        wanted = [("fault", time_us) for time_us in _faults_us(run)]
+        wanted += [("leader", step.time_us) for step in run if step.kind in LEADERS]
+        missing = [
+            (what, time_us)
+            for what, time_us in wanted
+            if max(start_us, 1) <= time_us <= end_us and (what, str(time_us)) not in marks
+        ]
+        assert missing == []
+        assert list(_illegible(ax)) == []
+    finally:
+        plt.close("all")
+
+
+def _faults_us(run):
+    """Return the times of the faults, from the plan of the run and not from its steps."""
+    lines = run.parameters.get("faults") or run.parameters.get("lines") or ()
+    if run.system == "docker":
+        return [step.time_us for step in run if step.kind in {"crash", "host_down"}]
+    # Mesos elects its next master by itself, so a restart of the master does nothing.
+    verbs = "crash|restart(?! master)|stop|start|kill|fill|break"
+    found = (re.match(rf"at ([\d.]+)(ms|s|) (?:{verbs}) ", str(line)) for line in lines)
+    times = [round(float(each[1]) * (1e6 if each[2] == "s" else 1e3)) for each in found if each]
+    assert times or "load" in repr(run.parameters) or "requests" in repr(run.parameters), lines
+    return times
+
+
+def _illegible(ax):
+    """Yield the texts of a chart that overlap or leave the figure."""
+    texts = [text for axes in ax.figure.axes for text in (*axes.texts, axes._left_title)]
+    boxes = [
+        (text.get_text(), Text.get_window_extent(text).padded(-2))
+        for text in texts
+        if text.get_visible() and text.get_text().strip()
+    ]
+    paper = ax.figure.bbox
+    for words, box in boxes:
+        if box.x0 < paper.x0 or box.x1 > paper.x1 or box.y1 > paper.y1:
+            yield f"{words!r} is cut"
+    for (one, first), (other, second) in combinations(boxes, 2):
+        if first.overlaps(second):
+            yield f"{one!r} lies on {other!r}"
