@@ -32,6 +32,7 @@ ANIMATIONS = {
     "etcd members": (runs.of_etcd, lambda run: etcd.views.play(run, "members")),
     "etcd member": (runs.of_etcd, lambda run: etcd.views.play(run, "member", member="n2")),
     "etcd leases": (runs.of_etcd, lambda run: etcd.views.play(run, "leases")),
+    "etcd terms": (runs.of_etcd, lambda run: etcd.views.play(run, "terms")),
     "etcd trees": (runs.of_store, etcd.views.play),
     "etcd txn": (runs.of_store, lambda run: etcd.views.play(run, "txn")),
     "etcd log": (runs.of_log, etcd.views.play),

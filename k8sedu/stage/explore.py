@@ -144,7 +144,7 @@ class Explorer(Player):
         """Go to a time in the film. If the notebook is converted to a page, the film on the page
         begins at this time, too.
         """
-        self.show(replace(self.film, start=self.film.step_at(time_us)))
+        self.show(replace(self.film, start=self.film.step_at(time_us), plays=False, until=None))
 
     @property
     def pause_step(self) -> int:

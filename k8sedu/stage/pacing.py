@@ -138,13 +138,13 @@ def _ways(document: Document, steps: frozenset[int]) -> Iterator[int]:
         if document.pace == "step":
             yield GLIDE_MS if number in steps or len(frames) <= SHORT_FILM else GLIDE_MS // 3
             continue
-        least, most = (
-            (700, LONGEST_MOVE_MS)
-            if number in steps
-            else (150, 500)
-            if seen[after.kind] <= 8
-            else (8, 60)
-        )
+        least, most = 8, 60
+        if number in steps:
+            least, most = 700, LONGEST_MOVE_MS
+        elif after.scene.axis is not None:  # a playhead must not race over routine steps
+            least, most = 8, 900
+        elif seen[after.kind] <= 8:
+            least, most = 150, 500
         yield round(min(max(_plain_ms(document, number - 1), least), most))
 
 

@@ -77,6 +77,12 @@ def _leases() -> Player:
     )
 
 
+def _terms() -> Player:
+    faults = ["at 0 timeout n1", "at 2500 crash n1", "at 6000 restart n1"]
+    run = etcd.simulate(seed=3, duration_ms=8_000, clients=1, faults=faults)
+    return etcd.views.play(run, "terms")
+
+
 def _member() -> Player:
     run = etcd.simulate(
         seed=3,
@@ -224,6 +230,7 @@ FILMS: dict[str, Callable[[], Player]] = {
     "etcd trees": lambda: etcd.views.play(etcd.run_commands(STORY)),
     "etcd txn": lambda: etcd.views.play(etcd.run_commands(STORY[:7]), "txn"),
     "etcd leases": _leases,
+    "etcd terms": _terms,
     "etcd log": lambda: etcd.views.play(etcd.write_log(LOG)),
     "etcd member": _member,
     "docker": lambda: docker.views.play(docker.simulate()),

@@ -42,6 +42,8 @@ def run(*where: str) -> Trace:
     steps.append(
         Step(len(steps), 6_000_000, "finish", "m1", Frozen(task="a/1", machine=where[1]), None)
     )
+    for kind, actor in (("machine_down", "m2"), ("master_down", "master")):
+        steps.append(Step(len(steps), 6_000_000 + len(steps), kind, actor, Frozen(), None))
     parameters = Frozen(
         machines=Frozen(m1=MACHINE, m2=MACHINE),
         jobs=Frozen(a=JOB),
