@@ -1,7 +1,7 @@
 """The laboratories of etcd: a store and leases to click on, and a film that follows requests from a
 terminal.
 
-- `lab`: choose a request, follow it through both trees, step back and try a different one
+- `lab`: type a request or drag the revision of a read, and follow it through both trees
 - `term_lab`: stop, start and isolate members while a client writes, and watch term and revision
 - `lease_lab`: grant leases, attach keys, stop keep-alives, crash the leader; step back and try
   something else

@@ -84,10 +84,10 @@ class TermLaboratory(Explorer):
 
     >>> lab = term_lab()
     >>> lab.stop()
-    >>> lab.wait(4)
+    >>> lab.wait(1.5)
     >>> lab.start()
     >>> lab.film.frames[lab.step].scene.title.en
-    'n1 catches up, from revision 4 to 9'
+    'n1 catches up, from revision 4 to 7'
     """
 
     def __init__(self, trace: Trace, *, start_us: int = 0, opens_us: int = 0) -> None:

@@ -129,7 +129,7 @@ class _Band:
     def explain(self, incident: Incident) -> None:
         """Write what a fault is before its icon, if there is room."""
         x = self._sign_x(incident) - SIGN / 2 - 1
-        time_us = self.axis.time_at(x)
+        time_us = max(self.axis.time_at(x), self.axis.start_us, self.leaders.reigns[0].start_us)
         reign, end_us = self.leaders.spans(time_us, time_us)[-1]
         is_own = incident.actor == reign.leader and incident.kind in VERBS
         self.notes.write(

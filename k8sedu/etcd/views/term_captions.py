@@ -213,7 +213,9 @@ def _summary(beat: Beat) -> Said:
     assert beat.former is not None
     first, last, revision = beat.former.term, beat.reign.term, beat.moment.entry.revision
     sentence = THREE_NUMBERS if beat.moment.members else TWO_NUMBERS
-    if beat.moment.fell_us >= 0:
+    if beat.moment.kind == "violation":
+        en, zh = "The run ends here: an invariant is violated", "运行到此结束：违反了不变量"
+    elif beat.moment.fell_us >= 0:
         en, zh = (
             "Committed entries were lost, so the revision fell",
             "已提交的条目丢失，版本号因此回退",

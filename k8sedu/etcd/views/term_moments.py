@@ -86,8 +86,8 @@ class Standing(NamedTuple):
 class Moment(NamedTuple):
     """The state after one step.
 
-    `kind` is entry, caught_up, waits, retry, failed, the kind of a fault's step, or empty if the
-    step is routine.
+    `kind` is entry, caught_up, waits, retry, failed, violation, the kind of a fault's step, or
+    empty if the step is routine.
     """
 
     time_us: int = 0
@@ -337,6 +337,7 @@ READERS: dict[str, Callable[[Moment, Step], Iterator[Moment]]] = {
     **dict.fromkeys(STATUS, _status),
     **dict.fromkeys(("partition", "heal"), _network),
     **dict.fromkeys(("client_reply", "client_gives_up", "client_crash"), _abandoned),
+    "violation": lambda now, _: iter([now._replace(kind="violation")]),
     "snapshot_installed": _installed,
     "client_request": _sent,
     "receive_client_request": _received,

@@ -5,6 +5,7 @@ record by record, as at startup.
 from __future__ import annotations
 
 from collections.abc import Callable, Iterator, Sequence
+from itertools import zip_longest
 from typing import Any, Literal, TypeAlias
 
 from k8sedu.errors import K8sEduError
@@ -62,7 +63,7 @@ def wal_film(
             raise LogFilmError(
                 f"got a trace of {source.system!r}, expected a trace from etcd.write_log."
             )
-        steps = [_told(step) for step in source]
+        steps = [_told(step, after) for step, after in zip_longest(source, source[1:])]
         name = title or Words(
             "A write-ahead log: written, torn, repaired", "预写日志：写入、撕裂、修复"
         )
@@ -97,13 +98,14 @@ def wal_film(
 # -- a story ---------------------------------------------------------------------------------------
 
 
-def _told(step: Step) -> Shown:
+def _told(step: Step, after: Step | None) -> Shown:
     frame = step.expect_frame()
     segments = [(name, bytes.fromhex(digits)) for name, digits in frame["segments"]]
     pieces = take_apart(segments)
-    scene = log_scene(
-        segments, pieces, pieces[frame["selected"]], caption=TOLD[step.kind](step.detail)
-    )
+    # A scenario first appends the record that it then tears, but that write never completes.
+    is_interrupted = step.kind == "append" and after is not None and after.kind == "tear"
+    caption = (_interrupted if is_interrupted else TOLD[step.kind])(step.detail)
+    scene = log_scene(segments, pieces, pieces[frame["selected"]], caption=caption)
     return Frame(step.time_us, step.kind, step.actor, scene), pieces, pieces[frame["selected"]]
 
 
@@ -124,6 +126,14 @@ def _appended(d: Any) -> Words:
         f"**Entry {index} is appended:** {size} bytes, flushed by fsync. Only now can it be"
         " acknowledged.",
         f"**追加条目 {index}：** {size} 字节，由 fsync 落盘。此后才可以确认。",
+    )
+
+
+def _interrupted(d: Any) -> Words:
+    return Words(
+        f"**Entry {d['index']} is being written:** {d['bytes']} bytes. It cannot be acknowledged"
+        " until fsync returns.",
+        f"**正在写入条目 {d['index']}：** {d['bytes']} 字节。fsync 返回之前不能确认。",
     )
 
 

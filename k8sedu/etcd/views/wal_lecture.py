@@ -1,5 +1,5 @@
-"""A write-ahead log, large enough for the last row of a lecture hall: its records as boxes, in the
-order of the file.
+"""A write-ahead log, large enough for the last row of a lecture hall: its entries as boxes in the
+order of the file, and below each whether the member has acknowledged it.
 
 Left out: bytes, checksums, and records that are not entries.
 """
@@ -7,8 +7,8 @@ Left out: bytes, checksums, and records that are not entries.
 from __future__ import annotations
 
 from collections.abc import Iterator, Sequence
+from typing import NamedTuple
 
-from k8sedu.etcd.views.wal_words import kind_words
 from k8sedu.etcd.walparts import Piece
 from k8sedu.language import Words
 from k8sedu.stage.document import Document, Frame
@@ -20,11 +20,36 @@ from k8sedu.stage.lecture import (
     most_telling,
     picture,
 )
-from k8sedu.stage.shapes import Group, Label, Rect, Shape
+from k8sedu.stage.shapes import Group, Icon, Label, Rect, Shape
+from k8sedu.stage.text_metrics import fit
 
 STEPS = frozenset({"start", "append", "entry", "tear", "torn", "repair"})
 """The kinds of steps that are shown."""
-IN_ROW, MOST = 5, 10
+MOST = 4
+LEFT, ROOM = 40.0, 1200.0
+FILE_Y, ANSWER_Y = 180.0, 450.0
+YES, NO = Words("acknowledged", "已确认"), Words("never acknowledged", "从未确认")
+
+
+class Look(NamedTuple):
+    """How a record is drawn: its color, its state in words, and the member's answer."""
+
+    role: str
+    state: Words | None
+    icon: str
+    answer: Words
+
+
+LOOKS = {
+    "counts": Look("blue", None, "check", YES),
+    "writing": Look(
+        "orange", Words("being written", "正在写入"), "clock", Words("not yet", "尚未确认")
+    ),
+    "overwritten": Look("grey", Words("replaced", "已被取代"), "check", YES),
+    "torn": Look("bad", Words("half written", "只写了一半"), "cross", NO),
+    "removed": Look("bad", Words("removed", "已切掉"), "cross", NO),
+}
+"""The state of a record → its look."""
 
 
 def wal_lecture(
@@ -32,64 +57,82 @@ def wal_lecture(
 ) -> Document:
     """Return a log for a slide, given the frames of its film, their records and the current one."""
     ranks = each_kind_once([frame.kind for frame, _, _ in steps])
-    frames = []
-    for number in most_telling(
+    chosen = most_telling(
         range(len(steps)), lambda number: ranks[number] if steps[number][0].kind in STEPS else None
-    ):
-        frame, pieces, current = steps[number]
-        words = frame.scene.caption
-        assert isinstance(words, Words)
-        scene = picture(tuple(_picture(pieces, current)), beginning(words))
+    )
+    records = {number: _records(steps, number) for number in chosen}
+    places = max((len(some) for some in records.values()), default=1)
+    frames = []
+    for number, some in records.items():
+        frame = steps[number][0]
+        assert isinstance(frame.scene.caption, Words)
+        scene = picture(tuple(_picture(some, max(places, 2))), beginning(frame.scene.caption))
         frames.append(Frame(frame.time_us, frame.kind, frame.actor, scene))
     return lecture(title, frames)
 
 
-def _picture(pieces: tuple[Piece, ...], current: Piece) -> Iterator[Shape]:
-    yield Label(
-        "file", 40, 34, Words("log file", "日志文件"), size=28, anchor="start", fill="muted"
+def _records(
+    steps: Sequence[tuple[Frame, tuple[Piece, ...], Piece]], number: int
+) -> list[tuple[Piece, str]]:
+    """Return the last entries up to the current record of a step, each with its state."""
+    frame, pieces, current = steps[number]
+    records: list[tuple[Piece, str]] = [
+        (piece, piece.status)
+        for piece in pieces[: current.number + 1]
+        if piece.kind == "entry" or piece.status == "torn"
+    ]
+    if frame.kind == "append" and number + 1 < len(steps) and steps[number + 1][0].kind == "tear":
+        records[-1] = current, "writing"
+    if frame.kind == "repair":
+        records += [(piece, "removed") for piece in steps[number - 1][1] if piece.status == "torn"]
+    return records[-MOST:]
+
+
+def _picture(records: list[tuple[Piece, str]], places: int) -> Iterator[Shape]:
+    yield Rect(
+        "file/box", LEFT, FILE_Y - 116, ROOM, 232, r=16, fill="card", stroke="muted", width=2
     )
-    shown = [piece for piece in pieces if piece.kind == "entry" or piece.status == "torn"][-MOST:]
-    for place, piece in enumerate(shown):
-        row, column = divmod(place, IN_ROW)
-        x, y = 40 + 122 + 240 * column, 150 + 230 * row
-        yield _record(piece, x, y, is_current=piece.number == current.number)
+    rows = (
+        ("file", 34, Words("log file on the member’s disk", "成员磁盘上的日志文件")),
+        ("answers", ANSWER_Y - 96, Words("the member’s answer", "成员的答复")),
+    )
+    for name, y, text in rows:
+        yield Label(name, LEFT, y, text, size=28, anchor="start", fill="muted")
+    wide = (ROOM - 20) / places
+    for place, (piece, state) in enumerate(records):
+        yield _record(piece, LOOKS[state], LEFT + 10 + wide * (place + 0.5), wide - 20)
 
 
-def _record(piece: Piece, x: float, y: float, *, is_current: bool) -> Group:
-    """Draw a record. A torn record is red and dashed, an overwritten one is gray."""
-    name, is_torn = f"record/{piece.number}", piece.status == "torn"
-    is_gone = piece.status == "overwritten"
-    role = "bad" if is_torn else "grey" if is_gone else "orange" if is_current else "blue"
-    is_full = not (is_torn or is_gone)
-    ink = f"on:{role}" if is_full else "ink"
-    above, below = _texts(piece)
-    return Group(
-        name,
-        x,
-        y,
-        (
-            Rect(
-                f"{name}/box",
-                -112,
-                -70,
-                224,
-                140,
-                r=10,
-                fill=role if is_full else "paper",
-                stroke=role,
-                width=4,
-                dashed=is_torn or is_gone,
-            ),
-            Label(f"{name}/kind", 0, -22, above, size=30, weight=700, fill=ink),
-            Label(f"{name}/text", 0, 24, below, size=SMALLEST, fill=ink),
+def _record(piece: Piece, look: Look, x: float, wide: float) -> Group:
+    name, is_full = f"record/{piece.number}", look.role in ("blue", "orange")
+    ink = f"on:{look.role}" if is_full else "ink"
+    number, data = piece.field("Index"), piece.field("Data")
+    above = (
+        Words(f"entry {number}", f"条目 {number}")
+        if number
+        else Words("last write", "最后一次写入")
+    )
+    below = look.state or fit(data or f"term {piece.field('Term')}", wide - 16, 28)
+    role = {"check": "good", "cross": "bad", "clock": "orange"}[look.icon]
+    box = Rect(
+        f"{name}/box",
+        -wide / 2,
+        FILE_Y - 96,
+        wide,
+        192,
+        r=10,
+        fill=look.role if is_full else "paper",
+        stroke=look.role,
+        width=4,
+        dashed=not is_full,
+    )
+    parts = (
+        box,
+        Label(f"{name}/kind", 0, FILE_Y - 26, above, size=36, weight=700, fill=ink),
+        Label(f"{name}/text", 0, FILE_Y + 28, below, size=28, fill=ink),
+        Icon(f"{name}/sign", 0, ANSWER_Y - 16, look.icon, size=64, fill=role),
+        Label(
+            f"{name}/answer", 0, ANSWER_Y + 48, look.answer, size=SMALLEST + 2, fill=f"text:{role}"
         ),
     )
-
-
-def _texts(piece: Piece) -> tuple[Words, str | Words]:
-    if piece.status == "torn":
-        return kind_words(piece), Words("half written", "只写了一半")
-    number = piece.field("Index")
-    if piece.status == "overwritten":
-        return Words(f"entry {number}", f"条目 {number}"), Words("replaced", "已被取代")
-    return Words(f"entry {number}", f"条目 {number}"), f"term {piece.field('Term')}"
+    return Group(name, x, 0, parts)

@@ -1,11 +1,13 @@
 from __future__ import annotations
 
 import json
+from collections.abc import Callable
 from itertools import pairwise
 from pathlib import Path
 
 import matplotlib.pyplot as plt
 import pytest
+from matplotlib.axes import Axes
 
 from k8sedu import etcd
 from k8sedu.etcd.views import points, received, term_revision_timeline, watch_lanes
@@ -32,22 +34,43 @@ def test_the_revision_only_grows(run: Trace) -> None:
     )
 
 
-def test_the_chart_shows_every_point(run: Trace) -> None:
-    """There is one line per term, and together they contain every point; the title contains the
-    number of terms.
-    """
+@pytest.mark.parametrize("chart", [term_revision_timeline, watch_lanes])
+def test_every_fault_and_election_is_marked(run: Trace, chart: Callable[[Trace], Axes]) -> None:
+    """Both charts have a mark for each crash, restart and new leader, and for nothing else."""
+    ids = [(artist.get_gid() or "").split("/") for artist in chart(run).get_children()]
+    for mark, kinds in (("fault", ("crash", "restart")), ("leader", ("become_leader",))):
+        marked = {int(parts[1]) for parts in ids if parts[0] == mark}
+        assert marked == {step.time_us for step in run if step.kind in kinds}
+    plt.close("all")
+
+
+def test_the_title_names_the_terms(run: Trace) -> None:
+    """The title has the first and the last term, in the chosen language."""
+    last = points(run)[-1].term
     axes = term_revision_timeline(run, language="en")
-    found = points(run)
-    assert len(axes.lines) == len({point.term for point in found})
-    assert sum(len(line.get_xdata()) - 1 for line in axes.lines) == len(found)  # type: ignore[arg-type]  # a list of numbers
-    assert (
-        axes.get_title(loc="left").strip()
-        == f"Across {len(axes.lines)} terms the revision only grows, to {found[-1].revision}"
-    )
-    assert all(tick == round(tick) for tick in axes.get_yticks()), "a revision is a whole number"
-    assert (
-        term_revision_timeline(run, ax=axes, language="zh").get_title(loc="left").startswith("经过")
-    )
+    assert axes.get_title(loc="left") == f"From term 1 to term {last}, the revision never falls"
+    assert term_revision_timeline(run, language="zh").get_title(loc="left").startswith("从任期 1")
+    plt.close("all")
+
+
+@pytest.mark.parametrize(
+    ("commands", "title"),
+    [
+        ((), "No watcher received an event"),
+        (("watch a from 2",), "1 watcher: events arrive in order, none twice"),
+        (
+            ("watch a from 2", "compact 3", "watch a from 2"),
+            "1 watcher: a compaction ended a watch",
+        ),
+        (("compact 3", "watch a from 2"), "No watcher received an event"),
+    ],
+)
+def test_the_title_of_the_watch_lanes_is_true(commands: tuple[str, ...], title: str) -> None:
+    """The title promises order only if events arrived and no watch was cut short."""
+    lines = enumerate(("put a 1", "put a 2", *commands), start=1)
+    faults = ["at 0 timeout n1", *(f'at {200 * n} request "{line}" to c1' for n, line in lines)]
+    run = etcd.simulate(duration_ms=1_500, clients=etcd.Clients(guests=1), faults=faults)
+    assert watch_lanes(run, language="en").get_title(loc="left") == title
     plt.close("all")
 
 
@@ -59,9 +82,9 @@ def test_a_real_cluster_in_the_same_chart(conformance_path: Path) -> None:
     responses = json.loads(conformance_path.read_text(encoding="utf-8"))["responses"]
     found = points(responses)
     assert [point.revision for point in found] == [response["revision"] for response in responses]
-    assert len(term_revision_timeline(responses).lines) == len(
-        {response["raft_term"] for response in responses}
-    )
+    ids = [artist.get_gid() or "" for artist in term_revision_timeline(responses).patches]
+    terms = {response["raft_term"] for response in responses}
+    assert sum(name.startswith("leader/") for name in ids) == len(terms) - 1
     plt.close("all")
 
 

@@ -1,0 +1,121 @@
+"""The lab of term and revision: each action plays to its consequence, and can be reversed."""
+
+from __future__ import annotations
+
+import json
+from random import Random
+
+import pytest
+from house.laws import said
+
+from k8sedu import etcd
+from k8sedu.etcd.lab.terms import START_US, WINDOW_US, TermLabError, TermLaboratory
+from k8sedu.etcd.views.term_film import LiveFilm
+from k8sedu.stage.explore import Event
+from k8sedu.stage.motion import text_at
+from k8sedu.stage.splice import shared
+
+
+def headline(lab: TermLaboratory) -> str:
+    """Return the headline on screen."""
+    return text_at(lab.film.frames[lab.step].scene.title, 0, "en")
+
+
+def offered(lab: TermLaboratory, member: str) -> list[str]:
+    """Return the actions in a member's menu on screen."""
+    menu = lab.film.frames[lab.step].scene.find(f"member/{member}").menu
+    return [action.name for action in lab.film.menus[str(menu)]]
+
+
+def test_stop_the_leader_and_start_it_again() -> None:
+    """The first button plays until the revision continues, the second until n1 has caught up."""
+    lab = etcd.term_lab()
+    lab.press("stop_leader")
+    texts = said(lab.film.frames[lab.step])
+    assert lab.film.plays
+    assert [texts[f"now/{name}"] for name in ("term", "revision", "index")] == ["3", "5", "8"]
+    lab.wait(1.5)
+    lab.press("start_again")
+    assert headline(lab) == "n1 catches up, from revision 4 to 7"
+
+
+def test_every_action_has_its_reverse() -> None:
+    """A menu offers what undoes the member's state, and reconnecting one member keeps another
+    isolated.
+    """
+    lab = etcd.term_lab(size=5)
+    assert offered(lab, "n2") == ["crash", "isolate"]
+    for member, action in (("n2", "crash"), ("n2", "isolate"), ("n3", "isolate")):
+        lab.click(f"member/{member}", action)
+    assert offered(lab, "n2") == ["restart", "reconnect"]
+    lab.click("member/n3", "reconnect")
+    assert headline(lab).startswith("n3 catches up")
+    assert (offered(lab, "n2"), offered(lab, "n3")) == (
+        ["restart", "reconnect"],
+        ["crash", "isolate"],
+    )
+
+
+def test_a_rewound_lab_says_what_it_drops() -> None:
+    """An action before a later one replaces it with a notice, and undo brings it back."""
+    lab = etcd.term_lab()
+    lab.stop()
+    before = lab.trace
+    lab.act(Event(1_000_000, 1, action="crash", shape="member/n2"))
+    assert "1 later action" in text_at(lab.film.notice, 0, "en")
+    assert [step.actor for step in lab.trace.where("crash")] == ["n2"]
+    lab.press("undo")
+    assert lab.trace is before
+
+
+def test_impossible_actions_are_refused() -> None:
+    """Each refusal is one sentence, and leaves the run as it was."""
+    lab = etcd.term_lab(size=1)
+    with pytest.raises(TermLabError, match="No member is down"):
+        lab.start()
+    with pytest.raises(TermLabError, match="unknown member 'n7', expected one of n1"):
+        lab.stop("n7")
+    with pytest.raises(TermLabError, match="the only member"):
+        lab.isolate()
+    assert not lab.events
+    lab.stop()
+    with pytest.raises(TermLabError, match="There is no leader"):
+        lab.stop()
+
+
+@pytest.mark.parametrize("seed", range(2))
+def test_the_continued_animation_equals_the_one_drawn_whole(seed: int) -> None:
+    """After random actions, some of them in the past, only the last windows are drawn again."""
+    random, lab = Random(seed), etcd.term_lab(seed=seed)
+    for _ in range(8):
+        lab.step = max(lab.step - random.choice((0, 0, 3)), 0)
+        member = random.choice(("n1", "n2", "n3"))
+        lab.click(f"member/{member}", random.choice(offered(lab, member)))
+    before = lab.film
+    lab.wait(12)
+    whole = LiveFilm.of(lab.trace, start_us=START_US, span_us=WINDOW_US).film
+    assert tuple(lab.film.frames) == tuple(whole.frames)
+    assert tuple(lab.film.phone or ()) == tuple(whole.phone or ())
+    assert lab.film.marks == whole.marks
+    assert shared(before.frames, lab.film.frames) > len(before.frames) / 2
+
+
+def test_the_recipe_repeats_the_run() -> None:
+    """Calls and clicks are recorded, so a page can open the same lab."""
+    lab = etcd.term_lab()
+    lab.isolate()
+    lab.press("longer")
+    lab.reconnect("n1")
+    again = etcd.term_lab()
+    for event in json.loads(lab.recipe)[4]:
+        again.act(Event(*event))
+    assert again.trace.digest() == lab.trace.digest()
+
+
+def test_a_scenario_keeps_its_later_writes() -> None:
+    """In a lab on your own run, an action does not drop the requests that follow."""
+    faults = ["at 0 timeout n1", 'at 3000 request "put a 1"']
+    lab = etcd.term_lab(trace=etcd.simulate(duration_ms=4_000, faults=faults))
+    lab.stop("n2")
+    assert lab.trace.where("put")
+    assert not lab.film.notice
