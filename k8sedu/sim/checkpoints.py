@@ -46,13 +46,18 @@ class Checkpoints:
     def __len__(self) -> int:
         return len(self._kept)
 
+    @property
+    def last_us(self) -> int:
+        """The time of the latest checkpoint, or 0."""
+        return self._kept[-1].time_us if self._kept else 0
+
     def take(
         self, world: object, time_us: int, *, faults: Sequence[Fault], without: Iterable[Any] = ()
     ) -> None:
         """Save a simulation that has run these faults up to, but not including, this time. If its
         state cannot be saved now, forks resume from an earlier checkpoint.
         """
-        if self._kept and self._kept[-1].time_us >= time_us:
+        if time_us <= self.last_us:
             return
         try:
             state = SavedState(world, self._accesses, without=without)

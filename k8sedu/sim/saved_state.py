@@ -17,6 +17,7 @@ from enum import Enum
 from fractions import Fraction
 from functools import partial
 from gc import get_referents
+from itertools import compress
 from operator import attrgetter, is_, itemgetter
 from random import Random
 from re import Pattern
@@ -117,12 +118,14 @@ class SavedState:
         seen = {id(each): each for each in without}
         level = [root]
         while level:
-            groups = defaultdict(list)
-            for each in [each for each in level if accesses[type(each)]]:
-                if id(each) not in seen:
+            tuples, groups = [], defaultdict(list)
+            for each in compress(level, map(accesses.__getitem__, map(type, level))):
+                if type(each) is tuple:  # a shortcut: there are many, and they form no cycle
+                    tuples.append(each)
+                elif id(each) not in seen:
                     seen[id(each)] = each
                     groups[type(each)].append(each)
-            level = []
+            level = get_referents(*tuples)
             for kind, objects in groups.items():
                 for access in accesses[kind]:
                     level += self._save(objects, access)
@@ -209,6 +212,17 @@ def _write_list(items: list[Any], contents: list[Any]) -> None:
     items[:] = contents
 
 
+def _write_dict(items: dict[Any, Any], contents: dict[Any, Any]) -> None:
+    # a table that all simulations share never changes, and another thread may be reading it
+    if not (
+        len(items) == len(contents)
+        and all(map(is_, items.values(), contents.values()))
+        and all(map(is_, items, contents))
+    ):
+        dict.clear(items)
+        dict.update(items, contents)
+
+
 def _refill(clear: Callable[[Any], None], fill: Callable[[Any, Any], None]) -> Callable[..., None]:
     """Return a function that replaces the items of a container."""
 
@@ -262,7 +276,7 @@ def _expect_generator(generator: Any, contents: list[Any]) -> None:
         raise HiddenStateError(f"the generator {generator.__qualname__} cannot be moved back")
 
 
-_ITEMS = Access(dict.copy, _refill(dict.clear, dict.update))
+_ITEMS = Access(dict.copy, _write_dict)
 _BUILT_IN: dict[type, tuple[Access, ...]] = {
     object: (),
     tuple: (Access(tuple),),

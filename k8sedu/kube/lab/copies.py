@@ -2,6 +2,8 @@
 
 from __future__ import annotations
 
+from functools import lru_cache
+
 from k8sedu.kube.apiserver.capacity import RUNS_AT_MOST
 from k8sedu.kube.sim.lines import SYSTEM
 from k8sedu.limits import LAB_REPLICAS
@@ -17,7 +19,7 @@ def scenario_of(trace: Trace) -> Scenario:
     own folder.
     """
     parameters = trace.parameters
-    lines = tuple(Fault.parse(line, SYSTEM) for line in parameters.lines)
+    lines = tuple(map(_parsed, parameters.lines))
     return Scenario(
         SYSTEM,
         Frozen(
@@ -28,6 +30,12 @@ def scenario_of(trace: Trace) -> Scenario:
         ),
         lines,
     )
+
+
+@lru_cache(maxsize=4_096)
+def _parsed(line: str) -> Fault:
+    """Return a line as a value. A lab reads all lines of its run again for each action."""
+    return Fault.parse(line, SYSTEM)
 
 
 def scenario_text(trace: Trace) -> str:

@@ -2,14 +2,15 @@
 it, and watch what happens next.
 
 Each action adds a line at the current time of the film. The run continues from there, and
-everything that came later is replaced. Commands that only read, such as `get pods`, and invalid
-commands print their output and change nothing.
+everything that came later is replaced, which a notice says. Commands that only read, such as
+`get pods`, and invalid commands print their output and change nothing.
 
 Left out: several users at once. `kube.apiserver.tell` shows how their writes conflict.
 """
 
 from __future__ import annotations
 
+from bisect import bisect_left, bisect_right
 from collections.abc import Iterator, Sequence
 from dataclasses import replace
 from typing import Any
@@ -18,14 +19,14 @@ from k8sedu.errors import K8sEduError
 from k8sedu.kube.api.examples import WEB
 from k8sedu.kube.kubectl import Result
 from k8sedu.kube.lab.copies import program, scenario_of, scenario_text
-from k8sedu.kube.lab.orders import MENUS, OPEN, WHY, Menus, order, pod_of
+from k8sedu.kube.lab.orders import MENUS, OPEN, OUTAGES, WHY, order, pod_of
 from k8sedu.kube.lab.pictures import (
-    document_of,
+    Drawing,
+    drawing_of,
     known_commands,
     manifest_of,
     replicas_of,
     scalable,
-    what_now,
 )
 from k8sedu.kube.lab.plan import SECOND_US, Plan, Runs, check_wait
 from k8sedu.kube.sim import ClusterError, Settings
@@ -41,8 +42,7 @@ from k8sedu.sim.grammar import format_time
 from k8sedu.sim.scenario import Scenario
 from k8sedu.stage.document import Button, Control, Document, Prompt, Slider, TextBox
 from k8sedu.stage.explore import Event, Explorer, opens
-from k8sedu.stage.history import UNDO, History
-from k8sedu.stage.scene import Scene
+from k8sedu.stage.history import UNDO, History, dropped
 from k8sedu.trace import Frozen, Trace
 
 GO_ON_US = 10 * SECOND_US
@@ -91,6 +91,7 @@ class Laboratory(Explorer):
         """The simulated time that the last output describes, or None if that is the end of the
         run.
         """
+        self._drawing: Drawing | None = None
         self._runs = Runs(settings, seed=seed)
         plan, self._since_us = self._opening(manifest, prepared)
         """The film leaves out everything before this time."""
@@ -195,7 +196,24 @@ class Laboratory(Explorer):
         if event.action == WHY:
             return self._explain(pod_of(event.shape or ""))
         text = self._line(event, self.trace.at(now_us).frame or Frozen())
+        if event.action in OUTAGES:
+            return self._outage(plan, text, now_us)
         return self._do(plan, text, now_us, is_playing=event.is_playing)
+
+    def _outage(self, plan: Plan, text: str, now_us: int) -> Document:
+        """Make a node fail, and run until the control plane has noticed it, which takes much longer
+        than the consequences of other actions.
+        """
+        line = _line_of(text, now_us)
+        changed = plan.then(line, run_us=GO_ON_US)
+        self.history.change(self._runs.noticed(changed, line.arguments.target))
+        self.printed = Result((line.format(SYSTEM),))
+        return self._played(plan, now_us)
+
+    def _played(self, before: Plan, now_us: int) -> Document:
+        """Return the film that plays a new line, and says if the line has replaced later ones."""
+        replaced = len(before.lines) + 1 - len(self.history.done.lines)
+        return replace(self._film(now_us, plays=True), notice=dropped(replaced))
 
     def _line(self, event: Event, frame: Frozen) -> str:
         """Return the command that has the same effect as an action."""
@@ -235,17 +253,17 @@ class Laboratory(Explorer):
         if self.opens_with and text.removeprefix("kubectl ").startswith(self.opens_with):
             self.shows = "all"
         self.printed = self._answer(line.at_us) or Result((line.format(SYSTEM),))
-        return self._film(now_us, plays=True)
+        return self._played(plan, now_us)
 
     def _answer(self, now_us: int) -> Result | None:
         """Return the output of the last command that was run at this time. Earlier commands that
         are still printing, such as `rollout status`, do not count.
         """
-        steps = [(place, step) for place, step in enumerate(self.trace) if step.time_us == now_us]
-        commands = [place for place, step in steps if step.kind == "command"]
+        steps = self.trace.between(now_us, now_us + 1)
+        commands = [step.index for step in steps if step.kind == "command"]
         told = [
             step.detail
-            for _, step in steps
+            for step in steps
             if step.kind == "answer" and step.detail.because in commands[-1:]
         ]
         return Result(told[-1].lines, told[-1].problem) if told else None
@@ -268,25 +286,26 @@ class Laboratory(Explorer):
         """
         if self.is_resuming:
             return self.film
-        document, seen = document_of(
-            self.trace, language=self.language, shows=self.shows, since_us=self._since_us
+        drawing = drawing_of(
+            self.trace, shows=self.shows, since_us=self._since_us, before=self._drawing
         )
-        menus, question = Menus(), what_now(self.trace)
-
-        def live(number: int, scene: Scene) -> Scene:
-            scene = menus.add_to(scene, seen[number])
-            return replace(scene, caption=question) if number == len(seen) - 1 else scene
-
-        start = None if from_us is None else document.step_at(from_us - plays) + plays
+        self._drawing, times = drawing, drawing.times
+        start = None
+        if from_us is not None and plays:
+            start = min(bisect_left(times, from_us), len(times) - 1)
+        elif from_us is not None:
+            start = max(bisect_right(times, from_us) - 1, 0)
         return replace(
-            document.with_scenes(live),
+            drawing.film,
             title=TITLE,
+            language=self.language,
             menus=MENUS,
             controls=tuple(self._controls()),
-            plays=plays,
             source=scenario_text(self.trace),
             program=program(self.trace),
-            start=start and min(start, len(document.frames) - 1),
+            plays=plays,
+            start=start,
+            until=len(times) - 1 if plays else None,
         )
 
     def _controls(self) -> Iterator[Control]:

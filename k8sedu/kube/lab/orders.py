@@ -4,8 +4,10 @@ you can click.
 
 from __future__ import annotations
 
-from collections.abc import Mapping
+from collections.abc import Collection, Iterator, Mapping
 from dataclasses import replace
+from functools import lru_cache
+from itertools import compress, product
 from typing import TypeAlias
 
 from k8sedu.kube.sim.faults import FAULTS
@@ -15,9 +17,15 @@ from k8sedu.language import Words
 from k8sedu.stage.document import Action
 from k8sedu.stage.scene import Scene
 from k8sedu.stage.shapes import Shape
-from k8sedu.trace import Frozen
+from k8sedu.trace import Frozen, Trace
 
 WHY, OPEN = "why", "open"
+OUTAGES = {"lose-power": "stop", "lose-network": "cut off", "lose-space": "fill disk"}
+"""Actions after which the lab runs until the node's status changes → their faults. An action
+with the name of the fault itself runs only as long as a typed line.
+"""
+DISK_FAULTS = ("fill disk", "free disk")
+NODE_STATES = ("cut", "short", "cordoned")
 _CORDON = Action("cordon", Words("cordon it", "标记为不可调度（cordon）"))
 _UNCORDON = Action("uncordon", Words("uncordon it", "恢复可调度（uncordon）"))
 _DRAIN = Action("drain", Words("drain it", "腾空（drain）"))
@@ -39,15 +47,25 @@ def _faults(*menus: str) -> tuple[Action, ...]:
     )
 
 
+def _node_menus() -> Iterator[tuple[str, tuple[Action, ...]]]:
+    """Yield the menu of a running node for each combination of its states. The reverse of every
+    action that is in effect comes first.
+    """
+    outage_of = {verb: action for action, verb in OUTAGES.items()}
+    for chosen in product((False, True), repeat=len(NODE_STATES)):
+        states = tuple(compress(NODE_STATES, chosen))
+        faults = _faults(*(f"node-{state}" for state in states), "node")
+        named = [each._replace(name=outage_of.get(each.name, each.name)) for each in faults]
+        actions = (_UNCORDON, *named, _DRAIN) if "cordoned" in states else (*named, _CORDON, _DRAIN)
+        yield "-".join(("node", *states)), actions
+
+
 MENUS: Mapping[str, tuple[Action, ...]] = {
     "pod": (
         Action("delete", Words("delete it", "删除它")),
         Action(WHY, Words("why does it exist?", "它为什么存在？")),
     ),
-    "node": (*_faults("node"), _CORDON, _DRAIN),
-    "node-cordoned": (_UNCORDON, _DRAIN, *_faults("node")),
-    "node-short": (*_faults("node-short", "node"), _CORDON, _DRAIN),
-    "node-cut": _faults("node-cut", "node"),
+    **dict(_node_menus()),
     **{menu: _faults(menu) for menu in ("node-off", "part", "part-stopped")},
     "owner": (
         Action("more", Words("one more Pod", "多一个 Pod")),
@@ -82,44 +100,58 @@ class Menus:
         """Start without any shapes."""
         self._latest: dict[str, tuple[Shape, Menu | None, Shape]] = {}
 
-    def add_to(self, scene: Scene, frame: Frozen) -> Scene:
-        """Return the scene with menus for Pods, nodes, components and owners of Pods."""
+    def add_to(self, scene: Scene, frame: Frozen, *, filled: Collection[str] = ()) -> Scene:
+        """Return the scene with menus for Pods, nodes, components and owners of Pods. `filled` are
+        the nodes whose disk was filled, which a frame shows only after the kubelet's next check.
+        """
         shapes, card = (
-            tuple(self._with_menu(shape, frame) for shape in part)
+            tuple(self._with_menu(shape, _menu(shape, frame, filled)) for shape in part)
             for part in (scene.shapes, scene.card)
         )
         return replace(scene, shapes=shapes, card=card)
 
-    def _with_menu(self, shape: Shape, frame: Frozen) -> Shape:
-        menu, latest = _menu(shape, frame), self._latest.get(shape.id)
+    def _with_menu(self, shape: Shape, menu: Menu | None) -> Shape:
+        latest = self._latest.get(shape.id)
         if latest is None or latest[:2] != (shape, menu):
             new = shape if menu is None else replace(shape, menu=menu[0], label=menu[1])
             latest = self._latest[shape.id] = shape, menu, new
         return latest[2]
 
 
-def _menu(shape: Shape, frame: Frozen) -> Menu | None:
+def filled_disks(trace: Trace, step: int) -> set[str]:
+    """Return the nodes whose disk was filled and not freed again, up to a step."""
+    kinds = {
+        each.actor: kind
+        for each in trace.where("fault")
+        if each.index <= step and (kind := _fault_kind(each.detail.text)) in DISK_FAULTS
+    }
+    return {node for node, kind in kinds.items() if kind == "fill disk"}
+
+
+@lru_cache(maxsize=256)
+def _fault_kind(line: str) -> str:
+    return FAULTS.name_in(line)
+
+
+def _menu(shape: Shape, frame: Frozen, filled: Collection[str]) -> Menu | None:
     kind, _, name = shape.id.partition("/")
     if shape.id == "plane" and shape.label:
         return "plane", shape.label
     if kind == "pod" and pod_of(name) in frame.pods and "/" not in name.partition("#")[2]:
         return "pod", shape.label
     if kind == "node" and name in frame.nodes:
-        return _node_menu(frame.nodes[name]), name
+        return _node_menu(frame.nodes[name], is_filled=name in filled), name
     if kind == "owner" and "/" in name and not name.endswith(("/colour", "/count")):
         return "owner", short_name(name.partition("/")[2])
     works = _works(shape.id, frame)
     return None if works is None else ("part" if works else "part-stopped", shape.label or name)
 
 
-def _node_menu(node: Frozen) -> str:
+def _node_menu(node: Frozen, *, is_filled: bool) -> str:
     if not node.has_power:
         return "node-off"
-    if not node.is_reachable:
-        return "node-cut"
-    if node.unschedulable:
-        return "node-cordoned"
-    return "node-short" if node.pressure else "node"
+    states = (not node.is_reachable, is_filled, node.unschedulable)
+    return "-".join(("node", *compress(NODE_STATES, states)))
 
 
 def _works(shape: str, frame: Frozen) -> bool | None:
@@ -149,7 +181,7 @@ def order(action: str, shape: str, frame: Frozen) -> str:
     if shape.startswith("owner/"):
         return _scaled(action, shape.removeprefix("owner/"), frame)
     options = " --ignore-daemonsets --force" * (action == "drain")
-    return f"{action} {_real_name(shape, frame)}{options}"
+    return f"{OUTAGES.get(action, action)} {_real_name(shape, frame)}{options}"
 
 
 def _real_name(shape: str, frame: Frozen) -> str:

@@ -4,17 +4,26 @@ StatefulSet.
 
 from __future__ import annotations
 
-from collections.abc import Sequence
+from collections.abc import Callable, Sequence
+from dataclasses import replace
 from pathlib import Path
+from typing import NamedTuple
 
 from k8sedu.files import read_text
+from k8sedu.kube.lab.orders import Menus, filled_disks
 from k8sedu.kube.sim import ClusterError
 from k8sedu.kube.views.cluster_beats import Beat
-from k8sedu.kube.views.cluster_film import Shows, film, shown_beats
+from k8sedu.kube.views.cluster_closed import pod_beats
+from k8sedu.kube.views.cluster_film import Shows, beat_at, film_from
+from k8sedu.kube.views.cluster_layout import Layout, layout_of
 from k8sedu.kube.views.cluster_names import pictured
-from k8sedu.kube.views.ordinals import ordinals_beats, ordinals_film
+from k8sedu.kube.views.cluster_storyboard import Storyboard, storyboard
+from k8sedu.kube.views.ordinals import Plan, disk_beats, film_of_beats, plan_of
+from k8sedu.kube.views.ordinals_lecture import ordinals_lecture
 from k8sedu.language import Words
 from k8sedu.stage.document import Document
+from k8sedu.stage.scene import Scene
+from k8sedu.stage.splice import continued
 from k8sedu.trace import Frozen, Trace
 
 SCENARIOS = Path(__file__).parents[1] / "scenarios"
@@ -51,6 +60,12 @@ DAEMONS = (
     "delete node node-2",
 )
 WORK = ("get jobs", "get pods", "crash node-2", "start node-2", "delete pod --all")
+SELECTIONS: dict[str, Callable[[tuple[Beat, ...]], Sequence[Beat]]] = {
+    "all": tuple,
+    "pods": pod_beats,
+    "disks": disk_beats,
+}
+"""What a film shows → the function that selects its beats."""
 
 
 def manifest_of(text: str) -> str:
@@ -72,24 +87,90 @@ def manifest_of(text: str) -> str:
     return read_text(SCENARIOS / f"{text}.yaml")
 
 
+class Drawing(NamedTuple):
+    """The film of a run, with what it takes to continue the film after a fork."""
+
+    film: Document
+    subject: str
+    """What the film shows: "all", "pods" or "disks"."""
+    board: Storyboard
+    layout: Layout | Plan
+    first: int
+    """The number of the beat in the first frame."""
+
+    @property
+    def times(self) -> tuple[int, ...]:
+        """The times of the frames. Reading them draws no frame."""
+        return self.board.times[self.first :]
+
+
+def drawing_of(
+    trace: Trace, *, shows: Shows = "all", since_us: int = 0, before: Drawing | None = None
+) -> Drawing:
+    """Return the film of a run with its menus. Frames that `before` has are not drawn again."""
+    subject = "disks" if _is_about_disks(trace) else shows
+    if before is not None and before.subject != subject:
+        before = None
+    if before is not None and before.board.run is trace:
+        return before
+    board = storyboard(trace, SELECTIONS[subject], before.board if before else None)
+    first, layout = beat_at(board, since_us / 1e6), _layout(board, subject)
+    if before is None or before.first != first or not _looks_alike(before.layout, layout):
+        return Drawing(_whole(board, layout, first), subject, board, layout, first)
+    # the last kept beat is drawn again, because its frame shows the messages of the next one
+    start = max(board.kept - 1, first)
+    film = continued(before.film, _rest(board, layout, start), kept=start - first)
+    return Drawing(film, subject, board, layout, first)
+
+
+def _layout(board: Storyboard, subject: str) -> Layout | Plan:
+    if subject == "disks":
+        return plan_of(board.highlights)
+    return layout_of(board.highlights)._replace(is_open=subject == "all")
+
+
+def _looks_alike(old: Layout | Plan, new: Layout | Plan) -> bool:
+    """Return whether two layouts give the same frames for the past that their runs share. Colors
+    are handed out in the order of time, so the past keeps its colors.
+    """
+    if isinstance(old, Plan):
+        return isinstance(new, Plan) and old._replace(versions=new.versions) == new
+    return isinstance(new, Layout) and old._replace(colours=new.colours) == new
+
+
+def _whole(board: Storyboard, layout: Layout | Plan, first: int) -> Document:
+    film = _rest(board, layout, first)
+    if isinstance(layout, Layout):
+        return film
+    start_s = board.trace[board.told[first].last].time_us / 1e6 if first else 0
+    lecture = ordinals_lecture(board.trace, list(board.told), layout, film.title, start_s=start_s)
+    return replace(film, lecture=lecture)
+
+
+def _rest(board: Storyboard, layout: Layout | Plan, start: int) -> Document:
+    """Return the film from a beat on, with menus, and with a question in its last frame."""
+    trace, told = board.trace, board.told[start:]
+    if isinstance(layout, Layout):
+        film = film_from(board, layout, start)
+    else:
+        film = film_of_beats(trace, layout, told, board.times[start:])
+    menus = Menus()
+
+    def live(number: int, scene: Scene) -> Scene:
+        step = told[number].last
+        scene = menus.add_to(scene, trace[step].expect_frame(), filled=filled_disks(trace, step))
+        return replace(scene, caption=what_now(trace)) if number == len(told) - 1 else scene
+
+    return film.with_scenes(live)
+
+
 def document_of(
     trace: Trace, *, language: str | None, shows: Shows = "all", since_us: int = 0
 ) -> tuple[Document, list[Frozen]]:
     """Return the film of a run, and the frame of the cluster for each picture in the film."""
-    since_s = since_us / 1e6
-    told: Sequence[Beat]
-    if _is_about_disks(trace):
-        told, document = (
-            ordinals_beats(trace),
-            ordinals_film(trace, start_s=since_s, language=language),
-        )
-    else:
-        told, document = (
-            shown_beats(trace, shows),
-            film(trace, since_s=since_s, shows=shows, language=language, is_live=True),
-        )
-    shown = told[-len(document.frames) :]
-    return document, [trace[beat.last].frame or Frozen() for beat in shown]
+    drawing = drawing_of(trace, shows=shows, since_us=since_us)
+    seen = [trace[beat.last].expect_frame() for beat in drawing.board.told[drawing.first :]]
+    return replace(drawing.film, language=language), seen
 
 
 def what_now(trace: Trace) -> Words:

@@ -2,7 +2,7 @@
 runs plans.
 
 The same plan always gives the same run. If possible, an existing cluster continues from its current
-state. Otherwise a new cluster repeats everything from the beginning.
+state. Otherwise it returns to a checkpoint, or a new cluster starts from the beginning.
 """
 
 from __future__ import annotations
@@ -12,7 +12,9 @@ from typing import NamedTuple
 
 from k8sedu.kube.apiserver.capacity import Capacity
 from k8sedu.kube.sim import LiveCluster, Settings
+from k8sedu.kube.sim.live import ACCESSES
 from k8sedu.limits import LAB_REPLICAS, LAB_WAIT
+from k8sedu.sim.checkpoints import Checkpoints
 from k8sedu.sim.faults import Fault
 from k8sedu.stage.history import fork
 from k8sedu.trace import Frozen, Trace
@@ -28,6 +30,8 @@ MOST_STEPS = 3_000
 """The number of steps after which a laboratory stops waiting for a cluster that never settles, such
 as one that runs a Job with a million completions.
 """
+CHECKPOINT_US = 30 * SECOND_US
+"""The simulated time without a line after which a run takes another checkpoint."""
 KEPT = 16
 """The number of cached runs. Thanks to this cache, undo is immediate."""
 
@@ -55,6 +59,20 @@ def check_wait(line: Fault, *, since_us: int) -> None:
     LAB_WAIT.check("the wait for this line in ms", (line.end_us - since_us) // 1_000)
 
 
+class Running(NamedTuple):
+    """A cluster, and the names of the manifests that it got from a plan."""
+
+    cluster: LiveCluster
+    given: list[str]
+
+    def give(self, files: Frozen) -> None:
+        """Replace the manifests of an earlier plan."""
+        for name in self.given:
+            self.cluster.files.pop(name, None)
+        self.cluster.files.update(files)
+        self.given[:] = files
+
+
 class Runs:
     """Runs plans and caches the results.
 
@@ -68,7 +86,8 @@ class Runs:
         """Use these settings and this seed for all plans."""
         self.settings, self.seed = settings, seed
         self.capacity = Capacity(LAB_REPLICAS.most)
-        self._cluster: LiveCluster | None = None
+        self._running: Running | None = None
+        self._checkpoints = Checkpoints(ACCESSES)
         self._known: deque[tuple[Plan, Trace]] = deque(maxlen=KEPT)
 
     def run(self, plan: Plan) -> Trace:
@@ -82,16 +101,48 @@ class Runs:
     def at(self, plan: Plan, now_us: int) -> LiveCluster:
         """Return the cluster that runs a plan, at a point in time."""
         lines = tuple(line for line in plan.lines if line.at_us <= now_us)
-        cluster = self._cluster
-        if cluster is None or not _leads_to(cluster, lines, now_us):
-            cluster = LiveCluster(
-                self.settings, seed=self.seed, files=plan.files, capacity=self.capacity
-            )
-        self._cluster = None  # the cluster cannot be used after an invalid line
-        cluster.files.update(plan.files)
+        running, self._running = self._running, None  # it cannot be used after an invalid line
+        if running is not None and not _leads_to(running.cluster, lines, now_us):
+            running.cluster.finish_scheduling()
+            running = None
+        running = running or self._resumed(lines, now_us)
+        running.give(plan.files)
+        cluster = running.cluster
+        if len(lines) > len(cluster.lines):
+            # the next action usually comes while the film plays what follows this line
+            self._run_to_checkpoint(running, lines, lines[-1].at_us)
         cluster.go_on(lines[len(cluster.lines) :], until_us=now_us)
-        self._cluster = cluster
+        if now_us >= self._checkpoints.last_us + CHECKPOINT_US:
+            self._run_to_checkpoint(running, lines, now_us)
+        self._running = running
         return cluster
+
+    def _resumed(self, lines: tuple[Fault, ...], now_us: int) -> Running:
+        """Return the cluster at the latest checkpoint on the way to a time, or a new one."""
+        running: Running | None = self._checkpoints.resume(now_us, faults=lines)[0]
+        return running or Running(
+            LiveCluster(self.settings, seed=self.seed, capacity=self.capacity), []
+        )
+
+    def _run_to_checkpoint(self, running: Running, lines: tuple[Fault, ...], time_us: int) -> None:
+        """Run up to a time and save the cluster, unless a line has already run at that time."""
+        cluster = running.cluster
+        if cluster.lines and cluster.lines[-1].at_us >= time_us:
+            return
+        earlier = [line for line in lines[len(cluster.lines) :] if line.at_us < time_us]
+        cluster.go_on(earlier, until_us=time_us)
+        if not cluster.is_over:
+            self._checkpoints.take(running, time_us, faults=lines, without=cluster.counters)
+
+    def noticed(self, plan: Plan, node: str) -> Plan:
+        """Return the plan, extended until the status of a node shows the fault in its last line, or
+        until it is clear that the control plane does not notice.
+        """
+        before = _status(self.at(plan, plan.lines[-1].at_us), node)
+        cluster, last_us = self.at(plan, plan.end_us), plan.end_us + CALM_US
+        while not cluster.is_over and cluster.now_us < last_us and _status(cluster, node) == before:
+            cluster.go_on(until_us=cluster.now_us + LOOK_US)
+        return plan._replace(end_us=max(plan.end_us, cluster.now_us + SECOND_US))
 
     def quiet(self, plan: Plan) -> Plan:
         """Return the plan, extended until nothing changes in the cluster any more."""
@@ -132,6 +183,12 @@ def _leads_to(cluster: LiveCluster, lines: tuple[Fault, ...], now_us: int) -> bo
         and all(line.at_us >= cluster.now_us for line in lines[done:])
         and cluster.now_us <= now_us
     )
+
+
+def _status(cluster: LiveCluster, name: str) -> object:
+    """Return the conditions of a node, or None if there is no such node."""
+    node = cluster.cluster.recording.frame().nodes.get(name)
+    return node and (node.ready, node.pressure)
 
 
 def _patience_us(trace: Trace) -> int:

@@ -3,21 +3,30 @@
 A run is the same no matter where you pause it, because an action is processed before all other
 events at the same time.
 
-Left out: going back. To change the past, create a new cluster with fewer lines, which takes as long
-as the first run.
+To go back, save the cluster with `k8sedu.sim.checkpoints`, as `kube.lab.plan` does.
+
+Left out: checkpoints of clusters with custom controllers or external clients, which use threads.
 """
 
 from __future__ import annotations
 
 from collections.abc import Callable, Collection, Iterable, Iterator, Mapping
+from itertools import count
 from typing import Any, ClassVar, cast
 
 from k8sedu.collector import collector_asleep
+from k8sedu.etcd.api import KeyValue
+from k8sedu.etcd.entry import Proposal
+from k8sedu.etcd.keyindex import Generation
+from k8sedu.etcd.revision import Revision
 from k8sedu.kube.api.errors import ApiError
+from k8sedu.kube.api.fields import Value
 from k8sedu.kube.api.objects import Pod
+from k8sedu.kube.api.quantity import Quantity
 from k8sedu.kube.apiserver.capacity import Capacity
 from k8sedu.kube.apiserver.server import ApiServer
 from k8sedu.kube.controllers.custom_controller import Controller
+from k8sedu.kube.controllers.events import AggregateRecord, EventSeries
 from k8sedu.kube.kubectl import Kubectl, Result
 from k8sedu.kube.kubelet.shell.shell import Output
 from k8sedu.kube.kubelet.static_pods import read_copy
@@ -29,15 +38,24 @@ from k8sedu.kube.sim.containers import Containers
 from k8sedu.kube.sim.lines import SYSTEM
 from k8sedu.kube.sim.people import NAME, KubectlUser
 from k8sedu.kube.sim.recording import BrokenPromiseError
+from k8sedu.kube.sim.scheduler import Scheduler
 from k8sedu.kube.sim.settings import Settings
 from k8sedu.limits import CLUSTER_REPLICAS, SERVED_REPLICAS
+from k8sedu.raft.messages import Entry
+from k8sedu.raft.rules import Rules
 from k8sedu.sim.faults import Fault
 from k8sedu.sim.recorder import Recorder
+from k8sedu.sim.saved_state import Accesses
 from k8sedu.trace import Frozen, Step, Trace
 
 UPGRADES = ("/exec", "/attach", "/portforward")
 """Paths whose requests only open a bidirectional stream and do not change anything themselves."""
 PODS_PER_NODE = 110
+ACCESSES = Accesses(
+    *(Value, Quantity, Rules, Entry, Proposal, Revision, KeyValue, Generation),
+    *(EventSeries, AggregateRecord),
+)
+"""How a checkpoint saves a cluster."""
 
 
 def capacity_of(settings: Settings) -> Capacity:
@@ -153,6 +171,13 @@ class LiveCluster:
         return self._recorder.trace().duration_us
 
     @property
+    def counters(self) -> list[object]:
+        """What a checkpoint leaves out: SimPy's counter only orders events, so it need not go
+        back.
+        """
+        return [each for each in vars(self.cluster.env).values() if isinstance(each, count)]
+
+    @property
     def files(self) -> dict[str, str]:
         """The manifests that commands can use. You can add more at any time."""
         return self.people.kubectl.files
@@ -182,6 +207,16 @@ class LiveCluster:
         with collector_asleep():
             while self.now_us < until_us and not self.is_over and has_time():
                 self.go_on(until_us=min(until_us, self._next_us() + 1))
+
+    def finish_scheduling(self) -> None:
+        """Simulate until the scheduler waits for Pods, but at most for a second. Only then can the
+        cluster return to a checkpoint, because the scheduler's loop is a generator.
+        """
+        scheduler, last_us = self.cluster.components.get(Scheduler.name), self.now_us + 1_000_000
+        while isinstance(scheduler, Scheduler) and scheduler.loop.alarm.triggered:
+            if self.is_over or self.now_us >= last_us:
+                return
+            self.go_on(until_us=self.now_us + 10_000)
 
     def _next_us(self) -> int:
         """Return the time of the next event. Heartbeats make sure that there always is one."""

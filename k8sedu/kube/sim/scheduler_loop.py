@@ -132,14 +132,17 @@ class SchedulerLoop:
         """Flush the backoff queue every second. Every 30 s, also flush unschedulable Pods that have
         waited for five minutes.
         """
-        seconds = 0
+        # no variable of this generator changes, so that the run can return to a checkpoint
+        started_us = self.scheduler.now_us
         while True:
             yield self.env.timeout(SECOND_US)
-            seconds += 1
-            moves = self.queue.flush_backoff(now_ms=self.scheduler.now_ms)
-            if seconds % 30 == 0:
-                moves += self.queue.flush_unschedulable(now_ms=self.scheduler.now_ms)
-            self.tell_moves(moves)
+            self._flush((self.scheduler.now_us - started_us) // SECOND_US)
+
+    def _flush(self, seconds: int) -> None:
+        moves = self.queue.flush_backoff(now_ms=self.scheduler.now_ms)
+        if seconds % 30 == 0:
+            moves += self.queue.flush_unschedulable(now_ms=self.scheduler.now_ms)
+        self.tell_moves(moves)
 
     def tell_moves(self, moves: Iterable[Move]) -> None:
         """Record that Pods moved between queues."""

@@ -51,8 +51,9 @@ class Beat(NamedTuple):
         return self.steps[0]
 
 
-def beats(trace: Trace) -> tuple[Beat, ...]:
-    """Return the beats of a run in order; O(steps).
+def beats(trace: Trace, *, start: int = 0) -> tuple[Beat, ...]:
+    """Return the beats of a run in order; O(steps). With `start`, return those from this step
+    on, which must follow a pause of more than `MOMENT_US`.
 
     >>> pods = ("web-a", "web-b")
     >>> writes = [
@@ -68,9 +69,9 @@ def beats(trace: Trace) -> tuple[Beat, ...]:
     """Step → the beat that contains the step, or the beat of the step's cause if the step is not
     shown.
     """
-    problems = set[tuple[str, str]]()
+    problems = _problems_before(trace, start)
     """Problems that were already shown after the last change from outside."""
-    for step in trace:
+    for step in trace[start:]:
         cause = places.get(step.detail.get("because", -1), -1)
         kind, problem = kind_of(trace, step), (step.kind, step.detail.get("message", ""))
         if step.kind in TURNS:
@@ -94,6 +95,17 @@ def beats(trace: Trace) -> tuple[Beat, ...]:
         places[step.index] = place
         problems |= {problem} if problem[1] else set()
     return tuple(_with_last(kinds, groups))
+
+
+def _problems_before(trace: Trace, start: int) -> set[tuple[str, str]]:
+    """Return the problems that were shown between the last change from outside and a step."""
+    problems = set()
+    for step in reversed(trace[:start]):
+        if step.detail.get("message") and kind_of(trace, step):
+            problems.add((step.kind, step.detail.message))
+        if step.kind in TURNS:
+            break
+    return problems
 
 
 def _belongs(step: Step, before: Step) -> bool:

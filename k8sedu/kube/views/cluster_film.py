@@ -10,18 +10,20 @@ Left out: status updates that only change numbers, and lease renewals. `schedule
 
 from __future__ import annotations
 
-from collections.abc import Iterator
-from functools import partial
+from bisect import bisect_left
+from collections.abc import Iterator, Sequence
+from dataclasses import replace
 from typing import Literal, TypeAlias
 
 from k8sedu.errors import K8sEduError
 from k8sedu.kube.views.cluster_beats import Beat, beats
 from k8sedu.kube.views.cluster_closed import pod_beats
 from k8sedu.kube.views.cluster_failures import fault_mark
-from k8sedu.kube.views.cluster_layout import layout_of
+from k8sedu.kube.views.cluster_layout import Layout, layout_of
 from k8sedu.kube.views.cluster_names import object_of, short_name, typed
 from k8sedu.kube.views.cluster_pods import PodBoxes
 from k8sedu.kube.views.cluster_scene import View, draw, messages
+from k8sedu.kube.views.cluster_storyboard import Storyboard, shown_times
 from k8sedu.kube.views.cluster_traffic import with_traffic
 from k8sedu.kube.views.looks import POD_LOOKS
 from k8sedu.language import Words
@@ -41,6 +43,8 @@ CHAPTERS = {
     "violation": "alert",
 }
 """Kind of beat that begins a chapter → its icon on the scrubber."""
+NEW_ROLLOUT = ("command", "update Deployment")
+"""The kinds of beats with which a rollout can begin."""
 
 
 Shows: TypeAlias = Literal["all", "pods"]
@@ -84,44 +88,59 @@ def film(
         )
     trace = with_traffic(trace)
     told = shown_beats(trace, shows)
-    times = [*_times(trace, told)]
-    first = next(
-        (number for number, time_us in enumerate(times) if time_us / 1e6 >= since_s), len(times) - 1
-    )
-    chapters = tuple(
-        number for number, beat in enumerate(told) if number >= first and beat.kind in CHAPTERS
-    )
-    start = (
-        next(
-            (number for number, time_us in enumerate(times) if time_us / 1e6 >= start_s),
-            len(times) - 1,
-        )
-        if start_s
-        else None
-    )
-    draw_all = partial(_frames, trace, told, times, first, start_s, shows)
+    board = Storyboard(trace, trace, told, tuple(shown_times(trace, told)))
+    first = beat_at(board, since_s)
+    start_us = round(start_s * 1e6)
+
+    def draw_all() -> Iterator[Frame]:
+        pods = PodBoxes(trace, layout_of(trace)._replace(is_open=shows == "all"))
+        return _frames(board, pods, first, start_us)
+
     total = len(told) - first
-    return Document(
-        title=TITLE,
-        start=None if start is None else max(0, start - first),
-        frames=LazyFrames(total, draw_all, times[-1])
+    frames = (
+        LazyFrames(total, draw_all, board.times[-1])
         if is_live
-        else with_progress(draw_all(), total),
-        legend=LEGEND,
-        spotlight=False,
-        end_us=trace.duration_us,
+        else with_progress(draw_all(), total)
+    )
+    return replace(
+        _document(board, first, frames),
+        start=max(0, beat_at(board, start_s) - first) if start_s else None,
         language=language,
         theme=theme,
+    )
+
+
+def film_from(board: Storyboard, layout: Layout, first: int) -> Document:
+    """Return the film of a storyboard from a beat on. Its frames are drawn when they are read."""
+
+    def draw_all() -> Iterator[Frame]:
+        pods, step = PodBoxes(board.trace, layout), board.told[first].last
+        pods.skip_to(step, board.pods_written(step))
+        return _frames(board, pods, first, 0)
+
+    return _document(board, first, LazyFrames(len(board.told) - first, draw_all, board.times[-1]))
+
+
+def beat_at(board: Storyboard, time_s: float) -> int:
+    """Return the number of the first beat that is shown at this time or later, or of the last."""
+    number = bisect_left(board.times, time_s, key=lambda time_us: time_us / 1e6)
+    return min(number, len(board.times) - 1)
+
+
+def _document(board: Storyboard, first: int, frames: Sequence[Frame]) -> Document:
+    """Return the film that has these frames for the beats from `first` on."""
+    told, times = board.told[first:], board.times[first:]
+    chapters = tuple(number for number, beat in enumerate(told) if beat.kind in CHAPTERS)
+    return Document(
+        title=TITLE,
+        frames=frames,
+        legend=LEGEND,
+        spotlight=False,
+        end_us=board.trace.duration_us,
         marks=tuple(
             Mark(times[number], _icon(told[number]), _label(told[number])) for number in chapters
         ),
-        jumps=(
-            Jump(
-                Words("next chapter", "下一章"),
-                tuple(number - first for number in chapters),
-                Words("chapter", "一章"),
-            ),
-        ),
+        jumps=(Jump(Words("next chapter", "下一章"), chapters, Words("chapter", "一章")),),
     )
 
 
@@ -130,28 +149,13 @@ def shown_beats(trace: Trace, shows: Shows) -> tuple[Beat, ...]:
     return pod_beats(beats(trace)) if shows == "pods" else beats(trace)
 
 
-def _times(trace: Trace, told: tuple[Beat, ...]) -> Iterator[int]:
-    """Yield the simulated time at which each beat is shown. If two beats happen at the same time,
-    the second one is shown a microsecond later, so that its message is visible.
-    """
-    time_us = -1
-    for beat in told:
-        time_us = max(trace[beat.last].time_us, time_us + 1)
-        yield time_us
-
-
-def _frames(  # noqa: PLR0917 (what a film is made of)
-    trace: Trace, told: tuple[Beat, ...], times: list[int], first: int, start_s: float, shows: Shows
-) -> Iterator[Frame]:
-    """Yield one frame for each captioned step, starting at index `first`."""
-    layout, again = layout_of(trace)._replace(is_open=shows == "all"), _repeats(told)
-    start_us = round(start_s * 1e6)
+def _frames(board: Storyboard, pods: PodBoxes, first: int, start_us: int) -> Iterator[Frame]:
+    """Yield one frame for each beat from `first` on; requests are counted from `start_us`."""
+    trace, told, times = board.trace, board.told, board.times
+    layout, again = pods.layout, _repeats(told, first)
     services = (trace.at(start_us).frame or Frozen()).services
-    pods = PodBoxes(trace, layout)
-    for number, beat in enumerate(told):
+    for number, beat in enumerate(told[first:], start=first):
         pods.follow(beat.last)
-        if number < first:
-            continue
         view = View(
             trace,
             layout,
@@ -165,23 +169,20 @@ def _frames(  # noqa: PLR0917 (what a film is made of)
             if number + 1 < len(told)
             else ()
         )
-        kind = (
-            "again"
-            if number in again
-            else beat.kind.partition(" ")[0]
-            if beat.kind.startswith("scale ")
-            else beat.kind
-        )
+        kind = "scale" if beat.kind.startswith("scale ") else beat.kind
+        kind = "again" if number in again else kind
         yield Frame(times[number], kind, beat.step.actor, draw(view, coming))
 
 
-def _repeats(told: tuple[Beat, ...]) -> frozenset[int]:
+def _repeats(told: tuple[Beat, ...], first: int) -> frozenset[int]:
     """Return the beats at which a rollout begins to repeat itself, because a ReplicaSet is scaled
-    again after the first new Pod has become ready.
+    again after the first new Pod has become ready. Those before `first` may be missing.
     """
     repeats, scaled, is_ready = set[int](), set[str](), False
-    for number, beat in enumerate(told):
-        if beat.kind in {"command", "update Deployment"}:
+    while first and told[first].kind not in NEW_ROLLOUT:
+        first -= 1
+    for number, beat in enumerate(told[first:], start=first):
+        if beat.kind in NEW_ROLLOUT:
             scaled, is_ready = set(), False
         is_ready |= beat.kind.startswith("Pod ready")
         if is_ready and beat.kind.startswith("scale ") and beat.kind in scaled:

@@ -183,7 +183,7 @@ def _slot(ground: Box, top: float, rows: int, columns: int, number: int) -> Box:
 
 
 def layout_of(trace: Trace) -> Layout:
-    """Return the layout of a run; O(steps)."""
+    """Return the layout of a run; O(steps). `cluster_storyboard` lists the facts that it reads."""
     frames = [step.frame for step in trace if step.frame is not None]
     nodes, hidden = _shown(
         trace, list(dict.fromkeys(name for frame in frames for name in frame.nodes))
@@ -192,7 +192,7 @@ def layout_of(trace: Trace) -> Layout:
     columns = max(1, int((empty.node(0).w - 12) // SLOT_WIDTH))
     used = max(
         (
-            _last_used(frame.nodes[name].slots)
+            last_used(frame.nodes[name].slots)
             for frame in _changing(frames)
             for name in nodes
             if name in frame.nodes
@@ -229,7 +229,8 @@ def _changing(frames: list[Frozen]) -> Iterator[Frozen]:
         pods = frame.pods, frame.get("custom")
 
 
-def _last_used(slots: tuple[str, ...]) -> int:
+def last_used(slots: tuple[str, ...]) -> int:
+    """Return the number of the last slot that has a Pod, or 0."""
     return max((number for number, key in enumerate(slots, start=1) if key), default=0)
 
 

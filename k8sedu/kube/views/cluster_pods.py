@@ -65,6 +65,11 @@ class PodBoxes:
                 self._written[key] = own.index
         self._next = step + 1
 
+    def skip_to(self, step: int, written: dict[str, int]) -> None:
+        """Continue at a step, given Pod → the last earlier step that wrote it."""
+        self._written = written
+        self._next = step
+
     def draw(self, key: str, pod: Frozen, node: Frozen | None, place: Box) -> Shape:
         """Return the box of a Pod at its place."""
         card = self._cards.get(key, key, pod.images, self._written.get(key, self.unknown))

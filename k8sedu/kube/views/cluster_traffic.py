@@ -4,6 +4,7 @@ or halves, and when requests are lost.
 
 from __future__ import annotations
 
+from collections.abc import Sequence
 from dataclasses import replace
 
 from k8sedu.kube.views.cluster_names import pods, short_name
@@ -12,19 +13,20 @@ from k8sedu.language import Words
 from k8sedu.trace import Frozen, Step, Trace
 
 
-def with_traffic(trace: Trace) -> Trace:
+def with_traffic(trace: Trace, *, kept: Sequence[Step] = ()) -> Trace:
     """Return the run with external traffic added to its frames, for each Service that receives any.
     Otherwise the frames count only the few requests that a client on each node sends.
 
     Reports come every five seconds. So when all requests are answered again, the frame takes the
-    number of lost requests from the next report.
+    number of lost requests from the next report. `kept` are the first steps of the result, if they
+    are known.
     """
     if not trace.where("traffic"):
         return trace
-    steps: list[Step] = []
+    steps = list(kept)
     coming = list(reversed(trace.where("traffic")))
     counted: dict[str, tuple[int, int]] = {}
-    for step in trace:
+    for step in trace[len(kept) :]:
         while coming and coming[-1].index <= step.index:
             detail = coming.pop().detail
             counted[detail.service] = detail.answered, detail.lost

@@ -10,7 +10,7 @@ Left out: all other objects, additional disks of a Pod, and rows and nodes that 
 
 from __future__ import annotations
 
-from collections.abc import Iterator
+from collections.abc import Iterator, Sequence
 from dataclasses import replace
 from typing import Literal, NamedTuple
 
@@ -18,6 +18,7 @@ from k8sedu.errors import K8sEduError, choices
 from k8sedu.kube.views.cluster_beats import Beat, beats, said
 from k8sedu.kube.views.cluster_failures import fault_mark
 from k8sedu.kube.views.cluster_names import short_name, typed
+from k8sedu.kube.views.cluster_storyboard import shown_times
 from k8sedu.kube.views.looks import NODE_LOOKS, POD_LOOKS, node_state, pod_state
 from k8sedu.kube.views.ordinals_lecture import ordinals_lecture
 from k8sedu.kube.views.pod_box import name_room, pod_box
@@ -114,18 +115,25 @@ def ordinals_film(
         OrdinalsError: the run has no frames, or no such StatefulSet.
     """
     plan = plan_of(trace, name)
-    film_beats = [
-        beat for beat in ordinals_beats(trace) if trace[beat.last].time_us / 1e6 >= start_s
-    ]
-    frames, marks, time_us = list[Frame](), list[Mark](), -1
-    for beat in film_beats:
-        time_us = max(trace[beat.last].time_us, time_us + 1)
-        frame = trace[beat.last].frame or Frozen()
-        frames.append(
-            Frame(
-                time_us, beat.kind, beat.step.actor, ordinals_scene(frame, plan, said(trace, beat))
-            )
-        )
+    told = ordinals_beats(trace)
+    shown = [beat for beat in told if trace[beat.last].time_us / 1e6 >= start_s]
+    return replace(
+        film_of_beats(trace, plan, shown, tuple(shown_times(trace, shown))),
+        language=language,
+        theme=theme,
+        lecture=ordinals_lecture(trace, told, plan, TITLE, start_s=start_s),
+    )
+
+
+play_ordinals = player_of(ordinals_film, "play_ordinals")
+
+
+def film_of_beats(trace: Trace, plan: Plan, told: Sequence[Beat], times: Sequence[int]) -> Document:
+    """Return the film that shows these beats at these times."""
+    frames, marks = list[Frame](), list[Mark]()
+    for beat, time_us in zip(told, times, strict=True):
+        scene = ordinals_scene(trace[beat.last].frame or Frozen(), plan, said(trace, beat))
+        frames.append(Frame(time_us, beat.kind, beat.step.actor, scene))
         if beat.kind in {"command", "fault"}:
             is_typed = beat.kind == "command"
             sign = ("person", typed(beat.step.detail.text)) if is_typed else fault_mark(beat.step)
@@ -136,22 +144,21 @@ def ordinals_film(
         legend=LEGEND,
         marks=tuple(marks),
         end_us=trace.duration_us,
-        language=language,
-        theme=theme,
-        lecture=ordinals_lecture(trace, ordinals_beats(trace), plan, TITLE, start_s=start_s),
     )
-
-
-play_ordinals = player_of(ordinals_film, "play_ordinals")
 
 
 def ordinals_beats(trace: Trace) -> list[Beat]:
     """Return the beats that the film shows, which are those about Pods, disks and nodes, and user
     actions and faults.
     """
+    return disk_beats(beats(trace))
+
+
+def disk_beats(told: Sequence[Beat]) -> list[Beat]:
+    """Return those of the given beats that the film shows."""
     return [
         beat
-        for beat in beats(trace)
+        for beat in told
         if beat.kind in TOLD or any(f" {kind}" in f" {beat.kind}" for kind in ABOUT)
     ]
 

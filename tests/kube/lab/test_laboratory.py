@@ -12,12 +12,13 @@ from k8sedu import kube
 from k8sedu.kube.api.examples import DEPLOYMENT
 from k8sedu.kube.lab import Laboratory
 from k8sedu.kube.lab.copies import program, scenario_text
-from k8sedu.kube.lab.orders import MENUS
+from k8sedu.kube.lab.orders import MENUS, OUTAGES
 from k8sedu.kube.sim import ClusterError
 from k8sedu.language import Words
 from k8sedu.sim.scenario import parse
 from k8sedu.stage.document import Prompt
 from k8sedu.stage.explore import Event
+from k8sedu.stage.history import dropped
 from k8sedu.stage.scene import walk
 from k8sedu.trace import Frozen
 
@@ -66,6 +67,8 @@ def test_a_command_goes_on_where_the_reader_stands(laboratory: Laboratory) -> No
     assert ready(laboratory) == 5
     assert laboratory.trace.fork_point(before) == len(before) - 1  # where the run ended before
     assert laboratory.film.plays
+    assert laboratory.film.until == len(laboratory.film.frames) - 1
+    assert not laboratory.film.notice
     assert laboratory.film.frames[laboratory.step].kind == "command"
     assert prompt(laboratory).printed == "deployment.apps/web scaled"
     assert not prompt(laboratory).value
@@ -81,8 +84,10 @@ def test_who_steps_back_gets_another_future(laboratory: Laboratory) -> None:
         "apply web.yaml",
         "scale deployment/web --replicas=1",
     ]
+    assert laboratory.film.notice == dropped(2)
     do(laboratory, control="undo")
     assert laboratory.trace == kept
+    assert not laboratory.film.notice
 
 
 @pytest.mark.parametrize(
@@ -219,6 +224,38 @@ def test_a_node_is_crashed_and_started_again(laboratory: Laboratory) -> None:
     assert sum(pod.ready and pod.node != "node-2" for pod in frame.pods.values()) == 3
     do(laboratory, action="start", shape="node/node-2")
     assert menu() == "node"
+
+
+@pytest.mark.parametrize("action", OUTAGES)
+def test_a_failed_node_plays_on_until_it_is_noticed(action: str) -> None:
+    """After a click, the film reaches NotReady or DiskPressure. The action of earlier releases
+    still runs for ten seconds.
+    """
+    laboratory = kube.lab(requests_per_s=0)
+    start_us = laboratory.film.last_us
+    do(laboratory, action=action, shape="node/node-2")
+    frame = laboratory.on_screen(laboratory.film.until).trace[-1].frame
+    node = frame.nodes["node-2"]
+    assert node.pressure if action == "lose-space" else node.ready == "Unknown"
+    lines = laboratory.trace.parameters.lines
+    do(laboratory, control="undo")
+    do(laboratory, action=OUTAGES[action], shape="node/node-2")
+    assert laboratory.trace.parameters.lines == lines
+    assert laboratory.film.last_us == start_us + 10_000_000
+
+
+def test_the_menu_of_a_node_has_the_reverse_of_every_action() -> None:
+    """Also while several of them are in effect."""
+    laboratory = kube.lab(requests_per_s=0)
+    reverses = {"cordon": "uncordon", "fill disk": "free disk", "lose-network": "reconnect"}
+    for number, action in enumerate(reverses, start=1):
+        do(laboratory, action=action, shape="node/node-2")
+        shapes = laboratory.film.frames[-1].scene.shapes
+        menu = next(shape.menu for shape in shapes if shape.id == "node/node-2")
+        offered = {each.name for each in MENUS[menu or ""]}
+        assert offered >= set(list(reverses.values())[:number])
+        assert action not in offered
+        assert ("lose-space" in offered) == (number == 1)
 
 
 def test_a_line_of_a_scenario_can_be_pasted(laboratory: Laboratory) -> None:

@@ -10,6 +10,7 @@ from dataclasses import replace
 from k8sedu.errors import K8sEduError
 from k8sedu.kube.kubectl import Result
 from k8sedu.kube.lab.laboratory import Laboratory
+from k8sedu.kube.lab.orders import OUTAGES
 from k8sedu.kube.lab.plan import Plan, check_wait
 from k8sedu.kube.lab.practice.attempt import SECOND_US
 from k8sedu.kube.lab.practice.catalog import find
@@ -97,12 +98,16 @@ class PracticeLaboratory(Laboratory):
             return self._film()
         return super()._do(plan, text, now_us, is_playing=is_playing)
 
+    def _outage(self, plan: Plan, text: str, now_us: int) -> Document:
+        """Refuse the fault like a typed one."""
+        return self._do(plan, text, now_us)
+
     def _film(self, from_us: int | None = None, *, plays: bool = False) -> Document:
         """Return the film. Its menus offer no faults, only actions that a kubectl command can
         perform.
         """
         document = super()._film(from_us, plays=plays)
-        faults = {kind.name for kind in FAULTS}
+        faults = {kind.name for kind in FAULTS} | OUTAGES.keys()
         menus = {
             name: tuple(action for action in actions if action.name not in faults)
             for name, actions in document.menus.items()
