@@ -1,16 +1,20 @@
 from __future__ import annotations
 
 import pytest
+from house.laws import broken, said
 
 from k8sedu import etcd
 from k8sedu.etcd.commands import CommandError
 from k8sedu.etcd.lab import LeaseLaboratory
-from k8sedu.etcd.lab.lease_plans import COMMANDS, MENUS, SCENES, controls
+from k8sedu.etcd.lab.lease_actions import ACTIONS, Crosses
+from k8sedu.etcd.lab.lease_plans import MENUS, SCENES, controls
 from k8sedu.etcd.lab.leases import LaboratoryError, leader_at
+from k8sedu.etcd.views.lease_film import LiveFilm
 from k8sedu.language import Words
 from k8sedu.sim.faults import FaultError
-from k8sedu.stage.document import Button
+from k8sedu.stage.document import Button, Frame
 from k8sedu.stage.explore import Event
+from k8sedu.stage.splice import shared
 
 
 def do(
@@ -142,6 +146,8 @@ def test_every_ready_plan_runs(scene: str) -> None:
     laboratory = etcd.lease_lab(scene=scene)
     expected = {
         "own": "lessor_promoted",
+        "renewed": "keep_alive",
+        "reset": "old_deadline",
         "silence": "lease_revoke",
         "leader": "lessor_promoted",
         "move": "lease_revoke",
@@ -183,22 +189,103 @@ def test_what_cannot_be_done_is_told() -> None:
         laboratory.crash()
 
 
-def test_every_button_and_menu_means_something() -> None:
-    """Each button and each menu item changes the run or gives the reason why it cannot."""
-    buttons = [
-        control.id for control in controls(etcd.lease_lab().picks) if isinstance(control, Button)
-    ]
-    for button in buttons:
-        laboratory = etcd.lease_lab(scene="silence")
-        before = laboratory.trace
-        laboratory.crash("n2")
-        do(laboratory, control=button)
-        assert laboratory.trace is not before or button == "undo"
-    assert {action.name for menu in MENUS.values() for action in menu} <= {
-        *COMMANDS,
-        "crash",
-        "restart",
-    }
+def play(lab: LeaseLaboratory, control: str = "", *, shape: str = "", action: str = "") -> Frame:
+    """Press a button or choose a menu item, and return the frame at which the lab pauses."""
+    before = lab.trace
+    do(lab, control=control or None, action=action or None, shape=shape)
+    assert lab.trace is not before
+    assert lab.film.plays
+    lab.step = lab.pause_step
+    return lab.film.frames[lab.step]
+
+
+def test_the_lab_opens_on_living_leases_and_plays_to_the_expiry() -> None:
+    """The first picture has two leases. Killing a client plays on until its keys are deleted, and
+    restarting it brings them back.
+    """
+    lab = etcd.lease_lab()
+    assert {"Lease 1", "Lease 2", "/a/lock"} <= set(said(lab.film.frames[lab.step]).values())
+    frame = play(lab, "kill_client")
+    assert frame.kind == "lease_revoke"
+    assert frame.scene.find("client/c1").menu == "stopped-client"
+    assert play(lab, shape="client/c1", action="restart_client").kind == "keep_alive"
+    assert lab.trace[-1].frame.nodes.n1.leases["1"]["keys"] == ("/a/addr", "/a/load", "/a/lock")
+    assert broken(lab.film, most=4) == []
+
+
+def test_every_button_and_menu_item_plays_to_its_consequence() -> None:
+    """Each action pauses at the step that shows what came of it, and each has its reverse."""
+    lab = etcd.lease_lab()
+    expected = (
+        ("stop_leader", "", "lessor_promoted"),
+        ("restart_members", "", "keep_alive"),
+        ("stop_member", "member/n1", "end"),
+        ("grant_lease", "", "keep_alive"),
+        ("attach_key", "", "put"),
+        ("detach_key", "lease/3", "put"),
+        ("revoke_lease", "", "lease_revoke"),
+        ("start_renewing", "lease/2", "keep_alive"),
+        ("stop_renewing", "lease/2", "lease_revoke"),
+    )
+    for action, shape, kind in expected:
+        frame = play(lab, shape=shape, action=action) if shape else play(lab, action)
+        assert frame.kind == kind, action
+    offered = {action.name for menu in MENUS.values() for action in menu}
+    offered |= {control.id for control in controls(lab.picks) if isinstance(control, Button)}
+    assert offered == {*ACTIONS, "longer", "undo"}
+    for form in ("frames", "phone"):
+        whole = LiveFilm.of(lab.trace, Crosses(lab.scenario.faults).handle).document
+        assert tuple(getattr(lab.film, form)) == tuple(getattr(whole, form))
+    before = lab.film
+    play(lab, "kill_client")
+    assert shared(before.frames, lab.film.frames) > 0
+
+
+def test_a_cross_can_be_moved() -> None:
+    """Moving the leader's crash moves the expiry, and keeps the other faults. A crash cannot pass
+    its restart.
+    """
+    lab = etcd.lease_lab(scene="reset")
+    scene = lab.film.frames[-1].scene
+    client, leader = scene.handles
+    assert [scene.find(handle.shape).name for handle in scene.handles] == ["cross", "cross"]
+    assert (client.value, leader.value, leader.stops[-1][1]) == (9_500, 13_500, 19_500)
+    end_ms = lab.trace.where("lease_revoke")[0].time_ms
+    do(lab, control=leader.control, value=16_500)
+    assert [step.time_ms for step in lab.trace if "crash" in step.kind] == [9_500, 16_500]
+    assert lab.trace.where("restart")
+    assert lab.film.frames[lab.film.until].time_us / 1000 > end_ms + 2_000
+    assert lab.film.frames[lab.film.until].kind == "lease_revoke"
+    assert lab.film.frames[-1].scene.handles[1].control == leader.control
+    moved = lab.trace
+    do(lab, control=leader.control, value=21_000)
+    assert lab.trace is moved
+
+
+def test_dropped_actions_are_announced() -> None:
+    """An action before other ones says how many it has replaced."""
+    lab = etcd.lease_lab(scene="reset")
+    lab.stand_at(12_000_000)
+    do(lab, control="stop_leader")
+    assert lab.film.notice.en.startswith("This replaced 2 later actions.")
+
+
+def test_a_script_gets_an_empty_cluster() -> None:
+    """A script that grants a lease has the same run with and without the opening example, also if
+    it waits first. Its recorded calls give this run again, whatever their step numbers are.
+    """
+    labs = [etcd.lease_lab(), etcd.lease_lab(scene="own")]
+    for lab in labs:
+        lab.wait(1.5)
+        lab.grant(8, ttl_s=3)
+        lab.wait(1)
+        lab.crash()
+    assert labs[0].trace.digest() == labs[1].trace.digest()
+    for recorded in labs:
+        again = etcd.lease_lab()
+        for event in recorded.events:
+            again.act(event._replace(step=99))
+        assert again.trace.digest() == recorded.trace.digest()
 
 
 def test_the_lab_offers_its_scenario_in_both_languages() -> None:
@@ -206,5 +293,5 @@ def test_the_lab_offers_its_scenario_in_both_languages() -> None:
     laboratory = etcd.lease_lab(scene="cut")
     assert etcd.run_scenario(laboratory.scenario).digest() == laboratory.trace.digest()
     assert laboratory.film.source.strip() == laboratory.scenario.format().strip()
-    assert laboratory.film.title == Words("Lease laboratory", "租约实验室")
+    assert laboratory.film.title == Words("Lease lab", "租约实验室")
     assert etcd.lease_lab(trace=laboratory.trace).trace is laboratory.trace

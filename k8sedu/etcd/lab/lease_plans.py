@@ -1,5 +1,5 @@
 """The options of the lease laboratory: predefined plans, menus for leases, clients and members, and
-the controls below the player.
+the controls beside the picture.
 
 This module contains only labels and client commands; the laboratory implements the actions.
 """
@@ -18,8 +18,26 @@ CLIENTS = ("c1", "c2")
 KEYS = ("/nodes/a", "/nodes/a/ip", "/nodes/b", "/svc/web", "/locks/cron")
 LEASES = (7, 8, 9)
 
+TWO_CLIENTS = (
+    'at 500 request "grant 1 10" to c1',
+    'at 520 request "grant 2 10" to c2',
+    'at 700 request "put /a/addr 10.0.0.1 lease 1" to c1',
+    'at 700 request "put /a/load 0.4 lease 1" to c1',
+    'at 700 request "put /a/lock c1 lease 1" to c1',
+    'at 700 request "put /b/addr 10.0.0.2 lease 2" to c2',
+    'at 800 request "keep 1" to c1',
+    'at 2000 request "keep 2" to c2',
+)
+EXAMPLE = "renewed"
+"""The plan that the lab opens with."""
+
 SCENES: dict[str, tuple[Words, tuple[str, ...]]] = {
     "own": (Words("your run", "自己的操作"), ()),
+    EXAMPLE: (Words("two clients renew their leases", "两个客户端持续续约"), TWO_CLIENTS),
+    "reset": (
+        Words("a new leader delays an expiry", "新领导者推迟了到期"),
+        (*TWO_CLIENTS, "at 9500 crash c1", "at 13500 crash n1", "at 20000 restart n1"),
+    ),
     "silence": (
         Words("a client stops renewing", "客户端不再续约"),
         (
@@ -31,7 +49,7 @@ SCENES: dict[str, tuple[Words, tuple[str, ...]]] = {
         ),
     ),
     "leader": (
-        Words("the leader crashes and loses its countdowns", "leader 连同倒计时一起崩溃"),
+        Words("the leader crashes and loses its countdowns", "领导者连同倒计时一起崩溃"),
         (
             'at 800 request "grant 7 4" to c1',
             'at 1400 request "put /nodes/a up lease 7" to c1',
@@ -65,37 +83,26 @@ SCENES: dict[str, tuple[Words, tuple[str, ...]]] = {
 
 def controls(picks: Mapping[str, Any]) -> tuple[Control, ...]:
     """Return the controls with the current selection."""
+    clients = tuple((name, name) for name in picks.get("clients", CLIENTS))
+    scenes = tuple((name, words) for name, (words, _) in SCENES.items())
+    of_clients = (
+        Choice("client", Words("Client", "客户端"), clients, picks["client"]),
+        Button("kill_client", Words("Kill the client", "杀死客户端"), is_harmful=True),
+        Button("restart_client", Words("Restart the client", "重启客户端")),
+        Slider(
+            "ttl_s", Words("TTL of a new lease", "新租约的 TTL"), 2, 15, 1, picks["ttl_s"], "{} s"
+        ),
+        Button("grant_lease", Words("Grant a lease", "申请租约")),
+        Button("attach_key", Words("Attach a key", "绑定一个键")),
+        Button("revoke_lease", Words("Revoke the lease", "撤销租约")),
+    )
     return (
-        Choice(
-            "client",
-            Words("client", "客户端"),
-            tuple((name, name) for name in CLIENTS),
-            picks["client"],
-        ),
-        Choice(
-            "lease",
-            Words("lease", "租约"),
-            tuple((str(lease), str(lease)) for lease in LEASES),
-            picks["lease"],
-        ),
-        Slider("ttl_s", "TTL", 2, 15, 1, picks["ttl_s"], "{} s"),
-        Button("grant", Words("grant lease", "申请租约")),
-        Choice("key", Words("key", "键"), tuple((key, key) for key in KEYS), picks["key"]),
-        Button("attach", Words("put key with lease", "带租约写入键")),
-        Button("keep", Words("send keep-alives", "开始续约")),
-        Button("leave", Words("stop keep-alives", "停止续约")),
-        Button("revoke", Words("revoke lease", "撤销租约")),
-        Button("crash", Words("crash client", "客户端崩溃")),
-        Button("crash_leader", Words("crash leader", "leader 崩溃")),
-        Button("restart_all", Words("restart all", "全部重启")),
-        Button("longer", Words("run 8 s longer", "再运行 8 秒")),
-        UNDO._replace(label=Words("undo", "撤销操作")),  # 撤销 alone means to revoke a lease
-        Choice(
-            "scene",
-            Words("plan", "场景"),
-            tuple((name, words) for name, (words, _) in SCENES.items()),
-            picks["scene"],
-        ),
+        Button("stop_leader", Words("Stop the leader", "停止领导者"), is_harmful=True),
+        Button("restart_members", Words("Restart members", "重启成员")),
+        *(of_clients if clients else ()),
+        Button("longer", Words("Run 8 s longer", "再运行 8 秒")),
+        UNDO._replace(label=Words("Undo", "撤销操作")),  # 撤销 alone means to revoke a lease
+        Choice("scene", Words("Scenario", "场景"), scenes, picks["scene"]),
     )
 
 
@@ -106,22 +113,19 @@ COMMANDS: dict[str, Callable[[str, dict[str, Any]], str]] = {
     "leave": lambda lease, _: words_of("leave", lease),
     "revoke": lambda lease, _: words_of("revoke", lease),
 }
-"""Action on a lease → the function that returns the client's command."""
-
-_ACTIONS = {
-    "attach": Words("attach the selected key", "挂上所选的键"),
-    "keep": Words("send keep-alives", "开始续约"),
-    "leave": Words("stop keep-alives", "停止续约"),
-    "revoke": Words("revoke", "撤销"),
-    "crash": Words("stop (crash)", "停止（崩溃）"),
-    "restart": Words("restart", "重新启动"),
-}
+"""The actions that send a single command, as stored sessions have them → the command."""
 
 MENUS = {
-    "lease": tuple(Action(name, _ACTIONS[name]) for name in ("attach", "keep", "leave", "revoke")),
-    "client": (Action("crash", _ACTIONS["crash"]),),
-    "stopped-client": (Action("restart", _ACTIONS["restart"]),),
-    "member": (Action("crash", _ACTIONS["crash"]),),
-    "stopped-member": (Action("restart", _ACTIONS["restart"]),),
+    "lease": (
+        Action("attach_key", Words("Attach a key", "绑定一个键")),
+        Action("detach_key", Words("Detach a key", "解绑一个键")),
+        Action("stop_renewing", Words("Stop KeepAlives", "停止续约")),
+        Action("start_renewing", Words("Send KeepAlives", "开始续约")),
+        Action("revoke_lease", Words("Revoke the lease", "撤销租约")),
+    ),
+    "client": (Action("kill_client", Words("Kill the client", "杀死客户端")),),
+    "stopped-client": (Action("restart_client", Words("Restart the client", "重启客户端")),),
+    "member": (Action("stop_member", Words("Stop the member", "停止成员")),),
+    "stopped-member": (Action("restart_members", Words("Restart the member", "重启成员")),),
 }
 """Menu of a shape → its actions."""

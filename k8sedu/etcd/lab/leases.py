@@ -1,41 +1,57 @@
-"""The live lease laboratory: grant a lease, attach keys, send or stop keep-alives, and crash the
-leader.
+"""The live lease lab: kill a client, stop the leader, move their crosses, grant and revoke leases.
 
-Every action of the user adds a line to the run's plan, and the run is repeated with it. The seed is
-the same, so nothing changes up to the current moment; only the future is replaced. So you can
-always step back and try something else. Play or step forward to let time pass; at the end of the
-run, "run on" extends it.
+Every action adds lines to the run's plan. The seed is the same, so nothing changes up to the
+current moment; only the future is replaced. The animation then plays on to the consequence.
 
-You can do the same from a cell: `laboratory.grant(7, ttl_s=5)`, `laboratory.wait(2)`,
-`laboratory.crash("c1")`.
+You can do the same from a cell: `lab.grant(7, ttl_s=5)`, `lab.wait(2)`, `lab.crash("c1")`. Such a
+call does not move the time; only `wait` and `back` do.
 
-Left out: text input. You select numbers and keys, so a lecturer needs no keyboard; `Laboratory.ask`
-accepts any command.
+Left out: text input, so a lecturer needs no keyboard; `LeaseLaboratory.ask` accepts any command.
 """
 
 from __future__ import annotations
 
+from contextlib import suppress
 from dataclasses import replace
 from typing import Any
 
 from k8sedu.errors import K8sEduError
 from k8sedu.etcd.commands import words_of
-from k8sedu.etcd.lab.lease_plans import CLIENTS, COMMANDS, KEYS, LEASES, MENUS, SCENES, controls
+from k8sedu.etcd.lab.lease_actions import (
+    ACTIONS,
+    MOVE,
+    Crosses,
+    LaboratoryError,
+    consequence,
+    horizon_us,
+    wish_at,
+)
+from k8sedu.etcd.lab.lease_plans import (
+    CLIENTS,
+    COMMANDS,
+    EXAMPLE,
+    KEYS,
+    LEASES,
+    MENUS,
+    SCENES,
+    controls,
+)
+from k8sedu.etcd.lab.lease_stops import last_stop, next_stop
 from k8sedu.etcd.sim import RERUNS, Clients, fork, rerun, scenario_of, simulate
-from k8sedu.etcd.views.lease_film import lease_film
+from k8sedu.etcd.views.lease_film import LiveFilm
 from k8sedu.etcd.views.lease_moments import counting
 from k8sedu.language import Words
 from k8sedu.sim import faults as make
 from k8sedu.sim.faults import Fault
 from k8sedu.sim.scenario import Scenario
 from k8sedu.stage.document import Document
-from k8sedu.stage.explore import Event, Explorer, opens, told
-from k8sedu.stage.history import UNDO, History
+from k8sedu.stage.explore import TOLD, Event, Explorer, opens, told
+from k8sedu.stage.history import UNDO, History, dropped
 from k8sedu.trace import Frozen, Trace
 
 FUTURE_MS = 8_000
 """Minimum time that the run continues after an action."""
-TITLE = Words("Lease laboratory", "租约实验室")
+TITLE = Words("Lease lab", "租约实验室")
 
 
 class LeaseLaboratory(Explorer):
@@ -51,11 +67,19 @@ class LeaseLaboratory(Explorer):
     3
     """
 
-    def __init__(self, trace: Trace, *, scene: str = "own") -> None:
-        """Open the laboratory on a run; `scene` is its predefined plan."""
-        RERUNS.parameters_of(trace)  # refuses a run that no action could continue
-        self.history = History(trace, _drawn)
+    def __init__(self, trace: Trace, *, scene: str = "own", is_example: bool = False) -> None:
+        """Open the laboratory on a run; `scene` is its predefined plan. An example gives way
+        to a script that grants a lease.
+        """
+        # This refuses a run that no action could continue.
+        clients = tuple(RERUNS.parameters_of(trace).clients.names)
+        self.history = History(trace, _Projector().film)
+        self._here: tuple[int, int] | None = None
+        """A step, and the later time within it at which the lab stands."""
+        self._example_us = trace.duration_us if is_example else None
+        """The end of the opening example, as long as a script can still replace it."""
         self.picks: dict[str, Any] = {
+            "clients": clients,
             "client": CLIENTS[0],
             "lease": str(LEASES[0]),
             "ttl_s": 5,
@@ -70,6 +94,13 @@ class LeaseLaboratory(Explorer):
     def trace(self) -> Trace:
         """The current run."""
         return self.history.done
+
+    @property
+    def now_us(self) -> int:
+        """The currently shown time."""
+        if self._here is not None and self._here[0] == self.step:
+            return self._here[1]
+        return self.film.frames[min(self.step, len(self.film.frames) - 1)].time_us
 
     @property
     def now_ms(self) -> float:
@@ -91,6 +122,8 @@ class LeaseLaboratory(Explorer):
             CommandError, FaultError, LaboratoryError: the command is not valid, or the client does
                 not exist or is stopped.
         """
+        if command.startswith("grant "):
+            self._leave_example()
         self._change([self._told(command, client, self.now_ms)])
 
     def grant(self, lease: int, *, ttl_s: int = 5, client: str = "c1") -> None:
@@ -134,11 +167,11 @@ class LeaseLaboratory(Explorer):
         goal_ms = self.now_ms + seconds * 1000
         if goal_ms + 1_000 > self.trace.parameters["duration_us"] / 1000:
             self.history.change(rerun(self.trace, duration_us=round((goal_ms + FUTURE_MS) * 1000)))
-            self.show(self._film())
-        places = [
-            place for place, frame in enumerate(self.film.frames) if frame.time_us >= goal_ms * 1000
-        ]
-        self.step = places[0] if places else len(self.film.frames) - 1
+        self._stay(next_stop(self.trace, goal_ms * 1000))
+
+    def stand_at(self, time_us: float) -> None:
+        """Go to the last request, fault or whole second up to a time."""
+        self._stay(last_stop(self.trace, time_us))
 
     def back(self, seconds: float) -> None:
         """Go back to an earlier time; actions at that time replace everything after it."""
@@ -149,7 +182,7 @@ class LeaseLaboratory(Explorer):
         """Undo the last change."""
         here_us = self.now_us
         if self.history.undo():
-            self._stay(here_us)
+            self.stand_at(here_us)
 
     # -- implementation ----------------------------------------------------------------------------
 
@@ -165,39 +198,107 @@ class LeaseLaboratory(Explorer):
     def _change(self, faults: list[Fault]) -> None:
         """Fork the run with these faults now; the player stays at the current time."""
         here_us = self.now_us
+        notice = self._dropped_after(here_us)
         self.history.change(forked(self.trace, here_us, faults))
-        self._stay(here_us)
+        self._stay(here_us, notice)
 
-    def _stay(self, here_us: int) -> None:
-        self.show(self._film())
-        self.stand_at(here_us)
+    def _dropped_after(self, time_us: int) -> str | Words:
+        faults = RERUNS.parameters_of(self.trace).faults
+        return dropped(sum(fault.at_us > time_us for fault in faults))
+
+    def _stay(self, here_us: int, notice: str | Words = "") -> None:
+        film = self._film()
+        self.show(replace(film, start=film.step_at(here_us), notice=notice))
+        self._here = self.step, here_us
+
+    def _call(self, event: Event) -> Document | None:
+        """Repeat a call at its time: the number of a step depends on the release."""
+        self._here = min(event.step, len(self.film.frames) - 1), event.time_us
+        return super()._call(event)
+
+    def _leave_example(self) -> None:
+        """Replace the opening example by an empty cluster, and repeat the calls so far there. A
+        script that grants its own leases then has the whole picture and all revisions to itself.
+        """
+        example_us, here_us = self._example_us, self.now_us
+        if example_us is None:
+            return
+        self._example_us, self.picks["scene"] = None, "own"
+        empty = opened((), size=self.trace.parameters["size"], seed=self.trace.seed)
+        self.history = History(empty, _Projector().film)
+        self._stay(self.history.run.document.frames[_first_choice(self._film())].time_us)
+        # Calls that began at the end of the example follow each other; others have their own times.
+        is_in_a_row = (self.events[0].time_us if self.events else here_us) == example_us
+        for event in self.events:
+            time_us = self.now_us if is_in_a_row else event.time_us
+            handle = self._call if event.action == TOLD else self._react
+            with suppress(K8sEduError):  # such as the crash of a leader that is not elected yet
+                handle(event._replace(time_us=time_us, step=self.step))
+        self._stay(self.now_us if is_in_a_row else here_us)
 
     def _react(self, event: Event) -> Document | None:
         """Handle the user's event: a selection, an action, or a predefined plan."""
-        if event.control in self.picks and event.control != "scene":
-            kind = type(self.picks[event.control])
-            self.picks[event.control] = (
-                kind(float(str(event.value))) if kind is int else str(event.value)
-            )
-        elif event.control == UNDO.id:
+        control = event.control or ""
+        if control in ("client", "lease", "key", "ttl_s"):
+            value = str(event.value)
+            self.picks[control] = int(float(value)) if control == "ttl_s" else value
+            return self._film()
+        if control == UNDO.id:
             self.history.undo()
-        elif event.control == "scene":
-            self.picks["scene"] = str(event.value)
-            self.history.change(opened(SCENES[str(event.value)][1], seed=self.trace.seed))
-            return replace(self._film(), start=_first_choice(self.history.run), plays=True)
-        elif event.control == "longer":
-            self.history.change(
-                rerun(
-                    self.trace, duration_us=self.trace.parameters["duration_us"] + FUTURE_MS * 1000
-                )
-            )
+            return self._film()
+        if control == "scene":
+            return self._open(str(event.value))
+        if control == "longer":
+            duration_us = self.trace.parameters["duration_us"] + FUTURE_MS * 1000
+            self.history.change(rerun(self.trace, duration_us=duration_us))
+            return replace(self._film(), plays=True)
+        if control.startswith(MOVE):
+            return self._move(control, float(str(event.value)))
+        if control == "grant" and self._example_us is not None:
+            self._here = self.step, event.time_us
+            self._leave_example()
+            event = event._replace(time_us=self.now_us)
+        return self._do(event)
+
+    def _open(self, scene: str) -> Document:
+        self.history.change(opened(_plan(scene), seed=self.trace.seed))
+        self.picks |= {"scene": scene, "clients": CLIENTS}
+        self._example_us = self._here = None
+        film = self._film()
+        return replace(film, start=_first_choice(film), plays=True)
+
+    def _do(self, event: Event) -> Document:
+        """Fork the run with an action, and play on to its consequence."""
+        action, here_us = event.action or event.control or "", event.time_us
+        notice = self._dropped_after(here_us)
+        if action in ACTIONS:
+            name = "".join((event.shape or "").split("/")[1:2])
+            wish = wish_at(here_us, self.history.run.reading.moments, name, self.picks)
+            future_us = max(horizon_us(action, wish.now), FUTURE_MS * 1000)
+            self.history.change(_until(self.trace, here_us, ACTIONS[action](wish), future_us))
+            self._example_us = None
         else:
-            self.history.change(forked(self.trace, event.time_us, self._wished(event)))
-            self.picks["scene"] = "own"  # so that the same plan can be selected again
-        return self._film()
+            self.history.change(forked(self.trace, here_us, self._wished(event)))
+        self.picks["scene"] = "own"  # so that the same plan can be selected again
+        self._here = self.step, here_us
+        film = self._film()
+        return replace(film, plays=True, until=consequence(film, action, here_us), notice=notice)
+
+    def _move(self, control: str, to_ms: float) -> Document:
+        """Move a crash, keep all other faults, and play from the crash."""
+        fork_us, faults = Crosses(RERUNS.parameters_of(self.trace).faults).moved(control, to_ms)
+        to_us = round(to_ms * 1000)
+        now = wish_at(to_us, self.history.run.reading.moments, "", self.picks).now
+        future_us = to_us - fork_us + horizon_us(MOVE, now)
+        self.history.change(_until(self.trace, fork_us, faults, future_us))
+        self.picks["scene"] = "own"
+        self._example_us = self._here = None
+        film = self._film()
+        until = consequence(film, MOVE, to_us)
+        return replace(film, start=film.step_at(to_us), plays=True, until=until)
 
     def _wished(self, event: Event) -> list[Fault]:
-        """Return the faults that an action adds to the plan."""
+        """Return the faults of an action that is a single command or fault."""
         action, now_ms = event.action or event.control or "", event.time_us / 1000
         name = (event.shape or "").partition("/")[2]
         if action in COMMANDS:
@@ -209,34 +310,58 @@ class LeaseLaboratory(Explorer):
             return [make.crash(leader_at(self.trace, now_ms), at_ms=now_ms)]
         if action == "restart_all":
             return [make.restart(node, at_ms=now_ms) for node in stopped_at(self.trace, now_ms)]
-        name = name or self.picks["client"]
-        return [
-            make.crash(name, at_ms=now_ms)
-            if action == "crash"
-            else make.restart(name, at_ms=now_ms)
-        ]
+        if action not in ("crash", "restart"):
+            raise LaboratoryError(
+                f"unknown action {action!r}, expected one of {', '.join(ACTIONS)}."
+            )
+        kind = make.crash if action == "crash" else make.restart
+        return [kind(name or self.picks["client"], at_ms=now_ms)]
 
     def _film(self) -> Document:
-        return replace(self.history.run, controls=controls(self.picks))
+        film = self.history.run.document
+        return replace(film, title=TITLE, menus=MENUS, controls=controls(self.picks))
 
 
-def _drawn(trace: Trace) -> Document:
-    """Return the run as an interactive film."""
-    return replace(lease_film(trace, title=TITLE, is_live=True), menus=MENUS)
+class _Projector:
+    """Draws each run from the time at which it differs from the run that was drawn before."""
+
+    def __init__(self) -> None:
+        self._last: tuple[Trace, LiveFilm] | None = None
+
+    def film(self, trace: Trace) -> LiveFilm:
+        """Return the film of a run."""
+        handles = Crosses(RERUNS.parameters_of(trace).faults).handle
+        if self._last is None:
+            film = LiveFilm.of(trace, handles)
+        else:
+            film = self._last[1].forked(trace, _fork_us(self._last[0], trace), handles)
+        self._last = trace, film
+        return film
 
 
-class LaboratoryError(K8sEduError, ValueError):
-    """The action is not possible at this time."""
+def _fork_us(one: Trace, other: Trace) -> int:
+    """Return a time before which two runs are the same."""
+    first, second = RERUNS.parameters_of(one), RERUNS.parameters_of(other)
+    settings = [each._replace(faults=(), duration_us=0) for each in (first, second)]
+    if one.seed != other.seed or settings[0] != settings[1]:
+        return 0
+    pairs = enumerate(zip(first.faults, second.faults, strict=False))
+    shortest = min(len(first.faults), len(second.faults))
+    same = next((place for place, (mine, theirs) in pairs if mine != theirs), shortest)
+    times = (fault.at_us for fault in (*first.faults[same:], *second.faults[same:]))
+    return int(min(one.duration_us, other.duration_us, *times))
 
 
 @opens("etcd.lease_lab")
 def lease_lab(
     *, scene: str | None = None, size: int = 3, seed: int = 0, trace: Trace | None = None
 ) -> LeaseLaboratory:
-    """Open the live lease laboratory, with two clients that only run your commands.
+    """Open the live lease lab, with two clients that renew a lease each.
+
+    A script that begins by granting a lease of its own gets an empty cluster instead.
 
     Args:
-        scene: the name of a predefined plan, one of `SCENES`.
+        scene: the name of a predefined plan, one of `SCENES`; "own" is an empty cluster.
         size: number of members.
         seed: selects one of the possible runs.
         trace: a run of `etcd.simulate` to continue.
@@ -246,10 +371,15 @@ def lease_lab(
     """
     if trace is not None:
         return LeaseLaboratory(trace)
-    if scene is not None and scene not in SCENES:
+    name = EXAMPLE if scene is None else scene
+    run = opened(_plan(name), size=size, seed=seed)
+    return LeaseLaboratory(run, scene=name, is_example=scene is None)
+
+
+def _plan(scene: str) -> tuple[str, ...]:
+    if scene not in SCENES:
         raise LaboratoryError(f"unknown plan {scene!r}, expected one of {', '.join(SCENES)}.")
-    name = scene or "own"
-    return LeaseLaboratory(opened(SCENES[name][1], size=size, seed=seed), scene=name)
+    return SCENES[scene][1]
 
 
 def opened(faults: tuple[str, ...], *, size: int = 3, seed: int = 0) -> Trace:
@@ -270,8 +400,13 @@ def opened(faults: tuple[str, ...], *, size: int = 3, seed: int = 0) -> Trace:
 
 def forked(trace: Trace, here_us: int, faults: list[Fault]) -> Trace:
     """Fork a run at the given time, and add these faults."""
+    return _until(trace, here_us, faults, FUTURE_MS * 1000)
+
+
+def _until(trace: Trace, here_us: int, faults: list[Fault], future_us: int) -> Trace:
+    """Fork a run, and let it continue for at least this long."""
     here = trace.at(here_us)._replace(time_us=here_us)
-    duration_ms = max(trace.parameters["duration_us"], here_us + FUTURE_MS * 1000) / 1000
+    duration_ms = max(trace.parameters["duration_us"], here_us + future_us) / 1000
     return fork(trace, here, faults, duration_ms=duration_ms)
 
 

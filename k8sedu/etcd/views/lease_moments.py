@@ -1,137 +1,109 @@
-"""The data for the lease film: the moments of a cluster's run that involve leases, and the leases
-in a frame.
+"""The moments of a cluster's run that matter for leases, each with the state of all leases.
 
-A cluster's trace has thousands of steps, most of them heartbeats. The film shows each step about
-leases once, when the first member applies it, and also every whole second, to show the countdowns.
+A trace has thousands of steps, most of them heartbeats. A log entry is a moment once, when the
+first member applies it. Some moments are no step of the trace, because only time passes: a TTL
+reaches zero, or a deadline that no longer counts goes by.
 
-Left out: the other members, which apply the same entries slightly later.
+A moment holds everything that is needed to read on from it, so a fork reads only its future.
+
+Left out: the countdowns of a deposed leader that has not heard of its successor yet.
 """
 
 from __future__ import annotations
 
-from collections.abc import Iterator
-from typing import NamedTuple
+from collections.abc import Iterator, Mapping, Sequence
+from typing import Any, Literal, NamedTuple, TypeAlias
 
+from k8sedu.etcd.views.leadership import KINDS
 from k8sedu.trace import Frozen, Step, Trace
 
-TICK_US = 1_000_000
-APART_US = 120_000
-"""A whole second is not shown if another moment is less than this time away."""
+SECOND_US = 1_000_000
+ANSWER_US = SECOND_US
+"""A KeepAlive that has not reached the leader after this time counts as lost."""
+WRITES = frozenset({"put", "delete_range", "txn"})
+APPLIED = WRITES | {"lease_grant", "lease_revoke", "lease_checkpoint", "empty_entry"}
+"""The kinds of steps that occur once on every member."""
+TOLD = KINDS.keys() | {"lease_lost", "violation", "end"}
+"""The kinds of steps that are always a moment."""
 
-UNDER_WAY_US, FLIGHT_US = 300_000, 10_000
-"""A keep-alive that is sent within `UNDER_WAY_US` of the end of the run is in flight, not lost; the
-film shows it arriving after `FLIGHT_US`.
-"""
+Renewal: TypeAlias = Literal["renewed", "cut", "paused", "stopped", "unwanted"]
+"""Whether a client renews a lease, or else why not."""
 
-APPLIED = frozenset(
-    {"put", "delete_range", "txn", "lease_grant", "lease_revoke", "lease_checkpoint"}
-)
-"""Kinds of steps that occur on every member; only the first one is shown."""
 
-ALWAYS = frozenset(
-    {
-        "start",
-        "keep_alive_sent",
-        "keep_alive",
-        "lease_expired",
-        "lessor_promoted",
-        "crash",
-        "restart",
-        "pause",
-        "resume",
-        "partition",
-        "heal",
-        "clock_drift",
-        "client_crash",
-        "client_restart",
-        "lease_lost",
-        "violation",
-        "end",
-    }
-)
-WISHES = ("grant", "revoke", "keep_alive", "put", "delete", "txn")
+class Held(NamedTuple):
+    """A lease at one moment."""
+
+    lease: int
+    ttl_s: int
+    expiry_us: int | None
+    """The deadline on the leader; None while there is no leader."""
+    keys: tuple[str, ...]
+    client: str = ""
+    """The client that last renewed the lease, or asked for it."""
+    renewal: Renewal = "unwanted"
+    old_expiry_us: int | None = None
+    """The deadline of a former leader, until it passes or a KeepAlive makes it irrelevant."""
+    checkpoint_s: int = 0
+    has_expired: bool = False
+    was_reset: bool = False
+    """Whether a new leader has reset the TTL since the last KeepAlive."""
+    endings: tuple[str, ...] = ()
+    """The requests with which a leader has proposed to revoke the expired lease."""
+
+
+class KeyChange(NamedTuple):
+    """A key that joins or leaves a lease. A detached key still exists."""
+
+    lease: int
+    key: str
+    how: Literal["attached", "detached", "deleted"]
 
 
 class Moment(NamedTuple):
-    """One moment of the film: a step, or a whole second without a step."""
+    """Something that happens to leases, and the state after it."""
 
     time_us: int
     kind: str
     actor: str
     detail: Frozen
     frame: Frozen
-    before: Frozen
+    step: int = 0
+    """The index of the last step that has been read."""
+    lease: int = 0
+    """The lease that the moment is about, or 0."""
+    leader: str = ""
+    former: str = ""
+    """The leader before this moment."""
+    term: int = 0
+    """The highest term that has had a leader."""
+    applied: tuple[int, int] = (0, 0)
+    """The term and index of the newest entry that a member has applied."""
+    leases: Mapping[int, Held] = Frozen()
+    before: Mapping[int, Held] = Frozen()
+    changes: tuple[KeyChange, ...] = ()
+    is_expiry: bool = False
+    """Whether a lease ends now because it has expired, and not because a client revokes it."""
 
 
-class Held(NamedTuple):
-    """A lease in a frame. `expiry_us` is None without a leader."""
+def moments(
+    trace: Trace, *, tick_us: int = SECOND_US, known: Sequence[Moment] = ()
+) -> tuple[Moment, ...]:
+    """Return the moments of a run in order of time. `known` has its first moments.
 
-    lease: int
-    ttl_s: int
-    expiry_us: int | None
-    keys: tuple[str, ...]
+    While a lease is not being renewed, there is a moment about every `tick_us`.
 
-
-def moments(trace: Trace) -> tuple[Moment, ...]:
-    """Return the moments of a run, in order of time."""
-    steps = list(_told(trace))
-    times = [moment.time_us for moment in steps]
-    ticks = [
-        time
-        for time in range(TICK_US, trace.duration_us, TICK_US)
-        if all(abs(time - other) > APART_US for other in times)
-    ]
-    return tuple(
-        sorted(
-            (*steps, *(_tick(trace, time_us) for time_us in ticks)),
-            key=lambda moment: moment.time_us,
-        )
-    )
-
-
-def _tick(trace: Trace, time_us: int) -> Moment:
-    frame = trace.at(time_us).frame or Frozen()
-    return Moment(time_us, "tick", "", Frozen(), frame, frame)
-
-
-def _told(trace: Trace) -> Iterator[Moment]:
-    seen: set[int] = set()
-    before = trace[0].frame or Frozen()
-    for step in trace:
-        frame = step.frame or Frozen()
-        if step.kind in APPLIED:
-            is_first = step.detail["index"] not in seen
-            seen.add(step.detail["index"])
-            is_told = is_first and (
-                step.kind.startswith("lease_")
-                or _leased_keys(frame, step) != _leased_keys(before, step)
-            )
-        else:
-            is_told = step.kind in ALWAYS or _is_wish(step)
-        if is_told:
-            yield Moment(step.time_us, step.kind, step.actor, step.detail, frame, before)
-        before = frame
-
-
-def _is_wish(step: Step) -> bool:
-    """Return whether a client sends a request about leases in this step, or learns that such a
-    request has failed.
+    >>> from k8sedu import etcd
+    >>> run = etcd.simulate(
+    ...     duration_ms=3_900, faults=["at 0 timeout n1", 'at 600 request "grant 7 2"']
+    ... )
+    >>> [moment.kind for moment in moments(run)][2:]
+    ['lease_grant', 'tick', 'lease_expired', 'lease_revoke', 'end']
     """
-    is_told = step.kind in ("client_request", "client_gives_up") or (
-        step.kind == "client_reply" and not step.detail["ok"]
-    )
-    command = step.detail.get("command", "") if is_told else ""
-    return command.startswith(WISHES) and (
-        " lease " in command or not command.startswith(("put", "delete", "txn"))
-    )
-
-
-def _leased_keys(frame: Frozen, step: Step) -> object:
-    leases = frame["nodes"][step.actor]["leases"]
-    return tuple((lease, held["keys"]) for lease, held in leases.items())
-
-
-# -- a frame ---------------------------------------------------------------------------------------
+    known = known or [Moment(0, "start", "", Frozen(), trace[0].expect_frame())]
+    reader = _Reader(trace, known[-1], tick_us)
+    for step in trace[known[-1].step + 1 :]:
+        reader.read(step)
+    return (*known, *reader.found)
 
 
 def counting(frame: Frozen) -> Frozen | None:
@@ -144,70 +116,247 @@ def counting(frame: Frozen) -> Frozen | None:
     return max(leaders, key=lambda node: node["term"], default=None)
 
 
-def keeper(frame: Frozen) -> Frozen:
-    """Return the member whose leases are shown: the one that counts down, or otherwise the one that
-    has applied the most entries.
-    """
-    leader = counting(frame)
-    if leader is not None:
-        return leader
-    nodes: list[Frozen] = sorted(
-        frame["nodes"].values(), key=lambda node: (node["status"] == "up", node["consistent_index"])
-    )
-    return nodes[-1]
+class _Reader:
+    """Follows the leases through the steps of a run."""
 
+    def __init__(self, trace: Trace, last: Moment, tick_us: int) -> None:
+        self.trace, self.last, self.tick_us = trace, last, tick_us
+        self.found: list[Moment] = []
+        self.leases = dict(last.leases)
+        self.leader, self.term, self.applied = last.leader, last.term, last.applied
+        self.clients: Frozen | None = None
+        self.renewers: dict[int, tuple[str, Renewal]] | None = None
+        self.due = self._next_due()
 
-def leases(frame: Frozen) -> tuple[Held, ...]:
-    """Return all leases of a frame by number, with their keys in order."""
-    member = keeper(frame)
-    is_counting = counting(frame) is not None
-    return tuple(
-        Held(
-            int(lease),
-            held["ttl_s"],
-            held["expiry_us"] if is_counting else None,
-            tuple(sorted(held["keys"])),
+    def read(self, step: Step) -> None:
+        """Add the moments up to a step."""
+        while self.due is not None and self.due[0] <= step.time_us:
+            self._pass(*self.due, self.trace[step.index - 1])
+        kind, frame = step.kind, step.expect_frame()
+        has_clients_changed = frame["clients"] is not self.clients or kind in KINDS
+        given_up = self._follow_clients(frame) if has_clients_changed else 0
+        if kind in TOLD:
+            self._follow_leader(frame)
+            self._add(step, kind, step.detail.get("lease", given_up))
+            return
+        if kind in APPLIED:
+            self._apply(step)
+        elif kind in ("lessor_promoted", "lessor_demoted"):
+            self._change_leader(step)
+        elif kind in ("keep_alive", "keep_alive_sent"):
+            self._keep_alive(step)
+        elif kind == "propose_lease_end" and step.detail["lease"] in self.leases:
+            held = self.leases[step.detail["lease"]]
+            self._set(held.lease, endings=(*held.endings, step.detail["request"]))
+        elif _has_failed(step):
+            self._add(step, "request_failed")
+        if given_up in self.leases:
+            self._add(step._replace(actor=self.leases[given_up].client), "renewal_ends", given_up)
+
+    def _add(self, step: Step, kind: str, lease: int = 0, **more: Any) -> None:
+        self.last = Moment(
+            step.time_us,
+            kind,
+            step.actor,
+            step.detail,
+            step.expect_frame(),
+            step=step.index,
+            lease=lease,
+            leader=self.leader,
+            former=self.last.leader,
+            term=self.term,
+            applied=self.applied,
+            leases=dict(self.leases),
+            before=self.last.leases,
+            **more,
         )
-        for lease, held in sorted(member["leases"].items(), key=lambda item: int(item[0]))
-    )
+        self.found.append(self.last)
+        self.due = self._next_due()
+
+    def _set(self, lease: int, **fields: Any) -> None:
+        self.leases[lease] = self.leases[lease]._replace(**fields)
+
+    # -- time that passes --------------------------------------------------------------------------
+
+    def _next_due(self) -> tuple[int, str, int] | None:
+        """Return the time, kind and lease of the next moment that needs no step."""
+        now_us, due = self.last.time_us, []
+        for held in self.leases.values():
+            if held.expiry_us is not None and not held.has_expired:
+                due.append((max(held.expiry_us, now_us), "lease_expired", held.lease))
+            if held.old_expiry_us is not None:
+                due.append((held.old_expiry_us, "old_deadline", held.lease))
+        if any(held.renewal != "renewed" for held in self.leases.values()):
+            ticks = (now_us + self.tick_us // 2) // self.tick_us + 1
+            due.append((ticks * self.tick_us, "tick", 0))
+        return min(due, default=None)
+
+    def _pass(self, time_us: int, kind: str, lease: int, last: Step) -> None:
+        if kind == "lease_expired":
+            self._set(lease, has_expired=True)
+        elif kind == "old_deadline":
+            self._set(lease, old_expiry_us=None)
+        self._add(last._replace(time_us=time_us, actor=self.leader, detail=Frozen()), kind, lease)
+
+    # -- the leader --------------------------------------------------------------------------------
+
+    def _change_leader(self, step: Step) -> None:
+        self._follow_leader(step.expect_frame())
+        if self.leader != self.last.leader:
+            self._add(step, step.kind)
+
+    def _follow_leader(self, frame: Frozen) -> None:
+        """Take every deadline from the member that counts down now."""
+        node = counting(frame)
+        if node is not None and node["term"] < self.term:
+            node = None
+        leader, term = ("", self.term) if node is None else (node["id"], node["term"])
+        has_changed = (leader, term) != (self.leader, self.term)
+        # A paused leader that resumes still has its deadlines.
+        has_resumed = has_changed and bool(leader) and term == self.term
+        self.leader, self.term = leader, term
+        for lease, held in self.leases.items():
+            self._set(lease, expiry_us=self._expiry_us(frame, lease))
+            if has_resumed:
+                self._set(lease, old_expiry_us=None)
+                continue
+            if has_changed and leader:
+                self._set(lease, was_reset=True)
+            if has_changed and held.expiry_us is not None:
+                old_us = None if held.has_expired else held.expiry_us
+                self._set(lease, old_expiry_us=old_us, has_expired=False)
+
+    def _expiry_us(self, frame: Frozen, lease: int) -> int | None:
+        known = frame["nodes"][self.leader]["leases"] if self.leader else {}
+        return known.get(str(lease), {}).get("expiry_us")  # type: ignore[no-any-return]  # see MEMBER_FIELDS
+
+    # -- clients -----------------------------------------------------------------------------------
+
+    def _follow_clients(self, frame: Frozen) -> int:
+        """Note who renews each lease. Return a lease that is no longer renewed, or 0."""
+        renewers = _renewers(frame)
+        self.clients = frame["clients"]
+        if renewers == self.renewers:
+            return 0
+        self.renewers, given_up = renewers, 0
+        for lease, held in self.leases.items():
+            client, renewal = renewers.get(lease, (held.client, "unwanted"))
+            self._set(lease, client=client, renewal=renewal)
+            if held.renewal == "renewed" and renewal != "renewed":
+                given_up = given_up or lease
+        return given_up
+
+    def _keep_alive(self, step: Step) -> None:
+        lease = step.detail["lease"]
+        if lease not in self.leases:
+            return
+        if step.kind == "keep_alive_sent":
+            if _is_lost(self.trace, step):
+                self._add(step, "keep_alive_lost", lease)
+        elif step.actor == self.leader and step.detail["ttl_s"]:
+            expiry_us = self._expiry_us(step.expect_frame(), lease)
+            self._set(
+                lease, expiry_us=expiry_us, old_expiry_us=None, checkpoint_s=0, was_reset=False
+            )
+            self._add(step, "keep_alive", lease)
+
+    # -- log entries -------------------------------------------------------------------------------
+
+    def _apply(self, step: Step) -> None:
+        """Take the leases and their keys from the first member that applies an entry."""
+        entry, lease = (step.detail["term"], step.detail["index"]), step.detail.get("lease", 0)
+        frame = step.expect_frame()
+        if entry <= self.applied:
+            is_uncounted = lease in self.leases and self.leases[lease].expiry_us is None
+            if is_uncounted and step.actor == self.leader:
+                self._set(lease, expiry_us=self._expiry_us(frame, lease))
+            return
+        self.applied = entry
+        before, node = self.leases, frame["nodes"][step.actor]
+        self.leases = {
+            int(name): self._updated(int(name), fields, frame)
+            for name, fields in node["leases"].items()
+        }
+        changes = tuple(_key_changes(before, self.leases, node))
+        if step.kind in WRITES and changes:
+            self._add(step, step.kind, changes[-1].lease, changes=changes)
+        elif step.kind.startswith("lease_") and "error" not in step.detail:
+            is_expiry = lease in before and step.detail["request"] in before[lease].endings
+            self._add(step, step.kind, lease, changes=changes, is_expiry=is_expiry)
+        elif changes or before.keys() != self.leases.keys():
+            self._add(step, "entries_lost", changes=changes)
+
+    def _updated(self, lease: int, fields: Frozen, frame: Frozen) -> Held:
+        held = self.leases.get(lease)
+        if held is None:
+            asking = (
+                name
+                for name, client in frame["clients"].items()
+                if client["request"].startswith(f"grant {lease} ")
+            )
+            client, renewal = (self.renewers or {}).get(lease, (next(asking, ""), "unwanted"))
+            held = Held(lease, fields["ttl_s"], self._expiry_us(frame, lease), (), client, renewal)
+        if (held.keys, held.checkpoint_s) == (fields["keys"], fields["checkpoint_s"]):
+            return held
+        return held._replace(keys=fields["keys"], checkpoint_s=fields["checkpoint_s"])
 
 
-def ended(moment: Moment) -> Held | None:
-    """Return the lease that ends at this moment, with its deleted keys."""
-    if moment.kind != "lease_revoke" or "error" in moment.detail:
-        return None
-    lease = moment.detail["lease"]
-    held = moment.before["nodes"][moment.actor]["leases"].get(str(lease))
-    return None if held is None else Held(lease, held["ttl_s"], None, tuple(sorted(held["keys"])))
+def _key_changes(
+    before: Mapping[int, Held], after: Mapping[int, Held], node: Frozen
+) -> Iterator[KeyChange]:
+    """Yield the keys that leave a lease, and then those that join one."""
+    for lease, held in before.items():
+        gone = set() if after.get(lease) is held else set(held.keys).difference(_keys(after, lease))
+        existing = {row[0] for row in node["kvs"]} if gone else set()
+        for key in sorted(gone):
+            yield KeyChange(lease, key, "detached" if key in existing else "deleted")
+    for lease, held in after.items():
+        if before.get(lease) is not held:
+            for key in sorted(set(held.keys).difference(_keys(before, lease))):
+                yield KeyChange(lease, key, "attached")
 
 
-def renewed_by(frame: Frozen, lease: int) -> tuple[str, ...]:
-    """Return the running clients that keep this lease alive."""
-    return tuple(
-        name
-        for name, client in frame["clients"].items()
-        if client["status"] != "stopped" and any(row[0] == lease for row in client["leases"])
-    )
+def _keys(leases: Mapping[int, Held], lease: int) -> tuple[str, ...]:
+    return leases[lease].keys if lease in leases else ()
 
 
-def flights(shown: tuple[Moment, ...]) -> dict[int, int | None]:
-    """Return the time at which each keep-alive renewed its lease, by the keep-alive's position
-    among the moments; None if the lease was not renewed.
+def _renewers(frame: Frozen) -> dict[int, tuple[str, Renewal]]:
+    """Return the client that wants to keep each lease alive; of several, one that can."""
+    found: dict[int, tuple[str, Renewal]] = {}
+    blocked = {tuple(link) for link in frame["blocked"]}
+    for name, client in frame["clients"].items():
+        renewal: Renewal = "renewed"
+        if client["status"] in ("stopped", "paused"):
+            renewal = client["status"]
+        elif blocked and all((name, member) in blocked for member in frame["nodes"]):
+            renewal = "cut"
+        for lease, _ in client["leases"]:
+            if lease not in found or found[lease][1] != "renewed":
+                found[lease] = name, renewal
+    return found
+
+
+def _is_lost(trace: Trace, sent: Step) -> bool:
+    """Return whether a KeepAlive reaches no leader before the next one is sent. One that is still
+    on its way at the end of the run is not lost.
     """
-    arrivals: dict[int, int | None] = {}
-    for place, moment in enumerate(shown):
-        if moment.kind == "keep_alive_sent":
-            arrivals[place] = _arrival(shown, place)
-    return arrivals
+    for index in range(sent.index + 1, len(trace)):
+        step = trace[index]
+        if step.time_us > sent.time_us + ANSWER_US:
+            return True
+        is_same = (
+            step.kind.startswith("keep_alive") and step.detail["lease"] == sent.detail["lease"]
+        )
+        if is_same and step.detail.get("client", step.actor) == sent.actor:
+            return step.kind == "keep_alive_sent"
+    return False
 
 
-def _arrival(shown: tuple[Moment, ...], place: int) -> int | None:
-    sent = shown[place]
-    for other in shown[place + 1 :]:
-        same = other.detail.get("lease") == sent.detail["lease"]
-        if same and other.kind == "keep_alive" and other.detail["client"] == sent.actor:
-            return other.time_us
-        if same and other.kind == "keep_alive_sent" and other.actor == sent.actor:
-            return None
-    is_under_way = shown[-1].time_us - sent.time_us < UNDER_WAY_US
-    return sent.time_us + FLIGHT_US if is_under_way else None
+def _has_failed(step: Step) -> bool:
+    """Return whether a request about leases is rejected or times out in this step."""
+    if step.kind not in ("client_request", "client_reply", "client_gives_up"):
+        return False
+    detail, command = step.detail, step.detail.get("command", "")
+    is_refused = False in (detail.get("ok"), detail.get("accepted"))
+    is_about_leases = command.startswith(("grant", "revoke")) or " lease " in command
+    return is_about_leases and (is_refused or step.kind == "client_gives_up")

@@ -1,516 +1,447 @@
-"""One moment of the lease film: countdowns, attached keys, the clients that renew them, and the
-member that counts down.
+"""The picture of leases in one window of time: the leader's band, and a lane for each lease.
 
-Each lease keeps its row as long as it exists. Its countdown is a shrinking arc with the seconds
-inside; its keys are beside it. A keep-alive is a dot that moves from the client to the lease.
-Without a leader, the countdowns are dashed and stopped, because no lease can expire. When a lease
-ends, it gets a cross, and its keys show the one revision that deletes them all.
+All lanes have one scale, unless a TTL is too short to be seen on it. If there are more leases than
+lanes, those that end or lose their client are shown, and the others are counted. A lease without a
+lane borrows the last one for a step that is about it.
 
-Left out: leases without a row, which are only counted.
+Left out: Raft's messages; see the view `members`.
 """
 
 from __future__ import annotations
 
-from collections.abc import Iterator, Mapping
+from bisect import bisect_right
+from collections.abc import Iterator, Sequence
+from itertools import islice
 from typing import NamedTuple
 
-from k8sedu.etcd.views.lease_moments import (
-    Held,
-    Moment,
-    counting,
-    ended,
-    keeper,
-    leases,
-    renewed_by,
-)
-from k8sedu.etcd.views.tree_layout import tail
+from k8sedu.etcd.views.leader_band import leader_band
+from k8sedu.etcd.views.leadership import KINDS, Leadership
+from k8sedu.etcd.views.lease_captions import key_count, short_id
+from k8sedu.etcd.views.lease_lane import Lane, Slot
+from k8sedu.etcd.views.lease_lives import Life, lives
+from k8sedu.etcd.views.lease_moments import SECOND_US, Held, Moment
 from k8sedu.language import Words
-from k8sedu.stage.motion import Countdown, Ramp
-from k8sedu.stage.named_box import TextRow, named_box
-from k8sedu.stage.shapes import Arc, Circle, Detail, Group, Icon, Label, Line, Rect, Shape, Token
-from k8sedu.stage.text_metrics import text_width
-from k8sedu.trace import Frozen
+from k8sedu.stage import axis as time_axis
+from k8sedu.stage.axis import NOTES, TimeAxis, since
+from k8sedu.stage.box import Box
+from k8sedu.stage.forms import LETTER, Form
+from k8sedu.stage.motion import Countdown, Text
+from k8sedu.stage.scene import Scene
+from k8sedu.stage.shapes import Circle, Detail, Group, Label, Line, Rect, Shape
+from k8sedu.stage.text_metrics import text_width, widest
 
-WIDTH, HEIGHT = 590.0, 404.0
-CARD_ROW = 30.0
-ROLES = ("blue", "orange", "green", "purple", "sky")
-CLIENT_X, PANEL_X, CLOCK_X, RAIL_X = 40.0, 92.0, 140.0, 186.0
-PANEL_TOP, PANEL_HEIGHT = 2.0, 342.0
-ROWS_TOP = 40.0
-ROWS_MAX = 6
-STRIP_Y = 376.0
-LETTERS = 13
-NAME, NOTE = 126.0, 112.0
-"""If each lease has only one line: width of its name before the keys, and of the note after them.
-"""
-SECONDS = Words("{} s", "{} 秒")
+BAND, FOOT = 24.0, 18.0
+"""The heights of the leader's band, and of the line that says in which revision keys went."""
+FLATTEST = 6
+"""A lease whose TTL is this many times shorter than the longest gets a scale of its own."""
+CHIPS = 5
+"""The number of members that a lab shows as buttons."""
 
 
-class Floor(NamedTuple):
-    """The layout, which stays the same for the whole film."""
+class Measures(NamedTuple):
+    """What differs between the forms of the picture."""
 
-    slots: Mapping[int, int]
-    """The row of each lease."""
-    rows: int
-    clients: Mapping[str, float]
-    """The y position of each client."""
-    revoked: frozenset[int]
-    """Revisions at which a lease ended."""
-    is_live: bool = False
-
-    def row_height(self) -> float:
-        """Height of the row of a lease."""
-        return min(112.0, (PANEL_TOP + PANEL_HEIGHT - ROWS_TOP) / max(self.rows, 2))
-
-    def radius(self) -> float:
-        """Radius of a countdown."""
-        return min(34.0, self.row_height() / 2 - 9)
-
-    def is_low(self) -> bool:
-        """Return whether there is only room for one line per lease."""
-        return self.row_height() < 70
-
-    def row_y(self, lease: int) -> float:
-        """Return the middle of a lease's row."""
-        return ROWS_TOP + self.row_height() * (self.slots[lease] + 0.5)
-
-    def role(self, lease: int) -> str:
-        """Return the color of a lease."""
-        return ROLES[self.slots[lease] % len(ROLES)]
+    left: float
+    top: float
+    head: float
+    """The room above a plot."""
+    pitch: float
+    """The height of a row of keys."""
+    rows: tuple[int, ...]
+    """The rows of keys in all lanes together, with one lane, with two, and so on."""
 
 
-def client_places(floor: Floor, kept: Mapping[str, list[int]]) -> dict[str, float]:
-    """Place clients beside the leases that they renew, without overlaps; `kept` contains the leases
-    of each client.
-    """
-    wanted = {
-        name: [floor.row_y(lease) for lease in mine if floor.slots[lease] < ROWS_MAX]
-        for name, mine in kept.items()
-    }
-    names = sorted(
-        kept,
-        key=lambda name: (
-            not wanted[name],
-            sum(wanted[name]) / max(len(wanted[name]), 1),
-            len(name),
-            name,
-        ),
-    )
-    places: dict[str, float] = {}
-    low = PANEL_TOP
-    for name in names:
-        y = sum(wanted[name]) / len(wanted[name]) if wanted[name] else low + 60
-        low = places[name] = max(y, low + (60 if places else 30))
-    over = max(low - (PANEL_TOP + PANEL_HEIGHT - 24), 0)
-    return {name: round(max(y - over, 30), 1) for name, y in places.items()}
+MEASURES = {
+    "page": Measures(left=140, top=28, head=26, pitch=17, rows=(8, 7, 6)),
+    "slide": Measures(left=140, top=25, head=18, pitch=9, rows=(6, 6)),
+    "phone": Measures(left=76, top=52, head=46, pitch=17, rows=(8, 7, 5)),
+}
 
 
-def stage_shapes(moment: Moment, floor: Floor, arrival_us: int | None) -> tuple[Shape, ...]:
-    """Draw everything on the stage; `arrival_us` is the arrival time of a keep-alive that is sent
-    now, None if it is lost.
-    """
-    frame, gone = moment.frame, ended(moment)
-    held = [*leases(frame)]
-    if gone is not None:
-        held = [lease for lease in held if lease.lease != gone.lease] + [gone]
-    shown = [lease for lease in held if floor.slots[lease.lease] < ROWS_MAX]
-    return (
-        *_panel(frame, hidden=len(held) - len(shown)),
-        *_ties(frame, shown, floor),
-        *(shape for name in floor.clients for shape in _client(name, frame, floor)),
-        *(
-            shape
-            for lease in shown
-            for shape in _lease(lease, moment, floor, is_gone=lease is gone)
-        ),
-        *_flight(moment, floor, arrival_us),
-        *_strip(moment, floor),
-    )
+class Window:
+    """The drawing of a period in one form. Its frames share all shapes that do not change."""
 
+    def __init__(
+        self,
+        shown: Sequence[Moment],
+        end_us: int,
+        leaders: Leadership,
+        form: Form,
+        *,
+        is_live: bool = False,
+    ) -> None:
+        """Draw the moments from the first one to a time, which may be after the last one."""
+        self.form, self.is_live, self.measures = form, is_live, MEASURES[form.name]
+        bottom = form.height - time_axis.HEIGHT
+        left, right = self.measures.left, form.width - 8
+        self.axis = TimeAxis(shown[0].time_us, end_us, left, right, 0, bottom)
+        self.lives = lives(shown)
+        self.chosen = _chosen(self.lives, len(self.measures.rows))
+        self._slots = list(self._divided())
+        self._scale_us = max((life.peak_us for life in self.lives.values()), default=0)
+        self._gaps = [
+            Box(self.axis.x(reign.start_us), 0, self.axis.x(end) - self.axis.x(reign.start_us), 0)
+            for reign, end in leaders.spans(self.axis.start_us, end_us)
+            if reign.is_gap
+        ]
+        self._lanes: dict[int, tuple[Lane, Group]] = {}
+        self._heads: dict[tuple[object, ...], tuple[Shape, ...]] = {}
+        self._leaders = leaders
+        self._bands: dict[frozenset[int], tuple[Group, Group]] = {}
+        self._ruler = (*self.axis.shapes(), *self._names())
 
-# -- the member that counts down -------------------------------------------------------------------
+    def scene(self, m: Moment, *, title: Words, caption: Words) -> Scene:
+        """Return the picture at a moment of the window."""
+        leases = list(self.chosen)
+        if m.lease in self.lives and m.lease not in leases:
+            leases[-1] = m.lease
+        lanes = [self._lane(lease) for lease in leases]
+        shapes: list[Shape] = [*self._band([lane for lane, _ in lanes]), *self._ruler]
+        clients: set[str] = set()
+        for lane, frame in lanes:
+            shapes += (*lane.shapes, frame, *self._head(lane, m, clients))
+            if m.lease == lane.life.lease and (place := lane.places.get((m.step, m.kind))):
+                shapes.append(_ring(m, place))
+        shapes += self._hidden(len(m.leases.keys() - leases))
+        if self.is_live:
+            shapes += self._members(m)
+        return self.form.scene(shapes, title=title, caption=caption, axis=self.axis)
 
+    def faults(self, m: Moment) -> list[str]:
+        """Return the ids of the marks of a fault, as they are while no lane is borrowed."""
+        own = f"fault/{m.time_us}/{m.step}"
+        lanes = [lease for lease in self.chosen if m.step in self._lane(lease)[0].faults]
+        return [f"{own}/{lease}" for lease in lanes] or [own]
 
-def _panel(frame: Frozen, *, hidden: int) -> Iterator[Shape]:
-    member, rows = counting(frame), list[TextRow]()
-    stroke = "line" if member is not None else "grey"
-    if member is None:
-        text = Words("no leader: no countdown", "没有 leader：不倒计时")
-        rows.append(TextRow("head", text, 19, left=14, weight=600, fill="muted"))
-    else:
-        role, at = f"term-{member['term']}", (PANEL_X + 22, PANEL_TOP + 18)
-        yield Icon("lessor/crown", *at, "crown", size=15, fill=role)
-        text = Words(
-            f"{member['id']} is leader of term {member['term']}",
-            f"{member['id']} 是 term {member['term']} 的 leader",
+    # -- once for each window ----------------------------------------------------------------------
+
+    def _divided(self) -> Iterator[Slot]:
+        """Divide the height among the lanes. Their plots are equally high."""
+        shown, measures = [self.lives[lease] for lease in self.chosen], self.measures
+        if not shown:
+            return
+        wanted = [len(life.keys) for life in shown]
+        feet = [FOOT if life.ends else 2.0 for life in shown]
+        if len(self.lives) > len(shown):  # any lease may borrow the last lane
+            wanted[-1], feet[-1] = max(wanted[-1], 1), FOOT
+        rows = _shared_out(wanted, measures.rows[len(shown) - 1])
+        below = [6 + count * measures.pitch + foot for count, foot in zip(rows, feet, strict=True)]
+        top = measures.top + 6 * self.is_live  # room for the members' buttons
+        plot = (self.axis.bottom - top - sum(below)) / len(shown) - measures.head
+        for place, (count, rest) in enumerate(zip(rows, below, strict=True)):
+            zero = top + measures.head + plot
+            yield Slot(
+                top, zero - plot, zero, count, measures.pitch, zero + rest, is_first=not place
+            )
+            top = zero + rest
+
+    def _lane(self, lease: int) -> tuple[Lane, Group]:
+        if lease not in self._lanes:
+            life = self.lives[lease]
+            slot = self._slots[self.chosen.index(lease) if lease in self.chosen else -1]
+            if self.form.name == "phone":  # the lease's name is above its plot
+                slot = slot._replace(top=slot.top + 22)
+            is_flat = life.peak_us * FLATTEST < self._scale_us
+            scale_us = life.peak_us if is_flat else self._scale_us
+            lane = Lane(life, slot, self.axis, scale_us, self._gaps)
+            parts = (*self._scale(lane), *self._key_names(lane))
+            self._lanes[lease] = lane, Group(f"lane/{lease}/frame", 0, 0, parts, layer=NOTES)
+        return self._lanes[lease]
+
+    def _band(self, lanes: Sequence[Lane]) -> tuple[Group, Group]:
+        """Return the band, with the faults that no lane shows."""
+        marked = frozenset(step for lane in lanes for step in lane.faults)
+        if marked not in self._bands:
+            incidents = self._leaders.between(self.axis.start_us, self.axis.end_us)
+            others = [incident for incident in incidents if incident.step not in marked]
+            self._bands[marked] = leader_band(
+                self._leaders, self.axis, height=BAND, incidents=others, has_terms=False
+            )
+        return self._bands[marked]
+
+    def _names(self) -> Iterator[Shape]:
+        axis, leader = self.axis, Words("etcd leader", "etcd 领导者")
+        if self.form.name == "phone":
+            leader = Words("leader", "领导者")
+        yield Label("name/leader", 0, BAND / 2, leader, size=14, weight=600, anchor="start")
+        if self.lives:
+            return
+        top, zero = self.measures.top + self.measures.head, axis.bottom - 60
+        yield Line("empty/scale", axis.left, top, axis.left, zero, stroke="grey", width=1)
+        yield Line("empty/zero", axis.left, zero, axis.right, zero, stroke="grey", layer=NOTES)
+        yield Label("empty/ttl", axis.left - 8, top + 8, "TTL", anchor="end", fill="muted")
+        text = Words("no lease in this period", "这段时间没有租约")
+        middle = (axis.left + axis.right) / 2, (top + zero) / 2
+        yield Label("empty", *middle, text, size=15, fill="muted", halo="paper", layer=NOTES)
+
+    def _scale(self, lane: Lane) -> Iterator[Shape]:
+        """Draw the two axes of a plot, with ticks at zero and at the lease's TTL."""
+        slot, left, own = lane.slot, self.axis.left, f"lane/{lane.life.lease}/scale"
+        yield Line(
+            f"{own}/zero", left, slot.zero, self.axis.right, slot.zero, stroke="grey", width=1
         )
-        rows.append(TextRow("head", text, 19, left=36, weight=600))
-        label = Words("its lessor counts down", "由它的 lessor 倒计时")
-        rows.append(TextRow("what", label, 19, right=14, fill="muted"))
-    if hidden > 0:
-        text = Words(f"{hidden} more lease{'s' if hidden > 1 else ''}", f"另有 {hidden} 个租约")
-        rows.append(TextRow("more", text, PANEL_HEIGHT + 10, right=14, fill="muted", size=LETTERS))
-    place, is_open = (PANEL_X, PANEL_TOP, WIDTH - PANEL_X - 2, PANEL_HEIGHT), member is None
-    panel = Rect("lessor", *place, r=8, fill="card", stroke=stroke, dashed=is_open, layer=-2)
-    yield from named_box(panel, *rows)
-
-
-# -- one lease -------------------------------------------------------------------------------------
-
-
-def _lease(held: Held, moment: Moment, floor: Floor, *, is_gone: bool) -> Iterator[Shape]:
-    own, y, role = (
-        f"lease/{held.lease}",
-        floor.row_y(held.lease),
-        "grey" if is_gone else floor.role(held.lease),
-    )
-    yield _clock(held, y, role, floor, is_gone=is_gone)
-    ttl = Words(
-        f"lease {held.lease} · TTL {held.ttl_s} s", f"租约 {held.lease} · TTL {held.ttl_s} 秒"
-    )
-    words_y = y + 5 if floor.is_low() else y - 21
-    yield Label(f"{own}/name", RAIL_X, words_y, ttl, anchor="start", size=LETTERS, weight=600)
-    is_tied = (
-        floor.is_low() and not is_gone and bool(renewed_by(moment.frame, held.lease))
-    )  # the line to the client already shows who renews it
-    if not is_tied:
-        note = _note(held, moment.frame, is_gone=is_gone)
+        yield Line(own, left, slot.peak, left, slot.zero, stroke="grey", width=1)
+        ttl_s = lane.life.ttl_s
+        y = lane.y(ttl_s * SECOND_US)
+        yield Line(f"{own}/tick", left - 3, y, left, y, stroke="grey", width=1)
         yield Label(
-            f"{own}/note", WIDTH - 16, words_y, note, anchor="end", size=LETTERS, fill="muted"
+            f"{own}/ttl",
+            left - 6,
+            min(y, slot.zero - 18),
+            _seconds(ttl_s),
+            anchor="end",
+            fill="muted",
         )
-    revision = moment.detail["revision"] if is_gone else 0
-    right = WIDTH - 16 - (NOTE if floor.is_low() and not is_tied else 0)
-    yield from _rail(held, y, role, floor, revision=revision, right=right)
+        yield Label(f"{own}/0", left - 6, slot.zero - 3, "0 s", anchor="end", fill="muted")
 
+    def _key_names(self, lane: Lane) -> Iterator[Shape]:
+        if self.form.name == "slide":
+            return
+        right, own = self.axis.left - 6, f"lane/{lane.life.lease}/key"
+        for row, key in enumerate(lane.named_keys()):
+            y, shown = lane.slot.row_y(row), since(lane.life.keys[key][0].start_us)
+            name = _tail(key, right)
+            yield Label(f"{own}/{row}/name", right, y, name, anchor="end", opacity=shown)
+            if not row and text_width(name) < right - 40:
+                word = Words("keys", "键")
+                yield Label(f"{own}s", 0, y, word, anchor="start", fill="muted", opacity=shown)
 
-def _note(held: Held, frame: Frozen, *, is_gone: bool) -> Words:
-    if is_gone:
-        return Words("ended", "已结束")
-    owners = renewed_by(frame, held.lease)
-    if not owners:
-        return Words("no client renews it", "无人续约")
-    return Words(f"{', '.join(owners)} keeps it alive", f"{'、'.join(owners)} 为它续约")
+    # -- at each moment ----------------------------------------------------------------------------
 
+    def _head(self, lane: Lane, m: Moment, clients: set[str]) -> tuple[Shape, ...]:
+        """Return the name of a lane with its current values. `clients` already have a button."""
+        life = lane.life
+        held, end = m.leases.get(life.lease), None
+        if held is None:
+            end = next((each for each in reversed(life.ends) if each.step <= m.step), None)
+            if end is None:
+                return ()
+            held = end.before[life.lease]
+        client = m.frame["clients"].get(held.client, {}).get("status", "")
+        is_repeated = held.client in clients
+        clients.add(held.client)
+        key = (
+            held,
+            end and end.step,
+            client == "stopped",
+            is_repeated,
+            _attached(life, m.time_us, 0),
+        )
+        if key not in self._heads:
+            self._heads[key] = (
+                self._lease_name(lane, held, is_alive=end is None),
+                *self._client(lane, held, client, is_repeated=is_repeated),
+                *self._remaining(lane, held, end),
+                *self._key_count(lane, m.time_us),
+            )
+        return self._heads[key]
 
-def _clock(held: Held, y: float, role: str, floor: Floor, *, is_gone: bool) -> Group:
-    """Draw the arc and the seconds, which are clickable."""
-    own, r = f"lease/{held.lease}", floor.radius()
-    parts: list[Shape] = []
-    if is_gone:
-        parts = [
-            Circle(f"{own}/face", 0, 0, r, fill="paper", stroke="grey", dashed=True),
-            Icon(f"{own}/cross", 0, 0, "cross", fill="bad"),
-        ]
-    elif held.expiry_us is None:
-        rest = Words(f"{held.ttl_s} s?", f"{held.ttl_s} 秒?")
-        face = Circle(f"{own}/face", 0, 0, r, fill="paper", stroke="grey", dashed=True)
-        parts = [face, Label(f"{own}/rest", 0, 0, rest, size=LETTERS, fill="muted")]
-    else:
-        start_us = held.expiry_us - held.ttl_s * 1_000_000
-        form = SECONDS if held.ttl_s < 100 and r > 20 else Words("{}", "{}")
-        parts = [
-            Circle(f"{own}/face", 0, 0, r, fill="paper", stroke="line"),
-            Arc(
-                f"{own}/arc",
-                0,
-                0,
-                r,
-                Ramp(start_us, held.expiry_us, 1.0, 0.0),
-                stroke=role,
-                width=5,
-            ),
-            Label(
-                f"{own}/rest",
-                0,
-                0,
-                Countdown(held.expiry_us, form, 1_000_000),
-                size=max(LETTERS, min(16, round(r / 2))),
+    def _lease_name(self, lane: Lane, held: Held, *, is_alive: bool) -> Group:
+        is_phone, own = self.form.name == "phone", f"lease/{held.lease}"
+        room = self.axis.left - 8 - text_width(_seconds(lane.life.ttl_s))
+        number = short_id(held.lease)
+        name = Words(f"Lease {number}", f"租约 {number}")
+        size = 15 if is_phone or widest(name, 15, weight=600) <= room else LETTER
+        parts = (Label(f"{own}/name", 0, 0, name, size=size, weight=600, anchor="start"),)
+        return Group(
+            own,
+            0,
+            lane.slot.top - 10 if is_phone else lane.slot.peak + 2,
+            parts,
+            layer=NOTES,
+            label=Words(f"lease {held.lease}", f"租约 {held.lease}"),
+            details=_details(held) if is_alive else (),
+            menu="lease" if self.is_live and is_alive else None,
+        )
+
+    def _client(self, lane: Lane, held: Held, status: str, *, is_repeated: bool) -> Iterator[Shape]:
+        if not held.client:
+            return
+        name, is_stopped = held.client, status == "stopped"
+        own = f"client/{name}/{held.lease}" if is_repeated else f"client/{name}"
+        label = Words(f"client {name}", f"客户端 {name}")
+        if is_stopped:
+            label = Words(f"{label.en}, crashed", f"{label.zh}，已崩溃")
+        text = Words(f"client {name}", f"客户端 {name}")
+        at = (
+            (108.0, lane.slot.top - 10) if self.form.name == "phone" else (0.0, lane.slot.peak + 22)
+        )
+        if self.is_live:
+            menu = "stopped-client" if is_stopped else "client"
+            yield _chip(own, at, text, label=label, menu=menu, is_stopped=is_stopped)
+        else:
+            text = Words(f"of {text.en}", text.zh)
+            yield Label(
+                own, *at, text, anchor="start", fill="muted", halo=self._halo(), layer=NOTES
+            )
+
+    def _halo(self) -> str | None:
+        """On a phone, a lane's name is written across the gaps."""
+        return "paper" if self.form.name == "phone" else None
+
+    def _remaining(self, lane: Lane, held: Held, end: Moment | None) -> Iterator[Shape]:
+        own, slot = f"lease/{held.lease}", lane.slot
+        is_tall = slot.zero - slot.peak >= 72 and self.form.name != "phone"
+        text: Text = Words("on hold", "暂停计时")
+        role = "text:vermillion"
+        if end is not None:
+            text = Words("expired", "已到期") if end.is_expiry else Words("revoked", "已撤销")
+        elif held.expiry_us is not None:
+            form = Words("{} s", "{} 秒") if is_tall else Words("{} s left", "剩 {} 秒")
+            text, role = Countdown(held.expiry_us, form, SECOND_US), "ink"
+        x, y, anchor = 0.0, slot.peak + 42, "start"
+        if self.form.name == "phone":
+            x, y, anchor = self.axis.right, slot.top - 10, "end"
+        elif is_tall:
+            name = Words("remaining TTL", "剩余 TTL")
+            yield Label(f"{own}/what", 0, y + 4, name, anchor="start", fill="muted")
+            y += 22
+        size = 15 if is_tall and held.ttl_s < 10**6 else LETTER
+        style = {"size": size, "weight": 600, "anchor": anchor, "fill": role, "halo": self._halo()}
+        yield Label(f"{own}/rest", x, y, text, layer=NOTES, **style)  # type: ignore[arg-type]  # fields of a label
+
+    def _key_count(self, lane: Lane, now_us: int) -> Iterator[Shape]:
+        """Write how many keys without a name have been attached so far."""
+        count, slot = _folded(lane, now_us), lane.slot
+        y, text = slot.row_y(slot.rows - 1), key_count(count)
+        if self.form.name == "slide":
+            count = _attached(lane.life, now_us, 0)
+            y, text = max(slot.row_y((slot.rows - 1) / 2), slot.zero + 12), key_count(count)
+        elif slot.rows > 1:
+            text = Words(f"+{count} more", f"另有 {count} 个")
+        if count:
+            yield Label(f"lease/{lane.life.lease}/more", self.axis.left - 6, y, text, anchor="end")
+
+    def _hidden(self, count: int) -> Iterator[Shape]:
+        if count:
+            more = "" if self.form.name == "phone" else " more"
+            text = Words(f"+{count}{more} lease{'s' * (count > 1)}", f"+{count} 个租约")
+            x, y = 0.0, self.axis.bottom + 15
+            if self.form.name == "phone":
+                x, y = self.axis.right - widest(text, weight=600), BAND + 14
+            yield Label(
+                "leases/more",
+                x,
+                y,
+                text,
+                anchor="start",
                 weight=600,
-            ),
-        ]
-    menu = "lease" if floor.is_live and not is_gone else None
-    label = Words(f"lease {held.lease}", f"租约 {held.lease}")
-    return Group(
-        own, CLOCK_X, y, tuple(parts), layer=1, label=label, details=_details(held), menu=menu
+                halo=self._halo(),
+                layer=NOTES,
+            )
+
+    def _members(self, m: Moment) -> Iterator[Shape]:
+        """Draw the members as buttons. Of many, the leader and the stopped ones come first."""
+        nodes = m.frame["nodes"]
+        first = sorted(nodes, key=lambda name: name != m.leader and nodes[name]["status"] == "up")
+        x = 0.0
+        for name in (name for name in nodes if name in first[:CHIPS]):
+            is_stopped = nodes[name]["status"] == "stopped"
+            label = Words(f"member {name}", f"成员 {name}")
+            if is_stopped:
+                label = Words(f"{label.en}, crashed", f"{label.zh}，已崩溃")
+            menu = "stopped-member" if is_stopped else "member"
+            yield _chip(
+                f"member/{name}",
+                (x, BAND + 12),
+                name,
+                label=label,
+                menu=menu,
+                is_stopped=is_stopped,
+            )
+            x += widest(name) + 11
+
+
+def _chosen(found: dict[int, Life], most: int) -> list[int]:
+    """Return the leases that get a lane, in the order of their grants."""
+
+    def dullness(life: Life) -> tuple[bool, bool, bool]:
+        is_hit = any(m.kind in KINDS and m.lease == life.lease for m in life.moments)
+        return not life.ends, not is_hit, not life.keys
+
+    first = set(sorted(found, key=lambda lease: dullness(found[lease]))[:most])
+    return [lease for lease in found if lease in first]
+
+
+def _shared_out(wanted: Sequence[int], total: int) -> list[int]:
+    """Divide rows evenly, but give no lane more than it wants.
+
+    >>> _shared_out([30, 1, 4], 6)
+    [3, 1, 2]
+    """
+    turns = (place for row in range(total) for place, count in enumerate(wanted) if count > row)
+    given = list(islice(turns, total))
+    return [given.count(place) for place in range(len(wanted))]
+
+
+def _attached(life: Life, now_us: int, skipped: int) -> int:
+    """Return how many keys have been attached up to a time, apart from the first ones."""
+    spells = list(life.keys.values())
+    return max(bisect_right(spells, now_us, key=lambda each: each[0].start_us) - skipped, 0)
+
+
+def _folded(lane: Lane, now_us: int) -> int:
+    return _attached(lane.life, now_us, len(lane.named_keys()))
+
+
+def _ring(m: Moment, place: tuple[float, float]) -> Circle:
+    """Draw the ring around the mark that appears in this step."""
+    return Circle(f"now/{m.step}/{m.kind}", *place, 10, stroke="orange", width=2.5, layer=NOTES)
+
+
+def _chip(
+    name: str,
+    at: tuple[float, float],
+    text: str | Words,
+    *,
+    label: Words,
+    menu: str,
+    is_stopped: bool,
+) -> Group:
+    wide, role = widest(text) + 8, "vermillion" if is_stopped else "grey"
+    parts = (
+        Rect(
+            f"{name}/box",
+            0.5,
+            -9,
+            wide,
+            18,
+            r=5,
+            fill="card",
+            stroke=role,
+            width=1,
+            dashed=is_stopped,
+        ),
+        Label(f"{name}/name", wide / 2, 0, text, fill="text:vermillion" if is_stopped else "ink"),
     )
+    return Group(name, *at, parts, layer=NOTES, label=label, menu=menu)
 
 
 def _details(held: Held) -> tuple[Detail, ...]:
-    due: str | Countdown = "–"
-    if held.expiry_us is not None:
-        due = Countdown(held.expiry_us, Words("{} s", "{} 秒"), 1_000_000)
-    return (
-        (Words("lease", "租约 lease"), str(held.lease)),
-        ("TTL", Words(f"{held.ttl_s} s", f"{held.ttl_s} 秒")),
-        (Words("remaining", "剩余"), due),
-        (Words("keys", "键"), str(len(held.keys))),
-    )
+    keys = ", ".join(held.keys[:20]) + (", …" if len(held.keys) > 20 else "")
+    return (("TTL", f"{held.ttl_s} s"), (key_count(len(held.keys)), keys or "–"))
 
 
-def _rail(
-    held: Held, y: float, role: str, floor: Floor, *, revision: int, right: float
-) -> Iterator[Shape]:
-    """Draw the keys side by side; if there is no room, only count them."""
-    own, is_low = f"lease/{held.lease}", floor.is_low()
-    x, rail_y = (RAIL_X + NAME, y - 14) if is_low else (RAIL_X, y - 9)
-    boxes: list[tuple[str, float, float]] = []
-    for number, key in enumerate(held.keys):
-        wide = min(
-            max(
-                text_width(f"{key} {revision}.{number}" if revision and is_low else key, LETTERS)
-                + 16,
-                40,
-            ),
-            84 if is_low else 118,
-        )
-        rest = len(held.keys) - number
-        if x + wide > right - (0 if rest == 1 else 36):
-            break
-        boxes.append((key, x, wide))
-        x += wide + 8
-    end = boxes[-1][1] + boxes[-1][2] / 2 if boxes else x + 20
-    yield Line(
-        f"{own}/rail", CLOCK_X + floor.radius() + 3, rail_y, end, rail_y, stroke=role, width=2
-    )
-    for number, (key, left, wide) in enumerate(boxes):
-        yield from _key(
-            f"{own}/key/{key}",
-            key,
-            (left, rail_y, wide),
-            role,
-            f"{revision}.{number}" if revision else "",
-            is_low=is_low,
-        )
-    hidden = len(held.keys) - len(boxes)
-    if hidden:
-        yield Label(
-            f"{own}/more",
-            x + 2,
-            rail_y + 19,
-            f"+{hidden}",
-            anchor="start",
-            size=LETTERS,
-            fill="muted",
-        )
-    if not held.keys:
-        none_y = rail_y + (19 if is_low else 1)
-        yield Label(
-            f"{own}/none",
-            x + 26,
-            none_y,
-            Words("no keys", "没有键"),
-            anchor="start",
-            size=LETTERS,
-            fill="muted",
-        )
+def _seconds(ttl_s: int) -> str:
+    """Format a TTL with at most three digits.
 
-
-def _key(
-    own: str, key: str, place: tuple[float, float, float], role: str, revision: str, *, is_low: bool
-) -> Iterator[Shape]:
-    """Draw an attached key; when it is deleted, the revision appears below it, or beside it in a
-    low row.
+    >>> _seconds(600), _seconds(86_400), _seconds(9_000_000_000)
+    ('600 s', '24 h', '285 y')
     """
-    x, y, wide = place
-    yield Line(f"{own}/hook", x + wide / 2, y, x + wide / 2, y + 8, stroke=role, width=2)
-    fill, stroke, ink = ("paper", "grey", "muted") if revision else (f"tint:{role}", role, "ink")
-    text = f"{key} {revision}" if revision and is_low else key
-    rows = [TextRow("text", tail(text, wide - 8, LETTERS), fill=ink)]
-    if revision and not is_low:
-        rows.append(TextRow("revision", revision, 30, weight=600))
-    box = x, y + 8, wide, 22
-    yield from named_box(
-        Rect(own, *box, r=4, fill=fill, stroke=stroke, dashed=bool(revision)), *rows, size=LETTERS
-    )
+    units = ((1, "s"), (60, "min"), (3_600, "h"), (86_400, "d"), (31_557_600, "y"))
+    size, unit = next(each for each in units if ttl_s < 1_000 * each[0])
+    return f"{round(ttl_s / size)} {unit}"
 
 
-# -- clients ---------------------------------------------------------------------------------------
+def _tail(text: str, width: float) -> str:
+    """Shorten a name at its start, because keys usually differ at their end.
 
-
-def _client(name: str, frame: Frozen, floor: Floor) -> Iterator[Shape]:
-    client, y = frame["clients"][name], floor.clients[name]
-    is_stopped = client["status"] == "stopped"
-    own = f"client/{name}"
-    parts: list[Shape] = [
-        Icon(f"{own}/person", 0, -8, "person", size=26, fill="grey" if is_stopped else "ink")
-    ]
-    if is_stopped:
-        parts.append(Icon(f"{own}/cross", 0, -8, "cross", size=22, fill="bad"))
-    text = Words(f"{name} crashed", f"{name} 崩溃") if is_stopped else Words(name, name)
-    parts.append(
-        Label(f"{own}/name", 0, 16, text, size=LETTERS, fill="muted" if is_stopped else "ink")
-    )
-    label = Words(
-        f"client {name}{', crashed' if is_stopped else ''}",
-        f"客户端 {name}{'，已崩溃' if is_stopped else ''}",
-    )
-    menu = ("stopped-client" if is_stopped else "client") if floor.is_live else None
-    kept = "–" if is_stopped else ", ".join(str(row[0]) for row in client["leases"]) or "–"
-    details: tuple[Detail, ...] = (
-        (Words("client", "客户端"), name),
-        (Words("keeps alive", "正在续约"), kept),
-        (Words("pending request", "等待"), client["request"] or "–"),
-        (Words("connected to", "连接到"), client["leader"]),
-    )
-    yield Group(own, CLIENT_X, y, tuple(parts), layer=2, label=label, details=details, menu=menu)
-    if {(name, client["leader"]), (client["leader"], name)} & {
-        tuple(pair) for pair in frame["blocked"]
-    }:
-        yield Icon(f"{own}/wall", PANEL_X - 12, y, "wall", size=18, fill="bad", layer=2)
-
-
-def _ties(frame: Frozen, shown: list[Held], floor: Floor) -> Iterator[Shape]:
-    """Draw a thin line from a client to each lease that it keeps alive."""
-    for lease in shown:
-        for name in renewed_by(frame, lease.lease):
-            if name in floor.clients:
-                x, y = CLIENT_X + 20, floor.clients[name] - 4
-                end = CLOCK_X - floor.radius() - 5
-                yield Line(
-                    f"tie/{name}/{lease.lease}",
-                    x,
-                    y,
-                    end,
-                    floor.row_y(lease.lease),
-                    width=1,
-                    layer=-1,
-                )
-
-
-def _flight(moment: Moment, floor: Floor, arrival_us: int | None) -> Iterator[Shape]:
-    """Draw a keep-alive or a request in flight; a lost one ends at the edge of the panel, with a
-    cross.
+    >>> _tail("/registry/pods/web-1", 70)
+    '…s/web-1'
     """
-    if moment.actor not in floor.clients:
-        return
-    x, y, now = CLIENT_X + 24, floor.clients[moment.actor] - 4, moment.time_us
-    if moment.kind == "client_request":
-        way = Ramp(now, now + 20_000, x, PANEL_X + 2)
-        yield Token("request", way, y, text="R", r=11, fill="yellow", layer=3)
-    if moment.kind != "keep_alive_sent":
-        return
-    lease = moment.detail["lease"]
-    is_drawn = lease in floor.slots and floor.slots[lease] < ROWS_MAX
-    end_x = CLOCK_X - floor.radius() - 6 if arrival_us is not None else PANEL_X - 4
-    end_y = floor.row_y(lease) if is_drawn and arrival_us is not None else y
-    end = arrival_us if arrival_us is not None else now + 200_000
-    role = floor.role(lease) if is_drawn else "grey"
-    token = f"keep-alive/{moment.actor}/{lease}"
-    yield Token(
-        token,
-        Ramp(now, end, x, end_x),
-        Ramp(now, end, y, end_y),
-        text="K",
-        r=11,
-        fill=role,
-        layer=3,
-    )
-    if arrival_us is None:
-        yield Icon(f"{token}/lost", end_x, y - 16, "cross", size=14, fill="bad", layer=3)
-
-
-# -- revisions, members ----------------------------------------------------------------------------
-
-
-def _strip(moment: Moment, floor: Floor) -> Iterator[Shape]:
-    """Draw the newest revisions; one at which a lease ended has a cross."""
-    newest = keeper(moment.frame)["revision"]
-    is_new = bool(moment.detail.get("changed"))
-    yield Label("strip/what", 8, STRIP_Y, "revision", anchor="start", size=LETTERS, fill="muted")
-    seconds = f"{moment.time_us / 1e6:.1f}"
-    time = Words(f"{seconds} s", f"{seconds} 秒")
-    yield Label("strip/time", WIDTH - 4, STRIP_Y, time, anchor="end", weight=600)
-    for place, main in enumerate(range(max(1, newest - 7), newest + 1)):
-        x, is_end = PANEL_X + 54 * place, main in floor.revoked
-        fill, stroke, ink = ("card", "vermillion" if is_end else "grey", "ink")
-        if main == newest and is_new and not is_end:
-            fill, stroke, ink = "orange", "orange", "on:orange"
-        own, pill = f"strip/{main}", (x, STRIP_Y - 11, 46, 22)
-        yield Rect(own, *pill, r=11, fill=fill, stroke=stroke)
-        middle = x + (18 if is_end else 23)
-        yield Label(f"{own}/text", middle, STRIP_Y, str(main), size=LETTERS, fill=ink)
-        if is_end:
-            yield Icon(f"{own}/cross", x + 34, STRIP_Y, "cross", size=11, fill="bad")
-
-
-def card_height(members: int) -> float:
-    """Return the height of the card for this number of members."""
-    return 44 + CARD_ROW * members + 6
-
-
-def card_shapes(frame: Frozen, *, is_live: bool) -> Iterator[Shape]:
-    """Draw the state of every member: the role, whether the member counts down, and the
-    revision.
-    """
-    yield Label("members/head", 18, 22, Words("Members", "成员"), anchor="start", weight=600)
-    yield Label("members/what", 284, 22, "revision", anchor="end", fill="muted")
-    for place, (name, node) in enumerate(frame["nodes"].items()):
-        yield _member(name, node, 44 + CARD_ROW * place + 10, is_live=is_live)
-
-
-def _member(name: str, node: Frozen, y: float, *, is_live: bool) -> Group:
-    own, is_up, leads = (
-        f"member/{name}",
-        node["status"] == "up",
-        node["status"] == "up" and node["is_primary"],
-    )
-    role = f"term-{node['term']}" if node["term"] else "grey"
-    parts: list[Shape] = [
-        Circle(
-            f"{own}/disc",
-            0,
-            0,
-            11,
-            fill=role if leads else "paper",
-            stroke=role if is_up else "grey",
-        ),
-        Label(
-            f"{own}/name", 18, 0, name, anchor="start", weight=600, fill="ink" if is_up else "muted"
-        ),
-    ]
-    if leads:
-        parts.append(Icon(f"{own}/crown", 0, 0, "crown", size=12, fill=f"on:{role}"))
-    elif not is_up:
-        parts.append(
-            Icon(
-                f"{own}/cross",
-                0,
-                0,
-                "cross" if node["status"] == "stopped" else "pause",
-                size=12,
-                fill="muted",
-            )
-        )
-    text = _standing(node)
-    parts.append(
-        Label(f"{own}/what", 48, 0, text, anchor="start", fill="ink" if leads else "muted")
-    )
-    parts.append(
-        Label(
-            f"{own}/revision",
-            255,
-            0,
-            str(node["revision"]) if is_up else "–",
-            anchor="end",
-            fill="ink" if is_up else "muted",
-        )
-    )
-    menu = ("member" if is_up else "stopped-member") if is_live else None
-    label = Words(f"{name}, {text.en}", f"{name}，{text.zh}")
-    details: tuple[Detail, ...] = (
-        (name, text),
-        (Words("term", "任期 term"), str(node["term"])),
-        (Words("applied to index", "已应用到 index"), str(node["consistent_index"])),
-        (Words("leases", "租约"), str(len(node["leases"]))),
-    )
-    return Group(own, 29, y, tuple(parts), label=label, details=details, menu=menu)
-
-
-def _standing(node: Frozen) -> Words:
-    if node["status"] == "stopped":
-        return Words("stopped", "已停止")
-    if node["status"] == "paused":
-        return Words("paused", "已暂停")
-    if node["is_primary"]:
-        return Words("leader: counts down", "leader：倒计时")
-    return Words("stores leases", "保存租约，不倒计时")
+    if text_width(text) <= width:
+        return text
+    text = text[-40:]
+    while text_width(f"…{text}") > width:
+        text = text[1:]
+    return f"…{text}"

@@ -5,16 +5,19 @@ Left out: leases on members other than the leader, which do not count down.
 
 from __future__ import annotations
 
-from collections.abc import Iterable
+from collections.abc import Iterable, Iterator
 from typing import Any, NamedTuple
 
 from matplotlib.axes import Axes
 
-from k8sedu.etcd.views.timelines import TIME, in_language
+from k8sedu.etcd.parameters import Parameters
+from k8sedu.etcd.views.lease_film import whole_scene
+from k8sedu.etcd.views.lease_moments import APPLIED, SECOND_US
 from k8sedu.language import Words
 from k8sedu.stage import charts
+from k8sedu.stage.figure import figure
 from k8sedu.stage.theme import Theme, colour
-from k8sedu.trace import Trace
+from k8sedu.trace import Step, Trace
 
 ROLES = ("blue", "orange", "green", "purple", "sky")
 
@@ -29,27 +32,47 @@ class Countdown(NamedTuple):
 
 
 def countdowns(trace: Trace) -> tuple[Countdown, ...]:
-    """Return every countdown of every lease, in order of time."""
+    """Return every countdown of every lease, in order of time. A run without frames has them, too.
+
+    A countdown lasts until the next one begins, also through a time without a leader. That of a
+    new leader is longer than the TTL by the election timeout.
+    """
     result: list[Countdown] = []
     running: dict[int, tuple[int, int]] = {}
-    seen: set[tuple[str, int]] = set()
-    for step in trace:
-        lease = step.detail.get("lease", 0)
-        if step.kind == "lease_grant" and ("grant", lease) not in seen:
-            seen.add(("grant", lease))
-            running[lease] = step.time_us, step.detail["ttl_s"] * 1_000_000
-        elif step.kind == "keep_alive" and lease in running and step.detail["ttl_s"]:
-            result.append(_end(lease, running, step.time_us))
-            running[lease] = step.time_us, step.detail["ttl_s"] * 1_000_000
+    ttls_s: dict[int, int] = {}
+    checkpoints_s: dict[int, int] = {}
+    settings = trace.parameters
+    election_us = Parameters.thaw(settings).config.election_ticks_min * settings["tick_us"]
+    for step in _lease_steps(trace):
+        lease, starts = step.detail.get("lease", 0), {}
+        if step.kind == "lease_checkpoint":
+            checkpoints_s[lease] = step.detail["remaining_s"]
         elif step.kind == "lessor_promoted":
-            for lease_id in list(running):
-                result.append(_end(lease_id, running, step.time_us))
-                running[lease_id] = step.time_us, result[-1].ttl_us
+            for each in running:
+                starts[each] = (checkpoints_s.get(each) or ttls_s[each]) * SECOND_US + election_us
         elif step.kind == "lease_revoke" and lease in running:
             result.append(_end(lease, running, step.time_us))
             del running[lease]
+        elif step.kind == "lease_grant" or (lease in running and step.detail.get("ttl_s")):
+            ttls_s[lease] = max(step.detail["ttl_s"], settings["min_ttl_s"])
+            checkpoints_s.pop(lease, None)
+            starts[lease] = ttls_s[lease] * SECOND_US
+        result += [_end(each, running, step.time_us) for each in starts if each in running]
+        running |= {each: (step.time_us, ttl_us) for each, ttl_us in starts.items()}
     result += [_end(lease, running, trace.duration_us) for lease in running]
     return tuple(sorted(result, key=lambda countdown: (countdown.start_us, countdown.lease)))
+
+
+def _lease_steps(trace: Trace) -> Iterator[Step]:
+    """Yield the steps that start or end countdowns; of a log entry, only the first application."""
+    applied = 0
+    for step in trace:
+        if step.kind in ("keep_alive", "lessor_promoted"):
+            yield step
+        elif step.kind in APPLIED and step.detail["index"] > applied:
+            applied = step.detail["index"]
+            if step.kind.startswith("lease_") and "error" not in step.detail:
+                yield step
 
 
 def _end(lease: int, running: dict[int, tuple[int, int]], end_us: int) -> Countdown:
@@ -60,79 +83,14 @@ def _end(lease: int, running: dict[int, tuple[int, int]], end_us: int) -> Countd
 def lease_timeline(
     trace: Trace, *, ax: Axes | None = None, language: str | None = None, theme: Theme = "light"
 ) -> Axes:
-    """Plot the remaining time of each lease. A keep-alive restarts the countdown; at zero, the
-    lease expires and its keys are deleted.
+    """Plot the remaining TTL of each lease over the whole run, with its keys, the leaders and the
+    faults. It is the picture of `play(trace, "leases")`, and x is the time in microseconds.
 
-    A vertical line marks a new leader, which restarts all countdowns.
+    Raises:
+        LeaseFilmError: the trace is not from a cluster.
     """
-    rows = countdowns(trace)
-    ended = {step.detail["lease"]: step for step in reversed(trace.where("lease_revoke"))}
-    axes = charts.axes(ax, title=in_language(_title(len(ended)), language), theme=theme)
-    axes.set_ylabel(in_language(Words("remaining (s)", "剩余（秒）"), language))
-    with charts.style(theme):
-        for number, lease in enumerate(sorted({countdown.lease for countdown in rows})):
-            mine = [countdown for countdown in rows if countdown.lease == lease]
-            shade = colour(ROLES[number % len(ROLES)], theme)
-            _saw(axes, mine, shade)
-            axes.text(
-                0.01 + 0.2 * number,
-                1.09,
-                f"lease {lease}",
-                transform=axes.transAxes,
-                color=shade,
-                fontsize=10,
-                weight="bold",
-            )
-        for lease, step in ended.items():
-            axes.scatter(
-                [step.time_us], [0], marker="x", s=60, color=colour("vermillion", theme), zorder=4
-            )
-            text = f" revision {step.detail['revision']}" if lease else ""
-            axes.text(
-                step.time_us,
-                0.08,
-                text,
-                color=colour("vermillion", theme),
-                fontsize=10,
-                va="bottom",
-            )
-        for step in trace.where("lessor_promoted"):
-            axes.axvline(
-                step.time_us, color=colour("muted", theme), linewidth=1, linestyle=(0, (3, 3))
-            )
-            axes.text(
-                step.time_us,
-                1.0,
-                f" {step.actor}",
-                transform=axes.get_xaxis_transform(),
-                fontsize=10,
-                va="bottom",
-            )
-        axes.set_ylim(bottom=0)
-    charts.time_axis(axes, start_us=0, end_us=trace.duration_us)
-    axes.set_xlabel(in_language(TIME, language))
-    return axes
-
-
-def _saw(axes: Axes, mine: list[Countdown], shade: str) -> None:
-    xs: list[float] = []
-    ys: list[float] = []
-    for countdown in mine:
-        left_us = max(countdown.ttl_us - (countdown.end_us - countdown.start_us), 0)
-        zero_us = min(countdown.start_us + countdown.ttl_us, countdown.end_us)
-        xs += [countdown.start_us, zero_us, countdown.end_us]
-        ys += [countdown.ttl_us / 1e6, left_us / 1e6, left_us / 1e6]
-    axes.plot(xs, ys, color=shade, linewidth=1.8)
-
-
-def _title(ended: int) -> Words:
-    if not ended:
-        return Words("Every lease is kept alive\n\n", "所有租约（lease）都在续约\n\n")
-    return Words(
-        f"{ended} lease{'' if ended == 1 else 's'} expired, and the keys were deleted as one"
-        " revision\n\n",
-        f"{ended} 个租约（lease）到期，其上的键作为一个 revision 删除\n\n",
-    )
+    scene = whole_scene(trace)
+    return figure(scene, trace.duration_us, ax=ax, theme=theme, language=language)
 
 
 def _who(row: Any) -> Words:
@@ -173,7 +131,7 @@ def keep_alive_bars(
     leases, keys and renewals.
     """
     rows = list(costs)
-    axes = charts.axes(ax, title=in_language(_saving(rows), language), size=(7.6, 2.4), theme=theme)
+    axes = charts.axes(ax, title=_saving(rows).in_(language), size=(7.6, 2.4), theme=theme)
     with charts.style(theme):
         places = range(len(rows))
         axes.barh(
@@ -191,7 +149,7 @@ def keep_alive_bars(
                 fontsize=11,
                 color=colour("ink", theme),
             )
-        axes.set_yticks(places, [in_language(_who(row), language) for row in rows])
+        axes.set_yticks(places, [_who(row).in_(language) for row in rows])
         axes.invert_yaxis()
-    axes.set_xlabel(in_language(Words("keep-alives", "续约次数"), language))
+    axes.set_xlabel(Words("keep-alives", "续约次数").in_(language))
     return axes

@@ -1,247 +1,326 @@
 from __future__ import annotations
 
+import math
+import re
+from functools import cache
+from itertools import pairwise
+from random import Random
+
 import pytest
+from house.laws import broken, said, shown
 
 from k8sedu import etcd
-from k8sedu.etcd.views.lease_captions import SENTENCES
-from k8sedu.etcd.views.lease_film import LeaseFilmError, floor_of, lease_film
-from k8sedu.etcd.views.lease_moments import ALWAYS, APPLIED, counting, ended, leases, moments
-from k8sedu.language import Words
-from k8sedu.stage.document import Document
-from k8sedu.stage.encoding import encode
-from k8sedu.stage.motion import Countdown, Ramp, number_at, text_at
-from k8sedu.stage.scene import Scene, walk
-from k8sedu.stage.shapes import Arc, Circle, Label, Rect, Token
-from k8sedu.stage.text_metrics import text_width
-from k8sedu.trace import Trace
+from k8sedu.etcd.lab.lease_plans import SCENES
+from k8sedu.etcd.lab.leases import opened
+from k8sedu.etcd.views.leadership import KINDS
+from k8sedu.etcd.views.lease_film import LeaseFilmError, lease_film
+from k8sedu.stage.document import Document, Frame
+from k8sedu.stage.motion import text_at
+from k8sedu.stage.shapes import Circle, Group, Line, Path, Rect, Shape
+from k8sedu.trace import Frozen, Trace
 
-FAULTS = ["at 8000 crash c1", "at 12000 crash n2", "at 14000 restart n2"]
+SEEDS = range(6)
+KEYS = ("/a", "/nodes/b", "/registry/leases/kube-node-lease/节点-1", "**x", "/svc/web", "/c")
 
 
-@pytest.fixture(scope="module")
-def run() -> Trace:
-    """Return a run with two clients whose leases have three keys each; first one client crashes,
-    then the leader.
-    """
-    return etcd.simulate(
-        seed=3,
-        duration_ms=20_000,
-        clients=etcd.Clients(keepers=2, keys_per_lease=3, ttl_s=4),
-        faults=FAULTS,
-    )
+@cache
+def reset() -> tuple[Trace, Document]:
+    """Return a run in which a client crashes and then the leader, with its film."""
+    run = opened(SCENES["reset"][1])
+    return run, lease_film(run)
 
 
-@pytest.fixture(scope="module")
-def film(run: Trace) -> Document:
-    """Return the film of this run."""
-    return lease_film(run)
-
-
-def check(scene: Scene) -> None:
-    """Check that boxes are inside the picture and do not overlap, and that no text is too small."""
-    scene.check()
-    boxes = [
-        shape for shape in walk(scene.shapes) if isinstance(shape, Rect) and shape.id != "lessor"
-    ]
-    for number, one in enumerate(boxes):
-        assert 0 <= one.x <= one.x + one.w <= scene.width, one.id  # type: ignore[operator]  # boxes stand still here
-        assert 0 <= one.y <= one.y + one.h <= scene.height, one.id  # type: ignore[operator]
-        for other in boxes[number + 1 :]:
-            apart = (
-                one.x + one.w <= other.x
-                or other.x + other.w <= one.x
-                or one.y + one.h <= other.y
-                or other.y + other.h <= one.y
-            )  # type: ignore[operator]
-            assert apart, (one.id, other.id)
-    for shape in walk((*scene.shapes, *scene.card)):
-        assert not isinstance(shape, Label) or shape.size >= 12, shape.id
-
-
-def at(film: Document, kind: str, number: int = 0) -> Scene:
-    """Return the picture of the n-th event of a kind."""
-    return [frame.scene for frame in film.frames if frame.kind == kind][number]
-
-
-def test_every_moment_is_a_sound_picture(film: Document) -> None:
-    """For every event, nothing overlaps or leaves the picture, and the caption fits in both
-    languages.
-    """
-    for frame in film.frames:
-        check(frame.scene)
-        words = frame.scene.caption
-        assert isinstance(words, Words)
-        assert max(text_width(words.en, 15), text_width(words.zh, 15)) < 2 * 860
-
-
-def test_a_clock_shows_what_the_leader_counts(run: Trace, film: Document) -> None:
-    """At any time, arc and seconds equal those of the leader's lessor."""
-    for moment, frame in zip(moments(run), film.frames, strict=True):
-        for held in leases(moment.frame):
-            if held.expiry_us is None or held.expiry_us < moment.time_us:
-                continue
-            arc, rest = (
-                frame.scene.find(f"lease/{held.lease}/arc"),
-                frame.scene.find(f"lease/{held.lease}/rest"),
-            )
-            assert isinstance(arc, Arc)
-            assert isinstance(rest, Label)
-            left_us = held.expiry_us - moment.time_us
-            assert number_at(arc.sweep, moment.time_us) == pytest.approx(
-                min(left_us / held.ttl_s / 1e6, 1)
-            )
-            assert text_at(rest.text, moment.time_us, "en") == f"{-(-left_us // 1_000_000)} s"
-
-
-def test_a_keep_alive_flies_until_the_clock_is_wound_up(run: Trace, film: Document) -> None:
-    """Its dot arrives when the leader responds; one without a response stops at the edge with a
-    cross.
-    """
-    sent = [frame for frame in film.frames if frame.kind == "keep_alive_sent"]
-    wound = {frame.time_us for frame in film.frames if frame.kind == "keep_alive"}
-    lost = 0
-    for frame in sent:
-        token = next(shape for shape in frame.scene.shapes if isinstance(shape, Token))
-        assert isinstance(token.x, Ramp)
-        if [shape for shape in frame.scene.shapes if shape.id.endswith("/lost")]:
-            lost += 1
-        else:
-            assert token.x.end_us in wound
-    assert len(sent) - lost == len(run.where("keep_alive"))
-    assert lost >= 1
-
-
-def test_what_is_under_way_at_the_end_is_not_lost() -> None:
-    """A keep-alive that is still pending at the end of the run has no cross; one that was never
-    answered has.
-    """
-    plan = [
-        "at 200 timeout n1",
-        'at 800 request "grant 7 60" to c1',
-        'at 1500 request "keep 7" to c1',
-    ]
-    clients = etcd.Clients(guests=1, ttl_s=3)
-    lost = {}
-    for name, faults, duration_ms in (
-        ("end", plan, 1_500.2),
-        ("cut", [*plan, "at 1400 partition c1 | n1 n2 n3"], 2_400),
-    ):
-        scene = at(
-            lease_film(etcd.simulate(duration_ms=duration_ms, clients=clients, faults=faults)),
-            "keep_alive_sent",
+@cache
+def random_run(seed: int) -> tuple[Trace, Document]:
+    """Return a run with random leases, keys and faults, with its film."""
+    random = Random(seed)
+    size, count = random.choice((1, 3, 3, 5)), 1 + seed % 5
+    leases = [random.choice((1, 1001, 7587869753254563)) + number for number in range(count)]
+    plan = ["at 0 timeout n1"]
+    for lease in leases:
+        client, at = random.choice(("c1", "c2")), random.randrange(200, 1500)
+        plan.append(f'at {at} request "grant {lease} {random.choice((1, 3, 4, 30))}" to {client}')
+        plan.append(f'at {at + 900} request "keep {lease}" to {client}')
+        plan += [
+            f'at {at + random.randrange(50, 2500)} request "put {key} v lease {lease}"'
+            for key in random.sample(KEYS, random.randrange(len(KEYS)))
+        ]
+    members = " ".join(f"n{number + 1}" for number in range(size))
+    for _ in range(4):
+        at, lease, key = random.randrange(2500, 7000), random.choice(leases), random.choice(KEYS)
+        faults = (
+            "crash c1",
+            "crash n1",
+            f"pause n1 until {at + random.choice((300, 3000))}",
+            f"pause c2 until {at + 4000}",
+            f"partition c2 | {members} c1 until {at + 4000}",
+            f"partition n1 | c1 c2 {members[3:]} until {at + 3000}",
+            f'request "revoke {lease}" to c2',
+            f'request "leave {lease}" to c1',
+            f'request "put {key} v"',
+            f'request "delete {key}"',
+            "restart n1",
+            "clock_drift n1 100000",
         )
-        lost[name] = [shape.id for shape in scene.shapes if shape.id.endswith("/lost")]
-    assert lost == {"end": [], "cut": ["keep-alive/c1/7/lost"]}
-
-
-def test_all_keys_of_a_lease_go_as_one_revision_in_their_order(film: Document) -> None:
-    """When a lease ends, its keys are dashed, and each has a sub revision of the same revision, in
-    the order of the keys.
-    """
-    scene = at(film, "lease_revoke")
-    labels = [
-        shape
-        for shape in scene.shapes
-        if isinstance(shape, Label) and shape.id.endswith("/revision")
-    ]
-    told = {
-        shape.id.split("/key/")[1].removesuffix("/revision"): shape.text
-        for shape in labels
-        if "/key/" in shape.id
-    }
-    assert told == {"c1/1": "8.0", "c1/2": "8.1", "c1/3": "8.2"}
-    assert scene.find("lease/1001/key/c1/1").dashed
-    assert scene.find("strip/8/cross")
-
-
-def test_nobody_counts_without_a_leader(run: Trace, film: Document) -> None:
-    """Between the leader's crash and the next election, the clocks are dashed; the next leader
-    restarts them with a longer time.
-    """
-    crashed = at(film, "crash")
-    face = crashed.find("lease/2001/face")
-    assert isinstance(face, Circle)
-    assert face.dashed
-    assert crashed.find("lessor").dashed
-    moment = next(
-        moment
-        for moment in moments(run)
-        if moment.kind == "lessor_promoted" and moment.detail["leases"]
-    )
-    held = next(held for held in leases(moment.frame) if held.lease == 2001)
-    assert held.expiry_us is not None
-    assert held.expiry_us - moment.time_us > held.ttl_s * 1_000_000
-    assert counting(moment.frame)["id"] == moment.actor  # type: ignore[index]  # there is one
-
-
-def test_a_lease_keeps_its_row(film: Document) -> None:
-    """The clock of a lease does not move while the lease exists."""
-    places: dict[str, tuple[object, object]] = {}
-    for frame in film.frames:
-        for shape in frame.scene.shapes:
-            if shape.id.startswith("lease/") and shape.id.count("/") == 1:
-                here = shape.x, shape.y  # type: ignore[attr-defined]  # a group
-                assert places.setdefault(shape.id, here) == here
-
-
-def test_many_leases_and_many_keys_fit() -> None:
-    """A dozen leases, one of them with a dozen keys, fit into the picture; the others are
-    counted.
-    """
-    grants = [f'at {1000 + 20 * lease} request "grant {lease} 60"' for lease in range(1, 13)]
-    puts = [
-        f'at {2000 + 20 * key} request "put /registry/节点/{key} up lease 1"' for key in range(12)
-    ]
-    run = etcd.simulate(duration_ms=4_000, faults=["at 200 timeout n1", *grants, *puts])
-    film = lease_film(run)
-    for frame in film.frames:
-        check(frame.scene)
-    last = film.frames[-1].scene
-    assert text_at(last.find("lessor/more").text, 0, "en") == "6 more leases"  # type: ignore[attr-defined]  # a label
-    assert last.find("lease/1/more").text.startswith("+")  # type: ignore[attr-defined]
-
-
-def test_rows_are_used_again() -> None:
-    """A new lease uses the row of an ended one; a lease that is granted again keeps its own."""
-    lines = [
-        (1000, "grant 1 60"),
-        (1200, "grant 2 60"),
-        (1400, "revoke 1"),
-        (1600, "grant 3 60"),
-        (1800, "grant 1 60"),
-    ]
+        plan.append(f"at {at} {random.choice(faults)}")
+    clients = etcd.Clients(guests=2, think_ms_min=20, think_ms_max=60)
     run = etcd.simulate(
-        duration_ms=2_500,
-        faults=["at 200 timeout n1", *(f'at {ms} request "{line}"' for ms, line in lines)],
+        size=size, seed=seed, duration_ms=12_000, clients=clients, faults=plan, check=False
     )
-    floor = floor_of(moments(run))
-    assert {lease: floor.slots[lease] for lease in (2, 3)} == {2: 1, 3: 0}
-    lease_film(run)
+    return run, lease_film(run)
 
 
-def test_every_kind_of_moment_has_a_sentence() -> None:
-    """There is a caption for every kind of event in the film."""
-    assert SENTENCES.keys() >= (APPLIED | ALWAYS)
+def leader_of(run: Trace, time_us: int) -> Frozen | None:
+    """Return the running member that believes it leads the latest term that had a leader."""
+    nodes = run.at(time_us).expect_frame()["nodes"].values()
+    won = [step.detail["term"] for step in run.where("become_leader") if step.time_us <= time_us]
+    leaders = (node for node in nodes if node["role"] == "leader" and node["status"] == "up")
+    return next((node for node in leaders if node["term"] == max(won)), None)
 
 
-def test_the_end_of_a_lease_is_the_first_members(run: Trace) -> None:
-    """Three members end the lease; the film shows this once, with the keys that it had."""
-    found = [gone for gone in map(ended, moments(run)) if gone is not None]
-    assert [(gone.lease, gone.keys) for gone in found] == [(1001, ("c1/1", "c1/2", "c1/3"))]
+def settled(film: Document) -> list[Frame]:
+    """Return the frames that last long enough to be measured, apart from those at the very end."""
+    frames = [frame for frame in film.frames if frame.time_us < film.last_us - 100_000]
+    return [frame for frame, later in pairwise(frames) if later.time_us > frame.time_us + 2_000]
 
 
-def test_seconds_travel_to_the_player(film: Document) -> None:
-    """A countdown in seconds has a unit, one in milliseconds has none."""
-    shapes = [change for frame in encode(film)["frames"] for change in frame.get("s", {}).values()]
-    texts = [change["text"] for change in shapes if isinstance(change.get("text"), list)]
-    assert texts
-    assert all(text[2] == 1_000_000 for text in texts)
-    assert text_at(Countdown(2_000, Words("{}", "{}")), 0, "en") == "2"
+def first(film: Document, kind: str, number: int = 0) -> Frame:
+    """Return the n-th frame of a kind."""
+    return [frame for frame in film.frames if frame.kind == kind][number]
 
 
-def test_what_is_no_cluster_is_refused(run: Trace) -> None:
+def parts(frame: Frame, pattern: str) -> list[Shape]:
+    """Return the visible shapes whose id matches a pattern."""
+    return [shape for name, shape in shown(frame).items() if re.fullmatch(pattern, name)]
+
+
+def words(frame: Frame) -> tuple[str, str]:
+    """Return the title and the caption in English."""
+    return text_at(frame.scene.title, 0, "en"), text_at(frame.scene.caption, 0, "en")
+
+
+def height_at(frame: Frame, lease: str, x: float) -> float:
+    """Return the y coordinate of a lease's sawtooth just after a place."""
+    for path in parts(frame, rf"lane/{lease}/ttl/\d+"):
+        assert isinstance(path, Path)
+        points = [tuple(map(float, point.split(","))) for point in path.d[1:].split("L")]
+        for (x1, y1), (x2, y2) in pairwise(points):
+            if x1 <= x < x2:
+                return y1 + (y2 - y1) * (x - x1) / (x2 - x1)
+    return float("nan")
+
+
+@pytest.mark.parametrize("seed", SEEDS)
+def test_any_run_is_legible(seed: int) -> None:
+    """No text overlaps or is cut, in any form, theme or language."""
+    film = random_run(seed)[1]
+    assert broken(film, most=5) == []
+    assert all(len(title) <= 66 and len(text) <= 110 for title, text in map(words, film.frames))
+
+
+@pytest.mark.parametrize("seed", SEEDS)
+def test_numbers_and_lines_are_those_of_the_leader(seed: int) -> None:
+    """The seconds and the height of the sawtooth are the remaining TTL on the leader. Without a
+    leader there is neither. The leases with a lane and the counted ones are all leases.
+    """
+    run, film = random_run(seed)
+    for frame in settled(film):
+        leader, texts = leader_of(run, frame.time_us), said(frame)
+        rests = {name.split("/")[1]: text for name, text in texts.items() if name.endswith("/rest")}
+        living = {
+            lease: text for lease, text in rests.items() if text not in ("expired", "revoked")
+        }
+        if leader is None:
+            assert set(living.values()) <= {"on hold"}
+            continue
+        hidden = int(texts.get("leases/more", "0").split()[0])
+        assert len(living) + hidden == len(leader["leases"])
+        for lease, text in living.items():
+            held = leader["leases"][lease]
+            left_us = max(held["expiry_us"] - frame.time_us, 0)
+            assert int(text.split()[0]) == -(-left_us // 1_000_000)
+            zero, tick = (
+                frame.scene.find(f"lane/{lease}/scale/{name}") for name in ("zero", "tick")
+            )
+            y = height_at(frame, lease, frame.scene.axis.x(frame.time_us) + 0.02)
+            share = (zero.y1 - y) / (zero.y1 - tick.y1)
+            assert share == pytest.approx(left_us / held["ttl_s"] / 1e6, abs=0.02)
+
+
+@pytest.mark.parametrize("seed", SEEDS)
+def test_bars_are_the_keys_of_their_lease(seed: int) -> None:
+    """A bar is under the playhead only while its key is attached, and no key is left out."""
+    run, film = random_run(seed)
+    for frame in settled(film):
+        leader, x = leader_of(run, frame.time_us), frame.scene.axis.x(frame.time_us)
+        for lease, held in leader["leases"].items() if leader else ():
+            if f"lease/{lease}" not in shown(frame):
+                continue
+            bars = parts(frame, rf"lane/{lease}/key/\d+/\d+")
+            named = {bar.label for bar in bars} - {None}
+            present = {bar.label for bar in bars if bar.x <= x and bar.x + bar.w > x + 1e-6}
+            assert present >= {key if key in named else None for key in held["keys"]}
+            thick = {bar.label for bar in bars if bar.w > 1} & present - {None}
+            assert thick <= set(held["keys"])
+            more = re.search(r"\d+", said(frame).get(f"lease/{lease}/more", "0"))
+            assert int(more[0]) >= len(set(held["keys"]) - named)
+
+
+@pytest.mark.parametrize("seed", SEEDS)
+def test_every_fault_and_leader_is_marked(seed: int) -> None:
+    """At the end of a run, each fault and each election has a mark at its time, in every form."""
+    run, film = random_run(seed)
+    wanted = {f"fault/{step.time_us}" for step in run if step.kind in KINDS}
+    wanted |= {f"leader/{step.time_us}" for step in run.where("become_leader")}
+    for frames in (film.frames, film.phone, film.lecture.frames):
+        assert {"/".join(name.split("/")[:2]) for name in shown(frames[-1])} >= wanted
+
+
+@pytest.mark.parametrize("seed", SEEDS)
+def test_titles_and_captions_are_true(seed: int) -> None:
+    """What the words claim about leaders, clients, expiries and revisions has happened by then."""
+    run, film = random_run(seed)
+    for frame in settled(film):
+        (title, text), now_us = words(frame), frame.time_us
+        leader, clients = leader_of(run, now_us), run.at(now_us).expect_frame()["clients"]
+        if title.startswith("With no leader") or "here is no leader" in text:
+            assert leader is None
+        if found := re.match(r"The new leader (\w+)", title):
+            assert leader["id"] == found[1]
+        if found := re.match(r"(c\d) (has crashed|is paused)", title):
+            assert clients[found[1]]["status"] == {"has crashed": "stopped"}.get(found[2], "paused")
+        if title.startswith("KeepAlives renew"):
+            running = [each for each in clients.values() if each["status"] in ("idle", "waiting")]
+            assert leader["leases"].keys() <= {str(row[0]) for c in running for row in c["leases"]}
+    for frame in (frame for frame in film.frames if frame.kind == "lease_revoke"):
+        step = next(step for step in run.where("lease_revoke") if step.time_us == frame.time_us)
+        lease, before = (
+            step.detail["lease"],
+            run[step.index - 1].expect_frame()["nodes"][step.actor],
+        )
+        is_asked = not run.where("propose_lease_end", request=step.detail["request"])
+        assert ("was revoked" in words(frame)[0]) == is_asked
+        if count := len(before["leases"][str(lease)]["keys"]):
+            keys = "the key" if count == 1 else f"all {count} keys"
+            assert f"Revision {step.detail['revision']} deletes {keys} " in words(frame)[1]
+
+
+def test_a_reset_never_looks_like_a_keep_alive() -> None:
+    """Each KeepAlive is a green dot at the TTL. The reset is a thick purple arrow above it."""
+    run, film = reset()
+    last = film.frames[-1]
+    dots = parts(last, r"lane/1/keep_alive/\d+/\d+")
+    assert len(dots) == len(run.where("keep_alive", lease=1))
+    assert {(type(dot), dot.fill) for dot in dots} == {(Circle, "green")}
+    elected_us = run.where("become_leader")[1].time_us
+    arrow = last.scene.find(f"lane/1/reset/{elected_us}")
+    assert isinstance(arrow, Group)
+    assert (arrow.shapes[0].stroke, arrow.shapes[0].width) == ("text:purple", 4)
+    assert height_at(last, "1", last.scene.axis.x(elected_us) + 0.02) < dots[0].y
+    assert "to TTL + 1 s (election timeout)" in said(last).values()
+
+
+def test_nobody_counts_in_the_gap_and_the_old_deadline_passes() -> None:
+    """Only a dashed line crosses the gap. It ends at the old deadline, which the lease outlives."""
+    run, film = reset()
+    crash, last = first(film, "crash"), film.frames[-1]
+    assert math.isnan(height_at(last, "1", last.scene.axis.x(crash.time_us + 500_000)))
+    old_us = run.at(crash.time_us - 1).frame.nodes.n1.leases["1"].expiry_us
+    (line,) = parts(last, r"lane/1/old/\d+")
+    assert isinstance(line, Line)
+    assert line.dashed
+    assert line.x2 == last.scene.axis.x(old_us)
+    assert first(film, "old_deadline").time_us == old_us
+    assert "old deadline" in said(last).values()
+    assert words(last)[0] == "Lease 1 expired late: a new leader had reset its TTL"
+
+
+def test_all_keys_go_in_one_frame_and_not_before() -> None:
+    """The three bars end at one place, and nothing tells of it while the TTL has only run out."""
+    _, film = reset()
+    expired, deleted = first(film, "lease_expired"), first(film, "lease_revoke")
+    bars = parts(deleted, r"lane/1/key/\d/0")
+    assert [(type(bar), bar.label) for bar in bars] == [
+        (Rect, f"/a/{key}") for key in ("addr", "load", "lock")
+    ]
+    assert [bar.x + bar.w for bar in bars] == pytest.approx(
+        [deleted.scene.axis.x(deleted.time_us)] * 3
+    )
+    assert [len(parts(frame, r"lane/1/key/.*/deleted")) for frame in (expired, deleted)] == [0, 3]
+    assert "deleted in one revision: 5 → 6" in said(deleted).values()
+    assert not any("deleted" in text for text in (*said(expired).values(), *words(expired)))
+
+
+def test_a_slide_ends_on_its_answer() -> None:
+    """The slide shows cause, reset and deletion in at most ten steps, and ends with the result."""
+    slides = reset()[1].lecture.frames
+    kinds = [frame.kind for frame in slides]
+    assert len(slides) <= 10
+    assert (
+        kinds.index("client_crash") < kinds.index("lessor_promoted") < kinds.index("lease_revoke")
+    )
+    assert "expired late" in words(slides[-1])[1]
+    assert {"expired", "3 keys", "deleted in one revision: 5 → 6"} <= set(said(slides[-1]).values())
+    assert broken(reset()[1], most=3) == []
+
+
+def test_a_part_of_a_run_knows_nothing_later() -> None:
+    """A range begins and ends at its limits, with the keys from before and no later expiry."""
+    film = lease_film(reset()[0], start_ms=9_000, end_ms=16_000)
+    assert (film.frames[0].time_us, film.frames[-1].time_us) == (9_000_000, 16_000_000)
+    assert "/a/lock" in said(film.frames[0]).values()
+    assert words(film.frames[-1])[0].endswith("gave every lease its full TTL again")
+
+
+def test_many_leases_and_keys_are_folded() -> None:
+    """Leases and keys without room are counted, and the lease that acts always has a lane."""
+    grants = [f'at {1000 + 20 * lease} request "grant {lease} 60"' for lease in range(1, 13)]
+    puts = [f'at {2000 + 20 * key} request "put /节点/{key} up lease 1"' for key in range(12)]
+    film = lease_film(
+        etcd.simulate(duration_ms=3_000, faults=["at 200 timeout n1", *grants, *puts])
+    )
+    texts = said(film.frames[-1])
+    named = sum(name.startswith("lane/1/key/") for name in texts)
+    assert (texts["leases/more"], texts["lease/1/more"]) == (
+        "+9 more leases",
+        f"+{12 - named} more",
+    )
+    for lease in range(1, 13):
+        assert f"Lease {lease}" in said(first(film, "lease_grant", lease - 1)).values()
+    assert broken(film, most=4) == []
+
+
+def test_a_checkpoint_shortens_the_reset() -> None:
+    """With checkpoints, the new leader does not give the full TTL, and the words say so."""
+    plan = ["at 0 timeout n1", 'at 1000 request "grant 7 400"', "at 310000 crash n1"]
+    run = etcd.simulate(
+        duration_ms=440_000, tick_us=2_000_000, faults=plan, lease_checkpoints=True, check=False
+    )
+    frame = first(lease_film(run), "lessor_promoted", 1)
+    assert words(frame)[0].endswith("counts from the last checkpoint")
+    assert {"checkpoint", "120 s"} <= set(said(frame).values())
+    assert any("to checkpoint + 20 s" in text for text in said(frame).values())
+
+
+def test_a_long_run_keeps_the_cause_in_view() -> None:
+    """When a lease expires in a later window, the crash of its client is still in the picture."""
+    clients = etcd.Clients(keepers=1, ttl_s=10)
+    run = etcd.simulate(size=1, duration_ms=60_000, clients=clients, faults=["at 33000 crash c1"])
+    frame = first(lease_film(run), "lease_revoke")
+    assert frame.scene.axis.start_us > 0
+    assert "c1 crashes" in said(frame).values()
+
+
+def test_a_run_without_leases_says_so() -> None:
+    """The picture of a run without leases has its leaders, and a sentence."""
+    film = lease_film(etcd.simulate(duration_ms=3_000))
+    assert words(film.frames[-1])[0] == "etcd holds no lease"
+    assert broken(film) == []
+
+
+def test_what_is_no_cluster_is_refused() -> None:
     """A story without a cluster and an interval outside the run are rejected with one sentence."""
     with pytest.raises(LeaseFilmError, match=r"expected a trace from etcd\.simulate"):
         lease_film(etcd.run_commands("put a 1"))
     with pytest.raises(LeaseFilmError, match="nothing happens"):
-        lease_film(run, start_ms=90_000)
+        lease_film(reset()[0], start_ms=90_000)

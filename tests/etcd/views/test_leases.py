@@ -35,15 +35,36 @@ def test_a_lease_lasts_from_keep_alive_to_keep_alive(run: Trace) -> None:
         assert len(ran_out) == (lease == ended)
 
 
-def test_the_chart_of_leases(run: Trace) -> None:
-    """The chart has a sawtooth line per lease, a vertical line per leader, and the revision at
-    which the keys of an ended lease were deleted.
+def test_a_new_leader_counts_longer_than_the_ttl(run: Trace) -> None:
+    """Each countdown ends where the leader's lessor has its deadline."""
+    for countdown in countdowns(run):
+        nodes = run.at(countdown.start_us).frame.nodes.values()
+        (leader,) = (node for node in nodes if node.is_primary)
+        expiry_us = leader.leases[str(countdown.lease)].expiry_us
+        assert 0 <= countdown.start_us + countdown.ttl_us - expiry_us < 1_000
+
+
+@pytest.mark.parametrize("frames", [True, False])
+def test_the_chart_marks_the_crash_and_its_title_is_true(*, frames: bool) -> None:
+    """The chart marks every fault and leader, and its title names the reset. A run without frames
+    has the same chart, without its keys.
     """
+    run = etcd.simulate(
+        seed=3,
+        duration_ms=10_000,
+        clients=etcd.Clients(keepers=1, ttl_s=4),
+        faults=["at 5000 crash n2", "at 8000 restart n2"],
+        frames=frames,
+    )
     axes = lease_timeline(run, language="en")
-    texts = [text.get_text().strip() for text in axes.texts]
-    assert f"revision {run.where('lease_revoke')[0].detail['revision']}" in texts
-    assert len(axes.lines) == 2 + len(run.where("lessor_promoted"))
-    assert axes.get_title(loc="left").startswith("1 lease expired")
+    marks = {"/".join(str(each.get_gid()).split("/")[:2]) for each in axes.get_children()}
+    leaders = run.where("become_leader")
+    assert marks >= {"fault/5000000", "fault/8000000", *(f"leader/{s.time_us}" for s in leaders)}
+    title = f"The new leader {leaders[1].actor} gave every lease its full TTL again"
+    assert axes.get_title(loc="left") == title
+    texts = [text.get_text() for text in axes.texts]
+    assert "to TTL + 1 s (election timeout)" in texts
+    assert ("c1/1" in texts) == frames
     plt.close("all")
 
 
