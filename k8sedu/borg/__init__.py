@@ -18,7 +18,8 @@ Read in this order:
    what-if questions, and what a master must guess
 8. `cached_copy`, `sim`: the scheduler's copy of the cell, and the whole system in simulated time,
    with failures
-9. `views`, `lab`: films of the schedule and the architecture, charts, and an interactive cell
+9. `views`, `lab`, `small_cell`: films of the schedule and the architecture, charts, an interactive
+   cell, and the five machines on which it opens
 10. `synthetic`, `sim.experiments`, `findings`: a synthetic cell, and the measurements of the paper
     repeated on it
 11. `invariants`: the guarantees of the scheduler, by name
@@ -42,6 +43,7 @@ if TYPE_CHECKING:
     from k8sedu.borg import polling as polling
     from k8sedu.borg import scoring as scoring
     from k8sedu.borg import sim as sim
+    from k8sedu.borg import small_cell as small_cell
     from k8sedu.borg import views as views
     from k8sedu.borg.bands import band_of as band_of
     from k8sedu.borg.borglet import Borglet as Borglet

@@ -10,24 +10,35 @@ Left out: cutting links between replicas, which lesson 1 shows.
 
 from __future__ import annotations
 
+from bisect import bisect_left
 from collections.abc import Callable, Iterator
 from dataclasses import replace
-from functools import lru_cache
 from typing import Any
 
 from k8sedu.borg.scoring import SCORERS
 from k8sedu.borg.sim.plans import Draft, Plan
-from k8sedu.borg.views.schedule import film, shown_steps
+from k8sedu.borg.views.cell_board import (
+    MACHINE_CUT,
+    MACHINE_DOWN,
+    MACHINE_UP,
+    PENDING,
+    REPLICA_DOWN,
+    REPLICA_UP,
+    CellBoards,
+)
+from k8sedu.borg.views.consequences import consequence, outcome_of
+from k8sedu.borg.views.decisions import Decision
+from k8sedu.borg.views.schedule import DULL, film_of, moments, shown_steps
+from k8sedu.errors import K8sEduError
 from k8sedu.language import Words
 from k8sedu.stage.document import Action, Button, Choice, Control, Document, Slider, Toggle
 from k8sedu.stage.explore import Event, Explorer, opens
-from k8sedu.stage.history import UNDO, History
-from k8sedu.stage.scene import Scene
-from k8sedu.stage.shapes import Shape
-from k8sedu.trace import Frozen, Trace
+from k8sedu.stage.history import UNDO, History, dropped
+from k8sedu.stage.splice import continued
+from k8sedu.trace import Trace
+from k8sedu.workload.views.decision.board import Moment
 
-MACHINE_UP, MACHINE_CUT, MACHINE_DOWN = "machine-up", "machine-cut", "machine-down"
-REPLICA_UP, REPLICA_DOWN = "replica-up", "replica-down"
+TITLE = Words("Borg lab", "Borg 实验")
 MENUS = {
     MACHINE_UP: (
         Action("crash", Words("switch it off", "关机")),
@@ -40,12 +51,13 @@ MENUS = {
     MACHINE_DOWN: (Action("restart", Words("switch it on", "开机")),),
     REPLICA_UP: (Action("crash", Words("stop this replica", "停止这个副本")),),
     REPLICA_DOWN: (Action("restart", Words("start this replica", "启动这个副本")),),
+    PENDING: (Action("follow", ""),),
 }
 BANDS = (
-    ("400", Words("monitoring (400)", "监控（400）")),
-    ("200", Words("production (200)", "生产（200）")),
-    ("110", Words("batch (110)", "批处理（110）")),
-    ("0", Words("best effort (0)", "尽力而为（0）")),
+    ("400", Words("monitoring 400", "监控 400")),
+    ("200", Words("production 200", "生产 200")),
+    ("110", Words("batch 110", "批处理 110")),
+    ("0", Words("best effort 0", "尽力而为 0")),
 )
 
 
@@ -61,9 +73,15 @@ class Laboratory(Explorer):
 
     def __init__(self, plan: Plan, *, language: str | None = None) -> None:
         """Open the laboratory with a plan."""
-        self.draft, self.language = Draft(), language
+        self.draft = Draft(cores=4, tasks=1) if plan.template else Draft()
+        self.language = language
         self.history = History(plan, Plan.run)
-        super().__init__(self._film(), self._happen)
+        self._shown = tuple(moments(self.trace, shown_steps(self.trace), self._boards()))
+        first = self._dressed(film_of(self._shown, is_live=True))
+        if plan.template:
+            # The small cell opens on the last decision, so that there is something to read.
+            first = replace(first, start=len(self._shown) - 2)
+        super().__init__(first, self._happen)
 
     @property
     def plan(self) -> Plan:
@@ -75,67 +93,103 @@ class Laboratory(Explorer):
         """The current run."""
         return self.history.run
 
-    def _happen(self, event: Event) -> Document | None:
-        """Handle an action of the reader, and show the resulting run."""
-        if event.control in Draft._fields:
-            self.draft = self.draft._replace(**{event.control: int(event.value or 0)})
-        elif event.control == UNDO.id:
-            if not self.history.undo():
-                return None
-        else:
-            change = WISHES.get(event.action or event.control or "")
-            if change is None:
-                return None
-            self.history.change(change(self, event))
-        return self._film()
+    def trace_until(self, step: int) -> Trace:
+        """Return the run as far as the film has shown it. A decision counts from its last stage."""
+        moment = self._shown[step]
+        is_open = moment.board.task is not None and moment.kind not in {"place", "refuse", "follow"}
+        return replace(self.trace, steps=self.trace.steps[: moment.step + (not is_open)])
 
-    def _film(self) -> Document:
-        document = film(
-            self.trace,
+    def _happen(self, event: Event) -> Document | None:
+        """Handle an action of the reader, and play on to its consequence."""
+        wish, before = event.action or event.control or "", self.plan
+        if wish in Draft._fields:
+            self.draft = self.draft._replace(**{wish: int(event.value or 0)})
+            return self._dressed(self.film)
+        if wish == "follow":
+            return self._follow((event.shape or "").partition("/")[2], event.time_us)
+        if wish == UNDO.id:
+            return self._redrawn(0, event.time_us) if self.history.undo() else None
+        if wish not in WISHES:
+            return None
+        self.history.change(WISHES[wish](self, event))
+        if wish in {"order", "preemption"}:
+            return self._redrawn(0, event.time_us)
+        film = self._redrawn(event.time_us + 1, event.time_us)
+        subject = self.plan.jobs[-1].name if wish == "submit" else ""
+        until = consequence(self._shown, self._before(event.time_us + 1), job=subject)
+        return replace(film, plays=True, until=until, notice=dropped(_later(before, event.time_us)))
+
+    def _follow(self, task: str, now_us: int) -> Document:
+        """Play on until a pending task is placed. If it never is, show why it waits now."""
+        step = self.trace.at(now_us)
+        frame = step.expect_frame()
+        if task not in frame.tasks:
+            raise K8sEduError(f"got the task {task!r}, expected one of those in the pending queue")
+        if found := outcome_of(self._shown, task, now_us):
+            return replace(self._dressed(self.film), start=found[0], until=found[1], plays=True)
+        decision = Decision(self._boards(), frame, task, [step._replace(kind="follow")])
+        asked = [each._replace(time_us=now_us) for each in decision.moments(is_slow=True)]
+        kept = self._before(now_us + 1)
+        film = self._joined(kept, [*asked, *self._shown[kept:]])
+        return replace(film, start=kept, until=kept + len(asked) - 1, plays=True)
+
+    def _redrawn(self, since_us: int, now_us: int) -> Document:
+        """Return the film with new frames from `since_us` on, standing at `now_us`."""
+        kept = self._before(since_us)
+        steps = shown_steps(self.trace)
+        if kept:
+            later = self.trace[self.trace.at(since_us - 1).index + 1 :]
+            steps = [step for step in later if step.kind not in DULL]
+        film = self._joined(kept, list(moments(self.trace, steps, self._boards())))
+        return replace(film, start=max(self._before(now_us + 1) - 1, 0))
+
+    def _joined(self, kept: int, rest: list[Moment]) -> Document:
+        self._shown = (*self._shown[:kept], *rest)
+        return self._dressed(continued(self.film, film_of(rest, is_live=True), kept=kept))
+
+    def _before(self, time_us: int) -> int:
+        """Return the number of frames before a time, without drawing any."""
+        return bisect_left(self._shown, time_us, key=lambda moment: moment.time_us)
+
+    def _boards(self) -> CellBoards:
+        return CellBoards(self.trace.parameters, is_live=True)
+
+    def _dressed(self, film: Document) -> Document:
+        """Return a film with the current controls, at rest."""
+        return replace(
+            film,
+            title=TITLE,
             language=self.language,
-            title=Words("Borg laboratory", "Borg 实验室"),
-            is_live=True,
+            menus=MENUS,
+            controls=tuple(_controls(self.plan, self.draft)),
+            start=None,
+            until=None,
+            plays=False,
+            notice="",
         )
-        shown = shown_steps(self.trace)
-        live = document.with_scenes(lambda number, scene: _with_menus(scene, shown[number].frame))
-        return replace(live, menus=MENUS, controls=tuple(_controls(self.plan, self.draft)))
 
 
 @opens("borg.lab")
 def lab(*, language: str | None = None, **plan: Any) -> Laboratory:
-    """Open the scheduling laboratory with a workload generated from `seed`, or with your own
-    `workload`.
+    """Open the scheduling lab: five machines with a few large tasks, to which you submit a job that
+    needs an SSD. With `seed`, the workload is generated, and with `workload` it is your own.
     """
-    return Laboratory(Plan.new(**plan), language=language)
+    return Laboratory(Plan.new(**plan) if plan else Plan.small(), language=language)
 
 
-# -- menus and controls ----------------------------------------------------------------------------
+def _later(plan: Plan, now_us: int) -> int:
+    """Return the number of a plan's actions after a time."""
+    left = plan.until(now_us)
+    kinds = ("jobs", "faults", "scorers")
+    return sum(len(getattr(plan, kind)) - len(getattr(left, kind)) for kind in kinds)
 
 
-def _with_menus(scene: Scene, frame: Frozen | None) -> Scene:
-    """Add menus to the machines and replicas of a scene."""
-    assert frame is not None
-    menus = {
-        f"replica/{name}": REPLICA_DOWN if replica.role == "down" else REPLICA_UP
-        for name, replica in frame.more.replicas.items()
-    } | {
-        f"machine/{name}": MACHINE_UP if one.answers else MACHINE_CUT if one.works else MACHINE_DOWN
-        for name, one in frame.more.borglets.items()
-    }
-    shapes = [
-        _with_menu(shape, menus[shape.id]) if shape.id in menus else shape for shape in scene.shapes
-    ]
-    return replace(scene, shapes=tuple(shapes))
-
-
-@lru_cache(maxsize=256)  # most machines do not change from one scene to the next
-def _with_menu(shape: Shape, menu: str) -> Shape:
-    return replace(shape, menu=menu)
+# -- controls --------------------------------------------------------------------------------------
 
 
 def _controls(plan: Plan, draft: Draft) -> Iterator[Control]:
-    yield Button("submit", Words("submit this job now", "现在提交这个作业"))
     yield Choice("priority", Words("priority", "优先级"), BANDS, str(draft.priority))
+    yield Button("submit", Words("Submit the job", "提交作业"))
     yield Slider(
         "cores",
         Words("cores per task", "每个任务的核数"),
@@ -145,8 +199,8 @@ def _controls(plan: Plan, draft: Draft) -> Iterator[Control]:
         value=draft.cores,
     )
     yield Slider("tasks", Words("tasks", "任务数"), low=1, high=12, step=1, value=draft.tasks)
-    yield Button("kill_master", Words("kill the master now", "现在终止主控"))
-    yield Button("kill_scheduler", Words("stop or start the scheduler", "停止或启动调度器"))
+    yield Button("kill_master", Words("Kill the master", "终止主控"), is_harmful=True)
+    yield Button("kill_scheduler", Words("Stop or start the scheduler", "停止或启动调度器"))
     scorers = tuple((name, name.replace("_", " ")) for name in SCORERS)
     yield Choice("scorer", Words("score machines by", "从现在起的打分方式"), scorers, plan.scorer)
     orders = (

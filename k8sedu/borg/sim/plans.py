@@ -11,6 +11,7 @@ from __future__ import annotations
 
 from typing import NamedTuple
 
+from k8sedu.borg import small_cell
 from k8sedu.borg.sim import simulate
 from k8sedu.borg.sim.settings import MASTER, SCHEDULER
 from k8sedu.sim import faults as make
@@ -55,6 +56,13 @@ class Plan(NamedTuple):
     scorers: tuple[tuple[int, str], ...] = ()
     order: str = "round robin"
     preemption: bool = True
+    template: Job | None = None
+    """If given, submitted jobs take its name, its constraints and its memory per core."""
+
+    @classmethod
+    def small(cls) -> Plan:
+        """Return a plan for the five machines of `small_cell`, to which you submit its job web."""
+        return cls(small_cell.workload(), seed=small_cell.SEED, template=small_cell.WEB)
 
     @classmethod
     def new(cls, *, seed: int = 5, workload: Workload | None = None) -> Plan:
@@ -118,7 +126,15 @@ class Plan(NamedTuple):
         """Submit the draft as `USER` in the next millisecond."""
         now = self.until(now_us)
         request = Resources(cpu_millicores=1_000 * draft.cores, memory_bytes=draft.cores * GIB)
-        name, arrival_ms = f"mine-{len(now.jobs) + 1}", now_us // 1_000 + 1
-        return now._replace(
-            jobs=(*now.jobs, Job(name, USER, request, draft.tasks, draft.priority, arrival_ms))
-        )
+        number, arrival_ms = len(now.jobs) + 1, now_us // 1_000 + 1
+        job = Job(f"mine-{number}", USER, request, draft.tasks, draft.priority, arrival_ms)
+        if (like := self.template) is not None:
+            memory = (
+                like.request.memory_bytes * request.cpu_millicores // like.request.cpu_millicores
+            )
+            job = job._replace(
+                name=like.name if number == 1 else f"{like.name}-{number}",
+                request=request._replace(memory_bytes=memory),
+                constraints=like.constraints,
+            )
+        return now._replace(jobs=(*now.jobs, job))

@@ -1,7 +1,7 @@
 """Pictures of Borg.
 
-- `play`: a run as a film: the queue, machines, scores, infeasible machines with reasons, victims,
-  and the master above
+- `play`: a run as a film: each task goes through the pending queue, feasibility checking, scoring
+  and preemption
 - `architecture`: the messages of the same run: polls, full reports, differences, log replication,
   elections, checkpoints
 - `polling_chart`, `polling_table`: the cost of polling with 1, 5 or 20 link shards

@@ -6,6 +6,7 @@ from __future__ import annotations
 
 from collections.abc import Iterator, Sequence
 
+from k8sedu.borg.views.cell_board import ROLES, replica_details
 from k8sedu.borg.views.layout import (
     DESK_H,
     DESK_W,
@@ -22,7 +23,6 @@ from k8sedu.borg.views.layout import (
     Layout,
 )
 from k8sedu.borg.views.messages import Flying
-from k8sedu.borg.views.schedule import ROLES, replica_details
 from k8sedu.language import Words
 from k8sedu.stage.named_box import TextRow, named_box
 from k8sedu.stage.scene import Scene

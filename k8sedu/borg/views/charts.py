@@ -7,16 +7,18 @@ manager.
 
 from __future__ import annotations
 
-from collections.abc import Mapping, Sequence
+from collections.abc import Iterator, Mapping, Sequence
 
 import pandas as pd
 from matplotlib.axes import Axes
 
 from k8sedu.borg.polling import Load
 from k8sedu.language import Words
-from k8sedu.stage import charts
+from k8sedu.stage import charts, incidents
+from k8sedu.stage.incidents import STEPS, Incident, mark
 from k8sedu.stage.theme import Theme, colour
 from k8sedu.trace import Step, Trace
+from k8sedu.workload.views.decision.amounts import both
 from k8sedu.workload.views.palette import ROLES
 
 PHASES = (
@@ -26,6 +28,21 @@ PHASES = (
     ("first", Words("first new placement", "首个新放置"), "green"),
 )
 """The phases of a failover, in order."""
+LONGEST = {
+    "silence": Words("Detecting the failure takes longest", "发现故障耗时最长"),
+    "votes": Words("The election takes longest", "选举耗时最长"),
+    "state": Words("Reading the cell's state takes longest", "读取单元的状态耗时最长"),
+    "first": Words("The wait for the next placement is longest", "等待下一次放置的时间最长"),
+}
+"""The longest phase → the title of the chart."""
+INCIDENTS: dict[str, tuple[incidents.What, Words]] = {
+    **{kind: STEPS[kind] for kind in STEPS if kind not in {"machine_down", "machine_up"}},
+    "partition": ("fault", Words("partition", "网络分区")),
+    "heal": ("repair", Words("the partition heals", "分区恢复")),
+}
+"""Kind of step → its mark. In Borg, `machine_down` and `machine_up` are only what the master
+concludes later.
+"""
 
 
 def polling_chart(
@@ -127,35 +144,85 @@ def recovery_timeline(
     theme: Theme = "light",
 ) -> Axes:
     """Draw the phases of each failover as a bar, for each named run."""
+    rows = [
+        (name, trace, lost, _phases(trace, lost))
+        for name, trace in traces.items()
+        for lost in trace.where("master_lost")
+    ]
     ax = charts.axes(
         ax,
-        title=Words(
-            "A failover: mostly waiting, then reading", "主控故障转移：大半在等待，然后是读状态"
-        ).in_(language),
+        title=_recovery_title([phases for *_, phases in rows]).in_(language),
         x=Words("seconds since the master was lost", "主控丢失后的秒数").in_(language),
         theme=theme,
     )
-    rows = [(name, phases) for name, trace in traces.items() for phases in failovers(trace)]
+    end_s = 1.12 * max([1.0, *(sum(phases.values()) for *_, phases in rows)])
     with charts.style(theme):
-        for number, (_, phases) in enumerate(rows):
+        for number, (_, trace, lost, phases) in enumerate(rows):
             start = 0.0
             for name, _, role in PHASES:
                 ax.barh(
                     number,
                     phases.get(name, 0.0),
                     left=start,
-                    height=0.55,
+                    height=0.45,
                     color=colour(role, theme),
                 )
                 start += phases.get(name, 0.0)
-            ax.text(start + 0.15, number, f"{start:.1f} s", va="center", fontsize=10)
+            took = (
+                f"{start:.1f} s" if phases else Words("no new master", "没有新的主控").in_(language)
+            )
+            ax.text(start + end_s / 80, number, took, va="center", fontsize=10)
+            _mark_row(ax, number, trace, (lost.time_us, end_s), theme=theme, language=language)
         for _, words, role in PHASES:
             ax.barh(0, 0, color=colour(role, theme), label=words.in_(language))
         ax.legend(loc="upper left", bbox_to_anchor=(0, -0.22), ncols=4, fontsize=9)
-        ax.set_yticks(range(len(rows)), [name for name, _ in rows])
-        ax.invert_yaxis()
-        ax.set_xlim(0, 1.12 * max([1.0, *(sum(phases.values()) for _, phases in rows)]))
+        ax.set_yticks(range(len(rows)), [name for name, *_ in rows])
+        ax.set_ylim(max(len(rows), 1) - 0.5, -0.7)
+        ax.set_xlim(0, end_s)
     return ax
+
+
+def _recovery_title(found: Sequence[Mapping[str, float]]) -> Words:
+    """Return a title that names the longest phase of these failovers."""
+    if not found:
+        return Words("No master was lost", "没有丢失主控")
+    done = [phases for phases in found if phases]
+    if not done:
+        return Words("No new master was ready before the run ended", "运行结束前没有新的主控就绪")
+    longest = {max(phases, key=phases.__getitem__) for phases in done}
+    if len(longest) > 1:
+        return Words(
+            "The longest phase differs between the failovers", "各次故障转移中最长的阶段不同"
+        )
+    return LONGEST[longest.pop()]
+
+
+def _incidents(trace: Trace) -> Iterator[Incident]:
+    for step in trace:
+        if step.kind in INCIDENTS:
+            what, forms = INCIDENTS[step.kind]
+            yield Incident(step.time_us, what, Words(*(form.format(step.actor) for form in forms)))
+
+
+def _mark_row(
+    ax: Axes, row: int, trace: Trace, span: tuple[int, float], *, theme: Theme, language: str | None
+) -> None:
+    """Mark the incidents above the bar of a failover. `span` has the time at which the bar begins,
+    in microseconds, and the length of the axis in seconds.
+    """
+    lost_us, end_s = span
+    labeled_s = -end_s
+    for time_us, what, text in _incidents(trace):
+        at_s = (time_us - lost_us) / 1e6
+        if not 0 <= at_s <= end_s:
+            continue
+        shade = colour(f"text:{incidents.ROLES[what]}", theme)
+        gid = f"{'leader' if what == 'leader' else 'fault'}/{time_us}"
+        ax.plot([at_s] * 2, [row - 0.5, row + 0.225], color=shade, gid=gid, clip_on=False)
+        if at_s - labeled_s > end_s / 4 and at_s < 0.85 * end_s:
+            labeled_s = at_s
+            label = f" {both(text).in_(language)}"
+            ax.text(at_s, row - 0.25, label, va="bottom", fontsize=9, color=shade)
 
 
 def head_of_line(
@@ -198,7 +265,9 @@ def head_of_line(
                 rows.append(f"{name}: {user}")
         ax.set_yticks(range(len(rows)), rows)
         ax.set_ylim(len(rows) - 0.5, -0.5)
-    charts.time_axis(ax, start_us=0, end_us=last_us * 1.05)
+    charts.time_axis(ax, start_us=0, end_us=last_us * 1.05, language=language)
+    found = dict.fromkeys(each for trace in traces.values() for each in _incidents(trace))
+    mark(ax, found, theme=theme, language=language)
     return ax
 
 

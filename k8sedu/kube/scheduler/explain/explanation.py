@@ -87,6 +87,8 @@ class Explanation(NamedTuple):
     """The node that preemption nominates."""
     pre_enqueue: Status = SUCCESS
     """The result of PreEnqueue. If it gates the Pod, all other results are hypothetical."""
+    residents: Mapping[str, tuple[PodInfo, ...]] = {}
+    """Node → the Pods on it, before this Pod."""
 
     @property
     def winners(self) -> tuple[str, ...]:
@@ -276,7 +278,8 @@ def explain_with(framework: Framework, pod: Pod | PodInfo, **search: Any) -> Exp
         node_names=diagnosis.names,
         feasible=decision.feasible,
         was_scored=decision.scored,
-        usage=_usage(cycle.everyone),
+        usage=_usage(cycle.everyone, cycle.pod),
+        residents={name: framework.table.infos_on(name) for name in cycle.everyone.names},
         zones=_zones(cycle.everyone),
         pre_filters=framework.profile.at("pre_filter"),
         pre_scores=framework.profile.at("pre_score"),
@@ -351,10 +354,10 @@ def _scores(framework: Framework, decision: Decision) -> dict[str, Any]:
     }
 
 
-def _usage(nodes: Nodes) -> dict[str, dict[str, tuple[int, int]]]:
+def _usage(nodes: Nodes, pod: PodInfo) -> dict[str, dict[str, tuple[int, int]]]:
     columns = {
         name: (nodes.requested(name).tolist(), nodes.allocatable(name).tolist())
-        for name in ("cpu", "memory")
+        for name in dict.fromkeys(("cpu", "memory", *pod.requests))
     }
     columns["pods"] = (nodes.pod_count.tolist(), nodes.allocatable("pods").tolist())
     return {

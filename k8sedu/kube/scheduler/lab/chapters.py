@@ -15,12 +15,13 @@ from k8sedu.kube.scheduler.attempts import find_victims
 from k8sedu.kube.scheduler.explain.explanation import Explanation, explain
 from k8sedu.kube.scheduler.lab.lab_state import LabState
 from k8sedu.kube.scheduler.preemption.evaluator import Preemption
-from k8sedu.kube.scheduler.views.cycle import Told, legend, moments
-from k8sedu.kube.scheduler.views.cycle_scene import cycle_scene
-from k8sedu.kube.scheduler.views.grid import Grid
+from k8sedu.kube.scheduler.views.cycle import cycle_moments
+from k8sedu.kube.scheduler.views.cycle_board import CycleBoards
 from k8sedu.language import Words
-from k8sedu.stage.document import Action, Band, Control, Document, Frame, Jump
+from k8sedu.stage.document import Action, Band, Control, Document, Jump
 from k8sedu.trace import Frozen, freeze
+from k8sedu.workload.views.decision.board import Moment
+from k8sedu.workload.views.decision.film import decision_film
 
 CHAPTER_US = 100_000_000
 STEP_US = 1_000_000
@@ -58,7 +59,9 @@ class Chapter(NamedTuple):
         cluster, pod, profile = state.cluster(), state.candidate(), state.decides()
         explanation = explain(pod, cluster, profile)
         return cls(
-            state, explanation, None if explanation.node else find_victims(pod, cluster, profile)
+            state,
+            explanation,
+            None if explanation.feasible else find_victims(pod, cluster, profile),
         )
 
     def recorded(self) -> tuple[str, str, Frozen, Frozen]:
@@ -81,14 +84,6 @@ class Chapter(NamedTuple):
         frame = freeze({"nodes": nodes, "pod": self.state.pod.document()})
         return ("place" if node else "refuse"), pod, detail, frame
 
-    def told(self, grid: Grid) -> list[tuple[int, Told]]:
-        """Return the moments of this chapter, each preceded by its time within the chapter."""
-        cycle_moments = list(moments(self.explanation, grid, self.preemption))
-        return [
-            (_instant_us(cycle_moment.moment.kind, place), cycle_moment)
-            for place, cycle_moment in enumerate(cycle_moments)
-        ]
-
 
 def _instant_us(kind: str, place: int) -> int:
     return OUTCOME_US + OUTCOMES[kind] * STEP_US if kind in OUTCOMES else place * STEP_US
@@ -103,23 +98,22 @@ def film(
     """Return the film of the whole session: the outcome of earlier Pods, and the current Pod step
     by step.
     """
-    grid = _grid(chapters)
     last = len(chapters) - 1
-    frames = [
-        frame
+    shown = [
+        moment
         for place, chapter in enumerate(chapters)
-        for frame in _frames(chapter, place, grid, is_last=place == last)
+        for moment in _moments(chapter, place, is_last=place == last)
     ]
-    return Document(
-        title=Words("Scheduler laboratory", "调度器实验室"),
-        frames=tuple(frames),
+    outcomes = tuple(place for place, moment in enumerate(shown) if OUTCOMES.get(moment.kind) == 0)
+    return decision_film(
+        shown,
+        title=Words("Scheduler lab", "调度器实验"),
+        is_live=True,
         bands=tuple(_bands(chapters)),
-        jumps=_jumps(frames),
-        legend=legend(grid),
+        jumps=(Jump(Words("outcome", "结果"), outcomes),),
         menus=MENUS,
         controls=tuple(controls),
         source=_source(chapters[-1].state),
-        pace="step",
         end_us=len(chapters) * CHAPTER_US,
         language=language,
     )
@@ -127,54 +121,15 @@ def film(
 
 def outcome_step(document: Document) -> int:
     """Return the number of the last outcome in a film."""
-    return max(
-        place for place, frame in enumerate(document.frames) if OUTCOMES.get(frame.kind) == 0
-    )
+    return document.jumps[0].steps[-1]
 
 
-def _grid(chapters: Sequence[Chapter]) -> Grid:
-    """Return a grid with the plugins of all chapters, so that the picture keeps its size."""
-    last = chapters[-1]
-    profile = last.state.decides()
-    filters = [
-        name
-        for name in profile.filters
-        if any(name in chapter.explanation.filters for chapter in chapters)
-    ]
-    scorers = [
-        name for name in profile.scorers if any(_scores(name, chapter) for chapter in chapters)
-    ]
-    pays = last.preemption.nominated_node if last.preemption else ""
-    grid = Grid(last.explanation, filters=filters, scorers=scorers, always=[pays] if pays else [])
-    grid.fix(height=HEIGHT, card_height=CARD_HEIGHT)
-    return grid
-
-
-HEIGHT, CARD_HEIGHT = 432.0, 290.0
-
-
-def _scores(plugin: str, chapter: Chapter) -> bool:
-    """Return whether this plugin scored a node in this chapter."""
-    return chapter.explanation.was_scored and plugin in chapter.explanation.weighted
-
-
-def _frames(chapter: Chapter, place: int, grid: Grid, *, is_last: bool) -> Iterator[Frame]:
+def _moments(chapter: Chapter, place: int, *, is_last: bool) -> Iterator[Moment]:
     menus = {node.name: CLOSED if node.spec.unschedulable else OPEN for node in chapter.state.nodes}
-    for instant_us, cycle_moment in chapter.told(grid):
-        if is_last or cycle_moment.moment.kind in OUTCOMES:
-            scene = cycle_scene(
-                chapter.explanation,
-                grid,
-                cycle_moment.moment,
-                caption=cycle_moment.said,
-                menus=menus,
-            )
-            yield Frame(
-                place * CHAPTER_US + instant_us,
-                cycle_moment.moment.kind,
-                cycle_moment.moment.active,
-                scene,
-            )
+    boards = CycleBoards(chapter.explanation, chapter.preemption, menus=menus)
+    for number, moment in enumerate(cycle_moments(boards)):
+        if is_last or moment.kind in OUTCOMES:
+            yield moment._replace(time_us=place * CHAPTER_US + _instant_us(moment.kind, number))
 
 
 def _bands(chapters: Sequence[Chapter]) -> Iterator[Band]:
@@ -189,11 +144,6 @@ def _bands(chapters: Sequence[Chapter]) -> Iterator[Band]:
             "green" if node else "vermillion",
             faint=place < len(chapters) - 1,
         )
-
-
-def _jumps(frames: Sequence[Frame]) -> tuple[Jump, ...]:
-    outcomes = tuple(place for place, frame in enumerate(frames) if OUTCOMES.get(frame.kind) == 0)
-    return (Jump(Words("outcome", "结果"), outcomes),)
 
 
 def _source(state: LabState) -> str:

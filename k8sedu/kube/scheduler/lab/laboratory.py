@@ -26,7 +26,7 @@ from k8sedu.language import Words
 from k8sedu.sim.recorder import Recorder
 from k8sedu.stage.document import Button, Choice, Control, Document, Slider, TextBox
 from k8sedu.stage.explore import Event, Explorer, opens
-from k8sedu.stage.history import UNDO, History
+from k8sedu.stage.history import UNDO, History, dropped
 from k8sedu.trace import Trace
 
 MEBIBYTE = 1024 * 1024
@@ -57,7 +57,7 @@ class Laboratory(Explorer):
         """Open the laboratory with a state."""
         self.language = language
         self.history = History[tuple[Chapter, ...], Document]((Chapter.of(bench),), self._film)
-        super().__init__(self._at(None), self._happen)
+        super().__init__(replace(self.history.run, start=self._consequence()), self._happen)
 
     @property
     def chapters(self) -> tuple[Chapter, ...]:
@@ -95,31 +95,31 @@ class Laboratory(Explorer):
         return recorder.trace()
 
     def _happen(self, event: Event) -> None:
-        """Apply or undo an action, and show the new film. The player keeps its position, unless the
-        action begins a new chapter or undo changes the number of chapters: then it moves to the
-        last outcome.
-        """
-        kept = self.chapters
+        """Apply or undo an action, and show its outcome."""
+        later = 0
         if event.control == UNDO.id:
             if not self.history.undo():
                 return
         else:
-            place = min(max(0, event.time_us) // CHAPTER_US, len(kept) - 1)
-            kept = kept[: place + 1]
+            place = min(max(0, event.time_us) // CHAPTER_US, len(self.chapters) - 1)
+            later = len(self.chapters) - place - 1
             action = ACTIONS.get(event.action or event.control or "") or _pick
-            self.history.change(action(kept, event))
-        self.show(self._at(event.time_us if len(self.chapters) == len(kept) else None))
+            self.history.change(action(self.chapters[: place + 1], event))
+        film = self.history.run
+        start, until = outcome_step(film), self._consequence()
+        self.show(
+            replace(film, start=start, until=until, plays=until > start, notice=dropped(later))
+        )
 
     def _film(self, chapters: tuple[Chapter, ...]) -> Document:
         return film(chapters, tuple(_controls(chapters[-1])), language=self.language)
 
-    def _at(self, instant_us: int | None) -> Document:
-        """Return the film, starting at this time or at the last outcome."""
-        document = self.history.run
-        return replace(
-            document,
-            start=outcome_step(document) if instant_us is None else document.step_at(instant_us),
-        )
+    def _consequence(self) -> int:
+        """Return the frame with the chosen node or, if no node fits, with the result of PostFilter.
+        The binding comes only when the reader places the Pod.
+        """
+        film = self.history.run
+        return outcome_step(film) if self.explanation.node else len(film.frames) - 1
 
 
 def _as_manifest(argument: object) -> object:
@@ -244,9 +244,7 @@ def _pick(kept: Chapters, event: Event) -> Chapters:
     state = kept[-1].state
     chosen = next((pick for pick in picks(state) if pick.id == event.control), None)
     if chosen is None:
-        raise LabError(
-            f"got the control {event.control!r}, expected one of those below the picture"
-        )
+        raise LabError(f"got the control {event.control!r}, expected one of the lab's controls")
     return (*kept[:-1], Chapter.of(chosen.put(state, str(event.value))))
 
 

@@ -5,6 +5,7 @@
 - `heat_map`, `verdict_table`, `filter_table`, `score_table`: the same results at a glance: nodes ×
   plugins
 - `preemption`: a preemption before and after, with the possible victims and the chosen node
+- `beside_borg`: the same task in Borg and in kube-scheduler, side by side
 - `spread_chart`, `spread_table`: Pods per zone and node, and the skew
 - `imbalance_chart`, `imbalance_table`: two profiles side by side
 - `play`, `table`: a run in time, as a film and as a DataFrame; `queue_timeline`, `backoff_table`:
@@ -20,6 +21,8 @@ from k8sedu.lazy import attach
 if TYPE_CHECKING:
     from k8sedu.kube.scheduler.views.balance import imbalance_chart as imbalance_chart
     from k8sedu.kube.scheduler.views.balance import imbalance_table as imbalance_table
+    from k8sedu.kube.scheduler.views.borg_comparison import beside_borg as beside_borg
+    from k8sedu.kube.scheduler.views.borg_comparison import beside_borg_film as beside_borg_film
     from k8sedu.kube.scheduler.views.cycle import cycle as cycle
     from k8sedu.kube.scheduler.views.cycle import cycle_film as cycle_film
     from k8sedu.kube.scheduler.views.cycle import cycle_scene as cycle_scene

@@ -9,8 +9,6 @@ from __future__ import annotations
 from collections.abc import Iterable, Mapping, Sequence
 from typing import Any
 
-from k8sedu.language import Words
-
 
 def shown_nodes(explanation: Any, limit: int, always: Iterable[str] = ()) -> list[str]:
     """Return at most `limit` nodes: the chosen one, the best scores, and rejected nodes with as
@@ -42,18 +40,3 @@ def _in_turns(verdicts: Mapping[str, Any], names: Sequence[str]) -> list[str]:
     return [
         group[turn] for turn in range(longest) for group in groups.values() if turn < len(group)
     ]
-
-
-def left_over(explanation: Any, shown: Sequence[str]) -> Words | None:
-    """Return a line about the nodes that are not drawn; None if all are."""
-    rest = [name for name in explanation.nodes if name not in set(shown)]
-    if not rest:
-        return None
-    out = sum(
-        name in explanation.verdicts and not explanation.verdicts[name].is_success for name in rest
-    )
-    passing = len(rest) - out
-    return Words(
-        f"and {len(rest)} more nodes: {passing} pass, {out} are rejected",
-        f"另有 {len(rest)} 个节点：{passing} 个通过，{out} 个被拒绝",
-    )

@@ -1,5 +1,5 @@
-"""One Pod's scheduling cycle as a film: each filter grays out nodes, each score plugin extends the
-bars, and one node is chosen.
+"""One Pod's scheduling cycle as a film: each filter rejects nodes, each score plugin adds to the
+scores, and the Pod is bound. If no node is left, PostFilter looks for victims.
 
 The film is made from an explanation, which has the results of all plugins for all nodes. The
 pictures show only the results that affect the decision; the details of a node also show the others.
@@ -11,25 +11,34 @@ from collections.abc import Iterator
 from typing import Any, Literal, NamedTuple
 
 from k8sedu.kube.scheduler.views import cycle_words as words
-from k8sedu.kube.scheduler.views.cycle_lecture import cycle_lecture
-from k8sedu.kube.scheduler.views.cycle_scene import cycle_scene as drawn
-from k8sedu.kube.scheduler.views.cycle_scene import refused_at
-from k8sedu.kube.scheduler.views.grid import ROWS, Grid
+from k8sedu.kube.scheduler.views import node_rows
+from k8sedu.kube.scheduler.views.cycle_board import CycleBoards
 from k8sedu.kube.scheduler.views.moment import Moment
-from k8sedu.kube.scheduler.views.plugin_colors import colour_of
+from k8sedu.kube.scheduler.views.run_words import short
 from k8sedu.language import Words
-from k8sedu.stage.document import Document, Frame, Jump, Legend
+from k8sedu.stage.document import Document
 from k8sedu.stage.player import player_of
 from k8sedu.stage.scene import Scene
+from k8sedu.workload.views.decision import board
+from k8sedu.workload.views.decision.amounts import clipped, counted
+from k8sedu.workload.views.decision.film import decision_film, jumps
+from k8sedu.workload.views.decision.runs import plain
+from k8sedu.workload.views.decision.scene import board_scene
 
 STEP_US = 1_000_000
+ROWS = 11
+ENDS = ("select_host", "only", "fit_error")
+"""The kinds of moments in which the cycle has its result."""
+JUMPS = {"pre_score": Words("score", "打分"), "post_filter": Words("preemption", "抢占")}
 
 
 class Told(NamedTuple):
-    """A moment with its caption."""
+    """A moment with its caption, its title, and its rank for a slide."""
 
     moment: Moment
     said: Words
+    title: Words = Words("", "")
+    rank: int | None = None
 
 
 def cycle_film(
@@ -46,38 +55,21 @@ def cycle_film(
     Args:
         explanation: the explanation for one Pod.
         preemption: the result of preemption, if no node fits.
-        nodes: maximum number of nodes to draw; the most informative ones are chosen, and the others
-            are counted.
+        nodes: maximum number of nodes to draw, up to 12; the most informative ones are chosen, and
+            the others are counted.
         language: "en" or "zh"; the current language by default.
         theme: the color theme.
         more: additional arguments for the document.
     """
-    pays = preemption.nominated_node if preemption is not None else ""
-    grid = Grid(explanation, limit=nodes, always=[pays] if pays else [])
-    frames = tuple(
-        Frame(
-            number * STEP_US,
-            cycle_moment.moment.kind,
-            cycle_moment.moment.active,
-            drawn(explanation, grid, cycle_moment.moment, caption=cycle_moment.said),
-        )
-        for number, cycle_moment in enumerate(moments(explanation, grid, preemption))
-    )
-    more.setdefault(
-        "title",
-        Words(f"Scheduling cycle for {explanation.pod.name}", f"{explanation.pod.name} 的一次调度"),
-    )
-    return Document(
-        frames=frames,
-        jumps=_jumps(frames),
-        legend=legend(grid),
-        pace="step",
-        end_us=len(frames) * STEP_US,
-        language=language,
-        theme=theme,
-        lecture=cycle_lecture(explanation, more["title"]),
+    shown = cycle_moments(CycleBoards(explanation, preemption, limit=max(nodes, 1)))
+    name = explanation.pod.name
+    settings = {
+        "title": Words(f"Scheduling cycle for {name}", f"{name} 的一次调度"),
+        "jumps": tuple(jump for jump in jumps(shown, JUMPS) if jump.steps),
+        "end_us": len(shown) * STEP_US,
         **more,
-    )
+    }
+    return decision_film(shown, language=language, theme=theme, **settings)
 
 
 cycle = player_of(cycle_film, "cycle")
@@ -85,116 +77,99 @@ cycle = player_of(cycle_film, "cycle")
 
 def cycle_scene(explanation: Any, *, nodes: int = ROWS) -> Scene:
     """Return the final state of the cycle as one picture, with every filter result and score."""
-    grid = Grid(explanation, limit=nodes)
-    cycle_moments = list(moments(explanation, grid))
-    last = next(
-        (
-            cycle_moment
-            for cycle_moment in reversed(cycle_moments)
-            if cycle_moment.moment.kind in {"select_host", "fit_error", "only"}
-        ),
-        cycle_moments[-1],
-    )
-    return drawn(explanation, grid, last.moment, caption=last.said)
+    shown = cycle_moments(CycleBoards(explanation, limit=max(nodes, 1)))
+    last = next(moment for moment in shown if moment.kind in ENDS)
+    return board_scene(last.board, title=last.title, caption=last.caption)
 
 
-def moments(explanation: Any, grid: Grid, preemption: Any = None) -> Iterator[Told]:
-    """Yield the moments of the cycle in order."""
-    whole = len(grid.filters)
-    yield Told(Moment("pop"), words.popped(explanation))
-    yield Told(Moment("pre_filter"), words.prefiltered(explanation))
-    whole = whole if explanation.pre_filter.is_success else 0
-    for place, plugin in enumerate(grid.filters[:whole]):
-        if plugin not in explanation.filters:
-            continue
-        refused = [
-            name for name in explanation.nodes if refused_at(name, explanation, grid) == place
-        ]
-        yield Told(
-            Moment("filter", place + 1, active=plugin), words.filtered(plugin, refused, explanation)
+def cycle_moments(boards: CycleBoards) -> list[board.Moment]:
+    """Return the moments of a cycle with their boards, one `STEP_US` apart."""
+    return [
+        board.Moment(
+            number * STEP_US,
+            told.moment.kind,
+            told.moment.active,
+            boards.board(told.moment),
+            told.title,
+            plain(told.said),
+            told.rank,
         )
-    if not explanation.feasible:
-        yield Told(Moment("fit_error", whole), words.nobody(explanation))
-        if preemption is not None:
-            yield from _preempting(preemption, whole)
-        return
-    yield from (
-        _scoring(explanation, grid) if explanation.was_scored else _without(explanation, whole)
-    )
-    chosen = Moment(
-        "bind", whole, len(grid.scorers) if explanation.was_scored else 0, chosen=explanation.node
-    )
-    yield Told(chosen, words.bound(explanation))
-
-
-def _preempting(found: Any, whole: int) -> Iterator[Told]:
-    """Yield the moments of a preemption."""
-    notes = {search.node: words.victims(search) for search in found.searches}
-    yield Told(Moment("post_filter", whole, notes=notes), words.searched(found))
-    if found.nominated_node:
-        yield Told(
-            Moment("nominate", whole, nominated=found.nominated_node, notes=notes),
-            words.nominated(found),
-        )
-
-
-def _without(explanation: Any, whole: int) -> Iterator[Told]:
-    """Yield the moments of a cycle with a single feasible node, in which no plugin computes
-    scores.
-    """
-    yield Told(Moment("only", whole, chosen=explanation.node), words.only(explanation.node))
-
-
-def _scoring(explanation: Any, grid: Grid) -> Iterator[Told]:
-    whole = len(grid.filters)
-    yield Told(Moment("pre_score", whole), words.prescored(explanation))
-    for place, plugin in enumerate(grid.scorers):
-        if plugin not in explanation.weighted:
-            continue
-        yield Told(Moment("score", whole, place + 1, plugin), words.scored(plugin, explanation))
-    yield Told(
-        Moment("select_host", whole, len(grid.scorers), chosen=explanation.node),
-        words.selected(explanation),
-    )
-
-
-def _jumps(frames: tuple[Frame, ...]) -> tuple[Jump, ...]:
-    wanted = {
-        "filter": (Words("filter", "过滤"), "filter"),
-        "score": (Words("score", "打分"), "pre_score"),
-        "end": (Words("decision", "决定"), ""),
-    }
-    kinds = [frame.kind for frame in frames]
-    ends = [
-        place for place, kind in enumerate(kinds) if kind in {"select_host", "only", "fit_error"}
+        for number, told in enumerate(_told(boards))
     ]
-    places = {
-        name: [kinds.index(kind)] if kind in kinds else [] for name, (_, kind) in wanted.items()
-    } | {"end": ends}
-    return tuple(Jump(wanted[name][0], tuple(steps)) for name, steps in places.items() if steps)
 
 
-def legend(grid: Grid) -> tuple[Legend, ...]:
-    """Return the legend of the picture."""
-    return (
-        Legend(Words("passes this filter", "通过这个过滤插件"), icon="check", role="green"),
-        Legend(
-            Words("rejected; evicting Pods may help", "被拒绝；有 Pod 离开就可能通过"),
-            icon="cross",
-            role="vermillion",
-        ),
-        Legend(
-            Words("rejected; no eviction would help", "被拒绝，驱逐也没有帮助"),
-            icon="wall",
-            role="vermillion",
-        ),
-        Legend(
-            Words("in use (upper bar: cpu, lower: memory)", "已占用（上条 cpu，下条内存）"),
-            role="grey",
-        ),
-        Legend(Words("what the Pod would add", "这个 Pod 要增加的部分"), role="blue"),
-        *(
-            Legend(Words(f"score of {plugin}", f"{plugin} 的得分"), role=colour_of(plugin))
-            for plugin in grid.scorers
-        ),
+def _told(boards: CycleBoards) -> Iterator[Told]:
+    found, pod = boards.explanation, clipped(boards.pod.name)
+    yield Told(
+        Moment("pop"), words.popped(found), Words(f"{pod} needs a node", f"{pod} 需要一个节点"), 0
     )
+    if not found.pre_enqueue.is_success:
+        title = Words(f"{pod} is gated, so no node is checked", f"{pod} 被门控，不检查任何节点")
+        yield Told(Moment("fit_error", -1), words.gated(found), title, 0)
+        return
+    title = Words(f"PreFilter prepares the filters for {pod}", f"PreFilter 为 {pod} 做准备")
+    yield Told(Moment("pre_filter"), words.prefiltered(found), title)
+    whole = len(boards.filters) if found.pre_filter.is_success else 0
+    for place, plugin in enumerate(boards.filters[:whole], start=1):
+        refused = boards.rejected_by(place)
+        said = words.filtered(plugin, refused, found)
+        rank = 1 if refused else None
+        yield Told(Moment("filter", place, active=plugin), said, _rejecting(plugin, refused), rank)
+    if found.node:
+        yield from _choosing(boards, whole)
+        return
+    title = Words(
+        f"{pod} stays Pending: no node passes the filter", f"{pod} 保持 Pending：没有节点通过过滤"
+    )
+    yield Told(Moment("fit_error", whole), words.nobody(found), title, 0)
+    if boards.preemption is not None:
+        yield from _preempting(boards.preemption, pod, whole)
+
+
+def _rejecting(plugin: str, refused: list[str]) -> Words:
+    if not refused:
+        return Words(f"{plugin} rejects no node", f"{plugin} 没有排除任何节点")
+    names = [clipped(name) for name in refused]
+    who = Words(words.listed(names), words.listed(names, language="zh"))
+    if len(who.en) > 24:
+        who = Words(counted(len(names), "node"), f"{len(names)} 个节点")
+    return Words(f"{plugin} rejects {who.en}", f"{plugin} 排除 {who.zh}")
+
+
+def _choosing(boards: CycleBoards, whole: int) -> Iterator[Told]:
+    """Yield the moments from the end of filtering to the binding."""
+    found, scorers = boards.explanation, len(boards.scorers)
+    pod, node = clipped(boards.pod.name), clipped(found.node)
+    if found.was_scored:
+        title = node_rows.passing(len(found.feasible), len(found.nodes), pod)
+        yield Told(Moment("pre_score", whole), words.prescored(found), title, 0)
+        for place, plugin in enumerate(boards.scorers, start=1):
+            title = Words(f"{plugin} adds its score", f"{plugin} 打分")
+            yield Told(Moment("score", whole, place, plugin), words.scored(plugin, found), title)
+        total = found.totals[found.node]
+        title = Words(f"{node} wins with a score of {total}", f"{node} 以 {total} 分胜出")
+        chosen = Moment("select_host", whole, scorers, chosen=found.node)
+        yield Told(chosen, words.selected(found), title, 0)
+    else:
+        title = Words(f"{node} is chosen without scoring", f"不经打分，直接选中 {node}")
+        yield Told(Moment("only", whole, chosen=found.node), words.only(found.node), title, 0)
+    title = Words(f"{pod} is bound to {node}", f"{pod} 绑定到 {node}")
+    yield Told(Moment("bind", whole, scorers, chosen=found.node), words.bound(found), title, 0)
+
+
+def _preempting(found: Any, pod: str, whole: int) -> Iterator[Told]:
+    """Yield the moments of a preemption."""
+    count = len(found.candidates)
+    title = Words(
+        f"Preemption would help on {counted(count, 'node')}", f"抢占在 {count} 个节点上可行"
+    )
+    if not count:
+        title = Words(
+            f"{pod} stays Pending, and no Pod is evicted", f"{pod} 保持 Pending，不驱逐任何 Pod"
+        )
+    yield Told(Moment("post_filter", whole), words.searched(found), title, 0)
+    if found.nominated_node:
+        victims = [short(victim.key) for victim in found.victims]
+        title = node_rows.nominating(pod, found.nominated_node, victims)
+        moment = Moment("nominate", whole, nominated=found.nominated_node)
+        yield Told(moment, words.nominated(found), title, 0)

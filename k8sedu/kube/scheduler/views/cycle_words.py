@@ -2,11 +2,12 @@
 
 from __future__ import annotations
 
+from collections import Counter
 from collections.abc import Iterable
 from typing import Any
 
 from k8sedu.kube.scheduler.statuses import Code
-from k8sedu.kube.scheduler.views.plugin_colors import asked
+from k8sedu.kube.scheduler.views.plugin_colors import asked, said
 from k8sedu.language import Words
 
 MANY = 4
@@ -42,9 +43,8 @@ def popped(explanation: Any) -> Words:
     requests = ", ".join(asked(pod.requests))
     nodes = "one node" if number == 1 else f"{number} nodes"
     return Words(
-        f"**{pod.name} is next.** It requests {requests or 'nothing'}; the cluster has {nodes}."
-        " Where should it run?",
-        f"**轮到 {pod.name}。** 它请求 {requests or '零资源'}；已知 {number} 个节点。放到哪一个上？",
+        f"**{pod.name} is next.** It requests {requests or 'nothing'}; the cluster has {nodes}.",
+        f"**轮到 {pod.name}。** 它请求 {requests or '零资源'}；已知 {number} 个节点。",
     )
 
 
@@ -98,8 +98,26 @@ def filtered(plugin: str, refused: list[str], explanation: Any) -> Words:
 
 def nobody(explanation: Any) -> Words:
     """Return the caption for a Pod that fits on no node."""
+    counts = Counter(reason for each in explanation.verdicts.values() for reason in each.reasons)
+    if not counts:
+        return Words(
+            f"**No node is left:** {explanation.message}.",
+            f"**没有可用的节点：** {explanation.message}。",
+        )
+    named = [(said((reason,)), count) for reason, count in counts.most_common(3)]
+    english = ", ".join(f"{reason.en} ({count})" for reason, count in named)
+    chinese = "，".join(f"{reason.zh}（{count} 个）" for reason, count in named)
+    more = Words(", and others", "等") if len(counts) > len(named) else Words("", "")
     return Words(
-        f"**No node is left.** {explanation.message}", f"**没有可用的节点。** {explanation.message}"
+        f"**No node is left:** {english}{more.en}.", f"**没有可用的节点：** {chinese}{more.zh}。"
+    )
+
+
+def gated(explanation: Any) -> Words:
+    """Return the caption for a Pod that is not admitted to the queue."""
+    return Words(
+        f"**The scheduler does not consider it:** {explanation.message}.",
+        f"**调度器暂不处理它：** {explanation.message}。",
     )
 
 
@@ -155,46 +173,39 @@ def selected(explanation: Any) -> Words:
             f" {listed(tied)}.",
             f"**选中 {node}：** 它得 {total} 分，{listed(tied, language='zh')} 也一样。平局只能任取其一。",
         )
-    others = [score for name, score in explanation.totals.items() if name != node]
-    lead = f" ({total - max(others)} ahead of the runner-up)" if others else ""
-    ahead = f"，比第二名多 {total - max(others)} 分" if others else ""
+    lead = total - max(score for name, score in explanation.totals.items() if name != node)
+    plugin = explanation.contributors()[0].plugin
     return Words(
-        f"**{node} is chosen** with a score of {total}{lead}.",
-        f"**选中 {node}：** {total} 分{ahead}。",
+        f"**{node} is chosen:** it leads by {lead}, and {plugin} favors it most.",
+        f"**选中 {node}：** 它比第二名多 {lead} 分，最偏向它的是 {plugin}。",
     )
 
 
 def bound(explanation: Any) -> Words:
     """Return the caption for the binding."""
-    pod, node = explanation.pod, explanation.node
+    node = explanation.node
     return Words(
-        f"**{pod.name} is bound to {node}:** first in the scheduler's cache, so that the next Pod"
-        " sees it, then through the API server.",
-        f"**{pod.name} 绑定（bind）到 {node}。** 先立即写入调度器的缓存，让下一个 Pod"
-        " 看得到；再通过 API server 保存。",
+        f"The scheduler writes {node} into the Pod; the kubelet of this node does the rest.",
+        f"调度器把 {node} 写入 Pod，其余的事由这个节点的 kubelet 完成。",
     )
 
 
 # -- preemption ------------------------------------------------------------------------------------
 
 
-def victims(search: Any) -> Words:
-    """Return the victims on a node in a few words."""
-    if search.candidate is None:
-        return Words("no eviction here would help", "在这里驱逐没有帮助")
-    names = [pod.name for pod in search.candidate.victims]
-    return Words(
-        f"without {listed(names)} it would fit", f"没有 {listed(names, language='zh')} 就放得下"
-    )
-
-
 def searched(found: Any) -> Words:
     """Return the caption for the nodes on which an eviction would help."""
     number = sum(search.candidate is not None for search in found.searches)
+    if not found.was_looked_for:
+        return Words(
+            f"**The Pod may not preempt:** {found.status.message}",
+            f"**这个 Pod 不能抢占：** {found.status.message}",
+        )
     if not number:
         return Words(
-            f"**Preemption does not help on any node.** {found.message}",
-            f"**抢占在任何节点上都没有帮助。** {found.message}",
+            "**Preemption does not help on any node:** the Pod would not fit even without"
+            " lower-priority Pods.",
+            "**抢占在任何节点上都没有帮助：** 即使去掉优先级更低的 Pod，也放不下。",
         )
     nodes = "one node" if number == 1 else f"{number} nodes"
     return Words(
@@ -207,14 +218,8 @@ def searched(found: Any) -> Words:
 
 def nominated(found: Any) -> Words:
     """Return the caption for the nomination."""
-    name, node, gone = (
-        found.pod.name,
-        found.nominated_node,
-        [pod.name for pod in found.candidate.victims],
-    )
+    name = found.pod.name
     return Words(
-        f"**{name} is nominated for {node}:** {listed(gone)} must terminate. It is not bound; it"
-        " waits and is tried again.",
-        f"**{name} 被提名（nominate）到 {node}：** {listed(gone, language='zh')} 必须终止。"
-        "它还没有绑定，要等下一次调度。",
+        f"{name} is not bound yet: it waits until its victims have ended, and is tried again.",
+        f"{name} 还没有绑定：它要等牺牲者终止，再参加下一次调度。",
     )

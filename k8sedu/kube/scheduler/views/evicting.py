@@ -8,7 +8,7 @@ second-to-last picture.
 
 Source: kubernetes 1.35, pkg/scheduler/framework/preemption/preemption.go,
 plugins/defaultpreemption/default_preemption.go.
-Left out: more than six nodes side by side. If there are more, the candidates come first.
+Left out: more than twelve nodes. If there are more, the candidates come first.
 """
 
 from __future__ import annotations
@@ -18,11 +18,17 @@ from typing import Any, Literal
 
 from k8sedu.errors import K8sEduError
 from k8sedu.kube.scheduler.views import evicting_words as words
-from k8sedu.kube.scheduler.views.evicting_lecture import evicting_lecture
-from k8sedu.kube.scheduler.views.evicting_scene import Floor, Stand, evicting_scene
+from k8sedu.kube.scheduler.views.cycle_words import nominated
+from k8sedu.kube.scheduler.views.evicting_board import PreemptionBoards, Stand
+from k8sedu.kube.scheduler.views.node_rows import nominating
+from k8sedu.kube.scheduler.views.run_words import short
 from k8sedu.language import Words
-from k8sedu.stage.document import Document, Frame, Jump, Legend
+from k8sedu.stage.document import Document, Legend
 from k8sedu.stage.player import player_of
+from k8sedu.workload.views.decision import film
+from k8sedu.workload.views.decision.amounts import clipped, counted
+from k8sedu.workload.views.decision.board import Moment
+from k8sedu.workload.views.decision.runs import plain
 
 STEP_US = 1_000_000
 
@@ -55,81 +61,88 @@ def preemption_film(
         raise PreemptionError(
             f"got a preemption for {found.pod.name} that searched no nodes, expected at least one"
         )
-    floor = Floor(found, cluster)
-    stands = list(_stands(found, floor))
-    frames = tuple(
-        Frame(
-            number * STEP_US, stand.kind, stand.node, evicting_scene(floor, stand, caption=caption)
+    boards = PreemptionBoards(found, cluster)
+    shown = [
+        Moment(
+            number * STEP_US, stand.kind, stand.node, boards.board(stand), title, plain(said), rank
         )
-        for number, (stand, caption) in enumerate(stands)
-    )
-    more.setdefault(
-        "title",
-        Words(
-            f"Which Pods are evicted for {found.pod.name}?", f"为 {found.pod.name} 驱逐哪些 Pod？"
-        ),
-    )
-    end_us = len(frames) * STEP_US
-    return Document(
-        frames=frames,
-        jumps=_jumps(frames),
-        legend=LEGEND,
-        pace="step",
-        end_us=end_us,
-        language=language,
-        theme=theme,
-        lecture=evicting_lecture(floor, stands, more["title"]),
+        for number, (stand, title, said, rank) in enumerate(_stands(boards))
+    ]
+    name = found.pod.name
+    settings = {
+        "title": Words(f"Which Pods are evicted for {name}?", f"为 {name} 驱逐哪些 Pod？"),
+        "jumps": tuple(jump for jump in film.jumps(shown, JUMPS) if jump.steps),
+        "legend": LEGEND,
+        "end_us": len(shown) * STEP_US,
         **more,
-    )
+    }
+    return film.decision_film(shown, language=language, theme=theme, **settings)
 
 
 preemption = player_of(preemption_film, "preemption")
 
+Step = tuple[Stand, Words, Words, int | None]
+"""The progress of the preemption, with its title, its caption and its rank for a slide."""
 
-def _stands(found: Any, floor: Floor) -> Iterator[tuple[Stand, Words]]:
-    """Yield every picture with its caption."""
-    yield Stand("before"), words.before(found)
-    yield Stand("lift", lifted=True), words.lift(found, floor.trials)
-    for trial in range(1, floor.longest + 1):
-        yield Stand("reprieve", lifted=True, trials=trial), words.reprieve(found, trial)
+
+def _stands(boards: PreemptionBoards) -> Iterator[Step]:
+    found, pod = boards.found, clipped(boards.pod.name)
+    title = Words(f"No node passes the filter for {pod}", f"没有节点通过 {pod} 的过滤")
+    yield Stand("before"), title, words.before(found), 0
+    title = Words("A dry run removes the Pods of lower priority", "试算：移走优先级更低的 Pod")
+    yield Stand("lift", lifted=True), title, words.lift(found, boards.trials), 1
+    for trial in range(1, boards.longest + 1):
+        title = Words(
+            f"Pods are put back if they fit: round {trial}", f"放得下的 Pod 被放回：第 {trial} 轮"
+        )
+        yield (
+            Stand("reprieve", lifted=True, trials=trial),
+            title,
+            words.reprieve(found, trial),
+            None,
+        )
+    whole = Stand("nobody", lifted=True, trials=boards.longest)
     if found.candidate is None:
-        yield Stand("nobody", lifted=True, trials=floor.longest), words.nobody(found)
-        return
+        title = Words(
+            f"{pod} stays Pending, and no Pod is evicted", f"{pod} 保持 Pending，不驱逐任何 Pod"
+        )
+        yield whole, title, words.nobody(found), 0
+    else:
+        yield from _choosing(found, pod, whole._replace(kind="dry_run"))
+
+
+def _choosing(found: Any, pod: str, whole: Stand) -> Iterator[Step]:
+    """Yield the moments from the candidates to the nomination."""
     left = tuple(search.node for search in found.searches if search.candidate is not None)
-    whole = Stand("dry_run", lifted=True, trials=floor.longest, left=left)
-    yield whole, words.candidates(left)
+    title = Words(
+        f"Preemption would help on {counted(len(left), 'node')}", f"抢占在 {len(left)} 个节点上可行"
+    )
+    yield whole._replace(left=left), title, words.candidates(left), 0
     for place, asked in enumerate(found.rounds, start=1):
-        yield whole._replace(kind="choose", rounds=place, left=asked.left), words.asked(asked)
-    chosen = whole._replace(
-        kind="choose",
-        rounds=len(found.rounds),
-        left=(found.candidate.node,),
-        node=found.candidate.node,
+        stand = whole._replace(kind="choose", rounds=place, left=asked.left)
+        rank = 0 if len(asked.left) < len(asked.costs) else None
+        yield stand, words.criterion(asked), words.asked(asked), rank
+    node = found.candidate.node
+    chosen = whole._replace(kind="choose", rounds=len(found.rounds), left=(node,), node=node)
+    yield (
+        chosen,
+        Words(f"{clipped(node)} is chosen", f"选中 {clipped(node)}"),
+        words.chosen(found),
+        1,
     )
-    yield chosen, words.chosen(found)
-    yield chosen._replace(kind="nominate", evicted=True), words.nominated(found)
-    yield chosen._replace(kind="after", evicted=True, settled=True), words.after(found)
+    title = nominating(pod, node, [short(victim.key) for victim in found.victims])
+    yield chosen._replace(kind="nominate", evicted=True), title, nominated(found), 0
+    title = Words(f"{pod} gets another scheduling cycle", f"{pod} 再次参加调度")
+    yield chosen._replace(kind="after", evicted=True, settled=True), title, words.after(found), None
 
 
-def _jumps(frames: tuple[Frame, ...]) -> tuple[Jump, ...]:
-    kinds = [frame.kind for frame in frames]
-    wanted = {"dry_run": Words("candidates", "候选"), "nominate": Words("eviction", "驱逐")}
-    return tuple(
-        Jump(label, (kinds.index(kind),)) for kind, label in wanted.items() if kind in kinds
-    )
-
-
+JUMPS = {"dry_run": Words("candidates", "候选"), "nominate": Words("eviction", "驱逐")}
 LEGEND = (
-    Legend(Words("lower priority than the new Pod", "优先级低于新 Pod"), role="orange"),
+    *film.LEGEND,
+    Legend(Words("lower priority than the new Pod", "优先级低于新 Pod"), role="purple"),
     Legend(
-        Words("same or higher priority: cannot be evicted", "优先级不低于它：不能驱逐"), role="grey"
+        Words("same or higher priority: cannot be evicted", "优先级不低于它：不能驱逐"), role="blue"
     ),
-    Legend(Words("removed in the dry run", "试算中移走"), role="orange", hollow=True),
-    Legend(Words("a victim", "牺牲者"), icon="cross", role="vermillion"),
-    Legend(
-        Words("protected by a PodDisruptionBudget", "受 PodDisruptionBudget 保护"),
-        icon="key",
-        role="purple",
-    ),
-    Legend(Words("the new Pod", "新 Pod"), role="blue"),
+    Legend(Words("removed in the dry run", "试算中移走"), role="grey", hollow=True),
+    Legend(Words("protected by a PodDisruptionBudget", "受 PodDisruptionBudget 保护"), icon="key"),
 )

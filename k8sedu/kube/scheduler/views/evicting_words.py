@@ -54,8 +54,8 @@ def reprieve(found: Any, trial: int) -> Words:
 def nobody(found: Any) -> Words:
     """Return the caption for a preemption that does not help."""
     return Words(
-        f"**No Pod is evicted:** it would not help on any node. {found.message}",
-        f"**不驱逐任何 Pod：** 在任何节点上都没有帮助。{found.message}",
+        f"**No Pod is evicted:** it would not help {found.pod.name} on any node.",
+        f"**不驱逐任何 Pod：** 在任何节点上都帮不了 {found.pod.name}。",
     )
 
 
@@ -70,6 +70,15 @@ def candidates(left: tuple[str, ...]) -> Words:
         f"**{len(left)} candidates:** {listed(left)}. Six criteria are applied in order until one"
         " is left.",
         f"**{len(left)} 个候选：** {listed(left, language='zh')}。依次应用六个条件，直到只剩一个。",
+    )
+
+
+def criterion(found: Any) -> Words:
+    """Return the title for the result of one criterion."""
+    title, count = TITLES[found.criterion], len(found.left)
+    return Words(
+        f"{title.en[0].upper()}{title.en[1:]}: {count} of {len(found.costs)} nodes left",
+        f"{title.zh}：{len(found.costs)} 个节点中剩下 {count} 个",
     )
 
 
@@ -104,16 +113,6 @@ def chosen(found: Any) -> Words:
     return Words(
         f"**{candidate.node} is chosen:** {listed(victims)} must terminate.{broken}",
         f"**选中 {candidate.node}：** {listed(victims, language='zh')} 必须终止。{broken_zh}",
-    )
-
-
-def nominated(found: Any) -> Words:
-    """Return the caption for the eviction and the nomination."""
-    name, node = found.pod.name, found.candidate.node
-    return Words(
-        f"**The victims are deleted and {name} is nominated for {node}.** It is not bound: it goes"
-        " back into the queue and waits.",
-        f"**删除牺牲者，{name} 被提名（nominate）到 {node}。** 还没有绑定：它回到队列里等待。",
     )
 
 

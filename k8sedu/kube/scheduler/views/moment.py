@@ -2,17 +2,13 @@
 
 from __future__ import annotations
 
-from collections.abc import Mapping
 from typing import NamedTuple
-
-from k8sedu.language import Words
 
 
 class Moment(NamedTuple):
     """One moment of a cycle.
 
-    `filters` and `scorers` are the numbers of plugins that have run, `active` is the last one;
-    `notes` are labels for rows, such as the victims on a node.
+    `filters` and `scorers` are the numbers of plugins that have run, `active` is the last one.
     """
 
     kind: str
@@ -21,4 +17,3 @@ class Moment(NamedTuple):
     active: str = ""
     chosen: str = ""
     nominated: str = ""
-    notes: Mapping[str, Words] = {}

@@ -1,54 +1,29 @@
-"""A run of the Kubernetes scheduler as a film: the common picture of a schedule, with the details
-of Kubernetes.
+"""A run of the Kubernetes scheduler as a film: every scheduling cycle stage by stage, with the
+waiting, the evictions and the failures between them.
 
-The common picture shows queue, nodes and filter results. This film adds an icon for the queue of
-each pending Pod; at the bottom the scheduler, the Pod in its scheduling cycle, and the number of
-Pods in each queue; and on a node whether it is cordoned, tainted, unreachable, or reserved for a
-Pod.
-
-Left out: the scores plugin by plugin; `cycle` shows them for a single Pod.
+Left out: the plugins one by one; `cycle` shows them for a single Pod.
 """
 
 from __future__ import annotations
 
+from bisect import bisect_left
 from collections.abc import Iterator
-from dataclasses import replace
 from typing import Any, Literal
 
 import pandas as pd
 
-from k8sedu.kube.scheduler.views.plugin_colors import brief, said
+from k8sedu.kube.scheduler.views.run_board import RunBoards
+from k8sedu.kube.scheduler.views.run_cycle import RunCycle
 from k8sedu.kube.scheduler.views.run_words import SENTENCES, caption, short
-from k8sedu.kube.views.looks import NODE_LOOKS, POD_LOOKS
 from k8sedu.language import Words
-from k8sedu.stage.box import Box
-from k8sedu.stage.document import Document, Legend, Mark
-from k8sedu.stage.named_box import TextRow, named_box
+from k8sedu.stage.document import Document, Mark
 from k8sedu.stage.player import player_of
-from k8sedu.stage.scene import Scene
-from k8sedu.stage.shapes import Icon, Label, Line, Rect, Shape
-from k8sedu.stage.text_metrics import fit, text_width
-from k8sedu.trace import Frozen, Trace
-from k8sedu.workload.views.film import schedule_film
-from k8sedu.workload.views.overlay import FOOT, ROWS_OF_QUEUE, drawn_upon, expect_run_of, remark
+from k8sedu.trace import Frozen, Step, Trace
+from k8sedu.workload.views.decision import runs
+from k8sedu.workload.views.decision.amounts import clipped
+from k8sedu.workload.views.decision.board import Moment, Verdict
+from k8sedu.workload.views.decision.film import decision_film, jumps
 from k8sedu.workload.views.palette import Meaning
-from k8sedu.workload.views.scene import LETTERS, MACHINES, QUEUE_ROW, TOP, machine_boxes
-
-SIGNS = {
-    "active": ("play", "blue", Words("active: will be tried soon", "活跃：马上会尝试")),
-    "backoff": (
-        "clock",
-        "orange",
-        Words("backoff: waits after a failure", "失败后退避一会儿"),
-    ),
-    "unschedulable": (
-        "pause",
-        "vermillion",
-        Words("unschedulable: waits for a change", "不可调度，等情况变化"),
-    ),
-    "gated": ("key", "purple", Words("gated: not considered yet", "被门控：暂不调度")),
-}
-"""Queue → its icon, its color and its meaning."""
 
 MARKS = {
     "nominate": ("flag", Words("preemption", "抢占")),
@@ -58,7 +33,26 @@ MARKS = {
     "apiserver_down": ("cross", Words("the API server fails", "API server 失效")),
     "bind_failed": ("alert", Words("a binding failed", "绑定失败")),
     "order": ("person", Words("a manual change", "有人操作")),
+    "machine_down": ("cross", Words("a node is marked as unreachable", "节点被判为不可达")),
+    "machine_up": ("restart", Words("a node is back", "节点恢复")),
 }
+JUMPS = {
+    "place": Words("binding", "绑定"),
+    "refuse": Words("waiting", "等待"),
+    "nominate": Words("preemption", "抢占"),
+}
+RANKS = {
+    **dict.fromkeys(
+        ("nominate", "node_crash", "node_cut_off", "scheduler_down", "apiserver_down"), 0
+    ),
+    **dict.fromkeys(("begin", "machine_down", "order", "scheduler_up", "apiserver_up"), 1),
+    **dict.fromkeys(("preempt", "machine_up"), 2),
+    "place": 4,
+}
+"""The kinds of moments that a slide shows; lower ranks are more important."""
+LONG_US = 1_000_000
+"""A Pod that has waited at least this long has its waiting time in the title."""
+POD = Words("Pod", " Pod")
 
 
 def film(
@@ -77,172 +71,162 @@ def film(
             manifests).
         language: "en" or "zh"; the current language by default.
         theme: the color theme at the start; "auto" follows the page.
-        more: additional arguments for the document.
+        more: additional arguments for the document; `start` is the number of a step of the run.
 
     Raises:
         ScheduleError: the trace is not a run of the scheduler, or has no frames.
     """
-    expect_run_of(trace, "kube.scheduler", made_by="kube.scheduler.simulate")
-    more.setdefault("title", Words("Kubernetes: the scheduler at work", "Kubernetes：调度器在工作"))
-    whole = schedule_film(trace, colour=colour, language=language, theme=theme, say=caption, **more)
-    shown = drawn_upon(whole, trace, _own)
-    pairs = zip(shown.frames, (step for step in trace if step.frame), strict=True)
-    frames = tuple(
-        old._replace(scene=_with_reasons(old.scene, step.frame))
-        for old, step in pairs
-        if step.frame
-    )
-    marks = (
-        *whole.marks,
-        *(Mark(step.time_us, *MARKS[step.kind]) for step in trace if step.kind in MARKS),
-    )
-    legend = (
-        *whole.legend,
-        *(Legend(words, icon=icon, role=role) for icon, role, words in SIGNS.values()),
-    )
-    return replace(
-        shown,
-        frames=frames,
-        marks=tuple(sorted(marks, key=lambda mark: mark.time_us)),
-        legend=legend,
-    )
+    runs.expect_frames(trace, "kube.scheduler")
+    shown = _ranked(list(moments(trace, colour=colour)))
+    settings = {
+        "title": Words("Kubernetes: the scheduler at work", "Kubernetes：调度器在工作"),
+        "marks": tuple(
+            Mark(each.time_us, *MARKS[each.kind]) for each in shown if each.kind in MARKS
+        ),
+        "jumps": tuple(jump for jump in jumps(shown, JUMPS) if jump.steps),
+        "end_us": shown[-1].time_us + 1_000_000,
+        **more,
+    }
+    if more.get("start") is not None:
+        first = bisect_left(shown, more["start"], key=lambda each: each.step)
+        settings["start"] = min(first, len(shown) - 1)
+    return decision_film(shown, language=language, theme=theme, **settings)
 
 
 play = player_of(film, "play")
 
 
-def _own(frame: Frozen) -> Iterator[Shape]:
-    """Yield the shapes that Kubernetes adds to a picture."""
-    yield from _signs(frame)
-    yield from _desk(frame.more)
-    for name, box in machine_boxes(list(frame.machines)[:MACHINES]).items():
-        yield from _node(name, box, frame)
+def moments(trace: Trace, *, colour: Meaning = "priority") -> Iterator[Moment]:
+    """Yield the moments of a run. The Pods that run from the start share the first one."""
+    boards = RunBoards(trace.parameters, colour=colour)
+    given = _last_given(trace)
+    if given >= 0:
+        yield _beginning(trace[given], boards)
+    cycle: RunCycle | None = None
+    created: dict[str, int] = {}
+    previous = ""
+    for step in trace[given + 1 :]:
+        for key in step.expect_frame().more.pods:
+            created.setdefault(key, step.time_us)
+        if step.kind == "start":
+            continue  # the kubelet starts the containers, which changes nothing for the scheduler
+        if step.kind == "pop":
+            cycle = _cycle_at(trace, step, boards)
+        if cycle is None or cycle.key != step.detail.get("pod"):
+            yield _bound(step, boards, created) if _is_binding(step) else _between(step, boards)
+        elif _is_binding(step) and previous == "assume":
+            board = cycle.bound()._replace(clock_us=step.time_us)
+            yield _bound(step, boards, created)._replace(board=board)
+        else:
+            yield from _in_cycle(cycle, step, boards, created)
+        previous = step.kind
 
 
-# -- the queue -------------------------------------------------------------------------------------
+def _beginning(step: Step, boards: RunBoards) -> Moment:
+    frame = step.expect_frame()
+    title = Words("The cluster at the start", "集群的初始状态")
+    return Moment(
+        0, "begin", "", boards.board(frame, 0), title, runs.census(frame, POD), step=step.index
+    )
 
 
-def _signs(frame: Frozen) -> Iterator[Shape]:
-    """Yield an icon for the queue of each pending task."""
-    waiting = {entry.task: "gated" if entry.gated_by else entry.queue for entry in frame.more.queue}
-    for place, task in enumerate(frame.queue[:ROWS_OF_QUEUE]):
-        if task in waiting:
-            icon, role, _ = SIGNS[waiting[task]]
-            yield Icon(
-                f"task/{task}/sign",
-                166,
-                TOP + QUEUE_ROW * place + 11.5,
-                icon,
-                size=12,
-                fill=role,
-                layer=3,
-            )
+def _last_given(trace: Trace) -> int:
+    """Return the number of the last step that records a Pod as running from the start, or -1."""
+    last = -1
+    for step in trace:
+        if step.time_us or step.kind not in {"submit", "place"}:
+            break
+        if step.kind == "place":
+            last = step.index
+    return last
 
 
-def _desk(more: Frozen) -> Iterator[Shape]:
-    """Yield the scheduler at the bottom: the Pod in its cycle, and the number of Pods in each
-    queue.
+def _cycle_at(trace: Trace, pop: Step, boards: RunBoards) -> RunCycle | None:
+    """Return the cycle that begins at this step; None if it is cut short before its verdicts."""
+    nomination = None
+    for number in range(pop.index + 1, len(trace)):
+        step = trace[number]
+        if step.kind == "pop":
+            break
+        if step.detail.get("pod") != pop.detail.pod:
+            continue
+        if step.kind == "nominate":
+            nomination = step
+        elif step.kind in {"assume", "refuse"} and step.expect_frame().verdicts:
+            return RunCycle(boards, pop, step, nomination)
+    return None
+
+
+def _in_cycle(
+    cycle: RunCycle, step: Step, boards: RunBoards, created: dict[str, int]
+) -> Iterator[Moment]:
+    if step.kind == "pop":
+        yield from cycle.begin()
+    elif step.kind == "nominate":
+        yield cycle.nominated(step)
+    elif step.index == cycle.outcome.index:
+        yield cycle.assumed(step) if step.kind == "assume" else cycle.refused(step)
+    else:
+        yield _bound(step, boards, created) if _is_binding(step) else _between(step, boards)
+
+
+def _is_binding(step: Step) -> bool:
+    return step.kind == "place" and not {"by", "again"} & step.detail.keys()
+
+
+def _bound(step: Step, boards: RunBoards, created: dict[str, int]) -> Moment:
+    """Return the moment of a binding, with the time that the Pod has waited for it."""
+    key = step.detail.pod
+    pod, node = clipped(short(key)), clipped(step.detail.machine)
+    moment = _between(step, boards)._replace(
+        actor=key, title=Words(f"{pod} is bound to {node}", f"{pod} 绑定到 {node}")
+    )
+    here = Verdict("check", (Words(f"{pod} is bound here", f"{pod} 绑定到这里"),))
+    rows = tuple(
+        row._replace(verdict=row.verdict or here) if row.name == step.detail.machine else row
+        for row in moment.board.rows
+    )
+    moment = moment._replace(board=moment.board._replace(rows=rows))
+    waited_us = step.time_us - created.get(key, step.time_us)
+    if waited_us < LONG_US:
+        return moment
+    seconds = round(waited_us / 1e6)
+    title = Words(
+        f"{moment.title.en} after waiting {seconds} s", f"等待 {seconds} 秒后，{moment.title.zh}"
+    )
+    return moment._replace(title=title, rank=0)
+
+
+def _between(step: Step, boards: RunBoards) -> Moment:
+    """Return a step that is not part of a cycle. The Pods that it is about stand out."""
+    frame, detail = step.expect_frame(), step.detail
+    acting = [detail.get("pod", "")]
+    if step.kind == "submit":
+        mine = f"{detail.job}/"
+        acting = [key for key, pod in frame.more.pods.items() if pod.task.startswith(mine)]
+    first = (step.actor, _place_of(detail))
+    board = boards.board(frame, step.time_us, first, acting=acting)
+    title, sentence = runs.headed(caption(step), runs.census(frame, POD))
+    return Moment(step.time_us, step.kind, step.actor, board, title, sentence, step=step.index)
+
+
+def _ranked(shown: list[Moment]) -> list[Moment]:
+    """Rank the moments for a slide. Only the first cycle is shown in stages, and of the refusals
+    only the first of each Pod that does not preempt.
     """
-    works = more.scheduler.works and more.apiserver.works
-    stroke, ink = ("accent", "ink") if more.thinking else ("line", "muted")
-    counts = {queue: sum(_queue_of(entry) == queue for entry in more.queue) for queue in SIGNS}
-    rows = [
-        TextRow("name", Words("scheduler", "调度器 scheduler"), 16, left=10, weight=600),
-        TextRow("state", fit(_thinks(more), 140, LETTERS), 35, left=10, fill=ink),
-    ]
-    for place, (queue, number) in enumerate(counts.items()):
-        icon, role, _ = SIGNS[queue]
-        top, ink = 62 + 17 * place, "ink" if number else "muted"
-        yield Icon(f"desk/{queue}/sign", 24, FOOT - 22 + top, icon, size=11, fill=role, layer=1)
-        rows.append(TextRow(queue, NAMES[queue], top, left=28, fill=ink))
-        rows.append(TextRow(f"{queue}/number", str(number), top, right=10, fill=ink))
-    place_ = 8, FOOT - 22, 158, 130
-    desk = Rect("desk", *place_, r=8, fill="card", stroke=stroke, dashed=not works)
-    yield from named_box(desk, *rows, size=LETTERS)
-    yield Line("desk/rule", 18, FOOT + 26, 156, FOOT + 26, stroke="line", layer=1)
-
-
-NAMES = {
-    "active": Words("active", "活跃"),
-    "backoff": Words("backoff", "退避"),
-    "unschedulable": Words("unschedulable", "不可调度"),
-    "gated": Words("gated", "被门控"),
-}
-
-
-def _queue_of(entry: Frozen) -> str:
-    return "gated" if entry.gated_by else str(entry.queue)
-
-
-def _thinks(more: Frozen) -> Words:
-    if not more.scheduler.works:
-        return Words("down", "已停止")
-    if not more.apiserver.works:
-        return Words("cannot reach the API", "连不上 API server")
-    if more.thinking:
-        return Words(f"scheduling {short(more.thinking)}", f"正在调度 {short(more.thinking)}")
-    return Words("idle", "空闲")
-
-
-# -- nodes -----------------------------------------------------------------------------------------
-
-
-def _node(name: str, box: Box, frame: Frozen) -> Iterator[Shape]:
-    """Yield a label below a node with its most important state, unless a filter result is shown
-    there.
-    """
-    verdict = frame.verdicts is not None and name in frame.verdicts.machines
-    special = _special(name, frame.more)
-    if special is not None and not verdict:
-        yield from remark(f"machine/{name}/special", box, *special)
-
-
-def _special(name: str, more: Frozen) -> tuple[Words, str] | None:
-    """Return the most important state of a node."""
-    node, promised = more.nodes.get(name), more.nominated.get(name, ())
-    if node is None:
-        return NODE_LOOKS["deleted"].words, "grey"
-    if not node.works or not node.reachable:
-        look = NODE_LOOKS["cut off" if node.works else "off"]
-        return look.words, look.role
-    if promised:
-        names = ", ".join(map(short, promised))
-        return Words(f"for {names}", f"留给 {names}"), "blue"
-    leaving = sum(pod.node == name and pod.phase == "Terminating" for pod in more.pods.values())
-    if leaving:
-        words = POD_LOOKS["Terminating"].words
-        return Words(f"{leaving} {words.en}", f"{leaving} 个{words.zh}"), "orange"
-    if node.unschedulable:
-        return NODE_LOOKS["cordoned"].words, "grey"
-    taints = [taint for taint in node.taints if not taint.startswith("node.kubernetes.io/")]
-    if not taints:
-        return None
-    keys = ", ".join(taint.partition(":")[0].partition("=")[0] for taint in taints)
-    return Words(f"taint {keys}", f"污点 {keys}"), "purple"
-
-
-def _with_reasons(scene: Scene, frame: Frozen) -> Scene:
-    """Return the scene with short reasons for rejected nodes, in the current language."""
-    if frame.verdicts is None:
-        return scene
-    boxes = machine_boxes(list(frame.machines)[:MACHINES])
-    reasons = {
-        f"machine/{name}/verdict": (name, reason)
-        for name, (reason, _) in frame.verdicts.machines.items()
-        if reason
-    }
-
-    def told(shape: Shape) -> Shape:
-        if not isinstance(shape, Label) or shape.id not in reasons:
-            return shape
-        name, reason = reasons[shape.id]
-        reasons_, room = tuple(reason.split(", ")), boxes[name].w - 34
-        words = said(reasons_)
-        if max(text_width(words.en, LETTERS), text_width(words.zh, LETTERS)) > room:
-            words = brief(reasons_)
-        return replace(shape, text=fit(words, room, LETTERS))
-
-    return replace(scene, shapes=tuple(map(told, scene.shapes)))
+    first = next((each.step for each in shown if each.kind == "filter"), None)
+    seen: set[str] = set()
+    ranked = []
+    for each in shown:
+        rank = RANKS.get(each.kind) if each.rank is None else each.rank
+        if each.step == first and each.kind != "pop":
+            rank = 3
+        if each.kind == "refuse" and each.actor not in seen:
+            rank = 1
+        if each.kind in {"refuse", "nominate"}:
+            seen.add(each.actor)
+        ranked.append(each._replace(rank=rank))
+    return ranked
 
 
 def table(trace: Trace) -> pd.DataFrame:

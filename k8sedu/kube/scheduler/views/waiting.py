@@ -21,6 +21,8 @@ from k8sedu.errors import K8sEduError
 from k8sedu.kube.views.looks import POD_LOOKS
 from k8sedu.language import Words
 from k8sedu.stage import charts
+from k8sedu.stage.axis import duration
+from k8sedu.stage.incidents import CRASHES, IS_BACK, STEPS, Incident, mark
 from k8sedu.stage.theme import Theme, colour
 from k8sedu.trace import Frozen, Trace
 
@@ -48,6 +50,12 @@ STATES = {
     "leaving": (POD_LOOKS["Terminating"].words, "tint:grey", 0.24),
 }
 """State → its label, its color, and the thickness of its band."""
+INCIDENTS = {
+    **dict.fromkeys(("node_crash", "scheduler_down", "apiserver_down"), CRASHES),
+    **dict.fromkeys(("node_restart", "node_back", "scheduler_up", "apiserver_up"), IS_BACK),
+    "node_cut_off": STEPS["machine_cut_off"],
+}
+"""Kind of step → its mark on the chart."""
 
 
 def spans(trace: Trace) -> list[Span]:
@@ -118,11 +126,10 @@ def queue_timeline(
     """
     span_list = spans(trace)
     lanes = _lanes(span_list, pods)
-    title = Words(
-        "A rejected Pod waits: longer after each failure, or until something changes",
-        "失败的 Pod 要等待：一次比一次久，或等到情况变化",
+    title = _title(trace, [span for span in span_list if span.pod in lanes])
+    ax = charts.axes(
+        ax, title=title.in_(language), theme=theme, size=(7.6, 2.8 + 0.25 * len(lanes))
     )
-    ax = charts.axes(ax, title=title.in_(language), theme=theme, size=(7.6, 1.8 + 0.3 * len(lanes)))
     with charts.style(theme):
         for span in span_list:
             if span.pod in lanes:
@@ -138,9 +145,37 @@ def queue_timeline(
         _legend(ax)
         ax.set_yticks(range(len(lanes)), [pod.removeprefix("default/") for pod in lanes])
         ax.set_ylim(len(lanes) - 0.4, -0.6)
-    charts.time_axis(ax, start_us=0, end_us=trace.duration_us)
-    ax.set_xlabel(Words("time (ms)", "时间（毫秒）").in_(language))
+    charts.time_axis(ax, start_us=0, end_us=trace.duration_us, unit="s", language=language)
+    mark(ax, _incidents(trace), theme=theme, language=language)
     return ax
+
+
+def _title(trace: Trace, shown: list[Span]) -> Words:
+    """Return a title about the Pod that has waited longest."""
+    waits = [span for span in shown if span.state not in {"bound", "leaving"}]
+    if not waits:
+        return Words("No Pod waits in the queue", "没有 Pod 在队列中等待")
+    (pod,) = _lanes(waits, 1)
+    name = pod.removeprefix("default/")
+    waited = duration(sum(span.end_us - span.start_us for span in waits if span.pod == pod))
+    tries = len(trace.where("pop", pod=pod))
+    return Words(
+        f"{name} waits {waited} and is tried {'once' if tries == 1 else f'{tries} times'}",
+        f"{name} 等待了 {waited}，被尝试 {tries} 次",
+    )
+
+
+def _incidents(trace: Trace) -> Iterator[Incident]:
+    """Yield the faults and repairs, and the first command, which may end a long wait."""
+    for step in trace:
+        if step.kind in INCIDENTS:
+            what, forms = INCIDENTS[step.kind]
+            yield Incident(step.time_us, what, Words(*(form.format(step.actor) for form in forms)))
+    orders = trace.where("order")
+    if orders:
+        order, more = orders[0].detail.order, len(orders) - 1
+        text = Words(f"{order}, then {more} more", f"{order}，之后还有 {more} 条")
+        yield Incident(orders[0].time_us, "command", text if more else order)
 
 
 def _attempts(ax: Axes, trace: Trace, lanes: list[str], language: str | None, theme: Theme) -> None:
@@ -157,7 +192,7 @@ def _attempts(ax: Axes, trace: Trace, lanes: list[str], language: str | None, th
             times,
             places,
             marker="|",
-            s=150,
+            s=600 if len(lanes) < 3 else 150,
             linewidths=2,
             color=colour("ink", theme),
             label=attempt,
@@ -176,9 +211,10 @@ def _legend(ax: Axes) -> None:
         loc="upper left",
         bbox_to_anchor=(0, 0),
         bbox_transform=below,
-        ncols=3,
+        ncols=4,
         fontsize=9,
-        columnspacing=1.4,
+        columnspacing=1.0,
+        handlelength=1.2,
         borderaxespad=0,
     )
 
@@ -197,7 +233,7 @@ def _bar(ax: Axes, span: Span, lane: int, whole_us: int, theme: Theme) -> None:
     _, role, thick = STATES[span.state]
     width = span.end_us - span.start_us
     ax.barh(lane, width, left=span.start_us, height=thick, color=colour(role, theme), linewidth=0)
-    if span.state == "backoff" and width > 0.045 * whole_us:
+    if span.state == "backoff" and width > 0.06 * whole_us:
         ax.text(
             span.start_us + width / 2,
             lane,

@@ -1,0 +1,222 @@
+"""A frame of a Borg run as a board: the pending queue by band, the machines, and the master.
+
+The rows show the master's records. If a borglet really does something else, the row says so.
+"""
+
+from __future__ import annotations
+
+from collections.abc import Iterable, Iterator, Sequence
+from itertools import groupby
+
+from k8sedu.borg.bands import band_of
+from k8sedu.language import Words
+from k8sedu.trace import Frozen
+from k8sedu.workload.views.decision import runs
+from k8sedu.workload.views.decision.amounts import counted, joined, needs
+from k8sedu.workload.views.decision.board import (
+    Board,
+    Replica,
+    Row,
+    Section,
+    State,
+    Task,
+    Terms,
+    Verdict,
+)
+from k8sedu.workload.views.palette import Meaning
+
+MACHINE_UP, MACHINE_CUT, MACHINE_DOWN = "machine-up", "machine-cut", "machine-down"
+REPLICA_UP, REPLICA_DOWN = "replica-up", "replica-down"
+PENDING = "pending"
+"""The names of the menus in a lab."""
+
+PLACING = Terms(
+    headings=(
+        Words("Pending queue", "等待队列"),
+        Words("Feasibility checking", "可行性检查"),
+        Words("Scoring", "打分"),
+        Words("Placement", "放置"),
+    ),
+    stages=(
+        Words("queue", "队列"),
+        Words("feasibility", "可行性"),
+        Words("scoring", "打分"),
+        Words("placement", "放置"),
+    ),
+    machine=Words("machine", "机器"),
+    tasks=Words("tasks", "个任务"),
+)
+PREEMPTING = PLACING._replace(
+    headings=(*PLACING.headings[:3], Words("Preemption", "抢占")),
+    stages=(*PLACING.stages[:3], Words("preemption", "抢占")),
+)
+BAND_LOOKS = {
+    "monitoring": (Words("monitoring", "监控"), Words("monitor", "监控"), "green"),
+    "production": (Words("production", "生产"), Words("prod", "生产"), "blue"),
+    "batch": (Words("batch", "批处理"), Words("batch", "批处理"), "purple"),
+    "best effort": (Words("best effort", "尽力而为"), Words("best effort", "尽力而为"), "grey"),
+}
+"""Band → its name, its name on a task, and its color."""
+ROLES = {
+    "leader": Words("elected", "已当选"),
+    "follower": Words("follower", "跟随者"),
+    "candidate": Words("candidate", "候选者"),
+    "down": Words("down", "已停止"),
+}
+TURNS = Words(
+    "The scan goes from high priorities to low ones. Users take turns.",
+    "扫描从高优先级到低优先级，同级的用户轮流。",
+)
+ARRIVAL = Words(
+    "The scan goes from high priorities to low ones, then by arrival.",
+    "扫描从高优先级到低优先级，同级按到达顺序。",
+)
+
+
+class CellBoards:
+    """Turns the frames of one run into boards. In a lab (`is_live`), the shapes have menus."""
+
+    def __init__(
+        self, parameters: Frozen, *, colour: Meaning = "priority", is_live: bool = False
+    ) -> None:
+        self.parameters = parameters
+        self.resources = (*runs.resources_of(parameters), *(["ports"] if parameters.ports else []))
+        self._users = runs.colors(parameters.jobs, "user") if colour == "user" else {}
+        self._is_live = is_live
+        self._tasks: dict[str, Task] = {}
+
+    def job(self, task: str) -> Frozen:
+        """Return the job of a task."""
+        job: Frozen = self.parameters.jobs[task.rpartition("/")[0]]
+        return job
+
+    def task(self, name: str, state: State = "") -> Task:
+        """Return a task as it is drawn on a machine."""
+        if name not in self._tasks:
+            job = self.job(name)
+            extras = self.parameters.extras.get(name.rpartition("/")[0], {})
+            request = runs.vector({**job.request, "ports": extras.get("ports", 0)}, self.resources)
+            _, tag, role = BAND_LOOKS[band_of(job.priority).name]
+            whose = Words(f"priority {job.priority}", f"优先级 {job.priority}")
+            about = joined((name, job.user, whose, needs(self.resources, request)))
+            self._tasks[name] = Task(name, request, self._users.get(job.user, role), tag, "", about)
+        return self._tasks[name]._replace(state=state) if state else self._tasks[name]
+
+    def needs(self, task: str) -> Words:
+        """Return the requirements of a task in words."""
+        constraints = [
+            f"{key}={value}" for key, value in self.job(task).get("constraints", {}).items()
+        ]
+        return needs(self.resources, self.task(task).request, constraints)
+
+    def board(self, frame: Frozen, time_us: int, first: Iterable[str] = ()) -> Board:
+        """Return the cell between two decisions. The machines in `first` are sure to get a row."""
+        silent = [name for name, borglet in frame.more.borglets.items() if not borglet.answers]
+        important = tuple(dict.fromkeys([*first, *silent]))
+        names, hidden = runs.rows_for(list(frame.machines), important)
+        status, is_failing = _status(frame.more)
+        return Board(
+            PLACING,
+            self.resources,
+            tuple(self.row(frame, name) for name in names),
+            hidden,
+            first=important,
+            queue=self.queue(frame.queue),
+            queue_note=TURNS if self.parameters.order == "round robin" else ARRIVAL,
+            clock_us=time_us,
+            status=status,
+            is_failing=is_failing,
+            replicas=tuple(self._replicas(frame.more)),
+        )
+
+    def row(self, frame: Frozen, name: str) -> Row:
+        """Return a machine. Its tasks go down in priority, so the first victims are at the end."""
+        machine, borglet = frame.machines[name], frame.more.borglets[name]
+        tasks = sorted(machine.tasks, key=lambda task: -self.job(task).priority)
+        capacity = {**machine.capacity, "ports": self.parameters.ports}
+        menu = MACHINE_CUT if borglet.works else MACHINE_DOWN
+        if borglet.answers:
+            menu = MACHINE_UP
+        return Row(
+            name,
+            runs.vector(capacity, self.resources),
+            tuple(map(self.task, tasks)),
+            verdict=_trouble(machine, borglet),
+            is_down=not (borglet.answers and machine.up),
+            details=tuple((key, str(value)) for key, value in machine.attributes.items()),
+            menu=menu if self._is_live else None,
+        )
+
+    def queue(
+        self, names: Sequence[str], *, acting: Iterable[str] = (), victims: Iterable[str] = ()
+    ) -> tuple[Section, ...]:
+        """Return the pending tasks by band, in the order of the scan."""
+        states: dict[str, State] = dict.fromkeys(victims, "victim")
+        states.update(dict.fromkeys(acting, "acting"))
+        menu = PENDING if self._is_live else None
+        ordered = sorted(names, key=lambda name: -self.job(name).priority)
+        sections = []
+        for band, members in groupby(ordered, lambda name: band_of(self.job(name).priority)):
+            group = list(members)
+            tasks = tuple(
+                self.task(name)._replace(
+                    state=states.get(name, ""), tag=self.job(name).user, menu=menu
+                )
+                for name in group
+            )
+            priorities = dict.fromkeys(
+                str(self.job(name).priority) for name in (group[-1], group[0])
+            )
+            title, _, role = BAND_LOOKS[band.name]
+            sections.append(Section(title, role, tasks, "–".join(priorities)))
+        return tuple(sections)
+
+    def _replicas(self, more: Frozen) -> Iterator[Replica]:
+        for name, replica in more.replicas.items():
+            role = Words("the master", "主控") if name == more.ready else ROLES[replica.role]
+            about = Words(f"replica {name}, {role.en}", f"副本 {name}，{role.zh}")
+            drawn = Replica(name, "follower", about, replica_details(replica))
+            if name == more.ready:
+                drawn = drawn._replace(state="master")
+            elif replica.role != "follower":
+                drawn = drawn._replace(state="down" if replica.role == "down" else "candidate")
+            menu = REPLICA_DOWN if replica.role == "down" else REPLICA_UP
+            yield drawn._replace(menu=menu if self._is_live else None)
+
+
+def replica_details(replica: Frozen) -> tuple[tuple[Words, str | Words], ...]:
+    """Return the details of a replica for the panel."""
+    return (
+        (Words("role", "角色"), ROLES[replica.role]),
+        (Words("term", "任期（term）"), str(replica.term)),
+        (Words("log", "日志"), str(replica.log)),
+        (Words("committed", "已提交"), str(replica.commit)),
+        (Words("snapshot", "快照"), str(replica.snapshot)),
+    )
+
+
+def _status(more: Frozen) -> tuple[Words, bool]:
+    """Return the state of the master and the scheduler, and whether it stops all scheduling."""
+    elected = [name for name, replica in more.replicas.items() if replica.is_rebuilding]
+    if not more.ready and elected:
+        return Words(f"{elected[0]} reads the state", f"{elected[0]} 正在读取状态"), True
+    if not more.ready:
+        return Words("no master", "没有主控"), True
+    if not more.scheduler.works:
+        return Words("scheduler is down", "调度器已停止"), True
+    return Words(f"Borgmaster: {more.ready}", f"主控：{more.ready}"), False
+
+
+def _trouble(machine: Frozen, borglet: Frozen) -> Verdict | None:
+    """Return what is wrong with a machine, which the master may not know yet."""
+    count = len(borglet.tasks)
+    runs_ = Words(f"still runs {counted(count, 'task')}", f"仍在运行 {count} 个任务")
+    if borglet.answers:
+        back = Words("back, but still recorded as down", "已恢复，但仍记录为宕机")
+        return None if machine.up else Verdict("alert", (back,))
+    if borglet.works:
+        return Verdict("alert", (Words("no response", "没有响应"), runs_))
+    if machine.tasks:
+        stale = Words("its tasks are still on record", "它的任务仍在记录中")
+        return Verdict("alert", (Words("switched off", "已关机"), stale))
+    return Verdict("alert", (Words("switched off", "已关机"),))

@@ -1,0 +1,282 @@
+"""One decision of Borg's scheduler, stage by stage: queue, feasibility, scoring, preemption.
+
+The stages share one instant, that of the step which records the outcome.
+"""
+
+from __future__ import annotations
+
+from collections import Counter
+from collections.abc import Iterator, Sequence
+
+from k8sedu.borg.bands import band_of
+from k8sedu.borg.views.cell_board import BAND_LOOKS, PLACING, PREEMPTING, CellBoards
+from k8sedu.borg.views.verdicts import Examination, signed
+from k8sedu.language import Words
+from k8sedu.templates import values_of
+from k8sedu.trace import Frozen, Step
+from k8sedu.workload.reasons import UNMET
+from k8sedu.workload.views.decision import runs
+from k8sedu.workload.views.decision.amounts import clipped, counted, joined
+from k8sedu.workload.views.decision.board import (
+    FILTER,
+    OUTCOME,
+    QUEUE,
+    SCORE,
+    Board,
+    Moment,
+    Row,
+    with_state,
+)
+from k8sedu.workload.views.reasons import reason_words
+
+
+class Decision:
+    """The moments of one decision.
+
+    Args:
+        boards: the boards of the run.
+        before: the frame on which the task is examined.
+        task: the task.
+        steps: the preemptions, if there are any, and then the placement or the refusal. Any other
+            step stands for a task that the reader follows: its verdicts come from the frame.
+    """
+
+    def __init__(
+        self, boards: CellBoards, before: Frozen, task: str, steps: Sequence[Step]
+    ) -> None:
+        self.boards = boards
+        self.task = task
+        self.name = clipped(task)
+        self.steps = steps
+        self.examination = Examination(boards, before, task)
+        self.victims = [step.detail.task for step in steps[:-1]]
+        self.chosen, self.verdicts = self._verdicts(before)
+        self.feasible = [name for name, (reason, _) in self.verdicts.items() if not reason]
+        first = [self.chosen, *runs.telling(self.verdicts)]
+        self.start = boards.board(before, steps[0].time_us, first)._replace(
+            terms=PREEMPTING if self.victims else PLACING,
+            queue=boards.queue(before.queue, acting=[task]),
+            task=boards.task(task),
+            needs=boards.needs(task),
+            stage=QUEUE,
+        )
+
+    def moments(self, *, is_slow: bool = False) -> Iterator[Moment]:
+        """Yield the moments. If `is_slow`, the verdicts appear row by row."""
+        yield self._moment("scan", self.start, *self._scanned())
+        rows = tuple(map(self._checked, self.start.rows))
+        for place, row in enumerate(rows[:-1] if is_slow else ()):
+            partly = (*rows[: place + 1], *self.start.rows[place + 1 :])
+            board = self.start._replace(
+                rows=partly, stage=FILTER, first=(row.name, *self.start.first)
+            )
+            yield self._moment("check", board, *self._said(row))
+        hidden = runs.judged(self.start.hidden, self.verdicts, (row.name for row in rows))
+        board = self.start._replace(rows=rows, hidden=hidden, stage=FILTER)
+        if not self.chosen:
+            yield self._waiting(board)
+            return
+        yield self._moment("feasibility", board, *self._counted())
+        board = board._replace(rows=tuple(map(self._scored, rows)), stage=SCORE, chosen=self.chosen)
+        yield self._moment("scoring", board, *self._ranked())
+        for done, step in enumerate(self.steps, start=1):
+            yield self._outcome(board, step, self.victims[:done])
+
+    def _verdicts(self, before: Frozen) -> tuple[str, runs.Verdicts]:
+        last = self.steps[-1]
+        recorded = last.expect_frame().verdicts
+        if last.kind in {"place", "refuse"} and recorded and recorded.task == self.task:
+            return recorded.chosen, recorded.machines
+        return "", {name: (self.examination.reason(name), None) for name in before.machines}
+
+    def _moment(self, kind: str, board: Board, title: Words, caption: Words) -> Moment:
+        step = self.steps[-1]
+        return Moment(step.time_us, kind, self.task, board, title, caption, step=step.index)
+
+    # -- the rows ----------------------------------------------------------------------------------
+
+    def _victims_on(self, name: str) -> list[str] | None:
+        reason, score = self.verdicts[name]
+        if name == self.chosen:
+            return self.victims
+        row = self.boards.row(self.examination.frame, name)
+        return None if reason else self.examination.victims(row, score)
+
+    def _checked(self, row: Row) -> Row:
+        return self.examination.checked(row, self.verdicts[row.name][0], self._victims_on(row.name))
+
+    def _scored(self, row: Row) -> Row:
+        total = self.verdicts[row.name][1]
+        if total is None:
+            return row
+        return row._replace(score=self.examination.score(total, self._victims_on(row.name)))
+
+    def _outcome(self, board: Board, step: Step, gone: Sequence[str]) -> Moment:
+        """Return the moment in which a victim leaves, or the task lands."""
+        frame = step.expect_frame()
+        landing = self.boards.row(frame, self.chosen)
+        others = [task for task in landing.tasks if task.name != self.task]
+        mine = [self.boards.task(self.task, "acting")] if step.kind == "place" else []
+        tasks = (*with_state(others, self.victims, "victim"), *mine)
+        board = board._replace(
+            stage=OUTCOME,
+            queue=self.boards.queue(frame.queue, acting=[self.task], victims=gone),
+            landing=landing._replace(tasks=tasks),
+            outcome=_returned(gone),
+            is_harmful=bool(gone),
+        )
+        said = self._placed() if step.kind == "place" else self._preempted(gone[-1])
+        return self._moment(step.kind, board, *said)
+
+    def _waiting(self, board: Board) -> Moment:
+        note = Words(f"none, {self.name} stays in the queue", f"无，{self.name} 留在队列中")
+        kind = "refuse" if self.steps[-1].kind == "refuse" else "follow"
+        if self.feasible:
+            title = Words(f"{self.name} is still pending", f"{self.name} 仍在等待")
+            caption = Words(
+                f"It fits on {counted(len(self.feasible), 'machine')}, but has not been placed.",
+                f"有 {len(self.feasible)} 台机器放得下它，但它还没有被放置。",
+            )
+            return self._moment(kind, board._replace(outcome=note), title, caption)
+        counts = Counter(_cause(reason) for reason, _ in self.verdicts.values()).most_common()
+        parts = [
+            Words(f"{said.en} ({count}×)", f"{count} 台{said.zh}") for said, count in counts[:3]
+        ]
+        why = joined([*parts, *([Words("and others", "等")] if counts[3:] else [])])
+        title = Words(
+            f"{self.name} stays pending: no machine is feasible",
+            f"{self.name} 继续等待：没有可行的机器",
+        )
+        caption = Words(f"Reasons: {why.en}.", f"原因：{why.zh}。")
+        board = board._replace(outcome=note, unscored=Words("nothing to score", "无需打分"))
+        return self._moment(kind, board, title, caption)
+
+    # -- titles and captions -----------------------------------------------------------------------
+
+    def _band(self, task: str) -> Words:
+        return BAND_LOOKS[band_of(self.boards.job(task).priority).name][0]
+
+    def _scanned(self) -> tuple[Words, Words]:
+        priority, band = self.examination.priority, self._band(self.task)
+        return (
+            Words(f"{self.name} waits for a machine", f"{self.name} 在等待机器"),
+            Words(
+                f"Its priority is {priority} ({band.en}), and it {self.boards.needs(self.task).en}.",
+                f"它的优先级是 {priority}（{band.zh}），{self.boards.needs(self.task).zh}。",
+            ),
+        )
+
+    def _said(self, row: Row) -> tuple[Words, Words]:
+        assert row.verdict is not None
+        name, why = clipped(row.name), joined(row.verdict.reasons, Words("; ", "；"))
+        caption = Words(f"Verdict on {name}: {why.en}.", f"对 {name} 的结论：{why.zh}。")
+        if row.name in self.feasible:
+            return Words(f"{name} can run {self.name}", f"{name} 可以运行 {self.name}"), caption
+        return Words(f"{name} cannot run {self.name}", f"{name} 无法运行 {self.name}"), caption
+
+    def _counted(self) -> tuple[Words, Words]:
+        count, machines = len(self.feasible), len(self.verdicts)
+        verb = "is" if count == 1 else "are"
+        title = Words(
+            f"{count} of {counted(machines, 'machine')} {verb} feasible for {self.name}",
+            f"{machines} 台机器中有 {count} 台对 {self.name} 可行",
+        )
+        if not self.boards.parameters.preemption:
+            return title, Words(
+                "A feasible machine meets the constraints and has room; preemption is off.",
+                "可行的机器满足约束且资源足够；抢占已关闭。",
+            )
+        return title, Words(
+            "A feasible machine meets the constraints and has room, counting what may be preempted.",
+            "可行的机器满足约束且资源足够；可被抢占的任务所占的资源也算在内。",
+        )
+
+    def _ranked(self) -> tuple[Words, Words]:
+        scores = {name: self.verdicts[name][1] or 0.0 for name in self.feasible}
+        mine, name = scores.pop(self.chosen, 0.0), clipped(self.chosen)
+        title = Words(
+            f"{name} wins with a score of {signed(mine)}", f"{name} 以 {signed(mine)} 分胜出"
+        )
+        if not scores:
+            return title, Words("No other machine is feasible.", "没有其他可行的机器。")
+        second = max(scores, key=scores.__getitem__)
+        return title, self._compared(mine, second, scores[second])
+
+    def _compared(self, mine: float, second: str, score: float) -> Words:
+        other, theirs = clipped(second), len(self._victims_on(second) or ())
+        if score > mine:
+            return Words(
+                f"{other} would score higher, but the scheduler examines only a sample of machines.",
+                f"{other} 的得分本来更高，但调度器只抽查一部分机器。",
+            )
+        if score == mine:
+            return Words(
+                f"{other} has the same score, so either will do.",
+                f"{other} 得分相同，任选其一即可。",
+            )
+        if theirs > len(self.victims):
+            return Words(
+                f"It costs {counted(len(self.victims), 'victim')}; the runner-up, {other}, would"
+                f" cost {theirs}.",
+                f"它需要 {len(self.victims)} 个牺牲者，而第二名 {other} 需要 {theirs} 个。",
+            )
+        return Words(
+            f"Only feasible machines are scored; the runner-up, {other}, has {signed(score)}.",
+            f"只有可行的机器参与打分；第二名 {other} 得 {signed(score)} 分。",
+        )
+
+    def _preempted(self, victim: str) -> tuple[Words, Words]:
+        name, machine = clipped(victim), clipped(self.chosen)
+        theirs, mine = self.boards.job(victim).priority, self.examination.priority
+        return (
+            Words(f"{name} is preempted on {machine}", f"{name} 在 {machine} 上被抢占"),
+            Words(
+                f"It has priority {theirs} and {self.name} has {mine}, so it goes back to the queue.",
+                f"它的优先级是 {theirs}，低于 {self.name} 的 {mine}，所以回到队列。",
+            ),
+        )
+
+    def _placed(self) -> tuple[Words, Words]:
+        machine, count = clipped(self.chosen), len(self.victims)
+        title = Words(f"{self.name} gets machine {machine}", f"{self.name} 被放到机器 {machine} 上")
+        if not count:
+            return title, Words(
+                f"{machine} is feasible and has room, so no task is preempted.",
+                f"{machine} 可行且资源足够，无需抢占任何任务。",
+            )
+        who = clipped(self.victims[0]) if count == 1 else f"{count} tasks"
+        title = Words(
+            f"{title.en}, and {who} make{'s' if count == 1 else ''} room",
+            f"{title.zh}，{count} 个任务为它让位",
+        )
+        if any(self._victims_on(name) in ([], None) for name in self.feasible):
+            return title, Words(
+                f"{machine} was chosen although preemption lowers its score.",
+                f"尽管抢占会降低得分，{machine} 仍被选中。",
+            )
+        mine, theirs = self._band(self.task), self._band(self.victims[-1])
+        rule = Words(f"{mine.en} may preempt {theirs.en}", f"{mine.zh}任务可以抢占{theirs.zh}任务")
+        if mine == theirs:
+            rule = Words("a higher priority may preempt a lower one", "高优先级可以抢占低优先级")
+        return title, Words(
+            f"No feasible machine had enough free room, and {rule.en}.",
+            f"可行的机器都没有足够的空闲资源，而{rule.zh}。",
+        )
+
+
+def _cause(reason: str) -> Words:
+    """Return a reason as part of a sentence about several machines."""
+    if values_of(UNMET, reason):
+        return Words("constraint not met", "不满足约束")
+    return reason_words(reason)
+
+
+def _returned(victims: Sequence[str]) -> Words:
+    """Return the note beside the last stage."""
+    if not victims:
+        return Words("no preemption needed", "无需抢占")
+    if len(victims) > 1:
+        count = len(victims)
+        return Words(f"{count} victims go back to the queue", f"{count} 个牺牲者回到队列")
+    name = clipped(victims[0])
+    return Words(f"{name} goes back to the queue", f"牺牲者 {name} 回到队列")

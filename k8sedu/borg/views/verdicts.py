@@ -1,0 +1,179 @@
+"""Borg's verdict on a machine, in numbers.
+
+A run records the reason and the total score. The free room and the victims follow from the frame.
+The scheduler decides on its own copy of the cell, though, and with reclamation on estimates. Where
+the frame does not bear out the verdict, the row gives the recorded verdict without numbers.
+"""
+
+from __future__ import annotations
+
+from collections.abc import Sequence
+
+from k8sedu.borg.bands import PRODUCTION, band_of, is_prod, may_preempt
+from k8sedu.borg.views.cell_board import BAND_LOOKS, CellBoards
+from k8sedu.borg.weights import Weights
+from k8sedu.language import Words
+from k8sedu.templates import values_of
+from k8sedu.trace import Frozen
+from k8sedu.workload import reasons
+from k8sedu.workload.views.decision.amounts import counted, joined, shortage
+from k8sedu.workload.views.decision.board import Row, Score, Task, Verdict, with_state
+from k8sedu.workload.views.reasons import reason_words
+
+FEASIBLE = Words("feasible", "可行")
+PACKING = Words("packing", "装箱")
+LOWEST_PACKING = -Weights().eviction / 2
+"""A score below this includes a victim, unless the scorer is E-PVM, whose scores have no bound."""
+
+
+class Examination:
+    """The machines of one frame, as the scheduler sees them for one task."""
+
+    def __init__(self, boards: CellBoards, frame: Frozen, task: str) -> None:
+        self.boards = boards
+        self.frame = frame
+        self.task = boards.task(task)
+        self.priority = boards.job(task).priority
+
+    def checked(self, row: Row, reason: str, victims: Sequence[str] | None) -> Row:
+        """Return a row with its verdict; `reason` is empty for a feasible machine."""
+        verdict = self._rejected(row, reason) if reason else self._feasible(row, victims)
+        if row.verdict is not None and reason not in {reasons.DOWN, reasons.UNREACHABLE}:
+            # The master has not noticed the failure yet, so the scheduler still counts on it.
+            told = (*verdict.reasons, row.verdict.reasons[0])
+            verdict = verdict._replace(
+                reasons=told, brief=joined((verdict.brief or told[0], told[-1]))
+            )
+        return row._replace(verdict=verdict, tasks=with_state(row.tasks, victims or (), "exposed"))
+
+    def victims(self, row: Row, score: float | None) -> list[str] | None:
+        """Return the tasks that would be preempted on a feasible machine; None if the frame does
+        not tell.
+        """
+        short = self._short(row, row.tasks)
+        names = []
+        for other in reversed(row.tasks):
+            if any(lack > 0 for lack in short.values()) and self._may_preempt(other):
+                names.append(other.name)
+                short = {place: lack - other.request[place] for place, lack in short.items()}
+        if any(lack > 0 for lack in short.values()):
+            return None
+        if self.frame.more.scheduler.scorer == "epvm":
+            is_estimated = self.boards.parameters.reclamation and not is_prod(self.priority)
+            return None if is_estimated and names else names
+        is_borne_out = score is None or abs(score + self._cost(names)) < -LOWEST_PACKING
+        return names if is_borne_out else None
+
+    def score(self, total: float, victims: Sequence[str] | None) -> Score:
+        """Return a score with its terms: the cost of the victims, and everything else."""
+        if victims is None:
+            return Score(signed(total), about=Words(f"score {total}", f"得分 {total}"))
+        cost = self._cost(victims)
+        count = Words(counted(len(victims), "victim"), f"{len(victims)} 个牺牲者")
+        terms = ((PACKING, signed(round(total, 2) + cost)), (count, signed(-cost)))
+        about = Words(
+            f"packing {total + cost:+.4f} (fit, mix of priorities, spreading),"
+            f" {count.en} {0 - cost:+.2f}, score {total:+.4f}; the weights are the model's own",
+            f"装箱 {total + cost:+.4f}（匹配度、优先级混合、分散），"
+            f"{count.zh} {0 - cost:+.2f}，得分 {total:+.4f}；权重由本模型设定",
+        )
+        return Score(signed(total), terms if victims else (), about)
+
+    def reason(self, name: str) -> str:
+        """Return why a machine is not feasible according to the frame; "" if it is."""
+        machine = self.frame.machines[name]
+        if not machine.up:
+            return reasons.DOWN
+        if self.frame.more.borglets[name].missed >= self.boards.parameters.missed_max:
+            return reasons.UNREACHABLE
+        for key, value in self.boards.job(self.task.name).get("constraints", {}).items():
+            if str(machine.attributes.get(key, "")) not in str(value).split("|"):
+                return reasons.UNMET.format(constraint=f"{key}={value}")
+        row = self.boards.row(self.frame, name)
+        lacking = [self.boards.resources[place] for place in self._short(row, self._staying(row))]
+        return reasons.too_little(lacking) if lacking else ""
+
+    def _feasible(self, row: Row, victims: Sequence[str] | None) -> Verdict:
+        if victims is None:
+            return Verdict(
+                "check", (Words("feasible by the scheduler's data", "按调度器的数据可行"),)
+            )
+        if not victims:
+            asks = tuple((place, row.used(place)) for place, n in enumerate(self.task.request) if n)
+            return Verdict(
+                "check", (Words("feasible, it has room", "可行，资源足够"),), FEASIBLE, asks
+            )
+        bands = {band_of(self.boards.job(name).priority).name for name in victims}
+        band = BAND_LOOKS[bands.pop()][1] if len(bands) == 1 else Words("", "")
+        tasks = counted(len(victims), f"{band.en} task".lstrip())
+        whole = Words(
+            f"feasible, by preempting {tasks}", f"可行，需抢占 {len(victims)} 个{band.zh}任务"
+        )
+        brief = Words(
+            f"feasible, {counted(len(victims), 'victim')}", f"可行，抢占 {len(victims)} 个"
+        )
+        return Verdict("check", (whole,), brief)
+
+    def _rejected(self, row: Row, reason: str) -> Verdict:
+        if unmet := values_of(reasons.UNMET, reason):
+            rule = unmet["constraint"]
+            whole = Words(f"constraint not met: {rule}", f"不满足约束：{rule}")
+            return Verdict("cross", (whole,), Words(f"not {rule}", f"不满足 {rule}"))
+        lacking = reasons.lacking_resources(reason)
+        if not lacking:
+            return Verdict("cross", (reason_words(reason),))
+        staying = self._staying(row)
+        short = self._short(row, staying)
+        taken = {
+            place: sum(task.request[place] for task in staying)
+            for place in short
+            if self.boards.resources[place] in lacking
+        }
+        if len(taken) < len(lacking):
+            said = reason_words(reason)
+            whole = Words(f"{said.en} in the scheduler's copy", f"调度器的副本中{said.zh}")
+            return Verdict("cross", (whole,), said)
+        verdict = shortage(self.boards.resources, self.task.request, row.capacity, taken)
+        return self._with_rule(verdict, row, staying)
+
+    def _with_rule(self, verdict: Verdict, row: Row, staying: Sequence[Task]) -> Verdict:
+        """Add to a shortage why preemption does not help."""
+        *others, last = verdict.reasons
+        if len(staying) < len(row.tasks):
+            last = Words(f"{last.en} even with preemption", f"即使抢占也不够：{last.zh}")
+            return verdict._replace(reasons=(*others, last))
+        bands = {band_of(self.boards.job(task.name).priority) for task in (self.task, *staying)}
+        if bands == {PRODUCTION} and staying and not others and self.boards.parameters.preemption:
+            rule = Words("prod never preempts prod", "生产任务互不抢占")
+            return verdict._replace(reasons=(last, rule), brief=last)
+        return verdict
+
+    def _may_preempt(self, other: Task) -> bool:
+        is_allowed = may_preempt(self.priority, self.boards.job(other.name).priority)
+        return is_allowed and self.boards.parameters.preemption
+
+    def _staying(self, row: Row) -> list[Task]:
+        return [other for other in row.tasks if not self._may_preempt(other)]
+
+    def _short(self, row: Row, tasks: Sequence[Task]) -> dict[int, int]:
+        """Return how much of each resource is missing beside these tasks."""
+        lacks = {
+            place: asked + sum(task.request[place] for task in tasks) - row.capacity[place]
+            for place, asked in enumerate(self.task.request)
+            if asked
+        }
+        return {place: lack for place, lack in lacks.items() if lack > 0}
+
+    def _cost(self, victims: Sequence[str]) -> float:
+        thousandths = sum(1_000 + self.boards.job(name).priority for name in victims)
+        return float(Weights().eviction * thousandths / 1_000)
+
+
+def signed(score: float) -> str:
+    """Return a score with its sign. Large scores lose their decimals.
+
+    >>> signed(1.1), signed(-10.004), signed(-9999.2)
+    ('+1.10', '−10.00', '−9999')
+    """
+    digits = 2 if abs(score) < 100 else 0
+    return f"{round(score, digits) + 0.0:+.{digits}f}".replace("-", "−")

@@ -1,0 +1,231 @@
+"""The moments of one Pod's scheduling cycle as boards."""
+
+from __future__ import annotations
+
+from collections import Counter
+from collections.abc import Iterator, Mapping, Sequence
+from typing import Any
+
+from k8sedu.kube.scheduler.views import node_rows as nodes
+from k8sedu.kube.scheduler.views.chosen import shown_nodes
+from k8sedu.kube.scheduler.views.moment import Moment
+from k8sedu.kube.scheduler.views.plugin_colors import short_name
+from k8sedu.kube.scheduler.views.run_words import short
+from k8sedu.language import Words
+from k8sedu.workload.views.decision.amounts import both, clipped, joined, needs
+from k8sedu.workload.views.decision.board import (
+    FILTER,
+    MOST_ROWS,
+    OUTCOME,
+    QUEUE,
+    SCORE,
+    Amounts,
+    Board,
+    Hidden,
+    Row,
+    Rule,
+    Task,
+    Verdict,
+    with_state,
+)
+
+STAGES = {
+    "pop": QUEUE,
+    **dict.fromkeys(("pre_filter", "filter", "fit_error", "pre_score"), FILTER),
+    **dict.fromkeys(("score", "select_host", "only", "post_filter"), SCORE),
+    **dict.fromkeys(("bind", "nominate"), OUTCOME),
+}
+OVERHANG = 1.5
+"""A request that does not fit is drawn in full, up to this multiple of the largest node."""
+
+
+class CycleBoards:
+    """Turns the moments of one cycle into boards.
+
+    Args:
+        explanation: the explanation for the Pod.
+        preemption: the result of PostFilter, if it has run.
+        limit: the most nodes that get a row.
+        menus: node → its menu in a lab.
+    """
+
+    def __init__(
+        self,
+        explanation: Any,
+        preemption: Any = None,
+        *,
+        limit: int = MOST_ROWS,
+        menus: Mapping[str, str] | None = None,
+    ) -> None:
+        self.explanation = explanation
+        self.preemption = preemption
+        self.filters = list(explanation.filters)
+        self.scorers = list(explanation.weighted) if explanation.was_scored else []
+        self.resources = nodes.resources_for(explanation.pod, explanation.residents.values())
+        self.pod = nodes.task_of(explanation.pod, self.resources, below=0)
+        self.nominated = preemption.nominated_node if preemption is not None else ""
+        always = [self.nominated] if self.nominated else []
+        names = shown_nodes(explanation, min(limit, MOST_ROWS), always)
+        self.first = (*always, *shown_nodes(explanation, 4), *shown_nodes(explanation, 6))
+        self.rows = list(self._rows(names, menus or {}))
+        self._feasible = set(explanation.feasible)
+        self._rejections = {
+            name: self.filters.index(status.plugin) + 1 if status.plugin in self.filters else 0
+            for name, status in explanation.verdicts.items()
+            if not status.is_success
+        }
+        """Node → the number of filters that have run when it is rejected."""
+        if not explanation.pre_filter.is_success:
+            self._rejections = dict.fromkeys(self._rejections, 0)
+
+    def rejected_by(self, place: int) -> list[str]:
+        """Return the nodes that the filter with this position rejects, from 1."""
+        return [name for name, first in self._rejections.items() if first == place]
+
+    def board(self, moment: Moment) -> Board:
+        """Return the board of a moment."""
+        is_stuck = not self.explanation.node
+        rows = tuple(self._judged(row, moment) for row in self.rows)
+        is_preempting = moment.kind in {"fit_error", "post_filter", "nominate"}
+        board = Board(
+            nodes.PREEMPTING if is_stuck and self.preemption is not None else nodes.BINDING,
+            self.resources,
+            rows,
+            self._hidden(moment),
+            first=self.first,
+            queue=(nodes.section(self._queue(moment), [self.pod._replace(state="acting")]),),
+            rules=tuple(self._rules(moment)),
+            task=self.pod._replace(about=self.explanation.message or self.pod.about),
+            needs=needs(self.resources, self.pod.request),
+            stage=STAGES[moment.kind],
+            chosen=moment.chosen or moment.nominated,
+            unscored=nodes.NO_SCORES if is_preempting or moment.kind == "only" else "",
+            reach=reach(self.rows, self.pod.request),
+        )
+        return self._with_outcome(board, moment)
+
+    def _rows(self, names: list[str], menus: Mapping[str, str]) -> Iterator[Row]:
+        found, mine = self.explanation, self.explanation.pod.priority
+        pods = {name: found.residents.get(name, ()) for name in names}
+        has_priorities = any(info.priority != mine for each in pods.values() for info in each)
+        for name in names:
+            infos = sorted(pods[name], key=lambda info: -info.priority)
+            tasks = [nodes.task_of(info, self.resources, below=mine) for info in infos]
+            capacity = tuple(found.usage[name][resource][1] for resource in self.resources)
+            results = [
+                (plugin, statuses[name].message or Words("passes", "通过"))
+                for plugin, statuses in found.filters.items()
+            ]
+            zone = [(Words("zone", "可用区"), found.zones[name])] if found.zones[name] else []
+            row = nodes.node_row(name, capacity, tasks, has_priorities=has_priorities)
+            yield row._replace(details=(*zone, *results), menu=menus.get(name))
+
+    def _is_rejected(self, name: str, moment: Moment) -> bool:
+        return moment.kind != "pop" and self._rejections.get(name, 10**6) <= moment.filters
+
+    def _is_filtered(self, moment: Moment) -> bool:
+        """Return whether the feasible nodes are known."""
+        return moment.kind not in {"pop", "pre_filter", "filter"} and bool(self.explanation.node)
+
+    def _judged(self, row: Row, moment: Moment) -> Row:
+        if self._is_rejected(row.name, moment):
+            messages = self.explanation.verdicts[row.name].reasons
+            verdict = nodes.rejected(row, messages, self.resources, self.pod.request)
+            return self._searched(row._replace(verdict=verdict), moment)
+        if not self._is_filtered(moment):
+            return row
+        if row.name not in self._feasible:
+            return row._replace(verdict=Verdict("dot", (Words("not examined", "未检查"),)))
+        row = row._replace(verdict=nodes.passed(row, self.pod.request))
+        if not moment.scorers:
+            return row
+        weighted = {
+            name: self.explanation.weighted[name] for name in self.scorers[: moment.scorers]
+        }
+        plugin = moment.active or nodes.deciding(weighted)
+        return row._replace(score=nodes.scored(row.name, weighted, plugin))
+
+    def _searched(self, row: Row, moment: Moment) -> Row:
+        """Return a rejected node after PostFilter has looked for victims on it."""
+        if moment.kind not in {"post_filter", "nominate"}:
+            return row
+        found = next((each for each in self.preemption.candidates if each.node == row.name), None)
+        if found is None:
+            return row
+        victims = [short(pod.key) for pod in found.victims]
+        verdict = nodes.without(victims, is_chosen=row.name == moment.nominated)
+        return row._replace(verdict=verdict, tasks=with_state(row.tasks, victims, "exposed"))
+
+    def _hidden(self, moment: Moment) -> Hidden:
+        shown = {row.name for row in self.rows}
+        rest = [name for name in self.explanation.nodes if name not in shown]
+        feasible = len(self._feasible - shown) if self._is_filtered(moment) else 0
+        return Hidden(len(rest), feasible, sum(self._is_rejected(name, moment) for name in rest))
+
+    def _queue(self, moment: Moment) -> str:
+        if not self.explanation.pre_enqueue.is_success:
+            return "gated"
+        return "unschedulable" if moment.kind in {"post_filter", "nominate"} else "active"
+
+    def _rules(self, moment: Moment) -> Iterator[Rule]:
+        """Yield the plugins: each filter with the nodes that it rejects, each scorer with its
+        weight.
+        """
+        counts = Counter(self._rejections.values())
+        yield Rule(Words("Filter plugins", "过滤插件"), state="heading")
+        for place, plugin in enumerate(self.filters, start=1):
+            rule = Rule(plugin, f"−{counts[place]}" if counts[place] else "", "done")
+            if moment.kind == "filter" and place == moment.filters:
+                rule = rule._replace(state="acting")
+            yield rule if place <= moment.filters else Rule(plugin)
+        if self.scorers and self._is_filtered(moment):
+            yield Rule(Words("Score plugins", "打分插件"), state="heading")
+            for place, plugin in enumerate(self.scorers, start=1):
+                name = short_name(plugin) if len(plugin) > 20 else plugin
+                rule = Rule(name, f"×{self.explanation.weights[plugin]}", "done")
+                if moment.kind == "score" and place == moment.scorers:
+                    rule = rule._replace(state="acting")
+                yield rule if place <= moment.scorers else rule._replace(state="ahead")
+
+    def _with_outcome(self, board: Board, moment: Moment) -> Board:
+        name, node = clipped(self.pod.name), clipped(board.chosen)
+        if not board.chosen:
+            if moment.kind not in {"fit_error", "post_filter"} or self.nominated:
+                return board
+            return board._replace(
+                outcome=Words(f"none, {name} stays Pending", f"无，{name} 保持 Pending")
+            )
+        row = next(row for row in board.rows if row.name == board.chosen)
+        if moment.kind == "nominate":
+            return evicted(board, row, self.pod)
+        if moment.kind != "bind":
+            note = Words(f"next: bind {name} to {node}", f"下一步：把 {name} 绑定到 {node}")
+            return board._replace(
+                landing=landed(row, self.pod._replace(state="planned")), outcome=note
+            )
+        landing = landed(row, self.pod._replace(state="acting"))
+        return board._replace(landing=landing, queue=(), outcome=both(f"spec.nodeName: {node}"))
+
+
+def landed(row: Row, pod: Task, victims: Sequence[str] = ()) -> Row:
+    """Return a node with one more Pod, and without its victims."""
+    return row._replace(tasks=(*(task for task in row.tasks if task.name not in victims), pod))
+
+
+def evicted(board: Board, row: Row, pod: Task) -> Board:
+    """Return the board after the victims of a row have been deleted."""
+    victims = [task.name for task in row.tasks if task.state == "exposed"]
+    names = joined(map(clipped, victims), Words(", ", "、"))
+    note = Words(f"deleted: {names.en}", f"被删除：{names.zh}")
+    landing = landed(row, pod._replace(state="planned"), victims)
+    return board._replace(landing=landing, outcome=note, is_harmful=True)
+
+
+def reach(rows: list[Row], request: Amounts) -> Amounts:
+    """Return the amounts that the bars need room for, so that a request can stick out of a node."""
+    amounts = []
+    for place, asked in enumerate(request):
+        largest = max((row.capacity[place] for row in rows), default=0)
+        ends = max((row.used(place) + asked for row in rows), default=0)
+        amounts.append(min(ends, round(OVERHANG * largest)) if largest else asked)
+    return tuple(amounts)

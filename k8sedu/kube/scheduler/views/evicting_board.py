@@ -1,0 +1,188 @@
+"""The moments of a preemption as boards: the dry run on each node, and the choice among them."""
+
+from __future__ import annotations
+
+from collections.abc import Iterator
+from typing import Any, NamedTuple
+
+from k8sedu.kube.scheduler.preemption.candidates import CRITERIA, SHIFT
+from k8sedu.kube.scheduler.preemption.victims import NOT_YET_NS
+from k8sedu.kube.scheduler.state.nodes import Nodes
+from k8sedu.kube.scheduler.state.pods import PodInfo
+from k8sedu.kube.scheduler.views import node_rows as nodes
+from k8sedu.kube.scheduler.views.cycle_board import evicted, reach
+from k8sedu.kube.scheduler.views.run_words import short
+from k8sedu.language import Words
+from k8sedu.workload.views.decision.amounts import clipped, needs, shortage
+from k8sedu.workload.views.decision.board import (
+    FILTER,
+    OUTCOME,
+    SCORE,
+    Board,
+    Row,
+    Rule,
+    Score,
+    Verdict,
+    with_state,
+)
+from k8sedu.workload.views.decision.runs import rows_for
+
+NAMES = {
+    "pdb_violations": Words("PDB violations", "违反的预算"),
+    "highest_priority": Words("top priority", "最高优先级"),
+    "sum_of_priorities": Words("priority sum", "优先级之和"),
+    "victims": Words("victims", "牺牲者"),
+    "latest_start": Words("start time", "启动时间"),
+}
+"""Criterion → its name beside a value."""
+
+
+class Stand(NamedTuple):
+    """The progress of the preemption."""
+
+    kind: str
+    lifted: bool = False
+    trials: int = 0
+    left: tuple[str, ...] = ()
+    rounds: int = 0
+    node: str = ""
+    evicted: bool = False
+    settled: bool = False
+
+
+class PreemptionBoards:
+    """Turns the moments of one preemption into boards; `cluster` is the one before it."""
+
+    def __init__(self, found: Any, cluster: Any) -> None:
+        self.found = found
+        info = PodInfo(found.pod)
+        self.resources = nodes.resources_for(info, map(cluster.table.infos_on, cluster.table.names))
+        self.pod = nodes.task_of(info, self.resources, below=0)
+        self.searches = {search.node: search for search in found.searches}
+        self.trials = sum(len(search.reprieves) for search in found.searches)
+        self.longest = max(len(search.reprieves) for search in found.searches)
+        finalists = (node for asked in reversed(found.rounds) for node, _ in asked.costs)
+        self.first = tuple(dict.fromkeys((found.nominated_node, *finalists, *self.searches)))
+        names, hidden = rows_for(cluster.table.names, self.first)
+        self.hidden = hidden._replace(rejected=hidden.machines)
+        self.rows = [self._row(name, cluster.table, info.priority) for name in names]
+
+    def board(self, stand: Stand) -> Board:
+        """Return the board of a moment."""
+        rows = tuple(self._tried(row, stand) for row in self.rows)
+        queue = "unschedulable" if stand.evicted and not stand.settled else "active"
+        board = Board(
+            nodes.PREEMPTING,
+            self.resources,
+            rows,
+            self.hidden,
+            first=self.first,
+            queue=(nodes.section(queue, [self.pod._replace(state="acting")]),),
+            rules=tuple(self._rules(stand)),
+            task=self.pod,
+            needs=needs(self.resources, self.pod.request),
+            stage=SCORE if stand.lifted else FILTER,
+            chosen=stand.node,
+            reach=reach(self.rows, self.pod.request),
+        )
+        name = clipped(self.pod.name)
+        if stand.kind == "nobody":
+            return board._replace(
+                outcome=Words(f"none, {name} stays Pending", f"无，{name} 保持 Pending")
+            )
+        if not stand.evicted:
+            return board
+        row = next(row for row in rows if row.name == stand.node)
+        board = evicted(board._replace(stage=OUTCOME), row, self.pod)
+        note = Words(f"the room is reserved for {name}", f"腾出的资源留给 {name}")
+        return board._replace(outcome=note, is_harmful=False) if stand.settled else board
+
+    def _row(self, name: str, table: Any, priority: int) -> Row:
+        """Return a node as the filter saw it. Its Pods stand in the order of the dry run."""
+        reprieves = self.searches[name].reprieves if name in self.searches else ()
+        order = {each.pod: place for place, each in enumerate(reprieves)}
+        protected = {each.pod for each in reprieves if each.protected}
+        infos = sorted(table.infos_on(name), key=lambda info: order.get(info.key, -1))
+        tasks = [
+            nodes.task_of(info, self.resources, below=priority)._replace(
+                is_protected=info.key in protected
+            )
+            for info in infos
+        ]
+        node = Nodes(table, table.rows_of([name]))
+        capacity = tuple(int(node.allocatable(resource)[0]) for resource in self.resources)
+        row = nodes.node_row(name, capacity, tasks, has_priorities=True)
+        if taken := nodes.short_of(row, self.pod.request):
+            return row._replace(verdict=shortage(self.resources, self.pod.request, capacity, taken))
+        return row._replace(
+            verdict=Verdict("cross", (Words("rejected by a filter", "被过滤插件排除"),))
+        )
+
+    def _tried(self, row: Row, stand: Stand) -> Row:
+        """Return a node during or after the dry run."""
+        search = self.searches.get(row.name)
+        if not stand.lifted or search is None:
+            return row
+        if search.candidate is None:
+            return row._replace(
+                verdict=Verdict("cross", (Words("no eviction helps", "驱逐也无济于事"),))
+            )
+        done, ahead = search.reprieves[: stand.trials], search.reprieves[stand.trials :]
+        victims = [short(each.pod) for each in done if not each.spared]
+        tasks = with_state(row.tasks, (short(each.pod) for each in ahead), "lifted")
+        row = row._replace(tasks=with_state(tasks, victims, "exposed"))
+        if ahead:
+            return row._replace(verdict=Verdict("dot", (Words("dry run", "试算中"),)))
+        verdict = nodes.without(victims, is_chosen=row.name == stand.node)
+        return self._compared(row._replace(verdict=verdict), stand)
+
+    def _compared(self, row: Row, stand: Stand) -> Row:
+        """Return a candidate with its value for the current criterion, or with why it has lost."""
+        for place, asked in enumerate(self.found.rounds[: stand.rounds], start=1):
+            name, values = self._values(asked)
+            if place == stand.rounds:
+                row = row._replace(score=Score(values[row.name], name=name))
+            if row.name not in asked.left:
+                why = Words(
+                    f"loses on {name.en}: {values[row.name]}",
+                    f"因{name.zh}落选：{values[row.name]}",
+                )
+                tasks = with_state(row.tasks, (task.name for task in row.tasks), "")
+                return row._replace(tasks=tasks, verdict=Verdict("dot", (why,)))
+        return row
+
+    def _values(self, asked: Any) -> tuple[Words, dict[str, str]]:
+        """Return what a criterion compares, and the value of each node."""
+        costs = dict(asked.costs)
+        if asked.criterion == "latest_start":
+            times = {
+                node: "–" if -at >= NOT_YET_NS else f"{-at / 1e9:.4g} s"
+                for node, at in costs.items()
+            }
+            return NAMES["latest_start"], times
+        if asked.criterion == "sum_of_priorities":
+            counts = {node: len(self.searches[node].candidate.victims) for node in costs}
+            fewest = [node for node in costs if counts[node] == min(counts.values())]
+            # Each victim adds 2³¹ to the sum, so usually their number alone decides.
+            if len(fewest) < len(costs) and set(fewest) == set(asked.left):
+                return NAMES["victims"], {node: str(count) for node, count in counts.items()}
+            least = min(counts.values())
+            costs = {node: cost - least * SHIFT for node, cost in costs.items()}
+        return NAMES[asked.criterion], {node: _brief(cost) for node, cost in costs.items()}
+
+    def _rules(self, stand: Stand) -> Iterator[Rule]:
+        yield Rule(Words("Criteria, in order", "依次比较"), state="heading")
+        for place, criterion in enumerate(CRITERIA, start=1):
+            rule = Rule(NAMES[criterion.name])
+            if place <= stand.rounds:
+                asked = self.found.rounds[place - 1]
+                out = len(asked.costs) - len(asked.left)
+                is_acting = place == stand.rounds and not stand.node
+                rule = Rule(rule.text, f"−{out}" if out else "", "acting" if is_acting else "done")
+            yield rule
+
+
+def _brief(value: int) -> str:
+    return (
+        str(value) if abs(value) < 100_000 else f"{value:.1e}".replace("e+0", "e").replace("+", "")
+    )

@@ -1,0 +1,189 @@
+"""Nodes as the rows of a decision, in the words of Kubernetes.
+
+Unlike Borg, the filter counts every Pod on a node. Only when all nodes have failed does PostFilter
+look for victims, so the third stage is either Score or PostFilter.
+"""
+
+from __future__ import annotations
+
+from collections.abc import Iterable, Mapping, Sequence
+from typing import Any
+
+from k8sedu.kube.scheduler import reasons
+from k8sedu.kube.scheduler.views.cycle_words import listed
+from k8sedu.kube.scheduler.views.plugin_colors import brief, said, short_name
+from k8sedu.language import Words
+from k8sedu.templates import values_of
+from k8sedu.workload.views.decision.amounts import both, clipped, counted, joined, needs, shortage
+from k8sedu.workload.views.decision.board import Amounts, Row, Score, Section, Task, Terms, Verdict
+
+BINDING = Terms(
+    headings=(
+        Words("Scheduling queue", "调度队列"),
+        Words("Filter", "过滤"),
+        Words("Score", "打分"),
+        Words("Bind", "绑定"),
+    ),
+    stages=(
+        Words("queue", "队列"),
+        Words("Filter", "过滤"),
+        Words("Score", "打分"),
+        Words("Bind", "绑定"),
+    ),
+    machine=Words("node", "节点"),
+    tasks=Words("Pods", "个 Pod"),
+)
+PREEMPTING = BINDING._replace(
+    headings=(*BINDING.headings[:2], both("PostFilter"), Words("Preemption", "抢占")),
+    stages=(*BINDING.stages[:2], both("PostFilter"), Words("preemption", "抢占")),
+)
+QUEUES = {
+    "active": (Words("active", "活跃"), "blue"),
+    "backoff": (Words("backoff", "退避"), "purple"),
+    "unschedulable": (Words("unschedulable", "不可调度"), "vermillion"),
+    "gated": (Words("gated", "被门控"), "grey"),
+}
+"""Part of the scheduling queue → its name and its color."""
+SHORT = {
+    "NodeResourcesFit": "ResourcesFit",
+    "NodeResourcesBalancedAllocation": "Balanced",
+    "TaintToleration": "Taints",
+    "PodTopologySpread": "Spread",
+    "InterPodAffinity": "PodAffinity",
+    "ImageLocality": "Images",
+}
+"""The names of plugins in the narrow column of scores."""
+IN_RUNS = {"ephemeral-storage": "disk", "nvidia.com/gpu": "gpu"}
+"""The names that some resources have in a recorded run."""
+MOST_BARS = 4
+NO_SCORES = Words("nothing is scored", "不打分")
+
+
+def section(queue: str, tasks: Iterable[Task]) -> Section:
+    """Return a part of the scheduling queue."""
+    return Section(*QUEUES[queue], tuple(tasks))
+
+
+def resources_for(pod: Any, residents: Iterable[Iterable[Any]]) -> tuple[str, ...]:
+    """Return the resources that get a bar in the cycle of a Pod. The Pod and those on each node are
+    given as `PodInfo`.
+    """
+    has_memory = any(info.requests.get("memory") for infos in (*residents, [pod]) for info in infos)
+    asked = (name for name, value in pod.requests.items() if value and name != "pods")
+    return tuple(dict.fromkeys(("cpu", *(["memory"] if has_memory else []), *asked)))[:MOST_BARS]
+
+
+def pod_task(
+    name: str, priority: int, resources: Sequence[str], request: Amounts, *, role: str
+) -> Task:
+    """Return a Pod as it is drawn, with its priority beside its name."""
+    whose = Words(f"priority {priority}", f"优先级 {priority}")
+    about = joined((name, whose, needs(resources, request)))
+    return Task(name, request, role, str(priority), about=about)
+
+
+def task_of(info: Any, resources: Sequence[str], *, below: int) -> Task:
+    """Return a `PodInfo` as it is drawn. Pods with a priority under `below` are purple."""
+    request = tuple(info.requests.get(name, 0) for name in resources)
+    role = "purple" if info.priority < below else "blue"
+    return pod_task(info.key.removeprefix("default/"), info.priority, resources, request, role=role)
+
+
+def node_row(name: str, capacity: Amounts, tasks: Sequence[Task], *, has_priorities: bool) -> Row:
+    """Return a node with its Pods. Those without requests take no room, so they are counted."""
+    idle = sum(not any(task.request) for task in tasks)
+    aside = Words(f"{counted(idle, 'Pod')}, no requests", f"{idle} 个 Pod 无请求") if idle else ""
+    drawn = (task if has_priorities else task._replace(tag="") for task in tasks)
+    return Row(name, capacity, tuple(drawn), aside=aside)
+
+
+def passed(row: Row, request: Amounts) -> Verdict:
+    """Return the verdict on a feasible node, with the request drawn into its free room."""
+    asks = tuple((place, row.used(place)) for place, asked in enumerate(request) if asked)
+    return Verdict("check", (Words("passes every filter", "通过所有过滤插件"),), None, asks)
+
+
+def short_of(row: Row, request: Amounts) -> dict[int, int]:
+    """Return the amount in use of each resource of which a node has too little, by its number."""
+    return {
+        place: row.used(place)
+        for place, asked in enumerate(request)
+        if asked and row.used(place) + asked > row.capacity[place]
+    }
+
+
+def rejected(
+    row: Row, messages: Sequence[str], resources: Sequence[str], request: Amounts
+) -> Verdict:
+    """Return the verdict on a rejected node. A shortage is given in numbers if the row shows it."""
+    short = {resources[place]: place for place in short_of(row, request)}
+    taken, others = {}, []
+    for message in messages:
+        name = (values_of(reasons.INSUFFICIENT, message) or {}).get("resource", "")
+        place = short.get(name, short.get(IN_RUNS.get(name, "")))
+        if place is None:
+            others.append(message)
+        else:
+            taken[place] = row.used(place)
+    if not taken:
+        return Verdict(
+            "cross", (said(tuple(messages)),), brief(tuple(messages)) if messages else None
+        )
+    verdict = shortage(resources, request, row.capacity, taken)
+    more = [said(tuple(others))] if others else []
+    return verdict._replace(reasons=(*verdict.reasons, *more))
+
+
+def without(victims: Sequence[str], *, is_chosen: bool = False) -> Verdict:
+    """Return the verdict of PostFilter on a node where the Pod would fit without these victims."""
+    names = [clipped(name) for name in victims]
+    whole = Words(f"fits without {listed(names)}", f"驱逐 {listed(names, language='zh')} 即可放下")
+    few = Words(f"fits without {counted(len(names), 'Pod')}", f"驱逐 {len(names)} 个 Pod 即可")
+    return Verdict("flag" if is_chosen else "swap", (whole,), few)
+
+
+def deciding(weighted: Mapping[str, Mapping[str, int]]) -> str:
+    """Return the plugin whose scores differ most between the nodes; "" if no scores differ.
+
+    >>> deciding({"A": {"n1": 300, "n2": 300}, "B": {"n1": 81, "n2": 50}})
+    'B'
+    """
+    spreads = {
+        name: max(each.values()) - min(each.values()) for name, each in weighted.items() if each
+    }
+    return max((name for name in spreads if spreads[name]), key=spreads.__getitem__, default="")
+
+
+def scored(node: str, weighted: Mapping[str, Mapping[str, int]], plugin: str) -> Score:
+    """Return the sum of a node's weighted scores, with one plugin's share apart."""
+    mine = {name: scores[node] for name, scores in weighted.items() if node in scores}
+    total = sum(mine.values())
+    about = " + ".join(f"{short_name(name)} {value}" for name, value in mine.items())
+    terms: list[tuple[str | Words, str]] = []
+    if plugin in mine:
+        terms.append((SHORT.get(plugin, plugin), str(mine[plugin])))
+    if plugin in mine and len(mine) > 1:
+        terms.append((Words("others", "其他插件"), str(total - mine[plugin])))
+    return Score(str(total), tuple(terms), f"{about} = {total}")
+
+
+def passing(count: int, nodes: int, pod: str) -> Words:
+    """Return the title for the end of filtering."""
+    if not count:
+        return Words(f"No node passes the filter for {pod}", f"没有节点通过 {pod} 的过滤")
+    return Words(
+        f"{count} of {counted(nodes, 'node')} pass{'es' if count == 1 else ''} the filter for {pod}",
+        f"{nodes} 个节点中有 {count} 个通过 {pod} 的过滤",
+    )
+
+
+def nominating(pod: str, node: str, victims: Sequence[str]) -> Words:
+    """Return the title for a preemption."""
+    names = [clipped(name) for name in victims]
+    who = Words(listed(names), listed(names, language="zh"))
+    if len(who.en) > 20:
+        who = Words(counted(len(names), "Pod"), f"{len(names)} 个 Pod")
+    return Words(
+        f"{who.en} must go, and {pod} is nominated for {clipped(node)}",
+        f"驱逐 {who.zh}，{pod} 被提名到 {clipped(node)}",
+    )

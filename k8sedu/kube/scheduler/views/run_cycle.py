@@ -1,0 +1,216 @@
+"""One scheduling cycle of a recorded run, stage by stage.
+
+The scheduler decides when it takes the Pod from the queue, but the run records the verdicts with
+the outcome. So the verdicts are shown at the earlier step, before any victim is chosen.
+"""
+
+from __future__ import annotations
+
+from collections.abc import Iterator
+
+from k8sedu.kube.scheduler import reasons
+from k8sedu.kube.scheduler.views import node_rows as nodes
+from k8sedu.kube.scheduler.views.cycle_board import landed
+from k8sedu.kube.scheduler.views.plugin_colors import said
+from k8sedu.kube.scheduler.views.run_board import RunBoards, reservations
+from k8sedu.kube.scheduler.views.run_words import QUEUES, caption, short
+from k8sedu.language import Words
+from k8sedu.templates import values_of
+from k8sedu.trace import Step
+from k8sedu.workload.views.decision import runs
+from k8sedu.workload.views.decision.amounts import clipped, joined
+from k8sedu.workload.views.decision.board import (
+    FILTER,
+    OUTCOME,
+    QUEUE,
+    SCORE,
+    Board,
+    Moment,
+    Row,
+    Task,
+    with_state,
+)
+
+
+class RunCycle:
+    """The moments of the cycle that begins with `pop` and has its verdicts in `outcome`. If the Pod
+    preempts, `nomination` is the step in between.
+    """
+
+    def __init__(
+        self, boards: RunBoards, pop: Step, outcome: Step, nomination: Step | None
+    ) -> None:
+        self.boards = boards
+        self.pop = pop
+        self.outcome = outcome
+        self.key = pop.detail.pod
+        recorded = outcome.expect_frame().verdicts
+        self.task = recorded.task
+        self.verdicts: runs.Verdicts = recorded.machines
+        self.pod = boards.pod(self.key, self.task)
+        self.name = clipped(self.pod.name)
+        self.node = nomination.detail.node if nomination else recorded.chosen
+        self.victims = [short(key) for key in nomination.detail.victims] if nomination else []
+        first = [self.node, *runs.telling(self.verdicts)]
+        board = boards.board(pop.expect_frame(), pop.time_us, first, acting=[self.key])
+        self.board = board._replace(
+            terms=nodes.BINDING if recorded.chosen else nodes.PREEMPTING,
+            task=self.pod,
+            needs=boards.needs(self.task),
+            stage=QUEUE,
+        )
+        """The board of the latest moment."""
+
+    def begin(self) -> Iterator[Moment]:
+        """Yield the moments at the Pod's turn: queue, Filter and, if a node is left, Score."""
+        title = Words(f"{self.name} needs a node", f"{self.name} 需要一个节点")
+        yield self._moment(self.pop, "pop", title, runs.plain(caption(self.pop)))
+        rows = tuple(map(self._judged, self.board.rows))
+        hidden = runs.judged(self.board.hidden, self.verdicts, (row.name for row in rows))
+        self.board = self.board._replace(rows=rows, hidden=hidden, stage=FILTER)
+        feasible = sum(not reason for reason, _ in self.verdicts.values())
+        title = nodes.passing(feasible, len(self.verdicts), self.name)
+        yield self._moment(self.pop, "filter", title, self._filtered())
+        if self.outcome.kind == "assume" and self.outcome.detail.score is not None:
+            yield self._scored()
+
+    def nominated(self, step: Step) -> Moment:
+        """Return the moment in which PostFilter has chosen a node and its victims."""
+        verdict = nodes.without(self.victims, is_chosen=True)
+        rows = tuple(
+            row._replace(tasks=with_state(row.tasks, self.victims, "victim"), verdict=verdict)
+            if row.name == self.node
+            else row
+            for row in self.board.rows
+        )
+        self.board = self.board._replace(
+            rows=rows, chosen=self.node, stage=SCORE, unscored=nodes.NO_SCORES
+        )
+        said_ = Words(
+            "Every node has failed the filter, so PostFilter looks for Pods of lower priority.",
+            "所有节点都没有通过过滤，于是 PostFilter 寻找优先级更低的 Pod。",
+        )
+        return self._moment(
+            step, "nominate", nodes.nominating(self.name, self.node, self.victims), said_
+        )
+
+    def refused(self, step: Step) -> Moment:
+        """Return the moment in which the Pod goes back to the queue."""
+        now = self.boards.board(step.expect_frame(), step.time_us, acting=[self.key])
+        about = self.pod._replace(about=step.detail.message)
+        self.board = self.board._replace(queue=now.queue, task=about, unscored=nodes.NO_SCORES)
+        to = QUEUES.get(step.detail.get("to", ""), Words("the queue", "队列"))
+        if self.victims:
+            note = Words("the victims keep their room until they end", "牺牲者终止之前仍占用资源")
+            self._land(self.pod._replace(state="planned"), note)
+            self.board = self.board._replace(is_harmful=True)
+            title = Words(
+                f"{self.name} waits for its victims to end", f"{self.name} 等待牺牲者终止"
+            )
+        else:
+            note = Words("no new victims", "没有新的牺牲者")
+            self.board = self.board._replace(stage=SCORE, outcome=note)
+            title = Words(
+                f"{self.name} stays Pending: no node passes the filter",
+                f"{self.name} 保持 Pending：没有节点通过过滤",
+            )
+        said_ = Words(
+            f"It is not bound in this cycle, and joins {to.en}.",
+            f"它在本轮没有被绑定，进入{to.zh}。",
+        )
+        return self._moment(step, "refuse", title, said_)
+
+    def assumed(self, step: Step) -> Moment:
+        """Return the moment in which the scheduler counts the Pod on its node."""
+        now = self.boards.board(step.expect_frame(), step.time_us)
+        self.board = self.board._replace(queue=now.queue, chosen=self.node)
+        self._land(
+            self.pod._replace(state="acting"), Words("sent to the API server", "已发给 API server")
+        )
+        node = clipped(self.node)
+        title = Words(f"{self.name} is assumed on {node}", f"假定 {self.name} 在 {node} 上")
+        said_ = Words(
+            "The next Pod already takes it into account, although the binding is not stored yet.",
+            "绑定还没有保存，但调度下一个 Pod 时已经把它算在内。",
+        )
+        return self._moment(step, "assume", title, said_)
+
+    def bound(self) -> Board:
+        """Return the board after the API server has stored the binding."""
+        return self.board._replace(outcome=f"spec.nodeName: {clipped(self.node)}")
+
+    def _land(self, pod: Task, note: Words) -> None:
+        row = next((row for row in self.board.rows if row.name == self.node), None)
+        self.board = self.board._replace(
+            landing=row and landed(row, pod, self.victims), outcome=note, stage=OUTCOME
+        )
+
+    def _moment(self, step: Step, kind: str, title: Words, why: Words) -> Moment:
+        board = self.board._replace(clock_us=step.time_us)
+        return Moment(step.time_us, kind, self.key, board, title, why, step=step.index)
+
+    def _judged(self, row: Row) -> Row:
+        if row.name not in self.verdicts:
+            return row
+        # A nomination holds room only against Pods whose priority is not higher.
+        pods = self.pop.expect_frame().more.pods
+        mine = pods[self.key].priority if self.key in pods else 0
+        keys = self.pop.expect_frame().more.nominated.get(row.name, ())
+        ignored = {
+            short(key)
+            for key in keys
+            if key == self.key or (key in pods and pods[key].priority < mine)
+        }
+        row = row._replace(tasks=tuple(task for task in row.tasks if task.name not in ignored))
+        reason = self.verdicts[row.name][0]
+        if reason:
+            verdict = nodes.rejected(
+                row, _messages(reason), self.boards.resources, self.pod.request
+            )
+        else:
+            verdict = nodes.passed(row, self.pod.request)
+        trouble = row.verdict.reasons if row.verdict and row.is_down else ()
+        told = (*verdict.reasons, *trouble, *(reservations(row) if reason else ()))
+        return row._replace(verdict=verdict._replace(reasons=told))
+
+    def _filtered(self) -> Words:
+        if len(self.verdicts) < len(self.pop.expect_frame().more.nodes):
+            return Words(
+                "The scheduler tries a nominated node first, and stops when enough nodes pass.",
+                "调度器先尝试被提名的节点，找到足够多的可行节点就停止。",
+            )
+        if self.outcome.kind == "assume":
+            return Words(
+                "The filter counts every Pod on a node, whatever its priority.",
+                "过滤时节点上的所有 Pod 都计算在内，与优先级无关。",
+            )
+        counts = sorted(self.outcome.detail.reasons.items(), key=lambda pair: -pair[1])
+        parts = [
+            joined((said((reason,)), f"({count})"), Words(" ", " ")) for reason, count in counts[:2]
+        ]
+        why = joined([*parts, *([Words("and others", "等")] if counts[2:] else [])])
+        return Words(f"Reasons, by number of nodes: {why.en}.", f"各节点的原因：{why.zh}。")
+
+    def _scored(self) -> Moment:
+        weighted = self.outcome.expect_frame().more.scores
+        plugin = nodes.deciding(weighted)
+        rows = tuple(
+            row._replace(score=nodes.scored(row.name, weighted, plugin))
+            if self.verdicts.get(row.name, ("", None))[1] is not None
+            else row
+            for row in self.board.rows
+        )
+        self.board = self.board._replace(rows=rows, chosen=self.node, stage=SCORE)
+        node, total = clipped(self.node), self.outcome.detail.score
+        title = Words(f"{node} wins with a score of {total}", f"{node} 以 {total} 分胜出")
+        why = Words(f"The nodes differ most in {plugin}.", f"各节点差别最大的是 {plugin}。")
+        if sum(score == total for _, score in self.verdicts.values()) > 1:
+            why = Words(
+                "Several nodes have this score, so a tie-break decides.", "多个节点同分，任取其一。"
+            )
+        return self._moment(self.pop, "score", title, why)
+
+
+def _messages(reason: str) -> list[str]:
+    """Split the reasons of a node. One message of older releases has a comma of its own."""
+    return [reason] if values_of(reasons.HAD_TAINT, reason) else reason.split(", ")

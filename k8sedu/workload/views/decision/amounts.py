@@ -1,0 +1,145 @@
+"""Requests, free room and counts in words, the same for Borg and Kubernetes."""
+
+from __future__ import annotations
+
+import math
+from collections.abc import Iterable, Mapping, Sequence
+from itertools import zip_longest
+
+from k8sedu.language import Words
+from k8sedu.stage.text_metrics import fit, text_width, wrap
+from k8sedu.workload.views.decision.board import Amounts, Verdict
+
+NAMES = {
+    "cpu": Words("CPU", "CPU"),
+    "memory": Words("RAM", "内存"),
+    "disk": Words("disk", "磁盘"),
+    "ephemeral-storage": Words("disk", "磁盘"),
+    "gpu": Words("GPU", "GPU"),
+    "nvidia.com/gpu": Words("GPU", "GPU"),
+    "ports": Words("ports", "端口"),
+}
+UNITS = {
+    "cpu": ("core", "核"),
+    "gpu": ("GPU", "个 GPU"),
+    "nvidia.com/gpu": ("GPU", "个 GPU"),
+    "ports": ("port", "个端口"),
+}
+IN_THOUSANDTHS = frozenset({"cpu", "gpu"})
+IN_BYTES = ("memory", "disk", "ephemeral-storage", "hugepages")
+
+
+def name_of(resource: str) -> Words:
+    """Return the name of a resource for a heading."""
+    return NAMES.get(resource) or both(resource.rpartition("/")[2])
+
+
+def both(text: str | Words) -> Words:
+    """Return a text as a pair, even if it is the same in both languages."""
+    return text if isinstance(text, Words) else Words(text, text)
+
+
+def joined(parts: Iterable[str | Words], comma: Words = Words(", ", "，")) -> Words:  # noqa: B008 - a NamedTuple never changes
+    """Join texts in both languages."""
+    pairs = [both(part) for part in parts]
+    return Words(comma.en.join(en for en, _ in pairs), comma.zh.join(zh for _, zh in pairs))
+
+
+def counted(count: int, noun: str) -> str:
+    """Return a number with its English noun.
+
+    >>> counted(1, "node"), counted(0, "task")
+    ('1 node', '0 tasks')
+    """
+    return f"{count} {noun}" if count == 1 else f"{count} {noun}s"
+
+
+def clipped(name: str) -> str:
+    """Return a name that is short enough for a title. Its end stays, because names differ there.
+
+    >>> clipped("checkout-service-canary-7d9f/12")
+    'checkout-…-7d9f/12'
+    """
+    return name if len(name) <= 18 else f"{name[:9]}…{name[-8:]}"
+
+
+def number(resource: str, value: int, *, is_room: bool = False) -> str:
+    """Return an amount; only bytes have their unit. Room is rounded down and a request up, so a
+    request that does not fit never looks as if it did.
+
+    >>> number("cpu", 200), number("memory", 2**30 + 1), number("memory", 2**30 + 1, is_room=True)
+    ('0.2', '1.01 GiB', '1 GiB')
+    """
+    if not resource.startswith(IN_BYTES):
+        return f"{value / 1000:.10g}" if resource in IN_THOUSANDTHS else str(value)
+    rounded = math.floor if is_room else math.ceil
+    for unit, size in (("TiB", 2**40), ("GiB", 2**30), ("MiB", 2**20), ("KiB", 2**10)):
+        if value >= size:
+            return f"{rounded(value * 100 / size) / 100:g} {unit}"
+    return f"{value} B" if value else "0"
+
+
+def amount(resource: str, value: int) -> Words:
+    """Return an amount with its unit.
+
+    >>> amount("cpu", 1000).en, amount("cpu", 2500).zh, amount("disk", 2**31).en
+    ('1 core', '2.5 核', '2 GiB disk')
+    """
+    text = number(resource, value)
+    if resource in UNITS:
+        english, chinese = UNITS[resource]
+        return Words(f"{text} {english}{'' if text == '1' else 's'}", f"{text} {chinese}")
+    if resource == "memory":
+        return both(text)
+    return joined((text, name_of(resource)), both(" "))
+
+
+def needs(resources: Sequence[str], request: Amounts, more: Iterable[str] = ()) -> Words:
+    """Return what a task needs; `more` are its constraints.
+
+    >>> needs(("cpu", "memory"), (4000, 2**33), ["ssd=yes"]).en
+    'needs 4 cores, 8 GiB, ssd=yes'
+    """
+    parts = [amount(name, value) for name, value in zip(resources, request, strict=True) if value]
+    listed = joined([*parts, *more], Words(", ", "、"))
+    if not listed.en:
+        return Words("requests nothing", "没有资源请求")
+    return Words(f"needs {listed.en}", f"需要 {listed.zh}")
+
+
+def shortage(
+    resources: Sequence[str], request: Amounts, capacity: Amounts, taken: Mapping[int, int]
+) -> Verdict:
+    """Return the verdict on a machine that is short of resources. `taken` has the amount in use
+    for each resource that is short, by its number.
+
+    >>> shortage(("cpu",), (3000,), (4000,), {0: 2000}).reasons[0].en
+    'needs 3 cores, 2 free'
+    """
+    reasons, briefs = [], []
+    for place, used in taken.items():
+        asked = amount(resources[place], request[place])
+        free = number(resources[place], max(capacity[place] - used, 0), is_room=True)
+        reasons.append(Words(f"needs {asked.en}, {free} free", f"需要 {asked.zh}，只剩 {free}"))
+        briefs.append(Words(f"{asked.en} > {free}", f"{asked.zh} > {free}"))
+    return Verdict("cross", tuple(reasons), joined(briefs), tuple(taken.items()))
+
+
+def fitting(wordings: Sequence[str | Words], room: float, size: float = 13) -> Words:
+    """Return, in each language, the first wording that has room, or else the last one shortened.
+
+    >>> fitting(["scan/0 · batch", "scan/0"], 60).en
+    'scan/0'
+    """
+    chosen = [
+        next((text for text in texts if text_width(text, size) <= room), None)
+        or fit(texts[-1], room, size)
+        for texts in zip(*map(both, wordings), strict=True)
+    ]
+    return Words(*chosen)
+
+
+def wrapped(text: str | Words, room: float) -> list[Words]:
+    """Split a text into lines. The language that needs fewer lines is filled up with blanks."""
+    lines = (wrap(each, room) for each in both(text))
+    return [Words(*pair) for pair in zip_longest(*lines, fillvalue=" ")]

@@ -1,0 +1,196 @@
+"""One moment of a scheduler as a plain value: its queue, its machines, and the decision so far.
+
+Amounts are tuples with one number for each of `Board.resources`. All values can be hashed, so a row
+that has not changed is drawn only once.
+"""
+
+from __future__ import annotations
+
+from collections.abc import Iterable, Sequence
+from typing import Literal, NamedTuple, TypeAlias
+
+from k8sedu.language import Words
+from k8sedu.stage.shapes import Detail
+
+QUEUE, FILTER, SCORE, OUTCOME = range(4)
+"""The four stages of a decision."""
+MOST_ROWS = 12
+
+Amounts: TypeAlias = tuple[int, ...]
+State: TypeAlias = Literal["", "acting", "planned", "exposed", "victim", "lifted"]
+"""How a task is drawn: at rest, acting now, expected but not there yet, a victim if its machine is
+chosen, a victim, or left out in a dry run.
+"""
+
+
+class Task(NamedTuple):
+    """A task or Pod. `tag` is its band or priority, and `about` is its tooltip."""
+
+    name: str
+    request: Amounts = ()
+    role: str = "blue"
+    tag: str | Words = ""
+    state: State = ""
+    about: str | Words = ""
+    is_protected: bool = False
+    menu: str | None = None
+
+
+class Verdict(NamedTuple):
+    """What the scheduler says about a machine, or what is wrong with the machine.
+
+    `reasons` are shown together, or `brief` if they have no room. `asks` has pairs (number of a
+    resource, amount in use): there the request is drawn, beside the room that is left.
+    """
+
+    sign: Literal["check", "cross", "swap", "flag", "alert", "dot"]
+    reasons: tuple[Words, ...]
+    brief: Words | None = None
+    asks: tuple[tuple[int, int], ...] = ()
+
+
+class Score(NamedTuple):
+    """The score of a machine. `terms` stand above the total, and `about` lists all of them."""
+
+    total: str
+    terms: tuple[tuple[str | Words, str], ...] = ()
+    about: str | Words = ""
+    name: Words = Words("score", "得分")
+
+
+class Row(NamedTuple):
+    """A machine or node. `aside` is written into its free room."""
+
+    name: str
+    capacity: Amounts
+    tasks: tuple[Task, ...] = ()
+    verdict: Verdict | None = None
+    score: Score | None = None
+    is_down: bool = False
+    aside: str | Words = ""
+    details: tuple[Detail, ...] = ()
+    menu: str | None = None
+
+    def used(self, resource: int) -> int:
+        """Return how much of a resource the row's tasks request."""
+        return sum(task.request[resource] for task in self.tasks)
+
+
+class Hidden(NamedTuple):
+    """The numbers of machines without a row: all, feasible, and rejected."""
+
+    machines: int = 0
+    feasible: int = 0
+    rejected: int = 0
+
+
+class Section(NamedTuple):
+    """A part of the queue, such as a priority band. A task's `tag` stands beside its name."""
+
+    title: Words
+    role: str
+    tasks: tuple[Task, ...]
+    aside: str = ""
+
+
+class Rule(NamedTuple):
+    """A line of the list below the queue: a plugin or a criterion, or a heading."""
+
+    text: str | Words
+    aside: str = ""
+    state: Literal["heading", "done", "acting", "ahead"] = "ahead"
+
+
+class Replica(NamedTuple):
+    """A replica of the master."""
+
+    name: str
+    state: Literal["master", "follower", "candidate", "down"]
+    about: Words
+    details: tuple[Detail, ...] = ()
+    menu: str | None = None
+
+
+class Terms(NamedTuple):
+    """A system's own words: the headings of the four stages, and their names on the scrubber.
+    `machine` is "machine" or "node", and begins the ids of the rows.
+    """
+
+    headings: tuple[Words, Words, Words, Words]
+    stages: tuple[Words, Words, Words, Words]
+    machine: Words
+    tasks: Words
+
+
+class Board(NamedTuple):
+    """Everything in the picture.
+
+    Args:
+        rows: at most `MOST_ROWS` machines, in their order.
+        first: the machines that a smaller form keeps, the most important first.
+        task: the task that the scheduler considers, and `needs`, its requirements in words.
+        stage: how far the decision has come; None between decisions.
+        chosen: the machine that has won.
+        landing: the chosen machine after the decision, and `outcome`, a note about it.
+        unscored: why there are no scores.
+        reach: the amounts that the bars must have room for, if more than the machines have.
+    """
+
+    terms: Terms
+    resources: tuple[str, ...]
+    rows: tuple[Row, ...]
+    hidden: Hidden = Hidden()
+    first: tuple[str, ...] = ()
+    queue: tuple[Section, ...] = ()
+    queue_note: str | Words = ""
+    rules: tuple[Rule, ...] = ()
+    task: Task | None = None
+    needs: str | Words = ""
+    stage: int | None = None
+    chosen: str = ""
+    landing: Row | None = None
+    outcome: str | Words = ""
+    is_harmful: bool = False
+    unscored: str | Words = ""
+    reach: Amounts = ()
+    clock_us: int | None = None
+    status: str | Words = ""
+    is_failing: bool = False
+    replicas: tuple[Replica, ...] = ()
+
+
+class Moment(NamedTuple):
+    """A step of an animation. `title` says what has happened, and `caption` says why.
+
+    A slide shows the moments with the lowest `rank`, and none without a rank. `step` is the number
+    of the step in the trace.
+    """
+
+    time_us: int
+    kind: str
+    actor: str
+    board: Board
+    title: Words
+    caption: Words
+    rank: int | None = None
+    step: int = 0
+
+
+def kept(names: Sequence[str], first: Iterable[str], most: int) -> list[str]:
+    """Return at most `most` names in their order, preferring those in `first`.
+
+    >>> kept(["m1", "m2", "m3", "m4"], ["m4", "m9"], 2)
+    ['m1', 'm4']
+    """
+    if len(names) <= most:
+        return list(names)
+    known = set(names)
+    wanted = [name for name in dict.fromkeys([*first, *names[:most]]) if name in known]
+    chosen = set(wanted[:most])
+    return [name for name in names if name in chosen]
+
+
+def with_state(tasks: Iterable[Task], names: Iterable[str], state: State) -> tuple[Task, ...]:
+    """Return the tasks, those with these names in another state."""
+    changed = set(names)
+    return tuple(task._replace(state=state) if task.name in changed else task for task in tasks)

@@ -1,0 +1,124 @@
+"""Where the parts of a decision stand in each form, and which machines get a row."""
+
+from __future__ import annotations
+
+from collections.abc import Sequence
+from typing import NamedTuple
+
+from k8sedu.stage.forms import LETTER, Form
+from k8sedu.stage.text_metrics import BOLD, text_width
+from k8sedu.workload.views.decision.board import MOST_ROWS, Board, Hidden, Row, kept
+
+PHONE_HEIGHT = 580.0
+GAP = 14.0
+"""The distance between two bars. A request that does not fit may stick out into it."""
+FOLD = 20.0
+"""The height of the line that counts the machines without a row."""
+ROOMY = 7
+"""The most rows that have room for a verdict below their bars."""
+
+
+class Area(NamedTuple):
+    """The part of a form that the rows fill. The bars end at `bars`, or at `narrow` if verdicts
+    stand beside them; scores begin at `scores`.
+    """
+
+    left: float
+    right: float
+    top: float
+    bottom: float
+    bars: float
+    narrow: float
+    scores: float
+    most: int
+
+
+AREAS = {
+    "page": Area(194, 732, 80, 378, 596, 440, 616, MOST_ROWS),
+    "slide": Area(8, 684, 52, 276, 400, 400, 626, ROOMY),
+    "phone": Area(6, 350, 152, 474, 284, 284, 298, ROOMY),
+}
+
+
+class Bar(NamedTuple):
+    """The column of one resource; `scale` is in pixels per unit."""
+
+    resource: str
+    x: float
+    w: float
+    scale: float
+
+
+class Layout(NamedTuple):
+    """The measures that all rows of a picture share."""
+
+    area: Area
+    bars: tuple[Bar, ...]
+    pitch: float
+    bar_h: float
+    size: float
+    is_beside: bool
+    """Whether a verdict stands beside the bars and not below them."""
+    has_terms: bool
+
+    def top(self, number: int) -> float:
+        """Return the upper edge of a row."""
+        return self.area.top + number * self.pitch
+
+    @property
+    def bar_y(self) -> float:
+        """The distance from the upper edge of a row to its bars."""
+        return (self.pitch - self.bar_h - (0 if self.is_beside else 19)) / 2
+
+
+def folded(board: Board, form: Form) -> tuple[list[Row], Hidden]:
+    """Return the rows that a form has room for, and the count of the other machines."""
+    most = AREAS[form.name].most
+    if len(board.rows) + board.hidden.machines > most:
+        most -= 1
+    names = set(kept([row.name for row in board.rows], (board.chosen, *board.first), most))
+    rest = [row for row in board.rows if row.name not in names]
+    signs = [row.verdict.sign for row in rest if row.verdict]
+    hidden = Hidden(
+        board.hidden.machines + len(rest),
+        board.hidden.feasible + signs.count("check"),
+        board.hidden.rejected + signs.count("cross") + signs.count("swap") + signs.count("flag"),
+    )
+    return [row for row in board.rows if row.name in names], hidden
+
+
+def layout_of(board: Board, rows: Sequence[Row], hidden: Hidden, form: Form) -> Layout:
+    """Return the measures for these rows."""
+    area = AREAS[form.name]
+    is_slide = form.name == "slide"
+    is_beside = is_slide or len(rows) > ROOMY
+    room = area.bottom - area.top - (FOLD if hidden.machines else 0)
+    pitch = min(room / max(len(rows), 1), 104.0 if is_slide else 96.0)
+    bar_h = min(pitch - 7, 64.0) if is_beside else min(pitch - 25, 24 + max(pitch - 60, 0) / 2)
+    size = 15.0 if is_slide else LETTER
+    widest = max((text_width(row.name, size) * BOLD for row in rows), default=0)
+    left = area.left + min(max(widest + 10, 36), (area.bars - area.left) / 4)
+    if is_beside and not is_slide:
+        area = area._replace(scores=area.right - 52)
+    bars = _bars(board, rows, left, area.narrow if is_beside else area.bars)
+    return Layout(area, bars, pitch, bar_h, size, is_beside, form.name == "page" and not is_beside)
+
+
+def _bars(board: Board, rows: Sequence[Row], left: float, right: float) -> tuple[Bar, ...]:
+    """Return the columns. The first is the widest, because it has the names of the tasks."""
+    count = len(board.resources)
+    shares = [2.4, *[1.0] * (count - 1)]
+    unit = (right - left - GAP * (count - 1)) / sum(shares)
+    bars = []
+    for place, resource in enumerate(board.resources):
+        # With reclamation, the tasks of a machine may request more than it has.
+        amounts = [max(row.capacity[place], _held(row, place)) for row in rows]
+        most = max([1, *amounts, *board.reach[place : place + 1]])
+        wide = unit * shares[place]
+        bars.append(Bar(resource, left, wide, wide / most))
+        left += wide + GAP
+    return tuple(bars)
+
+
+def _held(row: Row, place: int) -> int:
+    return sum(task.request[place] for task in row.tasks if task.state != "planned")

@@ -1,0 +1,144 @@
+"""The queue of a scheduler: a column of sections on a page, and one line in the smaller forms."""
+
+from __future__ import annotations
+
+from collections.abc import Iterator, Sequence
+from functools import lru_cache
+from typing import Any, NamedTuple
+
+from k8sedu.language import Words
+from k8sedu.stage.shapes import Group, Label, Rect, Shape
+from k8sedu.stage.text_metrics import BOLD, fit, widest
+from k8sedu.workload.views.decision.amounts import clipped, wrapped
+from k8sedu.workload.views.decision.board import Board, Rule, Section, Task, kept
+from k8sedu.workload.views.decision.rows import ink, look
+
+WIDTH, TOP = 164.0, 34.0
+ENTRY, HEAD, MORE, BETWEEN = 26.0, 27.0, 16.0, 7.0
+EMPTY = Words("nothing is pending", "队列为空")
+
+
+class Drawn(NamedTuple):
+    """The shapes of a queue, and the height of the middle of each task in it."""
+
+    shapes: tuple[Shape, ...]
+    heights: dict[str, float]
+
+
+def column(board: Board, bottom: float) -> Drawn:
+    """Draw the queue as a column that ends above `bottom`, with the rules or a note below it."""
+    shapes: list[Shape] = []
+    heights: dict[str, float] = {}
+    y = TOP
+    for place, count in enumerate(_shares(board.queue, bottom - TOP)):
+        section = board.queue[place]
+        tasks = _shown(section.tasks, count)
+        more = len(section.tasks) - len(tasks)
+        high = HEAD + ENTRY * len(tasks) + (MORE if more else 0) + 3
+        shapes.append(_section(section._replace(tasks=()), y, high, more))
+        for number, task in enumerate(tasks):
+            heights[task.name] = y + HEAD + ENTRY * number + 11.5
+            shapes.append(_entry(task, 8, heights[task.name], WIDTH - 16))
+        y += high + BETWEEN
+    if not board.queue:
+        shapes.append(Rect("queue/box", 0.5, y, WIDTH, 36, r=8, stroke="line", width=1))
+        shapes.append(Label("queue/empty", WIDTH / 2, y + 18, EMPTY, fill="muted"))
+        y += 36 + BETWEEN
+    shapes += _rules(board.rules, y + 12, bottom)
+    note = wrapped(board.queue_note, WIDTH) if board.queue_note else []
+    for number, line in enumerate(note if y + 17 * len(note) <= bottom else ()):
+        at = 0, y + 12 + 17 * number
+        shapes.append(Label(f"queue/note/{number}", *at, line, anchor="start", fill="muted"))
+    return Drawn(tuple(shapes), heights)
+
+
+def strip(board: Board, left: float, right: float, y: float) -> Iterator[Shape]:
+    """Yield the queue as one line. Tasks that act come first; those without room are counted."""
+    tasks = [task for section in board.queue for task in section.tasks]
+    tasks.sort(key=lambda task: not task.state)
+    if not tasks:
+        yield Label("queue/empty", left, y, EMPTY, anchor="start", fill="muted")
+    for number, task in enumerate(tasks):
+        wide = widest(clipped(task.name), weight=600) + 18
+        is_last = number == len(tasks) - 1
+        if left + wide > right - (0 if is_last else 44):
+            yield Label("queue/more", left, y, f"+{len(tasks) - number}", anchor="start")
+            return
+        yield _entry(task._replace(tag=""), left, y, wide)
+        left += wide + 5
+
+
+def _shares(queue: Sequence[Section], room: float) -> list[int]:
+    """Return how many tasks of each section are drawn. The sections take turns."""
+    counts = [1] * len(queue)
+    room -= sum(HEAD + ENTRY + 3 + BETWEEN + MORE * (len(each.tasks) > 1) for each in queue)
+    for _ in range(int(room // ENTRY)):
+        unfinished = [place for place, each in enumerate(queue) if counts[place] < len(each.tasks)]
+        if unfinished:
+            counts[min(unfinished, key=counts.__getitem__)] += 1
+    return counts
+
+
+def _shown(tasks: Sequence[Task], count: int) -> list[Task]:
+    named = {task.name: task for task in tasks}
+    first = sorted((task for task in tasks if task.state), key=lambda task: task.state != "acting")
+    return [named[name] for name in kept(list(named), (task.name for task in first), count)]
+
+
+@lru_cache(maxsize=64)
+def _section(section: Section, y: float, high: float, more: int) -> Group:
+    own = f"queue/{section.title.en}"
+    color = f"text:{section.role}"
+    aside = fit(section.aside, WIDTH - 20 - widest(section.title, weight=600))
+    parts: list[Shape] = [
+        Rect(f"{own}/box", 0.5, 0, WIDTH, high, r=8, stroke="line", width=1),
+        Label(f"{own}/title", 8, 14, section.title, weight=600, anchor="start", fill=color),
+    ]
+    if aside == section.aside != "":
+        parts.append(Label(f"{own}/aside", WIDTH - 8, 14, aside, anchor="end", fill="muted"))
+    if more:
+        text = Words(f"+{more} more", f"另有 {more} 个")
+        parts.append(Label(f"{own}/more", 16, high - 11, text, anchor="start", fill="muted"))
+    return Group(own, 0, y, tuple(parts))
+
+
+@lru_cache(maxsize=256)
+def _entry(task: Task, x: float, y: float, wide: float) -> Group:
+    own = f"task/{task.name}"
+    tag = fit(task.tag, 64)
+    room = wide - 16 - (widest(tag) + 4 if tag else 0)
+    name = fit(clipped(task.name), room / (BOLD if task.state == "acting" else 1))
+    parts: list[Shape] = [
+        Rect(f"{own}/box", 0, -11.5, wide, 23, r=5, **look(task)),
+        Label(f"{own}/name", 8, 0, name, anchor="start", **ink(task)),
+    ]
+    if tag:
+        parts.append(Label(f"{own}/tag", wide - 7, 0, tag, anchor="end", fill=ink(task)["fill"]))
+    return Group(own, x, y, tuple(parts), label=task.about or task.name, menu=task.menu, layer=1)
+
+
+def _rules(rules: Sequence[Rule], top: float, bottom: float) -> Iterator[Shape]:
+    """Yield as many plugins or criteria as have room, and always the one that acts."""
+    most = max(int((bottom - top) // 18), 2)
+    places = [str(place) for place in range(len(rules))]
+    acting = [str(place) for place, rule in enumerate(rules) if rule.state == "acting"]
+    shown = kept(places, acting, most if len(rules) <= most else most - 1)
+    pitch = min((bottom - top) / max(len(rules), 1), 22) if len(rules) <= most else 18
+    for line, place in enumerate(shown):
+        yield from _rule(f"rule/{place}", rules[int(place)], top + pitch * line)
+    if more := len(rules) - len(shown):
+        text = Words(f"+{more} more", f"另有 {more} 个")
+        yield Label("rule/more", 8, top + pitch * len(shown), text, anchor="start", fill="muted")
+
+
+def _rule(own: str, rule: Rule, y: float) -> Iterator[Shape]:
+    is_heading = rule.state == "heading"
+    style: dict[str, Any] = {"fill": "muted" if rule.state == "ahead" else "ink"}
+    if rule.state == "acting":
+        yield Rect(f"{own}/box", 0, y - 9, WIDTH, 18, r=4, fill="tint:orange")
+    room = WIDTH - 12 - widest(rule.aside)
+    text = fit(rule.text, room / (BOLD if is_heading else 1))
+    weight = 600 if is_heading else 400
+    yield Label(own, 0 if is_heading else 6, y, text, anchor="start", weight=weight, **style)
+    if rule.aside:
+        yield Label(f"{own}/aside", WIDTH - 3, y, rule.aside, anchor="end", **style)

@@ -1,0 +1,231 @@
+"""A machine as a row: a bar for each resource with its tasks to scale, a verdict, and a score."""
+
+from __future__ import annotations
+
+from collections.abc import Iterator
+from functools import lru_cache
+from itertools import groupby
+from typing import Any, NamedTuple
+
+from k8sedu.language import Words
+from k8sedu.stage.drawing import fixed
+from k8sedu.stage.forms import LETTER
+from k8sedu.stage.shapes import Group, Icon, Label, Line, Path, Rect, Shape
+from k8sedu.stage.text_metrics import BOLD, fit, widest
+from k8sedu.workload.views.decision.amounts import amount, both, fitting, joined, number, wrapped
+from k8sedu.workload.views.decision.board import Amounts, Row, Score, Task, Terms, Verdict
+from k8sedu.workload.views.decision.layout import GAP, Bar, Layout
+
+INKS = {
+    "check": "green",
+    "cross": "vermillion",
+    "alert": "vermillion",
+    "swap": "blue",
+    "flag": "blue",
+    "dot": "grey",
+}
+LOOKS: dict[str, dict[str, Any]] = {
+    "acting": {"fill": "orange"},
+    "planned": {"fill": "wash:orange", "stroke": "orange", "dashed": True},
+    "lifted": {"fill": "paper", "stroke": "grey", "dashed": True, "width": 1},
+}
+THIN = 6.0
+"""Neighboring tasks that are thinner than this are drawn as one block."""
+LINE = 15.5
+
+
+class Block(NamedTuple):
+    """The place of a task in a bar."""
+
+    task: Task
+    x: float
+    w: float
+
+
+def look(task: Task) -> dict[str, Any]:
+    """Return the fill and the outline of a task."""
+    if task.state in {"exposed", "victim"}:
+        return {"fill": f"tint:{task.role}", "stroke": "vermillion", "dashed": True}
+    return LOOKS.get(task.state) or {"fill": f"tint:{task.role}"}
+
+
+def ink(task: Task) -> dict[str, Any]:
+    """Return the color and the weight of a task's name."""
+    return {"fill": "on:orange", "weight": 600} if task.state == "acting" else {"fill": "ink"}
+
+
+@lru_cache(maxsize=512)  # most machines do not change from one step to the next
+def machine(own: str, row: Row, terms: Terms, layout: Layout, *, y: float, asked: Amounts) -> Group:
+    """Draw a row whose upper edge is at `y`. `asked` is the request of the task in question."""
+    area = layout.area
+    middle = layout.bar_y + layout.bar_h / 2
+    name = fit(row.name, (layout.bars[0].x - area.left - 4) / BOLD, layout.size)
+    is_out = row.is_down or (row.verdict is not None and row.verdict.sign == "cross")
+    style: dict[str, Any] = {"size": layout.size, "fill": "muted" if is_out else "ink"}
+    parts: list[Shape] = [
+        Label(f"{own}/name", area.left, middle, name, weight=600, anchor="start", **style)
+    ]
+    for place in range(len(layout.bars)):
+        parts += _bar(own, row, place, terms, layout)
+    if row.aside:
+        parts += _aside(own, row, layout, asked)
+    if row.verdict is not None:
+        parts += _requests(own, row, row.verdict, layout, asked)
+        parts += _verdict(own, row.verdict, layout, has_score=row.score is not None)
+    label = joined((terms.machine, row.name), both(" "))
+    return Group(own, 0, y, tuple(parts), label=label, details=row.details, menu=row.menu)
+
+
+def _bar(own: str, row: Row, place: int, terms: Terms, layout: Layout) -> Iterator[Shape]:
+    bar, y, high = layout.bars[place], layout.bar_y, layout.bar_h
+    wide = row.capacity[place] * bar.scale
+    name = f"{own}/{bar.resource}"
+    edge = "vermillion" if row.is_down else "grey"
+    yield Rect(name, bar.x, y, wide, high, r=4, fill="paper", stroke=edge, width=0.8)
+    if bar.resource == "cpu" and bar.scale * 1000 >= 12:
+        for core in range(1000, row.capacity[place], 1000):
+            x = bar.x + core * bar.scale
+            yield Line(f"{name}/core/{core}", x, y + 1, x, y + high - 1, width=0.6)
+    for block in _blocks(row, place, bar, terms):
+        yield from _block(f"{name}/{block.task.name}", block, layout, is_named=place == 0)
+
+
+def _aside(own: str, row: Row, layout: Layout, asked: Amounts) -> Iterator[Shape]:
+    """Yield a note in the free room of the first bar, if it has room beside the request."""
+    bar = layout.bars[0]
+    held = row.used(0) + (asked[0] if row.verdict and row.verdict.asks else 0)
+    if widest(row.aside) + 12 <= (row.capacity[0] - held) * bar.scale:
+        at = bar.x + row.capacity[0] * bar.scale - 6, layout.bar_y + layout.bar_h / 2
+        yield Label(f"{own}/aside", *at, row.aside, anchor="end", fill="muted", halo="paper")
+
+
+def _blocks(row: Row, place: int, bar: Bar, terms: Terms) -> Iterator[Block]:
+    x = bar.x
+    tasks = [task for task in row.tasks if task.request[place]]
+
+    def kind(task: Task) -> tuple[str, str]:
+        is_thin = task.request[place] * bar.scale < THIN
+        return (task.role, task.state) if is_thin else (task.name, "alone")
+
+    for _, neighbors in groupby(tasks, kind):
+        group = list(neighbors)
+        wide = sum(task.request[place] for task in group) * bar.scale
+        task = group[0]
+        if len(group) > 1:
+            count = joined((str(len(group)), terms.tasks), both(" "))
+            task = task._replace(tag=count, about=count, request=())
+        # A nominated Pod may wait for room that its victims still hold.
+        yield Block(task, x, max(min(wide, bar.x + bar.w + GAP - 4 - x), 0))
+        x += wide
+
+
+def _block(own: str, block: Block, layout: Layout, *, is_named: bool) -> Iterator[Shape]:
+    task, x, wide = block
+    if not wide:
+        return
+    y, high = layout.bar_y, layout.bar_h
+    inset = min(0.75, wide / 4)
+    about = task.about or task.name
+    yield Rect(own, x + inset, y + 0.5, wide - 2 * inset, high - 1, r=3, label=about, **look(task))
+    if not is_named:
+        return
+    if task.is_protected and wide >= 24:
+        yield Icon(f"{own}/key", x + 10, y + high / 2, "key", size=12)
+        x += 14
+        wide -= 14
+    room = (wide - 6) / (BOLD if task.state == "acting" else 1)
+    text = fitting(_names(task), room, LETTER)
+    if not any(each.endswith("…") and len(each) < 5 for each in text):
+        yield Label(f"{own}/name", x + wide / 2, y + high / 2, text, **ink(task))
+
+
+def _names(task: Task) -> list[str | Words]:
+    """Return the labels for a block, the longest first. Merged tasks have only their count."""
+    if not task.request:
+        return [task.tag]
+    job = task.name.partition("/")[0]
+    if not task.tag or task.state in {"acting", "planned"}:
+        return [task.name, job]
+    dot = both(" · ")
+    return [joined((task.name, task.tag), dot), joined((job, task.tag), dot), task.name, job]
+
+
+def _requests(
+    own: str, row: Row, verdict: Verdict, layout: Layout, asked: Amounts
+) -> Iterator[Shape]:
+    """Yield the request as an outline that begins where the free room begins."""
+    role = "vermillion" if verdict.sign == "cross" else "orange"
+    y, high = layout.bar_y, layout.bar_h
+    for place, used in verdict.asks:
+        bar = layout.bars[place]
+        x = bar.x + min(used, row.capacity[place]) * bar.scale
+        wide, room = max(asked[place] * bar.scale, 2), bar.x + bar.w + GAP - 2 - x
+        name = f"{own}/request/{bar.resource}"
+        if wide > room:
+            # The request is longer than the column, so it ends in a point: it would go on.
+            neck, tip, tall = fixed(room - 7), fixed(room), high - 3
+            outline = f"M0,0H{neck}L{tip},{fixed(tall / 2)}L{neck},{fixed(tall)}H0Z"
+            yield Path(name, outline, x=x, y=y + 1.5, stroke=role, dashed=True)
+            continue
+        yield Rect(name, x, y + 1.5, wide, high - 3, r=3, stroke=role, dashed=True)
+        wordings = [amount(bar.resource, asked[place]), number(bar.resource, asked[place])]
+        text = next((each for each in wordings if widest(each) + 6 <= wide), None)
+        if text is not None and used >= row.used(place):
+            at = x + wide / 2, y + high / 2
+            yield Label(f"{name}/amount", *at, text, fill=f"text:{role}", halo="paper")
+
+
+def _verdict(own: str, verdict: Verdict, layout: Layout, *, has_score: bool) -> Iterator[Shape]:
+    role = INKS[verdict.sign]
+    x = layout.area.narrow + GAP + 6 if layout.is_beside else layout.bars[0].x + 6
+    y = layout.bar_y + (layout.bar_h / 2 if layout.is_beside else layout.bar_h + 12)
+    is_crowded = has_score and (layout.is_beside or layout.has_terms)
+    room = (layout.area.scores - 4 if is_crowded else layout.area.right) - x - 12
+    yield Icon(f"{own}/sign", x, y, verdict.sign, size=layout.size, fill=role)
+    whole = joined(verdict.reasons, Words("; ", "；"))
+    size = layout.size
+    has_two_lines = layout.is_beside and layout.pitch >= 30
+    if widest(whole, size) > room:
+        size = LETTER
+    lines = _two_lines(verdict, whole, room) if has_two_lines and widest(whole) > room else []
+    lines = lines or [fitting([whole, verdict.brief or verdict.reasons[0]], room, size)]
+    for place, text in enumerate(lines):
+        at = x + 12, y + 14 * (place - (len(lines) - 1) / 2)
+        name = f"{own}/verdict" if place == 0 else f"{own}/verdict/more"
+        yield Label(name, *at, text, size=size, anchor="start", fill=f"text:{role}", label=whole)
+
+
+def _two_lines(verdict: Verdict, whole: Words, room: float) -> list[Words]:
+    """Return a verdict on two lines, or nothing if it needs more."""
+    if len(verdict.reasons) == 2 and max(map(widest, verdict.reasons)) <= room:
+        return list(verdict.reasons)
+    lines = wrapped(whole, room)
+    return lines if len(lines) == 2 else []
+
+
+@lru_cache(maxsize=256)
+def score(own: str, scored: Score, layout: Layout, y: float) -> Group:
+    """Draw the score of the row at `y`, below its terms if they have room."""
+    left, right = layout.area.scores, layout.area.right
+    if not layout.has_terms:
+        size = 19 if layout.size > LETTER else 14
+        size = max(
+            min(size, size * (right - left + 6) / widest(scored.total, size, weight=700)), 13
+        )
+        middle = layout.bar_y + layout.bar_h / 2
+        total = Label(
+            f"{own}/total", right, middle, scored.total, size=size, weight=700, anchor="end"
+        )
+        return Group(own, 0, y, (total,), label=scored.about or scored.total)
+    terms = scored.terms if (len(scored.terms) + 1) * LINE <= layout.pitch + 1 else ()
+    lines = [*terms, (scored.name, scored.total)]
+    parts = []
+    for place, (name, value) in enumerate(lines):
+        is_total = place == len(terms)
+        line = f"{own}/total" if is_total else f"{own}/term/{place}"
+        middle = layout.pitch / 2 + LINE * (place - len(terms) / 2)
+        style: dict[str, Any] = {"weight": 700} if is_total else {"fill": "muted"}
+        room = (right - left - widest(value, weight=700) - 4) / (BOLD if is_total else 1)
+        parts.append(Label(f"{line}/name", left, middle, fit(name, room), anchor="start", **style))
+        parts.append(Label(line, right, middle, value, anchor="end", **style))
+    return Group(own, 0, y, tuple(parts), label=scored.about or scored.total)

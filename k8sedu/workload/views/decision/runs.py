@@ -1,0 +1,126 @@
+"""What the recorded runs of Borg and kube-scheduler have in common: tasks, machines, verdicts and
+captions.
+"""
+
+from __future__ import annotations
+
+from collections.abc import Iterable, Mapping, Sequence
+from itertools import zip_longest
+
+from k8sedu.language import Words
+from k8sedu.trace import Frozen, Trace
+from k8sedu.workload.resources import NAMES
+from k8sedu.workload.views.decision.amounts import counted
+from k8sedu.workload.views.decision.board import MOST_ROWS, Amounts, Hidden, kept
+from k8sedu.workload.views.film import ScheduleError
+from k8sedu.workload.views.overlay import expect_run_of
+from k8sedu.workload.views.palette import Meaning
+
+ROLES = ("blue", "purple", "grey", "green", "sky", "yellow")
+"""The colors of tasks. Orange is for the task that acts, and vermillion for failures."""
+OPENERS = frozenset({"a", "it", "its", "the", "they", "some", "one", "no"})
+"""Words that get a capital letter when a caption begins with them. Names keep their spelling."""
+
+Verdicts = Mapping[str, tuple[str, float | None]]
+"""Machine → the reason against it or "", and its score or None."""
+
+
+def expect_frames(trace: Trace, system: str) -> None:
+    """Check that a trace is a run of this system, with frames.
+
+    Raises:
+        ScheduleError: it is not.
+    """
+    expect_run_of(trace, system, made_by=f"{system}.simulate")
+    if "jobs" not in trace.parameters or not len(trace) or trace[0].frame is None:
+        raise ScheduleError(
+            f"got a trace of {trace.system!r} without a schedule or without frames, expected a"
+            " manager's run with frames"
+        )
+
+
+def resources_of(parameters: Frozen) -> tuple[str, ...]:
+    """Return the resources that get a bar: the cores, and whatever else a job requests."""
+    asked = {name for job in parameters.jobs.values() for name in job.request}
+    return tuple(name for name in NAMES if name in asked or name == "cpu")
+
+
+def vector(amounts: Mapping[str, int], resources: Sequence[str]) -> Amounts:
+    """Return named amounts in the order of the bars."""
+    return tuple(amounts.get(name, 0) for name in resources)
+
+
+def colors(jobs: Mapping[str, Frozen], meaning: Meaning) -> dict[str | int, str]:
+    """Return the color of each user, or of each priority from the highest down."""
+    values = list(dict.fromkeys(job[meaning] for job in jobs.values()))
+    if meaning == "priority":
+        values.sort(reverse=True)
+    return {value: ROLES[place % len(ROLES)] for place, value in enumerate(values)}
+
+
+def telling(verdicts: Verdicts) -> list[str]:
+    """Return the machines that explain a decision: in turns, the best one that is left and one for
+    each reason.
+
+    >>> telling({"a": ("full", None), "b": ("full", None), "c": ("", 1.0), "d": ("", 2.0)})
+    ['d', 'a', 'c', 'b']
+    """
+    groups: dict[str, list[str]] = {"": []}
+    for name, (reason, _) in verdicts.items():
+        groups.setdefault(reason, []).append(name)
+    groups[""].sort(key=lambda name: -(verdicts[name][1] or 0))
+    turns = zip_longest(*(group[:MOST_ROWS] for group in groups.values()))
+    return [name for turn in turns for name in turn if name is not None]
+
+
+def rows_for(names: Sequence[str], first: Iterable[str]) -> tuple[list[str], Hidden]:
+    """Return the machines that get a row, and the count of the others."""
+    shown = kept(names, first, MOST_ROWS)
+    return shown, Hidden(len(names) - len(shown))
+
+
+def judged(hidden: Hidden, verdicts: Verdicts, shown: Iterable[str]) -> Hidden:
+    """Return the count of the machines without a row, after they have been checked."""
+    drawn = set(shown)
+    reasons = [reason for name, (reason, _) in verdicts.items() if name not in drawn]
+    feasible = reasons.count("")
+    return Hidden(hidden.machines, feasible, len(reasons) - feasible)
+
+
+def census(frame: Frozen, noun: Words) -> Words:
+    """Return a sentence with the numbers of running and pending tasks."""
+    running = sum(len(machine.tasks) for machine in frame.machines.values())
+    pending = len(frame.queue)
+    return Words(
+        f"{counted(running, noun.en)} placed, {pending} pending.",
+        f"已放置{noun.zh} {running} 个，等待中 {pending} 个。",
+    )
+
+
+def plain(sentence: Words) -> Words:
+    """Return a sentence without bold parts, which would compete with the title above it."""
+    return Words(*(text.replace("**", "") for text in sentence))
+
+
+def headed(sentence: Words, otherwise: Words) -> tuple[Words, Words]:
+    """Split a sentence with a bold beginning into a title and a caption. If nothing follows the
+    bold part, the caption is `otherwise`.
+
+    >>> title, caption = headed(
+    ...     Words("**m1 fails:** it is off.", "**m1 失效：** 已关机。"), Words("", "")
+    ... )
+    >>> title.en, caption.en
+    ('m1 fails', 'It is off.')
+    """
+    titles, captions = [], []
+    for text, fallback in zip(sentence, otherwise, strict=True):
+        _, bold, rest = text.split("**", 2)
+        rest = rest.strip()
+        titles.append(bold.rstrip(" .:,。：，"))
+        if not rest.strip(".。"):
+            captions.append(fallback)
+        elif bold[-1] in ".:。：，":
+            captions.append(rest[0].upper() + rest[1:] if rest.split()[0] in OPENERS else rest)
+        else:
+            captions.append(text.replace("**", ""))
+    return Words(*titles), Words(*captions)

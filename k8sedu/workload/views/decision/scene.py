@@ -1,0 +1,292 @@
+"""Draw a board: four numbered stages, and an orange thread that takes one task through them.
+
+A page shows the chosen machine twice: among the others as the scheduler saw it, and below as it is
+afterward. A slide has no room for that, so there the machine changes in its own row.
+"""
+
+from __future__ import annotations
+
+from collections.abc import Iterator, Sequence
+from dataclasses import replace
+
+from k8sedu.language import Words
+from k8sedu.stage.forms import PAGE, Form
+from k8sedu.stage.scene import Scene
+from k8sedu.stage.shapes import Circle, Group, Icon, Label, Rect, Shape
+from k8sedu.stage.signs import numbered, pill, pill_width, thread
+from k8sedu.stage.text_metrics import BOLD, fit, widest
+from k8sedu.workload.views.decision import queue, rows
+from k8sedu.workload.views.decision.amounts import (
+    amount,
+    both,
+    clipped,
+    counted,
+    fitting,
+    joined,
+    name_of,
+)
+from k8sedu.workload.views.decision.board import (
+    FILTER,
+    OUTCOME,
+    QUEUE,
+    SCORE,
+    Board,
+    Hidden,
+    Replica,
+    Row,
+)
+from k8sedu.workload.views.decision.layout import GAP, PHONE_HEIGHT, Layout, folded, layout_of
+
+
+def board_scene(
+    board: Board, form: Form = PAGE, *, title: str | Words = "", caption: str | Words = ""
+) -> Scene:
+    """Return the picture of a board in one form."""
+    shown, hidden = folded(board, form)
+    layout = layout_of(board, shown, hidden, form)
+    if board.chosen:
+        shown = [row if row.name == board.chosen else _spared(row) for row in shown]
+    if form.name == "slide":
+        shown = [_landed(row, board.landing) for row in shown]
+    if form.name == "phone":
+        form = form._replace(height=PHONE_HEIGHT)
+    around = {"page": _page, "slide": _slide, "phone": _phone}[form.name]
+    shapes = (*_machines(board, shown, hidden, layout), *around(board, layout))
+    stages = () if board.stage is None else board.terms.stages
+    return form.scene(shapes, title=title, caption=caption, stages=stages, stage=board.stage or 0)
+
+
+def clock(time_us: int) -> str:
+    """Return the text of the clock.
+
+    >>> clock(35_020_000)
+    't = 35.0 s'
+    """
+    return f"t = {time_us / 1e6:.1f} s"
+
+
+# -- the forms -------------------------------------------------------------------------------------
+
+
+def _page(board: Board, layout: Layout) -> Iterator[Shape]:
+    for stage, at in enumerate(((11, 14), (203, 14), (626, 14), (203, 395))):
+        yield _heading(board, stage, at)
+    drawn = queue.column(board, 440 if board.clock_us is None else 374)
+    yield from drawn.shapes
+    if board.task is not None:
+        height = drawn.heights.get(board.task.name)
+        start = [(167.0, 44.0)] if height is None else [(156, height), (178, height), (178, 44)]
+        yield _thread(board, layout, start, (748, 423))
+        yield _pill(board, 190, 738, 44)
+    yield from _outcome(board, layout, 395)
+    if layout.has_terms:
+        yield from _unscored(board, layout)
+    victims = [task for each in board.queue for task in each.tasks if task.state == "victim"]
+    for task in victims if board.landing else ():
+        if task.name in drawn.heights:
+            way = [(188, 423), (172, 423), (172, drawn.heights[task.name])]
+            way.append((157, drawn.heights[task.name]))
+            yield thread(f"return/{task.name}", way, role="vermillion", width=1.5, dashed=True)
+    if board.clock_us is not None:
+        y = 386 if board.replicas else 410
+        yield Label("clock", 0, y, clock(board.clock_us), size=14, weight=600, anchor="start")
+        yield from _status(board, (0, y + 19), queue.WIDTH)
+        yield from _replicas(board.replicas, 14, 429)
+
+
+def _phone(board: Board, layout: Layout) -> Iterator[Shape]:
+    score_x = 340 - widest(board.terms.headings[SCORE], weight=600) - 8
+    for stage, at in enumerate(((14, 12), (14, 82), (score_x, 82), (14, 490))):
+        yield _heading(board, stage, at)
+    yield from queue.strip(board, 4, 362, 42)
+    if board.task is not None:
+        yield _thread(board, layout, [(6, 112)], (362, 518))
+        yield _pill(board, 4, 356, 112)
+    yield from _outcome(board, layout, 490)
+    if board.clock_us is not None:
+        yield Label("clock", 362, 12, clock(board.clock_us), size=14, weight=600, anchor="end")
+        yield from _status(board, (4, 558), 190)
+        yield from _replicas(board.replicas, 224, 558)
+
+
+def _slide(board: Board, layout: Layout) -> Iterator[Shape]:
+    has_clock = board.clock_us is not None
+    if board.task is not None:
+        yield _pill(board._replace(stage=QUEUE), 2, 570 if has_clock else 690, 14)
+    if board.stage is not None and board.stage >= FILTER:
+        at = layout.area.narrow + GAP, 42
+        signs = {row.verdict.sign for row in board.rows if row.verdict}
+        name = board.terms.headings[SCORE if signs & {"swap", "flag"} else FILTER]
+        yield Label("stage/1/text", *at, name, size=14, weight=600, anchor="start")
+    if names := [row.score.name for row in board.rows if row.score]:
+        yield Label("stage/2/text", 684, 41, fit(names[0], 100), size=14, weight=600, anchor="end")
+    if board.clock_us is not None:
+        yield Label("clock", 688, 14, clock(board.clock_us), size=18, weight=700, anchor="end")
+        name = Words("pending:", "等待：")
+        yield Label("queue/title", 8, 289, name, weight=600, anchor="start")
+        yield from queue.strip(board, 76, 510, 289)
+        yield from _status(board, (688 - min(widest(board.status, weight=600), 172), 289), 173)
+    elif board.outcome:
+        yield _note(board, (8, 289), 676)
+
+
+# -- their parts -----------------------------------------------------------------------------------
+
+
+def _spared(row: Row) -> Row:
+    """Return a machine that has lost: the tasks that would have been its victims stay."""
+    tasks = tuple(
+        task._replace(state="") if task.state == "exposed" else task for task in row.tasks
+    )
+    return row._replace(tasks=tasks)
+
+
+def _landed(row: Row, landing: Row | None) -> Row:
+    if landing is None or landing.name != row.name:
+        return row
+    return row._replace(tasks=landing.tasks, verdict=row.verdict and row.verdict._replace(asks=()))
+
+
+def _machines(
+    board: Board, shown: Sequence[Row], hidden: Hidden, layout: Layout
+) -> Iterator[Shape]:
+    area, asked = layout.area, board.task.request if board.task else ()
+    yield from _columns(shown, layout)
+    for number, row in enumerate(shown):
+        y = layout.top(number)
+        if row.name == board.chosen:
+            box = area.left - 6, y, area.right - area.left + 13, layout.pitch
+            yield Rect("chosen", *box, r=7, fill="wash:orange", stroke="tint:orange", layer=-1)
+        own = f"{board.terms.machine.en}/{row.name}"
+        yield rows.machine(own, row, board.terms, layout, y=y, asked=asked if row.verdict else ())
+        if row.score is not None:
+            yield rows.score(f"score/{row.name}", row.score, layout, y)
+    if hidden.machines:
+        text = fit(_rest(hidden, board.terms.machine), area.right - area.left)
+        y = layout.top(len(shown)) + 10
+        yield Label("rest", area.left, y, text, anchor="start", fill="muted")
+
+
+def _rest(hidden: Hidden, machine: Words) -> Words:
+    parts = [
+        Words(
+            f"+{counted(hidden.machines, f'more {machine.en}')}",
+            f"另有{machine.zh} {hidden.machines} 个",
+        )
+    ]
+    if hidden.feasible:
+        parts.append(Words(f"{hidden.feasible} feasible", f"{hidden.feasible} 个可行"))
+    if hidden.rejected:
+        parts.append(Words(f"{hidden.rejected} rejected", f"{hidden.rejected} 个被排除"))
+    return joined(parts)
+
+
+def _columns(shown: Sequence[Row], layout: Layout) -> Iterator[Shape]:
+    """Yield the heading of each bar, with the capacity that gives it its scale."""
+    for place, bar in enumerate(layout.bars if shown else ()):
+        sizes = {row.capacity[place] for row in shown}
+        name, most = name_of(bar.resource), amount(bar.resource, max(sizes))
+        wordings = [joined((name, most), Words(": ", "：")), most, name]
+        if len(sizes) > 1:
+            long = Words(f"{name.en}: up to {most.en}", f"{name.zh}：最多 {most.zh}")
+            wordings = [long, joined((name, most), both(" ≤ ")), name]
+        text = fitting(wordings, bar.w + GAP - 2)
+        y = layout.area.top - 10
+        yield Label(f"column/{bar.resource}", bar.x, y, text, anchor="start", fill="muted")
+
+
+def _heading(board: Board, stage: int, at: tuple[float, float]) -> Group:
+    """Draw the heading of a stage. It is hollow until the decision reaches the stage."""
+    drawn = numbered(f"stage/{stage}", at, stage + 1, board.terms.headings[stage], weight=600)
+    if stage <= (board.stage or QUEUE):
+        return drawn
+    disc, number, text = drawn.shapes
+    hollow = replace(disc, fill="paper", stroke="grey", width=1)
+    return replace(
+        drawn, shapes=(hollow, replace(number, fill="muted"), replace(text, fill="muted"))
+    )
+
+
+def _pill(board: Board, left: float, right: float, y: float) -> Group:
+    assert board.task is not None
+    whole = joined((clipped(board.task.name), board.needs), both(" "))
+    text = fit(whole, (right - left - 24) / BOLD)
+    half = pill_width(text) / 2
+    way = {QUEUE: 0.0, FILTER: 0.2}.get(board.stage or QUEUE, 0.55)
+    x = left + half + way * (right - left - 2 * half)
+    return pill("pill", (x, y), text, label=board.task.about or whole, layer=2)
+
+
+def _thread(
+    board: Board, layout: Layout, start: Sequence[tuple[float, float]], turn: tuple[float, float]
+) -> Group:
+    """Draw the way of the task so far. `turn` is the corner beside the chosen machine."""
+    y = start[-1][1]
+    end = layout.bars[-1].x + layout.bars[-1].w
+    if board.landing is not None:
+        return thread("thread", [*start, (turn[0], y), turn, (end + 8, turn[1])])
+    stops = {QUEUE: start[-1][0] + 40, FILTER: layout.area.bars}
+    has_scores = any(row.score for row in board.rows)
+    x = stops.get(board.stage or QUEUE, layout.area.right if has_scores else layout.area.bars)
+    return thread("thread", [*start, (x, y)], is_arrow=False)
+
+
+def _outcome(board: Board, layout: Layout, y: float) -> Iterator[Shape]:
+    """Yield the note of the last stage, and the chosen machine after the decision."""
+    if board.outcome:
+        x = layout.area.left + 34 + widest(board.terms.headings[OUTCOME], weight=600)
+        yield _note(board, (x, y), layout.area.right + 6 - x)
+    if board.landing is not None:
+        alone = layout._replace(pitch=24, bar_h=24, is_beside=True)
+        row = board.landing._replace(verdict=None, menu=None, details=(), aside="")
+        yield rows.machine("landing", row, board.terms, alone, y=y + 16, asked=())
+
+
+def _note(board: Board, at: tuple[float, float], room: float) -> Label:
+    fill = "text:vermillion" if board.is_harmful else "muted"
+    text = fit(board.outcome, room)
+    return Label("outcome", *at, text, anchor="start", fill=fill, label=board.outcome)
+
+
+def _unscored(board: Board, layout: Layout) -> Iterator[Shape]:
+    """Yield the reason why there are no scores, beside the headings of the bars."""
+    if board.unscored:
+        at = layout.area.scores, layout.area.top - 10
+        yield Label("unscored", *at, fit(board.unscored, 126), anchor="start", fill="muted")
+
+
+def _status(board: Board, at: tuple[float, float], room: float) -> Iterator[Shape]:
+    if board.status:
+        fill = "text:vermillion" if board.is_failing else "muted"
+        weight = 600 if board.is_failing else 400
+        text = fit(board.status, room / (BOLD if board.is_failing else 1))
+        yield Label("status", *at, text, anchor="start", fill=fill, weight=weight)
+
+
+def _replicas(replicas: Sequence[Replica], left: float, y: float) -> Iterator[Shape]:
+    for number, replica in enumerate(replicas):
+        own = f"replica/{replica.name}"
+        is_master, is_down = replica.state == "master", replica.state == "down"
+        ring = Circle(
+            f"{own}/ring",
+            0,
+            0,
+            13,
+            fill="blue" if is_master else "paper",
+            stroke="vermillion" if is_down else "blue",
+            dashed=replica.state == "candidate",
+        )
+        face: Shape = Label(
+            f"{own}/name", 0, 0, replica.name, fill="on:blue" if is_master else "ink"
+        )
+        if is_down:
+            face = Icon(f"{own}/cross", 0, 0, "cross", size=13, fill="vermillion")
+        yield Group(
+            own,
+            left + 31 * number,
+            y,
+            (ring, face),
+            label=replica.about,
+            details=replica.details,
+            menu=replica.menu,
+        )
