@@ -2,8 +2,8 @@
 
 The source consists of small ES modules in `js/`, which Node can import and test one by one. A
 notebook or an exported file needs a single module, so they are joined in reading order, without
-`import … from "./…"` lines, the word `export`, comment lines, JSDoc and indentation. The colors come
-from `theme`, so they are the same in Python and JavaScript.
+`import … from "./…"` lines, the word `export`, comment lines, JSDoc and indentation. The colors
+come from `theme`, so they are the same in Python and JavaScript.
 
 Left out: a bundler. Joining takes twenty lines and does not need Node.
 """

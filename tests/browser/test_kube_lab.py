@@ -55,7 +55,6 @@ def test_the_scheduler_answers_to_every_hand(in_lab: InLab) -> None:
     watched = in_lab("scheduler-lab.ipynb", SCHEDULER)
     page = watched.page
     until_said(page, "n4 is chosen")
-    click(page, "more…")
     pick(page, "node affinity", "must zone=b")
     until_said(page, "Only n4 is left")
     click(page, "node n4")
@@ -97,7 +96,6 @@ def test_services_answer_to_every_hand(in_lab: InLab) -> None:
     click(page, "pod web-1")
     click(page, "kill it", role="menuitem")
     until_said(page, "web-1 is dead")
-    click(page, "more…")
     click(page, "send 1000")
     page.get_by_text("since the last change: 1000 requests").wait_for()
     answered(page)
@@ -131,8 +129,8 @@ def test_a_cluster_does_what_is_typed(in_lab: InLab) -> None:
     page.locator(".player").focus()
     page.keyboard.press("End")
     until_said(page, "5 of 5 Pods are ready")
-    assert page.locator(".player [aria-label^='web-'][aria-label$=': ready']").count() == 5
-    page.locator(".player [aria-label='node-2']").first.click(position={"x": 170, "y": 115})
+    assert page.locator(".player [aria-label^='web-'][aria-label*=': ready']").count() == 5
+    page.locator(".player [aria-label^='node-2']").first.click(position={"x": 170, "y": 115})
     click(page, "crash it", role="menuitem")
     page.get_by_text("node-2 crashes").wait_for()
     watched.no_failed_requests()
@@ -170,14 +168,13 @@ def test_a_pod_is_broken_and_recovers(in_lab: InLab) -> None:
     )
     page = watched.page
     until_said(page, "What next?")
-    page.locator(".player [aria-label='web/app: ready']").first.click()
+    page.locator(".player [aria-label^='web/app: ready']").first.click()
     click(page, "kill the process", role="menuitem")
     page.get_by_text("A user kills").first.wait_for()
     page.locator(".player").focus()
     page.keyboard.press("End")
     until_said(page, "What next?")
-    assert page.locator(".player [aria-label='web/app: ready']").count() == 1
-    click(page, "more…")
+    assert page.locator(".player [aria-label^='web/app: ready']").count() == 1
     box = page.locator(".player textarea").first
     box.fill("app: exits 1 at 5s")
     page.keyboard.press("Control+Enter")

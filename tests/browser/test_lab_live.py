@@ -1,11 +1,13 @@
 from __future__ import annotations
 
-from collections.abc import Callable
+from collections.abc import Callable, Iterator
 from pathlib import Path
+from typing import Any
 
 import pytest
 
 from browser.chromium import Watched
+from browser.players import choose_option
 
 pytestmark = pytest.mark.browser
 
@@ -82,7 +84,7 @@ def test_save_in_jupyterlab_downloads_the_film(in_lab: InLab) -> None:
     """The save button creates the same single file as `save`."""
     watched = in_lab("save.ipynb", EXPLORER)
     with watched.page.expect_download() as download:
-        watched.page.get_by_role("button", name="save as one HTML file").click()
+        choose_option(watched.page, "save as one HTML file")
     assert Path(download.value.path()).read_text(encoding="utf-8").startswith("<!doctype html>")
 
 
@@ -102,3 +104,92 @@ def test_shift_enter_leaves_the_whole_film_in_view(in_lab: InLab) -> None:
     watched.page.keyboard.press("Shift+Enter")
     watched.page.wait_for_function(IS_WHOLE)
     watched.no_failed_requests()
+
+
+TASK = f'''
+import sys
+from dataclasses import replace
+
+sys.path.append({str(Path(__file__).parents[1])!r})
+from browser.lanes import lanes
+from k8sedu.course import lessons
+from k8sedu.stage import Explorer
+from k8sedu.stage.splice import continued
+
+def answer(event):
+    kept = event.step + 1
+    rest = lanes(crash_us=700_000, plays=True, until=kept + 2)
+    rest = replace(rest, frames=rest.frames[kept:], phone=rest.phone[kept:], until=2)
+    return continued(lab.film, rest, kept=kept)
+
+lab = Explorer(lanes(), answer)
+lessons.task("""
+Stop the leader.
+
+hint: Press the button.
+solution: Press Stop the leader.
+done: It has stopped.
+""", lambda lab: bool(lab.events), on=lab, controls=["crash"])
+lab
+'''
+
+
+def tab_to(page: Any, name: str) -> None:
+    """Press Tab until the part of the player with this name has the focus."""
+    focused = f"{PLAYER}.root.querySelector(':focus')"
+    for _ in range(40):
+        page.keyboard.press("Tab")
+        if page.evaluate(f"{focused}?.ariaLabel ?? {focused}?.textContent") == name:
+            return
+    pytest.fail(f"Tab does not reach {name}")
+
+
+@pytest.fixture
+def laptop(desk: Watched) -> Iterator[None]:
+    """Give JupyterLab the window of a laptop."""
+    before = desk.page.viewport_size
+    desk.page.set_viewport_size({"width": 1440, "height": 757})
+    yield
+    desk.page.set_viewport_size(before)
+
+
+FITS = f"""() => {PLAYER}.root.offsetHeight <= document.querySelector('.jp-WindowedPanel-outer').clientHeight"""
+
+
+@pytest.mark.usefixtures("laptop")
+def test_a_task_is_solved_by_keyboard_on_one_screen(in_lab: InLab) -> None:
+    """Picture, card and Play fit a laptop. Tab leads from the cell into the lab, the answer to an
+    action is a patch, and the verdict comes when the lab pauses at the consequence.
+    """
+    watched = in_lab("beside.ipynb", TASK, "1 + 1", shows=".player .task")
+    page = watched.page
+    page.wait_for_function(FITS)
+    assert page.locator(".player.beside .stage").bounding_box()["width"] > 700
+    page.evaluate("document.querySelector('.jp-Notebook .jp-Cell').focus()")
+    tab_to(page, "Lanes")
+    page.keyboard.press("Shift+ArrowRight")
+    page.wait_for_function(f"() => {PLAYER}.model.get('step') === 10")
+    tab_to(page, "n1")
+    page.keyboard.press("Enter")
+    page.get_by_role("menuitem", name="Stop").wait_for()
+    page.keyboard.press("Escape")
+    tab_to(page, "Stop the leader")
+    page.keyboard.press("Enter")
+    page.locator(".player").get_by_text("It has stopped.").wait_for()
+    assert page.evaluate(f"[{PLAYER}.clock.index, {PLAYER}.model.get('patch').kept]") == [13, 11]
+    assert page.locator(".jp-Notebook .jp-Cell").count() == 2
+    watched.no_failed_requests()
+
+
+@pytest.mark.usefixtures("laptop")
+def test_a_lab_with_a_prompt_fits_a_laptop(in_lab: InLab) -> None:
+    """The cluster lab has a card of its own, a column and a prompt; the up arrow stays there."""
+    page = in_lab("cluster.ipynb", "from k8sedu import kube\nkube.lab()", "1 + 1").page
+    page.wait_for_function(FITS)
+    line = page.locator(".player .prompt input")
+    line.fill("get pods")
+    line.press("Enter")
+    page.get_by_role("log").get_by_text("RESTARTS").wait_for()
+    page.keyboard.press("ArrowUp")
+    assert line.input_value() == "get pods"
+    assert page.evaluate(FITS)

@@ -12,6 +12,7 @@ import pytest
 
 from browser.chromium import Watched
 from browser.firefox import open_firefox
+from browser.players import choose_option
 from browser.webdriver import Window
 from browser.webkit import open_webkit
 from k8sedu.course.live.bundle import NAME, write_python
@@ -107,7 +108,7 @@ def test_a_page_on_a_stick_answers_as_python_does(
     )
     page.locator(".k8sedu-cell").last.get_by_role("heading", name="Raft laboratory").wait_for()
     with page.expect_download() as download:
-        page.get_by_role("button", name="save as one HTML file").first.click()
+        choose_option(page, "save as one HTML file")
     saved = download.value.path().read_text(encoding="utf-8")
     assert 'data-recipe="[&quot;raft.lab&quot;' in saved
     assert "window.k8seduPython = {" in saved
@@ -118,7 +119,7 @@ def _address(page: Any) -> str:
     """Return the address that the button shows, which is also that of the page from then on. It
     fits on a phone's screen.
     """
-    page.get_by_role("button", name="an address that opens this run").click()
+    choose_option(page, "an address that opens this run")
     address = str(page.get_by_role("dialog").locator("textarea").input_value())
     assert address == page.url
     wide = page.viewport_size

@@ -143,11 +143,12 @@ def test_lines_movements_and_texts_follow_their_panels(telephone: Any) -> None:
 
 def test_the_output_of_a_command_stays_on_the_screen(telephone: Any) -> None:
     """A wide table scrolls inside its box."""
-    prompt = Prompt("command", "kubectl", printed=f"{'NAME ' * 30}\nweb")
+    prompt = Prompt("command", "kubectl", printed=f"{'NAME   ' * 30}\nweb")
     telephone.evaluate(f"""() => {{
         const {{ model }} = {PLAYER}, get = model.get;
         model.get = (name) => name === "live" || get(name);
     }}""")
     show(telephone, replace(specimen(), controls=(prompt,)))
-    box = telephone.locator(".prompt pre").bounding_box()
+    box = telephone.get_by_role("log").bounding_box()
     assert box["x"] + box["width"] <= 390
+    assert telephone.get_by_role("log").evaluate("(log) => log.scrollWidth > log.clientWidth")

@@ -10,6 +10,7 @@ from house.films import film as house_film
 from house.specimen import specimen
 
 from browser.chromium import Watched
+from browser.players import HOME, PLAYER, at_rest, choose_option, index, live
 from k8sedu import mesos, raft
 from k8sedu.stage import Player
 from k8sedu.stage.document import Document, Frame
@@ -19,8 +20,6 @@ from k8sedu.stage.shapes import Label, Line, Rect, Shape
 
 pytestmark = pytest.mark.browser
 
-HOME = "document.querySelector('.k8sedu-film > div')"
-PLAYER = "document.querySelector('.k8sedu-film > div').k8sedu"
 Watch = Callable[..., Watched]
 
 
@@ -36,25 +35,6 @@ def opened(watch: Watch, film: Path, **options: Any) -> Watched:
     watched.page.wait_for_function(f"() => {PLAYER} !== undefined")
     watched.page.locator(".player").first.focus()
     return watched
-
-
-def index(watched: Watched) -> int:
-    return int(watched.page.evaluate(f"{PLAYER}.clock.goal"))
-
-
-def at_rest(watched: Watched) -> None:
-    watched.page.wait_for_function(f"() => !{PLAYER}.clock.busy && {PLAYER}.request === undefined")
-
-
-def live(watched: Watched) -> None:
-    """Simulate a kernel; messages to it are stored in `window.sent`."""
-    watched.page.evaluate(f"""() => {{
-            const player = {PLAYER}, get = player.model.get;
-            player.model.get = (name) => (name === "live" ? true : get(name));
-            player.model.send = (message) => (window.sent = message);
-            player.furnish();
-            player.settle();
-        }}""")
 
 
 def test_a_saved_film_asks_for_nothing(watch: Watch, film: Path) -> None:
@@ -113,12 +93,13 @@ def test_every_clickable_shape_is_reached_by_tab(watch: Watch, film: Path) -> No
             f"() => [...{HOME}.shadowRoot.querySelectorAll('.clickable')].map((e) => e.ariaLabel)"
         )
     )
-    assert "node n3" in wanted
+    name = next(name for name in wanted if name.startswith("node n3"))
+    assert name.startswith("node n3. n3 "), "the texts inside a shape are part of its name"
     reached = set()
     for _ in range(len(wanted) + 2):
         watched.page.keyboard.press("Tab")
         active = watched.page.evaluate(f"() => {HOME}.shadowRoot.activeElement.ariaLabel")
-        if active == "node n3":
+        if active == name:
             watched.page.keyboard.press("Enter")
         reached.add(active)
     assert wanted <= reached
@@ -139,7 +120,7 @@ def test_clicking_a_node_shows_its_state(watch: Watch, film: Path) -> None:
 def test_the_scrubber_follows_the_pointer(watch: Watch, film: Path) -> None:
     """Dragging the handle to the middle moves to the middle of the run."""
     watched = opened(watch, film)
-    box = watched.page.locator(".bands").bounding_box()
+    box = watched.page.locator(".track").bounding_box()
     watched.page.mouse.move(box["x"] + 5, box["y"] + 5)
     watched.page.mouse.down()
     watched.page.mouse.move(box["x"] + box["width"] / 2, box["y"] + 5, steps=4)
@@ -150,6 +131,7 @@ def test_the_scrubber_follows_the_pointer(watch: Watch, film: Path) -> None:
 def test_jump_buttons_go_to_the_next_of_their_kind(watch: Watch, film: Path) -> None:
     """The button for elections moves from one to the next, and stays at the last one."""
     watched = opened(watch, film)
+    watched.page.get_by_role("button", name="speed, save and help").click()
     button = watched.page.get_by_role("button", name="next election")
     for expected in (7, 14, 21, 28, 35):
         button.click()
@@ -210,7 +192,7 @@ def test_a_thumb_moves_a_wide_picture_and_finds_small_shapes(watch: Watch, film:
     assert page.evaluate(at) > 50
     node = page.locator("svg.stage .clickable").first.bounding_box()
     page.touchscreen.tap(node["x"] + node["width"] + 9, node["y"] + node["height"] / 2)
-    assert page.locator("svg.stage [aria-pressed=true]").count() == 1
+    assert page.locator("svg.stage [aria-current=true]").count() == 1
 
 
 def test_a_telephone_uses_empty_space_before_it_cuts_a_picture(watch: Watch, film: Path) -> None:
@@ -306,15 +288,14 @@ def test_the_card_of_a_laboratory_returns_beside_the_picture(watch: Watch, film:
     watched = opened(watch, film, reduced_motion="reduce")
     page = watched.page
     live(watched)
-    page.evaluate(
-        f"(film) => {{ {PLAYER}.model.set('document', film); {PLAYER}.replace() }}",
-        encode(raft.lab(size=3, duration_ms=200).film),
-    )
-    for width, parent in ((390, "SECTION"), (960, "MAIN")):
+    for width, is_beside in ((390, False), (960, True)):
         page.set_viewport_size({"width": width, "height": 700})
-        page.wait_for_function(f"() => {PLAYER}.card.parentElement.tagName === '{parent}'")
-    picture, card = (page.locator(part).bounding_box() for part in (".stage", "main > aside"))
-    assert picture["x"] + picture["width"] < card["x"]
+        page.wait_for_function(f"() => {PLAYER}.root.matches('.beside') === {int(is_beside)} > 0")
+        picture = page.locator(".stage").bounding_box()
+        for part in (".inset", ".side"):
+            box = page.locator(part).bounding_box()
+            assert (box["x"] > picture["x"] + picture["width"]) == is_beside
+            assert (box["y"] > picture["y"] + picture["height"]) != is_beside
 
 
 def test_reduced_motion_steps_at_once(watch: Watch, film: Path) -> None:
@@ -406,10 +387,10 @@ def test_a_menu_is_used_with_the_keyboard(watch: Watch, film: Path) -> None:
 
 
 def test_a_button_opens_its_box(watch: Watch, film: Path) -> None:
-    """A click on the question mark shows the keys; a click outside closes the list."""
+    """An option shows the keys; a click outside closes the list."""
     page = watch().page
     page.goto(film.as_uri())
-    page.get_by_role("button", name="keys and legend").click()
+    choose_option(page, "keys and legend")
     assert page.get_by_role("dialog").is_visible()
     page.locator(".player h2").click()
     assert page.get_by_role("dialog").count() == 0
@@ -421,7 +402,7 @@ def test_controls_ask_python(watch: Watch, film: Path) -> None:
     live(watched)
     watched.page.get_by_role("button", name="spread timers").click()
     assert watched.page.evaluate("window.sent.control") == "spread"
-    watched.page.get_by_label("size").select_option("7")
+    watched.page.get_by_role("radio", name="7").check()
     assert watched.page.evaluate("[window.sent.control, window.sent.value]") == ["size", "7"]
 
 
@@ -486,7 +467,7 @@ def test_the_film_saves_itself(watch: Watch, film: Path, tmp_path: Path) -> None
     """The file from the save button can be played like the original."""
     watched = opened(watch, film)
     with watched.page.expect_download() as download:
-        watched.page.get_by_role("button", name="save as one HTML file").click()
+        choose_option(watched.page, "save as one HTML file")
     copy = tmp_path / "copy.html"
     download.value.save_as(copy)
     again = opened(watch, copy)

@@ -10,6 +10,7 @@ from house.specimen import specimen
 from pptx import Presentation
 
 from browser.chromium import Watched
+from browser.players import choose_option
 from k8sedu.course.execution import execute
 from k8sedu.course.notebook import Cell, Notebook
 from k8sedu.course.page import page_of
@@ -149,7 +150,8 @@ def test_a_film_plays_and_is_scrubbed_inside_a_slide(watch: Watch, deck: Path) -
     """
     watched = opened(watch, deck, "#/film")
     watched.page.wait_for_timeout(150)
-    box = watched.page.locator(".bands").bounding_box()
+    watched.page.locator(".player .stage").hover()
+    box = watched.page.locator(".track").bounding_box()
     watched.page.mouse.move(box["x"] + 2, box["y"] + 3)
     watched.page.mouse.down()
     watched.page.mouse.move(box["x"] + box["width"] / 2, box["y"] + 3, steps=3)
@@ -223,7 +225,7 @@ def test_a_film_in_a_deck_saves_itself(watch: Watch, deck: Path, tmp_path: Path)
     watched = opened(watch, deck, "#/film")
     watched.page.locator(".player .stage").hover()
     with watched.page.expect_download() as download:
-        watched.page.get_by_role("button", name="save as one HTML file").click()
+        choose_option(watched.page, "save as one HTML file")
     download.value.save_as(tmp_path / "film.html")
     again = watch(offline=True)
     again.page.goto((tmp_path / "film.html").as_uri())

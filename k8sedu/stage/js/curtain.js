@@ -34,6 +34,7 @@ export class Curtain {
     if (!axis || !this.sprite) return;
     const offset = clampShare((this.seen - clock.time) / Math.max(axis.end - clock.time, 1));
     this.sprite.style("transition", "none");
+    this.sprite.style("stroke", "var(--paper)"); // without it, smoothing leaves a hairline of the lanes at the edges
     this.sprite.style("fill", offset ? "url(#curtain)" : "var(--paper)");
     if (offset !== this.offset) this.edges.forEach((edge) => edge.setAttribute("offset", offset));
     this.offset = offset;

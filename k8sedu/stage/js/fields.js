@@ -6,7 +6,8 @@ import { h } from "./parts.js";
 
 const FEW_OPTIONS = 4;
 const MOST_SHORT_OPTIONS = 7;
-const SHORT_LETTERS = 21; // of all options together
+const SHORT_LETTERS = 21; // of all options together; these fit beside their label or below it
+const ROW_LETTERS = 25; // more do not fit into one row
 
 /**
  * @param {Control} control
@@ -45,7 +46,8 @@ function toggleField({ id, label, value }, say, send) {
 /** @type {typeof fieldOf} */
 function choiceField({ id, label, value, options }, say, send) {
   const texts = options.map(([, text]) => say(text));
-  const areShort = options.length <= MOST_SHORT_OPTIONS && texts.join("").length <= SHORT_LETTERS;
+  const letters = texts.join("").replace(/[\u2e80-\uffff]/g, "xx").length; // a Chinese character is twice as wide
+  const areShort = options.length <= MOST_SHORT_OPTIONS && letters <= SHORT_LETTERS;
   if (options.length > FEW_OPTIONS && !areShort) {
     const rows = options.map(([name], number) => h("option", { value: name, selected: name === value }, texts[number]));
     const list = h("select", { "data-field": id, "aria-label": say(label), onchange: () => send(id, list.value) }, ...rows);
@@ -56,7 +58,7 @@ function choiceField({ id, label, value, options }, say, send) {
     const input = h("input", { type: "radio", name: id, value: name, "data-field": `${id}=${name}`, checked: name === value, onchange });
     return h("label", {}, input, texts[number]);
   });
-  const group = h("div", { class: "segmented", role: "radiogroup", "aria-label": say(label) }, ...segments);
+  const group = h("div", { class: letters > ROW_LETTERS ? "segmented long" : "segmented", role: "radiogroup", "aria-label": say(label) }, ...segments);
   return h("div", { class: areShort ? "control inline" : "control" }, h("span", {}, say(label)), group);
 }
 

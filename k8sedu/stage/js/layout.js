@@ -7,6 +7,7 @@ const COLUMN = 284; // with the gap before it
 const EDGES_BESIDE = 24;
 const WIDE = 860; // narrower than this, the column moves below the picture
 const TINY = 600; // and here the card of a picture, too: a telephone held upright, a film beside another
+const LOG = [64, 150]; // least and greatest height of the command prompt's scrollback
 const SMALLEST = 0.6; // letters of 13 px become no smaller than this share of it
 const OF_NOTEBOOK = 0.785; // of its height: the next cell stands below, which JupyterLab scrolls into view after Shift+Enter
 const BARS = 160; // px of an editor's window above and below its notebook
@@ -40,13 +41,14 @@ export class Layout {
     for (let tries = 0; tries < 3; tries++) {
       root.style.setProperty("--u", `${Math.floor(unit * 1000) / 1000}px`);
       this.reserve();
-      const high = this.height();
+      const high = this.height(unit);
       if (room >= high || isNarrow) break;
       // Letters of their own size matter more than a view of the next cell.
       const fitted = (height) => unit * (height / high) * 0.995, readable = Math.min(1, fitted(visible));
       if (readable >= unit) break;
-      unit = Math.max(SMALLEST, readable, fitted(room));
+      if (tries < 2) unit = Math.max(SMALLEST, readable, fitted(room));
     }
+    root.style.setProperty("--log", isNarrow ? LOG[1] : Math.max(LOG[0], Math.min(LOG[1], Math.floor(LOG[0] + (visible - this.height(unit)) / unit) - 12)));
     camera.fit(this.player.picture.clientWidth);
     scrubber.tidy();
   }
@@ -59,10 +61,10 @@ export class Layout {
     this.sleep = setTimeout(() => root.classList.remove("awake"), 2500);
   }
 
-  // Of the picture with all that is above and below it, and of the column if it is beside.
-  height() {
-    const { root, picture } = this.player, { paddingTop, paddingBottom } = getComputedStyle(root);
-    return picture.offsetHeight + parseFloat(paddingTop) + parseFloat(paddingBottom);
+  // Of the picture with all that is above and below it. The scrollback counts with its least height: it takes the room that is left.
+  height(unit) {
+    const { root, picture, terminal } = this.player, { paddingTop, paddingBottom } = getComputedStyle(root);
+    return picture.offsetHeight - Math.max(0, terminal.log.offsetHeight - LOG[0] * unit) + parseFloat(paddingTop) + parseFloat(paddingBottom);
   }
 
   // How high a film may be, and what the reader sees at once: the window, or the pane that scrolls. That is the outermost one: the boxes of a

@@ -146,6 +146,15 @@ class Sprite {
     ["min", "max", "now"].forEach((name, i) => this.write(`aria-value${name}`, range?.[i]));
   }
 
+  // A screen reader does not read what is inside a button, and voice control needs the words that can be seen. So they join its name.
+  describe() {
+    const { shape, stage, element } = this, name = textAt(shape.label, stage.film.words, stage.language, stage.time);
+    const all = element.matches("text") ? [element] : [...element.querySelectorAll("text")], texts = all.filter((text) => !text.closest("[visibility]"));
+    for (const text of all) if (!(text.nextSibling instanceof Text)) text.after(" "); // or two texts would be read as one word
+    const words = texts.map((text) => text.textContent).join(" ");
+    this.write("aria-label", ` ${name.replaceAll(",", "")} `.includes(` ${words} `) || !words ? name : `${name}. ${words}`);
+  }
+
   cover(isCovered) {
     if (isCovered === Boolean(this.isCovered)) return;
     this.isCovered = isCovered;
@@ -343,6 +352,7 @@ export class Stage {
   }
 
   drop(sprite) {
+    if (sprite.element.nextSibling instanceof Text) sprite.element.nextSibling.remove();
     sprite.element.remove();
     this.leaving.delete(sprite);
     this.restless.delete(sprite);
@@ -359,6 +369,10 @@ export class Stage {
       else if (!glides && !sprite.moves) this.restless.delete(sprite);
     }
     return isGliding;
+  }
+
+  describe() {
+    for (const sprite of this.sprites.values()) if (sprite.written.role === "button") sprite.describe();
   }
 
   speak(language) {

@@ -88,7 +88,10 @@ export function withPatches(model) {
   /** @type {Model} */
   const wrapped = {
     get: (name) => (name === "document" ? film : model.get(name)),
-    set: (name, value) => model.set(name, value),
+    set(name, value) {
+      if (name === "document") film = value;
+      model.set(name, value);
+    },
     save_changes: () => model.save_changes(),
     send,
     on(name, listener) {

@@ -345,6 +345,7 @@ export class Player {
   settled() {
     this.scrubber.announce();
     this.curtain.guard();
+    this.stage.describe();
     this.el.dispatchEvent(new CustomEvent("k8sedu-step", { bubbles: true }));
     if (this.isPoster || this.isShort || this.model.get("step") === this.clock.index) return;
     this.model.set("step", this.clock.index);

@@ -132,5 +132,5 @@ export class Pointing {
  * @returns {Sprite | undefined}
  */
 function spriteOf(element) {
-  return element instanceof SVGElement ? (element.sprite ?? spriteOf(element.parentElement)) : undefined;
+  return element ? (element.sprite ?? spriteOf(element.parentElement)) : undefined;
 }

@@ -220,6 +220,7 @@ export class Scrubber {
   /** After a change of size: hide the words that would be cut, and the marks that would cover each other. */
   tidy() {
     const room = this.overview.clientWidth;
+    /** @type {number[]} */
     const taken = [];
     for (const mark of this.marks.children) {
       const x = (parseFloat(mark.style.left) / 100) * room;

@@ -1,0 +1,78 @@
+"""The column beside a lab: its controls, its task card, and its notice."""
+
+from __future__ import annotations
+
+import pytest
+
+from browser.lanes import CONTROLS, lanes
+from browser.players import CARD, Watch, answer, playing, sent, show_card
+from k8sedu.stage.document import Choice
+
+pytestmark = pytest.mark.browser
+
+SHOWN = "(all) => all.filter((each) => each.checkVisibility()).map((each) => each.dataset.control)"
+
+
+def test_a_task_shows_only_its_own_controls(watch: Watch) -> None:
+    """Without a task all controls are there; with one, a switch opens the others."""
+    watched = playing(watch, lanes())
+    controls = watched.page.locator("[data-control]")
+    assert controls.evaluate_all(SHOWN) == [control.id for control in CONTROLS]
+    show_card(watched, CARD)
+    assert controls.evaluate_all(SHOWN) == CARD["controls"]
+    watched.page.get_by_role("button", name="All controls").press("Enter")
+    assert sorted(controls.evaluate_all(SHOWN)) == sorted(control.id for control in CONTROLS)
+    show_card(watched, {})
+    assert controls.evaluate_all(SHOWN) == [control.id for control in CONTROLS]
+
+
+@pytest.mark.parametrize("width", [390, 1080])
+def test_the_column_is_beside_the_picture_or_below_it(watch: Watch, width: int) -> None:
+    """On a laptop, picture, card and Play are on one screen; on a phone, the card is last."""
+    watched = playing(watch, lanes(), width=width, height=640)
+    show_card(watched, CARD)
+    picture, side = (watched.page.locator(part).bounding_box() for part in (".picture", ".side"))
+    if width < 600:
+        assert side["y"] > picture["y"] + picture["height"]
+    else:
+        assert side["x"] > picture["x"] + picture["width"]
+        assert side["width"] == pytest.approx(266, abs=8)
+        assert watched.page.evaluate("document.documentElement.scrollHeight") == 640
+    assert watched.page.evaluate("document.documentElement.scrollWidth") == width
+
+
+def test_controls_work_by_keyboard_and_keep_the_focus(watch: Watch) -> None:
+    """The ends of a range cannot pass each other, and a choice is a row of buttons."""
+    watched = playing(watch, lanes())
+    page = watched.page
+    page.get_by_role("slider", name="election timeout ≥").press("ArrowRight")
+    assert sent(watched) == ("timeout", "160 300")
+    answer(watched, lanes())
+    page.keyboard.press("End")
+    assert sent(watched) == ("timeout", "300 300")
+    assert page.locator("[data-control=timeout] b").inner_text() == "300–300 ms"
+    page.get_by_role("radio", name="production 200").press("ArrowLeft")
+    assert sent(watched) == ("priority", "110")
+    page.get_by_role("button", name="Stop the leader").press("Enter")
+    assert sent(watched) == ("crash", True)
+    answer(watched, lanes(controls=CONTROLS[1:]))
+    assert page.locator(".player:focus").count() == 1
+
+
+def test_a_long_choice_is_a_list(watch: Watch) -> None:
+    """Many long options would not fit into one row."""
+    options = tuple((str(number), f"option number {number}") for number in range(6))
+    watched = playing(watch, lanes(controls=(Choice("pick", "pick one", options, "0"),)))
+    watched.page.get_by_role("combobox", name="pick one").select_option("4")
+    assert sent(watched) == ("pick", "4")
+
+
+@pytest.mark.parametrize("controls", [CONTROLS, ()], ids=["column", "no column"])
+def test_a_notice_stays_until_the_next_action(watch: Watch, controls: tuple[Choice, ...]) -> None:
+    """It is shown as text, also in a lab without controls."""
+    watched = playing(watch, lanes())
+    answer(watched, lanes(controls=controls, notice="2 later <b>commands</b> were dropped."))
+    notice = watched.page.get_by_text("2 later <b>commands</b> were dropped.")
+    assert notice.is_visible()
+    answer(watched, lanes(controls=controls))
+    assert notice.count() == 0

@@ -1,0 +1,77 @@
+"""The command prompt of a lab, with its history and scrollback."""
+
+from __future__ import annotations
+
+import pytest
+
+from browser.chromium import Watched
+from browser.lanes import lanes
+from browser.players import PLAYER, Watch, answer, playing, sent
+from k8sedu.stage.document import Document, Prompt
+
+pytestmark = pytest.mark.browser
+
+TABLE = "\n".join(f"web-{number}   Running" for number in range(40))
+
+
+def printing(text: str = "") -> Document:
+    known = ("get nodes", "scale web 5")
+    return lanes(controls=(Prompt("command", "kubectl", known=known, printed=text),))
+
+
+def enter(watched: Watched, command: str) -> None:
+    watched.page.keyboard.type(command)
+    watched.page.keyboard.press("Enter")
+    assert sent(watched) == ("command", command)
+
+
+@pytest.fixture
+def prompt(watch: Watch) -> Watched:
+    """Return a lab whose prompt has the focus."""
+    watched = playing(watch, printing())
+    watched.page.locator(".prompt input").focus()
+    return watched
+
+
+def test_output_is_kept_below_the_picture(prompt: Watched) -> None:
+    """A long table neither covers nor moves the picture, and earlier output stays."""
+    page = prompt.page
+    picture = page.locator(".stage").bounding_box()
+    enter(prompt, "scale")
+    answer(prompt, printing("scaled"))
+    enter(prompt, "get pods")
+    answer(prompt, printing(TABLE))
+    log = page.get_by_role("log")
+    assert log.locator("pre").all_inner_texts() == ["scaled", TABLE]
+    assert page.locator(".stage").bounding_box() == picture
+    assert log.bounding_box()["y"] > picture["y"] + picture["height"]
+    top = page.get_by_text("$ get pods").bounding_box()["y"]
+    assert top == pytest.approx(log.bounding_box()["y"], abs=8)
+
+
+def test_each_command_gets_its_own_output(prompt: Watched) -> None:
+    """This also holds if you type ahead, and if a repeated command brings no new film."""
+    enter(prompt, "a")
+    enter(prompt, "b")
+    answer(prompt, printing("first"))
+    answer(prompt, printing("second"))
+    enter(prompt, "b")
+    prompt.page.evaluate(f"{PLAYER}.onMessage({{ done: true }})")
+    enter(prompt, "c")
+    answer(prompt, printing("third"))
+    answer(prompt, printing("third"))
+    outputs = prompt.page.locator(".log pre").all_inner_texts()
+    assert outputs == ["first", "second", "second", "third"]
+
+
+def test_the_arrow_keys_recall_and_suggest_commands(prompt: Watched) -> None:
+    """Up goes through earlier commands; down returns to your draft, then offers suggestions."""
+    page = prompt.page
+    for command in ("one", "two", "two"):
+        enter(prompt, command)
+    page.keyboard.type("sc")
+    lines = []
+    for key in ("Up", "Up", "Up", "Down", "Down", "Down"):
+        page.keyboard.press(f"Arrow{key}")
+        lines.append(page.locator(".prompt input").input_value())
+    assert lines == ["two", "one", "one", "two", "sc", "scale web 5"]

@@ -1,0 +1,59 @@
+"""ESLint and TypeScript check the player's modules, except those in `tests/js/unchecked.json`."""
+
+from __future__ import annotations
+
+import json
+import re
+import shutil
+import subprocess
+from pathlib import Path
+
+import pytest
+from browser.js_tools import js_tool
+
+ROOT = Path(__file__).parents[2]
+SETTINGS = ROOT / "tests/js"
+UNCHECKED = json.loads((SETTINGS / "unchecked.json").read_text(encoding="utf-8"))
+
+
+def run(tool: str, *arguments: str) -> subprocess.CompletedProcess[str]:
+    script, node = js_tool(tool), shutil.which("node")
+    if node is None:
+        pytest.skip("Node is not installed, so the player's modules are not checked")
+    return subprocess.run(
+        [node, str(script), *arguments],
+        cwd=ROOT,
+        capture_output=True,
+        encoding="utf-8",
+        check=False,
+    )
+
+
+def test_eslint_finds_nothing() -> None:
+    """The modules and the JavaScript of the tests follow `tests/js/eslint.config.js`."""
+    settings = ("--config", "tests/js/eslint.config.js", "--max-warnings", "0")
+    result = run("eslint/bin/eslint.js", *settings, "k8sedu/stage/js", "tests/js")
+    assert result.returncode == 0, result.stdout + result.stderr
+
+
+def test_the_types_agree() -> None:
+    """TypeScript also reads the unchecked modules, because the others import them. Only errors
+    outside these count.
+    """
+    result = run("typescript/bin/tsc", "--project", "tests/js", "--checkJs", "--pretty", "false")
+    errors = re.findall(r"^\S.*", result.stdout, flags=re.MULTILINE)
+    assert not result.stderr
+    assert [error for error in errors if error.partition("(")[0] not in UNCHECKED] == []
+
+
+def test_the_list_of_unchecked_modules_is_current() -> None:
+    """A module that is deleted leaves the list."""
+    assert [name for name in UNCHECKED if not (ROOT / name).exists()] == []
+
+
+def test_the_tools_are_pinned_without_a_registry() -> None:
+    """The lock file has the version and hash of each tool, and works with any registry."""
+    wanted = json.loads((SETTINGS / "package.json").read_text(encoding="utf-8"))["devDependencies"]
+    locked = json.loads((SETTINGS / "package-lock.json").read_text(encoding="utf-8"))["packages"]
+    assert {name: locked[f"node_modules/{name}"]["version"] for name in wanted} == wanted
+    assert all("integrity" in row and "resolved" not in row for key, row in locked.items() if key)
