@@ -34,6 +34,7 @@ TIMEOUT_MS = {
 """Protocol and state → how long an idle connection stays in the table: five days for established
 TCP, half a minute for a UDP request without a reply.
 """
+SPARE_DEADLINES = 16
 
 
 class Connection(NamedTuple):
@@ -159,6 +160,9 @@ class Conntrack:
         """Remove a connection."""
         self._asked.pop(found.asked.flow, None)
         self._answers.pop(found.sent.answer().flow, None)
+        if len(self._due) > 4 * len(self._asked) + SPARE_DEADLINES:
+            # The deadline of a removed connection would stay in the heap for up to five days.
+            self._due = sorted((each.expires_ms, flow) for flow, each in self._asked.items())
 
     # -- cleaning ----------------------------------------------------------------------------------
 

@@ -1,32 +1,36 @@
-"""The chapters of a session. Each chapter shows the state after one action by the reader; a single
-request is shown step by step.
+"""The chapters of a session: each action of the reader, and the steps that show it.
 
-All chapters have the same length. The film keeps only the end of each earlier chapter, so that the
-film of a session stays short.
+All chapters have the same length, so the time of an event says which chapter was on screen. A new
+chapter is joined to the film before it, which is not drawn again.
 """
 
 from __future__ import annotations
 
 from collections.abc import Iterator, Sequence
+from dataclasses import replace
 from typing import NamedTuple
 
 from k8sedu.kube.proxy.lab.lab_state import LabState
 from k8sedu.kube.proxy.packet import Walk
-from k8sedu.kube.proxy.views.course import Moment, moments
-from k8sedu.kube.proxy.views.lab_scene import drawn_bench, lab_scene
-from k8sedu.kube.proxy.views.walk import LEGEND
-from k8sedu.kube.proxy.views.walk_line import stations
-from k8sedu.kube.proxy.views.walk_scene import walk_scene
-from k8sedu.kube.proxy.views.walk_words import caption
+from k8sedu.kube.proxy.views.routing import Connection, PodFacts
+from k8sedu.kube.proxy.views.routing_scene import RULE_MENU, routing_scene
+from k8sedu.kube.proxy.views.routing_steps import STEP_US, Beat, change, traffic
 from k8sedu.language import Words
-from k8sedu.stage.document import Action, Band, Control, Document, Frame, Jump
+from k8sedu.stage.document import Action, Band, Control, Document, Frame, Jump, LazyFrames
+from k8sedu.stage.forms import PAGE, PHONE, Form
+from k8sedu.stage.splice import continued
 
 CHAPTER_US = 100_000_000
-STEP_US = 1_000_000
 END_US = 90_000_000
+"""The time of a chapter's last step, from the beginning of the chapter."""
+KILL = Action("kill", Words("kill it", "杀死它"))
 MENUS = {
-    "pod": (Action("kill", Words("kill it", "杀死它")),),
+    "pod": (Action("unready", Words("fail its readiness probe", "让就绪探针失败")), KILL),
+    "pod-unready": (Action("ready", Words("pass its readiness probe", "让就绪探针成功")), KILL),
     "pod-dead": (Action("start", Words("replace it with a new Pod", "换上一个新的 Pod")),),
+    RULE_MENU: (
+        Action("walk", Words("follow a packet through the chains", "跟随数据包走过各条链")),
+    ),
 }
 
 
@@ -37,83 +41,87 @@ class Chapter(NamedTuple):
     name: Words
     said: Words
     walk: Walk | None = None
-    """The single request that was sent."""
+    """The path of the connection, if the action opened exactly one."""
     kind: str = "start"
     """The action that led to this state, such as "kill"."""
+    connections: tuple[Connection, ...] = ()
+    """The connections that the action opened."""
 
 
 def film(
     chapters: Sequence[Chapter], controls: Sequence[Control], *, language: str | None = None
 ) -> Document:
-    """Return the film of the whole session."""
-    last = len(chapters) - 1
-    frames = [
-        frame
-        for place, chapter in enumerate(chapters)
-        for frame in _frames(chapter, place, is_last=place == last)
-    ]
-    ends = tuple(place for place, frame in enumerate(frames) if frame.kind == "bench")
-    return Document(
-        title=Words("Services: the laboratory", "Service 实验室"),
-        frames=tuple(frames),
-        bands=tuple(_bands(chapters)),
-        jumps=(Jump(Words("chapter", "章节"), ends),),
-        legend=LEGEND,
+    """Return the film of a whole session."""
+    whole = None
+    for count in range(1, len(chapters) + 1):
+        whole = extended(whole, chapters[:count], controls, language=language)
+    assert whole is not None, "a session begins with a chapter"
+    return whole
+
+
+def extended(
+    earlier: Document | None,
+    chapters: Sequence[Chapter],
+    controls: Sequence[Control],
+    *,
+    language: str | None = None,
+) -> Document:
+    """Return the film of a session, given the film of all chapters but the last. It plays the last
+    chapter.
+    """
+    place, chapter = len(chapters) - 1, chapters[-1]
+    start_us = place * CHAPTER_US
+    beats = _beats(chapters, start_us + END_US)
+    role = "vermillion" if chapter.state.dead & set(chapter.state.known) else "blue"
+    rest = Document(
+        title=Words("Service routing", "Service 路由"),
+        frames=tuple(_frames(beats, start_us + END_US, PAGE)),
+        phone=LazyFrames(len(beats), lambda: _frames(beats, start_us + END_US, PHONE)),
+        bands=(Band(start_us, start_us + CHAPTER_US, chapter.name, role),),
+        jumps=(Jump(Words("action", "操作"), (len(beats) - 1,)),),
         menus=MENUS,
         controls=tuple(controls),
         pace="step",
-        end_us=len(chapters) * CHAPTER_US,
+        spotlight=False,
+        end_us=start_us + CHAPTER_US,
         language=language,
     )
+    if earlier is None:
+        return rest
+    rest = replace(rest, start=0, until=len(beats) - 1, plays=len(beats) > 1)
+    whole = continued(earlier, rest, kept=len(earlier.frames))
+    return replace(whole, bands=(*earlier.bands, *rest.bands))
 
 
 def first_step(document: Document, place: int) -> int:
     """Return the number of the first frame of a chapter."""
-    return next(
-        number
-        for number, frame in enumerate(document.frames)
-        if frame.time_us >= place * CHAPTER_US
-    )
+    return document.steps_before(place * CHAPTER_US)
 
 
-def _frames(chapter: Chapter, place: int, *, is_last: bool) -> Iterator[Frame]:
-    held, start_us = chapter.state.held(), place * CHAPTER_US
-    if chapter.walk is not None and is_last:
-        drawn = drawn_bench(held, chapter.walk, tuple(stations(chapter.walk)))
-        for number, moment in enumerate(_way(chapter, chapter.walk)):
-            text = (
-                chapter.said
-                if moment.kind == "end"
-                else caption(moment, chapter.walk, chapter.state.node)
-            )
-            yield Frame(
-                start_us + number * STEP_US,
-                moment.kind,
-                "",
-                walk_scene(moment, drawn, caption=text),
-            )
-    yield Frame(start_us + END_US, "bench", "", lab_scene(held, caption=chapter.said))
+def _beats(chapters: Sequence[Chapter], end_us: int) -> list[Beat]:
+    chapter = chapters[-1]
+    after = chapter.state.routing()
+    if len(chapters) == 1:
+        return [Beat(after, chapter.said, chapter.name)]
+    before = chapters[-2].state.routing()
+    if chapter.connections:
+        return traffic(before, after, chapter.connections, chapter.said, end_us)
+    return change(before, after, chapter.said)
 
 
-def _way(chapter: Chapter, walk: Walk) -> Iterator[Moment]:
-    """Yield the steps of the request. If the Pod is dead, the film ends when the packet reaches the
-    endpoint.
-    """
-    is_lost = walk.endpoint in chapter.state.dead
-    for moment in moments(walk, chapter.state.node):
-        if is_lost and moment.kind == "arrive":
-            yield moment._replace(kind="end")
-            return
-        yield moment
-
-
-def _bands(chapters: Sequence[Chapter]) -> Iterator[Band]:
-    for place, chapter in enumerate(chapters):
-        role = "vermillion" if chapter.state.dead & set(chapter.state.known) else "blue"
-        yield Band(
-            place * CHAPTER_US,
-            (place + 1) * CHAPTER_US,
-            chapter.name,
-            role,
-            faint=place < len(chapters) - 1,
+def _frames(beats: Sequence[Beat], end_us: int, form: Form) -> Iterator[Frame]:
+    stages = tuple(dict.fromkeys(beat.stage for beat in beats))
+    for number, beat in enumerate(beats):
+        scene = routing_scene(
+            beat.routing,
+            form,
+            pod_menu=_menu,
+            caption=beat.caption,
+            stages=stages if len(stages) > 1 else (),
+            stage=stages.index(beat.stage),
         )
+        yield Frame(end_us - (len(beats) - 1 - number) * STEP_US, beat.stage.en, "", scene)
+
+
+def _menu(pod: PodFacts) -> str:
+    return {"ready": "pod", "dead": "pod-dead"}.get(pod.state, "pod-unready")

@@ -1,5 +1,5 @@
-"""The state of the laboratory: a Service, its Pods, one node with kube-proxy, and a client that
-sends requests.
+"""The state of the laboratory: a Service, its Pods, one node with kube-proxy, a client Pod on
+that node, and a client outside the cluster.
 
 A killed Pod is dead immediately, but its endpoint stays in the node's rules until the node syncs.
 Requests may be lost in the meantime, as in a real cluster. All other changes update the rules
@@ -18,23 +18,35 @@ from k8sedu.errors import K8sEduError, choices
 from k8sedu.kube.api.objects import EndpointSlice, Pod, Service
 from k8sedu.kube.api.objects.meta import Condition
 from k8sedu.kube.api.objects.pod import PodIp, PodStatus
-from k8sedu.kube.proxy.backends import Backend
 from k8sedu.kube.proxy.cluster import ProxyCluster
+from k8sedu.kube.proxy.example_service import ADDRESS, NODE_PORT, OUTSIDE, PORT, TARGET
 from k8sedu.kube.proxy.node import MODES, ModeName, ProxyNode, route
 from k8sedu.kube.proxy.packet import Packet, Walk
-from k8sedu.kube.proxy.sim.service import ADDRESS, PORT, TARGET, web_pod, web_service
+from k8sedu.kube.proxy.sim.service import web_pod, web_service
 from k8sedu.kube.proxy.userspace.proxier import Userspace
-from k8sedu.kube.proxy.views.course import rule_count
-from k8sedu.kube.proxy.views.lab_scene import Held
+from k8sedu.kube.proxy.views.routing import (
+    Connection,
+    Count,
+    Origin,
+    PodFacts,
+    Routing,
+    ServiceFacts,
+    State,
+    connection_of,
+    counted,
+    latest,
+    listed_state,
+    rules_of,
+)
 from k8sedu.kube.sim.nodes import node_ip, pod_network, proxy_settings
-from k8sedu.language import Words
 from k8sedu.sim.seeds import stream
 from k8sedu.trace import Frozen, freeze
 
 CLIENT = "10.244.1.200"
 MOST = 5
 NODES = 2
-NOT_HEARD = Words("the node still lists a dead Pod", "节点规则里还有死去的 Pod")
+POLICIES = ("Cluster", "Local")
+LONGEST_AFFINITY_S = 86_400
 GAP_MS = 10
 """Time between two requests."""
 
@@ -58,15 +70,22 @@ class LabState:
     def __init__(self, mode: ModeName, rng: Random) -> None:
         self.mode, self.rng = mode, rng
         self.affinity_seconds, self.policy = 0, "Cluster"
+        self.external_policy = "Cluster"
         self.pods: dict[str, Pod] = {}
         self.killed: dict[str, None] = {}
         """Names of dead Pods that are still in the node's rules."""
+        self.unready: dict[str, None] = {}
+        """Names of Pods whose readiness probe fails."""
         self.served: Counter[str] = Counter()
         self.sent = self.lost = 0
         """Numbers of sent and lost requests since the last change. `served` counts the requests for
         each endpoint in the same period.
         """
+        self.counts: Counter[Count] = Counter()
+        self.opened: tuple[Connection, ...] = ()
+        """The connections of the last call of `send`."""
         self.now_ms = 0
+        self._open: dict[tuple[str, str, int], Packet] = {}
         self._turn = 0
         self._made = 0
         self._slices: tuple[EndpointSlice, ...] = ()
@@ -87,7 +106,9 @@ class LabState:
 
     def copied(self) -> LabState:
         """Return an independent copy."""
-        return copy.deepcopy(self)
+        # Connections and API objects never change, so the copy shares them.
+        shared = (self.opened, self._slices, *self.pods.values())
+        return copy.deepcopy(self, {id(each): each for each in shared})
 
     # -- changes -----------------------------------------------------------------------------------
 
@@ -99,6 +120,22 @@ class LabState:
         """
         self.killed[self._pod(name).name] = None
         self._counted_anew()
+
+    def probe(self, name: str, *, passes: bool) -> None:
+        """Let the readiness probe of a Pod pass or fail, and update the node.
+
+        Raises:
+            LabError: no running Pod has this name.
+        """
+        pod = self._pod(name)
+        if name in self.killed:
+            raise LabError(f"{name} is dead, so it has no probe; replace it with a new Pod first")
+        ready = Condition(type="Ready", status=str(passes))
+        self.pods[name] = pod.evolve(status=pod.status.evolve(conditions=(ready,)))
+        self.unready.pop(name, None)
+        if not passes:
+            self.unready[name] = None
+        self.tell()
 
     def start(self, name: str) -> None:
         """Replace a dead Pod with a new one that has a new address, and update the node.
@@ -147,41 +184,73 @@ class LabState:
 
     def keep_clients(self, seconds: int) -> None:
         """Set the timeout of ClientIP session affinity in seconds; 0 disables it."""
+        if not 0 <= seconds <= LONGEST_AFFINITY_S:
+            raise LabError(f"got an affinity of {seconds} s, expected 0 to {LONGEST_AFFINITY_S}")
         self.affinity_seconds = seconds
         self.tell()
 
-    def route_by(self, policy: str) -> None:
-        """Set the internal traffic policy: Cluster for all endpoints, Local for those on the
-        node.
+    def route_by(self, policy: str, *, is_external: bool = False) -> None:
+        """Set the internal or the external traffic policy: Cluster for all endpoints, Local for
+        those on the node.
+
+        Raises:
+            LabError: the policy does not exist.
         """
-        self.policy = policy
+        if policy not in POLICIES:
+            raise LabError(f"got the policy {policy!r}, expected Cluster or Local")
+        if is_external:
+            self.external_policy = policy
+        else:
+            self.policy = policy
         self.tell()
 
     # -- requests ----------------------------------------------------------------------------------
 
-    def send(self, count: int, *, with_misses: bool = False) -> list[Walk]:
-        """Open `count` new connections from the client, one after another."""
-        outcomes = []
-        for _ in range(count):
-            walk = route(
-                self.packet(),
-                self.node,
-                self.mode,
-                rng=self.rng,
-                now_ms=self.now_ms,
-                with_misses=with_misses,
-            )
-            outcomes.append(walk)
-            self._turn += 1
-            self.now_ms += GAP_MS
+    def send(self, count: int, *, with_misses: bool = False, outside_every: int = 0) -> list[Walk]:
+        """Open `count` new connections, one after another. With `outside_every`, one in that many
+        comes from outside the cluster.
+        """
+        walks, opened, dead = [], [], self.dead
+        for number in range(count):
+            is_outside = outside_every > 0 and number % outside_every == 2 % outside_every
+            walk = self._route(self.packet(is_outside=is_outside), with_misses=with_misses)
+            walks.append(walk)
             self.sent += 1
             self.served[walk.endpoint] += bool(walk.endpoint)
-            self.lost += self.is_lost(walk)
-        return outcomes
+            self.lost += not walk.is_answered or walk.endpoint in dead
+            origin: Origin = "outside" if is_outside else "client"
+            opened.append(connection_of(walk, self._turn, origin, is_lost=walk.endpoint in dead))
+        self.opened = tuple(opened)
+        self.counts.update(counted(opened))
+        return walks
 
-    def packet(self) -> Packet:
-        """Return the first packet of the next connection."""
-        return Packet(CLIENT, 20_000 + self._turn % 40_000, ADDRESS, PORT)
+    def _route(self, packet: Packet, *, with_misses: bool) -> Walk:
+        walk = route(
+            packet, self.node, self.mode, rng=self.rng, now_ms=self.now_ms, with_misses=with_misses
+        )
+        # The node forgets all but a client's newest connection to each Pod, or every copy of the
+        # state would be larger than the last. IPVS only asks whether there is any.
+        key = packet.source, walk.endpoint, self.affinity_seconds
+        if key in self._open:
+            self._forget(self._open[key])
+        self._open[key] = packet
+        self._turn += 1
+        self.now_ms += GAP_MS
+        return walk
+
+    def _forget(self, packet: Packet) -> None:
+        mode = self.node.mode(self.mode)
+        if connection := mode.conntrack.find(packet, now_ms=self.now_ms):
+            mode.conntrack.remove(connection)
+        if isinstance(mode, Userspace):
+            mode.sessions.pop(packet.flow, None)
+
+    def packet(self, *, is_outside: bool = False) -> Packet:
+        """Return the first packet of the next connection, to the ClusterIP or to the NodePort."""
+        port = 20_000 + self._turn % 40_000
+        if is_outside:
+            return Packet(OUTSIDE, port, self.node.settings.node_ip, NODE_PORT)
+        return Packet(CLIENT, port, ADDRESS, PORT)
 
     def is_lost(self, walk: Walk) -> bool:
         """Return whether the request gets no reply."""
@@ -222,51 +291,67 @@ class LabState:
         counts = {"sent": self.sent, "lost": self.lost, "served": dict(self.served)}
         rules = {"mode": self.mode, "policy": self.policy, "known": self.known}
         settings = {"affinity_seconds": self.affinity_seconds, **rules}
+        # These are listed only when they apply, so that earlier sessions keep their frames.
+        if unready := tuple(name for name in self.unready if name in self.pods):
+            settings["unready"] = unready
+        if self.external_policy != "Cluster":
+            settings["external_policy"] = self.external_policy
         frame: Frozen = freeze({"pods": pods, **settings, **counts})
         return frame
 
-    def held(self) -> Held:
-        """Return the data for the picture."""
-        names = {pod.status.pod_ip: pod.name for pod in self.pods.values()}
-        backends = tuple(_backend(pod) for pod in self.pods.values())
-        stale = len(set(self.known) & self.dead)
-        lines = (
-            (Words("mode", "模式"), Words(self.mode, self.mode)),
-            (Words("session affinity", "会话亲和性"), _affinity(self.affinity_seconds)),
-            (Words("internal traffic policy", "内部流量策略"), Words(self.policy, self.policy)),
-            (Words("rules", "规则"), NOT_HEARD if stale else Words("in sync", "已同步")),
+    def routing(self) -> Routing:
+        """Return the state as its picture shows it."""
+        (port,) = self.node.tracker.ports.values()
+        service = ServiceFacts(
+            node_port=NODE_PORT,
+            affinity_seconds=self.affinity_seconds,
+            is_internal_local=self.policy == "Local",
+            is_external_local=self.external_policy == "Local",
         )
-        return Held(
-            self.node,
-            self.packet(),
-            "default/web:http",
-            backends,
-            self.known,
-            names,
-            self.dead,
-            dict(self.served),
-            self.sent,
-            self.lost,
-            rule_count(self.node, self.mode),
-            lines,
+        pods = tuple(
+            PodFacts(name, _text(pod), pod.spec.node_name, self._state_of(name))
+            for name, pod in self.pods.items()
         )
+        backends = self.node.tracker.backends.get(port.name, ())
+        return Routing(
+            service,
+            pods,
+            {backend.text: listed_state(backend) for backend in backends},
+            rules_of(self.node, self.mode, port),
+            self.node.settings.node_name,
+            self.node.settings.node_ip,
+            counts=dict(self.counts),
+            resting=latest(self.opened),
+        )
+
+    def _state_of(self, name: str) -> State:
+        if name in self.killed:
+            return "dead"
+        return "not ready" if name in self.unready else "ready"
 
     # -- Pods and checks ---------------------------------------------------------------------------
 
     def _counted_anew(self) -> None:
         self.served.clear()
+        self.counts.clear()
+        self.opened = ()
         self.sent = self.lost = 0
 
     def _fresh(self) -> ProxyNode:
         node = ProxyNode(proxy_settings("node-1", 1), (self.mode,))
         self._slices = ()
+        self._open = {}
         mode = node.mode(self.mode)
         if isinstance(mode, Userspace):
             mode.is_up = self.is_up
         return node
 
     def _service(self) -> Service:
-        return web_service(affinity_seconds=self.affinity_seconds, internal_policy=self.policy)
+        return web_service(
+            affinity_seconds=self.affinity_seconds,
+            internal_policy=self.policy,
+            external_policy=self.external_policy,
+        )
 
     def _place(self, name: str) -> None:
         """Add a Pod with an unused address."""
@@ -284,6 +369,7 @@ class LabState:
         )
         self.pods[name] = web_pod(name, f"node-{node}").evolve(status=status)
         self.killed.pop(name, None)
+        self.unready.pop(name, None)
         self._made += 1
 
     def _pod(self, name: str) -> Pod:
@@ -303,23 +389,3 @@ def _known(mode: str) -> ModeName:
 
 def _text(pod: Pod) -> str:
     return f"{pod.status.pod_ip}:{TARGET}"
-
-
-def _backend(pod: Pod) -> Backend:
-    node = pod.spec.node_name
-    return Backend(
-        pod.status.pod_ip,
-        TARGET,
-        is_local=node == "node-1",
-        is_ready=True,
-        is_serving=True,
-        node_name=node,
-    )
-
-
-def _affinity(seconds: int) -> Words:
-    return (
-        Words(f"by client, {seconds} s", f"按客户端，{seconds} 秒")
-        if seconds
-        else Words("none", "无")
-    )

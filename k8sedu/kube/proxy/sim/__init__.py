@@ -76,6 +76,7 @@ def simulate(
     services: int = 10,
     grace_ms: int = 2_000,
     start_ms: int = 1_500,
+    outside_per_s: int = 0,
     frames: bool = True,
 ) -> Trace:
     """Simulate a small cluster with one Service, and run the events of a plan in it.
@@ -107,6 +108,8 @@ def simulate(
             sync, based on published measurements.
         grace_ms: how long a deleted Pod still serves.
         start_ms: how long a new Pod takes to become ready.
+        outside_per_s: new connections of a client outside the cluster, to a NodePort on `node-1`.
+            With 0, the Service has no NodePort.
         frames: whether each step keeps the state after it, which pictures need.
 
     Raises:
@@ -133,6 +136,7 @@ def simulate(
         services,
         grace_ms,
         start_ms,
+        outside_per_s,
     )
     check_numbers(seed=seed, settings=settings)
     settings.check()
@@ -143,7 +147,7 @@ def simulate(
             f"{str(late)!r} is after the end of the run at {duration_ms} ms; use an earlier time"
             " or a longer duration_ms"
         )
-    parameters = {**settings._asdict(), "plan": tuple(map(str, events))}
+    parameters = {**settings.recorded(), "plan": tuple(map(str, events))}
     recorder = Recorder("kube.proxy", seed=seed, parameters=parameters, frames=frames)
     cluster = ServiceCluster(settings, recorder, seed=seed)
     People(cluster).plan(events)

@@ -1,5 +1,5 @@
 """The clients: on every node, one Pod keeps opening connections to the Service, and keeps some of
-them open.
+them open. A run may also have a client outside the cluster, which uses the NodePort.
 
 Each packet follows the rules of its own node. The chosen Pod may no longer exist.
 """
@@ -11,9 +11,9 @@ from typing import TYPE_CHECKING, Any
 
 import simpy
 
+from k8sedu.kube.proxy.example_service import ADDRESS, NODE_PORT, OUTSIDE, PORT
 from k8sedu.kube.proxy.node import route
 from k8sedu.kube.proxy.packet import Packet, Walk
-from k8sedu.kube.proxy.sim.service import ADDRESS, PORT
 from k8sedu.kube.sim.nodes import pod_network
 from k8sedu.sim.seeds import stream
 
@@ -40,15 +40,15 @@ class Client:
 
     def start(self) -> None:
         """Start sending requests."""
-        self.cluster.env.process(self._asking())
+        self.cluster.env.process(self._asking(self.given.requests_per_s))
         for line in range(self.given.keep_open):
             self.cluster.env.process(self._talking(line))
 
-    def _asking(self) -> Process:
+    def _asking(self, per_s: int) -> Process:
         """Keep opening new connections, at slightly random intervals."""
         port = 20_000
-        while self.given.requests_per_s:
-            pause_us = 1_000_000 // self.given.requests_per_s
+        while per_s:
+            pause_us = 1_000_000 // per_s
             yield self.cluster.env.timeout(
                 self.times.randint(pause_us // 2, pause_us + pause_us // 2)
             )
@@ -107,3 +107,22 @@ class Client:
             and walk.answer == Packet(*walk.packet[:5]).answer()
             else "lost"
         )
+
+
+class OutsideClient(Client):
+    """A client outside the cluster, which opens connections to the NodePort of one node."""
+
+    def __init__(self, cluster: ServiceCluster, node: str) -> None:
+        super().__init__(cluster, node)
+        self.name = "outside"
+        self.ip = OUTSIDE
+        self.times = stream(cluster.seed, self.name)
+        self.choices = stream(cluster.seed, node, "kernel", self.name)
+
+    def start(self) -> None:
+        """Start opening connections."""
+        self.cluster.env.process(self._asking(self.given.outside_per_s))
+
+    def _packet(self, port: int) -> Packet:
+        node_ip = self.node.node.settings.node_ip
+        return super()._packet(port)._replace(destination=node_ip, destination_port=NODE_PORT)

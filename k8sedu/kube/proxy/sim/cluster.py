@@ -17,7 +17,7 @@ from typing import Any
 from k8sedu.kube.api.objects import Pod, Service
 from k8sedu.kube.controllers.registry import CONTROLLERS
 from k8sedu.kube.proxy.packet import Protocol
-from k8sedu.kube.proxy.sim.clients import Client
+from k8sedu.kube.proxy.sim.clients import Client, OutsideClient
 from k8sedu.kube.proxy.sim.proxies import ModeProxies, ModeProxy
 from k8sedu.kube.proxy.sim.recording import Recording
 from k8sedu.kube.proxy.sim.service import GATE, web_pod, web_service
@@ -68,6 +68,8 @@ class ServiceCluster(Cluster):
             proxy.program()
         for name in self.nodes:
             Client(self, name).start()
+        if given.outside_per_s:
+            OutsideClient(self, next(iter(self.nodes))).start()
 
     def create_initial_objects(self) -> None:
         """Create the Service and its Pods."""
@@ -80,6 +82,7 @@ class ServiceCluster(Cluster):
                 self._protocol,
                 affinity_seconds=self.given.affinity_seconds,
                 internal_policy=self.given.internal_policy,
+                external_policy="Cluster" if self.given.outside_per_s else "",
             )
         )
         for number in range(1, self.given.pods + 1):

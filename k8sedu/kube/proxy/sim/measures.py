@@ -7,7 +7,7 @@ from __future__ import annotations
 from collections import Counter
 from typing import NamedTuple
 
-from k8sedu.kube.proxy.sim.service import TARGET
+from k8sedu.kube.proxy.example_service import TARGET
 from k8sedu.trace import Step, Trace
 
 

@@ -13,8 +13,8 @@ from k8sedu.kube.api.objects import EndpointSlice, Pod
 from k8sedu.kube.api.objects.meta import ApiObject
 from k8sedu.kube.api.objects.service import Endpoint
 from k8sedu.kube.controllers.pod_endpoints import is_ready
+from k8sedu.kube.proxy.example_service import TARGET
 from k8sedu.kube.proxy.packet import Step, Walk
-from k8sedu.kube.proxy.sim.service import TARGET
 from k8sedu.kube.sim.connection import NOTHING, Connection, Verb
 from k8sedu.kube.sim.recording import Recording as ClusterRecording
 from k8sedu.sim.recorder import Recorder

@@ -68,5 +68,5 @@ def scenario_of(trace: Trace, *, name: str = "scenario") -> Scenario:
         request(" ".join(str(event).split()[2:]), at_ms=event.at_us // 1_000)
         for event in read_plan(trace.parameters.plan)
     )
-    settings = {field: trace.parameters[field] for field in RunSettings._fields}
+    settings = {name: value for name, value in trace.parameters.items() if name != "plan"}
     return Scenario(SYSTEM, Frozen({**settings, "seed": trace.seed}), faults, name)

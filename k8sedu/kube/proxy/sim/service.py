@@ -5,19 +5,22 @@ from __future__ import annotations
 from typing import Any
 
 from k8sedu.kube.api.objects import Pod, Service
+from k8sedu.kube.proxy.example_service import ADDRESS, APP, NODE_PORT, PORT, TARGET
 from k8sedu.kube.proxy.packet import Protocol
 from k8sedu.kube.validation.defaults import with_defaults
 
-ADDRESS, PORT, TARGET = "10.96.0.7", 80, 8080
-APP = {"app": "web"}
 GATE = "k8sedu/is-asked"
 """The readiness gate with which a user can make a Pod ready or not ready."""
 
 
 def web_service(
-    protocol: Protocol = "TCP", *, affinity_seconds: int = 0, internal_policy: str = "Cluster"
+    protocol: Protocol = "TCP",
+    *,
+    affinity_seconds: int = 0,
+    internal_policy: str = "Cluster",
+    external_policy: str = "",
 ) -> Service:
-    """Return the Service of a run."""
+    """Return the Service of a run. With an `external_policy`, it has a NodePort."""
     ports = [{"name": "http", "port": PORT, "targetPort": TARGET, "protocol": protocol}]
     spec: dict[str, Any] = {
         "clusterIP": ADDRESS,
@@ -25,6 +28,9 @@ def web_service(
         "ports": ports,
         "internalTrafficPolicy": internal_policy,
     }
+    if external_policy:
+        ports[0]["nodePort"] = NODE_PORT
+        spec |= {"type": "NodePort", "externalTrafficPolicy": external_policy}
     if affinity_seconds:
         spec |= {
             "sessionAffinity": "ClientIP",

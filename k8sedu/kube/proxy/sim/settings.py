@@ -33,6 +33,7 @@ class RunSettings(NamedTuple):
     services: int = 10
     grace_ms: int = 2_000
     start_ms: int = 1_500
+    outside_per_s: int = 0
 
     def check(self) -> None:
         """Raise ProxyRunError if a setting is not valid."""
@@ -49,6 +50,7 @@ class RunSettings(NamedTuple):
             "pods": (0, PROXY_PODS.most),
             "duration_ms": (1, PROXY_DURATION.most),
             "requests_per_s": (0, 1_000),
+            "outside_per_s": (0, 1_000),
             "keep_open": (0, 20),
             "min_sync_ms": (0, 60_000),
             "services": (1, 1_000_000),
@@ -64,6 +66,15 @@ class RunSettings(NamedTuple):
                 raise ProxyRunError(
                     f"{name} is {(first, last)}, expected two times, the smaller one first"
                 )
+
+    def recorded(self) -> dict[str, object]:
+        """Return the settings that a trace records. The outside client is among them only if there
+        is one, so that runs without it keep their digests.
+        """
+        settings = self._asdict()
+        if not self.outside_per_s:
+            del settings["outside_per_s"]
+        return settings
 
     @property
     def sync_us(self) -> int:

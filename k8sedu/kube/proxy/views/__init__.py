@@ -3,10 +3,11 @@
 - `packet_walk`, `packet_scene`, `walk_table`: one request, rule by rule, from the client to a Pod
   and back
 - `four_modes`, `modes_table`: the same packet in several modes, side by side
-- `service_scene`, `balancing_scene`: two pictures of a Service: its Pods, and how it balances load
+- `service_scene`, `balancing_scene`: the picture of Service routing (`routing_scene`) as a still,
+  from manifests or from many connections
 - `distribution_chart`, `distribution_table`: the shares of many requests compared with 1/n;
   `affinity_chart`: session affinity by client
-- `play`, `table`: a run over time as a film, and as a DataFrame
+- `play`, `table`: a run over time in the same picture, and as a DataFrame
 - `failover_timeline`, `failover_table`: how long a dead Pod stayed in the nodes' rules
 - `rules_chart`, `first_packet_chart`, `rewrite_chart`, `cost_curves`, `cost_table`: the costs of
   thousands of Services

@@ -17,14 +17,21 @@ from k8sedu.kube.proxy.packet import socket_of
 from k8sedu.kube.proxy.views.walk import WalkError
 from k8sedu.kube.views.looks import POD_LOOKS
 from k8sedu.language import Words
-from k8sedu.stage import charts
+from k8sedu.stage import charts, incidents
+from k8sedu.stage.incidents import Incident
 from k8sedu.stage.theme import Theme, colour
 from k8sedu.trace import Frozen, Step, Trace
 
 Traces = Trace | Mapping[str, Trace]
 ANSWERING = frozenset(("running", "terminating"))
 LOST = frozenset(("lost", "dropped", "rejected", "refused"))
-EVENTS = {"kill": Words("killed", "被杀"), "gone": POD_LOOKS["Gone"].words}
+EVENTS = {
+    "kill": Words("killed", "被杀死"),
+    "delete": Words("deleted", "被删除"),
+    "gone": POD_LOOKS["Gone"].words,
+    "unready": Words("not ready", "未就绪"),
+}
+"""The faults of a run, with their words in a chart."""
 
 
 class Window(NamedTuple):
@@ -80,6 +87,19 @@ def lost(trace: Trace) -> list[Step]:
     return [step for step in trace if step.kind == "request" and step.detail.outcome in LOST]
 
 
+def faults(trace: Trace) -> list[Step]:
+    """Return the steps at which a Pod is killed, is deleted, is gone, or fails its probe. A Pod
+    that ends also stops being ready, which is not a fault of its own.
+    """
+    ends = {(step.actor, step.time_us) for step in trace.where("gone")}
+    return [
+        step
+        for step in trace
+        if step.kind in EVENTS
+        and (step.kind != "unready" or (step.actor, step.time_us) not in ends)
+    ]
+
+
 def failover_table(traces: Traces) -> pd.DataFrame:
     """Return a table with a row per time span during which a node's rules contained a dead
     endpoint.
@@ -131,7 +151,7 @@ def failover_timeline(
     traces: Traces, *, ax: Axes | None = None, language: str | None = None, theme: Theme = "light"
 ) -> Axes:
     """Draw one lane for each node (and mode). It is red while the node's rules contain a dead
-    endpoint, and has a cross for every lost request.
+    endpoint, and has a cross for every lost request. A dashed line marks each fault.
 
     Raises:
         WalkError: there is no trace, or one is not a run of `kube.proxy.simulate` with frames.
@@ -139,18 +159,18 @@ def failover_timeline(
     by_mode = _by_mode(traces)
     lanes = [(mode, node) for mode, trace in by_mode.items() for node in _nodes(trace)]
     ax = charts.axes(
-        ax, title=_title(by_mode).in_(language), theme=theme, size=(7.6, 1.5 + 0.3 * len(lanes))
+        ax, title=_title(by_mode).in_(language), theme=theme, size=(7.6, 1.7 + 0.3 * len(lanes))
     )
     with charts.style(theme):
         for mode, trace in by_mode.items():
             _mode(ax, mode, trace, lanes, theme)
-        _deaths(ax, next(iter(by_mode.values())), _span(by_mode), language, theme)
         _key(ax, len(lanes), language, theme)
     ax.set_yticks(range(len(lanes)), [f"{mode}  {node}" for mode, node in lanes])
-    ax.set_ylim(len(lanes) - 0.4, -1.2)
+    ax.set_ylim(len(lanes) - 0.4, -0.6)
     start_us, end_us = _span(by_mode)
     charts.time_axis(ax, start_us=start_us, end_us=end_us)
     ax.set_xlabel(Words("time (ms)", "时间（毫秒）").in_(language))
+    incidents.mark(ax, _incidents(by_mode), theme=theme, language=language)
     return ax
 
 
@@ -161,6 +181,8 @@ def _nodes(trace: Trace) -> tuple[str, ...]:
 
 def _title(found: Mapping[str, Trace]) -> Words:
     counts = {mode: len(lost(trace)) for mode, trace in found.items()}
+    if not any(counts.values()):
+        return Words("No request was lost", "没有请求丢失")
     summary = ", ".join(f"{mode} {count}" for mode, count in counts.items())
     return Words(f"Lost requests: {summary}", f"丢失的请求：{summary}")
 
@@ -173,11 +195,7 @@ def _span(found: Mapping[str, Trace]) -> tuple[int, int]:
         for window in windows(trace)
         for moment in (window.from_us, window.until_us)
     ]
-    busy += [
-        step.time_us
-        for trace in found.values()
-        for step in (*lost(trace), *trace.where("kill"), *trace.where("gone"))
-    ]
+    busy += [step.time_us for trace in found.values() for step in (*lost(trace), *faults(trace))]
     longest = max(trace.duration_us for trace in found.values())
     if not busy:
         return 0, longest
@@ -212,32 +230,18 @@ def _mode(ax: Axes, mode: str, trace: Trace, lanes: list[tuple[str, str]], theme
         )
 
 
-def _deaths(
-    ax: Axes, trace: Trace, span: tuple[int, int], language: str | None, theme: Theme
-) -> None:
-    """Draw a line at the time of each Pod's death, which is the same in every mode."""
-    last_us, width_us = -trace.duration_us, span[1] - span[0]
-    for step in trace:
-        if step.kind in EVENTS:
-            ax.axvline(
-                step.time_us,
-                color=colour("muted", theme),
-                linewidth=1,
-                linestyle=(0, (3, 2)),
-                zorder=0.5,
-            )
-            if step.time_us - last_us > width_us * 0.16:
-                label = f"{step.actor} {EVENTS[step.kind].in_(language)}"
-                ax.annotate(
-                    label,
-                    (step.time_us, -0.75),
-                    (4, 0),
-                    textcoords="offset points",
-                    va="center",
-                    fontsize=9,
-                    annotation_clip=True,
-                )
-                last_us = step.time_us
+def _incidents(by_mode: Mapping[str, Trace]) -> list[Incident]:
+    """Return the faults of all runs. One that only some of the runs have names them."""
+    modes: dict[tuple[int, str, str], list[str]] = {}
+    for mode, trace in by_mode.items():
+        for step in faults(trace):
+            modes.setdefault((step.time_us, step.actor, step.kind), []).append(mode)
+    found = []
+    for (time_us, pod, kind), own in modes.items():
+        where = f" ({', '.join(own)})" if len(own) < len(by_mode) else ""
+        text = Words(*(f"{pod} {word}{where}" for word in EVENTS[kind]))
+        found.append(Incident(time_us, "fault", text))
+    return found
 
 
 def _key(ax: Axes, lanes: int, language: str | None, theme: Theme) -> None:
@@ -245,7 +249,7 @@ def _key(ax: Axes, lanes: int, language: str | None, theme: Theme) -> None:
         0,
         0,
         color=colour("tint:green", theme),
-        label=Words("correct rules", "规则正确").in_(language),
+        label=Words("no dead Pod in the rules", "规则里没有死去的 Pod").in_(language),
     )
     ax.barh(
         0,

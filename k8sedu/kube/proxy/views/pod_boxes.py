@@ -57,40 +57,12 @@ def place_of(backends: Sequence[Any], endpoint: str) -> PodBox | None:
 
 
 def pods(
-    backends: Sequence[Any],
-    names: Mapping[str, str],
-    *,
-    chosen: str,
-    served: Mapping[str, int] | None = None,
-    dead: Collection[str] = (),
-    menu: str | None = None,
+    backends: Sequence[Any], names: Mapping[str, str], *, chosen: str, dead: Collection[str] = ()
 ) -> Iterator[Shape]:
-    """Draw all boxes. With `served`, also draw the number of requests that each Pod received.
-    `dead` contains the endpoints of dead Pods.
-    """
-    total = sum(served.values()) if served else 0
+    """Draw all boxes. `dead` contains the endpoints of dead Pods."""
     for box in pod_boxes(backends, chosen):
         text = box.backend.text
-        is_dead = text in dead
-        yield _pod(
-            box,
-            names,
-            is_chosen=text == chosen,
-            is_dead=is_dead,
-            menu=f"{menu}-dead" if menu and is_dead else menu,
-        )
-        if served is not None:
-            count = served.get(box.backend.text, 0)
-            share = Words(f"got {count} of {total}", f"分到 {count} / {total}")
-            yield Label(
-                f"pod/{box.backend.text}/served",
-                PODS + WIDE,
-                box.y + HIGH + 9,
-                share,
-                anchor="end",
-                size=LETTERS,
-                fill="muted",
-            )
+        yield _pod(box, names, is_chosen=text == chosen, is_dead=text in dead)
     if len(backends) > SHOWN:
         more = Words(f"and {len(backends) - SHOWN} more", f"另有 {len(backends) - SHOWN} 个")
         yield Label("pods/more", PODS + WIDE / 2, ROOM - 8, more, size=LETTERS, fill="muted")
@@ -114,9 +86,7 @@ def _state(backend: Any, *, is_dead: bool) -> str:
     return "Ready" if backend.is_ready else "Running"
 
 
-def _pod(
-    box: PodBox, names: Mapping[str, str], *, is_chosen: bool, is_dead: bool, menu: str | None
-) -> Shape:
+def _pod(box: PodBox, names: Mapping[str, str], *, is_chosen: bool, is_dead: bool) -> Shape:
     backend, name = box.backend, names.get(box.backend.ip, "")
     place, state = Box(PODS, box.y, WIDE, HIGH), _state(backend, is_dead=is_dead)
     return pod_box(
@@ -131,7 +101,6 @@ def _pod(
         layer=1,
         label=_label(name or backend.text),
         details=_details(backend),
-        menu=menu,
     )
 
 

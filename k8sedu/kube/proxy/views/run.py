@@ -4,18 +4,20 @@ nodes are notified one by one.
 
 from __future__ import annotations
 
-from collections.abc import Callable, Iterator, Mapping
+from collections.abc import Callable, Iterator, Mapping, Sequence
 from typing import Any, Literal
 
 import pandas as pd
 
 from k8sedu.kube.proxy.packet import socket_of
-from k8sedu.kube.proxy.views.failover import pictured, windows
-from k8sedu.kube.proxy.views.run_lecture import run_lecture
-from k8sedu.kube.proxy.views.run_scene import run_scene
-from k8sedu.kube.views.looks import MESSAGE_LOOKS
+from k8sedu.kube.proxy.views.failover import windows
+from k8sedu.kube.proxy.views.routing_scene import routing_scene
+from k8sedu.kube.proxy.views.routing_words import OUTCOMES, explanation, many
+from k8sedu.kube.proxy.views.run_routing import Moment, moments
+from k8sedu.kube.proxy.views.run_slides import result, slides
 from k8sedu.language import Words
-from k8sedu.stage.document import Band, Document, Frame, Jump, Legend, Mark
+from k8sedu.stage.document import Band, Document, Frame, Jump, LazyFrames, Mark
+from k8sedu.stage.forms import PAGE, PHONE, Form
 from k8sedu.stage.frame_progress import with_progress
 from k8sedu.stage.player import player_of
 from k8sedu.trace import Frozen, Step, Trace
@@ -24,48 +26,59 @@ from k8sedu.trace import Frozen, Step, Trace
 def film(
     trace: Trace,
     *,
+    node: str | None = None,
     language: str | None = None,
     theme: Literal["auto", "light", "dark"] = "auto",
     **more: Any,
 ) -> Document:
-    """Return a run as a film. `more` is passed on to `Document`.
+    """Return a run as an animation: connections pass the rules on a client's node and reach Pods.
+
+    Args:
+        trace: a run of `kube.proxy.simulate`.
+        node: the node whose client and rules are drawn; by default, the one that lost the most
+            connections. A row below it summarizes the other nodes.
+        language: "en" or "zh"; by default, the chosen one.
+        theme: the color theme.
+        more: additional arguments of `Document`.
 
     Raises:
-        WalkError: the trace is not a run of `kube.proxy.simulate`, or has no frames.
+        WalkError: the trace is not a run of `kube.proxy.simulate`, has no frames, or has no such
+            node.
     """
-    steps = pictured(trace)
+    shown = moments(trace, node)
     pods = addresses(trace)
-    names = list(
-        dict.fromkeys(name for step in steps if step.frame is not None for name in step.frame.pods)
-    )
-    frames = (
-        Frame(
-            step.time_us,
-            step.kind,
-            step.actor,
-            run_scene(step, pods, caption=caption(step, pods), names=names),
-        )
-        for step in steps
-    )
     mode = trace.parameters.mode
-    more.setdefault(
-        "title",
-        Words(f"A Service while its Pods change: {mode}", f"Pod 变化时的 Service：{mode}"),
-    )
-    more.setdefault("lecture", run_lecture(steps, pods, more["title"]))
+    more.setdefault("title", Words(f"Service routing: {mode}", f"Service 路由：{mode}"))
+    more.setdefault("lecture", slides(shown, more["title"]))
+    more.setdefault("phone", LazyFrames(len(shown), lambda: _frames(shown, pods, PHONE)))
+    more.setdefault("spotlight", False)
     return Document(
-        frames=with_progress(frames, len(steps)),
+        frames=with_progress(_frames(shown, pods, PAGE), len(shown)),
         bands=tuple(_bands(trace)),
         marks=_marks(trace),
-        jumps=_jumps(steps),
-        legend=LEGEND,
+        jumps=_jumps(tuple(moment.step for moment in shown)),
         pace="time",
         slowdown=4,
-        end_us=steps[-1].time_us,
+        end_us=trace[-1].time_us,
         language=language,
         theme=theme,
         **more,
     )
+
+
+def _frames(shown: Sequence[Moment], pods: Mapping[str, str], form: Form) -> Iterator[Frame]:
+    for step, routing in shown:
+        if step.kind == "end":
+            text = result(routing)
+        elif step.kind == "begin" or _is_routine(step):
+            text = explanation(routing)
+        else:
+            text = caption(step, pods)
+        yield Frame(step.time_us, step.kind, step.actor, routing_scene(routing, form, caption=text))
+
+
+def _is_routine(step: Step) -> bool:
+    return step.kind == "request" and not _is_lost(step) and step.detail.tries == 1
 
 
 play = player_of(film, "play")
@@ -98,12 +111,14 @@ def _marks(trace: Trace) -> tuple[Mark, ...]:
     icons = {
         "kill": ("cross", Words("a Pod dies", "Pod 死亡")),
         "delete": ("minus", Words("a Pod is deleted", "删除 Pod")),
+        "unready": ("minus", Words("a Pod is no longer ready", "Pod 不再就绪")),
+        "ready": ("check", Words("a Pod becomes ready", "Pod 就绪")),
         "start": ("plus", Words("a Pod starts", "Pod 启动")),
         "connection_broken": ("alert", Words("a connection breaks", "连接中断")),
     }
     marks = [Mark(step.time_us, *icons[step.kind]) for step in trace if step.kind in icons]
     lost = [
-        Mark(step.time_us, "alert", Words("a lost request", "请求丢失"))
+        Mark(step.time_us, "alert", Words("a lost connection", "连接丢失"))
         for step in trace
         if _is_lost(step)
     ]
@@ -138,24 +153,6 @@ def _jumps(steps: tuple[Step, ...]) -> tuple[Jump, ...]:
     return tuple(Jump(label, places) for label, places in jumps.items() if places)
 
 
-LEGEND = (
-    Legend(Words("an answered request", "得到应答的请求"), letter="?", role="orange"),
-    Legend(
-        Words("a lost request", "丢失的请求"),
-        icon="cross",
-        role="vermillion",
-        hollow=True,
-    ),
-    Legend(Words("this node's rules are correct", "该节点规则正确"), icon="check", role="green"),
-    Legend(
-        Words("its rules contain a dead Pod", "该节点规则里有死去的 Pod"),
-        icon="alert",
-        role="vermillion",
-    ),
-    Legend(Words("changes not written yet", "尚未写入的变化"), icon="clock", role="orange"),
-)
-
-
 # -- sentences -------------------------------------------------------------------------------------
 
 
@@ -172,13 +169,9 @@ def caption(step: Step, pods: Mapping[str, str]) -> Words:
         "actor": step.actor,
         "kind": step.kind,
         "count": count,
+        "listed": many(count, "endpoint"),
         **_ends(step.detail, pods),
     }
-    words |= {
-        "took": f"{step.detail.get('took_ms', 0):.4g}",
-        "what": "everything" if step.detail.get("is_full") else "what has changed",
-    }
-    words["what_zh"] = "全部" if step.detail.get("is_full") else "变化部分"
     return Words(english.format(**words), chinese.format(**words))
 
 
@@ -202,52 +195,52 @@ def _asked(detail: Frozen, pods: Mapping[str, str]) -> Words:
         )
     if detail.outcome == "lost":
         return Words(
-            f"**{detail.client}'s request is lost:** {detail.node} still sends to {pod}, which is"
-            " gone.",
-            f"**{detail.client} 的请求丢失：** {detail.node} 的规则里还有已经消失的 {pod}。",
+            f"**A connection is lost:** {detail.node} still sends to {pod}, which is gone.",
+            f"**一个连接丢失：** {detail.node} 的规则里还有已经消失的 {pod}。",
         )
-    chinese = MESSAGE_LOOKS[detail.outcome].words.zh
+    outcome = OUTCOMES[detail.outcome]
     return Words(
-        f"**{detail.client}: {detail.outcome}.** {detail.reason_en}.",
-        f"**{detail.client}：{chinese}。** {detail.reason_zh}。",
+        f"**A connection is {outcome.en}:** {detail.node} has no working endpoint for it.",
+        f"**一个连接{outcome.zh}：** {detail.node} 没有可用的端点。",
     )
 
 
 SENTENCES: Mapping[str, Words] = {
     "kill": Words(
-        "**{actor} dies suddenly.** Neither the API nor any node knows yet.",
-        "**{actor} 突然死亡。** API 和节点都还不知道。",
+        "**{actor} dies suddenly,** and neither the API nor any node knows yet.",
+        "**{actor} 突然死亡，** API 和节点都还不知道。",
     ),
     "delete": Words(
-        "**{actor} is deleted:** it keeps serving for a while, but gets no new requests once the"
-        " nodes know.",
-        "**删除 {actor}：** 它还会服务一会儿；节点得知后不再有新请求。",
+        "**{actor} is deleted,** but keeps answering during its grace period.",
+        "**{actor} 被删除，** 但在宽限期内仍会应答。",
     ),
     "start": Words(
-        "**{actor} starts** with a new address; it becomes ready later.",
-        "**{actor} 启动，** 有了自己的地址，稍后就绪。",
+        "**{actor} starts** with a new address, and gets no connections until it is ready.",
+        "**{actor} 启动，** 有了新地址，就绪之前不会收到连接。",
     ),
-    "ready": Words("**{actor} is ready.**", "**{actor} 就绪。**"),
+    "ready": Words(
+        "**{actor} passes its readiness probe,** and gets connections once the rules follow.",
+        "**{actor} 的就绪探针成功，** 规则更新后它就会收到连接。",
+    ),
     "unready": Words(
-        "**{actor} is not ready:** it still responds, but gets no new requests.",
-        "**{actor} 未就绪：** 它仍会响应，但不再有新请求。",
+        "**{actor} fails its readiness probe,** but gets connections until the rules follow.",
+        "**{actor} 的就绪探针失败，** 但规则更新之前它仍会收到连接。",
     ),
     "gone": Words(
-        "**{actor} is gone.** Packets to its address are lost.",
-        "**{actor} 消失。** 发往它地址的数据包会丢失。",
+        "**{actor} is gone,** so packets to its address are lost.",
+        "**{actor} 已消失，** 发往它的数据包都会丢失。",
     ),
     "endpoints_changed": Words(
-        "**The controller writes the EndpointSlice:** {count} endpoints. The nodes are notified one"
-        " by one.",
-        "**控制器写入 EndpointSlice：** {count} 个端点。各节点陆续得知。",
+        "**The controller updates the EndpointSlice** to {listed}; each node hears of it later.",
+        "**控制器更新 EndpointSlice：** 现有 {count} 个端点，各节点稍后才会得知。",
     ),
     "sync_started": Words("**{actor} starts writing its rules.**", "**{actor} 开始写规则。**"),
     "synced": Words(
-        "**{actor} has written {what}:** {written} lines or commands in {took} ms.",
-        "**{actor} 写入了{what_zh}：** {written} 行或指令，用时 {took} 毫秒。",
+        "**kube-proxy on {actor} has synced:** new connections from this node follow the new rules.",
+        "**{actor} 上的 kube-proxy 完成同步：** 该节点的新连接按新规则转发。",
     ),
     "connection_opened": Words(
-        "**{client} keeps a connection open** to {pod}. Conntrack remembers the Pod.",
+        "**{client} keeps a connection open** to {pod}, and conntrack remembers this choice.",
         "**{client} 保持一个长连接，** 连到 {pod}。conntrack 记住了它。",
     ),
     "connection_broken": Words(

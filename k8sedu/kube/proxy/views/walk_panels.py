@@ -10,7 +10,7 @@ from __future__ import annotations
 from collections.abc import Iterator, Sequence
 
 from k8sedu.kube.proxy.views.pod_boxes import HIGH, LETTERS, PITCH, PODS, ROOM, WIDE
-from k8sedu.kube.proxy.views.walk_line import LINE, WIDTH, station_x
+from k8sedu.kube.proxy.views.walk_line import LINE, station_x
 from k8sedu.stage.box import Box
 from k8sedu.stage.panels import LETTERS_ACROSS, Panel, left_out, moved, pinned
 
@@ -52,7 +52,6 @@ def _node(node: Box) -> Iterator[Panel]:
         source = Box(x, 304, w, node.h - 304)
         yield Panel(source, Box(new_x, NODE_TOP + source.y, new_w, source.h), ("table/",))
     yield Panel(Box(566, 304, 160, 80), Box(318, NODE_TOP + 304, NARROW - 322, 80), ("meter",))
-    yield Panel(Box(178, 36, 190, 256), Box(6, NODE_TOP + 36, 146, 256), ("set/", "held/title"))
     yield Panel(node, Box(1, NODE_TOP, NARROW - 2, node.h))
 
 
@@ -74,7 +73,6 @@ def _line(stations: int, top: float) -> Iterator[Panel]:
     """Yield each station, with its name above the first row or below the second one."""
     in_row = -(-stations // 2) if stations > 4 else stations
     pitch = NARROW / in_row
-    yield Panel(Box(0, 428, WIDTH, 24), Box(0, top, NARROW, 24), ("totals",))
     for number in range(stations):
         is_back = number >= in_row
         x = pitch * (2 * in_row - 1 - number if is_back else number)

@@ -46,12 +46,8 @@ class Drawn(NamedTuple):
     backends: tuple[Any, ...]
     stations: tuple[Station, ...]
     rules: int
-    served: Mapping[str, int] | None = None
-    """Endpoint → the number of requests that it received, if the picture shows this number."""
     dead: frozenset[str] = frozenset()
     """The endpoints of dead Pods."""
-    menu: str | None = None
-    """The menu of a Pod in a laboratory."""
 
     @property
     def is_lost(self) -> bool:
@@ -95,14 +91,7 @@ def walk_scene(moment: Moment, drawn: Drawn, *, caption: str | Words = "") -> Sc
 
 def _all_pods(moment: Moment, drawn: Drawn) -> Iterator[Shape]:
     chosen = _chosen(moment, drawn)
-    yield from pods(
-        drawn.backends,
-        drawn.names,
-        chosen=chosen,
-        served=drawn.served,
-        dead=drawn.dead,
-        menu=drawn.menu,
-    )
+    yield from pods(drawn.backends, drawn.names, chosen=chosen, dead=drawn.dead)
 
 
 def _chosen(moment: Moment, drawn: Drawn) -> str:

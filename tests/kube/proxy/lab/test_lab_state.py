@@ -79,5 +79,23 @@ def test_what_cannot_be_is_refused() -> None:
         state.kill("db")
     with pytest.raises(LabError, match="got 9 Pods, expected 0 to 5"):
         state.scale(9)
+    with pytest.raises(LabError, match="got the policy 'Near'"):
+        state.route_by("Near")
+    state.kill("web-1")
+    with pytest.raises(LabError, match="web-1 is dead, so it has no probe"):
+        state.probe("web-1", passes=True)
     with pytest.raises(LabError, match="got the mode 'ebpf'"):
         LabState.of(mode="ebpf")
+
+
+@pytest.mark.parametrize("mode", ["iptables", "ipvs", "nftables", "userspace"])
+def test_a_pod_that_is_not_ready_gets_no_connection_and_old_ones_are_forgotten(mode: str) -> None:
+    """Neither client reaches the Pod, and the node's tables do not grow with the connections."""
+    state = LabState.of(mode=mode)
+    state.probe("web-2", passes=False)
+    walks = state.send(60, outside_every=4)
+    assert {walk.endpoint for walk in walks} == {"10.244.1.10:8080", "10.244.1.11:8080"}
+    assert sum(walk.packet.destination_port == 30080 for walk in walks) == 15
+    conntrack = state.node.mode(mode).conntrack
+    conntrack.check()
+    assert len(conntrack) <= 4

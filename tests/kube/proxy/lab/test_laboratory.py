@@ -1,108 +1,180 @@
-"""Tests for the laboratory: each action adds a chapter, an action in the past removes later
-chapters, and undo restores them.
+"""Tests for the lab: each action plays on to its consequence, the picture agrees with the state, an
+action in the past replaces later ones, and a rule opens the walk through the chains.
 """
 
 from __future__ import annotations
 
+import re
+from random import Random
 from typing import Any
 
 import pytest
+from house.laws import broken, said, shown
 
-from k8sedu.kube.proxy import lab
-from k8sedu.kube.proxy.lab.chapters import CHAPTER_US
+from k8sedu.kube.proxy import MODES, lab
+from k8sedu.kube.proxy.lab import actions, chapters
+from k8sedu.kube.proxy.lab.chapters import CHAPTER_US, END_US
 from k8sedu.kube.proxy.lab.laboratory import Laboratory
-from k8sedu.kube.proxy.views.walk_scene import NODE
+from k8sedu.stage.document import Frame
 from k8sedu.stage.explore import Event
-from k8sedu.stage.motion import number_at
-from k8sedu.stage.shapes import Label, Rect
+from k8sedu.stage.motion import text_at
+from k8sedu.stage.splice import shared
+
+WEB_1, WEB_2, WEB_3 = "10.244.1.10:8080", "10.244.2.10:8080", "10.244.1.11:8080"
 
 
 @pytest.fixture
-def laboratory() -> Laboratory:
-    """Return the laboratory in its initial state."""
+def laboratory(monkeypatch: pytest.MonkeyPatch) -> Laboratory:
+    """Return the lab in its initial state. "Open connections" opens only a few."""
+    monkeypatch.setattr(actions, "BATCH", 44)
     return lab()
 
 
-def do(laboratory: Laboratory, *, chapter: int | None = None, **what: Any) -> None:
-    """Perform a user's action at the end or in an earlier chapter."""
+def do(laboratory: Laboratory, *, chapter: int | None = None, **what: Any) -> list[Frame]:
+    """Act at the end or in an earlier chapter, and return the frames that then play."""
     place = len(laboratory.chapters) - 1 if chapter is None else chapter
-    laboratory.on_action(Event(time_us=place * CHAPTER_US + 1_000, step=0, **what))
+    laboratory.on_action(Event(time_us=place * CHAPTER_US + END_US, step=0, **what))
+    return list(laboratory.film.frames[laboratory.film.start :])
 
 
-def shown(laboratory: Laboratory) -> str:
-    """Return the caption of the last picture."""
-    return str(laboratory.film.frames[-1].scene.caption)
+def english(words: Any) -> str:
+    """Return a title or a caption in English."""
+    return text_at(words, 0, "en")
 
 
-def test_one_request_is_walked(laboratory: Laboratory) -> None:
-    """The film shows the request from the client to the reply, and starts at its beginning."""
-    do(laboratory, control="one")
-    kinds = [frame.kind for frame in laboratory.film.frames]
-    assert kinds[laboratory.step] == "ask"
-    assert {"step", "arrive", "answer", "end"} <= set(kinds)
-    for frame in laboratory.film.frames:
-        frame.scene.check()
+def total(frame: Frame, origin: str) -> int:
+    """Return the sum of the counts from one origin that the Pods show."""
+    return sum(int(text) for key, text in said(frame).items() if re.match(f"pod/.*/{origin}$", key))
 
 
-def test_a_lost_request_ends_at_the_dead_pod(laboratory: Laboratory) -> None:
-    """The picture shows a cross at the dead Pod, and no reply."""
-    for name in ("10.244.1.10", "10.244.2.10", "10.244.1.11"):
-        do(laboratory, action="kill", shape=f"pod/{name}:8080")
-    do(laboratory, control="one")
-    kinds = [frame.kind for frame in laboratory.film.frames]
-    assert "answer" not in kinds
-    end = laboratory.film.frames[kinds.index("end")].scene
-    assert (end.find("packet").stroke, end.find("packet").icon) == ("vermillion", "cross")  # type: ignore[attr-defined]  # a token
-    assert "no Pod is there" in shown(laboratory)
+def test_a_probe_changes_the_pod_then_the_slice_then_the_rules(laboratory: Laboratory) -> None:
+    """Each of three steps changes one place and highlights it, and the reverse undoes it."""
+    frames = do(laboratory, control="probe", value="fails")
+    seen = [
+        (texts[f"pod/{WEB_3}/state"], texts[f"slice/{WEB_3}/state"], f"rule/{WEB_3}/to" in texts)
+        for texts in map(said, frames)
+    ]
+    assert seen == [
+        ("not ready", "ready", True),
+        ("not ready", "not ready", True),
+        ("not ready", "not ready", False),
+    ]
+    for frame, part in zip(frames, (f"pod/{WEB_3}", "slice", "rules"), strict=True):
+        halo, box = frame.scene.find("acting"), frame.scene.find(part)
+        assert (halo.x, halo.y) == (box.x, box.y)  # type: ignore[attr-defined]  # both have a place
+    film = laboratory.film
+    assert (film.plays, film.until) == (True, len(film.frames) - 1)
+    assert [len(laboratory.trace_until(step)) for step in range(4)] == [1, 1, 1, 2]
+    assert film.menus[frames[-1].scene.find(f"pod/{WEB_3}").menu or ""][0].name == "ready"
+    assert f"rule#{WEB_3}" in shown(do(laboratory, action="ready", shape=f"pod/{WEB_3}")[-1])
 
 
-@pytest.mark.parametrize(
-    ("wish", "said"),
-    [
-        ({"control": "scale", "value": 5}, "5 Pods"),
-        ({"control": "mode", "value": "nftables"}, "nftables mode"),
-        ({"control": "affinity", "value": "5"}, "for 5 s"),
-        ({"control": "policy", "value": "Local"}, "Local"),
-        ({"control": "many"}, "1000 requests, 0 of them lost"),
-        ({"control": "tell"}, "has synced"),
-    ],
-)
-def test_every_control_is_a_chapter(
-    laboratory: Laboratory, wish: dict[str, Any], said: str
-) -> None:
-    """Each control adds a chapter with its own caption in both languages."""
-    do(laboratory, **wish)
-    assert len(laboratory.chapters) == 2
-    assert said in laboratory.chapters[-1].said.en
-    assert laboratory.chapters[-1].said.zh
-    laboratory.film.frames[-1].scene.check()
+def test_counts_rise_on_arrival(laboratory: Laboratory) -> None:
+    """The first connections count one by one, only after their flight, and the end has them all."""
+    frames = do(laboratory, control="open")
+    arrived = [total(frame, "client") + total(frame, "outside") for frame in frames]
+    assert arrived[:9] == [0, 0, 0, 0, 0, 1, 2, 3, 4]
+    assert arrived == sorted(arrived)
+    assert (total(frames[-1], "client"), total(frames[-1], "outside")) == (40, 4)
+    assert (said(frames[4])["client/sent"], said(frames[4])["outside/sent"]) == ("3 sent", "1 sent")
 
 
-def test_going_back_forks_and_undo_returns(laboratory: Laboratory) -> None:
-    """An action in the past removes later chapters, and undo restores them."""
-    do(laboratory, action="kill", shape="pod/10.244.1.10:8080")
-    do(laboratory, control="tell")
-    do(laboratory, chapter=0, control="scale", value=2)
-    assert [chapter.name.en for chapter in laboratory.chapters] == ["start", "2 Pods"]
-    assert not laboratory.state.dead
-    do(laboratory, control="undo")
-    assert [chapter.name.en for chapter in laboratory.chapters] == ["start", "kill web-1", "sync"]
-    assert laboratory.state.dead == {"10.244.1.10:8080"}
+def test_a_dot_has_its_addresses_before_and_after_dnat(laboratory: Laboratory) -> None:
+    """A connection to the ClusterIP keeps its source, and one to the NodePort gets SNAT."""
+    scene = do(laboratory, control="open")[3].scene
+    inside, outside = (
+        {english(name): value for name, value in scene.find(f"dot/{number}").details}
+        for number in (1, 3)
+    )
+    first, _, third, *_ = laboratory.state.opened
+    assert inside["before DNAT"] == "10.244.1.200:20000 → 10.96.0.7:80"
+    assert inside["after DNAT"] == f"10.244.1.200:20000 → {first.endpoint}"
+    assert outside["before DNAT"] == "203.0.113.9:20002 → 192.168.10.11:30080"
+    assert outside["after DNAT and SNAT"] == f"{third.new_source} → {third.endpoint}"
 
 
-def test_the_past_is_not_changed(laboratory: Laboratory) -> None:
-    """Earlier chapters keep their states."""
+def random_action(laboratory: Laboratory, rng: Random) -> dict[str, Any]:
+    """Return one of the things that the reader can do now."""
+    film = laboratory.film
+    pods = [each for each in film.frames[-1].scene.shapes if (each.menu or "").startswith("pod")]
+    if pods and rng.random() < 0.5:
+        pod = rng.choice(pods)
+        return {"action": rng.choice(film.menus[pod.menu or ""]).name, "shape": pod.id}
+    control = rng.choice([each for each in film.controls if each.id not in {"many", "undo"}])
+    if control.id == "scale":
+        return {"control": "scale", "value": rng.randint(0, 5)}
+    return {"control": control.id, "value": rng.choice(getattr(control, "options", [[None]]))[0]}
+
+
+@pytest.mark.parametrize("seed", range(4))
+def test_the_picture_agrees_with_a_random_session(seed: int, laboratory: Laboratory) -> None:
+    """Rules, counts and captions are those of the state, and the film is the one drawn whole."""
+    rng = Random(seed)
+    do(laboratory, control="mode", value=tuple(MODES)[seed % 4])
+    for _ in range(6):
+        do(laboratory, **random_action(laboratory, rng))
+        end = do(laboratory, control="open")[-1]
+        state, texts = laboratory.state, said(end)
+        used = {endpoint for endpoint, count in state.served.items() if count}
+        assert {f"rule#{endpoint}" for endpoint in used} <= shown(end).keys()
+        assert total(end, "client") + total(end, "outside") == state.sent - state.lost
+        assert (
+            int(texts["client/sent"].split()[0]) + int(texts["outside/sent"].split()[0])
+            == state.sent
+        )
+        lost = sum(each.outcome != "answered" for each in state.opened)
+        start = f"**{lost} of 44 connections are" if lost else "**44 connections reach"
+        assert english(end.scene.caption).startswith(start)
+        if state.dead & set(state.known):
+            assert "is gone" in english(end.scene.title)
+    assert broken(laboratory.film, most=5) == []
+    assert chapters.film(laboratory.chapters, ()).frames == tuple(laboratory.film.frames)
+
+
+def test_an_action_draws_only_its_own_chapter(laboratory: Laboratory) -> None:
+    """Earlier frames are shared with the film before, and earlier chapters keep their states."""
     do(laboratory, control="scale", value=1)
+    before = laboratory.film.frames
     do(laboratory, control="scale", value=4)
+    assert shared(before, laboratory.film.frames) == len(before)
     assert [len(chapter.state.pods) for chapter in laboratory.chapters] == [3, 1, 4]
 
 
-def test_no_text_touches_the_node_s_border(laboratory: Laboratory) -> None:
-    """After a thousand requests, the note about the black mark is inside the box."""
-    do(laboratory, control="many")
-    shapes = {shape.id: shape for shape in laboratory.film.frames[-1].scene.shapes}
-    note, last = shapes["held/note"], shapes["held/10.244.2.10:8080"]
-    assert isinstance(note, Label)
-    assert isinstance(last, Rect)
-    bottom = number_at(last.y, 0) + number_at(last.h, 0)
-    assert bottom < number_at(note.y, 0) < NODE.y + NODE.h - 15
+def test_going_back_replaces_later_actions_and_says_so(laboratory: Laboratory) -> None:
+    """An action in the past removes later chapters with a notice, and undo restores them."""
+    do(laboratory, action="kill", shape=f"pod/{WEB_1}")
+    do(laboratory, control="tell")
+    assert not laboratory.film.notice
+    do(laboratory, chapter=0, control="scale", value=2)
+    assert [chapter.name.en for chapter in laboratory.chapters] == ["start", "2 Pods"]
+    assert "2 later actions" in english(laboratory.film.notice)
+    do(laboratory, control="undo")
+    assert [chapter.name.en for chapter in laboratory.chapters] == ["start", "kill web-1", "sync"]
+    assert laboratory.state.dead == {WEB_1}
+
+
+@pytest.mark.parametrize("mode", MODES)
+def test_a_rule_opens_the_walk_to_its_pod_and_back(mode: str) -> None:
+    """The walk reaches the Pod of the rule even with affinity, and changes nothing in the lab."""
+    laboratory = lab(mode=mode)
+    do(laboratory, control="affinity", value="5")
+    do(laboratory, control="one")
+    picture, state = laboratory.film, laboratory.state.frame()
+    for endpoint in (WEB_1, WEB_2, WEB_3):
+        frames = do(laboratory, action="walk", shape=f"rule/{endpoint}")
+        (arrival,) = (frame for frame in frames if frame.kind == "arrive")
+        assert endpoint.partition(":")[0] in english(arrival.scene.caption)
+        laboratory.click("back", "back")
+        assert laboratory.film.frames is picture.frames
+        assert laboratory.step == len(picture.frames) - 1
+    assert laboratory.state.frame() == state
+
+
+def test_the_walk_to_a_dead_pod_ends_there(laboratory: Laboratory) -> None:
+    """The picture shows a cross at the dead Pod, and no reply."""
+    do(laboratory, action="kill", shape=f"pod/{WEB_2}")
+    frames = do(laboratory, action="walk", shape=f"rule/{WEB_2}")
+    assert "answer" not in [frame.kind for frame in frames]
+    end = frames[-1].scene
+    assert (end.find("packet").stroke, end.find("packet").icon) == ("vermillion", "cross")  # type: ignore[attr-defined]  # a token
+    assert "no Pod is there" in english(end.caption)

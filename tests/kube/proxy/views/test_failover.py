@@ -38,3 +38,18 @@ def test_a_run_without_frames_is_refused() -> None:
     """The error says that frames are required."""
     with pytest.raises(WalkError, match="with frames"):
         failover_timeline(simulate((), duration_ms=10, frames=False))
+
+
+def test_every_fault_is_marked_and_the_title_counts_the_losses() -> None:
+    """Each kind of fault has its line, also if only one of the compared runs has it."""
+    plan = ["at 200 unready web-1", "at 400 delete web-2", "at 900 kill web-3"]
+    runs = {
+        "quiet": simulate(["at 100 unready web-3"], duration_ms=1_200),
+        "rough": simulate(plan, duration_ms=1_200, grace_ms=300),
+    }
+    ax = failover_timeline(runs)
+    marks = sorted(line.get_gid() for line in ax.lines if line.get_gid())
+    assert marks == [f"fault/{ms}000" for ms in (100, 200, 400, 700, 900)]
+    failed = sum(step.detail.outcome != "answered" for step in runs["rough"].where("request"))
+    assert ax.get_title(loc="left") == f"Lost requests: quiet 0, rough {failed}"
+    assert failover_timeline(runs["quiet"]).get_title(loc="left") == "No request was lost"

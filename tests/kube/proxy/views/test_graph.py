@@ -1,35 +1,91 @@
-"""Tests for the two pictures in the notes: the endpoints of a Service, the Pods that receive
-requests, and that both addresses lead to the same Pods.
-"""
+"""Tests for the stills of a Service: any Service of a manifest, and its connections."""
 
 from __future__ import annotations
 
+from collections import Counter
+
 import pytest
+from house.laws import broken, said, shown
 
 from k8sedu.course.figures import services
-from k8sedu.kube.proxy import Walk
+from k8sedu.kube.api import manifest
+from k8sedu.kube.proxy import ProxyCluster, Walk
 from k8sedu.kube.proxy.views import WalkError, balancing_scene, service_scene
-from k8sedu.kube.views.looks import POD_LOOKS
+from k8sedu.stage.document import Document, Frame
+from k8sedu.stage.forms import PAGE, PHONE, SLIDE
+from k8sedu.stage.motion import text_at
+
+NAME = "storefront-of-the-summer-campaign"
+PODS = f"""
+kind: Deployment
+apiVersion: apps/v1
+metadata: {{name: {NAME}}}
+spec:
+  replicas: 12
+  selector: {{matchLabels: {{app: web}}}}
+  template: {{metadata: {{labels: {{app: web}}}}, spec: {{containers: [{{name: c, image: nginx}}]}}}}
+---
+kind: Service
+apiVersion: v1
+metadata: {{name: {NAME}}}
+spec: """
+BY_HAND = f"""
+---
+kind: EndpointSlice
+apiVersion: discovery.k8s.io/v1
+metadata: {{name: own, labels: {{kubernetes.io/service-name: {NAME}}}}}
+addressType: IPv4
+ports: [{{port: 1521}}]
+endpoints: [{{addresses: [192.168.10.99]}}]
+"""
+SPECS = {
+    "One stable address leads to 12 ready Pods": (
+        "{selector: {app: web}, ports: [{name: a, port: 80}, {name: b, port: 443}]}"
+    ),
+    "A headless Service: its name resolves to 12 ready Pods": (
+        "{clusterIP: None, selector: {app: web}, ports: [{port: 80}]}"
+    ),
+    "The Service has no ready endpoint": "{selector: {app: wep}, ports: [{port: 80}]}",
+    "The ClusterIP leads to 6 ready Pods on the client’s node": (
+        "{type: NodePort, internalTrafficPolicy: Local, externalTrafficPolicy: Local,"
+        " sessionAffinity: ClientIP, selector: {app: web}, ports: [{port: 80}]}"
+    ),
+    "One stable address leads to 1 ready endpoint": "{ports: [{port: 1521}]}" + BY_HAND,
+    "The Service is only a DNS alias": "{type: ExternalName, externalName: db.example.com}",
+}
 
 
-def test_who_is_not_ready_is_written_down_and_not_asked() -> None:
-    """An endpoint that is not ready is in the picture and in the caption, but receives no
-    requests.
-    """
-    scene = service_scene(services.cluster(), "web")
-    scene.check()
-    said = {ip: scene.find(f"endpoint/{ip}/said") for ip in ("10.244.1.9", "10.244.1.3")}
-    assert said["10.244.1.9"].text == POD_LOOKS["Running"].words  # type: ignore[attr-defined]
-    assert said["10.244.1.3"].text == POD_LOOKS["Ready"].words  # type: ignore[attr-defined]
-    assert "3 of 4 endpoints" in scene.caption.en  # type: ignore[union-attr]  # captions have two languages
+@pytest.mark.parametrize(
+    ("title", "spec"),
+    [
+        *SPECS.items(),
+        (
+            "A headless Service: its name resolves to 12 ready Pods",
+            "{clusterIP: None, selector: {app: web}}",
+        ),
+    ],
+)
+def test_every_kind_of_service_is_drawn(title: str, spec: str) -> None:
+    """With long names and many Pods, each form is legible, and the title is true."""
+    cluster = ProxyCluster(manifest.load(PODS + spec))
+    for form in (PAGE, SLIDE, PHONE):
+        frame = Frame(0, "", "", service_scene(cluster, NAME, form=form))
+        assert text_at(frame.scene.title, 0, "en") == title
+        assert broken(Document(title="", frames=(frame,))) == []
+        assert ("rules" in shown(frame)) == ("None" not in spec and "External" not in spec)
+    if "12" in title:
+        assert said(frame)["slice/more"] == "+9 more, 9 ready"
 
 
-def test_a_pod_that_is_not_picked_has_no_line() -> None:
-    """A Pod that the Service does not select is in the picture without a line."""
-    ids = {shape.id for shape in service_scene(services.cluster(), "web").shapes}
-    assert "pod/client" in ids
-    assert "pod/client/way" not in ids
-    assert "pod/web-1/way" in ids
+def test_a_pod_that_is_not_ready_is_listed_and_has_no_rule() -> None:
+    """The Pod is in the EndpointSlice, but no rule and no line leads to it."""
+    frame = Frame(0, "", "", service_scene(services.cluster(), "web"))
+    texts, ids = said(frame), shown(frame)
+    assert texts["slice/10.244.1.9:8080/state"] == "not ready"
+    assert texts["slice/10.244.1.3:8080/state"] == "ready"
+    assert {"rule#10.244.1.3:8080", "line#10.244.1.3:8080"} <= ids.keys()
+    assert not {"rule#10.244.1.9:8080", "line#10.244.1.9:8080"} & ids.keys()
+    assert "3 of 4 endpoints" in text_at(frame.scene.caption, 0, "en")
 
 
 def test_an_unknown_service_is_refused() -> None:
@@ -40,15 +96,15 @@ def test_an_unknown_service_is_refused() -> None:
         service_scene(services.cluster(), "shop")
 
 
-def test_requests_of_both_doors_are_counted(walks: dict[str, Walk]) -> None:
-    """The picture shows the number of requests through both addresses at each Pod."""
-    found = services.cluster()
-    node = found.node("node-1")
+def test_connections_to_both_addresses_are_counted(walks: dict[str, Walk]) -> None:
+    """Each Pod shows how many connections reached it from inside, and how many from outside."""
+    node = services.cluster().node("node-1")
     inside = services._asked(node, "10.244.1.2", ("10.96.12.7", 80), 20, seed=1)
     outside = services._asked(node, "203.0.113.9", (node.settings.node_ip, 30080), 10, seed=2)
-    scene = balancing_scene(inside, outside, node)
-    scene.check()
-    served = [shape.text.en for shape in scene.shapes if shape.id.endswith("/served")]  # type: ignore[attr-defined]  # labels
-    assert sum(int(text.split()[1]) for text in served) == 30
+    texts = said(Frame(0, "", "", balancing_scene(inside, outside, node)))
+    for origin, own in (("client", inside), ("outside", outside)):
+        assert texts[f"{origin}/sent"] == f"{len(own)} sent"
+        for endpoint, count in Counter(walk.endpoint for walk in own).items():
+            assert texts[f"pod/{endpoint}/{origin}"] == str(count)
     with pytest.raises(WalkError, match="0 from outside"):
         balancing_scene([walks["iptables"]], [], node)

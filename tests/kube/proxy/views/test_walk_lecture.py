@@ -9,10 +9,8 @@ from house.letters import unreadable
 
 from k8sedu.kube.proxy import Packet, ProxyNode, Walk, route
 from k8sedu.kube.proxy.views import four_modes_film, packet_walk_film
-from k8sedu.kube.proxy.views.run import film
 from k8sedu.language import Words
 from k8sedu.stage import Document
-from k8sedu.trace import Trace
 
 
 def lecture(document: Document) -> Document:
@@ -64,17 +62,6 @@ def test_only_what_stands_out_is_lit(walks: dict[str, Walk], node: ProxyNode) ->
         **dict.fromkeys(walks, "card"),
         "userspace": "orange",
     }
-
-
-def test_a_run_ends_with_its_lost_requests(traces: dict[str, Trace]) -> None:
-    """The last caption counts what the whole run lost."""
-    trace = traces["iptables"]
-    requests = [step for step in trace if step.kind == "request"]
-    lost = sum(step.detail.outcome != "answered" for step in requests)
-    assert lost
-    shown = said(lecture(film(trace)))
-    assert shown[-1] == f"{lost} of {len(requests)} requests were lost."
-    assert "web-1 dies. No node knows yet." in shown
 
 
 def test_an_unknown_address_is_left_alone(node: ProxyNode) -> None:

@@ -1,0 +1,202 @@
+"""What each action of the reader does to the state of the lab, and the sentence that reports it."""
+
+from __future__ import annotations
+
+from collections.abc import Callable
+
+from k8sedu.kube.proxy.lab.chapters import Chapter
+from k8sedu.kube.proxy.lab.lab_state import LabError, LabState
+from k8sedu.kube.proxy.views.routing_steps import outcome_words
+from k8sedu.kube.proxy.views.routing_words import many
+from k8sedu.language import Words
+from k8sedu.stage.explore import Event
+
+MANY = 1_000
+BATCH = 330
+"""The connections of "Open connections". Every eleventh one comes from outside the cluster."""
+
+
+def done(state: LabState, event: Event) -> Chapter:
+    """Apply an action to a state, and return the chapter that describes its effect.
+
+    Raises:
+        LabError: the action does not exist, or is not possible.
+    """
+    name = event.action or event.control or ""
+    action = WISHES.get(name)
+    if action is None:
+        raise LabError(f"got the action {name!r}, expected one of: {', '.join(WISHES)}")
+    return action(state, event)._replace(kind=name)
+
+
+def _name(state: LabState, event: Event) -> str:
+    """Return the Pod whose box was clicked. The id of the box has its endpoint; a program may also
+    give its name.
+    """
+    given = (event.shape or "").removeprefix("pod/")
+    ip = given.rpartition(":")[0]
+    return next((pod.name for pod in state.pods.values() if pod.status.pod_ip == ip), given)
+
+
+def _number(event: Event) -> int:
+    try:
+        return int(event.value or 0)
+    except (ValueError, OverflowError):
+        raise LabError(f"got {event.value!r} for {event.control}, expected a number") from None
+
+
+def _kill(state: LabState, event: Event) -> Chapter:
+    name = _name(state, event)
+    state.kill(name)
+    caption = Words(
+        f"**{name} is dead,** and nothing else changes until you sync the node.",
+        f"**{name} 已死亡，** 在你同步节点之前，其他一切都不会变。",
+    )
+    return Chapter(state, Words(f"kill {name}", f"杀死 {name}"), caption)
+
+
+def _start(state: LabState, event: Event) -> Chapter:
+    name = _name(state, event)
+    state.start(name)
+    ip = state.pods[name].status.pod_ip
+    caption = Words(
+        f"**The new {name} has a new address, {ip},** but the ClusterIP stays the same.",
+        f"**新的 {name} 有了新地址 {ip}，** 但 ClusterIP 不变。",
+    )
+    return Chapter(state, Words(f"new {name}", f"新的 {name}"), caption)
+
+
+def _probe(state: LabState, event: Event) -> Chapter:
+    """Set the probe of the clicked Pod or, with the control, that of the last Pod."""
+    if event.action:
+        name, passes = _name(state, event), event.action == "ready"
+    elif event.value not in {"passes", "fails"}:
+        raise LabError(f"got {event.value!r} for the probe, expected passes or fails")
+    elif not state.living():
+        raise LabError("no Pod is running, so there is no probe; start a Pod first")
+    else:
+        name, passes = state.living()[-1].name, event.value == "passes"
+    state.probe(name, passes=passes)
+    word = Words("ready", "就绪") if passes else Words("not ready", "未就绪")
+    return Chapter(state, Words(f"{name} {word.en}", f"{name} {word.zh}"), _probed(state, name))
+
+
+def _probed(state: LabState, name: str) -> Words:
+    routing = state.routing()
+    pod = next(pod for pod in routing.pods if pod.name == name)
+    if pod.state != "ready":
+        return Words(
+            f"**{name} has no rule now:** it still runs and is listed, but gets no new connections.",
+            f"**{name} 现在没有规则：** 它仍在运行，也仍被列出，但不会收到新连接。",
+        )
+    if pod.endpoint not in routing.rules.endpoints:
+        return Words(
+            f"**{name} is ready, but has no rule here:** the policy is Local.",
+            f"**{name} 已就绪，但本节点没有它的规则：** 流量策略为 Local。",
+        )
+    return Words(
+        f"**{name} has a rule now,** so new connections can reach it.",
+        f"**{name} 现在有了规则，** 新连接可以到达它。",
+    )
+
+
+def _one(state: LabState, _: Event) -> Chapter:
+    (walk,) = state.send(1, with_misses=True)
+    return _opened(state, Words("1 connection", "1 个连接"))._replace(walk=walk)
+
+
+def _many(state: LabState, _: Event) -> Chapter:
+    state.send(MANY)
+    return _opened(state, Words(f"{MANY} connections", f"{MANY} 个连接"))
+
+
+def _open(state: LabState, _: Event) -> Chapter:
+    state.send(BATCH, outside_every=11)
+    return _opened(state, Words(f"{BATCH} connections", f"{BATCH} 个连接"))
+
+
+def _opened(state: LabState, name: Words) -> Chapter:
+    said = outcome_words(state.routing(), state.opened)
+    return Chapter(state, name, said, connections=state.opened)
+
+
+def _tell(state: LabState, _: Event) -> Chapter:
+    state.tell()
+    caption = Words(
+        "**The node has synced:** its rules lead only to ready Pods.",
+        "**节点已同步：** 规则只通向就绪的 Pod。",
+    )
+    return Chapter(state, Words("sync", "同步"), caption)
+
+
+def _scale(state: LabState, event: Event) -> Chapter:
+    count = _number(event)
+    state.scale(count)
+    caption = Words(
+        f"**The Service now has {many(count, 'Pod')},** and the rules are up to date.",
+        f"**Service 现在有 {count} 个 Pod，** 规则也已更新。",
+    )
+    return Chapter(state, Words(many(count, "Pod"), f"{count} 个 Pod"), caption)
+
+
+def _mode(state: LabState, event: Event) -> Chapter:
+    state.turn_to(str(event.value))
+    caption = Words(
+        f"**kube-proxy restarts in {state.mode} mode,** while the Service stays the same.",
+        f"**kube-proxy 以 {state.mode} 模式重启，** Service 没有变。",
+    )
+    return Chapter(state, Words(state.mode, state.mode), caption)
+
+
+def _affinity(state: LabState, event: Event) -> Chapter:
+    state.keep_clients(_number(event))
+    kept = state.affinity_seconds
+    caption = Words(
+        f"**A client keeps its Pod for {kept} s** after its last connection.",
+        f"**客户端在上次连接后的 {kept} 秒内固定到同一个 Pod。**",
+    )
+    if not kept:
+        caption = Words(
+            "**No affinity:** a Pod is chosen again for each connection.",
+            "**没有会话亲和性：** 每个连接都重新选择 Pod。",
+        )
+    return Chapter(state, Words(f"affinity {kept} s", f"会话亲和 {kept} 秒"), caption)
+
+
+def _policy(state: LabState, event: Event) -> Chapter:
+    policy = str(event.value)
+    is_external = event.control == "external"
+    state.route_by(policy, is_external=is_external)
+    address = "NodePort" if is_external else "ClusterIP"
+    goal = Words("any ready Pod", "任何就绪的 Pod")
+    if policy == "Local":
+        goal = Words("Pods on node-1 only", "node-1 上的 Pod，不去别的节点")
+    caption = Words(
+        f"**{policy}:** node-1 sends connections for the {address} to {goal.en}.",
+        f"**{policy}：** node-1 把发往 {address} 的连接交给{' ' * (policy == 'Local')}{goal.zh}。",
+    )
+    if state.mode == "userspace":
+        caption = Words(
+            f"**The policy is {policy},** but userspace mode ignores traffic policies.",
+            f"**策略已设为 {policy}，** 但 userspace 模式不理会流量策略。",
+        )
+    return Chapter(state, Words(policy, policy), caption)
+
+
+WISHES: dict[str, Callable[[LabState, Event], Chapter]] = {
+    "probe": _probe,
+    "unready": _probe,
+    "ready": _probe,
+    "kill": _kill,
+    "start": _start,
+    "open": _open,
+    "one": _one,
+    "many": _many,
+    "tell": _tell,
+    "scale": _scale,
+    "mode": _mode,
+    "affinity": _affinity,
+    "policy": _policy,
+    "external": _policy,
+}
+"""Action of the reader → function that returns its chapter."""

@@ -1,0 +1,107 @@
+"""The detour of the lab: one packet on its way through the chains, to the rule that was clicked.
+
+The packet is sent in a copy of the lab's state, so looking at it changes no count.
+"""
+
+from __future__ import annotations
+
+from collections.abc import Iterator, Sequence
+from dataclasses import replace
+
+from k8sedu.kube.proxy.lab.lab_state import LabError, LabState
+from k8sedu.kube.proxy.node import route
+from k8sedu.kube.proxy.packet import Walk
+from k8sedu.kube.proxy.views.course import Moment, moments
+from k8sedu.kube.proxy.views.walk import LEGEND
+from k8sedu.kube.proxy.views.walk_scene import drawn_of, walk_scene
+from k8sedu.kube.proxy.views.walk_words import caption
+from k8sedu.language import Words
+from k8sedu.stage.document import Action, Button, Control, Document, Frame
+from k8sedu.stage.panels import left_out
+from k8sedu.stage.signs import pill
+
+BACK = Button("back", Words("Back to the Service", "回到 Service"))
+TRIES = 190
+"""The most connections that are opened until one of them happens to take the clicked rule."""
+
+
+def walk_to(state: LabState, endpoint: str) -> Walk:
+    """Return the path of a connection that the node sends to an endpoint.
+
+    Raises:
+        LabError: no rule leads to the endpoint.
+    """
+    rules = state.routing().rules
+    if endpoint not in rules.endpoints:
+        raise LabError(
+            f"no rule leads to {endpoint} now; go to the last step and click a rule there"
+        )
+    other = state.copied()
+    packet = other.packet(is_outside=endpoint not in rules.inside)
+    for turn in range(TRIES):
+        packet = packet._replace(source_port=60_000 + turn)
+        walk = route(
+            packet, other.node, other.mode, rng=other.rng, now_ms=other.now_ms, with_misses=True
+        )
+        # In userspace mode, kube-proxy gives up on a dead Pod and tries the next one.
+        tried = (step.rule for step in walk.steps if step.table == "kube-proxy")
+        if walk.endpoint == endpoint or any(endpoint in rule for rule in tried):
+            break
+        if other.affinity_seconds:  # this client would stay with its Pod
+            packet = packet._replace(source=f"{packet.source.rpartition('.')[0]}.{254 - turn}")
+    return walk
+
+
+def chains_film(
+    state: LabState,
+    endpoint: str,
+    controls: Sequence[Control],
+    *,
+    start_us: int,
+    language: str | None,
+) -> Document:
+    """Return the walk to an endpoint. Its steps follow `start_us` closely, so that an action during
+    the walk belongs to the chapter that the reader came from.
+    """
+    walk = walk_to(state, endpoint)
+    names = {pod.status.pod_ip: pod.name for pod in state.pods.values()}
+    drawn = drawn_of(walk, state.node, names)._replace(dead=state.dead)
+    text = Words("← Service", "← Service")
+    back = pill("back", (75, 366), text, role="blue", label=BACK.label, menu=BACK.id)
+    frames = []
+    for number, moment in enumerate(_way(state, walk)):
+        is_lost = drawn.is_lost and moment.kind == "end"
+        said = _lost(walk) if is_lost else caption(moment, walk, state.node)
+        scene = walk_scene(moment, drawn, caption=said)
+        scene = replace(
+            scene, shapes=(*scene.shapes, back), panels=(left_out("back"), *scene.panels)
+        )
+        frames.append(Frame(start_us + number, moment.kind, "", scene))
+    return Document(
+        title=Words("One packet in the chains of node-1", "一个数据包走过 node-1 的各条链"),
+        frames=tuple(frames),
+        legend=LEGEND,
+        menus={BACK.id: (Action(BACK.id, ""),)},
+        controls=(BACK, *controls),
+        pace="step",
+        start=0,
+        plays=True,
+        language=language,
+    )
+
+
+def _way(state: LabState, walk: Walk) -> Iterator[Moment]:
+    """Yield the steps of a walk. If the Pod is dead, they end when the packet arrives."""
+    is_lost = walk.endpoint in state.dead
+    for moment in moments(walk, state.node):
+        if is_lost and moment.kind == "arrive":
+            yield moment._replace(kind="end")
+            return
+        yield moment
+
+
+def _lost(walk: Walk) -> Words:
+    return Words(
+        f"**Lost:** the rules still contain {walk.endpoint}, but no Pod is there.",
+        f"**丢失：** 规则里还有 {walk.endpoint}，但那里已没有 Pod。",
+    )

@@ -1,0 +1,239 @@
+"""Where the parts of the picture of a Service are, in each form, and which Pods have room.
+
+API objects are at the top, and traffic is below them. The client's node is on the left and the Pods
+are on the right, grouped by node. The EndpointSlice, the rules and the Pods list the same endpoints
+in the same order, so no two lines cross. If not all Pods fit, the three lists end with one row for
+the rest; a Pod that acts or is in trouble always keeps its own row.
+"""
+
+from __future__ import annotations
+
+from collections.abc import Iterator, Mapping, Sequence
+from functools import cache
+from itertools import groupby
+from typing import NamedTuple
+
+from k8sedu.kube.proxy.views.routing import PodFacts, Routing
+from k8sedu.stage.box import Box
+from k8sedu.stage.forms import Form
+from k8sedu.stage.signs import Point
+
+REST = "more"
+"""The key of the rows that stand for all folded endpoints."""
+GROUP_HEAD, GROUP_GAP, POD_GAP = 21.0, 6.0, 4.0
+LOWEST_POD, HIGHEST_POD = 36.0, 56.0
+REST_HEIGHT = 22.0
+RULES_HEAD = 48.0
+STRIP = 26.0
+"""The height of the outside client, and of the row of other nodes."""
+
+
+class Layout(NamedTuple):
+    """The places that do not change during a run."""
+
+    form: Form
+    service: Box
+    slice: Box
+    dns: Box | None
+    node: Box
+    client: Box
+    rules: Box
+    pods: Box
+    outside: Box | None
+    others: Box | None
+    most: int
+    """The number of rows in the EndpointSlice and in the rules."""
+
+    @property
+    def inbound(self) -> tuple[Point, ...]:
+        """The line from the client Pod to the rules."""
+        client = self.client
+        if self.form.name == "phone":
+            return (client.x + 16, client.y + client.h), (client.x + 16, self.rules.y)
+        return (client.x + client.w, client.level + 10), (self.rules.x, client.level + 10)
+
+    @property
+    def from_outside(self) -> tuple[Point, ...]:
+        """The line from the outside client through the NodePort to the rules."""
+        assert self.outside is not None
+        is_left = self.outside.x < self.rules.x
+        start = self.outside.x + self.outside.w if is_left else self.outside.x
+        x = self.rules.x + self.rules.w - 66
+        return (start, self.outside.level), (x, self.outside.level), (x, bottom(self.rules))
+
+
+class Rows(NamedTuple):
+    """The places of the Pods and rules of one moment."""
+
+    shown: tuple[PodFacts, ...]
+    folded: tuple[PodFacts, ...]
+    nodes: tuple[tuple[str, Box], ...]
+    pods: Mapping[str, Box]
+    rules: Mapping[str, Box]
+
+    def key(self, endpoint: str) -> str:
+        """Return the key of the rows that show an endpoint."""
+        return endpoint if endpoint in self.pods else REST
+
+
+def bottom(box: Box) -> float:
+    """Return the lower edge of a box."""
+    return box.y + box.h
+
+
+def right(box: Box) -> float:
+    """Return the right edge of a box."""
+    return box.x + box.w
+
+
+@cache
+def layout_of(form: Form, *, has_outside: bool, has_others: bool) -> Layout:
+    """Return the layout for a form, with room below the node for the further clients."""
+    below = (STRIP + 16) * has_outside + (STRIP + 6) * has_others
+    if form.name == "phone":
+        form = form._replace(height=566 + below)
+    floor = form.height - 1 - below
+    layout = {"page": _page, "slide": _slide, "phone": _phone}[form.name](form, floor)
+    if has_outside:
+        x = form.width - 207 if form.name == "phone" else 1
+        layout = layout._replace(outside=Box(x, floor + 16, 206, STRIP))
+    if has_others:
+        wide = form.width - 2 if form.name == "phone" else layout.node.w
+        layout = layout._replace(others=Box(1, form.height - 1 - STRIP, wide, STRIP))
+    return layout
+
+
+def _page(form: Form, floor: float) -> Layout:
+    client_y = (228 + floor - 30) / 2 - 38
+    return Layout(
+        form,
+        service=Box(1, 1, 251, 114),
+        slice=Box(386, 1, 365, 114),
+        dns=Box(1, 134, 251, 42),
+        node=Box(1, 188, 503, floor - 188),
+        client=Box(12, client_y, 106, 76),
+        rules=Box(272, 198, 220, floor - 198 - 22),
+        pods=Box(560, 124, 191, form.height - 125),
+        outside=None,
+        others=None,
+        most=5,
+    )
+
+
+def _slide(form: Form, floor: float) -> Layout:
+    client_y = (84 + floor - 22) / 2 - 38
+    return Layout(
+        form,
+        service=Box(1, 1, 186, 52),
+        slice=Box(311, 1, 380, 52),
+        dns=None,
+        node=Box(1, 82, 461, floor - 82),
+        client=Box(10, client_y, 100, 76),
+        rules=Box(256, 90, 196, floor - 90 - 16),
+        pods=Box(516, 60, 175, form.height - 61),
+        outside=None,
+        others=None,
+        most=4,
+    )
+
+
+def _phone(form: Form, floor: float) -> Layout:
+    return Layout(
+        form,
+        service=Box(1, 1, 364, 78),
+        slice=Box(1, 100, 364, 97),
+        dns=Box(1, 205, 160, 40),
+        node=Box(1, 254, 193, floor - 254),
+        client=Box(7, 282, 158, 42),
+        rules=Box(7, 376, 181, floor - 376 - 26),
+        pods=Box(226, 254, 139, floor - 254),
+        outside=None,
+        others=None,
+        most=4,
+    )
+
+
+def rows_of(routing: Routing, layout: Layout) -> Rows:
+    """Return the places of as many Pods as fit, and of their rules."""
+    shown = _chosen(routing, layout)
+    kept = set(shown)
+    folded = tuple(pod for pod in routing.pods if pod not in kept)
+    nodes, pods = _places(shown, layout.pods, has_rest=bool(folded))
+    ruled = set(routing.rules.endpoints)
+    keys = [pod.endpoint for pod in shown if pod.endpoint in ruled]
+    if len(keys) < len(ruled):
+        keys.append(REST)
+    return Rows(shown, folded, nodes, pods, dict(_rule_places(keys, layout)))
+
+
+def _chosen(routing: Routing, layout: Layout) -> tuple[PodFacts, ...]:
+    """Return the Pods that get rows of their own, sorted by node with the client's node first."""
+    ruled = set(routing.rules.endpoints)
+
+    def urgency(pod: PodFacts) -> int:
+        if pod.endpoint == routing.acting:
+            return 0
+        if pod.state == "dead" and pod.endpoint not in ruled and pod.endpoint not in routing.listed:
+            return 2 if routing.count(endpoint=pod.endpoint, outcome="lost") else 4
+        if pod.state != "ready":
+            return 1
+        return 2 if pod.endpoint in ruled else 3
+
+    ranked = sorted(routing.pods, key=urgency)
+    count = len(ranked) if len(ranked) <= layout.most else layout.most - 1
+    while _pod_height(ranked[:count], layout.pods, has_rest=count < len(ranked)) < LOWEST_POD:
+        count -= 1
+    kept = set(ranked[:count])
+    shown = (pod for pod in routing.pods if pod in kept)
+    return tuple(sorted(shown, key=lambda pod: (pod.node != routing.node, len(pod.node), pod.node)))
+
+
+def _pod_height(shown: Sequence[PodFacts], area: Box, *, has_rest: bool) -> float:
+    groups = len({pod.node for pod in shown})
+    free = area.h + GROUP_GAP - groups * (GROUP_HEAD + GROUP_GAP + 1)
+    if has_rest:
+        free -= REST_HEIGHT + GROUP_GAP
+    return min(HIGHEST_POD, free / len(shown) - POD_GAP) if shown else HIGHEST_POD
+
+
+def _places(
+    shown: Sequence[PodFacts], area: Box, *, has_rest: bool
+) -> tuple[tuple[tuple[str, Box], ...], dict[str, Box]]:
+    high = _pod_height(shown, area, has_rest=has_rest)
+    groups = [(node, list(pods)) for node, pods in groupby(shown, key=lambda pod: pod.node)]
+    used = len(groups) * (GROUP_HEAD + GROUP_GAP + 1) + len(shown) * (high + POD_GAP)
+    used += REST_HEIGHT if has_rest else -GROUP_GAP
+    # The rules are in the lower part of the stage, so a short column moves down beside them.
+    y = area.y + (area.h - used) * 0.6
+    nodes, places = [], {}
+    for node, pods in groups:
+        top = y
+        y += GROUP_HEAD
+        for pod in pods:
+            places[pod.endpoint] = Box(area.x + 7, y, area.w - 14, high)
+            y += high + POD_GAP
+        nodes.append((node, Box(area.x, top, area.w, y + 1 - top)))
+        y += 1 + GROUP_GAP
+    if has_rest:
+        places[REST] = Box(area.x + 7, y, area.w - 14, REST_HEIGHT)
+    return tuple(nodes), places
+
+
+def _rule_places(keys: Sequence[str], layout: Layout) -> Iterator[tuple[str, Box]]:
+    box = layout.rules
+    head = RULES_HEAD - 20 if layout.form.name == "slide" else RULES_HEAD
+    pitch = min(32.0, (box.h - head - 3) / max(len(keys), 1))
+    top = box.y + head + (box.h - head - 3 - pitch * len(keys)) / 3
+    for place, key in enumerate(keys):
+        yield key, Box(box.x + 7, top + pitch * place, box.w - 14, pitch - min(4, pitch / 9))
+
+
+def outbound(rule: Box, pod: Box, layout: Layout) -> tuple[Point, ...]:
+    """Return the line from a rule to its Pod."""
+    margin = 2 if layout.form.name == "phone" else 12
+    return (
+        (right(rule), rule.level),
+        (right(layout.rules) + margin + 2, rule.level),
+        (layout.pods.x - margin, pod.level),
+        (pod.x, pod.level),
+    )

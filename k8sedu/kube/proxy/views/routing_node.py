@@ -1,0 +1,296 @@
+"""The left part of the picture of a Service: the clients, and the rules on the client's node."""
+
+from __future__ import annotations
+
+from collections.abc import Iterator
+from functools import lru_cache
+from typing import NamedTuple
+
+from k8sedu.kube.proxy.packet import socket_text
+from k8sedu.kube.proxy.views.routing import Origin, OtherNode, Rules, ServiceFacts
+from k8sedu.kube.proxy.views.routing_labels import mark, text
+from k8sedu.kube.proxy.views.routing_layout import REST, Layout, bottom
+from k8sedu.kube.proxy.views.routing_words import (
+    MODE_WORDS,
+    OUTCOMES,
+    choice_words,
+    is_even,
+    rule_details,
+)
+from k8sedu.language import Words
+from k8sedu.stage.box import Box
+from k8sedu.stage.shapes import Group, Icon, Label, Line, Rect, Shape
+from k8sedu.stage.signs import arrowhead, numbered, thread
+from k8sedu.stage.text_metrics import widest
+
+STALE = Words("stale", "已过期")
+CHIP = 172.0
+"""The least width of another node in the row below the client's node."""
+
+
+class RuleRow(NamedTuple):
+    """One rule, or with the key `REST` all rules that have no room."""
+
+    key: str
+    box: Box
+    pod: str
+    is_stale: bool
+    count: int = 1
+
+
+@lru_cache(maxsize=64)
+def client_box(name: str, command: str, sent: int | None, box: Box) -> Group:
+    """Draw the client Pod, its command, and how many connections it has opened."""
+    title = name or Words("client Pod", "客户端 Pod")
+    parts: list[Shape] = [_edge("client", box)]
+    if box.h < 60:
+        parts.append(text("client/name", 9, 12, title, box.w - 18, weight=600))
+        parts += _sent("client", 14, 30, sent, box.w)
+    else:
+        middle, room = box.w / 2, box.w - 6
+        top = 18 if sent is not None else 28
+        parts.append(text("client/name", middle, top, title, room, anchor="middle", weight=600))
+        parts.append(
+            text("client/command", middle, top + 19, command, room, anchor="middle", fill="muted")
+        )
+        parts += _sent("client", 12, 59, sent, box.w)
+    return Group("client", box.x, box.y, tuple(parts), layer=3)
+
+
+@lru_cache(maxsize=64)
+def long_lived(pod: str, layout: Layout) -> Label:
+    """Say at which Pod the client's long-lived connection ends; without a Pod, it has broken."""
+    state = Words(f"to {pod}", f"连到 {pod}") if pod else Words("broken", "已中断")
+    words = Words(f"long-lived connection: {state.en}", f"长连接：{state.zh}")
+    x, y, room = 190.0, bottom(layout.node) - 12, 300.0
+    if layout.outside is not None:
+        room = 172.0
+    if layout.form.name == "phone":
+        x, y, room = layout.client.x + 86, layout.client.y + 12, 70.0
+        words = Words(f"↔ {pod}", f"↔ {pod}") if pod else state
+    elif widest(words) > room:
+        words = Words(f"long-lived: {state.en}", words.zh)
+    return text("client/open", x, y, words, room, fill="muted" if pod else "text:bad", layer=4)
+
+
+def _edge(name: str, box: Box) -> Rect:
+    return Rect(f"{name}/box", 0, 0, box.w, box.h, r=8, fill="paper", stroke="ink", width=1.3)
+
+
+def _sent(origin: Origin, x: float, y: float, sent: int | None, end: float) -> Iterator[Shape]:
+    if sent is not None:
+        words = Words(f"{sent} sent", f"已发 {sent}")
+        yield mark(f"{origin}/mark", x, y, origin)
+        yield text(f"{origin}/sent", x + 10, y, words, end - x - 11)
+
+
+@lru_cache(maxsize=64)
+def outside_box(sent: int | None, box: Box) -> Group:
+    """Draw the client outside the cluster."""
+    title = Words("outside client", "集群外的客户端")
+    parts = (
+        _edge("outside", box),
+        Label("outside/name", 9, box.h / 2, title, anchor="start", weight=600),
+        *_sent("outside", 122, box.h / 2, sent, box.w),
+    )
+    return Group("outside", box.x, box.y, parts, layer=3)
+
+
+@lru_cache(maxsize=64)
+def signposts(service: ServiceFacts, node_ip: str, layout: Layout) -> Group:
+    """Draw the first two steps of a connection, and the NodePort."""
+    parts = [*_looking_up(layout), *_connecting(service, layout)]
+    if layout.outside is not None:
+        parts += _node_port(service, node_ip, layout)
+    return Group("signposts", 0, 0, tuple(parts), layer=4)
+
+
+def _looking_up(layout: Layout) -> Iterator[Shape]:
+    if layout.dns is None:
+        return
+    is_phone = layout.form.name == "phone"
+    x = layout.client.x + (12 if is_phone else 22)
+    low, high = (x, layout.client.y), (x, bottom(layout.dns) + 1)
+    yield thread("step/1/arrow", (low, high), role="muted", width=1.4)
+    yield arrowhead("step/1/back", high, low, size=6.5, role="muted")
+    y = (layout.node.y + layout.client.y) / 2
+    yield numbered("step/1", (x + 18, y), 1, Words("look up the name", "查询域名"))
+
+
+def _connecting(service: ServiceFacts, layout: Layout) -> Iterator[Shape]:
+    (x, y), _ = layout.inbound
+    words = Words("to the ClusterIP", "连接 ClusterIP")
+    address = socket_text(service.cluster_ip, service.port)
+    if not service.cluster_ip:
+        words = Words("connect directly", "直接连接")
+        address = ""
+    at = (x + 24, y + 16) if layout.form.name == "phone" else (x + 20, y - 38)
+    if layout.form.name == "slide":
+        yield text("step/2/text", x + 10, y - 38, words, 134, fill="muted")
+    else:
+        yield numbered("step/2", at, 2, words)
+    if address:
+        size = 16 if layout.form.name == "slide" else 13
+        yield text("step/2/address", at[0] - 10, at[1] + 20, address, 136, size=size)
+
+
+def _node_port(service: ServiceFacts, node_ip: str, layout: Layout) -> Iterator[Shape]:
+    (start, y), (x, _), _ = layout.from_outside
+    edge = bottom(layout.node)
+    words = f"NodePort {service.node_port}"
+    yield Rect("nodeport/box", x - 61, edge - 8, 122, 19, r=5, fill="tint:purple", stroke="purple")
+    yield Label("nodeport", x, edge + 1.5, words, weight=600)
+    if layout.form.name == "page":
+        address = socket_text(node_ip, service.node_port)
+        yield text("nodeport/address", start + 9, y - 15, address, 148, fill="text:purple")
+
+
+@lru_cache(maxsize=8)
+def dot_note(layout: Layout) -> Group:
+    """Say what a dot is, below the line from the client Pod."""
+    (x, y), _ = layout.inbound
+    lines = (Words("each dot is one", "每个圆点是"), Words("connection", "一个连接"))
+    labels = (
+        text(f"dots/{row}", x + 10, y + 21 + 16 * row, line, 134, fill="muted")
+        for row, line in enumerate(lines)
+    )
+    return Group("dots", 0, 0, tuple(labels), layer=1)
+
+
+@lru_cache(maxsize=64)
+def rules_box(
+    rules: Rules,
+    service: ServiceFacts,
+    refused: tuple[tuple[str, int], ...],
+    layout: Layout,
+) -> Group:
+    """Draw the box of the rules. `refused` counts the connections that ended in it, by outcome."""
+    box = layout.rules
+    parts: list[Shape] = [_edge("rules", box)]
+    note: str | Words = STALE if rules.is_stale else ""
+    if refused:
+        total = sum(count for _, count in refused)
+        word = OUTCOMES[refused[0][0]] if len(refused) == 1 else Words("failed", "失败")
+        note = Words(f"{total} {word.en}", f"{total} 个{word.zh}")
+    title = MODE_WORDS[rules.mode].box
+    room = box.w - 18 - (widest(note, weight=600) + 4 if note else 0)
+    if widest(title, weight=600) > room:
+        title = Words("list", "列表") if rules.mode == "userspace" else Words("rules", "规则")
+    parts.append(text("rules/title", 10, 14, title, room, weight=600))
+    if note:
+        at = box.w - 8, 14
+        parts.append(Label("rules/note", *at, note, anchor="end", weight=600, fill="text:bad"))
+    if layout.form.name != "slide":
+        parts.append(numbered("step/3", (18, 35), 3, choice_words(rules, service)))
+    if not rules.endpoints:
+        words = Words("no endpoint", "没有端点")
+        parts.append(Label("rules/none", box.w / 2, box.h / 2 + 16, words, fill="text:bad"))
+    return Group("rules", box.x, box.y, tuple(parts), layer=3)
+
+
+@lru_cache(maxsize=256)
+def rule_row(
+    row: RuleRow, rules: Rules, service: ServiceFacts, form: str, menu: str | None
+) -> Group:
+    """Draw a rule: the share of connections that it gets, and where it sends them."""
+    name, box = f"rule/{row.key}", row.box
+    is_outside_only = row.key != REST and row.key not in rules.inside
+    role = "purple" if is_outside_only else "orange"
+    fill = "tint:vermillion" if row.is_stale else f"tint:{role}"
+    wire = "vermillion" if row.is_stale else role
+    parts: list[Shape] = [Rect(f"rule#{row.key}", 0, 0, box.w, box.h, r=5, fill=fill)]
+    parts.append(Line(f"{name}/out", box.w, box.h / 2, box.w + 8, box.h / 2, stroke=wire, width=3))
+    size = 15 if form == "slide" and box.h >= 20 else 13
+    y = box.h / 2
+    share = _share(row, rules, service)
+    if row.is_stale:
+        parts.append(Icon(f"{name}/stale", 13, y, "cross", size=14, fill="text:vermillion"))
+    elif is_outside_only:
+        parts.append(mark(f"{name}/outside", 13, y, "outside"))
+    elif share:
+        parts.append(text(f"{name}/share", 6, y, share, 60, size=size, weight=600))
+    room = box.w - 15 - max(widest(share, size, weight=600), 18)
+    parts.append(text(f"{name}/to", box.w - 6, y, _goal(row, form), room, anchor="end", size=size))
+    if row.key == REST:
+        return Group(name, box.x, box.y, tuple(parts), layer=4)
+    return Group(
+        name,
+        box.x,
+        box.y,
+        tuple(parts),
+        layer=4,
+        label=Words(f"rule for {row.pod}", f"通向 {row.pod} 的规则"),
+        details=rule_details(row.key, rules, service),
+        menu=menu,
+    )
+
+
+def _share(row: RuleRow, rules: Rules, service: ServiceFacts) -> str | Words:
+    if not is_even(rules, service) or not row.count:
+        return ""
+    total = len(rules.inside)
+    return Words("all", "全部") if row.count == total else f"{row.count}/{total}"
+
+
+def _goal(row: RuleRow, form: str) -> str | Words:
+    if row.key == REST:
+        return Words("to other Pods", "到其余 Pod")
+    goal = row.pod if form == "slide" else row.key
+    return goal if form == "phone" or len(goal) > 18 else Words(f"to {goal}", f"到 {goal}")
+
+
+@lru_cache(maxsize=64)
+def other_nodes(
+    nodes: tuple[OtherNode, ...], acting: str, box: Box, origin: Origin | None
+) -> Group:
+    """Draw whether the rules of the other nodes are stale, and what their clients have lost."""
+    room = int((box.w + 6) // (CHIP + 6))
+    shown = list(nodes)
+    if len(nodes) > room:
+        ranked = sorted(nodes, key=lambda node: (node.name != acting, not node.is_stale))
+        shown = [node for node in nodes if node in ranked[: room - 1]]
+        rest = ranked[room - 1 :]
+        is_stale = any(node.is_stale for node in rest)
+        sent, lost = sum(node.sent for node in rest), sum(node.lost for node in rest)
+        shown.append(OtherNode(f"+{len(rest)}", is_stale, sent, lost))
+    wide = (box.w + 6) / len(shown) - 6
+    chips = (
+        _other_node(node, Box((wide + 6) * place, 0, wide, box.h), acting, origin)
+        for place, node in enumerate(shown)
+    )
+    return Group("others", box.x, box.y, tuple(chips), layer=3)
+
+
+def _other_node(node: OtherNode, box: Box, acting: str, origin: Origin | None) -> Group:
+    is_rest = node.name.startswith("+")
+    name = "others/more" if is_rest else f"others/{node.name}"
+    title = Words(f"{node.name} nodes", f"另 {node.name[1:]} 个节点") if is_rest else node.name
+    icon, role = ("cross", "vermillion") if node.is_stale else ("check", "green")
+    state = Words("stale rules", "规则已过期") if node.is_stale else Words("in sync", "已同步")
+    edge = {"stroke": "orange", "width": 3.0} if node.name == acting else {"stroke": "line"}
+    fill = "wash:vermillion" if node.is_stale else "card"
+    x = 28 + widest(title, weight=600)
+    parts: list[Shape] = [
+        Rect(f"{name}/box", 0, 0, box.w, box.h, r=8, fill=fill, **edge),  # type: ignore[arg-type]  # fields of Rect
+        Icon(f"{name}/sign", 13, box.level, icon, size=14, fill=role),
+        Label(f"{name}/name", 24, box.level, title, anchor="start", weight=600),
+    ]
+    end = box.w - 7
+    if node.lost:
+        lost = Words(f"{node.lost} lost", f"丢失 {node.lost}")
+        at = end, box.level
+        parts.append(Label(f"{name}/lost", *at, lost, anchor="end", weight=600, fill="text:bad"))
+        end -= widest(lost, weight=600) + 6
+    elif origin is not None and end - x > 160:
+        sent = Words(f"{node.sent} sent", f"已发 {node.sent}")
+        parts.append(Label(f"{name}/sent", end, box.level, sent, anchor="end"))
+        end -= widest(sent) + 18
+        parts.append(mark(f"{name}/mark", end + 9, box.level, origin))
+    if widest(state) <= end - x:
+        parts.append(Label(f"{name}/state", x + 2, box.level, state, anchor="start", fill="muted"))
+    details = (
+        (Words("rules", "规则"), state),
+        (Words("connections from its client", "其客户端发起的连接"), str(node.sent)),
+        (Words("lost", "丢失"), str(node.lost)),
+    )
+    return Group(name, box.x, 0, tuple(parts), label=title, details=details)

@@ -1,0 +1,172 @@
+"""The right part of the picture of a Service: the Pods on their nodes, each with the number of
+connections that have reached it. The client's node is one area, with its own Pods inside it.
+"""
+
+from __future__ import annotations
+
+from collections.abc import Iterator
+from dataclasses import replace
+from functools import lru_cache
+from typing import NamedTuple
+
+from k8sedu.kube.proxy.views.routing import Origin, PodFacts, address_of
+from k8sedu.kube.proxy.views.routing_labels import SIGNS, mark, text
+from k8sedu.kube.proxy.views.routing_layout import Layout, bottom, right
+from k8sedu.kube.proxy.views.routing_words import STATES, many
+from k8sedu.language import Words
+from k8sedu.stage.box import Box
+from k8sedu.stage.shapes import Detail, Group, Label, Rect, Shape
+from k8sedu.stage.signs import Point, thread
+from k8sedu.stage.text_metrics import widest
+
+FROM = {
+    "client": Words("from the client Pod", "来自客户端 Pod"),
+    "outside": Words("from outside", "来自集群外"),
+    "others": Words("from other nodes", "来自其他节点"),
+}
+
+
+class Served(NamedTuple):
+    """The connections that a Pod has answered, by origin, and those that were lost at it."""
+
+    answered: tuple[tuple[Origin, int], ...]
+    lost: int
+
+
+@lru_cache(maxsize=64)
+def grounds(nodes: tuple[tuple[str, Box], ...], own: str, own_ip: str, layout: Layout) -> Group:
+    """Draw each node as an area with its name."""
+    node = layout.node
+    local = next((box for name, box in nodes if name == own), None)
+    outline = thread("node", _outline(layout, local), is_arrow=False).shapes[0]
+    parts: list[Shape] = [replace(outline, fill="card", stroke="line", width=1)]
+    is_phone = layout.form.name == "phone"
+    name = text("node/name", node.x + 9, bottom(node) - 12, own, 56 if is_phone else 110)
+    parts.append(replace(name, weight=600, fill="muted"))
+    if layout.form.name == "page":
+        x = node.x + 16 + widest(str(name.text), weight=600)
+        parts.append(text("node/ip", x, bottom(node) - 12, own_ip, 140, fill="muted"))
+    for other, box in nodes:
+        if other != own:
+            parts.append(Rect(f"node/{other}", *box, r=10, fill="card", stroke="line", width=1))
+        title = other or Words("not a Pod", "不是 Pod")
+        at = box.x + 9, box.y + 11
+        parts.append(text(f"node/{other}/name", *at, title, box.w - 18, weight=600, fill="muted"))
+    return Group("nodes", 0, 0, tuple(parts))
+
+
+def _outline(layout: Layout, local: Box | None) -> list[Point]:
+    """Return the corners of the client's node. It reaches over to its own Pods, if it has any."""
+    node = layout.node
+    start = node.x, node.level
+    corners = [(right(node), node.y), (right(node), bottom(node))]
+    if local is not None:
+        near = right(layout.rules) + 4 if local.y < node.y else local.x - 20
+        far = local.x - 7
+        corners = [
+            (near, node.y),
+            (near, local.y),
+            (right(local), local.y),
+            (right(local), bottom(local)),
+            (far, bottom(local)),
+            (far, bottom(node)),
+        ]
+    return [start, (node.x, node.y), *corners, (node.x, bottom(node)), start]
+
+
+@lru_cache(maxsize=256)
+def pod_box(pod: PodFacts, served: Served, box: Box, size: float, menu: str | None) -> Group:
+    """Draw a Pod with its state and counts. `size` is the size of its name."""
+    name = f"pod/{pod.endpoint}"
+    is_dead = pod.state == "dead"
+    edge = Rect(
+        f"pod#{pod.endpoint}",
+        0,
+        0,
+        box.w,
+        box.h,
+        r=8,
+        fill="wash:vermillion" if is_dead else "paper",
+        stroke=SIGNS[pod.state][1],
+        dashed=pod.state != "ready",
+    )
+    levels = box.h / 2 - min(10, box.h / 4.4), box.h / 2 + min(10, box.h / 4.4)
+    counts = list(_counts(name, served, box.w, levels, size))
+    rooms = [box.w - 13 - _count_width(served, line, size) for line in (0, 1)]
+    title = text(f"{name}/name", 8, levels[0], pod.name, rooms[0], size=size, weight=600)
+    return Group(
+        name,
+        box.x,
+        box.y,
+        (edge, title, _state(name, pod, served.lost, levels[1], rooms[1]), *counts),
+        layer=3,
+        label=Words(f"pod {pod.name}", f"Pod {pod.name}"),
+        details=_details(pod, served),
+        menu=menu,
+    )
+
+
+def _count_width(served: Served, line: int, size: float) -> float:
+    if line >= len(served.answered):
+        return 0
+    number = str(served.answered[line][1])
+    return 17 + (widest(number) if line else widest(number, size + 2, weight=600))
+
+
+def _counts(
+    name: str, served: Served, wide: float, levels: tuple[float, float], size: float
+) -> Iterator[Shape]:
+    for line, (origin, count) in enumerate(served.answered[:2]):
+        y = levels[line]
+        yield mark(f"{name}/{origin}/mark", wide - _count_width(served, line, size), y, origin)
+        label = Label(f"{name}/{origin}", wide - 7, y, str(count), anchor="end")
+        yield label if line else replace(label, size=size + 2, weight=600)
+
+
+def _state(name: str, pod: PodFacts, lost: int, y: float, room: float) -> Label:
+    """Draw the address of a ready Pod, and otherwise what is wrong with it."""
+    if pod.state == "ready":
+        return text(f"{name}/state", 8, y, address_of(pod.endpoint), room, fill="muted")
+    words = STATES[pod.state]
+    if lost:
+        short = Words(f"{lost} lost", f"丢失 {lost}")
+        words = Words(f"{words.en}, {short.en}", f"{words.zh}，{short.zh}")
+        words = words if widest(words, weight=600) <= room else short
+    ink = "text:vermillion" if SIGNS[pod.state][1] == "vermillion" else "ink"
+    weight = 600 if widest(words, weight=600) <= room else 400
+    return text(f"{name}/state", 8, y, words, room, fill=ink, weight=weight)
+
+
+def _details(pod: PodFacts, served: Served) -> tuple[Detail, ...]:
+    return (
+        (Words("endpoint", "端点"), pod.endpoint),
+        (Words("node", "节点"), pod.node or "–"),
+        (Words("state", "状态"), STATES[pod.state]),
+        *((FROM[origin], str(count)) for origin, count in served.answered),
+        *([(Words("lost", "丢失"), str(served.lost))] if served.lost else []),
+    )
+
+
+@lru_cache(maxsize=64)
+def rest_box(count: int, served: Served, box: Box) -> Group:
+    """Draw one row for all Pods that have no room, with the sum of their counts."""
+    parts: list[Shape] = [Rect("pod#more", 0, 0, box.w, box.h, r=8, fill="paper", stroke="grey")]
+    end = box.w - 7
+    # A narrow column has room for one sum; the details have the others.
+    for origin, number in reversed(served.answered[: 2 if box.w > 150 else 1]):
+        parts.append(Label(f"pod/more/{origin}", end, box.h / 2, str(number), anchor="end"))
+        end -= widest(str(number)) + 17
+        parts.append(mark(f"pod/more/{origin}/mark", end + 9, box.h / 2, origin))
+    words: str | Words = Words(f"+{count} more", f"另 {count} 个")
+    words = words if widest(words) <= end - 8 else f"+{count}"
+    parts.append(text("pod/more/name", 8, box.h / 2, words, end - 8))
+    details = [(FROM[origin], str(number)) for origin, number in served.answered]
+    return Group(
+        "pod/more",
+        box.x,
+        box.y,
+        tuple(parts),
+        layer=3,
+        label=Words(many(count, "more Pod"), f"另外 {count} 个 Pod"),
+        details=(*details, (Words("lost", "丢失"), str(served.lost))),
+    )

@@ -1,0 +1,254 @@
+"""Reads the moments of the picture of a Service from a run of `kube.proxy.simulate`.
+
+In the model, a connection arrives at the instant at which it is opened. To make it visible, its dot
+leaves a little earlier and arrives at that instant, so every count agrees with the run. A dot never
+leaves before the node's last sync, because it must pass the rule that really chose its Pod.
+"""
+
+from __future__ import annotations
+
+from collections import Counter
+from collections.abc import Iterator, Mapping, Sequence
+from typing import NamedTuple
+
+from k8sedu.errors import choices
+from k8sedu.kube.proxy.example_service import (
+    ADDRESS,
+    NODE_PORT,
+    OUTSIDE,
+    PORT,
+    TARGET,
+    addresses_on,
+)
+from k8sedu.kube.proxy.views.failover import lost, pictured
+from k8sedu.kube.proxy.views.routing import (
+    Connection,
+    Count,
+    Flight,
+    Origin,
+    OtherNode,
+    PodFacts,
+    Routing,
+    Rules,
+    ServiceFacts,
+    State,
+)
+from k8sedu.kube.proxy.views.walk import WalkError
+from k8sedu.trace import Frozen, Step, Trace
+
+DOTS = 3
+"""The usual number of dots that are on their way from one client."""
+LONGEST_FLIGHT_US = 600_000
+NEW_SOURCE = ("MASQUERADE", "SNAT", "connects")
+"""Actions after which the Pod no longer sees the client's address."""
+
+
+class Moment(NamedTuple):
+    """A step that changes the picture, and the picture after it."""
+
+    step: Step
+    routing: Routing
+
+
+def moments(trace: Trace, node: str | None = None) -> list[Moment]:
+    """Return the steps of a run that change its picture, seen from one node. By default, this is
+    the node that lost the most connections.
+
+    Raises:
+        WalkError: the trace is not a run of `kube.proxy.simulate` with frames, or has no such node.
+    """
+    steps = pictured(trace)
+    reader = _Reader(trace, _viewpoint(trace, node))
+    found: list[Moment] = []
+    for step in steps:
+        routing = reader.read(step)
+        if not step.time_us and step.kind in {"synced", "connection_opened"}:
+            # The first syncs and connections set the stage, and are one step together.
+            found[:] = [Moment(step._replace(kind="begin"), routing._replace(acting=""))]
+        elif step.kind == "end" or not found or _differ(routing, found[-1].routing):
+            found.append(Moment(step, routing))
+    return list(_with_flights(found, trace.parameters))
+
+
+def _viewpoint(trace: Trace, node: str | None) -> str:
+    nodes = list(trace[-1].expect_frame().nodes)
+    if node is None:
+        if trace.parameters.get("outside_per_s"):
+            return str(nodes[0])
+        losses = Counter(step.detail.node for step in lost(trace))
+        return str(max(nodes, key=lambda name: losses[name]))
+    if node not in nodes:
+        raise WalkError(f"node {node!r} is not in the run{choices(nodes, nothing='')}")
+    return node
+
+
+def _differ(one: Routing, other: Routing) -> bool:
+    return one._replace(acting="", ended=None) != other._replace(acting="", ended=None)
+
+
+class _Reader:
+    """Follows a run step by step, and keeps what its frames forget: counts and replaced Pods."""
+
+    def __init__(self, trace: Trace, node: str) -> None:
+        given = trace.parameters
+        self.node = node
+        self.mode, self.scheduler = given.mode, given.scheduler
+        self.service = ServiceFacts(
+            protocol=given.protocol,
+            node_port=NODE_PORT if given.get("outside_per_s") else 0,
+            affinity_seconds=given.affinity_seconds,
+            is_internal_local=given.internal_policy == "Local",
+        )
+        self.pods: dict[str, PodFacts] = {}
+        self.counts: Counter[Count] = Counter()
+        self.sent: Counter[str] = Counter()
+        self.lost: Counter[str] = Counter()
+        self.balanced: dict[str, tuple[str, ...]] = {}
+        """Node → the endpoints that were ready at its last sync."""
+        self.state: Routing | None = None
+
+    def read(self, step: Step) -> Routing:
+        """Return the picture after the next step."""
+        connection = None
+        if step.kind == "request" and self.state is not None:
+            connection = connection_in(step, self.node)
+            self._count(step, connection)
+        else:
+            self.state = self._state(step)
+        others = tuple(
+            node._replace(sent=self.sent[node.name], lost=self.lost[node.name])
+            for node in self.state.others
+        )
+        return self.state._replace(
+            counts=self.counts, others=others, ended=connection, acting=self._acting(step)
+        )
+
+    def _count(self, step: Step, connection: Connection) -> None:
+        self.counts = self.counts.copy()
+        self.counts[Count(connection.origin, connection.endpoint, connection.outcome)] += 1
+        self.sent[step.detail.node] += 1
+        self.lost[step.detail.node] += connection.outcome != "answered"
+
+    def _acting(self, step: Step) -> str:
+        if step.kind == "endpoints_changed":
+            return "slice"
+        if step.kind == "synced":
+            return "rules" if step.actor == self.node else step.actor
+        if step.kind == "request":
+            return "" if step.detail.outcome == "answered" else str(step.detail.node)
+        return f"{step.detail.ip}:{TARGET}" if "ip" in step.detail else ""
+
+    def _state(self, step: Step) -> Routing:
+        frame = step.expect_frame()
+        self.pods = {key: pod._replace(state="dead") for key, pod in self.pods.items()}
+        for name, pod in frame.pods.items():
+            endpoint = f"{pod.ip}:{TARGET}"
+            self.pods[endpoint] = PodFacts(name, endpoint, pod.node, _pod_state(pod))
+        listed = {f"{row[0]}:{TARGET}": _listed_state(row) for row in frame.slice}
+        if step.kind == "synced":
+            ready = (endpoint for endpoint, state in listed.items() if state == "ready")
+            self.balanced[step.actor] = tuple(sorted(ready))
+        rules = {name: self._rules(frame, name, listed) for name in frame.nodes}
+        client = self.node.replace("node", "client")
+        return Routing(
+            self.service,
+            tuple(self.pods.values()),
+            listed,
+            rules[self.node],
+            self.node,
+            addresses_on(self.node)[0],
+            client,
+            others=tuple(
+                OtherNode(name, self._is_stale(own), 0, 0)
+                for name, own in rules.items()
+                if name != self.node
+            ),
+            kept_open=frame.open.get(f"{client}/0"),
+        )
+
+    def _is_stale(self, rules: Rules) -> bool:
+        pods = (self.pods[endpoint] for endpoint in rules.endpoints)
+        return rules.is_stale or any(pod.state == "dead" for pod in pods)
+
+    def _rules(self, frame: Frozen, node: str, listed: Mapping[str, State]) -> Rules:
+        known = tuple(frame.nodes[node].known)
+        is_local = self.service.is_internal_local
+        wanted = self._usable(frame, node if is_local else None)
+        inside = tuple(each for each in known if not is_local or self.pods[each].node == node)
+        outside: tuple[str, ...] = ()
+        is_stale = set(inside) != wanted
+        if self.service.node_port:
+            # The frame lists the endpoints of both addresses together. A terminating Pod is among
+            # them only as the last resort of the node's own clients.
+            usable = self._usable(frame, None)
+            outside = tuple(each for each in known if each in usable or each not in wanted)
+            is_stale = set(known) != wanted | usable
+        if self.mode == "userspace":
+            # The frame lists what the kernel modes would use. Userspace uses all ready endpoints.
+            ready = {endpoint for endpoint, state in listed.items() if state == "ready"}
+            is_exact = not is_local and not any(listed.get(each) == "terminating" for each in known)
+            inside = known if is_exact else self.balanced.get(node, ())
+            outside = inside if self.service.node_port else ()
+            is_stale = set(inside) != ready
+        return Rules(self.mode, inside, outside, self.scheduler, is_stale)
+
+    def _usable(self, frame: Frozen, node: str | None) -> set[str]:
+        """Return the endpoints that rules should have by now, on one node or on all nodes."""
+        rows = {f"{row[0]}:{TARGET}": row for row in frame.slice}
+        near = {key: row for key, row in rows.items() if node in {None, self.pods[key].node}}
+        ready = {key for key, row in near.items() if row[1]}
+        return ready or {key for key, row in near.items() if row[2] and row[3]}
+
+
+def _pod_state(pod: Frozen) -> State:
+    if pod.state == "running":
+        return "ready" if pod.is_ready else "not ready"
+    state: State = pod.state
+    return state
+
+
+def _listed_state(row: tuple[str, bool, bool, bool]) -> State:
+    _, is_ready, _, is_terminating = row
+    if is_terminating:
+        return "terminating"
+    return "ready" if is_ready else "not ready"
+
+
+def connection_in(step: Step, node: str) -> Connection:
+    """Return the connection of a step of the kind `request`, seen from one node."""
+    detail = step.detail
+    node_ip, source = addresses_on(detail.node)
+    origin: Origin = "client" if detail.node == node else "others"
+    destination = f"{ADDRESS}:{PORT}"
+    if detail.client == "outside":
+        origin = "outside" if detail.node == node else "others"
+        source = OUTSIDE
+        destination = f"{node_ip}:{NODE_PORT}"
+    is_rewritten = any(verdict.startswith(NEW_SOURCE) for *_, verdict in detail.steps)
+    endpoint = detail.endpoint if detail.outcome in {"answered", "lost"} else ""
+    new_source = detail.node if is_rewritten else ""
+    return Connection(step.index, origin, source, destination, endpoint, detail.outcome, new_source)
+
+
+def _with_flights(found: Sequence[Moment], given: Frozen) -> Iterator[Moment]:
+    """Add to each moment the dots that move before the next one."""
+    flights: list[list[Flight]] = [[] for _ in found]
+    synced = 0
+    numbers: Counter[str] = Counter()
+    for place, (step, routing) in enumerate(found):
+        if place and routing.rules.endpoints != found[place - 1].routing.rules.endpoints:
+            synced = place
+        if step.kind != "request" or step.detail.node != routing.node:
+            continue
+        numbers[routing.node] += 1
+        connection = connection_in(step, routing.node)._replace(number=numbers[routing.node])
+        rate = given.outside_per_s if connection.origin == "outside" else given.requests_per_s
+        lasts_us = min(DOTS * 1_000_000 // rate, LONGEST_FLIGHT_US)
+        from_us = max(step.time_us - lasts_us, found[synced].step.time_us)
+        earlier = place
+        while earlier > synced and found[earlier].step.time_us >= from_us:
+            earlier -= 1
+            flights[earlier].append(Flight(connection, from_us, step.time_us))
+    for (step, routing), own in zip(found, flights, strict=True):
+        departed = tuple(each.connection.origin for each in own if each.from_us < step.time_us)
+        yield Moment(step, routing._replace(flights=tuple(own), departed=departed))

@@ -1,0 +1,103 @@
+"""The steps of a run that a slide shows: a change on its way from the Pod through the EndpointSlice
+to each node, the first lost connection, and the result.
+"""
+
+from __future__ import annotations
+
+from collections.abc import Sequence
+from dataclasses import replace
+
+from k8sedu.kube.proxy.views.routing import Routing
+from k8sedu.kube.proxy.views.routing_scene import routing_scene
+from k8sedu.kube.proxy.views.routing_words import OUTCOMES, headline, many
+from k8sedu.kube.proxy.views.run_routing import Moment
+from k8sedu.language import Words
+from k8sedu.stage.document import Document, Frame
+from k8sedu.stage.forms import SLIDE
+from k8sedu.stage.lecture import Ranking, lecture, most_telling
+from k8sedu.stage.shapes import Label
+
+RANKS = {
+    **dict.fromkeys(("first", "end"), -1),
+    **dict.fromkeys(("kill", "delete", "unready", "failed", "endpoints_changed", "synced"), 0),
+    **dict.fromkeys(("ready", "start", "gone"), 1),
+}
+EVENTS = {
+    "kill": Words("{} dies. No node knows yet.", "{} 突然死亡，节点都还不知道。"),
+    "delete": Words("{} is deleted, but still answers.", "{} 被删除，但仍在应答。"),
+    "unready": Words("{} fails its readiness probe.", "{} 的就绪探针失败。"),
+    "ready": Words("{} passes its readiness probe.", "{} 的就绪探针成功。"),
+    "start": Words("{} starts, and is not ready yet.", "{} 启动，尚未就绪。"),
+    "gone": Words("{} is gone.", "{} 已消失。"),
+    "synced": Words("{} has new rules.", "{} 写入了新规则。"),
+    "endpoints_changed": Words(
+        "The controller updates the EndpointSlice.", "控制器更新 EndpointSlice。"
+    ),
+}
+
+
+def slides(moments: Sequence[Moment], title: str | Words) -> Document:
+    """Return about ten steps of a run, in the form for a slide."""
+    kinds = [_kind(moment) for moment in moments]
+    change = next((place for place, kind in enumerate(kinds) if kind in RANKS), 0)
+    # The last quiet moment shows the Service at work, which the very first one does not.
+    kinds[max(change - 1, 0) if kinds[change] != "end" else change // 2] = "first"
+    ranking = Ranking(RANKS, {"failed": 1})
+    chosen = most_telling(range(len(moments)), lambda place: ranking.of(kinds[place]))
+    return lecture(title, [_frame(moments[place], kinds[place]) for place in chosen])
+
+
+def _kind(moment: Moment) -> str:
+    step = moment.step
+    return "failed" if step.kind == "request" and step.detail.outcome != "answered" else step.kind
+
+
+def _frame(moment: Moment, kind: str) -> Frame:
+    step = moment.step
+    scene = routing_scene(moment.routing, SLIDE, title="", caption=_caption(moment, kind))
+    time = f"{step.time_us // 1_000} ms"
+    clock = Label("clock", 2, 68, time, anchor="start", size=15, weight=600)
+    return Frame(step.time_us, kind, step.actor, replace(scene, shapes=(*scene.shapes, clock)))
+
+
+def _caption(moment: Moment, kind: str) -> Words:
+    step, routing = moment
+    if kind == "first":
+        words = headline(routing)
+        return Words(f"{words.en}.", f"{words.zh}。")
+    if kind == "end":
+        return result(routing)
+    if kind != "failed":
+        return Words(*(text.format(step.actor) for text in EVENTS[kind]))
+    node, pod = step.detail.node, routing.pod_at(step.detail.endpoint)
+    if pod is not None and step.detail.outcome == "lost":
+        return Words(
+            f"{node} still sends to {pod.name}: a connection is lost.",
+            f"{node} 仍把连接发往 {pod.name}：连接丢失。",
+        )
+    outcome = OUTCOMES[step.detail.outcome]
+    return Words(
+        f"{node} finds no Pod: a connection is {outcome.en}.",
+        f"{node} 找不到 Pod：连接{outcome.zh}。",
+    )
+
+
+def result(routing: Routing) -> Words:
+    """Return how many of the connections so far have failed, and why."""
+    total, failed = routing.count(), routing.failed
+    connections = many(total, "connection")
+    if not total:
+        return Words("No connection was opened.", "没有发起任何连接。")
+    if not failed:
+        return Words(f"{total} of {connections} reached a Pod.", f"{total} 个连接全部到达 Pod。")
+    if failed == routing.count(outcome="lost"):
+        nodes = sum(node.lost > 0 for node in routing.others)
+        nodes += failed > sum(node.lost for node in routing.others)
+        return Words(
+            f"Stale rules on {many(nodes, 'node')} lost {failed} of {connections}.",
+            f"{nodes} 个节点上过期的规则使 {total} 个连接中的 {failed} 个丢失。",
+        )
+    return Words(
+        f"{failed} of {connections} reached no Pod.",
+        f"{total} 个连接中有 {failed} 个没有到达 Pod。",
+    )
