@@ -87,7 +87,7 @@ LESSONS = (
         "term_and_revision",
         Words("etcd: term and revision", "etcd：任期与版本号"),
         "etcd",
-        "",
+        "etcd.term_lab",
         minutes=25,
         asks=Words(
             "etcd counts two things. Which number grows when a server crashes?",

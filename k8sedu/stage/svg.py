@@ -18,7 +18,7 @@ from k8sedu.stage.drawing import Pen, drawn, fixed
 from k8sedu.stage.motion import text_at
 from k8sedu.stage.scene import Scene, SceneError, walk
 from k8sedu.stage.shapes import Detail
-from k8sedu.stage.text_metrics import strong_parts, wrap
+from k8sedu.stage.text_metrics import BOLD, strong_parts, widest, wrap
 from k8sedu.stage.theme import Theme
 
 FONT = (
@@ -29,7 +29,7 @@ MARGIN = 28.0
 HEADER = 52.0
 GAP = 12.0
 ROW, LINE = 23.0, 18.0
-LINE_OF_CAPTION = 20.0
+TITLE_SIZE, LINE_OF_TITLE, LINE_OF_CAPTION = 17, 22.0, 20.0
 
 
 def still(
@@ -52,13 +52,14 @@ def still(
     pen = Pen(time_us, theme, language)
     inner = scene.width + (GAP + scene.card_width if scene.card_width else 0)
     caption = _caption(scene, pen, inner + 32, 14)
-    title = scene.title or title
-    head = HEADER - 10 if title or scene.subtitle else 8.0
+    name = text_at(scene.title or title, time_us, language)
+    headline = wrap(name, inner / BOLD, TITLE_SIZE)
+    head = 20 + LINE_OF_TITLE * len(headline) if name or scene.subtitle else 8.0
     top = head + LINE_OF_CAPTION * len(caption) + GAP
     width = 2 * MARGIN + inner
     height = top + scene.height + 16
     parts = [
-        _header(pen, title, scene.subtitle, width),
+        _header(pen, headline, _beside(scene, pen), width),
         *(
             _line(line, MARGIN, head + 16 + LINE_OF_CAPTION * row, 14)
             for row, line in enumerate(_balanced(caption))
@@ -67,7 +68,7 @@ def still(
         _card(scene, pen, top, selected) if scene.card_width else "",
     ]
     return _page(
-        parts, width, height, pen, pen.text(title) or pen.text(scene.caption).replace("**", "")
+        parts, width, height, pen, escape(name) or pen.text(scene.caption).replace("**", "")
     )
 
 
@@ -102,7 +103,10 @@ def film_strip(
     rows = math.ceil(len(frames) / columns)
     pen = Pen(0, theme, language)
     width = 2 * MARGIN + columns * cell.width + (columns - 1) * 2 * GAP
-    header = _header(pen, document.title, frames[0].scene.subtitle, width)
+    name, beside = (
+        text_at(each, 0, language) for each in (document.title, frames[0].scene.subtitle)
+    )
+    header = _header(pen, [name], beside, width)
     return _page(
         [header, *parts], width, HEADER + rows * (cell_height + GAP), pen, pen.text(document.title)
     )
@@ -162,16 +166,26 @@ def _page(parts: list[str], width: float, height: float, pen: Pen, name: str) ->
     )
 
 
-def _header(pen: Pen, title: str | Words, subtitle: str | Words, width: float) -> str:
-    if not title and not subtitle:
-        return ""
-    time = f"{milliseconds(pen.time_us)} ms" if pen.time_us else ""
-    beside = " · ".join(filter(None, (pen.text(subtitle), time)))
-    return (
-        f'<text x="{fixed(MARGIN)}" y="36" font-size="17"'
-        f' font-weight="600">{pen.text(title)}</text><text x="{fixed(width - MARGIN)}" y="36"'
-        f' text-anchor="end" fill="{pen.colour("muted")}">{beside}</text>'
-    )
+def _beside(scene: Scene, pen: Pen) -> str:
+    """Return the text to the right of the title. A picture with a headline shows its own time."""
+    time = f"{milliseconds(pen.time_us)} ms" if pen.time_us and not scene.title else ""
+    return " · ".join(filter(None, (text_at(scene.subtitle, pen.time_us, pen.language), time)))
+
+
+def _header(pen: Pen, headline: list[str], beside: str, width: float) -> str:
+    parts = [
+        f'<text x="{fixed(MARGIN)}" y="{fixed(36 + LINE_OF_TITLE * row)}" font-size="{TITLE_SIZE}"'
+        f' font-weight="600">{escape(line)}</text>'
+        for row, line in enumerate(headline)
+        if line
+    ]
+    room = width - 2 * MARGIN - GAP - widest(headline[0], TITLE_SIZE, weight=600)
+    if beside and widest(beside) <= room:
+        parts.append(
+            f'<text x="{fixed(width - MARGIN)}" y="36" text-anchor="end"'
+            f' fill="{pen.colour("muted")}">{escape(beside)}</text>'
+        )
+    return "".join(parts)
 
 
 def _card(scene: Scene, pen: Pen, top: float, selected: str | None) -> str:
