@@ -1,6 +1,6 @@
 """The last step of each animation in a lecture shows the answer of its heading.
 
-The lectures on Raft, etcd, the scheduler and Services are tested beside their views.
+The lectures on Raft, the scheduler and Services are tested beside their views.
 """
 
 from __future__ import annotations
@@ -18,6 +18,17 @@ from k8sedu.stage.motion import text_at
 
 LECTURES = Path(__file__).parents[1] / "notebooks" / "lectures"
 ANSWERS = {
+    "etcd": {
+        "is the old value gone": ("dinner = pizza", "soup"),
+        "which of them raise the revision": ("4.0", "4.1", "made no revision"),
+        "The leader crashes twice": ("From term 1 to term 3, the revision never falls", "12 s"),
+        "can its past still be read": ("dinner = pizza", "tombstone"),
+        "which values must stay": ("drink = tea", "hole"),
+        "is one addition lost": ("sets counter to 2",),
+        "when do its keys go": ("expired", "7.1 s", "deleted in one revision"),
+        "does the lease end": ("old deadline", "7.1 s", "11.3 s"),
+        "what is lost": ("removed", "never acknowledged"),
+    },
     "pods": {
         "how many containers start": ("app", "logs", "pause"),
         "when does the address change": ("10.244.1.3 (was 10.244.1.2)",),

@@ -11,16 +11,17 @@ from k8sedu.course.figures import Draw, titled
 from k8sedu.etcd import views
 from k8sedu.etcd.api import WatchCreateRequest
 from k8sedu.etcd.commands import parse
+from k8sedu.etcd.lab import lease_plans
+from k8sedu.etcd.lab.leases import opened
+from k8sedu.etcd.lab.store import SCENES
 from k8sedu.etcd.sim.replay import run_commands
 from k8sedu.etcd.views.api_scene import Call, Card, api_scene
 from k8sedu.etcd.views.member_ways import A_WRITE
-from k8sedu.etcd.views.story_captions import caption
 from k8sedu.etcd.views.term_scene import term_revision_scene
-from k8sedu.etcd.views.two_trees import two_trees
 from k8sedu.language import Words
 from k8sedu.stage import charts
 from k8sedu.stage.svg import still
-from k8sedu.trace import Step, Trace
+from k8sedu.trace import Trace
 
 REVISION_AND_KEY = (
     "put key value0",
@@ -33,34 +34,10 @@ REVISION_AND_KEY = (
 )
 """An example: puts at revisions 5 and 6, and reads of the current and an earlier revision."""
 
-TWO_TREES = (
-    "put /config a",
-    "put /hosts b",
-    "put /nodes/a up",
-    "delete /nodes/a",
-    "put /svc/web v1",
-    "put /nodes/a up",
-    "put /jobs x",
-    "put /hosts c",
-    "put /nodes/a down",
-    "put /nodes/a gone",
-    "put /svc/web v2",
-    "put /pods run",
-    "compact 6",
-    "get /nodes/a at 10",
-)
-
-
-def _answer(trace: Trace) -> Step:
-    """Return the last response in a run."""
-    return [step for step in trace if step.kind == "answer"][-1]
-
 
 def _picture(lines: tuple[str, ...], title: Words, language: str) -> str:
-    step = _answer(run_commands(lines))
-    return still(
-        two_trees(step.expect_frame(), caption=caption(step)), title=title, language=language
-    )
+    frame = views.story_film(run_commands(lines)).frames[-1]
+    return still(frame.scene, frame.time_us, title=title, language=language)
 
 
 def revision_and_key(language: str) -> str:
@@ -77,7 +54,7 @@ def trees(language: str) -> str:
     revision.
     """
     return _picture(
-        TWO_TREES, Words("Two trees: where a value lives", "两棵树：值存放在哪里"), language
+        SCENES["read"][1], Words("Two trees: where a value lives", "两棵树：值存放在哪里"), language
     )
 
 
@@ -106,21 +83,6 @@ def leases() -> Trace:
     )
 
 
-LEASE_PLAN = (
-    "at 200 timeout n1",
-    'at 800 request "grant 7 10" to c1',
-    'at 1000 request "put key1 value1 lease 7" to c1',
-    'at 1500 request "put key2 value2 lease 7" to c1',
-    'at 2000 request "keep 7" to c1',
-    'at 900 request "grant 8 4" to c2',
-    'at 1200 request "put /nodes/b up lease 8" to c2',
-    'at 1700 request "put /nodes/b/ip 10.0.0.2 lease 8" to c2',
-    'at 2200 request "keep 8" to c2',
-    "at 6000 crash c2",
-)
-"""A lease of 10 s with two keys, which is kept alive, and the lease of a client that crashes.
-"""
-
 TXN = (
     "txn if mod /config = 2 and version /nodes/a > 0 then put /config v3 and put /nodes/a down else"
     " get /config"
@@ -129,25 +91,9 @@ TXN = (
 
 
 def lease(language: str) -> str:
-    """Draw a keep-alive request on its way to one lease, while another lease expires because its
-    client has crashed.
-    """
-    run = etcd.simulate(
-        duration_ms=10_000,
-        clients=etcd.Clients(guests=2, ttl_s=10, think_ms_min=20, think_ms_max=60),
-        faults=LEASE_PLAN,
-    )
-    film = views.lease_film(run)
-    frame = [
-        frame for frame in film.frames if frame.kind == "keep_alive_sent" and frame.actor == "c1"
-    ][-1]
-    arrival_us = next(
-        other.time_us
-        for other in film.frames
-        if other.time_us > frame.time_us and other.kind == "keep_alive"
-    )
-    time_us = frame.time_us + 0.45 * (arrival_us - frame.time_us)
-    return still(frame.scene, time_us, title=film.title, language=language)
+    """Draw a lease that a new leader resets before it expires, beside one that is renewed."""
+    frame = views.lease_film(opened(lease_plans.SCENES["reset"][1])).frames[-1]
+    return still(frame.scene, frame.time_us, language=language)
 
 
 def transaction(language: str) -> str:
@@ -400,11 +346,11 @@ FIGURES: dict[str, Draw] = {
         lambda: charts.svg(views.watch_lanes(cluster(), language="en")),
     ),
     "etcd-lease.svg": titled(
-        "Keys are attached to leases; a keep-alive renews one lease, the other expires",
+        "The remaining TTL of two leases: KeepAlives, the reset by a new leader, and an expiry",
         partial(lease, "en"),
     ),
     "etcd-lease-zh.svg": titled(
-        "键绑定到租约：一个租约被续约，另一个即将过期", partial(lease, "zh")
+        "两个租约的剩余 TTL：续约、新领导者的重置，以及过期", partial(lease, "zh")
     ),
     "etcd-lease-timeline.svg": titled(
         "Two leases, one of which expires",

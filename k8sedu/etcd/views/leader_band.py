@@ -124,6 +124,7 @@ class _Band:
         label = self._write(own, [term, str(reign.term)], x, box, fill=_ink(reign), weight=700)
         if label is not None and label.text == term and who != UNNAMED:
             x += widest(term, weight=700) + 4
+            leads = leads._replace(zh=f"{who} 领导")
             self._write(f"{own}/leader", [leads, who], x, box, fill=_ink(reign))
 
     def explain(self, incident: Incident) -> None:
@@ -165,7 +166,8 @@ class _Band:
 
     def _box(self, reign: Reign, end_us: int) -> Box:
         left = self.axis.x(reign.start_us)
-        return Box(left, self.axis.top, self.axis.x(end_us) - left, self.height)
+        # At the very edge of the curtain, a browser would leave a hairline of what is ahead.
+        return Box(left, self.axis.top + 1, self.axis.x(end_us) - left, self.height - 1)
 
 
 def _ink(reign: Reign) -> str:

@@ -18,6 +18,7 @@ from k8sedu.stage.text_metrics import fit
 PATIENCE_US = 200_000
 """A write that takes longer is drawn as waiting, even if no obstacle is known."""
 NO_REVISION = Words("no new revision", "没有新版本号")
+EMPTY = Words("empty entry", "空条目")
 RETRIED = Words("retried later", "稍后重试")
 THREE_NUMBERS = Words(
     "The term counts elections, the log index counts entries, the revision counts changes.",

@@ -10,6 +10,7 @@ Left out: reads, which change none of the three numbers.
 from __future__ import annotations
 
 from collections.abc import Iterator, Sequence
+from dataclasses import replace
 from functools import lru_cache
 
 from k8sedu.etcd.views.leader_band import leader_band
@@ -141,10 +142,16 @@ class Drawing:
                 yield _member(plain, lane, is_live=self.is_live)
 
     def _ring(self, beat: Beat) -> Iterator[Shape]:
-        if beat.kind == "entry":
-            at = self.stairs.point(beat.moment.entry)
-            own = f"acts/{beat.moment.entry.number}"
-            yield Circle(own, *at, 8, stroke="orange", width=3, layer=PLAYHEAD)
+        """Mark the entry of this step, above the playhead."""
+        if beat.kind != "entry":
+            return
+        entry = beat.moment.entry
+        own, top = f"acts/{entry.number}", PLAYHEAD + 1
+        yield Circle(own, *self.stairs.point(entry), 8, stroke="orange", width=3, layer=top)
+        if chip := self.stairs.chips.get((entry.term, entry.number)):
+            box, index = (replace(part, id=f"acts/{part.id}") for part in chip.shapes)
+            parts = (replace(box, stroke="orange", width=3), index)
+            yield replace(chip, id=f"acts/{chip.id}", shapes=parts, layer=top)
 
 
 def _aside(name: str, y: float, text: Words) -> Label:

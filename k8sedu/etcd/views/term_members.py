@@ -17,7 +17,7 @@ from k8sedu.stage.shapes import Icon, Rect
 from k8sedu.stage.text_metrics import widest
 
 NARROWEST = 9.0
-"""Consecutive revisions that last fewer pixels share a cell without a number."""
+"""Consecutive revisions that last fewer pixels share a cell."""
 SIGN = 20.0
 
 
@@ -108,6 +108,9 @@ class Lane:
         fill, ink = (cell.role, f"on:{cell.role}") if cell.role else ("tint:grey", "ink")
         sheet.under.append(Rect(own + link(cell.source), *box, r=3, fill=fill, label=tip))
         if cell.last != cell.revision:
+            span = Spot(box.x + box.w - 6, box.level, "end", box)
+            text = f"{cell.revision} … {cell.last}"
+            self.notes.write(f"{own}/revisions", [text], [span], fill=ink, opacity=since(end_us))
             return
         text = str(cell.revision)
         wide = widest(text)

@@ -42,6 +42,8 @@ class Staircase:
         self.rise = min(RISE, room / max(max(revisions) - self.lowest, 1))
         self.is_crowded = len(self.entries) * (CHIP + 4) > sheet.axis.right - sheet.axis.left
         self.dotted = list(self._apart())
+        self.chips: dict[tuple[int, int], Group] = {}
+        """Term and index → the box of an entry that has room for one."""
 
     def point(self, entry: Entry) -> tuple[float, float]:
         """Return the place of an entry on the staircase."""
@@ -148,7 +150,8 @@ class Staircase:
                 sheet.under.append(Rect(self._id("entry", entry), *stroke, fill=role))
                 continue
             free = middle + wide / 2 + (8 if self.is_crowded else 2)
-            sheet.over.append(self._chip(entry, middle, wide, role))
+            self.chips[entry.term, entry.number] = chip = self._chip(entry, middle, wide, role)
+            sheet.over.append(chip)
             top = self.point(entry)[1] if self.is_crowded else sheet.rows.writes
             way = f"M{fixed(x)},{fixed(top)}V{fixed(y - 22)}L{fixed(middle)},{fixed(y - CHIP / 2)}"
             guide = self._id("guide", entry)
@@ -202,7 +205,10 @@ class Staircase:
         sheet, (x, y) = self.sheet, self.point(entry)
         own = f"why/{entry.term}/{entry.number}"
         reason = words.no_revision(entry)
-        for lines in ([words.joined(reason, ":"), words.NO_REVISION], [reason]):
+        wordings = [[words.joined(reason, ":"), words.NO_REVISION], [reason]]
+        if sheet.form.name == "phone":
+            wordings = [[words.EMPTY if entry.kind == "empty_entry" else reason]]
+        for lines in wordings:
             high = LINE * (len(lines) - 1)
             below = [Spot(x + dx, y + down) for down in (22, 40, 58) for dx in (14, 36)]
             above = [
@@ -213,6 +219,7 @@ class Staircase:
             near = [*below, *above] if entry.kind == "empty_entry" else [*above, *below]
             box = sheet.write(own, lines, [*near, *right], entry.time_us, fill="muted")
             if box is not None:
+                sheet.notes.keep_clear(box._replace(y=box.y - 5, h=box.h + 10))
                 to_x = min(max(x - 10, box.x - 2), box.x + box.w - 4)
                 to_y = box.y + 2 if box.y > y else box.y + box.h + 2
                 from_y = y + (7 if box.y > y else -7)

@@ -21,7 +21,7 @@ from k8sedu.stage.lecture import (
     picture,
 )
 from k8sedu.stage.shapes import Group, Icon, Label, Rect, Shape
-from k8sedu.stage.text_metrics import fit
+from k8sedu.stage.text_metrics import fit, wrap
 
 STEPS = frozenset({"start", "append", "entry", "tear", "torn", "repair"})
 """The kinds of steps that are shown."""
@@ -112,7 +112,9 @@ def _record(piece: Piece, look: Look, x: float, wide: float) -> Group:
         if number
         else Words("last write", "最后一次写入")
     )
-    below = look.state or fit(data or f"term {piece.field('Term')}", wide - 16, 28)
+    lines = (
+        [look.state] if look.state else wrap(data or f"term {piece.field('Term')}", wide - 30, 28)
+    )
     role = {"check": "good", "cross": "bad", "clock": "orange"}[look.icon]
     box = Rect(
         f"{name}/box",
@@ -128,8 +130,18 @@ def _record(piece: Piece, look: Look, x: float, wide: float) -> Group:
     )
     parts = (
         box,
-        Label(f"{name}/kind", 0, FILE_Y - 26, above, size=36, weight=700, fill=ink),
-        Label(f"{name}/text", 0, FILE_Y + 28, below, size=28, fill=ink),
+        Label(f"{name}/kind", 0, FILE_Y - 46, above, size=36, weight=700, fill=ink),
+        *(
+            Label(
+                f"{name}/text/{row}",
+                0,
+                FILE_Y + 10 + 38 * row,
+                fit(line, wide - 30, 28),
+                size=28,
+                fill=ink,
+            )
+            for row, line in enumerate(lines[:2])
+        ),
         Icon(f"{name}/sign", 0, ANSWER_Y - 16, look.icon, size=64, fill=role),
         Label(
             f"{name}/answer", 0, ANSWER_Y + 48, look.answer, size=SMALLEST + 2, fill=f"text:{role}"
