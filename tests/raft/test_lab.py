@@ -1,8 +1,10 @@
 from __future__ import annotations
 
 import pytest
+from house.laws import said
 
 from k8sedu import raft
+from k8sedu.errors import K8sEduError
 from k8sedu.raft.lab import FAULTS, SETTINGS, Laboratory, SceneNameError, lab, scene, scenes
 from k8sedu.raft.sim import run_scenario
 from k8sedu.raft.views.menus import MENUS
@@ -166,8 +168,11 @@ def test_settings_hold_from_the_beginning(
     do(laboratory, control, value=value)
     assert read(laboratory.trace.parameters) == value  # type: ignore[operator]
     assert laboratory.trace.seed == 7
-    shown = {shown.id: shown for shown in laboratory.film.controls}[control]
-    assert shown.value == value  # type: ignore[union-attr]
+    shown = {shown.id: shown for shown in laboratory.film.controls}
+    if control in ("timeout", "range"):  # the controls of earlier releases, in stored sessions
+        assert shown["timeouts"].value == {"timeout": (300, 450), "range": (150, 150)}[control]
+    else:
+        assert shown[control].value == value  # type: ignore[union-attr]
 
 
 def test_a_smaller_group_forgets_faults_of_servers_that_are_gone(laboratory: Laboratory) -> None:
@@ -255,3 +260,79 @@ def test_every_control_is_known(laboratory: Laboratory) -> None:
         shape.menu for frame in laboratory.film.frames for shape in frame.scene.shapes if shape.menu
     }
     assert used <= MENUS.keys()
+
+
+def paused_at(laboratory: Laboratory):
+    """Return the frame at which the lab pauses after its last action."""
+    assert laboratory.film.plays
+    return laboratory.film.frames[laboratory.film.until]
+
+
+def test_the_lab_plays_on_to_the_consequence(laboratory: Laboratory) -> None:
+    """Stopping the leader plays up to the next one, a request up to its last commit, and a restart
+    until the server hears its leader. Without a quorum, the lab shows a failed election.
+    """
+    do(laboratory, "stop_leader", at_ms=500)
+    assert [step.actor for step in laboratory.trace.where("crash")] == ["n5"]
+    assert paused_at(laboratory).time_us == laboratory.trace.where("become_leader")[1].time_us
+    do(laboratory, "request", at_ms=900)
+    assert paused_at(laboratory).time_us == laboratory.trace.where("commit")[-1].time_us
+    do(laboratory, "restart_all", at_ms=1_100)
+    assert paused_at(laboratory).actor == "n5"
+    assert said(paused_at(laboratory))["switch/n5/role"] == "follower"
+    for at_ms in (1_300, 1_900, 2_500):
+        do(laboratory, "stop_leader", at_ms=at_ms)
+    assert paused_at(laboratory).scene.title.en == "No quorum: only 2 of 5 servers are running"
+    assert laboratory.trace.where("become_candidate")[-1].time_us > 2_500_000
+
+
+def test_before_the_first_election_the_button_stops_its_winner(laboratory: Laboratory) -> None:
+    """The button works as soon as the lab opens; without any leader to come, it says so."""
+    do(laboratory, "stop_leader", at_ms=0)
+    first, second = laboratory.trace.where("become_leader")
+    assert laboratory.trace.where("crash")[0].actor == first.actor
+    assert paused_at(laboratory).time_us == second.time_us
+    alone = lab(size=1, duration_ms=400, faults=["at 1 crash n1"])
+    with pytest.raises(K8sEduError, match="no leader to stop"):
+        alone.on_action(Event(5_000, 0, control="stop_leader"))
+
+
+def test_a_server_that_is_cut_off_can_be_reconnected_alone(laboratory: Laboratory) -> None:
+    """The same menu has the reverse action, which leaves other isolated servers as they are."""
+    do(laboratory, "isolate", "node/n1", at_ms=500)
+    do(laboratory, "isolate", "node/n2", at_ms=510)
+    menu = laboratory.film.menus[laboratory.film.frame_at(520_000).scene.find("node/n1").menu]
+    assert {"reconnect", "isolate"} & {action.name for action in menu} == {"reconnect"}
+    do(laboratory, "reconnect", "node/n1", at_ms=520)
+    blocked = laboratory.trace[-1].frame.blocked
+    assert len(blocked) == 8
+    assert all("n2" in link for link in blocked)
+
+
+def test_a_click_on_a_lane_stops_and_starts_its_server(laboratory: Laboratory) -> None:
+    """The name at a lane has one action without a label, which depends on the server's state."""
+    for at_ms, kind in ((500, "crash"), (600, "restart")):
+        switch = laboratory.film.frame_at(at_ms * 1000).scene.find("switch/n2")
+        (action,) = laboratory.film.menus[switch.menu]
+        assert not action.label
+        do(laboratory, action.name, switch.id, at_ms=at_ms)
+        assert [step.actor for step in laboratory.trace.where(kind)] == ["n2"]
+
+
+def test_dropped_actions_are_announced(laboratory: Laboratory) -> None:
+    """An action in the past says how many later ones it replaces."""
+    do(laboratory, "stop", "node/n1", at_ms=900)
+    assert not laboratory.film.notice
+    do(laboratory, "stop", "node/n2", at_ms=500)
+    assert "1 later action" in laboratory.film.notice.en
+
+
+def test_new_timeouts_play_the_last_crash_again(laboratory: Laboratory) -> None:
+    """The range sets both ends; a value that is no range is refused in one sentence."""
+    do(laboratory, "stop", "node/n1", at_ms=900)
+    do(laboratory, "timeouts", value="200 210")
+    config = laboratory.trace.parameters.config
+    assert (config.election_ticks_min, config.election_ticks_max) == (200, 210)
+    assert laboratory.film.frames[laboratory.film.start].kind == "crash"
+    with pytest.raises(K8sEduError, match="expected two times"):
+        laboratory.on_action(Event(0, 0, control="timeouts", value="soon"))

@@ -59,7 +59,7 @@ def test_the_events_of_an_election_are_all_told(election: Document) -> None:
 
 def test_routine_passes_by(election: Document) -> None:
     """Three seconds with hundreds of heartbeats take no longer than a few captions."""
-    assert len(election.frames) > 150
+    assert len(election.frames) > 100
     assert length(election).steps < 25
     assert length(election).ms < 100_000
 

@@ -39,7 +39,7 @@ class Account(NamedTuple):
     is_settled: bool = False
     """Whether no more votes are on their way."""
     shows_votes: bool = False
-    """Whether the ring has the arrows of the newest election: until its winner's first heartbeat."""
+    """Whether the ring has the arrows of the newest election, until its winner's heartbeats."""
     group: Frozen = NOBODY
     """The server whose membership configuration is current."""
     led: tuple[int, str] = (0, "")
@@ -76,9 +76,9 @@ class Account(NamedTuple):
 
     def _replicated(self, event: Event, past: Past) -> Account:
         account = self
-        if self.shows_votes and event.steps[0].kind == "heartbeat_timeout":
-            if any(race.is_won for race in by_term(self.races)[-1]):
-                account = self._replace(shows_votes=False)
+        is_heartbeat = self.shows_votes and event.steps[0].kind == "heartbeat_timeout"
+        if is_heartbeat and any(race.is_won for race in by_term(self.races)[-1]):
+            account = self._replace(shows_votes=False)
         if event.last.kind == "commit" and (news := headlines.news(event, self.races)):
             return account._replace(news=news)._titled(event.last.expect_frame(), past)
         return account

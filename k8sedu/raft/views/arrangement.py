@@ -53,6 +53,8 @@ class Ring(NamedTuple):
             name: (round(box.middle + x * wide, 1), round(box.y + edge + y * high, 1))
             for name, (x, y) in zip(names, units, strict=True)
         }
+        closest = min(map(math.dist, places.values(), list(places.values())[1:]), default=math.inf)
+        radius = max(min(radius, closest / 2 - TIMER - 2), 3.0)
         return cls(box, places, round(radius, 1), labels, max(13.0, round(radius * 0.65)))
 
     @classmethod
@@ -77,7 +79,7 @@ class Ring(NamedTuple):
         return self.places.get(name) or (self.box.x + 22, self.box.y + 14)
 
     def way(self, sender: str, receiver: str, *, aside: float = 0.0) -> tuple[Point, Point]:
-        """Return the way of a message from edge to edge, `aside` to the right of the straight line."""
+        """Return a message's way from edge to edge, `aside` to the right of the straight line."""
         (x1, y1), (x2, y2) = self.place(sender), self.place(receiver)
         length = math.hypot(x2 - x1, y2 - y1) or 1.0
         dx, dy = (x2 - x1) / length, (y2 - y1) / length

@@ -83,8 +83,8 @@ def _band(start_us: int, end_us: int, term: int, leader: str) -> Band:
 
 
 def marks(shown: Sequence[Event], *, end_us: int, is_live: bool = False) -> tuple[Mark, ...]:
-    """Return the icons under the scrubber, spaced so that none overlap. A lab keeps all but those of
-    commits, because its past must not depend on how long the run becomes.
+    """Return the icons under the scrubber, spaced so that none overlap. A lab keeps all but those
+    of commits, because its past must not depend on how long the run becomes.
     """
     span_us = max(1, end_us - shown[0].last.time_us)
     by_hand = {

@@ -267,7 +267,9 @@ class Canvas:
 
     # -- moments ------------------------------------------------------------------------
 
-    def icon(self, x: float, y: float, name: str, *, role: str = "ink", size: float = 10) -> None:
+    def icon(
+        self, x: float, y: float, name: str, *, role: str = "ink", size: float = 10, gid: str = ""
+    ) -> None:
         """Draw an icon of the stage, with an outline that separates it from the background."""
         path, is_stroked = icon_path(name)
         paint: dict[str, Any] = {
@@ -286,16 +288,16 @@ class Canvas:
             zorder=7,
             path_effects=rim,
             clip_on=False,
+            gid=gid or None,
             **paint,
         )
 
-    def rule(self, x: float, words: Words | str) -> None:
+    def rule(self, x: float, words: Words | str, *, gid: str = "") -> None:
         """Mark a moment that affects all servers: a dotted line through all lanes, with a label
         above.
         """
-        self.ax.axvline(
-            x, color=self.colour("muted"), linewidth=1, linestyle=(0, (1.5, 2)), zorder=1
-        )
+        dotted: dict[str, Any] = {"linewidth": 1, "linestyle": (0, (1.5, 2))}
+        self.ax.axvline(x, color=self.colour("muted"), zorder=1, gid=gid or None, **dotted)
         self._rules.append((x, self.say(words)))
 
     def arrow(

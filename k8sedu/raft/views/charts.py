@@ -12,6 +12,7 @@ Left out: zoom. Use `start_ms` and `end_ms` to select a time range in any of the
 
 from __future__ import annotations
 
+from collections.abc import Callable
 from typing import Any
 
 from matplotlib.axes import Axes
@@ -22,12 +23,9 @@ from k8sedu.raft.views import sentences
 from k8sedu.raft.views.canvas import Canvas
 from k8sedu.raft.views.kinds import look
 from k8sedu.raft.views.spans import Flight, Span, State, flights, names, spans, state
-from k8sedu.raft.views.words import term_role
+from k8sedu.raft.views.words import say, term_role
 from k8sedu.stage.theme import Theme
 from k8sedu.trace import Step, Trace
-
-ELECTION_ICONS = {"election_timeout": "clock", "become_leader": "crown"}
-"""Icons of the two moments of an election: the timeout and the majority."""
 
 HEIGHTS = {"leader": 0.74, "candidate": 0.74, "pre_candidate": 0.74, "follower": 0.46}
 """Role → height of its band, as a share of the lane."""
@@ -71,9 +69,10 @@ def term_timeline(
         for lane, name in enumerate(group)
         for role in _lane(canvas, lane, list(canvas.visible(spans(trace, name, state))))
     ]
-    _faults(canvas, trace, {name: lane for lane, name in enumerate(group)}, {})
+    lanes = {name: lane for lane, name in enumerate(group)}
+    _incidents(canvas, trace, lambda step: lanes.get(step.actor))
     canvas.key([(_sample(canvas, role), words) for role, words in ROLE_KEY.items() if role in seen])
-    return canvas.finish(sentences.of_terms(trace))
+    return canvas.finish(sentences.of_terms(trace, start_us=canvas.start_us, end_us=canvas.end_us))
 
 
 def _lane(canvas: Canvas, lane: int, stretches: list[tuple[Span, State]]) -> list[str]:
@@ -102,7 +101,12 @@ def _band(
     term: list[Words | str] = [Words(f"term {stood.term}", f"任期 {stood.term}"), str(stood.term)]
     if stood.role == "leader":
         is_told = canvas.text_inside(
-            *times, lane, [leads, *term], role=f"on:{term_role(stood.term)}", fontweight="bold"
+            *times,
+            lane,
+            [leads, *term],
+            role=f"on:{term_role(stood.term)}",
+            fontweight="bold",
+            indent=12,
         )
     elif stood.term == told_term:
         is_told = True
@@ -137,22 +141,21 @@ def _sample(canvas: Canvas, role: str) -> dict[str, Any]:
     return {**_paint(canvas, role, 1), "height": HEIGHTS[role]}
 
 
-def _faults(canvas: Canvas, trace: Trace, lanes: dict[str, int], icons: dict[str, str]) -> None:
-    """Mark the faults: in the lane of one server, or across all lanes if they affect all."""
+def _incidents(canvas: Canvas, trace: Trace, height: Callable[[Step], float | None]) -> None:
+    """Mark every fault and every new leader: at the `height` of its server, or across the whole
+    chart if it has none.
+    """
     kinds = FAULTS.shown()
-    icons = {**icons, **{step: kind.icon for step, kind in kinds.items() if kind.icon}}
     for step in trace:
-        if not canvas.shows(step.time_us):
+        is_won = step.kind == "become_leader"
+        if not canvas.shows(step.time_us) or not (is_won or step.kind in kinds):
             continue
-        if step.kind in icons and step.actor in lanes:
-            canvas.icon(
-                step.time_ms,
-                lanes[step.actor],
-                icons[step.kind],
-                role="bad" if step.kind == "crash" else "ink",
-            )
-        elif step.kind in kinds and not step.actor:
-            canvas.rule(step.time_ms, kinds[step.kind].caption)
+        gid = f"{'leader' if is_won else 'fault'}/{step.time_us}/{step.index}"
+        if (y := height(step)) is None:
+            canvas.rule(step.time_ms, say(*kinds[step.kind].caption, n=step.actor), gid=gid)
+            continue
+        icon = "crown" if is_won else kinds[step.kind].icon or "bolt"
+        canvas.icon(step.time_ms, y, icon, role="bad" if step.kind == "crash" else "ink", gid=gid)
 
 
 # -- messages --------------------------------------------------------------------------------------
@@ -186,7 +189,10 @@ def message_lanes(
     flown = flights(trace, start_us=canvas.start_us, end_us=canvas.end_us)
     for flight in flown:
         _flight(canvas, flight, lanes, count=len(flown))
-    _faults(canvas, trace, lanes, ELECTION_ICONS)
+    for step in trace.where("election_timeout"):
+        if canvas.shows(step.time_us):
+            canvas.icon(step.time_ms, lanes[step.actor], "clock")
+    _incidents(canvas, trace, lambda step: lanes.get(step.actor))
     _key_to_messages(canvas, flown)
     return canvas.finish(sentences.of_messages(flown))
 
@@ -321,18 +327,13 @@ def _stairs(canvas: Canvas, trace: Trace, name: str, offset: float) -> None:
 
 
 def _moments(canvas: Canvas, trace: Trace, offsets: dict[str, float]) -> None:
-    """Mark crashes, restarts and new leaders on the line of their server."""
-    kinds = FAULTS.shown()
-    for step in trace:
-        if not canvas.shows(step.time_us):
-            continue
-        if step.kind in {"crash", "restart", "become_leader"}:
-            icon, y = (
-                kinds[step.kind].icon if step.kind in kinds else "crown",
-                committed(step, step.actor) + offsets[step.actor],
-            )
-            canvas.icon(step.time_ms, y, icon, role="bad" if step.kind == "crash" else "ink")
-        if step.kind == "become_leader":
+    """Mark faults and new leaders on the line of their server, and name each leader."""
+
+    def height(step: Step) -> float | None:
+        name = step.actor
+        return committed(step, name) + offsets[name] if name in offsets else None
+
+    _incidents(canvas, trace, height)
+    for step in trace.where("become_leader"):
+        if canvas.shows(step.time_us):
             canvas.rule(step.time_ms, Words(f"{step.actor} leads", f"{step.actor} 当选"))
-        elif step.kind in kinds and not step.actor:
-            canvas.rule(step.time_ms, kinds[step.kind].caption)

@@ -23,7 +23,7 @@ from k8sedu.raft.views.extras import NO_EXTRAS, Extras
 from k8sedu.raft.views.lane_notes import Annotator, brackets
 from k8sedu.raft.views.lanes import Course, Lanes, lanes
 from k8sedu.raft.views.moment import NO_PAST, Past, configuration
-from k8sedu.raft.views.races import by_term, standing
+from k8sedu.raft.views.races import rivals, standing
 from k8sedu.raft.views.servers import ROLES, Look
 from k8sedu.raft.views.tally import ROUTINE_REFUSAL, tally
 from k8sedu.raft.views.windows import MOST_WATCHED, Beat, Window, lanes_of, longest_timeout_us
@@ -151,7 +151,7 @@ class Stage:
         if account.shows_votes and account.races:
             key = account.races, ring
             yield from self._keep(
-                "arrows", key, lambda: traffic.vote_arrows(by_term(account.races)[-1], ring)
+                "arrows", key, lambda: traffic.vote_arrows(rivals(account.races), ring)
             )
         if frame["clients"]:
             yield from self._keep(
@@ -293,7 +293,7 @@ class Stage:
         box = parts.logs
         if box is None or self._grid is None:
             return ()
-        names = self._grid.names
+        names, voters = self._grid.names, account.group["voters"]
         nodes = [frame["nodes"][name] for name in names]
         states = [
             (node["log"][-1:], node["snapshot_index"], node["commit_index"], node["status"])
@@ -311,10 +311,11 @@ class Stage:
                     ("log", node["id"]), key, partial(logs.log_row, node, shown, box, place)
                 )
             everyone = list(frame["nodes"].values())
-            yield logs.footer(logs.newest(everyone, everyone), len(everyone), box)
+            counted = [node for node in everyone if node["id"] in voters]
+            yield logs.footer(logs.newest(counted, everyone), len(counted), box)
 
         is_large = len(nodes) < len(self.names)  # then the count has servers without a row
-        return self._keep("logs", (names, states, is_large and frame["nodes"]), draw)
+        return self._keep("logs", (names, voters, states, is_large and frame["nodes"]), draw)
 
     def _lane_name(self, look: Look) -> Shapes:
         grid = self._grid

@@ -118,7 +118,12 @@ def _cut(
         # The mark of the last step needs a little room before the edge.
         is_tight = shown[-1].last.time_us > end_us - span_us // 50 and shown[-1].last.kind != "end"
         cutter = cutter._replace(width_us=span_us + is_tight * span_us // 25, is_single=True)
-    return cutter.windows(shown, account, start_us), end_us
+    *windows, last = cutter.windows(shown, account, start_us)
+    if windows and not setting.is_live and last.end_us > end_us:
+        # Nothing follows, so the last window shows more of the past instead of an empty future.
+        early_us = max(last.end_us - end_us - cutter.width_us // 50, 0)
+        last = last._replace(start_us=last.start_us - early_us, end_us=last.end_us - early_us)
+    return [*windows, last], end_us
 
 
 class Script:
@@ -133,7 +138,7 @@ class Script:
         self.has_headlines = True
 
     def document(self, title: str | Words) -> Document:
-        """Return the film. A lab's frames, and those for a phone, are drawn when they are needed."""
+        """Return the film. A lab's frames, and those for a phone, are drawn only when needed."""
         shown, is_live = [beat.event for beat in self.beats], self.setting.is_live
         count, first_us, last_us = len(shown), self.beats[0].time_us, self.beats[-1].time_us
         page = LazyFrames(count, lambda: self.frames(PAGE), last_us)

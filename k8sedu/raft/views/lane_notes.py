@@ -8,6 +8,7 @@ from __future__ import annotations
 
 from collections.abc import Iterator, Sequence
 from dataclasses import replace
+from itertools import pairwise
 from typing import Any
 
 from k8sedu.language import Words
@@ -228,7 +229,7 @@ class Annotator:
     def _timeouts(self) -> None:
         """Explain the first candidacy of each term, and how much later its rivals came."""
         first_us: dict[int, int] = {}
-        for before, step in zip(self.steps, self.steps[1:], strict=False):
+        for before, step in pairwise(self.steps):
             is_timeout = before.kind == "election_timeout" and step.kind in ASKING
             if not is_timeout or step.actor not in self.grid.names:
                 continue
@@ -237,7 +238,7 @@ class Annotator:
                 Words("election timer runs out", "选举定时器到期"),
                 Words("timeout", "超时"),
             ]
-            if late_us:
+            if late_us >= 50:
                 later = duration(late_us)
                 wordings = [say("and here, {d} later", "这里晚了 {d}", d=later), f"+{later}"]
             x, y = self._at(step)

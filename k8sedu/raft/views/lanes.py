@@ -11,7 +11,7 @@ from __future__ import annotations
 
 import math
 from collections.abc import Iterator
-from itertools import groupby
+from itertools import groupby, pairwise
 from typing import NamedTuple
 
 from k8sedu.raft.views.account import ends_silence
@@ -132,7 +132,7 @@ def _silences(steps: tuple[Step, ...], window: Window) -> list[Silence]:
     if since_us is not None and since_us >= window.start_us:
         since_us = None  # the steps of this window contain the crash
     found = []
-    for before, step in zip(steps, steps[1:], strict=False):
+    for before, step in pairwise(steps):
         if step.kind in ("crash", "pause") and leaders(before.expect_frame()) == [step.actor]:
             since_us = step.time_us
         elif since_us is not None and ends_silence(step):

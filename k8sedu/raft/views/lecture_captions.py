@@ -35,10 +35,17 @@ class Told(NamedTuple):
 
 
 def told(beats: Sequence[Beat], past: Past = NO_PAST) -> list[Told]:
-    """Give each step its caption and rank. The first sets the scene, the last shows the outcome, and
-    a repeated kind matters less than a new one.
+    """Give each step its caption and rank. The first sets the scene, the last shows the outcome,
+    and a repeated kind matters less than a new one.
     """
     ranking = Ranking(RANKS, MOST_OF)
+    elected = (beat for beat in beats if "become_leader" in beat.event.kinds)
+    won = {
+        (race.term, race.candidate): race.granted
+        for beat in elected
+        for race in beat.account.races
+        if race.is_won
+    }
     result = [Told(beats[0], opening(beats[0].event, past), -2)]
     for before, beat in pairwise(beats):
         event = beat.event
@@ -46,6 +53,7 @@ def told(beats: Sequence[Beat], past: Past = NO_PAST) -> list[Told]:
             result.append(Told(beat, missing.short, -1))
             continue
         kind, words = _said(event, past)
+        kind = _by_outcome(kind, beat, won)
         if beat.account.is_settled and not before.account.is_settled and (split := _split(beat)):
             kind, words = "split", split
         if words is not None and (rank := ranking.of(kind)) is not None:
@@ -70,6 +78,22 @@ def _said(event: Event, past: Past) -> tuple[str, Words | None]:
     if write := CAPTIONS.get(step.kind):
         return step.kind, write(Moment.of(step, event.before, framed(event.last), past))
     return step.kind, beginning(caption(step, event.before, framed(event.last), past))
+
+
+def _by_outcome(kind: str, beat: Beat, won: dict[tuple[int, str], tuple[str, ...]]) -> str:
+    """Prefer the candidacy of a winner, and leave out the votes that it no longer needs: they would
+    be missing from its tally.
+    """
+    if kind not in ("become_candidate", "grant_vote"):
+        return kind
+    step = beat.event.step
+    term = framed(beat.event.last)["nodes"][step.actor]["term"]
+    voters = won.get((term, step.detail.get("to", step.actor)))
+    if voters is None or step.detail.get("pre"):
+        return kind
+    if kind == "become_candidate":
+        return "winning candidacy"
+    return kind if step.actor in voters else "late vote"
 
 
 def _split(beat: Beat) -> Words | None:
@@ -171,6 +195,13 @@ def _asks(m: Moment) -> Words:
 
 
 def _votes(m: Moment) -> Words:
+    if m.get("pre"):
+        return say(
+            "**{n} would vote for {c}:** this is only a PreVote.",
+            "**{n} 愿意投给 {c}：**这只是预投票。",
+            n=m.actor,
+            c=m.get("to"),
+        )
     if m.past.off:
         return say(
             "**{n} votes for {c}** in term {t}.",
@@ -384,6 +415,7 @@ RANKS = {
     "become_leader": 0,
     "crash": 0,
     "split": 0,
+    "winning candidacy": 1,
     "deposed": 0,
     "stale log": 0,
     "partition": 0,
@@ -405,5 +437,5 @@ RANKS = {
 }
 """Kind of step → its rank when it first happens; the other kinds are not shown."""
 
-MOST_OF = {"grant_vote": 2, "refuse_vote": 2, "stale log": 2, "split": 2, "become_candidate": 3}
+MOST_OF = {"grant_vote": 2, "refuse_vote": 2, "stale log": 2, "split": 2, "become_candidate": 2}
 """Kind of step → the maximum number of times that it is shown; more would show nothing new."""

@@ -18,10 +18,10 @@ from k8sedu.raft.views.moment import entry_at, last_entry
 from k8sedu.raft.views.words import say, term_role, word
 from k8sedu.stage.box import Box
 from k8sedu.stage.shapes import Group, Label, Rect, Shape
-from k8sedu.stage.text_metrics import fit, text_width
+from k8sedu.stage.text_metrics import fit, widest
 from k8sedu.trace import Frozen
 
-NARROW, WIDE, FOLD = 29.0, 56.0, 42.0
+NARROW, WIDE, FOLD = 23.0, 55.0, 48.0
 """The widths of an index without a value, of one with a value, and of the folded entries."""
 NAMES = 42.0
 HEADER, FOOTER = 32.0, 22.0
@@ -64,13 +64,17 @@ def _box(own: str, row: Any, size: tuple[float, float], state: str) -> tuple[Sha
 
 
 @lru_cache(maxsize=1024)
+def _described(name: str, row: Any, state: str) -> dict[str, Any]:
+    details = entry_details(name, row, is_committed=state == "committed")
+    label = say("{n}: {e}", "{n}：{e}", n=name, e=details[0][1])
+    return {"label": label, "details": details[:-1] if state == "down" else details}
+
+
+@lru_cache(maxsize=1024)
 def _entry(name: str, row: Any, box: Box, state: str) -> Group:
     own = f"entry/{name}/{row[1]}/{row[0]}"
-    details = entry_details(name, row, is_committed=state == "committed")
     parts = _box(own, row, (box.w, box.h), state)
-    label = say("{n}: {e}", "{n}：{e}", n=name, e=details[0][1])
-    rows = details[:-1] if state == "down" else details
-    return Group(own, box.middle, box.level, parts, layer=2, label=label, details=rows)
+    return Group(own, box.middle, box.level, parts, layer=2, **_described(name, row, state))
 
 
 def _fold(node: Frozen, last: int, box: Box) -> Group:
@@ -83,14 +87,16 @@ def _fold(node: Frozen, last: int, box: Box) -> Group:
         says = Words(
             "entries 1 to {i}, the last of term {t}", "条目 1 到 {i}，最后一条属于任期 {t}"
         )
-    text: str | Words = f"…{last}" if text_width(f"…{last}") < box.w else "…" + str(last)[-2:]
-    if box.w > 100:
-        short = (
-            Words("snapshot 1–{i}", "快照 1–{i}")
-            if is_snapshot
-            else Words("1–{i}: term {t}", "1–{i}：任期 {t}")
-        )
-        text = fit(say(*short, i=last, t=term), box.w)
+    # A vote depends on the index and the term of a log's last entry, so these come first.
+    wordings = [Words("1–{i}: term {t}", "1–{i}：任期 {t}"), Words("…{i} t{t}", "…{i} t{t}")]
+    if is_snapshot:
+        wordings = [Words("snapshot 1–{i}", "快照 1–{i}")]
+    elif last == 1:
+        wordings = [Words("term {t}", "任期 {t}"), Words("t{t}", "t{t}")]
+    elif last < last_entry(node)[0]:
+        wordings = wordings[:1]
+    texts = (say(*each, i=last, t=term) for each in wordings)
+    text = next((each for each in texts if widest(each) < box.w), fit(f"…{last}", box.w))
     edge = "ink" if is_snapshot else None
     parts = (
         Rect(f"{own}/box", *box, r=4, fill=f"wash:{term_role(term)}", stroke=edge, width=1),
@@ -127,7 +133,8 @@ def columns(nodes: Sequence[Frozen], box: Box) -> tuple[tuple[int, float, float]
     widths: list[tuple[int, float]] = []
     for index in range(max(last_entry(node)[0] for node in nodes), 0, -1):
         rows = [row for node in nodes if (row := entry_at(node, index))]
-        wide = WIDE if any(row[3] for row in rows) or index > 999 else NARROW
+        digits = len(str(max([index // 10, *(row[0] for row in rows)])))
+        wide = WIDE if any(row[3] for row in rows) else NARROW + 8 * (digits - 1)
         room -= wide
         if room < (FOLD if index > 1 else 0) or not rows:
             break
@@ -227,8 +234,8 @@ def log_columns(frame: Frozen, ring: Ring, box: Box, *, with_empty: bool) -> Ite
     )
     has_words = any(row[3] for rows in kept for row in rows)
     lines = min(longest, 4 if has_words else MOST_LINES)
-    pitch = min(box.h / max(lines, 1), 42)
-    wide = round(min(box.w / len(nodes) - 22, 130), 1)
+    pitch = min(box.h / max(lines, 1), 48)
+    wide = round(min(box.w / len(nodes) - 22, 170), 1)
     for node, rows in zip(nodes, kept, strict=True):
         x = ring.places[node["id"]][0] - wide / 2
         boxes = [

@@ -73,7 +73,7 @@ def walls(frame: Frozen, ring: Ring) -> Iterator[Shape]:
         neighbors = zip(names, (*names[1:], names[0]), strict=True)
         gaps = [(a, b) for a, b in neighbors if side_of[a] != side_of[b]]
         says = say("partition: {s}", "网络分区：{s}", s=" | ".join(" ".join(s) for s in sides))
-        yield from _wall(gaps, ring, says, is_whole=len(gaps) == len(sides))
+        yield from _wall(gaps, _corner(sides, ring), ring, says, is_whole=len(gaps) == len(sides))
     if len(names) > MOST_LINKED:
         return
     for a, b in combinations(names, 2):
@@ -84,11 +84,24 @@ def walls(frame: Frozen, ring: Ring) -> Iterator[Shape]:
         yield from _blocked(a, b, ring)
 
 
-def _wall(gaps: list[Link], ring: Ring, says: Words, *, is_whole: bool) -> Iterator[Shape]:
+def _corner(sides: Sides, ring: Ring) -> Point:
+    """Return where the walls meet: close to the smaller of two sides, so that they do not cross the
+    links of the larger one.
+    """
+    small = min(sides, key=len)
+    if len(sides) > 2 or 2 * len(small) == len(ring.places):
+        return ring.center
+    xs, ys = zip(*(ring.places[name] for name in small), strict=True)
+    share = 0.42 if len(small) == 1 else 0.2
+    return between(ring.center, (sum(xs) / len(xs), sum(ys) / len(ys)), share)
+
+
+def _wall(
+    gaps: list[Link], center: Point, ring: Ring, says: Words, *, is_whole: bool
+) -> Iterator[Shape]:
     """Draw a wall through each gap. If the sides alternate, a wall up to the middle would also
     separate servers that reach each other.
     """
-    center = ring.center
     ends = [_beyond(between(ring.places[a], ring.places[b], 0.5), ring) for a, b in gaps]
     if len(ring.places) == 2:
         ends = [(center[0], center[1] - 60), (center[0], center[1] + 60)]

@@ -89,6 +89,12 @@ def by_term(races: Races) -> list[Races]:
     return [tuple(race for race in races if (race.term, not race.is_pre) == key) for key in rounds]
 
 
+def rivals(races: Races) -> Races:
+    """Return the newest race and those that compete with it."""
+    newest = races[-1]
+    return tuple(race for race in races if (race.term, race.is_pre) == (newest.term, newest.is_pre))
+
+
 def are_votes_pending(frame: Frozen) -> bool:
     """Return whether a vote can still arrive: a message is on its way, or waits for a disk."""
     nodes = frame["nodes"]

@@ -12,26 +12,25 @@ from statistics import median
 
 from k8sedu.language import Words
 from k8sedu.raft.curves import Curve
-from k8sedu.raft.views.spans import Flight, framed, names, reigns
+from k8sedu.raft.views.spans import Flight, Reign, framed, names, reigns
 from k8sedu.stage.svg import milliseconds
 from k8sedu.trace import Trace
 
 
-def of_terms(trace: Trace) -> Words:
-    """Describe the leaders of a run."""
-    leaders = reigns(trace)
-    end_ms = milliseconds(trace.duration_us)
+def of_terms(trace: Trace, *, start_us: int = 0, end_us: int | None = None) -> Words:
+    """Describe the leaders between two times, including one that already leads at the start."""
+    last_us = trace.duration_us if end_us is None else min(end_us, trace.duration_us)
+    leaders = [
+        reign
+        for reign in reigns(trace)
+        if reign.start_us <= last_us
+        and (reign.start_us >= start_us or _leads(trace, reign, start_us))
+    ]
     if not leaders:
-        return Words(
-            f"No server becomes leader within {end_ms} ms", f"{end_ms} ms 内无人当选领导者"
-        )
+        return _leaderless(start_us, last_us)
     first, last = leaders[0], leaders[-1]
     if len(leaders) == 1:
-        at_ms = milliseconds(first.start_us)
-        return Words(
-            f"{first.leader} wins term {first.term} after {at_ms} ms, and remains leader",
-            f"{first.leader} 在 {at_ms} ms 时赢得任期 {first.term}，此后一直是领导者",
-        )
+        return _only(trace, first, last_us)
     if len(leaders) <= 4:
         later = leaders[1:]
         return Words(
@@ -45,6 +44,37 @@ def of_terms(trace: Trace) -> Words:
         f" {last.leader} in term {last.term}",
         f"领导权更替 {len(leaders) - 1} 次：从任期 {first.term} 的 {first.leader} 到任期"
         f" {last.term} 的 {last.leader}",
+    )
+
+
+def _leads(trace: Trace, reign: Reign, time_us: int) -> bool:
+    node = trace.at(time_us).expect_frame().nodes[reign.leader]
+    return (node.role, node.term) == ("leader", reign.term) and node.status != "stopped"
+
+
+def _leaderless(start_us: int, end_us: int) -> Words:
+    start_ms, end_ms = milliseconds(start_us), milliseconds(end_us)
+    if start_us:
+        return Words(
+            f"No server leads from {start_ms} to {end_ms} ms",
+            f"{start_ms} 到 {end_ms} ms 没有领导者",
+        )
+    return Words(f"No server becomes leader within {end_ms} ms", f"{end_ms} ms 内无人当选领导者")
+
+
+def _only(trace: Trace, reign: Reign, end_us: int) -> Words:
+    """Describe the only leader of a chart, and what has become of it."""
+    status = trace.at(end_us).expect_frame().nodes[reign.leader].status
+    if not _leads(trace, reign, end_us):
+        fate = Words("and no leader follows it", "其后再无领导者")
+    elif status == "paused":
+        fate = Words("and is then paused", "其后被暂停")
+    else:
+        fate = Words("and remains leader", "此后一直是领导者")
+    at_ms = milliseconds(reign.start_us)
+    return Words(
+        f"{reign.leader} wins term {reign.term} after {at_ms} ms, {fate.en}",
+        f"{reign.leader} 在 {at_ms} ms 时赢得任期 {reign.term}，{fate.zh}",
     )
 
 

@@ -1,8 +1,8 @@
 """Draw a server: its role by shape first and by color second, and its election timer.
 
-A follower is hollow, a candidate has a dashed edge, a leader is filled and has a crown, and a server
-that is down has a cross. The timer is an arc that runs down with the time, so it needs no frames of
-its own. All timers have one scale: a full ring is the longest election timeout.
+A follower is hollow, a candidate has a dashed edge, a leader is filled and has a crown, and a
+server that is down has a cross. The timer is an arc that runs down with the time, so it needs no
+frames. All timers have one scale: a full ring is the longest election timeout.
 
 Source: the design of RaftScope (timer arcs), with names, roles and history added.
 """
@@ -143,7 +143,7 @@ def _term(term: int) -> Words:
 def _beside(name: str, ring: Ring) -> tuple[float, float, Anchor]:
     """Return where the first of a server's three lines of text stands."""
     x, y = ring.places[name]
-    away = ring.radius + TIMER + 8
+    away = ring.radius + TIMER + 9
     if x < ring.box.middle - 1:
         return x - away, y - LINE, "end"
     return x + away, y - LINE, "start"
@@ -179,7 +179,7 @@ def _lines(look: Look, *, is_brief: bool) -> tuple[str | Words, ...]:
     if counts_down(look, is_brief=is_brief):
         return (Words("times out", "距超时"),)
     if look.role in STATUS_WORDS:
-        led = say("led term {t}", "曾领导任期 {t}", t=look.term)
+        led = say("led term {t}", "原领导者", t=look.term)
         return (
             fit(led if look.term < 10 else _term(look.term), 84) if look.has_led else "",
             look.note,

@@ -18,7 +18,7 @@ from k8sedu.raft.views.lane_notes import HARMFUL, fault_words, sign
 from k8sedu.raft.views.lanes import Silence, band
 from k8sedu.raft.views.partitions import sides_of
 from k8sedu.raft.views.races import Race, latest
-from k8sedu.raft.views.words import say, term_role
+from k8sedu.raft.views.words import joined, say, term_role
 from k8sedu.stage.axis import NOTES, TimeAxis, duration
 from k8sedu.stage.box import Box
 from k8sedu.stage.notes import Notes, Spot
@@ -33,10 +33,10 @@ VOTING = frozenset({"become_candidate", "grant_vote", "refuse_vote", "receive_re
 
 
 class Rule(NamedTuple):
-    """The time from which a server is the newest running leader; `leader` is empty if none is."""
+    """The time from which these running servers act as leaders."""
 
     start_us: int
-    leader: str
+    leaders: list[str]
 
 
 def group_lane(
@@ -45,10 +45,10 @@ def group_lane(
     """Draw who has led up to now, and for how long no server has. `first` is the frame at the start
     of the axis, and `turns` are the steps of `TURNS` since then.
     """
-    rules = [Rule(axis.start_us, "".join(leaders(first)[-1:]))]
+    rules = [Rule(axis.start_us, leaders(first))]
     for step in turns:
-        if (leader := "".join(leaders(step.expect_frame())[-1:])) != rules[-1].leader:
-            rules.append(Rule(step.time_us, leader))
+        if (leading := leaders(step.expect_frame())) != rules[-1].leaders:
+            rules.append(Rule(step.time_us, leading))
     notes = Notes(Box(box.x, box.y - 24, box.w, box.h + 24))
     marks = list(_marks(turns, axis, box, notes))
     ends = [*(rule.start_us for rule in rules[1:]), now_us]
@@ -56,9 +56,17 @@ def group_lane(
         left = round(axis.x(rule.start_us), 1)
         bar = Box(left, box.y, round(axis.x(end_us) - left, 1), box.h - 2)
         inside = [Spot(bar.middle, bar.level, "middle", bar)]
-        if rule.leader:
+        if rule.leaders:
             yield Rect(f"led/{number}", *bar, fill="blue")
-            wordings = [say("{n} leads", "{n} 领导", n=rule.leader), rule.leader]
+            wordings = [
+                say(
+                    "{n} lead{s}",
+                    "{n} 领导",
+                    n=joined(rule.leaders),
+                    s="s" * (len(rule.leaders) == 1),
+                ),
+                " ".join(rule.leaders),
+            ]
             notes.write(f"led/{number}/text", wordings, inside, fill="on:blue", weight=600)
         elif end_us > rule.start_us:
             yield band(Silence(rule.start_us, end_us, is_over=True), axis, box)

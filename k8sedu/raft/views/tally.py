@@ -97,8 +97,8 @@ def _folded(rows: list[list[Row]], most: int) -> list[int]:
     for shown in rows:
         excess = min(sum(map(len, rows)) - most, len(shown) - 1)
         before = {row.race.candidate for row in shown}
-        weakest = sorted(reversed(shown), key=lambda row: (row.race.is_won, len(row.race.granted)))
-        for row in weakest[: max(excess, 0)]:
+        ranked = sorted(shown, key=lambda row: (not row.race.is_won, -len(row.race.granted)))
+        for row in ranked[len(shown) - max(excess, 0) :]:
             shown.remove(row)
         hidden.append(len(before - {row.race.candidate for row in shown}))
     return hidden
@@ -135,7 +135,7 @@ def _row(row: Row, box: Box, past: Past) -> Iterator[Shape]:
     granted = [name for name in row.race.granted if name in row.voters]
     if row.text:
         yield _left(f"{row.name}/for", box, box.level, row.text)
-    if min(pitch, box.h) - 3 < max((widest(name) for name in row.voters[-1:]), default=0):
+    if min(pitch, box.h) - 5.5 < max((widest(name) for name in row.voters[-1:]), default=0):
         line = left + (room - 44) * need / size
         yield from _bar(row, Box(left, box.level - 7, room - 44, 14), granted)
     else:

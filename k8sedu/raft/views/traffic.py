@@ -7,12 +7,13 @@ reply pass each other.
 
 from __future__ import annotations
 
+import math
 from collections.abc import Iterator
 from functools import lru_cache
 from typing import Any
 
 from k8sedu.language import Words
-from k8sedu.raft.views.arrangement import TIMER, Ring, between
+from k8sedu.raft.views.arrangement import TIMER, Point, Ring, between
 from k8sedu.raft.views.details import message_details
 from k8sedu.raft.views.races import VOTE_MESSAGES, Races
 from k8sedu.raft.views.words import MESSAGE_WORDS, command, say
@@ -21,7 +22,7 @@ from k8sedu.stage.shapes import Circle, Detail, Group, Icon, Label, Line, Shape,
 from k8sedu.stage.signs import thread
 from k8sedu.trace import Frozen
 
-LOST_AT = 0.5
+LOST_AT = 0.4
 """The share of its way after which a lost message disappears."""
 LOST_US = 14_000
 """How long the cross of a lost message stays."""
@@ -71,6 +72,9 @@ def flight(message: Frozen, ring: Ring, *, has_logs: bool, is_live: bool) -> Tok
     if message["lost"]:
         end = between(start, end, LOST_AT)
         opacity = Ramp((sent_us + due_us) // 2, due_us, 1.0, 0.0)
+    look = paint(message, has_logs=has_logs)
+    if len(ring.places) > 7:
+        look = look | {"r": look["r"] * 0.7}
     return Token(
         f"message/{message['id']}",
         Ramp(sent_us, due_us, start[0], end[0]),
@@ -80,7 +84,7 @@ def flight(message: Frozen, ring: Ring, *, has_logs: bool, is_live: bool) -> Tok
         label=spoken(kind, sender, receiver),
         details=() if kind.startswith("heartbeat") else message_details(message),
         menu="message" if is_live else None,
-        **paint(message, has_logs=has_logs),
+        **look,
     )
 
 
@@ -124,12 +128,17 @@ def vote_arrows(races: Races, ring: Ring) -> Iterator[Shape]:
             own, way = f"vote/{race.candidate}/{voter}", ring.way(voter, race.candidate)
             says = say("{v} votes for {c}", "{v} 投票给 {c}", v=voter, c=race.candidate)
             yield thread(own, way, role="green", width=2.2, dashed=race.is_pre, label=says)
-            if ring.labels == "beside":
+            if ring.labels == "beside" and math.dist(*way) > 34 and _is_clear(way, ring):
                 x, y = between(*way, 0.45)
                 text = Words("vote", "选票")
                 is_steep = abs(way[1][1] - way[0][1]) > abs(way[1][0] - way[0][0])
                 at = (x + (22 if x >= ring.box.middle else -22), y) if is_steep else (x, y - 12)
                 yield Label(f"{own}/text", *at, text, fill="text:green", halo="paper", layer=1)
+
+
+def _is_clear(way: tuple[Point, Point], ring: Ring) -> bool:
+    """Return whether a label at an arrow stays away from the text beside the topmost server."""
+    return between(*way, 0.45)[1] > ring.box.y + 2 * ring.radius + 36
 
 
 def ballot(name: str, ring: Ring, sign: str) -> Group:

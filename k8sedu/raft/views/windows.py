@@ -19,7 +19,7 @@ MOST_LANES = 9
 MOST_WATCHED = 12
 """In a larger group, only the servers with a lane have timers and messages."""
 TIMEOUTS_WIDE = 2.5
-"""The width of a window in longest election timeouts: enough for a crash, a split vote and a win."""
+"""A window's width in longest election timeouts: enough for a crash, a split vote and a win."""
 LEAD_IN, LATE = 0.12, 0.35
 """Shares of a window: how much of the past it repeats, and from where on a cause comes too late."""
 CAUSES = frozenset({"crash", "pause", "partition", "heal"})

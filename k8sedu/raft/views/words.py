@@ -78,6 +78,8 @@ def say(en: str, zh: str, /, **values: object) -> Words:
     >>> say("{who} leads term {term}", "{who} 是 term {term} 的 leader", who="n1", term=3)
     Words(en='n1 leads term 3', zh='n1 是 term 3 的 leader')
     """
+    if Words not in map(type, values.values()):
+        return Words(en.format_map(values).rstrip(), _GAP.sub("", zh.format_map(values)))
     mine = {name: value.en if isinstance(value, Words) else value for name, value in values.items()}
     theirs = {
         name: value.zh if isinstance(value, Words) else value for name, value in values.items()

@@ -1,6 +1,7 @@
 from __future__ import annotations
 
 import pytest
+from house.laws import said
 
 from k8sedu import etcd
 from k8sedu.etcd.sim.frames import STEPS
@@ -29,7 +30,7 @@ def run() -> Trace:
 
 
 def test_every_member_shows_its_revision(run: Trace) -> None:
-    """At every step, the revision of its store is below each member, and the panel lists its
+    """At every step, the revision of its store is at each member, and the details list its
     leases.
     """
     film = members_film(run)
@@ -37,9 +38,8 @@ def test_every_member_shows_its_revision(run: Trace) -> None:
         frame.scene.check()
     last, state = film.frames[-1].scene, run[-1].frame
     for name, node in state["nodes"].items():
-        shape = last.find(f"node/{name}/revision")
-        assert isinstance(shape, Label)
-        assert shape.text == f"revision {node['revision']}"
+        texts = [text for own, text in said(film.frames[-1]).items() if f"role/{name}" in own]
+        assert f"revision {node['revision']}" in texts
         rows = dict(last.find(f"node/{name}").details)
         told = rows["revision"]
         assert isinstance(told, Words)

@@ -1,239 +1,224 @@
+"""The laws of Raft's picture: what it shows agrees with the run, in every form."""
+
 from __future__ import annotations
 
+import math
+import random
+import re
+from functools import cache
+from itertools import combinations
+
 import pytest
+from house.laws import broken, said, shown
 
-from k8sedu.raft.config import Config
-from k8sedu.raft.sim import simulate
-from k8sedu.raft.views.election_scene import FramesError, Stage, election_scene
-from k8sedu.raft.views.layout import Ring
-from k8sedu.stage.motion import Ramp, number_at, text_at
-from k8sedu.stage.scene import Scene, SceneError, walk
-from k8sedu.stage.shapes import Arc, Circle, Group, Label, Shape, Token
-from k8sedu.stage.text_metrics import text_width
-from k8sedu.trace import Trace
+from k8sedu import raft
+from k8sedu.raft.faults import FAULTS
+from k8sedu.raft.views import election_scene, film
+from k8sedu.raft.views.election_scene import FramesError
+from k8sedu.raft.views.events import events
+from k8sedu.sim.network import Network
+from k8sedu.stage.document import Frame
+from k8sedu.stage.motion import number_at
 
-
-def scene_at(trace: Trace, time_ms: float) -> Scene:
-    """Return the scene at a given time."""
-    step = trace.at_ms(time_ms)
-    return election_scene(step, trace[step.index - 1])
+SEEDS = range(6)
 
 
-def has(scene: Scene, own: str) -> bool:
-    """Return whether there is a shape with this ID."""
-    try:
-        scene.find(own)
-    except SceneError:
-        return False
-    return True
-
-
-@pytest.fixture(scope="module")
-def story() -> Trace:
-    """Return a run in which a leader fails, a new one is elected, and the old one returns."""
-    return simulate(
-        size=5,
-        seed=7,
-        duration_ms=1_500,
-        faults=["at 400 request x=4", "at 600 crash n5", "at 1200 restart n5"],
+@cache
+def random_run(seed: int):
+    """Return a run with random faults, its film, and each frame with the state that it shows."""
+    rng = random.Random(seed)
+    size = (5, 4, 3, 7, 2, 6)[seed % 6]
+    names = [f"n{number}" for number in range(1, size + 1)]
+    faults = [f"at {rng.randrange(200, 1_200)} request key=value{seed}"][: seed % 2]
+    for name in rng.sample(names, 2):
+        start = rng.randrange(200, 1_000)
+        faults += [
+            f"at {start} crash {name}",
+            f"at {start + rng.randrange(100, 600)} restart {name}",
+        ]
+    start = rng.randrange(200, 900)
+    faults.append(
+        f"at {start} partition {' '.join(rng.sample(names, size // 2))} until {start + 500}"
     )
+    faults.append(f"at {rng.randrange(1, 1_400)} align_timers")
+    config = raft.Config(pre_vote=seed % 3 == 2)
+    run = raft.simulate(size=size, seed=seed, duration_ms=1_600, faults=faults, config=config)
+    document = film(run)
+    states = {(e.last.time_us, e.step.kind, e.step.actor): e.last for e in events(run)}
+    return run, document, [(frame, states[frame[:3]]) for frame in document.frames]
 
 
-def test_roles_are_told_by_shape(story: Trace) -> None:
-    """A leader is filled and has a crown, a follower is hollow, a stopped server has a cross, and
-    only candidates have dots for votes.
+@cache
+def split_vote():
+    """Return the film of a crash, a split vote, and a won election."""
+    faults = ["at 0 timeout n1", "at 350 crash n1"]
+    network = Network(delay_ms=(12, 24))
+    run = raft.simulate(size=5, seed=336, duration_ms=820, network=network, faults=faults)
+    return film(run, start_ms=290)
+
+
+def voters_in(texts: dict[str, str], row: str) -> list[str]:
+    """Return the names in the slots of one row of the tally."""
+    return [text for own, text in texts.items() if re.fullmatch(rf"votes/{row}/\d+/voter", own)]
+
+
+@pytest.mark.parametrize("seed", SEEDS)
+def test_every_form_is_legible(seed: int) -> None:
+    """No text overlaps, is cut or is empty."""
+    assert broken(random_run(seed)[1], most=5) == []
+
+
+@pytest.mark.parametrize("seed", SEEDS)
+def test_roles_timers_and_headlines_agree_with_the_run(seed: int) -> None:
+    """Exactly the running leaders have a crown, a ring shows the time left of 300 ms, and the
+    headline reports two leaders or a missing quorum exactly when that is so.
     """
-    scene = scene_at(story, 500)
-    assert scene.find("node/n5/ring").fill == "term-1"
-    assert has(scene, "node/n5/crown")
-    assert scene.find("node/n1/ring").fill == "paper"
-    assert has(scene_at(story, 650), "node/n5/cross/a")
-    assert not has(scene_at(story, 650), "node/n5/crown")
-    stands = story.where("become_candidate")[1]
-    scene = election_scene(stands, story[stands.index - 1])
-    ring = scene.find(f"node/{stands.actor}/ring")
-    assert isinstance(ring, Circle)
-    assert ring.dashed
-    assert scene.find(f"node/{stands.actor}/vote/{stands.actor}").fill == "good"
-    assert (
-        sum(shape.id.startswith(f"node/{stands.actor}/vote/") for shape in walk(scene.shapes)) == 5
-    )
+    for frame, step in random_run(seed)[2][::3]:
+        shapes, nodes = shown(frame), step.frame.nodes
+        up = [node for node in nodes.values() if node.status == "up"]
+        leaders = {node.id for node in up if node.role == "leader"}
+        assert {name for name in nodes if f"node/{name}/crown" in shapes} == leaders
+        assert {name for name in nodes if f"node/{name}/cross" in shapes} == nodes.keys() - {
+            node.id for node in up
+        }
+        for node in (node for node in up if node.timer_due_us is not None):
+            left = number_at(shapes[f"timer/{node.id}"].sweep, frame.time_us)
+            assert left == pytest.approx((node.timer_due_us - frame.time_us) / 300_000)
+        title = frame.scene.title.en
+        assert title.startswith("Two leaders") == (len(leaders) == 2)
+        is_stuck = title.startswith(("No quorum", "No server"))
+        assert is_stuck == (2 * len(up) <= len(nodes) and len(leaders) < 2), title
+        assert ("wall" in shapes) == bool(step.frame.blocked)
 
 
-def test_a_timer_runs_out_when_the_trace_says_so(story: Trace) -> None:
-    """The arc of a timer is complete when it is reset and gone when it expires, without new scenes
-    in between.
+@pytest.mark.parametrize("seed", SEEDS)
+def test_the_tally_has_the_votes_that_a_candidate_has_counted(seed: int) -> None:
+    """A candidate's row names its voters. The quorum line follows the last slot of a majority, and
+    a winner's row ends there.
     """
-    frame = story.at_ms(500).frame
-    assert frame is not None
-    arc = scene_at(story, 500).find("node/n1/timer")
-    assert isinstance(arc, Arc)
-    due_us, total_us = frame.nodes.n1.timer_due_us, frame.nodes.n1.timer_total_us
-    assert isinstance(arc.sweep, Ramp)
-    assert (
-        arc.sweep.at(due_us),
-        arc.sweep.at(due_us - total_us),
-        arc.sweep.at(due_us - total_us // 4),
-    ) == (
-        0,
-        1,
-        pytest.approx(0.25, abs=1e-4),
-    )
-    assert not has(scene_at(story, 500), "node/n5/timer"), "a leader has no election timer"
+    run, _, frames = random_run(seed)
+    size = run.parameters.size
+    for frame, step in frames:
+        node = step.frame.nodes.get(frame.actor)
+        if node is None or not (node.role == "candidate" or frame.kind == "become_leader"):
+            continue
+        texts, shapes, row = said(frame), shown(frame), f"{node.term}/{node.id}"
+        assert texts["votes/quorum"] == f"quorum: {size // 2 + 1} of {size}"
+        if f"votes/{row}/0" not in shapes:
+            continue  # an older term, a folded row, or a bar
+        line = shapes[f"votes/{row}/quorum"].x1
+        assert sum(shapes[f"votes/{row}/{slot}"].x < line for slot in range(size)) == size // 2 + 1
+        if node.role == "candidate":
+            assert voters_in(texts, row) == [name for name, yes in node.votes.items() if yes]
+        else:
+            grants = run.where("grant_vote", to=node.id)
+            real = {each.actor for each in grants if each.frame.nodes[each.actor].term == node.term}
+            assert len(voters_in(texts, row)) == size // 2 + 1
+            assert set(voters_in(texts, row)) <= {node.id, *real}
 
 
-def test_messages_fly_from_edge_to_edge_in_their_time(story: Trace) -> None:
-    """A message moves from the edge of its sender to the edge of its receiver, from the time of
-    sending to that of arrival; requests are filled, replies hollow.
-    """
-    for step in story.where("become_candidate"):
-        assert step.frame is not None
-        scene = election_scene(step, story[step.index - 1])
-        for number, message in step.frame.messages.items():
-            token = scene.find(f"message/{number}")
-            assert isinstance(token, Token)
-            assert isinstance(token.x, Ramp)
-            assert (token.x.start_us, token.x.end_us) == (message.sent_us, message.due_us)
-            assert bool(token.icon) == message.reply
+@pytest.mark.parametrize("seed", SEEDS)
+def test_the_lanes_mark_every_fault_and_leader_up_to_now(seed: int) -> None:
+    """Each fault and new leader on the axis has a mark at its time, and none is shown early."""
+    run, _, frames = random_run(seed)
+    kinds = {"become_leader": "leader"} | dict.fromkeys(FAULTS.shown(), "fault")
+    marked = [step for step in run if step.kind in kinds]
+    for frame, _ in frames[::5]:
+        axis, shapes = frame.scene.axis, shown(frame)
+        assert axis.holds(frame.time_us)
+        due = {
+            f"{kinds[step.kind]}/{step.time_us}/{step.index}": step.time_us
+            for step in marked
+            if axis.start_us <= step.time_us <= frame.time_us
+        }
+        assert {own for own in shapes if re.fullmatch(r"(fault|leader)/\d+/\d+", own)} == set(due)
+        assert all(abs(shapes[own].x - axis.x(time_us)) < 0.1 for own, time_us in due.items())
 
 
-def test_a_message_that_will_be_lost_fades_and_leaves_a_cross() -> None:
-    """A lost message fades on its way, or at the partition if there is one, and does not reach its
-    receiver.
-    """
-    trace = simulate(size=5, seed=7, duration_ms=700, faults=["at 500 partition n5 n1 | n2 n3 n4"])
-    step = next(
-        s
-        for s in trace
-        if s.frame and s.frame.blocked and any(m.lost for m in s.frame.messages.values())
-    )
-    assert step.frame is not None
-    number, message = next((n, m) for n, m in step.frame.messages.items() if m.lost)
-    token = election_scene(step).find(f"message/{number}")
-    assert isinstance(token.opacity, Ramp)
-    assert token.opacity.end < 0.5
-    ring = Ring.of(tuple(step.frame.nodes))
-    start, end = ring.flight(message.sender, message.receiver)
-    assert isinstance(token, Token)
-    assert isinstance(token.x, Ramp)
-    assert abs(token.x.end - start.x) < abs(end.x - start.x)
+@pytest.mark.parametrize("seed", SEEDS)
+def test_logs_appear_with_the_first_value_and_show_what_is_committed(seed: int) -> None:
+    """An entry is dashed exactly until its server knows that it is committed."""
+    run, _, frames = random_run(seed)
+    written = [step.index for step in run.where("client_request") if step.detail.get("index")]
+    for frame, step in frames[::3]:
+        nodes, shapes = step.frame.nodes, shown(frame)
+        has_value = any(index <= step.index for index in written)
+        assert ("logs" in shapes) == has_value
+        for node in (node for node in nodes.values() if has_value and node.status == "up"):
+            boxes = {
+                row: shapes.get(f"entry/{node.id}/{row.index}/{row.term}/box") for row in node.log
+            }
+            assert any(boxes.values()) or not node.log or f"earlier/{node.id}" in shapes
+            for row, box in boxes.items():
+                assert box is None or box.dashed == (row.index > node.commit_index)
 
 
-@pytest.mark.parametrize("size", [1, 2, 3, 4, 5, 6, 7, 8, 9, 12])
-@pytest.mark.parametrize("spares", [0, 2])
-def test_any_number_of_servers_fits_the_paper(size: int, spares: int) -> None:
-    """For any number of servers, none overlap, and all are inside the picture."""
-    trace = simulate(size=size, spares=spares, seed=1, duration_ms=10, clients=3)
-    scene = election_scene(trace[0])
-    scene.check()
-    nodes = [
-        shape for shape in scene.shapes if isinstance(shape, Group) and shape.id.startswith("node/")
-    ]
-    assert len(nodes) == size + spares
-    radius = {
-        node.id: max(number_at(s.r, 0) for s in node.shapes if isinstance(s, Circle | Arc))
-        for node in nodes
-    }
-    for node in nodes:
-        x, y, r = number_at(node.x, 0), number_at(node.y, 0), radius[node.id] + 2
-        assert r <= x <= scene.width - r, node.id
-        assert r <= y <= scene.height - r, node.id
-        for other in nodes:
-            if other is not node:
-                apart = ((x - number_at(other.x, 0)) ** 2 + (y - number_at(other.y, 0)) ** 2) ** 0.5
-                assert apart > r + radius[other.id], (node.id, other.id)
+def test_a_lost_term_stays_beside_the_won_one() -> None:
+    """The picture of a win explains it: the crash, the silence, the split vote and the quorum."""
+    frame = next(frame for frame in split_vote().frames if frame.kind == "become_leader")
+    texts = said(frame)
+    assert frame.scene.title.en == "Term 2 splits the vote, term 3 elects n3"
+    assert (texts["votes/2"], texts["votes/3"]) == ("term 2: split vote", "term 3: n3 wins")
+    rows = [voters_in(texts, row) for row in ("2/n2", "2/n4", "3/n3")]
+    assert rows == [["n2", "n3"], ["n4", "n5"], ["n3", "n4", "n2"]]
+    assert {"crash", "176 ms of silence", "last heartbeat", "led term 1"} <= set(texts.values())
 
 
-@pytest.mark.parametrize("size", [1, 5, 9])
-def test_words_stay_on_the_paper_and_are_big_enough(size: int) -> None:
-    """All text has a size of at least 12 px and is inside the picture, in both languages. Every
-    third step is drawn, since most show the same words as the one before.
-    """
-    trace = simulate(
-        size=size,
-        spares=2,
-        seed=3,
-        duration_ms=900,
-        clients=2,
-        config=Config(pre_vote=True),
-        faults=["at 600 change n1 n2"],
-    )
-    for step in trace[::3]:
-        scene = election_scene(step)
-        for shapes, width in ((scene.shapes, scene.width), (scene.card, scene.card_width)):
-            for shape, x in placed(shapes):
-                text = [text_at(shape.text, step.time_us, code) for code in ("en", "zh")]
-                assert shape.size >= 12, shape
-                room = (
-                    max(text_width(part, shape.size) for part in text) * 0.93
-                )  # estimated widths tend to be too large
-                left = x - {"start": 0, "middle": room / 2, "end": room}[shape.anchor]
-                assert left >= -1, (step.index, shape)
-                assert left + room <= width + 1, (step.index, shape)
+def test_nothing_is_told_before_it_happens() -> None:
+    """At the crash, the length of the silence is unknown; a vote is split only when all are in."""
+    frames = split_vote().frames
+    crash = next(frame for frame in frames if frame.kind == "crash")
+    assert not any("silence" in text or "term 2" in text for text in said(crash).values())
+    first_split = next(frame for frame in frames if "splits" in frame.scene.title.en)
+    assert voters_in(said(first_split), "2/n4") == ["n4", "n5"]
 
 
-def placed(shapes: tuple[Shape, ...], x: float = 0) -> list[tuple[Label, float]]:
-    """Return all labels with their positions."""
-    found: list[tuple[Label, float]] = []
-    for shape in shapes:
-        if isinstance(shape, Label):
-            found.append((shape, x + number_at(shape.x, 0)))
-        elif isinstance(shape, Group):
-            found += placed(shape.shapes, x + number_at(shape.x, 0))
-    return found
+def test_a_message_flies_from_its_sender_to_its_receiver() -> None:
+    """A request starts near its sender, and is near its receiver when it is due."""
+    frame = next(frame for frame in split_vote().frames if frame.kind == "become_candidate")
+    token = next(shape for shape in frame.scene.shapes if "n2 to n4" in str(shape.label))
+    for time_us, name in ((token.x.start_us, "n2"), (token.x.end_us, "n4")):
+        node = frame.scene.find(f"node/{name}")
+        assert math.dist((token.x.at(time_us), token.y.at(time_us)), (node.x, node.y)) < 50
 
 
-def test_what_did_not_change_is_drawn_once(story: Trace) -> None:
-    """The shapes of an unchanged server are reused, so the size of a film depends on the
-    changes.
-    """
-    first, second = story.at_ms(500), story.at_ms(560)
-    assert first.frame is not None
-    assert second.frame is not None
-    stage = Stage.of(first.frame)
-    scenes = [
-        stage.scene(step, step.frame, election_scene(step).caption)
-        for step in (first, first, second)
-    ]  # type: ignore[arg-type]
-    assert scenes[0].find("node/n1") is scenes[1].find("node/n1")
-    assert scenes[0].find("link/n1/n2") is scenes[2].find("link/n1/n2")
+def test_what_did_not_change_is_drawn_once() -> None:
+    """A heartbeat changes one timer; the lanes, the votes and the servers stay the same objects."""
+    one, other = [f.scene for f in split_vote().frames if f.kind == "receive_heartbeat"][:2]
+    assert all(one.find(own) is other.find(own) for own in ("lanes", "notes", "votes", "node/n4"))
 
 
-def test_a_laboratory_has_menus_and_a_film_has_none(story: Trace) -> None:
-    """Only a laboratory has menus, with the valid actions for each server."""
-    step = story.at_ms(650)
-    assert election_scene(step).find("node/n5").menu is None
-    live = election_scene(step, is_live=True)
-    assert (live.find("node/n5").menu, live.find("node/n1").menu) == ("node-stopped", "node-up")
-    assert election_scene(story.at_ms(500), is_live=True).find("node/n5").menu == "node-leader"
+@pytest.mark.parametrize("size", [1, 9, 12, 30])
+def test_any_number_of_servers_fits(size: int) -> None:
+    """Servers do not overlap, and a large group says how many lanes it leaves out."""
+    run = raft.simulate(size=size, seed=1, duration_ms=330, faults=["at 300 request x=1"])
+    document = film(run)
+    assert broken(document, most=3) == []
+    last = document.frames[-1]
+    discs = [last.scene.find(f"node/{name}") for name in run[-1].frame.nodes]
+    assert all(math.dist((a.x, a.y), (b.x, b.y)) > 12 for a, b in combinations(discs, 2))
+    assert said(last).get("lanes/more") == (f"+{size - 8} more" if size > 9 else None)
+    assert said(last)[f"switch/{run.where('become_leader')[-1].actor}/role"] == "leader"
 
 
-def test_learners_and_outsiders_say_so() -> None:
-    """A learner and a server outside the group have a label."""
-    trace = simulate(
-        size=3, spares=2, seed=4, duration_ms=1_200, faults=["at 600 change n1 n2 n3 learners n4"]
-    )
-    scene = scene_at(trace, 1_100)
-    notes = {
-        name: text_at(label.text, 0, "en")
-        for name in ("n4", "n5")
-        if isinstance(label := scene.find(f"node/{name}/note"), Label)
-    }
-    assert notes == {"n4": "learner", "n5": "not a member"}
-    assert not has(scene, "link/n1/n5")
-    assert has(scene, "link/n1/n4")
+def test_learners_outsiders_and_a_joint_configuration_are_named() -> None:
+    """A server without a vote says so, and a joint configuration has two quorums."""
+    faults = ["at 400 change n1 n2 n3 learners n4", "at 600 change n1 n2 n5"]
+    document = film(raft.simulate(size=3, spares=2, seed=4, duration_ms=800, faults=faults))
+    texts = said(document.frame_at(590_000))
+    assert (texts["switch/n4/role"], texts["switch/n5/role"]) == ("learner", "no member")
+    later = [frame for frame in document.frames if frame.time_us > 600_000]
+    assert "quorum: 2 of 3, 2 of 3" in {said(frame)["votes/quorum"] for frame in later}
 
 
-def test_a_joint_configuration_is_written_on_the_stage() -> None:
-    """During a joint configuration, the picture lists the old and the new group."""
-    trace = simulate(size=3, spares=2, seed=4, duration_ms=1_500, faults=["at 600 change n1 n2 n4"])
-    joint = next(step for step in trace.where("change_membership") if step.detail.outgoing)
-    assert has(election_scene(joint), "joint/2")
-    assert not has(scene_at(trace, 1_400), "joint/2")
-
-
-def test_a_step_without_frame_is_refused() -> None:
-    """For a run without frames, the error says how to get them."""
-    trace = simulate(size=3, seed=1, duration_ms=10, frames=False)
+def test_a_single_step_can_be_drawn() -> None:
+    """Only a lab has menus, and a step without a frame says how to get one."""
+    run = raft.simulate(size=5, seed=7, duration_ms=200)
+    won = run.where("become_leader")[0]
+    before = run[won.index - 2]
+    scene = election_scene(won, before)
+    assert said(Frame(won.time_us, "", "", scene))["votes/1"] == "term 1: n5 wins"
+    assert scene.find("node/n5").menu is None
+    assert election_scene(won, before, is_live=True).find("node/n5").menu == "node-leader"
     with pytest.raises(FramesError, match="frames=True"):
-        election_scene(trace[0])
+        election_scene(raft.simulate(size=3, seed=1, duration_ms=10, frames=False)[0])

@@ -1,6 +1,7 @@
 from __future__ import annotations
 
 import itertools
+from collections import Counter
 from collections.abc import Callable
 from pathlib import Path
 
@@ -44,10 +45,12 @@ def test_each_event_knows_the_frame_before_it(story: Trace) -> None:
 
 
 def test_a_film_of_200_steps_is_small(story: Trace) -> None:
-    """A film of a 200-step election with five servers is one file of at most 150 kB."""
+    """A film of a 200-step election with five servers is one file of at most 250 kB, with
+    the player and all three forms.
+    """
     assert len(story) >= 200
     page = play(story).to_html()
-    assert len(page.encode()) <= 150_000
+    assert len(page.encode()) <= 250_000
 
 
 def test_bands_are_terms_and_their_leaders(story: Trace) -> None:
@@ -104,10 +107,12 @@ def test_a_part_of_a_run_begins_with_the_state_it_finds(story: Trace) -> None:
     assert part.frames[-1].time_us <= 900_000 == part.last_us
 
 
-def test_the_panel_stays_with_the_last_server(story: Trace) -> None:
-    """A step without a server, such as a partition, does not change the panel."""
-    scenes = [frame.scene for frame in film(story).frames]
-    assert all(scene.focus for scene in scenes[1:])
+def test_replies_to_heartbeats_are_steps_only_in_a_lab(story: Trace) -> None:
+    """A film has every event except the ends of messages that it does not draw."""
+    kinds = [event.step.kind for event in events(story)]
+    shown = [frame.kind for frame in film(story).frames]
+    assert set(Counter(kinds) - Counter(shown)) == {"receive_heartbeat_reply", "message_lost"}
+    assert [frame.kind for frame in film(story, is_live=True).frames] == kinds
 
 
 def test_title_and_languages(story: Trace) -> None:

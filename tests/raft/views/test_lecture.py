@@ -1,99 +1,123 @@
-"""Tests for Raft's pictures on slides."""
+"""Tests for Raft's pictures on slides, and for the animations of the Raft lecture."""
 
 from __future__ import annotations
 
+import json
 from itertools import groupby
+from pathlib import Path
 
 import pytest
+from house.laws import broken, said, shown
 
 from k8sedu import raft
 from k8sedu.raft.views import film
-from k8sedu.sim.faults import partition, request
-from k8sedu.stage import Document, Frame, Group, Label, Rect
-from k8sedu.stage.scene import walk
+from k8sedu.stage import Document, Frame
 
-FAULTS = [
-    request("dinner=tea", at_ms=500),
-    partition("n1 n5 | n2 n3 n4", at_ms=700, until_ms=2_000),
-    request("dinner=pizza", at_ms=705),
-    request("dinner=soup", at_ms=1_500),
-]
+LECTURE = Path(__file__).parents[3] / "notebooks" / "lectures" / "raft.ipynb"
+ANSWERS = {
+    "Only until it stops": {"pizza is on 0 running servers"},
+    "The others still know": {"pizza is on 2 running servers"},
+    "n5, whose timeout was the shortest": {"term 1: n5 wins"},
+    "An eighth of a second": {"no leader for 126 ms", "900 ms"},
+    "Soup, which the majority has": {"soup: 5 of 5, a majority"},
+    "No: two of four are no majority": {"soup: 2 of 4, no majority"},
+    "Two leaders in one term": {"term 1: n1 and n3 win"},
+    "Nobody; then chance decides": {"term 1: split vote", "term 2: n5 wins"},
+    "It deposes a healthy leader": {"n5 leads", "term 8: n1 wins"},
+    "No: a leader needs all committed values": {"votes for n2: 2 of 3"},
+}
+"""The answer in a heading → texts that the last step of its animation shows."""
 
 
 @pytest.fixture(scope="module")
-def dinner() -> Document:
-    """Two leaders write different values, and one survives."""
-    run = raft.simulate(size=5, seed=7, duration_ms=3_000, faults=FAULTS)
-    lecture = film(run).lecture
-    assert lecture is not None
-    return lecture
+def slides() -> dict[str, Document]:
+    """Return each animation of the lecture by the answer in its heading."""
+    found, names, heading = {}, {}, ""
+    for cell in json.loads(LECTURE.read_text(encoding="utf-8"))["cells"]:
+        source = "".join(cell["source"])
+        if source.startswith("## "):
+            heading = source.splitlines()[0].rpartition("→ ")[2]
+        elif cell["cell_type"] == "code" and "import raft" in source:
+            exec(source, names)
+        elif cell["cell_type"] == "code" and "views.play" in source:
+            setup, _, last = source.rpartition("\n")
+            exec(setup, names)
+            found[heading] = eval(last.replace("views.play", "views.film"), names).lecture
+    return found
 
 
 def values(frame: Frame) -> dict[str, list[str]]:
     """Return the words in each server's log, as the picture shows them."""
-    shown: dict[str, list[str]] = {}
-    for shape in frame.scene.shapes:
-        if isinstance(shape, Group) and shape.id.startswith("value/"):
-            words = next(part.text for part in shape.shapes if isinstance(part, Label))
-            shown.setdefault(shape.id.split("/")[1], []).append(str(words))
-    return shown
+    logs: dict[str, list[str]] = {}
+    for own, text in said(frame).items():
+        if own.startswith("entry/"):
+            logs.setdefault(own.split("/")[1], []).append(text)
+    return logs
 
 
-def test_the_picture_shows_which_value_survives(dinner: Document) -> None:
-    """The logs hold words, not terms; at the end, the value of the minority is replaced."""
-    frames = dinner.frames
-    rivals = next(
-        frame for frame in frames if {"pizza", "soup"} <= {v[-1] for v in values(frame).values()}
-    )
+def step_with(document: Document, caption: str) -> Frame:
+    """Return the first frame whose caption contains a text."""
+    return next(frame for frame in document.frames if caption in frame.scene.caption.en)
+
+
+def test_the_last_step_shows_the_answer(slides: dict[str, Document]) -> None:
+    """Every animation of the lecture is legible, and ends with what its heading says."""
+    assert slides.keys() == ANSWERS.keys()
+    for answer, texts in ANSWERS.items():
+        assert texts <= set(said(slides[answer].frames[-1]).values()), answer
+        assert broken(slides[answer]) == [], answer
+        captions = [each for each, _ in groupby(f.scene.caption for f in slides[answer].frames)]
+        assert len(set(captions)) == len(captions) <= 10
+
+
+def test_each_side_counts_only_its_own_servers(slides: dict[str, Document]) -> None:
+    """Two servers never have "5 of 5", and only the majority has the strong frame."""
+    dinner = slides["Soup, which the majority has"]
+    cut = step_with(dinner, "network splits")
+    counts = [said(cut)[f"count/{side}/text"][:6] for side in (0, 1)]
+    assert counts == ["2 of 5", "3 of 5"]
+    assert [shown(cut)[f"side/{side}"].dashed for side in (0, 1)] == [True, False]
+    rivals = step_with(dinner, "soup is committed")
     assert values(rivals) == {
-        "n1": ["tea", "pizza"],
-        "n5": ["tea", "pizza"],
-        "n2": ["tea", "soup"],
-        "n3": ["tea", "soup"],
-        "n4": ["tea", "soup"],
+        **{name: ["tea", "pizza"] for name in ("n1", "n5")},
+        **{name: ["tea", "soup"] for name in ("n2", "n3", "n4")},
     }
-    assert values(frames[-1])["n1"] == ["tea", "soup"]
+    assert said(rivals)["count/0/text"] == "pizza: 2 of 5"
+    assert sum(own.endswith("/crown") for own in shown(rivals)) == 2
 
 
-def test_a_new_value_travels_before_the_caption_changes(dinner: Document) -> None:
-    """The picture before a new caption shows a copied value where it comes from: at the leader."""
-    captions = [frame.scene.caption for frame in dinner.frames]
-    commit = next(n for n, words in enumerate(captions) if "tea is committed" in str(words))
-    between, after = dinner.frames[commit - 1].scene, dinner.frames[commit].scene
+def test_half_of_the_servers_get_no_strong_frame() -> None:
+    """Two of four are no majority, on either side."""
+    faults = ["at 400 request x=1", "at 500 partition n1 n2"]
+    lecture = film(raft.simulate(size=4, seed=1, duration_ms=510, faults=faults)).lecture
+    shapes = shown(step_with(lecture, "network splits"))
+    assert [shapes[f"side/{side}"].dashed for side in (0, 1)] == [True, True]
+
+
+def test_a_refused_vote_is_drawn(slides: dict[str, Document]) -> None:
+    """The server that refuses has a cross, and the count is that of the votes."""
+    refusal = step_with(slides["No: a leader needs all committed values"], "n2 does not vote")
+    assert refusal.scene.find("ballot/n2/sign").name == "cross"
+    assert said(refusal)["count/votes/text"] == "votes for n3: 1 of 3"
+    in_ring = step_with(slides["Nobody; then chance decides"], "does not vote")
+    assert in_ring.scene.find(f"ballot/{in_ring.actor}/sign").name == "cross"
+
+
+def test_a_new_value_travels_before_the_caption_changes(slides: dict[str, Document]) -> None:
+    """The picture before a new caption has a copied value where it comes from: at the leader."""
+    frames = slides["The others still know"].frames
+    commit = frames.index(step_with(slides["The others still know"], "pizza is committed"))
+    between, after = frames[commit - 1].scene, frames[commit].scene
+    copy = next(own for own in shown(frames[commit]) if own in ("entry/n1/2/1", "entry/n2/2/1"))
     assert between.caption != after.caption
-    copy, leader = (after.find(f"value/{name}/2/1") for name in ("n4", "n5"))
-    start = between.find("value/n4/2/1")
-    assert isinstance(copy, Group)
-    assert isinstance(leader, Group)
-    assert isinstance(start, Group)
-    assert start.x == leader.x != copy.x
+    assert between.find(copy).x == after.find("entry/n3/2/1").x != after.find(copy).x
 
 
-def test_both_leaders_of_a_split_brain_look_like_leaders() -> None:
-    """Neither of them turns grey, and the caption names the disaster."""
-    run = raft.find_violation(raft.Rules.without("majority_size"), size=4, seed=1)
-    lecture = film(run).lecture
-    assert lecture is not None
-    last = lecture.frames[-1].scene
-    assert "Two leaders in one term" in str(last.caption)
-    crowns = [shape for shape in walk(last.shapes) if shape.id.endswith("/crown")]
-    assert len(crowns) == 2
-    assert lecture.spotlight is False
-
-
-def test_the_majority_has_the_strong_frame(dinner: Document) -> None:
-    """During a partition, each side has a box, and only the larger side's is closed."""
-    cut = next(frame for frame in dinner.frames if frame.kind == "partition")
-    sides = [s for s in cut.scene.shapes if isinstance(s, Rect) and s.id.startswith("side/")]
-    assert [side.dashed for side in sides] == [True, False]
-
-
-def test_each_step_says_something_new(dinner: Document) -> None:
-    """No caption comes twice, and there are about ten."""
-    captions = [words for words, _ in groupby(frame.scene.caption for frame in dinner.frames)]
-    assert len(set(captions)) == len(captions) <= 12
-
-
-def test_too_many_servers_keep_the_detailed_film() -> None:
-    """The names of ten servers would be too small."""
-    assert film(raft.simulate(size=11, seed=1, duration_ms=300)).lecture is None
+def test_given_logs_are_drawn() -> None:
+    """Each entry shows its term; of a log that is folded, the last index and term remain."""
+    logs = {"n1": [1, 1, 2], "n2": [1], "n3": [1, 1]}
+    first = film(raft.simulate(size=3, seed=1, duration_ms=50, logs=logs)).lecture.frames[0]
+    assert values(first) == {name: [f"term {t}" for t in terms] for name, terms in logs.items()}
+    long = logs | {"n3": [1] * 9}
+    first = film(raft.simulate(size=3, seed=1, duration_ms=50, logs=long)).lecture.frames[0]
+    assert said(first)["earlier/n1/text"] == "1–3: term 2"

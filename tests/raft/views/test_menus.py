@@ -19,9 +19,8 @@ def test_controls_show_the_run() -> None:
         "spares": 1,
         "loss": 25,
         "delay": 6.0,
-        "timeout": 150,
-        "range": 150,
     }
+    assert shown["timeouts"].value == (150, 300)
     assert all(
         control.low <= control.value <= control.high
         for control in shown.values()
@@ -30,6 +29,6 @@ def test_controls_show_the_run() -> None:
 
 
 def test_menus_speak_both_languages() -> None:
-    """Every menu item has its own Chinese text."""
-    lines = [action.label for menu in MENUS.values() for action in menu]
+    """Every menu item has its own Chinese text. An action without a label is a direct click."""
+    lines = [action.label for menu in MENUS.values() for action in menu if action.label]
     assert all(isinstance(label, Words) and label.en != label.zh for label in lines)

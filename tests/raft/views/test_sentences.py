@@ -63,3 +63,12 @@ def test_the_title_of_elections_names_the_fastest_and_the_slowest(language: str)
     assert "30" in said
     assert "170" in said
     assert "No election" in sentences.of_elections([Curve.measured("150-150", [], unfinished=3)]).en
+
+
+def test_the_title_of_terms_is_true_of_its_range() -> None:
+    """A leader that crashes does not "remain leader", and later leaders are not named."""
+    trace = raft.simulate(size=5, seed=7, duration_ms=1_600, faults=["at 900 crash n5"])
+    assert sentences.of_terms(trace, end_us=800_000).en.endswith("and remains leader")
+    assert sentences.of_terms(trace, end_us=950_000).en.endswith("and no leader follows it")
+    assert sentences.of_terms(trace, start_us=910_000, end_us=950_000).en.startswith("No server")
+    assert sentences.of_terms(trace, start_us=1_200_000).en.startswith("n1 wins term 2")
