@@ -34,7 +34,7 @@ def slides(steps: Sequence[Step], moments: Sequence[Moment], title: str | Words)
     for number in (0, *_chosen(moments)):
         moment, step = moments[number] if number else opening, steps[number]
         scene = painter.picture(moment, note=_without_revision(moments[1:number], moment))
-        scene = replace(scene, caption=told(moment).on_a_slide, subtitle="")
+        scene = replace(scene, caption=told(moment).on_a_slide)
         frames.append(Frame(step.time_us, step.kind, step.actor, scene))
     return lecture(title, frames)
 

@@ -480,7 +480,7 @@ STAGES = {
     "pages_append": Words("3 append a record", "3 追加记录"),
     "index_compact": Words("key index", "键索引"),
     "pages_compact": Words("backend", "后端"),
-    "compare": Words("1 compare", "1 比较"),
+    "compare": Words("compare", "比较"),
     "answer": Words("answer", "答复"),
     "refused": Words("answer", "答复"),
 }
@@ -559,23 +559,26 @@ def answer_texts(moment: Moment) -> list[str | Words]:
     ]
 
 
-def compaction_texts(moment: Moment, records: Records) -> list[Words]:
-    """Return what compaction has removed so far, and a shorter wording; nothing before one."""
-    at = moment.frame["compact_revision"]
+def state_texts(moment: Moment, records: Records) -> list[Words]:
+    """Return the store's revision and what compaction has removed, and shorter wordings."""
+    at, revision = moment.frame["compact_revision"], moment.frame["revision"]
     if at < 1:
-        return []
-    short = Words(f"Compacted at {at}", f"已压缩到 {at}")
+        return [Words(f"The store is at revision {revision}", f"存储的 revision 是 {revision}")]
+    short = [
+        Words(f"Revision {revision}, compacted at {at}", f"revision {revision}，已压缩到 {at}"),
+        Words(f"Compacted at {at}", f"已压缩到 {at}"),
+    ]
     if len(records.slots) - len(records.revisions) not in (1, 2, 3) or at > 40:
-        return [short]
+        return short
     holes = [slot for slot in records.slots[:60] if slot.record is None]
     names = [_name(slot.first) + f"–{slot.last.main}" * (slot.last != slot.first) for slot in holes]
     if not names:
-        return [short]
+        return short
     listed = _listed(names)
     return [
         Words(
-            f"Compacted at {at}: no read can return {listed.en} any more",
-            f"已压缩到 {at}：{listed.zh} 不会再被读到",
+            f"Compaction at {at} removed {listed.en}, which no later read needs",
+            f"压缩到 {at} 时删除了 {listed.zh}：之后的读取用不到",
         ),
-        short,
+        *short,
     ]

@@ -15,7 +15,7 @@ from functools import lru_cache
 from itertools import groupby
 from typing import NamedTuple
 
-from k8sedu.etcd.views.story_captions import answer_texts, compaction_texts, step_names
+from k8sedu.etcd.views.story_captions import answer_texts, state_texts, step_names
 from k8sedu.etcd.views.tree_layout import (
     Areas,
     Column,
@@ -71,8 +71,10 @@ class Backend:
         self.shapes = self.sheet.shapes
         self.leaves: dict[str, Box] = {}
         self.branches: list[Branch] = []
+        # On a phone, the branch pages are below the title, not beside it.
+        self._left = 12 if areas.form.name == "phone" else areas.gutter
 
-    def draw(self, start: Point | None, *, note: Words | None = None) -> None:
+    def draw(self, start: Point | None) -> None:
         """Draw the backend. `start` is the point at which the thread leaves the strip."""
         self._draw_leaves()
         self._draw_slots()
@@ -84,7 +86,6 @@ class Backend:
         if is_walked and start and aim:
             self._draw_thread(start, aim)
         self._write_notes(aim if is_walked else None, len(filled))
-        self._write_footer(aim, note)
 
     # -- leaves ------------------------------------------------------------------------------------
 
@@ -117,7 +118,7 @@ class Backend:
             if column.is_fold:
                 self.shapes.append(_fold(slot, self.records.count(slot.first, slot.last), box))
             elif slot.record is None:
-                is_new = moment.kind == "pages_compact" and slot.first in touched
+                is_new = slot.first in touched
                 self.shapes.append(_hole(slot, box, self.areas.size, is_new=is_new))
             else:
                 look = self._look(slot.record, is_touched=slot.first in touched)
@@ -154,7 +155,7 @@ class Backend:
             branch = self._branch(path[depth], path[depth + 1], x, row)
             self.branches.insert(0, branch)
             x = branch.port(path[depth + 1]) or x
-        drawn = [*self.branches, *self._siblings()]
+        drawn = [*self.branches, *(self._siblings() if len(depths) == len(path) - 1 else ())]
         for branch in drawn:
             lit = path[path.index(branch.name) + 1] if is_walked and branch.name in path else ""
             self.shapes.append(_branch_shape(branch, lit))
@@ -165,11 +166,13 @@ class Backend:
         """Place a branch page so that its link to a child is at x, if there is room."""
         page = self.records.pages["pages"][name]
         center, count = page["children"].index(child), len(page["children"])
-        cell = int(text_width(f"from {self._first(page['keys'][-1])}", 13)) + 14
-        left, right = self.areas.gutter, self.areas.backend.w - 12
+        near = range(max(center - 6, 0), min(center + 7, count))
+        firsts = {place: self._first(page["keys"][place]) for place in near}
+        cell = int(text_width(f"from {max(firsts.values(), key=len)}", 13)) + 14
+        left, right = self._left, self.areas.backend.w - 12
         room = min(right - left, 380)
         shown = around(center, [cell] * count, room if count * cell <= room else room - 2 * MORE)
-        links = tuple((page["children"][at], self._first(page["keys"][at])) for at in shown)
+        links = tuple((page["children"][at], firsts[at]) for at in shown)
         folded = shown.start, count - shown.stop
         width = cell * len(shown) + MORE * sum(map(bool, folded))
         x -= MORE * bool(folded[0]) + cell * (center - shown.start + 0.5)
@@ -193,7 +196,7 @@ class Backend:
                     x = max(branch.box.x, own.box.x + own.box.w + 16)
                 end = x + branch.box.w
                 is_free = all(end < each.box.x or each.box.x + each.box.w < x for each in taken)
-                if is_free and self.areas.gutter <= x and end <= self.areas.backend.w - 12:
+                if is_free and self._left <= x and end <= self.areas.backend.w - 12:
                     taken.append(branch._replace(box=branch.box._replace(x=x)))
                     yield taken[-1]
 
@@ -208,6 +211,7 @@ class Backend:
             if parent is None or x is None:
                 stub = Path(f"page-link/{name}", "M0,0v-6", x=box.middle, y=box.y, stroke="grey")
                 self.shapes.append(stub)
+                self.sheet.keep_clear_of([(box.middle, box.y - 6), (box.middle, box.y)])
             elif name not in walked:
                 end = min(max(x, box.x + 26), box.x + box.w - 26), box.y
                 self.sheet.link(f"page-link/{name}", (x, parent.box.y + parent.box.h), end, "grey")
@@ -238,56 +242,61 @@ class Backend:
         areas, sheet = self.areas, self.sheet
         top, right = areas.backend.y, areas.backend.w - 12
         sheet.write(
-            "backend/title", [Words("Backend", "后端")], [Spot(14, top + 16)], size=15, weight=600
+            "backend/title",
+            [Words("Backend", "后端")],
+            [Spot(14, top + 16), Spot(right, top + 16, "end")],
+            size=15,
+            weight=600,
         )
         branch = self.branches[0].box if self.branches else None
         if aim is not None:
             box = branch or Box(max(aim.middle, areas.gutter + 8), top + 8, 0, 28)
             spots = [Spot(box.x + box.w + 14, box.level), Spot(box.x - 14, box.level, "end")]
-            spots += [Spot(right, top + 16, "end"), Spot(areas.gutter, top + 16)]
-            sheet.sign("step/3", RECORD, step_names(self.moment)[RECORD], spots)
+            spots += [Spot(right, top + 16, "end"), Spot(areas.gutter + 20, top + 16)]
+            sheet.sign("step/3", step_names(self.moment)[RECORD], spots, number=RECORD)
         count = len(self.records.revisions)
         about = [Words("B+tree, on disk", "B+ 树，在磁盘上")]
         folded = Words(f"{shown} of {count} records", f"{count} 条记录中的 {shown} 条")
         above = areas.leaves.y - 10
-        spots = [Spot(right, above, "end"), Spot(14, above), Spot(right, top + 16, "end")]
+        spots = [Spot(14, above), Spot(right, above, "end"), Spot(right, top + 16, "end")]
         if areas.form.name == "page":
             about.append(Words("revision → key, value", "revision → 键、值"))
             for number, text in enumerate(about):
                 line = [Spot(14, top + 35 + 17 * number)]
                 sheet.write(f"backend/about/{number}", [text], line, fill="muted")
-            self._name_pages(spots if shown == count else [])
         elif shown == count:
             line = [Spot(14, top + 33), Spot(areas.gutter + 4, top + 16)]
             sheet.write("backend/about/0", about, line, fill="muted")
         if shown < count:
             sheet.write("backend/folded", [folded], spots, fill="muted")
+        if areas.form.name == "page":
+            self._name_pages()
 
-    def _name_pages(self, spots: list[Spot]) -> None:
+    def _name_pages(self) -> None:
         last = list(self.leaves.values())[-1:]
-        spots = [Spot(box.x + box.w, box.y - 10, "end") for box in last if spots]
+        spots = [Spot(box.x + box.w, box.y - 10, "end") for box in last]
         leaves = Words("leaf pages" if len(self.leaves) > 1 else "leaf page", "叶子页")
-        self.sheet.write("backend/leaves", [leaves] * len(last), spots, fill="muted")
+        self.sheet.write("backend/leaves", [leaves], spots, fill="muted")
         for box in [branch.box for branch in self.branches[:1]]:
             beside = [Spot(box.x - 10, box.level, "end"), Spot(box.x + box.w + 10, box.level)]
             self.sheet.write(
                 "backend/branch", [Words("branch page", "分支页")], beside, fill="muted"
             )
 
-    def _write_footer(self, aim: Column | None, note: Words | None) -> None:
-        areas, sheet, moment = self.areas, self.sheet, self.moment
-        bottom = areas.leaves.y + areas.leaves.h
-        y = bottom + (12 if areas.form.name == "slide" else 17)
-        spots = [Spot(areas.backend.w - 14, y, "end")]
-        if moment.kind == "refused":
-            sheet.sign("answer", "cross", answer_texts(moment), spots)
-        elif moment.kind == "answer":
-            if aim is not None and aim.x > areas.backend.w * 0.6:
-                spots.insert(0, Spot(aim.x, y))
-            style = {"size": areas.size, "weight": 600, "fill": "text:orange"}
-            sheet.write("answer", answer_texts(moment), spots, **style)
-        wordings = [note] if note else compaction_texts(moment, self.records)
-        sheet.write("backend/state", wordings, [Spot(14, y), Spot(14, y + 22)], fill="muted")
+
+def footer(moment: Moment, records: Records, areas: Areas, note: Words | None) -> list[Shape]:
+    """Write the answer at the end of a request, and the note or else the state of the store."""
+    sheet = Sheet(areas, areas.backend)
+    y = areas.leaves.y + areas.leaves.h + (12 if areas.form.name == "slide" else 17)
+    spots = [Spot(areas.backend.w - 14, y, "end")]
+    if moment.kind == "refused":
+        sheet.sign("answer", answer_texts(moment), spots, icon="cross")
+    elif moment.kind == "answer":
+        texts = answer_texts(moment)
+        sheet.write("answer", texts, spots, size=areas.size, weight=600, fill="text:orange")
+    wordings = [note] if note else state_texts(moment, records)
+    sheet.write("backend/state", wordings, [Spot(14, y), Spot(14, y + 22)], fill="muted")
+    return sheet.shapes
 
 
 @lru_cache(maxsize=256)

@@ -243,9 +243,9 @@ class Strip:
             sheet.write("strip/absent", [absent], places, fill="muted")
         if condition is not None and condition["holds"] is not None:
             mark = "check" if condition["holds"] else "cross"
-            sheet.sign("condition", mark, condition_texts(condition), spots)
+            sheet.sign("condition", condition_texts(condition), spots, number=REVISION, icon=mark)
         elif moment.reached >= REVISION:
-            sheet.sign("step/2", REVISION, step_names(moment)[REVISION], spots)
+            sheet.sign("step/2", step_names(moment)[REVISION], spots, number=REVISION)
         elif is_open:
             own = Words(f"revisions of {name}", f"{name} 的 revision")
             sheet.write("strip/title", [own, name], spots, fill="muted")

@@ -112,7 +112,9 @@ class IndexLayout:
             parent, position = self._chain[depth - 1]
             names = list(self.nodes[parent]["children"][max(position - 4, 0) : position + 5])
         center = names.index(name)
-        names = names[max(center - 4, 0) : center + 5]
+        # If levels are folded anyway, more neighbors would only distract from the path.
+        reach = 4 if len(self.depths) == len(self._chain) else 1
+        names = names[max(center - reach, 0) : center + reach + 1]
         center = names.index(name)
         left, right = self._limits(number)
         row = [self._node(each, place if each == name else 0, number) for each in names]
@@ -376,7 +378,7 @@ def _write_notes(sheet: Sheet, layout: IndexLayout, moment: Moment) -> None:
     lines = [Spot(112, 18)] if form == "phone" else [Spot(14, y) for y in (37, 54, 71)]
     if moment.reached >= KEY:
         y = {"page": 98, "slide": 66, "phone": 46}[form]
-        sheet.sign("step/1", KEY, step_names(moment)[KEY], [Spot(14, y)])
+        sheet.sign("step/1", step_names(moment)[KEY], [Spot(14, y)], number=KEY)
     for number, text in enumerate(_about(layout, moment)):
         sheet.write(f"index/about/{number}", [text], lines[number : number + 1], fill="muted")
     for key in moment.risen[-1:]:

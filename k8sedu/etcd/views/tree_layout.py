@@ -93,7 +93,7 @@ AREAS = {
         backend=Box(0, 330, 366, 240),
         branch_rows=(((372, 28),), ((360, 21), (392, 21))),
         leaves=Box(6, 434, 354, 80),
-        slot_widths=(46, 72),
+        slot_widths=(46, 76),
     ),
 }
 """Name of a form → its areas."""
@@ -250,9 +250,9 @@ def value_size(areas: Areas) -> float:
 def _wanted(moment: Moment, records: Records, center: int) -> Iterator[int]:
     """Yield numbers of slots, the most important first."""
     yield center
-    read = records.place(Revision(moment.read_at, 2**62))
-    yield read
-    yield from (records.place(record.revision) for record in moment.records[1:5])
+    yield records.place(Revision(moment.read_at, 2**62))
+    if moment.verb != "compact":  # scattered holes would crowd out the records between them
+        yield from (records.place(record.revision) for record in moment.records[1:5])
     history = KeyHistory(moment.final, moment.key)
     own = len(history.between(Revision(0), records.slots[center].last)) - 1
     for number in (own - 1, own + 1, own - 2, own + 2):

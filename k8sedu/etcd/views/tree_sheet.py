@@ -59,28 +59,37 @@ class Sheet:
         return label
 
     def sign(
-        self, name: str, mark: int | str, wordings: Sequence[str | Words], spots: Sequence[Spot]
+        self,
+        name: str,
+        wordings: Sequence[str | Words],
+        spots: Sequence[Spot],
+        *,
+        number: int = 0,
+        icon: str = "",
     ) -> None:
-        """Write a text after the number of a step, or after the icon "check" or "cross"."""
+        """Write a text after the number of a step, the icon "check" or "cross", or both."""
         for text in (*wordings, ""):
-            wide = widest(text) + 26
+            wide = widest(text) + 24 * (bool(number) + bool(icon)) + 2
             for spot in spots:
                 box = Box(spot.x - (wide if spot.anchor == "end" else 0), spot.y - 10, wide, 20)
                 if self.notes.is_free(box):
                     self.notes.keep_clear(box)
-                    self.shapes += _sign(name, mark, text, (box.x + 10, spot.y))
+                    self.shapes += _sign(name, text, (box.x + 10, spot.y), number, icon)
                     return
 
 
 @lru_cache(maxsize=256)
-def _sign(name: str, mark: int | str, text: str | Words, at: Point) -> tuple[Shape, ...]:
-    if isinstance(mark, int):
-        return (numbered(name, at, mark, text),)
-    role = "green" if mark == "check" else "vermillion"
-    icon = Icon(f"{name}/icon", *at, mark, size=15, fill=role, layer=MARKS)
-    x, y = at
-    words = Label(f"{name}/text", x + 14, y, text, anchor="start", fill=f"text:{role}", layer=MARKS)
-    return (icon, words) if text else (icon,)
+def _sign(name: str, text: str | Words, at: Point, number: int, icon: str) -> tuple[Shape, ...]:
+    if not icon:
+        return (numbered(name, at, number, text),)
+    parts: list[Shape] = [numbered(name, at, number)] if number else []
+    x, y = at[0] + 24 * len(parts), at[1]
+    role = "green" if icon == "check" else "vermillion"
+    parts.append(Icon(f"{name}/icon", x, y, icon, size=15, fill=role, layer=MARKS))
+    if text:
+        ink = f"text:{role}"
+        parts.append(Label(f"{name}/text", x + 14, y, text, anchor="start", fill=ink, layer=MARKS))
+    return tuple(parts)
 
 
 @lru_cache(maxsize=256)

@@ -13,11 +13,11 @@ from __future__ import annotations
 from dataclasses import replace
 
 from k8sedu.etcd.views.story_captions import stage_names, told
-from k8sedu.etcd.views.tree_backend import Backend
+from k8sedu.etcd.views.tree_backend import Backend, footer
 from k8sedu.etcd.views.tree_generations import Strip
 from k8sedu.etcd.views.tree_index import IndexLayout, draw_index, request_width
 from k8sedu.etcd.views.tree_layout import AREAS, Column, columns
-from k8sedu.etcd.views.tree_moments import Moment, moment_of
+from k8sedu.etcd.views.tree_moments import RECORD, REVISION, Moment, moment_of
 from k8sedu.etcd.views.tree_search import Records
 from k8sedu.language import Words
 from k8sedu.stage.forms import PAGE, Form
@@ -48,8 +48,7 @@ def two_trees(
     'orange'
     """
     scene = Painter(form).picture(moment_of(frame))
-    subtitle = scene.subtitle if subtitle is None else subtitle
-    return replace(scene, caption=caption, subtitle=subtitle)
+    return replace(scene, caption=caption, subtitle=subtitle or "")
 
 
 class Painter:
@@ -72,6 +71,7 @@ class Painter:
         self._known: list[tuple[int, Records]] = []
         self._layout: tuple[object, IndexLayout] | None = None
         self._index: tuple[object, list[Shape], Point | None] | None = None
+        self._backend: tuple[object, list[Shape]] | None = None
         self._columns: tuple[object, list[Column]] | None = None
 
     def scene(self, moment: Moment) -> Scene:
@@ -92,11 +92,10 @@ class Painter:
         index, start = self._drawn_index(moment)
         strip = Strip(moment, placed, final, self.areas)
         strip.draw(start, is_live=self.is_live)
-        backend = Backend(moment, placed, now, self.areas)
-        backend.draw(strip.picked, note=note)
+        backend = self._drawn_backend(moment, placed, now, strip.picked)
+        last_line = footer(moment, now, self.areas, note)
         return self.areas.form.scene(
-            (*self._ground, *index, *strip.shapes, *backend.shapes),
-            subtitle=f"revision {moment.frame['revision']}",
+            (*self._ground, *index, *strip.shapes, *backend, *last_line),
             handles=strip.handles,
         )
 
@@ -114,6 +113,18 @@ class Painter:
             self._columns = subject, columns(moment, records, self.areas)
         return self._columns[1]
 
+    def _drawn_backend(
+        self, moment: Moment, placed: list[Column], records: Records, start: Point | None
+    ) -> list[Shape]:
+        phase = moment.kind if moment.kind in ("ask", "index_change", "index_compact") else ""
+        request = moment.key, moment.anchor, moment.records, moment.is_write
+        state = (records, placed, request, phase, moment.reached >= RECORD and start)
+        if self._backend is None or self._backend[0] != state:
+            backend = Backend(moment, placed, records, self.areas)
+            backend.draw(start)
+            self._backend = state, backend.shapes
+        return self._backend[1]
+
     def _drawn_index(self, moment: Moment) -> tuple[list[Shape], Point | None]:
         key, width = moment.key, request_width(moment, self.areas)
         nodes = moment.frame["index"]["nodes"]
@@ -125,7 +136,7 @@ class Painter:
             layout = IndexLayout(moment.frame, key, self.areas, request_width=width)
             self._layout = (key, width), layout
         layout = self._layout[1]
-        progress = min(moment.reached, 2), moment.risen, moment.records
+        progress = min(moment.reached, REVISION), moment.risen, moment.records
         state = (layout, moment.command, moment.frame.get("txn"), progress)
         if self._index is None or self._index[0] != state:
             self._index = (state, *draw_index(moment, layout, is_live=self.is_live))
