@@ -7,7 +7,7 @@ from collections.abc import Callable
 from k8sedu.kube.proxy.lab.chapters import Chapter
 from k8sedu.kube.proxy.lab.lab_state import LabError, LabState
 from k8sedu.kube.proxy.views.routing_steps import outcome_words
-from k8sedu.kube.proxy.views.routing_words import many
+from k8sedu.kube.proxy.views.routing_words import STATES, many
 from k8sedu.language import Words
 from k8sedu.stage.explore import Event
 
@@ -77,7 +77,7 @@ def _probe(state: LabState, event: Event) -> Chapter:
     else:
         name, passes = state.living()[-1].name, event.value == "passes"
     state.probe(name, passes=passes)
-    word = Words("ready", "就绪") if passes else Words("not ready", "未就绪")
+    word = STATES["ready" if passes else "not ready"]
     return Chapter(state, Words(f"{name} {word.en}", f"{name} {word.zh}"), _probed(state, name))
 
 

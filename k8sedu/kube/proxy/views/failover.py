@@ -29,7 +29,7 @@ EVENTS = {
     "kill": Words("killed", "被杀死"),
     "delete": Words("deleted", "被删除"),
     "gone": POD_LOOKS["Gone"].words,
-    "unready": Words("not ready", "未就绪"),
+    "unready": POD_LOOKS["Running"].words,
 }
 """The faults of a run, with their words in a chart."""
 
@@ -164,7 +164,7 @@ def failover_timeline(
     with charts.style(theme):
         for mode, trace in by_mode.items():
             _mode(ax, mode, trace, lanes, theme)
-        _key(ax, len(lanes), language, theme)
+        _key(ax, language, theme)
     ax.set_yticks(range(len(lanes)), [f"{mode}  {node}" for mode, node in lanes])
     ax.set_ylim(len(lanes) - 0.4, -0.6)
     start_us, end_us = _span(by_mode)
@@ -244,7 +244,7 @@ def _incidents(by_mode: Mapping[str, Trace]) -> list[Incident]:
     return found
 
 
-def _key(ax: Axes, lanes: int, language: str | None, theme: Theme) -> None:
+def _key(ax: Axes, language: str | None, theme: Theme) -> None:
     ax.barh(
         0,
         0,
@@ -266,7 +266,8 @@ def _key(ax: Axes, lanes: int, language: str | None, theme: Theme) -> None:
     )
     ax.legend(
         loc="upper center",
-        bbox_to_anchor=(0.5, -0.1 - 0.55 / (0.5 + 0.3 * lanes)),
+        bbox_to_anchor=(0.5, 0),
+        borderaxespad=4,
         ncols=3,
         fontsize=9,
     )

@@ -106,6 +106,11 @@ def _says_seen(walks: Sequence[Walk], odd: set[str]) -> Words:
             "**The Pod sees the client IP** in every mode.", "**每种模式下 Pod 都看到客户端 IP。**"
         )
     names = _listed(odd, walks)
+    if all(_is_program(walk) for walk in walks if walk.mode in odd):
+        return Words(
+            f"**In {names.en}, a program copies the bytes** and hides the client IP.",
+            f"**在 {names.zh} 模式下，程序复制字节，**Pod 看不到客户端 IP。",
+        )
     return Words(
         f"**In {names.en}, the Pod does not see the client IP.**",
         f"**在 {names.zh} 模式下，Pod 看不到客户端 IP。**",

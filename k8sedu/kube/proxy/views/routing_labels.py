@@ -29,7 +29,7 @@ def text(name: str, x: float, y: float, words: str | Words, room: float, **style
     A name loses its middle, because the Pods of a Deployment differ only at the end.
 
     >>> text("name", 0, 0, "web-6bd658495d-mgmwk", 100).text
-    'web…d-mgmwk'
+    'web…-mgmwk'
     """
     size = style.get("size", LETTER)
     room /= BOLD if style.get("weight", 400) >= 600 else 1

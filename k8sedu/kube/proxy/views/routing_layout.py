@@ -168,24 +168,39 @@ def rows_of(routing: Routing, layout: Layout) -> Rows:
 
 def _chosen(routing: Routing, layout: Layout) -> tuple[PodFacts, ...]:
     """Return the Pods that get rows of their own, sorted by node with the client's node first."""
-    ruled = set(routing.rules.endpoints)
-
-    def urgency(pod: PodFacts) -> int:
-        if pod.endpoint == routing.acting:
-            return 0
-        if pod.state == "dead" and pod.endpoint not in ruled and pod.endpoint not in routing.listed:
-            return 2 if routing.count(endpoint=pod.endpoint, outcome="lost") else 4
-        if pod.state != "ready":
-            return 1
-        return 2 if pod.endpoint in ruled else 3
-
-    ranked = sorted(routing.pods, key=urgency)
+    ranked = _ranked(routing)
     count = len(ranked) if len(ranked) <= layout.most else layout.most - 1
     while _pod_height(ranked[:count], layout.pods, has_rest=count < len(ranked)) < LOWEST_POD:
         count -= 1
     kept = set(ranked[:count])
     shown = (pod for pod in routing.pods if pod in kept)
     return tuple(sorted(shown, key=lambda pod: (pod.node != routing.node, len(pod.node), pod.node)))
+
+
+def _ranked(routing: Routing) -> list[PodFacts]:
+    """Return the Pods, first those that the reader most needs to see."""
+    ruled = set(routing.rules.endpoints)
+    counts = routing.counts or {}
+    lost_at = {key.endpoint for key in counts if key.outcome == "lost"}
+    # One working Pod always has a row. With session affinity, it is the one that the client uses.
+    used = (key.endpoint for key in reversed(list(counts)) if key.origin == "client")
+    wanted = (*(used if routing.service.affinity_seconds else ()), *routing.rules.inside)
+    working = next((each for each in wanted if routing.listed.get(each) == "ready"), "")
+
+    def urgency(pod: PodFacts) -> int:
+        if pod.endpoint == routing.acting:
+            return 0
+        if pod.state != "ready" and pod.endpoint in ruled:
+            return 1
+        if pod.endpoint == working:
+            return 2
+        if pod.state == "dead":
+            return 4 if pod.endpoint in lost_at or pod.endpoint in routing.listed else 7
+        if pod.state != "ready":
+            return 3
+        return 5 if pod.endpoint in ruled else 6
+
+    return sorted(routing.pods, key=urgency)
 
 
 def _pod_height(shown: Sequence[PodFacts], area: Box, *, has_rest: bool) -> float:

@@ -188,8 +188,11 @@ def _selecting(service: ServiceFacts, selected: int, layout: Layout) -> Iterator
 
 def _writing(service: ServiceFacts, mode: str, layout: Layout) -> Iterator[Shape]:
     top = bottom(layout.slice)
-    writes = MODE_WORDS[mode].writes if service.cluster_ip else Words("writes no rules", "不写规则")
-    lines = [Words("kube-proxy watches it", "kube-proxy 监视它，"), _after("and ", writes)]
+    follows, writes = Words("kube-proxy watches it", "kube-proxy 监视它，"), MODE_WORDS[mode].writes
+    if not service.cluster_ip:
+        follows = Words("kube-proxy ignores it", "kube-proxy 不理会它，")
+        writes = Words("writes no rules", "不写规则")
+    lines = [follows, Words(f"and {writes.en}", writes.zh)]
     x = right(layout.rules) - (12 if layout.form.name == "phone" else 36)
     if service.cluster_ip:
         yield _arrow("arrow/rules", (x, top), (x, layout.rules.y - 1))
@@ -203,7 +206,3 @@ def _writing(service: ServiceFacts, mode: str, layout: Layout) -> Iterator[Shape
             yield text(name, x + 7, top + 20 + ROW * row, line, 186, fill="text:blue")
         else:
             yield text(name, x - 9, top + 30 + ROW * row, line, 190, anchor="end", fill="text:blue")
-
-
-def _after(start: str, words: Words) -> Words:
-    return Words(start + words.en, words.zh)

@@ -170,3 +170,14 @@ def rest_box(count: int, served: Served, box: Box) -> Group:
         label=Words(many(count, "more Pod"), f"另外 {count} 个 Pod"),
         details=(*details, (Words("lost", "丢失"), str(served.lost))),
     )
+
+
+@lru_cache(maxsize=8)
+def no_pods(layout: Layout) -> Group:
+    """Draw the empty place of the Pods."""
+    wide = layout.pods.w - 14
+    parts = (
+        Rect("pods/none/box", 0, -24, wide, 48, r=8, stroke="grey", dashed=True),
+        Label("pods/none/text", wide / 2, 0, Words("no Pods", "没有 Pod"), fill="muted"),
+    )
+    return Group("pods/none", layout.pods.x + 7, layout.rules.level, parts)

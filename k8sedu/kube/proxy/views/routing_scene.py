@@ -119,6 +119,8 @@ def _pods(routing: Routing, rows: Rows, layout: Layout, menu: PodMenu | None) ->
     for pod in rows.shown:
         box, served = rows.pods[pod.endpoint], _served(routing, (pod,))
         yield routing_pods.pod_box(pod, served, box, size, menu(pod) if menu else None)
+    if not routing.pods:
+        yield routing_pods.no_pods(layout)
     if rows.folded:
         served = _served(routing, rows.folded)
         yield routing_pods.rest_box(len(rows.folded), served, rows.pods[REST])

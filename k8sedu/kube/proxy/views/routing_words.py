@@ -17,21 +17,21 @@ from k8sedu.kube.proxy.nftables.names import base_of, endpoint_base_of
 from k8sedu.kube.proxy.packet import socket_of, socket_text
 from k8sedu.kube.proxy.ports import ServicePortName
 from k8sedu.kube.proxy.views.routing import Connection, PodFacts, Routing, Rules, ServiceFacts
+from k8sedu.kube.views.looks import MESSAGE_LOOKS, POD_LOOKS
 from k8sedu.language import Words
 from k8sedu.stage.shapes import Detail
 
 STATES = {
-    "ready": Words("ready", "就绪"),
-    "not ready": Words("not ready", "未就绪"),
-    "starting": Words("starting", "启动中"),
-    "terminating": Words("terminating", "终止中"),
-    "dead": Words("gone", "已消失"),
+    "ready": POD_LOOKS["Ready"].words,
+    "not ready": POD_LOOKS["Running"].words,
+    "starting": POD_LOOKS["ContainerCreating"].words,
+    "terminating": POD_LOOKS["Terminating"].words,
+    "dead": POD_LOOKS["Gone"].words,
 }
 OUTCOMES = {
-    "answered": Words("answered", "得到应答"),
+    **{name: MESSAGE_LOOKS[name].words for name in ("answered", "rejected", "dropped")},
     "lost": Words("lost", "丢失"),
-    "rejected": Words("rejected", "被拒绝"),
-    "dropped": Words("dropped", "被丢弃"),
+    # Only userspace mode has this outcome here: kube-proxy accepts, finds no Pod, and hangs up.
     "refused": Words("closed", "被关闭"),
 }
 

@@ -98,6 +98,8 @@ class Story(NamedTuple):
     node: str
     hidden: int
     """Number of endpoints for which the picture has no room."""
+    is_virtual: bool = False
+    """Whether the packet is for a ClusterIP that exists only in rules."""
 
     def pod(self, endpoint: str) -> str:
         """Return the Pod's name, or its address if the name is unknown."""
@@ -124,12 +126,19 @@ def walk_lecture(
         names or {},
         node.settings.node_name if node is not None else "",
         len(choices) - len(shown),
+        _is_virtual(walk, node),
     )
     frames = [
         Frame(number * STEP_US, kind, "", picture(tuple(_picture(story, kind, passed)), words))
         for number, (kind, passed, words) in enumerate(_steps(story))
     ]
     return lecture(title, frames)
+
+
+def _is_virtual(walk: Walk, node: Any) -> bool:
+    """IPVS mode gives each ClusterIP to an interface of the node, so the node does have it."""
+    ports = node.tracker.ports.values() if node is not None and walk.mode != "ipvs" else ()
+    return any(port.cluster_ip == walk.packet.destination for port in ports)
 
 
 def _choices(walk: Walk, node: Any) -> tuple[Choice, ...]:
@@ -212,14 +221,27 @@ def _steps(story: Story) -> Iterator[tuple[str, int, Words]]:
         ),
     )
     if walk.answer is not None:
-        yield (
-            "answer",
-            chosen or 0,
-            Words(
-                f"**The reply comes from {walk.answer.source}.** The node changed it back.",
-                f"**应答来自 {walk.answer.source}：**节点把地址改了回来。",
-            ),
+        yield "answer", chosen or 0, _closing(story, walk.answer.source)
+
+
+def _closing(story: Story, sender: str) -> Words:
+    """Return the sentence of the last step, the reply. It is also the conclusion of the film."""
+    walk = story.walk
+    if walk.is_known:
+        pod = story.pod(walk.endpoint)
+        return Words(
+            f"**Every packet of this connection** goes to {pod}.",
+            f"**这个连接的每个数据包**都发往 {pod}。",
         )
+    if story.is_virtual:
+        return Words(
+            f"**No machine has {sender}:** the node rewrites the reply, too.",
+            f"**没有哪台机器拥有 {sender}：**应答也由节点改写。",
+        )
+    return Words(
+        f"**The reply comes from {sender}.** The node changed it back.",
+        f"**应答来自 {sender}：**节点把地址改了回来。",
+    )
 
 
 def _opening(walk: Walk) -> Words:

@@ -35,7 +35,8 @@ def test_the_rule_that_fits_leads_to_the_pod(
     ip = walk.endpoint.partition(":")[0]
     assert arrival.find(f"rule/{walk.endpoint}").fill == "orange"
     assert arrival.find(f"program/{ip}").fill == "blue"
-    assert said(shown)[-1].startswith("The reply comes from 10.96.12.7")
+    closing = "The reply comes from" if mode == "ipvs" else "No machine has"
+    assert said(shown)[-1].startswith(f"{closing} 10.96.12.7")
 
 
 def test_a_passed_rule_has_its_share(walks: dict[str, Walk], node: ProxyNode) -> None:
@@ -62,6 +63,7 @@ def test_only_what_stands_out_is_lit(walks: dict[str, Walk], node: ProxyNode) ->
         **dict.fromkeys(walks, "card"),
         "userspace": "orange",
     }
+    assert said(shown)[-1].startswith("In userspace, a program copies the bytes")
 
 
 def test_an_unknown_address_is_left_alone(node: ProxyNode) -> None:
@@ -76,4 +78,5 @@ def test_a_known_connection_tries_no_rule(node: ProxyNode) -> None:
     first, second = (route(packet, node, "iptables", rng=Random(2)) for _ in range(2))
     shown = said(lecture(packet_walk_film(second, node)))
     assert shown[0] == "The next packet to 10.96.12.7:80, in an open connection."
+    assert shown[-1] == f"Every packet of this connection goes to {first.endpoint.split(':')[0]}."
     assert shown[1] == f"The kernel remembers this connection: {first.endpoint.partition(':')[0]}."
