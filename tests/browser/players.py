@@ -11,6 +11,8 @@ from k8sedu.stage.encoding import encode
 
 HOME = "document.querySelector('.k8sedu-film > div')"
 PLAYER = f"{HOME}.k8sedu"
+IN_LAB = "[...document.querySelectorAll('*')].map((e) => e.k8sedu).find(Boolean)"
+"""The first player in JupyterLab."""
 Watch = Callable[..., Watched]
 CARD = {
     "kind": "task",
@@ -101,3 +103,20 @@ def choose_option(page: Any, name: str) -> None:
     """Open the options of the first player, and press one of them."""
     page.get_by_role("button", name="speed, save and help").first.click()
     page.get_by_role("dialog").get_by_role("button", name=name).click()
+
+
+def until_said(page: Any, words: str) -> None:
+    """Wait until a lab in JupyterLab has paused, with these words in its title or caption."""
+    page.wait_for_function(
+        f"""(words) => {{
+            const {{ root, clock, title, caption }} = {IN_LAB};
+            const isSaid = `${{title.textContent}} ${{caption.textContent}}`.includes(words);
+            return isSaid && !clock.busy && !root.hasAttribute("aria-busy");
+        }}""",
+        arg=words,
+    )
+
+
+def click(page: Any, name: str, *, role: str = "button") -> None:
+    """Press a button of the player, or choose a shape, an item of its menu or a segment."""
+    page.locator(".player").get_by_role(role, name=name).first.click()

@@ -6,6 +6,8 @@ from typing import Any
 import pytest
 
 from browser.chromium import Watched
+from browser.players import IN_LAB as PLAYER
+from browser.players import click, until_said
 
 pytestmark = pytest.mark.browser
 
@@ -17,8 +19,6 @@ from k8sedu.kube import scheduler
 laboratory = scheduler.lab()
 laboratory
 """
-PLAYER = "[...document.querySelectorAll('*')].map((e) => e.k8sedu).find(Boolean)"
-OUTCOME = f"{PLAYER}.film.frames[{PLAYER}.clock.index].kind"
 
 
 def answered(page: Any) -> None:
@@ -28,26 +28,6 @@ def answered(page: Any) -> None:
     )
 
 
-def until_said(page: Any, words: str) -> None:
-    """Wait for this caption, because the new film may arrive after the response."""
-    page.wait_for_function(
-        f"(words) => {PLAYER}.root.querySelector('.caption').innerText.includes(words)", arg=words
-    )
-    answered(page)
-
-
-def pick(page: Any, name: str, value: str) -> None:
-    """Choose a value in one of the lists below the player."""
-    page.locator(".player label").filter(has=page.get_by_text(name, exact=True)).locator(
-        "select"
-    ).select_option(value)
-
-
-def click(page: Any, name: str, *, role: str = "button") -> None:
-    """Press a button, or choose a node or an item of its menu."""
-    page.locator(".player").get_by_role(role, name=name).first.click()
-
-
 def test_the_scheduler_answers_to_every_hand(in_lab: InLab) -> None:
     """A list, a node's menu and the manifest change the verdicts at the current time; an error in
     the manifest is shown; placing the Pod continues, and undo goes back.
@@ -55,11 +35,11 @@ def test_the_scheduler_answers_to_every_hand(in_lab: InLab) -> None:
     watched = in_lab("scheduler-lab.ipynb", SCHEDULER)
     page = watched.page
     until_said(page, "n4 is chosen")
-    pick(page, "node affinity", "must zone=b")
+    page.get_by_role("combobox", name="node affinity").select_option("must zone=b")
     until_said(page, "Only n4 is left")
     click(page, "node n4")
     click(page, "cordon it", role="menuitem")
-    until_said(page, "No node is left")
+    until_said(page, "web-1 stays Pending")
     box = page.locator(".player textarea")
     box.fill(box.input_value().replace("- b\n", "- c\n"))
     page.keyboard.press("Control+Enter")
@@ -71,8 +51,7 @@ def test_the_scheduler_answers_to_every_hand(in_lab: InLab) -> None:
     click(page, "place it")
     page.wait_for_function(f"() => {PLAYER}.film.bands.length === 2")
     answered(page)
-    assert page.evaluate(OUTCOME) == "select_host"
-    page.get_by_text("web-2", exact=True).first.wait_for()
+    page.locator(".player .stage").get_by_text("web-2").first.wait_for()
     click(page, "undo")
     page.wait_for_function(f"() => {PLAYER}.film.bands.length === 1")
     watched.no_failed_requests()
@@ -92,20 +71,18 @@ def test_services_answer_to_every_hand(in_lab: InLab) -> None:
     """
     watched = in_lab("services-lab.ipynb", SERVICES)
     page = watched.page
-    until_said(page, "A Service and its Pods")
+    until_said(page, "3 ready Pods")
     click(page, "pod web-1")
     click(page, "kill it", role="menuitem")
     until_said(page, "web-1 is dead")
-    click(page, "send 1000")
-    page.get_by_text("since the last change: 1000 requests").wait_for()
-    answered(page)
-    click(page, "sync the node")
+    click(page, "Send 1000")
+    until_said(page, "of 1000 connections are lost")
+    click(page, "Sync the node")
     until_said(page, "The node has synced")
-    pick(page, "mode", "ipvs")
+    click(page, "ipvs", role="radio")
     until_said(page, "kube-proxy restarts in ipvs mode")
-    page.wait_for_function(f"() => {PLAYER}.film.bands.length === 5")
     click(page, "undo")
-    page.wait_for_function(f"() => {PLAYER}.film.bands.length === 4")
+    until_said(page, "The node has synced")
     watched.no_failed_requests()
 
 

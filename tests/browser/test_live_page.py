@@ -106,7 +106,7 @@ def test_a_page_on_a_stick_answers_as_python_does(
         "(hash) => { location.hash = hash; }",
         _held({"laboratory": "cell-1/9", "recipe": laboratory.recipe, "step": 0}),
     )
-    page.locator(".k8sedu-cell").last.get_by_role("heading", name="Raft laboratory").wait_for()
+    page.locator(".k8sedu-cell").last.get_by_role("group", name="Raft lab").wait_for()
     with page.expect_download() as download:
         choose_option(page, "save as one HTML file")
     saved = download.value.path().read_text(encoding="utf-8")

@@ -7,6 +7,8 @@ from typing import Any
 import pytest
 
 from browser.chromium import Lab, Watched
+from browser.players import IN_LAB as PLAYER
+from browser.players import until_said
 
 pytestmark = pytest.mark.browser
 
@@ -19,7 +21,6 @@ laboratory = raft.lab(size=5, seed=7)
 laboratory
 """
 SAVE = 'laboratory.save("run.html", live=False)'
-PLAYER = "[...document.querySelectorAll('*')].map((e) => e.k8sedu).find(Boolean)"
 
 
 def go_to(page: Any, time_ms: float) -> None:
@@ -52,38 +53,35 @@ def opened(in_lab: Callable[..., Watched]) -> Watched:
 
 
 def test_the_leader_stops_when_clicked_and_another_is_elected(opened: Watched) -> None:
-    """The user chooses "stop" in the leader's menu: it stops at the current time, which stays the
-    same, and later a different server becomes leader.
+    """The user chooses "stop" in the leader's menu: it stops at the current time, and the lab plays
+    on until a different server is the leader.
     """
     page = opened.page
     go_to(page, 620)
     page.get_by_role("button", name="n5, leader").first.click()
     page.get_by_role("menuitem", name="stop (crash)").click()
     page.get_by_role("button", name="n5, stopped").first.wait_for()
-    assert now_ms(page) == 620
-    page.locator(".player").focus()
-    page.keyboard.press("End")
-    page.get_by_role("button", name="leader of term 2").first.wait_for()
+    until_said(page, "Term 2 elects")
+    assert page.evaluate(f"{PLAYER}.film.frames.find((f) => f.kind === 'crash').time") == 620_000
+    assert page.evaluate(f"{PLAYER}.film.frames[{PLAYER}.clock.index].kind") == "become_leader"
     opened.no_failed_requests()
 
 
 def test_stepping_back_and_forking_keep_the_past(opened: Watched) -> None:
-    """After an action in the past, all earlier steps stay the same, and later ones are removed."""
+    """After an action in the past, all earlier steps stay the same, and a notice names the rest."""
     page = opened.page
     go_to(page, 900)
     page.get_by_role("button", name="n5, leader").first.click()
     page.get_by_role("menuitem", name="stop (crash)").click()
     page.get_by_role("button", name="n5, stopped").first.wait_for()
-    page.locator(".player").focus()
-    for _ in range(12):
-        page.keyboard.press("ArrowLeft")
-    page.wait_for_function(f"() => !{PLAYER}.clock.busy && {PLAYER}.clock.time < 900000")
+    go_to(page, 800)
     page.get_by_role("button", name="n5, leader").first.wait_for()
     here_us, before = round(now_ms(page) * 1000), past(page, round(now_ms(page) * 1000))
     page.get_by_role("button", name="n1, follower").first.click()
     page.get_by_role("menuitem", name="pause").click()
     page.get_by_role("button", name="n1, paused").first.wait_for()
     assert past(page, here_us) == before
+    page.get_by_text("Undo brings it back").wait_for()
     page.locator(".player").focus()
     page.keyboard.press("End")
     page.wait_for_function(f"() => !{PLAYER}.clock.busy")
@@ -98,7 +96,6 @@ def test_the_saved_file_plays_without_a_network(lab: Lab, opened: Watched, watch
     saved = Path(lab.folder) / "run.html"
     watched = watch(offline=True)
     watched.page.goto(saved.as_uri())
-    watched.page.get_by_role("heading", name="Raft laboratory").wait_for()
     watched.page.get_by_role("button", name="Play", exact=True).click()
     watched.page.wait_for_function(f"() => {PLAYER}.clock.time > 5000")
     watched.no_network()

@@ -11,9 +11,16 @@ from matplotlib.image import imread
 from browser.chromium import Watched
 from browser.lanes import lanes, operations
 from browser.players import PLAYER, Watch, answer, at_rest, box_of, go, index, playing
+from k8sedu.stage.encoding import encode
 
 pytestmark = pytest.mark.browser
 
+ARRIVE = f"""(state) => {{
+    for (const [name, value] of Object.entries(state)) {PLAYER}.model.set(name, value);
+    {PLAYER}.onDocument();
+    {PLAYER}.onStep();
+}}"""
+"""Deliver a film together with its first step, as a widget does."""
 LAG = f"""() => {{
     const player = {PLAYER}, {{ clock, stage }} = player, lags = [];
     clock.play();
@@ -113,13 +120,13 @@ def test_curtain_and_playhead_never_lag(watch: Watch) -> None:
 def test_a_lab_pauses_at_the_consequence(watch: Watch, motion: str) -> None:
     """After an action the lab plays on, or jumps with reduced motion, and tells Python the step."""
     watched = playing(watch, lanes(), reduced_motion=motion)
-    go(watched, 10)
     watched.page.evaluate(f"{PLAYER}.clock.speed = 5")
     watched.page.evaluate(f"""() => {{
         const {{ clock }} = {PLAYER}, play = clock.play;
         clock.play = () => {{ window.hasPlayed = true; play.call(clock) }};
     }}""")
-    answer(watched, lanes(plays=True, until=13))
+    film = encode(lanes(plays=True, start=11, until=13))
+    watched.page.evaluate(ARRIVE, {"document": film, "step": 11})
     at_rest(watched)
     assert index(watched) == watched.page.evaluate(f"{PLAYER}.model.get('step')") == 13
     assert watched.page.evaluate("Boolean(window.hasPlayed)") == (motion != "reduce")

@@ -181,7 +181,11 @@ export class Player {
     for (const kind of ["keyup", "keypress"]) this.root.addEventListener(kind, (event) => event.stopPropagation());
     this.root.addEventListener("click", (event) => this.clear(event), true); // before the click opens something else
     this.onDocument = () => this.replace();
-    this.onStep = () => !this.isShort && this.model.get("step") !== this.clock.index && this.go(this.model.get("step"));
+    this.onStep = () => {
+      const step = this.model.get("step"), isNews = step !== this.stepOfFilm; // a step that comes with a film is where that film has begun
+      this.stepOfFilm = undefined;
+      if (isNews && !this.isShort && step !== this.clock.index) this.go(step);
+    };
     this.onMessage = (message) => receive(this, message);
     this.onCard = () => (this.controls.arrange(), this.layout.measure());
     this.model.on("change:card", this.onCard);
@@ -419,6 +423,7 @@ export class Player {
     this.root.removeAttribute("aria-busy");
     this.film = this.stage.film = this.decoded();
     this.clock.replace(this.film);
+    this.stepOfFilm = this.model.get("step");
     this.curtain.forget();
     this.wasDragged = this.handles.answered();
     this.furnish();
