@@ -5,9 +5,12 @@ from __future__ import annotations
 from typing import Any
 
 import pytest
+from house.laws import said
 
 from k8sedu.borg.lab import Laboratory, lab
+from k8sedu.stage.document import Frame
 from k8sedu.stage.explore import Event
+from k8sedu.stage.splice import shared
 from k8sedu.workload import Job, Machine, Resources, Workload
 
 NOW = 6_000_000
@@ -140,3 +143,73 @@ def test_a_machine_that_is_not_there_is_told_in_the_picture(laboratory: Laborato
     assert laboratory.trace.digest() == digest
     do(laboratory, action="crash", shape="machine/m1")
     assert laboratory.trace.where("machine_crash")
+
+
+def consequence(laboratory: Laboratory) -> Frame:
+    """Return the frame at which the last action pauses."""
+    assert laboratory.film.plays
+    return laboratory.film.frames[laboratory.film.until]
+
+
+def test_the_priority_decides_whether_the_job_gets_a_machine() -> None:
+    """On the five machines, web/0 stays pending as batch work and preempts as production."""
+    small = lab()
+    small.press("priority", value="110")
+    small.press("submit")
+    assert consequence(small).scene.title.en == "web/0 stays pending: no machine is feasible"
+    small.press("undo")
+    small.press("priority", value="200")
+    small.press("submit")
+    texts = said(consequence(small))
+    assert [texts[f"machine/m{number}/verdict"] for number in range(1, 6)] == [
+        "constraint not met: ssd=yes",
+        "needs 4 cores, 2 free; prod never preempts prod",
+        "needs 8 GiB, 4 GiB free; prod never preempts prod",
+        "feasible, by preempting 2 batch tasks",
+        "feasible, by preempting 1 batch task",
+    ]
+    assert texts["landing/name"] == "m5"
+    before, after = (small.trace_until(small.film.until - back) for back in (1, 0))
+    assert [run[-1].frame.tasks["web/0"].state for run in (before, after)] == ["pending", "running"]
+
+
+@pytest.mark.parametrize(
+    ("what", "kind"),
+    [
+        ({"control": "kill_master"}, "master_ready"),
+        ({"action": "crash", "shape": "machine/m1"}, "refuse"),
+        ({"action": "crash", "shape": "replica/b5"}, "replica_down"),
+        ({"control": "kill_scheduler"}, "end"),
+    ],
+)
+def test_an_action_plays_on_to_its_consequence(
+    laboratory: Laboratory, what: dict[str, str], kind: str
+) -> None:
+    """The film keeps its past, equals the film drawn whole, and pauses at the consequence."""
+    before = laboratory.film
+    do(laboratory, **what)
+    assert consequence(laboratory).kind == kind
+    assert shared(before.frames, laboratory.film.frames) == before.steps_before(NOW + 1)
+    assert laboratory.film.frames == tuple(Laboratory(laboratory.plan).film.frames)
+
+
+def test_a_waiting_task_is_followed() -> None:
+    """A click shows why a task waits now, or plays on to its placement; the run stays the same."""
+    small = lab()
+    run = small.trace
+    small.click("task/api/1", "follow")
+    texts = said(consequence(small))
+    assert texts["pill/text"].startswith("api/1 needs 7 cores")
+    assert texts["machine/m4/verdict"] == "needs 7 cores, 6 free even with preemption"
+    small.stand_at(run.where("submit", job="logs")[0].time_us)
+    small.click("task/logs/1", "follow")
+    assert consequence(small)[1:3] == ("place", "logs/1")
+    assert small.trace is run
+
+
+def test_replacing_later_actions_is_announced(laboratory: Laboratory) -> None:
+    """Only an action before other actions has a notice."""
+    do(laboratory, NOW, action="crash", shape="machine/m2")
+    assert not laboratory.film.notice
+    do(laboratory, NOW - 2_000_000, control="submit")
+    assert "1 later action" in laboratory.film.notice.en

@@ -9,6 +9,7 @@ from pathlib import Path
 from typing import Any
 
 import pytest
+from house.laws import said, shown
 from matplotlib import pyplot as plt
 
 from k8sedu.borg import views
@@ -20,7 +21,7 @@ from k8sedu.borg.views.charts import PHASES
 from k8sedu.borg.views.layout import Layout
 from k8sedu.language import Words
 from k8sedu.stage.document import Document
-from k8sedu.stage.shapes import Rect, Token
+from k8sedu.stage.shapes import Token
 from k8sedu.trace import Trace
 from k8sedu.workload import Job, Machine, Resources, Workload
 from k8sedu.workload.views.film import ScheduleError
@@ -73,7 +74,7 @@ def test_every_step_is_said_in_both_languages(films: list[Document]) -> None:
         for frame in film.frames:
             assert isinstance(frame.scene.caption, Words)
             english, chinese = frame.scene.caption
-            assert english.startswith("**")
+            assert english.rstrip("*").endswith(".")
             assert "_" not in english
             assert any("\u4e00" <= letter <= "\u9fff" for letter in chinese)
 
@@ -127,46 +128,53 @@ def test_a_silent_borglet_is_asked_and_says_nothing(trace: Trace) -> None:
     assert not any(shape.id == "message/poll/m2" for shape in polls[2].shapes)
 
 
-def test_what_really_runs_is_written_where_the_books_differ(trace: Trace) -> None:
-    """Below a disconnected machine, and only there, is the number of tasks that it still runs."""
-    film = views.film(trace)
-    cut_off = trace.where("machine_cut_off")[0].time_us
+def test_what_really_runs_is_written_where_the_books_differ(
+    trace: Trace, films: list[Document]
+) -> None:
+    """From the moment that a machine is cut off, its row says how many tasks it still runs."""
+    cut_off = trace.where("machine_cut_off")[0]
     told = [
-        frame
-        for frame in film.frames
-        if any(shape.id == "machine/m1/truth" for shape in frame.scene.shapes)
+        (frame.time_us, text)
+        for frame in films[0].frames
+        if frame.scene.stages == ()
+        and "no response" in (text := said(frame).get("machine/m1/verdict", ""))
     ]
-    assert told
-    assert told[0].time_us == cut_off
-    before = [
-        shape.id
-        for frame in film.frames
-        if frame.time_us < 5_000_000
-        for shape in frame.scene.shapes
-    ]
-    assert not any(shape.endswith("/truth") for shape in before)
-
-
-def test_ports_are_a_column_like_the_others(trace: Trace) -> None:
-    """A task with one of four ports has a quarter of the column's height."""
-    film = views.film(trace)
-    scene = next(
-        frame.scene
-        for frame in film.frames
-        if any(shape.id == "task/web/0/ports" for shape in frame.scene.shapes)
+    assert told[0] == (
+        cut_off.time_us,
+        f"no response; still runs {len(cut_off.detail.tasks)} tasks",
     )
-    block = scene.find("task/web/0/ports")
-    machine = next(
-        name for name in ("m1", "m2", "m3") if _inside(block, scene.find(f"machine/{name}"))
-    )
-    column = scene.find(f"machine/{machine}/ports/column")
-    assert isinstance(block, Rect)
-    assert isinstance(column, Rect)
-    assert float(block.h) == pytest.approx(float(column.h) / 4)  # type: ignore[arg-type]  # neither moves
 
 
-def _inside(block: Any, box: Any) -> bool:
-    return bool(box.x <= block.x <= box.x + box.w and box.y <= block.y <= box.y + box.h)
+def test_a_failover_is_visible_with_its_time(trace: Trace, films: list[Document]) -> None:
+    """The picture names the working master or says that there is none, beside a clock."""
+    for step in (*trace.where("master_lost"), *trace.where("master_ready")):
+        frame = next(each for each in films[0].frames if each[:2] == (step.time_us, step.kind))
+        status = "no master" if step.kind == "master_lost" else f"Borgmaster: {step.actor}"
+        assert (said(frame)["status"], said(frame)["clock"]) == (
+            status,
+            f"t = {step.time_us / 1e6:.1f} s",
+        )
+
+
+def test_ports_are_a_bar_like_the_others(films: list[Document]) -> None:
+    """A task with one of four ports has a quarter of the bar."""
+    shapes = shown(next(each for each in films[0].frames if each[1:3] == ("place", "web/0")))
+    assert shapes["landing/ports/web/0"].w == pytest.approx(shapes["landing/ports"].w / 4, abs=2)
+
+
+def test_charts_mark_faults_and_leaders_under_true_titles(trace: Trace) -> None:
+    """Every fault and election in range has a mark, and the title names the longest phase."""
+    elected = f"leader/{trace.where('become_leader')[1].time_us}"
+    marks = {line.get_gid() for line in views.head_of_line({"one": trace}).lines}
+    assert marks >= {"fault/5000000", "fault/8000000", "fault/12000000", elected}
+    ax = views.recovery_timeline({"one": trace})
+    assert {line.get_gid() for line in ax.lines} == {"fault/8000000", "fault/12000000", elected}
+    (phases,) = views.failovers(trace)
+    assert max(phases, key=phases.get) == "silence"
+    assert ax.get_title(loc="left") == "Detecting the failure takes longest"
+    stuck = simulate(duration_ms=3_000, faults=["at 1000 crash masters"], frames=False)
+    assert views.recovery_timeline({"one": stuck}).get_title(loc="left").startswith("No new master")
+    plt.close("all")
 
 
 @pytest.mark.parametrize("machines", [1, 6, 12, 40])

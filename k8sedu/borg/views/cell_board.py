@@ -210,12 +210,12 @@ def _status(more: Frozen) -> tuple[Words, bool]:
 def _trouble(machine: Frozen, borglet: Frozen) -> Verdict | None:
     """Return what is wrong with a machine, which the master may not know yet."""
     count = len(borglet.tasks)
-    runs_ = Words(f"still runs {counted(count, 'task')}", f"仍在运行 {count} 个任务")
+    still = Words(f"still runs {counted(count, 'task')}", f"仍在运行 {count} 个任务")
     if borglet.answers:
         back = Words("back, but still recorded as down", "已恢复，但仍记录为宕机")
         return None if machine.up else Verdict("alert", (back,))
     if borglet.works:
-        return Verdict("alert", (Words("no response", "没有响应"), runs_))
+        return Verdict("alert", (Words("no response", "没有响应"), *([still] if count else [])))
     if machine.tasks:
         stale = Words("its tasks are still on record", "它的任务仍在记录中")
         return Verdict("alert", (Words("switched off", "已关机"), stale))

@@ -69,7 +69,7 @@ class Examination:
         if victims is None:
             return Score(signed(total), about=Words(f"score {total}", f"得分 {total}"))
         cost = self._cost(victims)
-        count = Words(counted(len(victims), "victim"), f"{len(victims)} 个牺牲者")
+        count = Words(counted(len(victims), "victim"), f"抢占 {len(victims)} 个")
         terms = ((PACKING, signed(round(total, 2) + cost)), (count, signed(-cost)))
         about = Words(
             f"packing {total + cost:+.4f} (fit, mix of priorities, spreading),"

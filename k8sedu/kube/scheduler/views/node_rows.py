@@ -61,7 +61,8 @@ NO_SCORES = Words("nothing is scored", "不打分")
 
 def section(queue: str, tasks: Iterable[Task]) -> Section:
     """Return a part of the scheduling queue."""
-    return Section(*QUEUES[queue], tuple(tasks))
+    aside = Words("until", "截止") if queue == "backoff" else ""
+    return Section(*QUEUES[queue], tuple(tasks), aside)
 
 
 def resources_for(pod: Any, residents: Iterable[Iterable[Any]]) -> tuple[str, ...]:

@@ -73,6 +73,8 @@ class RunCycle:
         yield self._moment(self.pop, "filter", title, self._filtered())
         if self.outcome.kind == "assume" and self.outcome.detail.score is not None:
             yield self._scored()
+        else:
+            self.board = self.board._replace(unscored=nodes.NO_SCORES)
 
     def nominated(self, step: Step) -> Moment:
         """Return the moment in which PostFilter has chosen a node and its victims."""
@@ -86,19 +88,19 @@ class RunCycle:
         self.board = self.board._replace(
             rows=rows, chosen=self.node, stage=SCORE, unscored=nodes.NO_SCORES
         )
-        said_ = Words(
+        why = Words(
             "Every node has failed the filter, so PostFilter looks for Pods of lower priority.",
             "所有节点都没有通过过滤，于是 PostFilter 寻找优先级更低的 Pod。",
         )
         return self._moment(
-            step, "nominate", nodes.nominating(self.name, self.node, self.victims), said_
+            step, "nominate", nodes.nominating(self.name, self.node, self.victims), why
         )
 
     def refused(self, step: Step) -> Moment:
         """Return the moment in which the Pod goes back to the queue."""
         now = self.boards.board(step.expect_frame(), step.time_us, acting=[self.key])
         about = self.pod._replace(about=step.detail.message)
-        self.board = self.board._replace(queue=now.queue, task=about, unscored=nodes.NO_SCORES)
+        self.board = self.board._replace(queue=now.queue, task=about)
         to = QUEUES.get(step.detail.get("to", ""), Words("the queue", "队列"))
         if self.victims:
             note = Words("the victims keep their room until they end", "牺牲者终止之前仍占用资源")
@@ -114,11 +116,11 @@ class RunCycle:
                 f"{self.name} stays Pending: no node passes the filter",
                 f"{self.name} 保持 Pending：没有节点通过过滤",
             )
-        said_ = Words(
+        why = Words(
             f"It is not bound in this cycle, and joins {to.en}.",
             f"它在本轮没有被绑定，进入{to.zh}。",
         )
-        return self._moment(step, "refuse", title, said_)
+        return self._moment(step, "refuse", title, why)
 
     def assumed(self, step: Step) -> Moment:
         """Return the moment in which the scheduler counts the Pod on its node."""
@@ -129,11 +131,11 @@ class RunCycle:
         )
         node = clipped(self.node)
         title = Words(f"{self.name} is assumed on {node}", f"假定 {self.name} 在 {node} 上")
-        said_ = Words(
+        why = Words(
             "The next Pod already takes it into account, although the binding is not stored yet.",
             "绑定还没有保存，但调度下一个 Pod 时已经把它算在内。",
         )
-        return self._moment(step, "assume", title, said_)
+        return self._moment(step, "assume", title, why)
 
     def bound(self) -> Board:
         """Return the board after the API server has stored the binding."""

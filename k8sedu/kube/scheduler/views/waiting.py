@@ -215,6 +215,7 @@ def _legend(ax: Axes) -> None:
         fontsize=9,
         columnspacing=1.0,
         handlelength=1.2,
+        markerscale=0.6,
         borderaxespad=0,
     )
 
@@ -233,7 +234,7 @@ def _bar(ax: Axes, span: Span, lane: int, whole_us: int, theme: Theme) -> None:
     _, role, thick = STATES[span.state]
     width = span.end_us - span.start_us
     ax.barh(lane, width, left=span.start_us, height=thick, color=colour(role, theme), linewidth=0)
-    if span.state == "backoff" and width > 0.06 * whole_us:
+    if span.state == "backoff" and width > 0.06 * whole_us and span.end_us < whole_us:
         ax.text(
             span.start_us + width / 2,
             lane,

@@ -90,7 +90,7 @@ class Section(NamedTuple):
     title: Words
     role: str
     tasks: tuple[Task, ...]
-    aside: str = ""
+    aside: str | Words = ""
 
 
 class Rule(NamedTuple):

@@ -189,7 +189,12 @@ def _columns(shown: Sequence[Row], layout: Layout) -> Iterator[Shape]:
         wordings = [joined((name, most), Words(": ", "：")), most, name]
         if len(sizes) > 1:
             long = Words(f"{name.en}: up to {most.en}", f"{name.zh}：最多 {most.zh}")
-            wordings = [long, joined((name, most), both(" ≤ ")), name]
+            wordings = [
+                long,
+                joined((name, most), both(" ≤ ")),
+                joined(("≤", most), both(" ")),
+                name,
+            ]
         text = fitting(wordings, bar.w + GAP - 2)
         y = layout.area.top - 10
         yield Label(f"column/{bar.resource}", bar.x, y, text, anchor="start", fill="muted")

@@ -125,6 +125,7 @@ def test_stepping_back_and_doing_something_else_forks(laboratory: Laboratory) ->
     do(laboratory, step=back, control="cpu", value=1_000)
     assert len(laboratory.chapters) == 2
     assert laboratory.chapters[0] is last[0]
+    assert "2 later actions" in laboratory.film.notice.en
     do(laboratory, control="undo", value=True)
     assert laboratory.chapters == last
     for _ in range(4):
@@ -142,6 +143,7 @@ def test_an_important_pod_evicts(laboratory: Laboratory) -> None:
     victims = [victim.name for victim in laboratory.preemption.victims]
     node = laboratory.preemption.nominated_node
     assert victims
+    assert laboratory.film.frames[laboratory.film.until].kind == "nominate"
     do(laboratory, control="evict", value=True)
     assert not {pod.name for pod in laboratory.state.running} & set(victims)
     assert laboratory.explanation.node == node

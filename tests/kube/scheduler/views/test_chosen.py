@@ -3,12 +3,13 @@
 from __future__ import annotations
 
 import pytest
+from house.laws import said
 
 from k8sedu.kube import scheduler
 from k8sedu.kube.scheduler import builders
 from k8sedu.kube.scheduler.explain.explanation import Explanation
 from k8sedu.kube.scheduler.views import cycle_film
-from k8sedu.kube.scheduler.views.chosen import left_over, shown_nodes
+from k8sedu.kube.scheduler.views.chosen import shown_nodes
 
 
 @pytest.fixture(scope="module")
@@ -26,7 +27,6 @@ def many() -> Explanation:
 def test_few_nodes_are_all_shown(placed: Explanation) -> None:
     """If there is enough space, all nodes are shown."""
     assert shown_nodes(placed, 11) == list(placed.nodes)
-    assert left_over(placed, placed.nodes) is None
 
 
 def test_of_many_the_chosen_one_and_every_reason_are_shown(many: Explanation) -> None:
@@ -46,12 +46,15 @@ def test_of_many_the_chosen_one_and_every_reason_are_shown(many: Explanation) ->
 
 def test_the_rest_is_counted(many: Explanation) -> None:
     """The shown and the counted nodes together are all nodes."""
-    shown = shown_nodes(many, 11)
-    rest = left_over(many, shown)
-    assert rest is not None
-    passing = sum(many.verdicts[name].is_success for name in many.nodes if name not in shown)
-    assert rest.en == f"and 49 more nodes: {passing} pass, {49 - passing} are rejected"
-    assert cycle_film(many).frames[-1].scene.find("rest")
+    film = cycle_film(many)
+    for frames in (film.frames, film.phone, film.lecture.frames):
+        texts = said(frames[-1])
+        rest = [name for name in many.nodes if f"node/{name}/name" not in texts]
+        passing = sum(many.verdicts[name].is_success for name in rest)
+        assert many.node not in rest
+        assert texts["rest"] == (
+            f"+{len(rest)} more nodes, {passing} feasible, {len(rest) - passing} rejected"
+        )
 
 
 def test_a_node_that_must_be_there_is_there(many: Explanation) -> None:

@@ -4,20 +4,19 @@ and leaves nothing out.
 
 from __future__ import annotations
 
-from itertools import pairwise
 from pathlib import Path
-from typing import Any
+from random import Random
 
 import pytest
+from house.laws import broken, said, shown
 
 from k8sedu.kube import scheduler
+from k8sedu.kube.api.objects import Pod
 from k8sedu.kube.scheduler import builders
 from k8sedu.kube.scheduler.explain.explanation import Explanation
 from k8sedu.kube.scheduler.preemption.evaluator import Preemption
 from k8sedu.kube.scheduler.views import cycle, cycle_film, cycle_scene
-from k8sedu.language import Words
 from k8sedu.stage.document import Document
-from k8sedu.stage.shapes import Icon, Label
 
 
 @pytest.fixture(scope="module")
@@ -25,14 +24,13 @@ def films(placed: Explanation, pending: Explanation, room: Preemption) -> tuple[
     return cycle_film(placed), cycle_film(pending, preemption=room)
 
 
-def test_every_scene_is_whole_and_told_in_both_languages(films: tuple[Document, Document]) -> None:
-    """IDs are unique, every clickable shape has a name, and every caption has two languages."""
+def test_the_films_keep_the_laws_of_pictures(films: tuple[Document, Document]) -> None:
+    """Every form is legible, and every title and caption has two languages."""
     for film in films:
+        assert broken(film, most=4) == []
         for frame in film.frames:
-            frame.scene.check()
-            assert isinstance(frame.scene.caption, Words)
             assert frame.scene.caption.en != frame.scene.caption.zh
-            assert frame.scene.caption.en.count("**") == frame.scene.caption.zh.count("**") == 2
+            assert frame.scene.title.en != frame.scene.title.zh
 
 
 def test_the_extension_points_come_in_their_order(films: tuple[Document, Document]) -> None:
@@ -45,93 +43,84 @@ def test_the_extension_points_come_in_their_order(films: tuple[Document, Documen
     assert kinds == ["pop", "pre_filter", "filter", "fit_error", "post_filter", "nominate"]
 
 
-def test_a_node_is_grey_from_its_first_refusal_on(
+def test_a_node_has_its_reason_from_its_first_rejection_on(
     placed: Explanation, films: tuple[Document, Document]
 ) -> None:
-    """The row of a rejected node has a cross or a wall in the column of that plugin, nothing after
-    it, and the reason; before that, it looks like the others.
-    """
+    """A row has a cross exactly when one of the filters that have run has rejected its node."""
     frames = [frame for frame in films[0].frames if frame.kind == "filter"]
-    for name, status in placed.verdicts.items():
-        if status.is_success:
-            continue
-        place = list(placed.filters).index(status.plugin)
-        before, after, end = (
-            frames[place - 1] if place else films[0].frames[0],
-            frames[place],
-            frames[-1],
-        )
-        assert f"node/{name}/note" not in {shape.id for shape in before.scene.shapes}
-        sign: Any = after.scene.find(f"cell/{name}/{place}")
-        assert sign.name == ("wall" if status.code == "UnschedulableAndUnresolvable" else "cross")
-        assert not any(
-            shape.id.startswith(f"cell/{name}/{place + 1}") for shape in end.scene.shapes
-        )
-        assert after.scene.find(f"node/{name}/note")
+    for place, frame in enumerate(frames, start=1):
+        run = list(placed.filters)[:place]
+        out = {name for name, status in placed.verdicts.items() if status.plugin in run}
+        assert {name for name in placed.nodes if f"node/{name}/sign" in shown(frame)} == out
 
 
-def test_bars_are_as_long_as_the_scores(placed: Explanation) -> None:
-    """The segments of a row follow each other without gaps, each as long as its weighted score,
-    with the total after them.
+@pytest.mark.parametrize("seed", range(8))
+def test_rows_agree_with_the_cluster(seed: int) -> None:
+    """In a random cluster, a shortage names the request and the free room, requests are to scale,
+    the terms of a score add up, and only the winner is highlighted.
     """
-    scene = cycle_scene(placed)
-    for name, total in placed.totals.items():
-        pieces: list[Any] = [scene.find(f"score/{name}/{plugin}") for plugin in placed.weighted]
-        shares = {piece.id: piece.w for piece in pieces}
-        one = sum(shares.values()) / total
-        for plugin, piece in zip(placed.weighted, pieces, strict=True):
-            assert piece.w == pytest.approx(one * placed.weighted[plugin][name])
-        assert all(left.x + left.w == pytest.approx(right.x) for left, right in pairwise(pieces))
-        told: Any = scene.find(f"node/{name}/total")
-        assert told.text == str(total)
-
-
-def test_scores_stack_up_and_never_shrink(films: tuple[Document, Document]) -> None:
-    """A bar only grows from picture to picture, and existing segments keep their positions."""
-    widths = [
-        {
-            shape.id: (shape.x, shape.w)
-            for shape in frame.scene.shapes
-            if shape.id.startswith("score/") and hasattr(shape, "w")
-        }
-        for frame in films[0].frames
-        if frame.kind == "score"
+    rng = Random(seed)
+    sizes = {f"n{n}": rng.choice([2, 4, 8]) for n in range(rng.randint(2, 6))}
+    used = {name: rng.randint(1, size) for name, size in sizes.items()}
+    asked = rng.randint(1, 3)
+    objects = [builders.node(name, cpu=str(size)) for name, size in sizes.items()]
+    objects += [builders.pod(f"on-{name}", cpu=str(used[name]), node=name) for name in sizes]
+    found = scheduler.explain(builders.pod("web", cpu=str(asked)), scheduler.Cluster(objects))
+    last = cycle_film(found).frames[-1]
+    texts, shapes = said(last), shown(last)
+    for name, size in sizes.items():
+        free, cores = size - used[name], "core" if asked == 1 else "cores"
+        verdict = "passes every filter" if asked <= free else f"needs {asked} {cores}, {free} free"
+        assert texts[f"node/{name}/verdict"] == verdict
+        bar, request = shapes[f"node/{name}/cpu"], shapes[f"node/{name}/request/cpu"]
+        assert request.x == pytest.approx(bar.x + bar.w * used[name] / size)
+        assert getattr(request, "w", bar.w * asked / size) == pytest.approx(bar.w * asked / size)
+        if found.was_scored and asked <= free:
+            terms = [texts.get(f"score/{name}/term/{n}") for n in (0, 1)]
+            assert texts[f"score/{name}/total"] == str(found.totals[name])
+            assert terms == [None, None] or sum(map(int, terms)) == found.totals[name]
+    lit = [
+        name
+        for name in sizes
+        if "chosen" in shapes and shapes[f"node/{name}"].y == shapes["chosen"].y
     ]
-    for before, after in pairwise(widths):
-        assert all(after[own] == place or place[1] == 0 for own, place in before.items())
+    assert lit == ([found.node] if found.node else [])
 
 
-def test_the_winner_has_a_check_mark_and_a_thick_rim(placed: Explanation) -> None:
-    """The chosen node is marked by more than its colour."""
-    scene = cycle_scene(placed)
-    (sign,) = [
-        shape for shape in scene.shapes if isinstance(shape, Icon) and shape.id.endswith("/sign")
-    ]
-    assert (sign.id, sign.name) == (f"node/{placed.node}/sign", "check")
-    assert scene.find(f"node/{placed.node}").width > scene.find("node/n2").width
-
-
-def test_the_message_of_a_pending_pod_is_quoted(
+def test_the_message_of_a_pending_pod_is_on_its_pill(
     pending: Explanation, films: tuple[Document, Document]
 ) -> None:
-    """The caption quotes the message of `kubectl describe` word by word, in both languages."""
+    """Pointing at the Pod shows the message of `kubectl describe` word for word."""
     (frame,) = [frame for frame in films[1].frames if frame.kind == "fit_error"]
-    assert pending.message
-    assert isinstance(frame.scene.caption, Words)
-    assert all(pending.message in words for words in frame.scene.caption)
+    assert frame.scene.find("pill").label == pending.message
 
 
-def test_the_nominated_node_says_who_must_leave(
+def test_victims_appear_only_after_every_node_has_failed(
     room: Preemption, films: tuple[Document, Document]
 ) -> None:
-    """The row of the nominated node has a flag and a dashed outline, and names the victims."""
-    scene = films[1].frames[-1].scene
+    """No row speaks of victims before PostFilter; then the nominated node names its own."""
+    for frame in films[1].frames:
+        has_victims = any(text.startswith("fits without") for text in said(frame).values())
+        assert has_victims == (frame.kind in {"post_filter", "nominate"})
     node = room.nominated_node
-    note: Any = scene.find(f"node/{node}/note")
-    assert all(victim.name in note.text.en for victim in room.victims)
-    assert scene.find(f"node/{node}").dashed
-    sign: Any = scene.find(f"node/{node}/sign")
-    assert sign.name == "flag"
+    assert all(victim.name in said(frame)[f"node/{node}/verdict"] for victim in room.victims)
+    assert frame.scene.find(f"node/{node}/sign").name == "flag"
+
+
+def test_a_gated_pod_is_checked_nowhere(cluster: scheduler.Cluster) -> None:
+    """The rows of a Pod with a scheduling gate have no verdicts."""
+    gated = scheduler.explain(builders.pod("shy", schedulingGates=[{"name": "x"}]), cluster)
+    last = cycle_film(gated).frames[-1]
+    assert last.scene.title.en == "shy is gated, so no node is checked"
+    assert not any(name.endswith("/verdict") for name in said(last))
+
+
+def test_a_gpu_gets_its_own_bar(cluster: scheduler.Cluster) -> None:
+    """A shortage of an extended resource is given in numbers, too."""
+    document = builders.pod("train").document()
+    document["spec"]["containers"][0]["resources"] = {"requests": {"nvidia.com/gpu": "2"}}
+    last = cycle_film(scheduler.explain(Pod.of(document), cluster)).frames[-1]
+    assert said(last)["node/n1/verdict"] == "needs 2 GPUs, 0 free"
 
 
 def test_a_single_node_is_taken_without_scores() -> None:
@@ -156,7 +145,7 @@ def test_who_is_refused_before_the_filters_is_grey_at_once(cluster: scheduler.Cl
     film = cycle_film(scheduler.explain(builders.pod("here", affinity=affinity), cluster))
     second = film.frames[1]
     assert "Only n5 can match" in str(second.scene.caption)
-    assert second.scene.find("node/n1/note")
+    assert second.scene.find("node/n1/verdict")
     assert film.frames[-1].scene.find("node/n5/sign")
     claim = [{"name": "data", "persistentVolumeClaim": {"claimName": "nowhere"}}]
     film = cycle_film(scheduler.explain(builders.pod("lost", volumes=claim), cluster))
@@ -168,20 +157,6 @@ def test_no_node_at_all_is_drawn() -> None:
     """An empty cluster can be drawn, too."""
     nobody = scheduler.explain(builders.pod("web"), scheduler.Cluster([]))
     assert "no nodes available" in str(cycle_film(nobody).frames[-1].scene.caption)
-
-
-def test_letters_are_large_enough(films: tuple[Document, Document]) -> None:
-    """At a width of 960, all text has a size of at least 12."""
-    for film in films:
-        for frame in film.frames:
-            assert (
-                min(
-                    shape.size
-                    for shape in (*frame.scene.shapes, *frame.scene.card)
-                    if isinstance(shape, Label)
-                )
-                >= 12
-            )
 
 
 def test_a_film_can_be_saved(placed: Explanation, tmp_path: Path) -> None:

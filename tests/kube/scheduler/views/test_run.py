@@ -1,23 +1,26 @@
-"""Tests for the film of a run: every step has a caption, every pending Pod has the icon of its
+"""Tests for the film of a run: every step has a caption, every pending Pod is in its part of the
 queue, and special states of nodes are shown.
 """
 
 from __future__ import annotations
 
+import re
+from itertools import pairwise
 from pathlib import Path
+from random import Random
 from typing import Any
 
 import pytest
+from house.laws import broken, said, shown
 
 from k8sedu.kube import scheduler
 from k8sedu.kube.scheduler import builders
 from k8sedu.kube.scheduler.views import film, play, table
-from k8sedu.kube.scheduler.views.run import SIGNS
+from k8sedu.kube.scheduler.views.run import moments
 from k8sedu.kube.scheduler.views.run_words import SENTENCES, caption
-from k8sedu.language import Words
 from k8sedu.stage.document import Document
-from k8sedu.stage.shapes import Label
 from k8sedu.trace import Frozen, Step, Trace
+from k8sedu.workload.arrivals import Mix, make
 from k8sedu.workload.views.film import ScheduleError
 
 OWN = {
@@ -71,11 +74,34 @@ def document(trace: Trace) -> Document:
     return film(trace)
 
 
-def test_every_scene_is_whole(document: Document) -> None:
-    """IDs are unique, every clickable shape has a name, and all text has a size of at least 12."""
-    for frame in document.frames:
-        frame.scene.check()
-        assert min(shape.size for shape in frame.scene.shapes if isinstance(shape, Label)) >= 12
+def test_the_film_keeps_the_laws_of_pictures(document: Document) -> None:
+    """Every form is legible, and no step looks like the one before it."""
+    assert broken(document, most=6) == []
+    scenes = [frame.scene for frame in document.frames]
+    assert all(one != other for one, other in pairwise(scenes))
+
+
+@pytest.mark.parametrize("seed", range(2))
+def test_cycles_agree_with_a_random_run(seed: int) -> None:
+    """Each cycle shows its verdicts before its outcome, a preemption only if no node has passed,
+    and every shortage with less room than the request.
+    """
+    workload = make(Random(seed), Mix(machines=2 + 2 * seed, jobs=5, users=2))
+    run = scheduler.simulate(workload, seed=seed, duration_ms=15_000, faults=["at 9000 crash m1"])
+    document = film(run)
+    assert broken(document, most=3) == []
+    filters = [frame for frame in document.frames if frame.kind == "filter"]
+    outcomes = [step for step in run if step.kind in {"assume", "refuse"}]
+    assert len(filters) == len(outcomes) > 0
+    for frame, step in zip(filters, outcomes, strict=True):
+        shapes, verdicts = shown(frame), step.frame.verdicts.machines
+        signs = {name: shapes[f"node/{name}/sign"].name for name in verdicts}
+        assert signs == {name: "cross" if why else "check" for name, (why, _) in verdicts.items()}
+        count = list(signs.values()).count("check")
+        assert frame.scene.title.en.startswith(f"{count} of {len(signs)} " if count else "No node")
+        assert ("PostFilter" in [stage.en for stage in frame.scene.stages]) == (count == 0)
+        for asked, free in re.findall(r"needs ([\d.]+) cores?, ([\d.]+) free", str(said(frame))):
+            assert float(asked) > float(free)
 
 
 def test_every_step_is_told_in_both_languages(trace: Trace) -> None:
@@ -95,45 +121,38 @@ def test_every_step_is_told_in_both_languages(trace: Trace) -> None:
     assert {step.kind for step in steps} >= SENTENCES.keys()
 
 
-def test_a_waiting_pod_carries_the_sign_of_its_queue(trace: Trace, document: Document) -> None:
-    """The icon next to a task is that of the queue in which its Pod waits, and the scheduler shows
-    the number in each queue.
-    """
+def test_a_waiting_pod_is_in_its_part_of_the_queue(trace: Trace) -> None:
+    """Between cycles, each pending Pod stands in the section of the queue in which it waits."""
     seen = set()
-    for step, frame in zip(trace, document.frames, strict=True):
-        assert step.frame is not None
-        for entry in step.frame.more.queue:
+    for moment in moments(trace):
+        parts = {pod.name: part.title.en for part in moment.board.queue for pod in part.tasks}
+        for entry in () if moment.board.task else trace[moment.step].frame.more.queue:
             queue = "gated" if entry.gated_by else entry.queue
-            sign: Any = frame.scene.find(f"task/{entry.task}/sign")
-            assert sign.name == SIGNS[queue][0]
+            assert parts[entry.pod.removeprefix("default/")] == queue
             seen.add(queue)
-        numbers: list[Any] = [frame.scene.find(f"desk/{queue}/number") for queue in SIGNS]
-        assert sum(int(number.text) for number in numbers) == len(step.frame.more.queue)
     assert seen >= {"unschedulable", "gated"}
 
 
-def test_a_node_says_what_is_special(trace: Trace, document: Document) -> None:
-    """A node shows its most important state: reserved for a Pod, cordoned, tainted or silent."""
-    told = set()
-    for frame in document.frames:
-        told |= {
-            shape.text.en
-            for shape in frame.scene.shapes
-            if isinstance(shape, Label) and shape.id.endswith("/special/text")
-            if isinstance(shape.text, Words)
-        }
-    assert told >= {"for vip", "cordoned", "taint gpu", "off", "1 terminating"}
-    assert trace.where("nominate")
+def test_a_node_says_what_is_special(document: Document) -> None:
+    """A node shows its state: reserved for a Pod, cordoned, tainted or off."""
+    texts = (text for frame in document.frames for text in said(frame).values())
+    told = {part for text in texts for part in text.split("; ")}
+    assert told >= {"reserved for vip", "cordoned", "taint gpu", "off", "1 Pod terminating"}
 
 
 def test_why_a_node_is_out_is_said_in_the_readers_language(document: Document) -> None:
-    """The picture has a short reason in the user's language, and the caption the message of the
-    real system.
-    """
+    """The row has numbers in the reader's language, and the Pod the real system's message."""
     refused = next(frame for frame in document.frames if frame.kind == "refuse")
-    verdict: Any = refused.scene.find("machine/n1/verdict")
-    assert verdict.text == Words("not enough cpu", "cpu 不足")
-    assert "0/3 nodes are available: " in str(refused.scene.caption)
+    assert said(refused)["node/n1/verdict"] == "needs 1.2 cores, 0.8 free"
+    assert said(refused, "zh")["node/n1/verdict"] == "需要 1.2 核，只剩 0.8"
+    assert refused.scene.find("pill").label.startswith("0/3 nodes are available: ")
+
+
+def test_start_is_a_step_of_the_run(trace: Trace) -> None:
+    """The film has more frames than the run has steps, and still begins at the given step."""
+    step = trace.where("nominate")[0]
+    document = film(trace, start=step.index)
+    assert document.frames[document.start].kind == "nominate"
 
 
 def test_the_table_tells_the_run(trace: Trace) -> None:

@@ -83,9 +83,20 @@ def test_the_lanes_are_those_that_waited_longest(trace: Trace) -> None:
     ticks: Any = ax.collections[0]
     shown = {f"default/{name}" for name in names}
     assert len(ticks.get_offsets()) == sum(step.detail.pod in shown for step in trace.where("pop"))
-    assert (
-        queue_timeline(trace, language="zh").get_title(loc="left").startswith("失败的 Pod 要等待")
-    )
+
+
+def test_the_title_is_true_and_every_fault_is_marked() -> None:
+    """The title has the waiting time and the attempts of this run, and each fault has a line."""
+    faults = ["at 2000 crash n1", "at 3000 crash scheduler", "at 4000 restart scheduler"]
+    faults += ["at 5000 crash apiserver", "at 6000 restart apiserver", "at 7000 pause n2"]
+    nodes = [builders.node("n1"), builders.node("n2")]
+    late = [(1_000, builders.pod("huge", cpu="9"))]
+    run = scheduler.simulate(objects=nodes, arrivals=late, faults=faults, duration_ms=9_000)
+    ax = queue_timeline(run)
+    assert ax.get_title(loc="left") == f"huge waits 8 s and is tried {len(run.where('pop'))} times"
+    assert [line.get_gid() for line in ax.lines] == [f"fault/{n}000000" for n in range(2, 8)]
+    calm = scheduler.simulate(objects=[*nodes, builders.pod("db", node="n1")], duration_ms=1_000)
+    assert queue_timeline(calm).get_title(loc="left") == "No Pod waits in the queue"
 
 
 @pytest.mark.parametrize("code", ["en", "zh"])
@@ -98,7 +109,7 @@ def test_the_key_does_not_squeeze_the_chart(trace: Trace, code: str) -> None:
     assert figure is not None
     figure.canvas.draw()
     assert ax.get_position().width > 0.75
-    assert ax.get_xlabel() == {"en": "time (ms)", "zh": "时间（毫秒）"}[code]
+    assert ax.get_xlabel() == {"en": "time (s)", "zh": "时间（秒）"}[code]
 
 
 def test_the_table_has_a_row_per_stretch(trace: Trace) -> None:
