@@ -62,7 +62,7 @@ function watch(element, markup) {
   element.hidden = true;
   const timer = setInterval(() => {
     if (isLive()) return clearInterval(timer), (element.hidden = true);
-    if (!element.isConnected || Date.now() - since > 60000) return clearInterval(timer);
+    if (!element.isConnected) return clearInterval(timer);
     if (!isMounted && (isGone(element) || Date.now() - since > patience)) isMounted = true, mount(element, markup);
   }, 100);
 }
