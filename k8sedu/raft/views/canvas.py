@@ -69,6 +69,7 @@ class Canvas:
         self.ax = charts.axes(ax, size=(WIDTH_IN, height_in + 2), theme=theme)
         self.language, self.theme = language, theme
         self.start_us = self.end_us = 0
+        self._tokens: list[tuple[float, float]] = []
         self._rules: list[tuple[float, str]] = []
         self._key: OffsetBox | None = None
         self._threads: dict[
@@ -371,11 +372,15 @@ class Canvas:
 
     def token(self, x: float, y: float, letter: str, *, role: str, rim: str | None = None) -> None:
         """Draw a message's dot with its letter; with `rim`, a ring, as for replies. Dots that the
-        edge would cut are left out.
+        edge would cut, or that would cover another dot, are left out.
         """
         low, high = self.ax.get_xlim()
         if not low + 6 / self.points_per_x < x < high - 6 / self.points_per_x:
             return
+        here = x * self.points_per_x, y * self.points_per_y
+        if any(abs(here[0] - x2) < 12 and abs(here[1] - y2) < 12 for x2, y2 in self._tokens):
+            return
+        self._tokens.append(here)
         fill = self.colour("paper") if rim else self.colour(role)
         ink = self.colour("ink") if rim else readable_on(fill)
         self.ax.plot(

@@ -47,8 +47,11 @@ def headline(known: Known, frame: Frozen, past: Past) -> Words:
         if voters and count(up, voters) < past.quorum(len(voters)):
             return _no_quorum(count(up, voters), len(voters))
     newest = by_term(known.races)[-1] if known.races else ()
-    if not any(race.is_won for race in newest) and any(race.is_open(frame) for race in newest):
-        return _election(newest, is_settled=known.is_settled)
+    if newest and not any(race.is_won for race in newest):
+        if any(race.is_open(frame) for race in newest):
+            return _election(newest, is_settled=known.is_settled)
+        if not leading and not newest[0].is_pre:
+            return _election(newest, is_settled=True)  # its candidates have given up
     return known.news if leading else _leaderless(known, frame)
 
 

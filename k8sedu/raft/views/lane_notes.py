@@ -215,7 +215,7 @@ class Annotator:
             spots = [
                 Spot(x, grid.y(name), within=room)
                 for name in quiet or grid.names
-                for x in (left + 56, left + 66, left + 6)
+                for x in (left + 54, left + 58, left + 66, left + 6)
             ]
             wordings = [say("{d} of silence", "沉默 {d}", d=length), length]
             own = f"silence/{silence.start_us}/length"
@@ -227,18 +227,24 @@ class Annotator:
         return any(each.start_us <= time_us <= each.end_us for each in down)
 
     def _timeouts(self) -> None:
-        """Explain the first candidacy of each term, and how much later its rivals came."""
-        first_us: dict[int, int] = {}
+        """Explain the first candidacy of each term, and how much later the second came."""
+        asked_us: dict[int, list[int]] = {}
         for before, step in pairwise(self.steps):
             is_timeout = before.kind == "election_timeout" and step.kind in ASKING
             if not is_timeout or step.actor not in self.grid.names:
                 continue
-            late_us = step.time_us - first_us.setdefault(step.detail["term"], step.time_us)
+            times_us = asked_us.setdefault(step.detail["term"], [])
+            times_us.append(step.time_us)
+            late_us = step.time_us - times_us[0]
             wordings = [
                 Words("election timer runs out", "选举定时器到期"),
                 Words("timeout", "超时"),
             ]
-            if late_us >= 50:
+            if len(times_us) > 2 or (len(times_us) == 2 and step.kind != "become_candidate"):
+                continue
+            if len(times_us) == 2 and late_us < 50:
+                wordings = [Words("and here, too", "这里也是")]
+            elif len(times_us) == 2:
                 later = duration(late_us)
                 wordings = [say("and here, {d} later", "这里晚了 {d}", d=later), f"+{later}"]
             x, y = self._at(step)
@@ -260,7 +266,7 @@ class Annotator:
                 -1
             ]
             room = Box(x, y - 8, self.grid.x(stretch.end_us) - x, 16)
-            spots = [Spot(room.middle, y, "middle", room), Spot(x + 8, y, within=room)]
+            spots = [Spot(x + 34, y, within=room), Spot(x + 8, y, within=room)]
             self._write(f"note/{step.index}", step.time_us, wordings, spots, fill="text:green")
 
     def _last_heartbeats(self) -> None:

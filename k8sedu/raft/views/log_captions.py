@@ -206,9 +206,9 @@ def receive_append_reply(m: Moment) -> Words:
     index = log_position(m.message)[0] or m.node["match_index"].get(follower, 0)
     if index <= m.old["commit_index"]:
         return say(
-            "**{n} records that {f} has stored everything up to index {i}.** That was already"
-            " committed; nothing else is needed.",
-            "**{n} 记下：{f} 已存到 index {i}。**这些早已提交，无需再做什么。",
+            "**{n} records that {f} has stored everything up to index {i}.** That is already"
+            " committed.",
+            "**{n} 记下：{f} 已存到 index {i}。**这些早已提交。",
             n=m.actor,
             f=follower,
             i=index,

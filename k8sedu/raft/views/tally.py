@@ -16,7 +16,7 @@ from k8sedu.raft.views.moment import Past, quorums
 from k8sedu.raft.views.races import Race, Races, by_term
 from k8sedu.raft.views.words import joined, say
 from k8sedu.stage.box import Box
-from k8sedu.stage.shapes import Circle, Group, Label, Line, Rect, Shape
+from k8sedu.stage.shapes import Circle, Group, Icon, Label, Line, Rect, Shape
 from k8sedu.stage.text_metrics import fit, widest
 
 HEADER, HEADING, TIGHTEST, WIDEST = 34.0, 21.0, 23.0, 34.0
@@ -172,8 +172,9 @@ def _slot(
     elif not is_granted:
         says = say("{v} refuses its vote", "{v} 拒绝投票", v=voter)
         yield Circle(name, x, y, r, fill="wash:bad", stroke="bad", label=says)
-        slant = round(r * 0.7, 1)
-        yield Line(f"{name}/no", x - slant, y + slant, x + slant, y - slant, stroke="bad")
+        corner = round(x + r * 0.75, 1), round(y - r * 0.75, 1)
+        yield Circle(f"{name}/badge", *corner, 5.5, fill="paper")
+        yield Icon(f"{name}/no", *corner, "cross", size=11, fill="bad")
         yield Label(f"{name}/refuser", x, y, voter, fill="text:bad")
     elif race.is_won:
         yield Circle(name, x, y, r, fill="text:green")

@@ -15,7 +15,7 @@ from typing import Any
 from k8sedu.language import Words
 from k8sedu.raft.views.arrangement import TIMER, Point, Ring, between
 from k8sedu.raft.views.details import message_details
-from k8sedu.raft.views.races import VOTE_MESSAGES, Races
+from k8sedu.raft.views.races import VOTE_MESSAGES, Race, Races
 from k8sedu.raft.views.words import MESSAGE_WORDS, command, say
 from k8sedu.stage.motion import Ramp
 from k8sedu.stage.shapes import Circle, Detail, Group, Icon, Label, Line, Shape, Token
@@ -72,6 +72,9 @@ def flight(message: Frozen, ring: Ring, *, has_logs: bool, is_live: bool) -> Tok
     if message["lost"]:
         end = between(start, end, LOST_AT)
         opacity = Ramp((sent_us + due_us) // 2, due_us, 1.0, 0.0)
+    elif kind == "append_entries" and not has_logs:
+        # The step at which a leader wins belongs to the votes, not to its first messages.
+        opacity = Ramp(sent_us, sent_us + (due_us - sent_us) // 4, 0.0, 1.0)
     look = paint(message, has_logs=has_logs)
     if len(ring.places) > 7:
         look = look | {"r": look["r"] * 0.7}
@@ -134,6 +137,28 @@ def vote_arrows(races: Races, ring: Ring) -> Iterator[Shape]:
                 is_steep = abs(way[1][1] - way[0][1]) > abs(way[1][0] - way[0][0])
                 at = (x + (22 if x >= ring.box.middle else -22), y) if is_steep else (x, y - 12)
                 yield Label(f"{own}/text", *at, text, fill="text:green", halo="paper", layer=1)
+
+
+def late_votes(frame: Frozen, race: Race, ring: Ring) -> Iterator[Shape]:
+    """Say that a new leader has not waited for the votes that are still in flight."""
+    late = sum(
+        (message["kind"], message["receiver"]) == ("request_vote_reply", race.candidate)
+        and not (message["reject"] or message["lost"])
+        for message in frame["messages"].values()
+    )
+    if not late or ring.labels != "beside" or len(ring.places) < 5 or ring.box.w < 400:
+        return
+    x, y = ring.center[0], ring.center[1] - 26
+    ways = (ring.way(voter, race.candidate) for voter in race.granted if voter != race.candidate)
+    points = (between(*way, share / 8) for way in ways for share in range(9))
+    if any(abs(px - x) < 52 and abs(py - y) < 24 for px, py in points):
+        return  # the arrow of a counted vote runs through the middle of the ring
+    lines = Words("one more vote", "还有一票"), Words("is on its way", "在路上")
+    if late > 1:
+        lines = say("{k} more votes", "还有 {k} 票", k=late), Words("are on the way", "在路上")
+    for number, line in enumerate(lines):
+        at = x, y - 8 + 16 * number
+        yield Label(f"late/{number}", *at, line, fill="text:green", halo="paper", layer=1)
 
 
 def _is_clear(way: tuple[Point, Point], ring: Ring) -> bool:

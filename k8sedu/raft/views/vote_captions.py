@@ -80,10 +80,9 @@ def _stands(m: Moment) -> Words:
             ms=waited_ms(node),
         )
     return say(
-        "**{n} stands for election:** it received nothing from a leader for {ms} ms, so it enters"
-        " term {t}, votes for itself and requests votes from the others.",
-        "**{n} 成为 candidate（候选人）：**{ms} 毫秒没有收到 leader 的消息，于是进入 term（任期）{t}，"
-        "先投自己一票，再请求其他节点投票。",
+        "**{n} stands for election:** its timer ran out after {ms} ms, so it enters term {t} and"
+        " requests votes.",
+        "**{n} 成为 candidate（候选人）：**定时器在 {ms} 毫秒后到期，于是进入 term（任期）{t} 并请求投票。",
         n=m.actor,
         ms=waited_ms(old),
         t=node["term"],
@@ -298,8 +297,9 @@ def receive_vote_reply(m: Moment) -> Words:
         )
     verb = Words("did not get", "没有得到") if refused else Words("counts", "得到")
     return say(
-        "**{n} {verb} the vote of {v}:** it has {ballot}.",
-        "**{n} {verb} {v} 的票：**目前 {ballot}。",
+        "**{n} {verb} the {vote} of {v}:** it has {ballot}.",
+        "**{n} {verb} {v} 的{vote}：**目前 {ballot}。",
+        vote=Words("vote", "票") if node["role"] == "candidate" else Words("PreVote", "预投票"),
         n=m.actor,
         v=voter,
         verb=verb,
@@ -316,18 +316,10 @@ def become_leader(m: Moment) -> Words:
     last = node["log"][-1] if node["log"] else None
     wrote = last is not None and last[2] == "no_op" and last[0] == node["term"]
     after = (
-        say(
-            " It writes an empty entry at index {i} and replicates it.",
-            "它在 index {i} 写入一个空条目并发给所有节点。",
-            i=last[1],
-        )
-        if wrote and last is not None
+        say(" It appends an empty entry.", "它追加一个空条目。")
+        if wrote
         else say(" It notifies the others immediately.", "它立刻通知所有节点。")
     )
-    if wrote and last is not None and len(node["match_index"]) <= 1:
-        after = say(
-            " It writes an empty entry at index {i}.", "它在 index {i} 写入一个空条目。", i=last[1]
-        )
     if len(node["voters"]) <= 1 and not node["outgoing"]:
         why = say(
             "it is the only member, so its own vote is a majority.",

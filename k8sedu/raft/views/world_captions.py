@@ -378,9 +378,8 @@ def message_lost(m: Moment) -> Words:
     sender = m.get("sender") or (message["sender"] if message else "?")
     why = _LOSSES.get(str(m.get("why")), Words(str(m.get("why", "?")), str(m.get("why", "?"))))
     return say(
-        "**Lost: {kind} from {a} to {b},** {why}. The sender is not notified; Raft tries again"
-        " later.",
-        "**丢失：{a} 发给 {b} 的 {kind}，**{why}。发送方不会得到通知；Raft 之后会重试。",
+        "**Lost: {kind} from {a} to {b},** {why}. The sender is not told.",
+        "**丢失：{a} 发给 {b} 的 {kind}，**{why}。发送方不会得到通知。",
         kind=kind,
         a=sender,
         b=m.actor,
