@@ -243,7 +243,7 @@ class Laboratory(Explorer):
         last = self._story.moments[-1]
         key, revision = words_of(last.key or KEYS[0]), last.frame["revision"]
         known = (
-            f"put {key} {VALUES[-1]}",
+            f"put {key} new",
             f"get {key} at {revision}",
             f"delete {key}",
             f"compact {revision}",

@@ -577,7 +577,7 @@ def state_texts(moment: Moment, records: Records) -> list[Words]:
     listed = _listed(names)
     return [
         Words(
-            f"Compaction at {at} removed {listed.en}, which no later read needs",
+            f"Compaction up to {at} removed {listed.en}, which no later read needs",
             f"压缩到 {at} 时删除了 {listed.zh}：之后的读取用不到",
         ),
         *short,

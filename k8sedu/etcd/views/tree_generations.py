@@ -212,7 +212,7 @@ class Strip:
         if self.moment.reached >= REVISION and self.moment.anchor is None:
             self.picked = x, y  # the key has no revision up to here
         if has_handle:
-            places = sorted((stops[main] if main != at else x, main) for main in stops)
+            places = ((stops[main], main) for main in sorted(stops))
             self.handles = (Handle(AT, AT, tuple(places), at),)
 
     def _draw_thread(self, start: Point) -> None:
