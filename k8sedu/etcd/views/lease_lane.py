@@ -43,6 +43,7 @@ class Slot(NamedTuple):
     pitch: float
     bottom: float
     is_first: bool = True
+    is_last: bool = True
 
     def row_y(self, row: float) -> float:
         """Return the middle of a row of keys."""
@@ -269,6 +270,33 @@ class Lane:
                 elif self._near(m, [[words]], role, weight=400):
                     break
         self._explain_detached()
+        if self.slot.is_last:
+            self._explain_gaps()
+            self._explain_rhythm()
+
+    def _explain_gaps(self) -> None:
+        """Say beside each gap for how long no member has counted."""
+        starts = {after.start_us: before.end_us for before, after in pairwise(self.life.slopes)}
+        for m in self.life.moments:
+            if m.leader and not m.former and m.time_us in starts and m.lease == 0:
+                length = duration(m.time_us - starts[m.time_us])
+                words = Words(f"no leader for {length}", f"{length} 内没有领导者")
+                spot = Spot(self.axis.x(m.time_us) + 5, self.slot.zero - 12)
+                is_whole = starts[m.time_us] > self.life.since_us
+                self._write(m, "gap", [[words]], [spot] * is_whole, RED, weight=400)
+
+    def _explain_rhythm(self) -> None:
+        """Say how often the client renews the lease, once three KeepAlives have come evenly."""
+        kept = [
+            m for m in self.life.moments if (m.kind, m.lease) == ("keep_alive", self.life.lease)
+        ]
+        for first, second, third in zip(kept, kept[1:], kept[2:], strict=False):
+            every = duration(round(third.time_us - second.time_us, -5))
+            if every == duration(round(second.time_us - first.time_us, -5)):
+                words = Words(f"renewed every {every}", f"每 {every} 续约一次")
+                spot = Spot(self.axis.x(first.time_us), self.slot.zero - 12)
+                self._write(third, "rhythm", [[words]], [spot], GREEN, weight=400)
+                return
 
     def _explain_detached(self) -> None:
         """Name the arrows at the ends of bars whose keys still exist."""
@@ -292,8 +320,7 @@ class Lane:
             Words(f"revision {jump}", f"版本号 {jump}"),
         ]
         x, y = self.axis.x(m.time_us), slot.row_y(slot.rows - 0.5) + 9
-        right = min(x + 16, self.axis.right)
-        spots = [Spot(right, y, "end"), Spot(self.axis.left + 4, y), Spot(x, y)]
+        spots = [Spot(x - 4, y, "end"), Spot(x + 4, y), Spot(self.axis.left + 4, y)]
         self._write(m, "deleted", [[each] for each in wordings], spots, RED, weight=600)
 
     def _explain_reset(self, m: Moment) -> None:
@@ -319,8 +346,12 @@ class Lane:
         """Write a label beside the mark of a moment; return whether it had room."""
         x, y = self.places[m.step, m.kind]
         offers = ABOVE if y == self.slot.zero else AROUND
+        if m.kind == "lease_expired":  # the playhead stops just after it, and must not cut it
+            offers = (*(Spot(-4, -rise, "end") for rise in (14, 28, 42, 56)), *offers)
         spots = [spot._replace(x=x + spot.x, y=y + spot.y) for spot in offers]
-        spots = [spot for spot in spots if spot.y < self.slot.zero - 7]
+        # Below the sawtooth, this label would seem to name a green dot.
+        lowest = y + 1 if m.kind == "keep_alive_lost" else self.slot.zero - 7
+        spots = [spot for spot in spots if spot.y < lowest]
         return self._write(m, m.kind, wordings, spots, role, weight=weight)
 
     def _write(
@@ -341,8 +372,18 @@ class Lane:
                 placed = list(_lines(lines, spot, weight))
                 if all(self._notes.is_free(box) for _, box in placed):
                     self._keep(m, what, placed, role)
+                    if what == "lease_expired" and spot.y < self.slot.zero - 20:
+                        self._stem(m, spot.y)
                     return True
         return False
+
+    def _stem(self, m: Moment, y: float) -> None:
+        """Connect the dot of an expiry with its label."""
+        x, name = self.axis.x(m.time_us), f"{self._own}/stem/{m.time_us}"
+        shown = since(m.time_us)
+        self._marks.append(
+            Line(name, x, y - LINE, x, self.slot.zero, stroke="vermillion", width=1, opacity=shown)
+        )
 
     def _keep(self, m: Moment, what: str, placed: Sequence[tuple[Label, Box]], role: str) -> None:
         for number, (label, box) in enumerate(placed):

@@ -12,6 +12,7 @@ Left out: the countdowns of a deposed leader that has not heard of its successor
 from __future__ import annotations
 
 from collections.abc import Iterator, Mapping, Sequence
+from types import MappingProxyType
 from typing import Any, Literal, NamedTuple, TypeAlias
 
 from k8sedu.etcd.views.leadership import KINDS
@@ -78,8 +79,8 @@ class Moment(NamedTuple):
     """The highest term that has had a leader."""
     applied: tuple[int, int] = (0, 0)
     """The term and index of the newest entry that a member has applied."""
-    leases: Mapping[int, Held] = Frozen()
-    before: Mapping[int, Held] = Frozen()
+    leases: Mapping[int, Held] = MappingProxyType({})
+    before: Mapping[int, Held] = MappingProxyType({})
     changes: tuple[KeyChange, ...] = ()
     is_expiry: bool = False
     """Whether a lease ends now because it has expired, and not because a client revokes it."""

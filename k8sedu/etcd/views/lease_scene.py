@@ -131,7 +131,14 @@ class Window:
         for place, (count, rest) in enumerate(zip(rows, below, strict=True)):
             zero = top + measures.head + plot
             yield Slot(
-                top, zero - plot, zero, count, measures.pitch, zero + rest, is_first=not place
+                top,
+                zero - plot,
+                zero,
+                count,
+                measures.pitch,
+                zero + rest,
+                is_first=not place,
+                is_last=place == len(rows) - 1,
             )
             top = zero + rest
 
