@@ -466,11 +466,11 @@ ABOVE = tuple(
 """The places of a label, relative to a mark at a TTL of zero."""
 AROUND = (
     Spot(12, 0),
-    Spot(0, -15, "middle"),
     Spot(8, -14),
     Spot(24, 0),
     Spot(40, 2),
     Spot(-8, -14, "end"),
+    Spot(0, -15, "middle"),
     Spot(8, -24),
     Spot(-8, -24, "end"),
     Spot(-12, 0, "end"),
