@@ -28,7 +28,7 @@ from k8sedu.borg.views.cell_board import (
 )
 from k8sedu.borg.views.consequences import consequence, outcome_of
 from k8sedu.borg.views.decisions import Decision
-from k8sedu.borg.views.schedule import DULL, film_of, moments, shown_steps
+from k8sedu.borg.views.schedule import DULL, Moments, film_of, moments, shown_steps
 from k8sedu.errors import K8sEduError
 from k8sedu.language import Words
 from k8sedu.stage.document import Action, Button, Choice, Control, Document, Slider, Toggle
@@ -36,7 +36,6 @@ from k8sedu.stage.explore import Event, Explorer, opens
 from k8sedu.stage.history import UNDO, History, dropped
 from k8sedu.stage.splice import continued
 from k8sedu.trace import Trace
-from k8sedu.workload.views.decision.board import Moment
 
 TITLE = Words("Borg lab", "Borg 实验")
 MENUS = {
@@ -104,7 +103,8 @@ class Laboratory(Explorer):
         wish, before = event.action or event.control or "", self.plan
         if wish in Draft._fields:
             self.draft = self.draft._replace(**{wish: int(event.value or 0)})
-            return self._dressed(self.film)
+            # A browser keeps its own playhead; a saved page needs to be told where to begin.
+            return replace(self._dressed(self.film), start=None if self.is_watched else self.step)
         if wish == "follow":
             return self._follow((event.shape or "").partition("/")[2], event.time_us)
         if wish == UNDO.id:
@@ -143,7 +143,7 @@ class Laboratory(Explorer):
         film = self._joined(kept, list(moments(self.trace, steps, self._boards())))
         return replace(film, start=max(self._before(now_us + 1) - 1, 0))
 
-    def _joined(self, kept: int, rest: list[Moment]) -> Document:
+    def _joined(self, kept: int, rest: Moments) -> Document:
         self._shown = (*self._shown[:kept], *rest)
         return self._dressed(continued(self.film, film_of(rest, is_live=True), kept=kept))
 

@@ -129,7 +129,7 @@ class Decision:
         return self._moment(step.kind, board, *said)
 
     def _waiting(self, board: Board) -> Moment:
-        note = Words(f"none, {self.name} stays in the queue", f"无，{self.name} 留在队列中")
+        note = Words(f"{self.name} stays in the queue", f"{self.name} 留在队列中")
         kind = "refuse" if self.steps[-1].kind == "refuse" else "follow"
         if self.feasible:
             title = Words(f"{self.name} is still pending", f"{self.name} 仍在等待")

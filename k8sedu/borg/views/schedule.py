@@ -6,7 +6,7 @@ Left out: polls, fetches and votes, because there are many; `architecture` shows
 from __future__ import annotations
 
 from collections.abc import Iterator, Sequence
-from typing import Any, Literal
+from typing import Any, Literal, TypeAlias
 
 from k8sedu.borg.views.captions import caption
 from k8sedu.borg.views.cell_board import CellBoards
@@ -19,6 +19,8 @@ from k8sedu.workload.views.decision import runs
 from k8sedu.workload.views.decision.board import Moment
 from k8sedu.workload.views.decision.film import decision_film, jumps
 from k8sedu.workload.views.palette import Meaning
+
+Moments: TypeAlias = Sequence[Moment]
 
 DULL = frozenset(
     {"poll", "fetch", "grant_vote", "become_candidate", "checkpoint", "restore_snapshot"}
@@ -50,6 +52,24 @@ RANKS = {
     **dict.fromkeys(("machine_down", "scheduler_down", "scheduler_up", "machine_up"), 2),
 }
 """The steps that a slide shows besides one decision; lower ranks are more important."""
+SENTENCES = {
+    "submit": Words(
+        "**Job {job} is submitted with priority {priority}:** its tasks join the pending queue.",
+        "**作业 {job} 以优先级 {priority} 提交：** 它的任务进入等待队列。",
+    ),
+    "no_master": Words(
+        "**Job {job} cannot be submitted:** no master answers, so the client keeps trying.",
+        "**作业 {job} 无法提交：** 没有主控响应，客户端会不断重试。",
+    ),
+    "machine_down": Words(
+        "**The master gives up on {actor}:** it has been silent for too long, so its tasks are"
+        " pending again.",
+        "**主控放弃 {actor}：** 它太久没有响应，上面的任务重新排队。",
+    ),
+}
+"""The captions that differ from those of `architecture`. In Borg, `machine_down` is not a failure,
+but its detection.
+"""
 TITLE = Words("Borg: one cell, many priorities", "Borg：一个单元，多种优先级")
 
 
@@ -83,7 +103,7 @@ def film(
 play = player_of(film, "play")
 
 
-def film_of(shown: Sequence[Moment], **more: Any) -> Document:
+def film_of(shown: Moments, **more: Any) -> Document:
     """Return the film of moments of a Borg run; `more` has arguments for `decision_film`."""
     settings = {
         "title": TITLE,
@@ -145,17 +165,13 @@ def _between(step: Step, boards: CellBoards) -> Moment:
 
 
 def _sentence(step: Step) -> Words:
-    """Return the caption of a step. In Borg, `machine_down` is the detection of a failure."""
-    if step.kind != "machine_down":
+    """Return the caption of a step."""
+    if step.kind not in SENTENCES:
         return caption(step)
-    return Words(
-        f"**The master gives up on {step.actor}:** it has been silent for too long, so its tasks are"
-        " pending again.",
-        f"**主控放弃 {step.actor}：** 它太久没有响应，上面的任务重新排队。",
-    )
+    return Words(*(text.format(actor=step.actor, **step.detail) for text in SENTENCES[step.kind]))
 
 
-def _ranked(shown: Sequence[Moment]) -> list[Moment]:
+def _ranked(shown: Moments) -> list[Moment]:
     """Rank the moments for a slide, which follows one decision: a preemption if there is one."""
     kinds = ("preempt", "refuse", "place")
     featured = next((each for kind in kinds for each in shown if each.kind == kind), shown[0])

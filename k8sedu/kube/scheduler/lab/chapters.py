@@ -15,13 +15,11 @@ from k8sedu.kube.scheduler.attempts import find_victims
 from k8sedu.kube.scheduler.explain.explanation import Explanation, explain
 from k8sedu.kube.scheduler.lab.lab_state import LabState
 from k8sedu.kube.scheduler.preemption.evaluator import Preemption
-from k8sedu.kube.scheduler.views.cycle import cycle_moments
+from k8sedu.kube.scheduler.views.cycle import Shown, cycle_moments, live_film
 from k8sedu.kube.scheduler.views.cycle_board import CycleBoards
 from k8sedu.language import Words
 from k8sedu.stage.document import Action, Band, Control, Document, Jump
 from k8sedu.trace import Frozen, freeze
-from k8sedu.workload.views.decision.board import Moment
-from k8sedu.workload.views.decision.film import decision_film
 
 CHAPTER_US = 100_000_000
 STEP_US = 1_000_000
@@ -105,10 +103,9 @@ def film(
         for moment in _moments(chapter, place, is_last=place == last)
     ]
     outcomes = tuple(place for place, moment in enumerate(shown) if OUTCOMES.get(moment.kind) == 0)
-    return decision_film(
+    return live_film(
         shown,
         title=Words("Scheduler lab", "调度器实验"),
-        is_live=True,
         bands=tuple(_bands(chapters)),
         jumps=(Jump(Words("outcome", "结果"), outcomes),),
         menus=MENUS,
@@ -124,7 +121,7 @@ def outcome_step(document: Document) -> int:
     return document.jumps[0].steps[-1]
 
 
-def _moments(chapter: Chapter, place: int, *, is_last: bool) -> Iterator[Moment]:
+def _moments(chapter: Chapter, place: int, *, is_last: bool) -> Iterator[Shown]:
     menus = {node.name: CLOSED if node.spec.unschedulable else OPEN for node in chapter.state.nodes}
     boards = CycleBoards(chapter.explanation, chapter.preemption, menus=menus)
     for number, moment in enumerate(cycle_moments(boards)):

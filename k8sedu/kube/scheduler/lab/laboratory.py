@@ -53,6 +53,9 @@ class Laboratory(Explorer):
     True
     """
 
+    occasional = ("place", "evict")
+    """The buttons that are offered only when they can do something."""
+
     def __init__(self, bench: LabState, *, language: str | None = None) -> None:
         """Open the laboratory with a state."""
         self.language = language

@@ -7,8 +7,8 @@ pictures show only the results that affect the decision; the details of a node a
 
 from __future__ import annotations
 
-from collections.abc import Iterator
-from typing import Any, Literal, NamedTuple
+from collections.abc import Iterator, Sequence
+from typing import Any, Literal, NamedTuple, TypeAlias
 
 from k8sedu.kube.scheduler.views import cycle_words as words
 from k8sedu.kube.scheduler.views import node_rows
@@ -24,6 +24,9 @@ from k8sedu.workload.views.decision.amounts import clipped, counted
 from k8sedu.workload.views.decision.film import decision_film, jumps
 from k8sedu.workload.views.decision.runs import plain
 from k8sedu.workload.views.decision.scene import board_scene
+
+Shown: TypeAlias = board.Moment
+"""A moment of a cycle with its board."""
 
 STEP_US = 1_000_000
 ROWS = 11
@@ -82,7 +85,12 @@ def cycle_scene(explanation: Any, *, nodes: int = ROWS) -> Scene:
     return board_scene(last.board, title=last.title, caption=last.caption)
 
 
-def cycle_moments(boards: CycleBoards) -> list[board.Moment]:
+def live_film(shown: Sequence[Shown], **more: Any) -> Document:
+    """Return the film of a lab, which joins several cycles; `more` has fields of `Document`."""
+    return decision_film(shown, is_live=True, **more)
+
+
+def cycle_moments(boards: CycleBoards) -> list[Shown]:
     """Return the moments of a cycle with their boards, one `STEP_US` apart."""
     return [
         board.Moment(

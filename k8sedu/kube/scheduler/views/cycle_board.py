@@ -192,9 +192,7 @@ class CycleBoards:
         if not board.chosen:
             if moment.kind not in {"fit_error", "post_filter"} or self.nominated:
                 return board
-            return board._replace(
-                outcome=Words(f"none, {name} stays Pending", f"无，{name} 保持 Pending")
-            )
+            return board._replace(outcome=Words(f"{name} stays Pending", f"{name} 保持 Pending"))
         row = next(row for row in board.rows if row.name == board.chosen)
         if moment.kind == "nominate":
             return evicted(board, row, self.pod)

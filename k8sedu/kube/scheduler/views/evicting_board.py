@@ -13,7 +13,7 @@ from k8sedu.kube.scheduler.views import node_rows as nodes
 from k8sedu.kube.scheduler.views.cycle_board import evicted, reach
 from k8sedu.kube.scheduler.views.run_words import short
 from k8sedu.language import Words
-from k8sedu.workload.views.decision.amounts import clipped, needs, shortage
+from k8sedu.workload.views.decision.amounts import clipped, counted, needs, shortage
 from k8sedu.workload.views.decision.board import (
     FILTER,
     OUTCOME,
@@ -87,9 +87,7 @@ class PreemptionBoards:
         )
         name = clipped(self.pod.name)
         if stand.kind == "nobody":
-            return board._replace(
-                outcome=Words(f"none, {name} stays Pending", f"无，{name} 保持 Pending")
-            )
+            return board._replace(outcome=Words(f"{name} stays Pending", f"{name} 保持 Pending"))
         if not stand.evicted:
             return board
         row = next(row for row in rows if row.name == stand.node)
@@ -143,10 +141,7 @@ class PreemptionBoards:
             if place == stand.rounds:
                 row = row._replace(score=Score(values[row.name], name=name))
             if row.name not in asked.left:
-                why = Words(
-                    f"loses on {name.en}: {values[row.name]}",
-                    f"因{name.zh}落选：{values[row.name]}",
-                )
+                why = _lost(name, values[row.name], asked.left[0], values[asked.left[0]])
                 tasks = with_state(row.tasks, (task.name for task in row.tasks), "")
                 return row._replace(tasks=tasks, verdict=Verdict("dot", (why,)))
         return row
@@ -180,6 +175,16 @@ class PreemptionBoards:
                 is_acting = place == stand.rounds and not stand.node
                 rule = Rule(rule.text, f"−{out}" if out else "", "acting" if is_acting else "done")
             yield rule
+
+
+def _lost(name: Words, value: str, winner: str, theirs: str) -> Words:
+    """Return why a candidate is ruled out, compared with a node that is still in the race."""
+    is_count = name in {NAMES["victims"], NAMES["pdb_violations"]}
+    mine = counted(int(value), name.en.removesuffix("s")) if is_count else f"{name.en} {value}"
+    other = clipped(winner)
+    return Words(
+        f"{mine}, but {other} has {theirs}", f"{name.zh}为 {value}，而 {other} 为 {theirs}"
+    )
 
 
 def _brief(value: int) -> str:

@@ -25,6 +25,7 @@ UNITS = {
     "nvidia.com/gpu": ("GPU", "个 GPU"),
     "ports": ("port", "个端口"),
 }
+COMMA = Words(", ", "，")
 IN_THOUSANDTHS = frozenset({"cpu", "gpu"})
 IN_BYTES = ("memory", "disk", "ephemeral-storage", "hugepages")
 
@@ -39,7 +40,7 @@ def both(text: str | Words) -> Words:
     return text if isinstance(text, Words) else Words(text, text)
 
 
-def joined(parts: Iterable[str | Words], comma: Words = Words(", ", "，")) -> Words:  # noqa: B008 - a NamedTuple never changes
+def joined(parts: Iterable[str | Words], comma: Words = COMMA) -> Words:
     """Join texts in both languages."""
     pairs = [both(part) for part in parts]
     return Words(comma.en.join(en for en, _ in pairs), comma.zh.join(zh for _, zh in pairs))

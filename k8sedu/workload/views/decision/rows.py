@@ -159,16 +159,19 @@ def _requests(
     for place, used in verdict.asks:
         bar = layout.bars[place]
         x = bar.x + min(used, row.capacity[place]) * bar.scale
-        wide, room = max(asked[place] * bar.scale, 2), bar.x + bar.w + GAP - 2 - x
+        wide, room = max(asked[place] * bar.scale, 2), bar.x + bar.w + GAP - 5 - x
         name = f"{own}/request/{bar.resource}"
         if wide > room:
             # The request is longer than the column, so it ends in a point: it would go on.
-            neck, tip, tall = fixed(room - 7), fixed(room), high - 3
+            neck, tip, tall = fixed(room - 6), fixed(room), high - 3
             outline = f"M0,0H{neck}L{tip},{fixed(tall / 2)}L{neck},{fixed(tall)}H0Z"
             yield Path(name, outline, x=x, y=y + 1.5, stroke=role, dashed=True)
             continue
         yield Rect(name, x, y + 1.5, wide, high - 3, r=3, stroke=role, dashed=True)
-        wordings = [amount(bar.resource, asked[place]), number(bar.resource, asked[place])]
+        wordings: list[str | Words] = [
+            amount(bar.resource, asked[place]),
+            number(bar.resource, asked[place]),
+        ]
         text = next((each for each in wordings if widest(each) + 6 <= wide), None)
         if text is not None and used >= row.used(place):
             at = x + wide / 2, y + high / 2
@@ -208,7 +211,7 @@ def score(own: str, scored: Score, layout: Layout, y: float) -> Group:
     """Draw the score of the row at `y`, below its terms if they have room."""
     left, right = layout.area.scores, layout.area.right
     if not layout.has_terms:
-        size = 19 if layout.size > LETTER else 14
+        size = 19.0 if layout.size > LETTER else 14.0
         size = max(
             min(size, size * (right - left + 6) / widest(scored.total, size, weight=700)), 13
         )
