@@ -468,9 +468,12 @@ class World(Agenda):
     def arm(self, server: Server) -> None:
         """Set the alarm for the server's next timer."""
         due_us = server.due_us()
-        if due_us is not None and (server.wake_at_us is None or due_us < server.wake_at_us):
+        if due_us is None:
+            return
+        due_us = max(due_us, self.now_us)  # a timer can expire during a pause or a disk write
+        if server.wake_at_us is None or due_us < server.wake_at_us:
             server.wake_at_us = due_us
-            self.after(max(due_us - self.now_us, 0), self._alarm, (server, server.epoch))
+            self.after(due_us - self.now_us, self._alarm, (server, server.epoch))
 
     def _alarm(self, alarm: tuple[Server, int]) -> None:
         server, epoch = alarm

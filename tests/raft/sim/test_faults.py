@@ -361,3 +361,18 @@ def test_orders_without_a_leader_are_recorded() -> None:
     trace = run("at 1 change n1 n2 n3", "at 2 transfer to n3", duration_ms=100)
     asked = [(step.detail.command, step.detail.why) for step in trace.where("client_request")]
     assert asked == [("change n1 n2 n3", "no leader"), ("transfer to n3", "no leader")]
+
+
+@pytest.mark.parametrize(
+    "delays",
+    [["at 400 pause n1 until 490"], ["at 390 slow_disk n1 takes 90", "at 400 request x=1"]],
+)
+def test_a_timer_that_expired_meanwhile_fires_afterward(delays: list[str]) -> None:
+    """A leader that missed a heartbeat during a pause or a disk write sends it at once, and keeps
+    sending them.
+    """
+    trace = raft.simulate(size=3, duration_ms=1_000, faults=["at 0 timeout n1", *delays])
+    times_ms = [step.time_ms for step in trace.where("heartbeat_timeout", actor="n1")]
+    assert 490 in times_ms
+    assert times_ms[-1] > 900
+    assert len(trace.where("become_leader")) == 1
