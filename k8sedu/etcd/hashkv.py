@@ -14,6 +14,7 @@ from __future__ import annotations
 
 from collections.abc import Iterable
 from collections.abc import Set as AbstractSet
+from functools import lru_cache
 
 from k8sedu.etcd.api import KeyValue
 from k8sedu.etcd.crc32c import crc32c
@@ -21,6 +22,8 @@ from k8sedu.etcd.protobuf import encode_key_value
 from k8sedu.etcd.revision import Revision
 
 BUCKET = b"key"
+SMALL_BYTES = 256
+"""The size up to which a record may stay in a cache."""
 
 
 def hash_records(
@@ -40,9 +43,17 @@ def hash_records(
             continue
         if not kv.version and revision.main == compact_revision:
             continue
-        crc = crc32c(revision.to_bytes(tombstone=not kv.version), crc)
-        crc = crc32c(record_bytes(kv), crc)
+        is_small = len(kv.key) + len(kv.value) <= SMALL_BYTES
+        crc = (_with_small_record if is_small else _with_record)(crc, revision, kv)
     return crc
+
+
+def _with_record(crc: int, revision: Revision, kv: KeyValue) -> int:
+    return crc32c(record_bytes(kv), crc32c(revision.to_bytes(tombstone=not kv.version), crc))
+
+
+# A simulation hashes each member after each write, so it has seen all records but the last.
+_with_small_record = lru_cache(maxsize=4_096)(_with_record)
 
 
 def record_bytes(kv: KeyValue) -> bytes:

@@ -17,6 +17,7 @@ from __future__ import annotations
 import math
 from collections.abc import Callable, Iterator, Mapping, Sequence
 from contextlib import contextmanager
+from itertools import chain
 from typing import Any, Protocol
 
 from k8sedu.collector import resident_bytes
@@ -48,6 +49,12 @@ class Archive(Protocol):
         ...
 
 
+class Sealed(tuple[Step, ...]):
+    """Steps before a checkpoint, which the checkpoint keeps without reading them."""
+
+    __slots__ = ()
+
+
 class Recorder:
     """Records the steps of one run.
 
@@ -63,6 +70,7 @@ class Recorder:
         "_first",
         "_look_at",
         "_now_us",
+        "_sealed",
         "_silent",
         "_start_bytes",
         "_steps",
@@ -81,7 +89,8 @@ class Recorder:
         self.frames = frames
         self._steps: list[Step] = []
         self._first = 0
-        """The index of the first step in memory; earlier ones are in the archive."""
+        """The index of the first of `_steps`; earlier ones are sealed, or in the archive."""
+        self._sealed: tuple[Sealed, ...] = ()
         self._archive: Archive | None = None
         self._now_us = 0
         self._look_at = math.inf
@@ -179,9 +188,16 @@ class Recorder:
 
     def trace(self) -> Trace:
         """Return the run so far. Steps that are recorded later do not change this trace."""
-        return Trace(
-            self.system, self.seed, self.parameters, (*(self._archive or ()), *self._steps)
-        )
+        earlier = chain(self._archive or (), *self._sealed)
+        return Trace(self.system, self.seed, self.parameters, (*earlier, *self._steps))
+
+    def seal(self) -> None:
+        """Set the steps so far aside, so that a checkpoint costs the same however many there are. A
+        run with an archive takes no checkpoints.
+        """
+        self._sealed += (Sealed(self._steps),)
+        self._first += len(self._steps)
+        self._steps = []
 
     def recent(self) -> tuple[Step, ...]:
         """Return the steps that are still in memory, not in an archive."""

@@ -39,6 +39,7 @@ from weakref import ReferenceType
 
 from k8sedu.errors import K8sEduError
 from k8sedu.sim.faults import Fault
+from k8sedu.sim.recorder import Sealed
 from k8sedu.trace import Frozen, Step
 
 VALUES: tuple[type, ...] = (
@@ -53,7 +54,7 @@ VALUES: tuple[type, ...] = (
         itemgetter,
         ReferenceType,
     ),
-    *(Frozen, Step, Fault),
+    *(Frozen, Step, Sealed, Fault),
 )
 """Types whose objects never change, and contain nothing that does."""
 _UNSET = object()
@@ -171,6 +172,8 @@ def _refuse(each: object) -> NoReturn:
 
 def _is_plain_class(kind: type) -> bool:
     """Return whether a class keeps its state in attributes, as every `class` statement does."""
+    if kind.__basicsize__ == object.__basicsize__ and not kind.__itemsize__:
+        return True  # it has no room for more, like `Generic`, which is built in since Python 3.12
     names = vars(kind)
     has_attributes = "__slots__" in names or bool(kind.__dictoffset__)
     has_own_memory = isinstance(names.get("__new__"), BuiltinFunctionType)

@@ -31,7 +31,7 @@ from k8sedu.etcd.api import (
 )
 from k8sedu.etcd.entry import kind_of, read_entry, write_entry
 from k8sedu.etcd.errors import EtcdError, NoLeaderError, NoSpaceError
-from k8sedu.etcd.invariants import check_frame
+from k8sedu.etcd.invariants import INVARIANTS, check_frame
 from k8sedu.etcd.replica import follow_leadership, proposal_target, request_of
 from k8sedu.etcd.sim import waiting, watching
 from k8sedu.etcd.sim.member import Member, RequestSender
@@ -48,6 +48,9 @@ LEASE_LOOK_MS = 500
 
 OF_RAFT = {"change": "member_change"}
 """Kind of entry that the store does not execute → the kind of its step."""
+
+ABOUT_MEMBERS = tuple(name for name, each in INVARIANTS.items() if each.scope == "member")
+"""The invariants that read more of a member than its store."""
 
 _OF_MEMBERS = frozenset({"crash", "restart", "pause", "resume", "snapshot", "disk_written"})
 """Raft's kinds of steps whose details include the member's position."""
@@ -97,6 +100,7 @@ class Cluster(World):
         self.people: dict[str, SimulatedClient] = {}
         self._checked: dict[str, Frozen] = {}
         """Member → its last frame that passed the invariants."""
+        self._valid_changes: deque[tuple[Frozen | None, Frozen]] = deque(maxlen=4)
 
     def add_client(self, client: SimulatedClient) -> None:
         """Add a client."""
@@ -134,9 +138,14 @@ class Cluster(World):
         self._checked[member.name] = now
         if before is not None and now.store is before.store and now.leases is before.leases:
             return
-        violation = check_frame(now, before)
+        # All members make the same changes to their stores, so each change is checked only once.
+        change = (before and before.store, now.store)
+        is_known = change in self._valid_changes
+        violation = check_frame(now, before, names=ABOUT_MEMBERS if is_known else None)
         if violation is not None:
             self.judge(f"{violation.name}: at {member.name}, {violation.message}")
+        if not is_known:
+            self._valid_changes.appendleft(change)
 
     def judge(self, complaint: str) -> None:
         """End the run if an invariant is violated; `complaint` contains its name and the

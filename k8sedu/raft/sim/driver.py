@@ -59,5 +59,6 @@ def _take_checkpoint(world: World, fork: Fork, faults: tuple[Fault, ...]) -> Non
     """Run up to the fork, and save the world."""
     world.run(fork.at_us - 1)
     if not world.is_over:
+        world.recorder.seal()
         # the numbers only order the calls, so they need not go back
         fork.checkpoints.take(world, fork.at_us, faults=faults, without=[world.numbers])
