@@ -29,7 +29,6 @@ from k8sedu.course.live.pyodide import pyodide
 from k8sedu.course.notebook import Cell, Notebook
 from k8sedu.course.page import Surroundings, page_of
 from k8sedu.raft.lab import lab as raft_lab
-from k8sedu.stage.encoding import encode
 from k8sedu.stage.explore import Event, Explorer
 
 pytestmark = [pytest.mark.bench, pytest.mark.browser, pytest.mark.timeout(1_800)]
@@ -38,8 +37,9 @@ IN_SMALL = None
 """Each test starts Python in a browser, which takes many seconds, so there is no small version."""
 FIRST_CLICKS: dict[str, dict[str, object]] = {
     "raft.lab": {"action": "stop", "shape": "node/n5"},
-    "etcd.lab": {"control": "do"},
-    "etcd.lease_lab": {"control": "grant"},
+    "etcd.lab": {"control": "command", "value": "put /a 1"},
+    "etcd.term_lab": {"control": "stop_leader"},
+    "etcd.lease_lab": {"control": "stop_leader"},
     "docker.lab": {"control": "run"},
     "mesos.lab": {"control": "A/cpu", "value": 2},
     "swarm.lab": {"control": "small"},
@@ -160,10 +160,11 @@ def opened(browser: Any, url: str) -> tuple[Any, float, float]:
 
 
 def kernel_s(laboratory: Explorer, event: Event) -> float:
-    """Return the time that CPython needs for the same response, and for its film as JSON."""
+    """Return the time that CPython needs for the same response, and for the JSON that it sends."""
     begin = time.perf_counter()
     laboratory.act(event)
-    json.dumps(encode(laboratory.film))
+    is_patched = laboratory.patch.get("rest", {}).get("edition") == laboratory.document["edition"]
+    json.dumps(laboratory.patch if is_patched else laboratory.document)
     return time.perf_counter() - begin
 
 
