@@ -15,8 +15,10 @@ from __future__ import annotations
 from collections.abc import Iterable, Iterator
 from dataclasses import MISSING, fields, replace
 from functools import cache
+from itertools import filterfalse
 from typing import Any, NamedTuple, TypeAlias
 
+from k8sedu.collector import collector_asleep
 from k8sedu.language import Words, language
 from k8sedu.stage.document import Control, Document, Frame
 from k8sedu.stage.frame_progress import ENCODING, with_progress
@@ -111,13 +113,15 @@ class Encoder:
         self.ids: dict[str, int] = {}
         self.icons: dict[str, tuple[str, bool]] = {}
         self.panels: dict[Panel, int] = {}
-        self._parts: dict[tuple[int, bool], Placed] = {}
+        self._parts: dict[int, Placed] = {}
 
+    @collector_asleep()
     def film(self, document: Document) -> dict[str, Json]:
         """Return the encoded film, without its arrangement for a phone."""
         timing = {"stops": [list(stop) for stop in stops(document)], "poster": poster(document)}
         return self.rest(document, 0) | timing
 
+    @collector_asleep()
     def rest(self, document: Document, first: int) -> dict[str, Json]:
         """Return the film from a frame on, without its timing. The frames are encoded first, so
         that a patch can keep the rows that they use, and the tables last, because they grow.
@@ -225,19 +229,21 @@ class Encoder:
 
     def frames(self, frames: Iterable[Frame]) -> Iterator[dict[str, Json]]:
         """Yield each frame as the difference from the previous one."""
-        shown: dict[int, Placed] = {}
+        shown: dict[int, Shape] = {}
         present: set[str] = set()
+        count = 0
         last_frame: dict[str, Json] = {"h": "", "w": [], "n": [], "i": 0, "g": []}
         written: dict[str, dict[str, Json]] = {}
         panels: tuple[Panel, ...] = ()
         for frame in frames:
-            parts = list(self.flat(frame.scene))
-            now = dict(zip(map(id, parts), parts, strict=True))
-            old = _joined(part for key, part in shown.items() if key not in now)
-            new = _joined(part for key, part in now.items() if key not in shown)
+            now = _by_identity(frame.scene)
+            left = [self._parts[key] for key in filterfalse(now.__contains__, shown)]
+            added = [self.flat(key, now[key]) for key in filterfalse(shown.__contains__, now)]
+            old, new = _joined(left), _joined(added)
+            count += sum(map(len, added)) - sum(map(len, left))
             present.difference_update(old)
             present.update(new)
-            if len(present) < sum(map(len, parts)):
+            if len(present) < count or len(now) < len(frame.scene.shapes) + len(frame.scene.card):
                 frame.scene.check()  # raises an error that names the duplicate
             step: dict[str, Json] = {"t": frame.time_us, "k": frame.kind, "a": frame.actor}
             step |= {
@@ -276,20 +282,13 @@ class Encoder:
             "g": [_handle(handle) for handle in scene.handles],
         }
 
-    def flat(self, scene: Scene) -> Iterator[Placed]:
-        """Yield each shape of a scene with its contents, in order. Most shapes are the same objects
-        in many scenes. For these, the same mappings are yielded again.
-        """
-        for shapes, home in ((scene.shapes, {}), (scene.card, {"card": True})):
-            for shape in shapes:
-                key = id(shape), bool(home)
-                if key not in self._parts:
-                    if isinstance(shape, Group) or (
-                        (shape.details or shape.menu) and not shape.label
-                    ):
-                        Scene(shapes=(shape,)).check()
-                    self._parts[key] = dict(self.walk((shape,), home))
-                yield self._parts[key]
+    def flat(self, key: int, shape: Shape) -> Placed:
+        """Return a shape with its contents, in order; `key` is as in `_by_identity`."""
+        if key not in self._parts:
+            if isinstance(shape, Group) or ((shape.details or shape.menu) and not shape.label):
+                Scene(shapes=(shape,)).check()
+            self._parts[key] = dict(self.walk((shape,), {"card": True} if key < 0 else {}))
+        return self._parts[key]
 
     def walk(
         self, shapes: tuple[Shape, ...], home: dict[str, Json]
@@ -310,7 +309,7 @@ class Encoder:
         contains the last encoded state of each shape.
         """
         for key, (shape, home) in shapes.items():
-            if key in before and before[key][0] == shape:
+            if key in before and (before[key][0] is shape or before[key][0] == shape):
                 continue
             now = self.shape(shape) | home
             old = written.get(key) if key in before else None
@@ -329,7 +328,7 @@ class Encoder:
         written: dict[str, Json] = {"kind": kind}
         for name, usual in _fields_with_defaults(kind):
             value = getattr(shape, name)
-            if value not in (usual, ()):
+            if value is not usual and value not in (usual, ()):
                 written[name] = value if type(value) is int else self.field(name, value)
         if shape.details or shape.menu:
             written["clickable"] = True
@@ -381,8 +380,18 @@ def _handle(handle: Handle) -> list[Json]:
     return [handle.shape, handle.control, stops, handle.value]
 
 
+def _by_identity(scene: Scene) -> dict[int, Shape]:
+    """Return the outermost shapes of a scene by their `id`, which is negative on the card."""
+    shapes = dict(zip(map(id, scene.shapes), scene.shapes, strict=True))
+    shapes.update((-id(shape), shape) for shape in scene.card)
+    return shapes
+
+
 def _joined(parts: Iterable[Placed]) -> Placed:
-    return {key: placed for part in parts for key, placed in part.items()}
+    joined: Placed = {}
+    for part in parts:
+        joined.update(part)
+    return joined
 
 
 def arranged(scenes: Iterable[Scene]) -> list[str]:

@@ -103,6 +103,8 @@ class Explorer(Player):
     """The task or question beside the picture; see `k8sedu.course.steps.beside`."""
     on_card: Callable[[dict[str, Any]], None] | None = None
     """The function that hears what the reader does on the card."""
+    occasional: tuple[str, ...] = ()
+    """The ids of controls that the lab offers only while they apply."""
     is_watched = False
     """Whether the current action comes from a browser, which reports where its playhead stops."""
     _waits_us: int | None = None

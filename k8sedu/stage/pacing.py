@@ -171,7 +171,7 @@ def poster(document: Document) -> int:
     if document.plays and document.start is None:
         return len(document.frames) - 1
     known: dict[int, int] = {}
-    sizes = [sum(_size(shape, known) for shape in frame.scene.shapes) for frame in document.frames]
+    sizes = [_size(frame.scene.shapes, known) for frame in document.frames]
     enough = max(sizes) / 2
     return (
         0
@@ -180,15 +180,17 @@ def poster(document: Document) -> int:
     )
 
 
-def _size(shape: Shape, known: dict[int, int]) -> int:
-    """Return the number of shapes that a shape consists of. Frames share most of their groups, so
+def _size(shapes: tuple[Shape, ...], known: dict[int, int]) -> int:
+    """Return the number of shapes, including those in groups. Frames share most of their groups, so
     `known` keeps their sizes.
     """
-    if not isinstance(shape, Group):
-        return 1
-    if id(shape) not in known:
-        known[id(shape)] = 1 + sum(_size(part, known) for part in shape.shapes)
-    return known[id(shape)]
+    size = len(shapes)
+    for shape in shapes:
+        if type(shape) is Group:
+            if id(shape) not in known:
+                known[id(shape)] = _size(shape.shapes, known)
+            size += known[id(shape)]
+    return size
 
 
 class Length(NamedTuple):

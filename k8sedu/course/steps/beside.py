@@ -127,7 +127,7 @@ def known_controls(lab: Explorer, ids: Sequence[str] | None) -> tuple[str, ...] 
     if ids is None:
         return None
     wanted = (ids,) if isinstance(ids, str) else tuple(ids)
-    offered = [control.id for control in lab.film.controls]
+    offered = [*(control.id for control in lab.film.controls), *lab.occasional]
     for name in wanted:
         if name not in offered:
             raise StepError(

@@ -74,16 +74,6 @@ export function indexAt(times, time) {
   return Math.max(0, low - 1);
 }
 
-export function milliseconds(time) {
-  if (time < 10000) return String(Math.round(time / 100) / 10);
-  return String(Math.round(time / 1000)).replace(/\B(?=(\d{3})+$)/g, "\u202f");
-}
-
-// An instant of a run as people read it: in a run of a minute and more nobody counts milliseconds.
-export function instant(time, { end }, digits = 3) {
-  return end < 60e6 ? `${milliseconds(time)} ms` : `${(time / 1e6).toFixed(digits)} s`;
-}
-
 // "**strong** plain" as pairs [text, is it strong].
 export function strongParts(text) {
   return text.split("**").map((part, i) => [part, i % 2 === 1]).filter(([part]) => part);
