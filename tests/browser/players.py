@@ -11,8 +11,8 @@ from k8sedu.stage.encoding import encode
 
 HOME = "document.querySelector('.k8sedu-film > div')"
 PLAYER = f"{HOME}.k8sedu"
-IN_LAB = "[...document.querySelectorAll('*')].map((e) => e.k8sedu).find(Boolean)"
-"""The first player in JupyterLab."""
+IN_LAB = "[...document.querySelectorAll('div')].find((e) => e.k8sedu && e.offsetParent)?.k8sedu"
+"""The first player that JupyterLab shows. A slow widget leaves a hidden recording before it."""
 Watch = Callable[..., Watched]
 CARD = {
     "kind": "task",

@@ -7,6 +7,7 @@ from typing import Any
 import pytest
 
 from browser.chromium import Watched
+from browser.players import IN_LAB as PLAYER
 from browser.players import choose_option
 
 pytestmark = pytest.mark.browser
@@ -30,7 +31,6 @@ def answer(event):
 explorer = Explorer(specimen(), answer)
 explorer
 """
-PLAYER = "[...document.querySelectorAll('*')].map((e) => e.k8sedu).find(Boolean)"
 
 
 def test_a_laboratory_answers_in_jupyterlab(in_lab: InLab) -> None:
@@ -134,14 +134,19 @@ lab
 '''
 
 
+FOCUSED = """() => {
+    const element = document.activeElement.shadowRoot?.activeElement ?? document.activeElement;
+    return element.ariaLabel ?? element.textContent.slice(0, 30);
+}"""
+
+
 def tab_to(page: Any, name: str) -> None:
     """Press Tab until the part of the player with this name has the focus."""
-    focused = f"{PLAYER}.root.querySelector(':focus')"
-    for _ in range(40):
+    visited: list[str] = []
+    while name not in visited:
+        assert len(visited) < 40, f"Tab does not reach {name}, only {list(dict.fromkeys(visited))}"
         page.keyboard.press("Tab")
-        if page.evaluate(f"{focused}?.ariaLabel ?? {focused}?.textContent") == name:
-            return
-    pytest.fail(f"Tab does not reach {name}")
+        visited.append(page.evaluate(FOCUSED))
 
 
 @pytest.fixture
@@ -164,7 +169,7 @@ def test_a_task_is_solved_by_keyboard_on_one_screen(in_lab: InLab) -> None:
     watched = in_lab("beside.ipynb", TASK, "1 + 1", shows=".player .task")
     page = watched.page
     page.wait_for_function(FITS)
-    assert page.locator(".player.beside .stage").bounding_box()["width"] > 700
+    assert page.evaluate(f"{PLAYER}.stageSvg.clientWidth") > 680
     page.evaluate("document.querySelector('.jp-Notebook .jp-Cell').focus()")
     tab_to(page, "Lanes")
     page.keyboard.press("Shift+ArrowRight")

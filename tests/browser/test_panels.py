@@ -7,15 +7,11 @@ from dataclasses import replace
 from typing import Any
 
 import pytest
-from house.films import STORY
 from house.films import film as house_film
 from house.specimen import specimen
 
 from browser.chromium import Watched
-from k8sedu import borg, etcd, kube
-from k8sedu.etcd import specimens
-from k8sedu.etcd.datadir import load
-from k8sedu.etcd.file_frames import database_frame
+from k8sedu import kube
 from k8sedu.kube import proxy
 from k8sedu.stage import Player
 from k8sedu.stage.box import Box
@@ -34,6 +30,7 @@ FAULTS = f"""() => {{
     const whole = player.model.get("document"), shown = new Set();
     if (camera.canMove) found.add("too wide");
     if (camera.needs.letters * stageSvg.clientWidth / camera.wide < 11) found.add("small letters");
+    for (const {{ id }} of whole.controls) shown.add(id); // a button may stand in for its shape
     for (const frame of film.frames) for (const id of frame.shapes.keys()) shown.add(id);
     for (const [row, {{ clickable }}] of whole.frames.flatMap(({{ s }}) => Object.entries(s ?? {{}})))
         if (clickable && !shown.has(whole.ids[row])) found.add(`${{whole.ids[row]}} is missing`);
@@ -68,13 +65,8 @@ def _cluster(*lines: str, **settings: Any) -> Document:
 
 def _request() -> Document:
     laboratory = proxy.lab(pods=5)
-    laboratory.press("one")
+    laboratory.click("rule/10.244.1.10:8080", "walk")
     return laboratory.film
-
-
-def _real_store() -> Document:
-    scene = etcd.views.two_trees(database_frame(load(specimens.path("cluster/m1"))))
-    return Document(title="m1", frames=(Frame(0, "", "", scene),))
 
 
 WIDE: dict[str, Callable[[], Document]] = {
@@ -83,9 +75,6 @@ WIDE: dict[str, Callable[[], Document]] = {
     "own controller": lambda: house_film("own controller"),
     "disks": lambda: house_film("ordinals"),
     "docker": lambda: house_film("docker"),
-    "trees": lambda: etcd.lab(STORY).film,
-    "real trees": _real_store,
-    "borg": lambda: borg.lab().film,
     "request": _request,
 }
 

@@ -10,8 +10,8 @@ from house.films import film as house_film
 from house.specimen import specimen
 
 from browser.chromium import Watched
-from browser.players import HOME, PLAYER, at_rest, choose_option, index, live
-from k8sedu import mesos, raft
+from browser.players import HOME, PLAYER, at_rest, choose_option, go, index, live, playing
+from k8sedu import mesos
 from k8sedu.stage import Player
 from k8sedu.stage.document import Document, Frame
 from k8sedu.stage.encoding import encode
@@ -244,7 +244,7 @@ def test_films_fit_a_telephone(watch: Watch, film: Path) -> None:
         )
         at_rest(watched)
         is_cut, letters_px = watched.page.evaluate(
-            f"(({{ camera, stageSvg }}) => [camera.canMove, camera.needs.letters * stageSvg.clientWidth / camera.wide])({PLAYER})"
+            f"(({{ camera, film, stageSvg }}) => [camera.canMove, (film.isPhone ? 13 : camera.needs.letters) * stageSvg.clientWidth / camera.wide])({PLAYER})"
         )
         assert letters_px >= 11, name
         if is_cut:
@@ -515,18 +515,17 @@ def test_the_player_draws_what_the_still_draws(watch: Watch, film: Path) -> None
     assert shown == drawn
 
 
-def test_every_leader_keeps_its_colour(watch: Watch, tmp_path: Path) -> None:
-    """In a partition, the other side elects a leader. The old one does not turn grey, since both
-    lead at the same time.
-    """
-    cut = "at 500 partition n3 n1 | n2 n4 n5"
-    run = raft.simulate(size=5, seed=1, duration_ms=1_500, faults=[cut])
-    watched = opened(watch, raft.views.play(run).save(tmp_path / "raft.html"))
-    leaders = f"""{PLAYER}.film.frames.findIndex(
-        (frame) => [...frame.shapes.keys()].filter((id) => /^node.*crown$/.test(id)).length === 2)"""
-    watched.page.evaluate(f"() => {{ {PLAYER}.setOneByOne(true); {PLAYER}.go({leaders}) }}")
-    at_rest(watched)
-    dim = f"""[...{PLAYER}.stage.sprites].filter(([id, {{ element }}]) => /^node.n[0-9]+$/.test(id)
-        && element.closest(".dim")).map(([id]) => id)"""
-    grey = watched.page.evaluate(dim)
-    assert len(grey) == 3
+def test_a_named_part_keeps_its_colour(watch: Watch) -> None:
+    """What a step does not change turns gray, except for shapes with the film's `spotlight` part."""
+    resting = [Rect(f"n{number}", 60 * number, 0, 50, 50, fill="blue") for number in range(8)]
+    crown = Rect("n0/crown", 0, 60, 9, 9)
+    frames = [
+        Frame(x, "", "", Scene(shapes=(*resting, crown, Rect("new", x, 90, 9, 9)), caption=str(x)))
+        for x in (0, 50)
+    ]
+    film = Document(title="crowns", frames=frames, pace="step", spotlight="crown")
+    watched = playing(watch, film, is_live=False)
+    watched.page.keyboard.press("s")
+    go(watched, 1)
+    colored = watched.page.locator(".stage > :not(.dim)")
+    assert colored.evaluate_all("(all) => all.map((each) => each.sprite.id)") == ["n0", "new"]

@@ -100,9 +100,9 @@ export class Column {
   keepPlace(change) {
     const { root } = this.player;
     const focused = this.element.querySelector(":focus");
-    const { scrollTop } = this.rest;
+    const lists = [...this.element.querySelectorAll(".controls, .task-controls")].map((list) => [list, list.scrollTop]);
     change();
-    this.rest.scrollTop = scrollTop;
+    for (const [list, scrollTop] of lists) list.scrollTop = scrollTop;
     if (!focused || this.element.querySelector(":focus")) return;
     const { field } = focused.dataset;
     const again = [...this.element.querySelectorAll("[data-field]")].find((each) => each.dataset.field === field);

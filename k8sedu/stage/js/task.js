@@ -33,10 +33,11 @@ const TASK_STYLE = `
 .task-head i { width: 20px; height: 5px; border-radius: 3px; background: var(--line) }
 .task-head i.done { background: var(--green) }
 .task-head i.now { background: var(--blue) }
-.task-body { flex: 1 1 auto; min-height: 5.6em; overflow-y: auto; scrollbar-width: thin; user-select: text }
+.task-body { flex: 0 1 auto; min-height: 4.2em; overflow-y: auto; scrollbar-width: thin; user-select: text }
 .task-note { margin-top: .7em; padding-left: .7em; border-left: 3px solid var(--line) }
 .task-choices { display: flex; flex-direction: column; gap: .55em }
 .task-controls { display: flex; flex-wrap: wrap; gap: .7em .55em }
+.task-controls.all { flex: 0 100 auto; min-height: 3.2em; margin: -4px; padding: 4px; overflow: hidden auto; scrollbar-width: thin }
 .task-head, .task-controls, .task-verdict { font-size: .93em }
 .task-controls:empty, .task-choices:empty { display: none }
 .task .task-choice { display: flex; gap: .5em; justify-content: space-between; height: auto; padding: .5em .7em; text-align: left;
@@ -44,8 +45,9 @@ const TASK_STYLE = `
 .task .task-choice[aria-pressed="true"] { font-weight: 600; border: 2px solid var(--blue) }
 .task .task-choice.right { border: 2px solid var(--green) }
 .task .task-choice.wrong { border: 2px solid var(--vermillion) }
-.task-verdict { flex: 0 1 auto; min-height: 5.6em; overflow-y: auto; scrollbar-width: thin }
-.task-verdict:empty { min-height: 0; margin-top: -.7em }
+.task-verdict { flex: 0 1 auto; margin-top: auto; min-height: 5.6em; overflow-y: auto; scrollbar-width: thin }
+.task-verdict:empty { min-height: 0; margin-bottom: -.7em }
+.task-buttons:empty { display: none }
 .task-verdict > div { padding: .65em .8em; border: 1px solid var(--orange); border-radius: 8px; background: var(--wash-orange) }
 .task-verdict .task-word { display: block; margin-bottom: .25em; font-size: 1.1em; color: var(--text-orange) }
 .task-verdict > .right { border-color: var(--green); background: var(--wash-green) }
@@ -103,6 +105,7 @@ export class TaskCard {
     const segments = card.progress.length > 1 ? card.progress.map((state) => h("i", { class: state })) : [];
     this.head.replaceChildren(h("span", {}, card.heading), ...segments);
     this.showText(card);
+    this.controls.classList.toggle("all", !card.controls); // these scroll, so that the text and the verdict stay in view
     keepChildren(this.controls, this.player.controls.named(card.controls));
     this.buttons.replaceChildren(...card.buttons.map((each) => this.button(each)));
     this.showVerdict();
