@@ -101,8 +101,9 @@ class Lane:
             words.cell_tip(self.name, cell.revision, cell.last),
         )
         if cell.state != "up":
-            edge = {"stroke": "grey", "width": 1, "dashed": True}
-            sheet.under.append(Rect(own, *box, r=3, fill="paper", label=tip, **edge))
+            sheet.under.append(
+                Rect(own, *box, r=3, fill="paper", stroke="grey", width=1, dashed=True, label=tip)
+            )
             self._absence(own, cell, box)
             return
         fill, ink = (cell.role, f"on:{cell.role}") if cell.role else ("tint:grey", "ink")

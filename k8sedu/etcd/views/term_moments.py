@@ -251,9 +251,9 @@ def _sent(now: Moment, step: Step) -> Iterator[Moment]:
     elif detail["attempt"] == 1:
         write = Write(step.index, step.time_us, step.actor, detail["command"], detail["to"])
         yield _moved(now, write, _obstructed(now, write, is_direct=True))
-    elif (write := _of_client(now, step.actor)) is not None:
-        again = write._replace(member=detail["to"], retries_us=(*write.retries_us, step.time_us))
-        yield _moved(now, write, _obstructed(now, again, is_direct=True))._replace(kind="retry")
+    elif (old := _of_client(now, step.actor)) is not None:
+        again = old._replace(member=detail["to"], retries_us=(*old.retries_us, step.time_us))
+        yield _moved(now, old, _obstructed(now, again, is_direct=True))._replace(kind="retry")
 
 
 def _received(now: Moment, step: Step) -> Iterator[Moment]:

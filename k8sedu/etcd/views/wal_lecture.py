@@ -112,7 +112,7 @@ def _record(piece: Piece, look: Look, x: float, wide: float) -> Group:
         if number
         else Words("last write", "最后一次写入")
     )
-    lines = (
+    lines: Sequence[str | Words] = (
         [look.state] if look.state else wrap(data or f"term {piece.field('Term')}", wide - 30, 28)
     )
     role = {"check": "good", "cross": "bad", "clock": "orange"}[look.icon]
