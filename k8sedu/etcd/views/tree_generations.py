@@ -23,13 +23,21 @@ from k8sedu.language import Words
 from k8sedu.stage.box import Box
 from k8sedu.stage.notes import Spot
 from k8sedu.stage.scene import Handle
-from k8sedu.stage.shapes import Group, Label, Line, Rect, Shape
+from k8sedu.stage.shapes import Anchor, Group, Label, Line, Rect, Shape
 from k8sedu.stage.signs import Point
 from k8sedu.stage.text_metrics import widest
 
 AT = "at"
 """The id of the handle, and of the control that it sets."""
 RADIUS = 14.0
+SHIFTS: tuple[tuple[float, Anchor], ...] = (
+    (0, "middle"),
+    (-14, "start"),
+    (14, "end"),
+    (9, "start"),
+    (-9, "end"),
+)
+"""The places of a label below a revision. The last two leave room for the thread."""
 
 
 class Mark(NamedTuple):
@@ -118,17 +126,7 @@ class Strip:
         self.sheet.notes.keep_clear(Box(dot.x - RADIUS, self.y - RADIUS, 2 * RADIUS, 2 * RADIUS))
 
     def _spots(self, *places: float) -> list[Spot]:
-        return [
-            Spot(x + shift, self.label_y, anchor)
-            for x in places
-            for shift, anchor in (
-                (0, "middle"),
-                (-14, "start"),
-                (14, "end"),
-                (9, "start"),
-                (-9, "end"),
-            )
-        ]
+        return [Spot(x + shift, self.label_y, anchor) for x in places for shift, anchor in SHIFTS]
 
     def _label_tombstone(self, revision: Revision, x: float, *, is_first: bool) -> None:
         wordings = [Words("tombstone: deleted", "墓碑：已删除"), Words("tombstone", "墓碑")]
@@ -216,11 +214,8 @@ class Strip:
             self.handles = (Handle(AT, AT, tuple(places), at),)
 
     def _draw_thread(self, start: Point) -> None:
-        turn = (
-            self.sheet.areas.index_rows[1][-1][0]
-            + self.sheet.areas.index_rows[1][-1][1]
-            + self.box.y
-        ) / 2
+        top, height = self.sheet.areas.index_rows[-1][-1]
+        turn = (top + height + self.box.y) / 2
         if self.picked is None:
             self.sheet.thread("thread/key", [start, (start[0], self.box.y)], is_arrow=False)
             return

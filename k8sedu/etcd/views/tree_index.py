@@ -99,7 +99,7 @@ class IndexLayout:
 
     def _limits(self, number: int) -> tuple[float, float]:
         left = 8 if self.areas.form.name == "phone" else self.areas.gutter
-        right = self.areas.index.w - 8
+        right = self.areas.key_index.w - 8
         return left, right - (self._request_width + 30 if self.is_beside and not number else 0)
 
     def _row(self, number: int) -> list[Node]:
@@ -142,7 +142,7 @@ class IndexLayout:
         """Center each node above its children, or else its row in the picture."""
         row, (left, right) = self.rows[number], self._limits(number)
         widths = [node.box.w + GAP for node in row]
-        middle = (self._limits(1)[0] / 2 + self.areas.index.w) / 2
+        middle = (self._limits(1)[0] / 2 + self.areas.key_index.w) / 2
         wanted = edges_of(middle - (sum(widths) - GAP) / 2, widths)[:-1]
         for position, node in enumerate(row):
             below = [self.placed[name].box for name in _shown_children(node) if name in self.placed]
@@ -194,7 +194,7 @@ def draw_index(
 ) -> tuple[list[Shape], Point | None]:
     """Return the shapes of the key index, and the point at which the thread leaves it."""
     areas = layout.areas
-    sheet = Sheet(areas, areas.index._replace(h=areas.strip.y - 8))
+    sheet = Sheet(areas, areas.key_index._replace(h=areas.strip.y - 8))
     walked = {name for name, _ in layout.path} if moment.reached else set()
     lit = {moment.key} if moment.reached else set()
     if moment.reached >= REVISION:
@@ -330,7 +330,7 @@ def _draw_request(sheet: Sheet, layout: IndexLayout, moment: Moment) -> None:
     text = fit(request_text(moment), (request_width(moment, areas) - 21) / 1.13)
     wide = pill_width(text)
     y = root.level if layout.is_beside else areas.request_y
-    box = Box(areas.index.w - 12 - wide, y - 13, wide, 26)
+    box = Box(areas.key_index.w - 12 - wide, y - 13, wide, 26)
     label = printable(moment.command)
     sheet.shapes.append(pill("request", (box.middle, y), text, layer=MARKS, label=label))
     sheet.notes.keep_clear(box)
@@ -360,8 +360,8 @@ def _draw_way_out(sheet: Sheet, layout: IndexLayout) -> Point:
             smaller = [node.box for node in row if node.node["keys"][0] < key]
             x = (smaller[-1].x + smaller[-1].w if smaller else row[0].box.x - GAP) + GAP / 2
             larger = [node.box.x for node in row if node.box.x > x]
-            x = min(max(point[0], x), larger[0] - GAP / 2 if larger else layout.areas.index.w)
-            x = min(max(x, 4), layout.areas.index.w - 4)
+            x = min(max(point[0], x), larger[0] - GAP / 2 if larger else layout.areas.key_index.w)
+            x = min(max(x, 4), layout.areas.key_index.w - 4)
             sheet.link(f"thread/past/{number}", point, (x, top), "orange")
             sheet.link(f"thread/beside/{number}", (x, top), (x, top + height), "orange")
             point = x, top + height

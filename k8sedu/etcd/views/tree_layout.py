@@ -45,7 +45,7 @@ class Areas(NamedTuple):
     form: Form
     size: float
     gutter: float
-    index: Box
+    key_index: Box
     index_rows: tuple[Rows, ...]
     request_y: float
     strip: Box
@@ -60,7 +60,7 @@ AREAS = {
         form=PAGE,
         size=14,
         gutter=164,
-        index=Box(0, 0, 752, 240),
+        key_index=Box(0, 0, 752, 240),
         index_rows=(((66, 42),), ((10, 40), (76, 40)), ((8, 22), (45, 22), (81, 37))),
         request_y=30,
         strip=Box(12, 134, 728, 98),
@@ -73,7 +73,7 @@ AREAS = {
         form=SLIDE,
         size=17,
         gutter=136,
-        index=Box(0, 0, 692, 168),
+        key_index=Box(0, 0, 692, 168),
         index_rows=(((38, 40),), ((5, 27), (50, 28))),
         request_y=19,
         strip=Box(8, 90, 676, 73),
@@ -86,7 +86,7 @@ AREAS = {
         form=PHONE._replace(height=570.0),
         size=14,
         gutter=90,
-        index=Box(0, 0, 366, 322),
+        key_index=Box(0, 0, 366, 322),
         index_rows=(((112, 42),), ((80, 40), (146, 40)), ((76, 22), (113, 22), (150, 37))),
         request_y=46,
         strip=Box(6, 204, 354, 112),

@@ -64,7 +64,7 @@ class Painter:
         self.areas, self.is_live = AREAS[form.name], is_live
         areas = self.areas
         self._ground = (
-            Rect("index", *areas.index, r=10, fill="wash:blue", layer=-2),
+            Rect("index", *areas.key_index, r=10, fill="wash:blue", layer=-2),
             Rect("backend", *areas.backend, r=10, fill="wash:grey", layer=-2),
             Rect("strip", *areas.strip, r=8, fill="paper", stroke="tint:blue", layer=-1),
         )
