@@ -8,6 +8,7 @@ dependencies:
   - chardet>=5.2
   - click>=8.2
   - cryptography>=45.0.5
+  - fonttools>=4.55
   - ipython>=7.34
   - ipywidgets>=7.7.1
   - matplotlib-base>=3.10

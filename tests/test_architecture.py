@@ -65,6 +65,7 @@ def import_names(requirements: list[str]) -> set[str]:
         "grpcio": "grpc",
         "cel-python": "celpy",
         "ipython": "IPython",
+        "fonttools": "fontTools",
     }
     lines = [
         reduce(lambda line, name: line.replace(name, called[name]), called, line)

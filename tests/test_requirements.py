@@ -151,6 +151,7 @@ COLAB = {
     "chardet": "5.2.0",
     "click": "8.5.0",
     "cryptography": "50.0.2",
+    "fonttools": "4.67.0",
     "matplotlib": "3.10.0",
     "mistune": "3.4.0",
     "networkx": "3.7",
@@ -161,7 +162,7 @@ COLAB = {
 }
 """What Google Colab has installed.
 
-Source: googlecolab/backend-info, pip-freeze.txt (2026-08-19).
+Source: googlecolab/backend-info, pip-freeze.txt (2026-08-19; fonttools from its commit 003ff57).
 """
 
 

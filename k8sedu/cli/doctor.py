@@ -154,6 +154,7 @@ REQUIRED = {
     "chardet": "class lists that are not in UTF-8",
     "click": "the command line",
     "cryptography": "the certificates of a served cluster",
+    "fonttools": "pictures as figures for papers",
     "ipython": "output in notebooks",
     "ipywidgets": "the controls of labs",
     "matplotlib": "charts",
