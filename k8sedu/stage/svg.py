@@ -59,7 +59,7 @@ def still(
     width = 2 * MARGIN + inner
     height = top + scene.height + 16
     parts = [
-        _header(pen, headline, _beside(scene, pen), width),
+        _header(pen, headline, _beside(scene, pen) if name or scene.subtitle else "", width),
         *(
             _line(line, MARGIN, head + 16 + LINE_OF_CAPTION * row, 14)
             for row, line in enumerate(_balanced(caption))
@@ -167,8 +167,11 @@ def _page(parts: list[str], width: float, height: float, pen: Pen, name: str) ->
 
 
 def _beside(scene: Scene, pen: Pen) -> str:
-    """Return the text to the right of the title. A picture with a headline shows its own time."""
-    time = f"{milliseconds(pen.time_us)} ms" if pen.time_us and not scene.title else ""
+    """Return the text to the right of the title. It has the time, unless the picture has a
+    headline, an axis or named steps.
+    """
+    has_own = scene.title or scene.axis or scene.stages
+    time = f"{milliseconds(pen.time_us)} ms" if pen.time_us and not has_own else ""
     return " · ".join(filter(None, (text_at(scene.subtitle, pen.time_us, pen.language), time)))
 
 

@@ -13,6 +13,7 @@ from house.floors import floor
 from house.source import Module, dotted, walk
 
 EDGES = {
+    "k8sedu.sim.saved_state": "visits each object once by its id, which decides nothing in a run",
     "k8sedu.etcd.datadir": "reads the directory of a real etcd",
     "k8sedu.etcd.gateway": "serves the model over HTTP",
     "k8sedu.etcd.grpc_server": "serves the model over gRPC",
