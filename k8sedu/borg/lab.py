@@ -121,12 +121,12 @@ class Laboratory(Explorer):
 
     def _follow(self, task: str, now_us: int) -> Document:
         """Play on until a pending task is placed. If it never is, show why it waits now."""
-        step = self.trace.at(now_us)
-        frame = step.expect_frame()
-        if task not in frame.tasks:
-            raise K8sEduError(f"got the task {task!r}, expected one of those in the pending queue")
         if found := outcome_of(self._shown, task, now_us):
             return replace(self._dressed(self.film), start=found[0], until=found[1], plays=True)
+        step = self.trace.at(now_us)
+        frame = step.expect_frame()
+        if task not in frame.queue:
+            raise K8sEduError(f"got the task {task!r}, expected one of those in the pending queue")
         decision = Decision(self._boards(), frame, task, [step._replace(kind="follow")])
         asked = [each._replace(time_us=now_us) for each in decision.moments(is_slow=True)]
         kept = self._before(now_us + 1)

@@ -201,6 +201,9 @@ def test_a_waiting_task_is_followed() -> None:
     texts = said(consequence(small))
     assert texts["pill/text"].startswith("api/1 needs 7 cores")
     assert texts["machine/m4/verdict"] == "needs 7 cores, 6 free even with preemption"
+    film = small.film
+    small.click("task/db/0", "follow")  # it is running, so there is nothing to follow
+    assert small.film is film
     small.stand_at(run.where("submit", job="logs")[0].time_us)
     small.click("task/logs/1", "follow")
     assert consequence(small)[1:3] == ("place", "logs/1")

@@ -214,7 +214,7 @@ def evicted(board: Board, row: Row, pod: Task) -> Board:
     """Return the board after the victims of a row have been deleted."""
     victims = [task.name for task in row.tasks if task.state == "exposed"]
     names = joined(map(clipped, victims), Words(", ", "、"))
-    note = Words(f"deleted: {names.en}", f"被删除：{names.zh}")
+    note = Words(f"to be deleted: {names.en}", f"将被删除：{names.zh}")
     landing = landed(row, pod._replace(state="planned"), victims)
     return board._replace(landing=landing, outcome=note, is_harmful=True)
 

@@ -93,8 +93,12 @@ def layout_of(board: Board, rows: Sequence[Row], hidden: Hidden, form: Form) -> 
     is_slide = form.name == "slide"
     is_beside = is_slide or len(rows) > ROOMY
     room = area.bottom - area.top - (FOLD if hidden.machines else 0)
-    pitch = min(room / max(len(rows), 1), 104.0 if is_slide else 96.0)
-    bar_h = min(pitch - 7, 64.0) if is_beside else min(pitch - 25, 24 + max(pitch - 60, 0) / 2)
+    pitch = min(room / max(len(rows), 1), 200.0 if is_slide else 140.0)
+    bar_h = (
+        min(pitch - 7, max(64.0, 0.6 * pitch))
+        if is_beside
+        else min(pitch - 25, 24 + max(pitch - 60, 0) / 3)
+    )
     size = 15.0 if is_slide else LETTER
     widest = max((text_width(row.name, size) * BOLD for row in rows), default=0)
     left = area.left + min(max(widest + 10, 36), (area.bars - area.left) / 4)

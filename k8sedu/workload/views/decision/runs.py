@@ -4,6 +4,7 @@ captions.
 
 from __future__ import annotations
 
+import re
 from collections.abc import Iterable, Mapping, Sequence
 from itertools import zip_longest
 
@@ -99,7 +100,8 @@ def census(frame: Frozen, noun: Words) -> Words:
 
 def plain(sentence: Words) -> Words:
     """Return a sentence without bold parts, which would compete with the title above it."""
-    return Words(*(text.replace("**", "") for text in sentence))
+    english, chinese = (text.replace("**", "") for text in sentence)
+    return Words(english, re.sub(r"(?<=[：。，？]) ", "", chinese))
 
 
 def headed(sentence: Words, otherwise: Words) -> tuple[Words, Words]:

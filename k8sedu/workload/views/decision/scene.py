@@ -227,8 +227,10 @@ def _thread(
 ) -> Group:
     """Draw the way of the task so far. `turn` is the corner beside the chosen machine."""
     y = start[-1][1]
-    end = layout.bars[-1].x + layout.bars[-1].w
     if board.landing is not None:
+        last = layout.bars[-1]
+        held = max(board.landing.capacity[-1], board.landing.used(-1))
+        end = last.x + min(held * last.scale, last.w)
         return thread("thread", [*start, (turn[0], y), turn, (end + 8, turn[1])])
     stops = {QUEUE: start[-1][0] + 40, FILTER: layout.area.bars}
     has_scores = any(row.score for row in board.rows)
