@@ -260,7 +260,7 @@ def frozen(parameters: Any, system: str) -> dict[str, Any]:
     )
     return {
         **_stored(parameters, NEWER_SETTINGS.get(system, ())),
-        "faults": tuple(fault.format(system) for fault in parameters.faults),
+        "faults": tuple(_formatted(system, fault) for fault in parameters.faults),
         "clients": Frozen(_stored(parameters.clients, NEWER_SETTINGS["clients"])),
         "network": Frozen({name: getattr(network, name) for name in NETWORK}, slow_links=links),
         "config": Frozen(_stored(parameters.config, NEWER_SETTINGS["config"])),
@@ -318,6 +318,11 @@ def thawed(kind: type[P], plain: Mapping[str, Any], system: str) -> P:
 def _parsed(system: str, line: str) -> Fault:
     """Return the fault in a line. A lab reads all lines of its run again for each action."""
     return read_faults((line,), system)[0]
+
+
+@lru_cache(maxsize=4_096)
+def _formatted(system: str, fault: Fault) -> str:
+    return fault.format(system)
 
 
 NETWORK = ("delay_ms", "loss", "duplication", "reordering")
