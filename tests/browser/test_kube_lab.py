@@ -107,7 +107,7 @@ def test_a_cluster_does_what_is_typed(in_lab: InLab) -> None:
     page.keyboard.press("End")
     until_said(page, "5 of 5 Pods are ready")
     assert page.locator(".player [aria-label^='web-'][aria-label*=': ready']").count() == 5
-    page.locator(".player [aria-label^='node-2']").first.click(position={"x": 170, "y": 115})
+    page.locator(".player [aria-label^='node-2']").first.press("Enter")
     click(page, "crash it", role="menuitem")
     page.get_by_text("node-2 crashes").wait_for()
     watched.no_failed_requests()

@@ -243,9 +243,10 @@ def test_films_fit_a_telephone(watch: Watch, film: Path) -> None:
             encode(house_film(name)),
         )
         at_rest(watched)
-        is_cut, letters_px = watched.page.evaluate(
-            f"(({{ camera, film, stageSvg }}) => [camera.canMove, (film.isPhone ? 13 : camera.needs.letters) * stageSvg.clientWidth / camera.wide])({PLAYER})"
-        )
+        is_cut, letters_px = watched.page.evaluate(f"""() => {{
+            const {{ camera, film, stageSvg }} = {PLAYER}, letters = film.isPhone ? 13 : camera.needs.letters;
+            return [camera.canMove, letters * stageSvg.clientWidth / camera.wide];
+        }}""")
         assert letters_px >= 11, name
         if is_cut:
             too_wide.add(name)
@@ -516,7 +517,7 @@ def test_the_player_draws_what_the_still_draws(watch: Watch, film: Path) -> None
 
 
 def test_a_named_part_keeps_its_colour(watch: Watch) -> None:
-    """What a step does not change turns gray, except for shapes with the film's `spotlight` part."""
+    """What a step does not change turns gray, except shapes with the `spotlight` part."""
     resting = [Rect(f"n{number}", 60 * number, 0, 50, 50, fill="blue") for number in range(8)]
     crown = Rect("n0/crown", 0, 60, 9, 9)
     frames = [

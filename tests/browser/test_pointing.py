@@ -100,12 +100,16 @@ def test_a_handle_is_dragged_to_its_nearest_stop(watch: Watch) -> None:
 
 
 def test_a_handle_follows_the_arrow_keys(watch: Watch) -> None:
-    """The keys move the handle and not the film, and it keeps the focus under its new id."""
+    """The keys move the handle and not the film, and it keeps the focus under its new id, even
+    if it is absent in between.
+    """
     watched = playing(watch, lanes())
     handle = watched.page.get_by_role("slider", name="crash")
     handle.press("ArrowRight")
     assert sent(watched) == ("when", 400_000)
     answer(watched, lanes(crash_us=400_000))
+    go(watched, 12)
+    go(watched, 0)
     watched.page.keyboard.press("Home")
     assert sent(watched) == ("when", 0)
     assert index(watched) == 0

@@ -144,6 +144,6 @@ def test_full_screen_shows_the_slide_form(watch: Watch) -> None:
     watched.page.locator(".player.lecture.full").wait_for()
     picture, caption = (watched.page.locator(part) for part in (".stage", ".caption"))
     box = picture.bounding_box()
-    assert box["width"] > 1250
+    assert box["width"] > 1200
     assert box["y"] + box["height"] <= caption.bounding_box()["y"] + 1 < 690
     assert caption.evaluate("(text) => parseFloat(getComputedStyle(text).fontSize)") > 30

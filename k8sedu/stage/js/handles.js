@@ -31,6 +31,9 @@ export class Handles {
     this.grip = undefined;
     this.wasDragged = false;
     this.timer = 0;
+    /** The control whose handle had the focus when it left the picture. @type {string | undefined} */
+    this.awaited = undefined;
+    for (const kind of ["keydown", "pointerdown"]) player.el.addEventListener(kind, () => (this.awaited = undefined), true);
     const { stageSvg } = player;
     stageSvg.addEventListener("pointerdown", (event) => this.take(event));
     stageSvg.addEventListener("pointermove", (event) => this.drag(event));
@@ -48,7 +51,8 @@ export class Handles {
     const { player } = this;
     const rows = player.isLive ? player.film.frames[player.clock.index].handles : [];
     const before = this.all;
-    const control = [...before].find(([{ element }]) => element === focused)?.[1].control;
+    const control = focused === player.root ? this.awaited : [...before].find(([{ element }]) => element === focused)?.[1].control;
+    this.awaited = control;
     this.all = new Map();
     for (const [id, name, stops, value] of rows) {
       const sprite = player.stage.sprites.get(id);
@@ -57,7 +61,7 @@ export class Handles {
     for (const sprite of before.keys()) if (!this.all.has(sprite)) sprite.slide(undefined);
     for (const [sprite, handle] of this.all) {
       sprite.slide([handle.stops[0][1], handle.stops[handle.stops.length - 1][1], handle.stops[handle.home][1]]);
-      // The id of a fault contains its time, so a fault that has moved is another element.
+      // A handle may be absent for some steps, and a fault that has moved has another id. The focus returns to both.
       if (handle.control === control) sprite.element.focus({ preventScroll: true });
     }
   }

@@ -5,6 +5,7 @@ import { widthOf } from "./extent.js";
 const PICTURE = [752, 904]; // least and greatest width of a picture with its card, in units of --u
 const COLUMN = 284; // with the gap before it
 const EDGES_BESIDE = 24;
+const EDGES_OF_SCREEN = 48;
 const WIDE = 860; // narrower than this, the column moves below the picture
 const TINY = 600; // and here the card of a picture, too: a telephone held upright, a film beside another
 const LOG = [64, 150]; // least and greatest height of the command prompt's scrollback
@@ -35,7 +36,8 @@ export class Layout {
     root.classList.toggle("quiet", isQuiet);
     const fills = isShort && !isBeside, [least, most] = PICTURE;
     const picture = fills ? 960 : Math.max(least, Math.min(most, film.paper[0] + (film.paper[2] && film.paper[2] + 12)));
-    const natural = picture + (isBeside ? COLUMN : 0) + (fills ? 0 : EDGES_BESIDE);
+    const edges = fills ? EDGES_OF_SCREEN * root.classList.contains("full") : EDGES_BESIDE; // a slide has margins of its own
+    const natural = picture + (isBeside ? COLUMN : 0) + edges;
     root.style.setProperty("--picture", picture);
     let unit = isNarrow ? 1 : Math.max(SMALLEST, Math.min(width / natural, isLecture ? Infinity : Math.max(1, width / 960)));
     for (let tries = 0; tries < 3; tries++) {

@@ -37,9 +37,9 @@ const TASK_STYLE = `
 .task-note { margin-top: .7em; padding-left: .7em; border-left: 3px solid var(--line) }
 .task-choices { display: flex; flex-direction: column; gap: .55em }
 .task-controls { display: flex; flex-wrap: wrap; gap: .7em .55em }
-.task-controls.all { flex: 0 100 auto; min-height: 3.2em; margin: -4px; padding: 4px; overflow: hidden auto; scrollbar-width: thin }
+.task-controls.all { flex: 0 10000 auto; min-height: 3.2em; margin: -4px; padding: 4px; overflow: hidden auto; scrollbar-width: thin }
 .task-head, .task-controls, .task-verdict { font-size: .93em }
-.task-controls:empty, .task-choices:empty { display: none }
+.task-controls:empty, .task-choices:empty, .task-buttons:empty { display: none }
 .task .task-choice { display: flex; gap: .5em; justify-content: space-between; height: auto; padding: .5em .7em; text-align: left;
   white-space: normal; font: inherit; color: var(--ink); background: var(--paper); border: 1px solid var(--grey); border-radius: 8px }
 .task .task-choice[aria-pressed="true"] { font-weight: 600; border: 2px solid var(--blue) }
@@ -47,7 +47,6 @@ const TASK_STYLE = `
 .task .task-choice.wrong { border: 2px solid var(--vermillion) }
 .task-verdict { flex: 0 1 auto; margin-top: auto; min-height: 5.6em; overflow-y: auto; scrollbar-width: thin }
 .task-verdict:empty { min-height: 0; margin-bottom: -.7em }
-.task-buttons:empty { display: none }
 .task-verdict > div { padding: .65em .8em; border: 1px solid var(--orange); border-radius: 8px; background: var(--wash-orange) }
 .task-verdict .task-word { display: block; margin-bottom: .25em; font-size: 1.1em; color: var(--text-orange) }
 .task-verdict > .right { border-color: var(--green); background: var(--wash-green) }

@@ -54,10 +54,19 @@ export class Terminal {
     const entry = entries.find(({ isWaiting }) => isWaiting);
     if (entry) Object.assign(entry, { output, hasFailed: control.failed, isWaiting: false });
     else if (output.en && output.en !== this.printed) entries.push({ command: "", output, hasFailed: control.failed });
-    if (control.value && !this.input.value && (entry || output.en !== this.printed)) this.input.value = control.value; // to be corrected
+    if (control.value && !this.input.value && (entry || output.en !== this.printed)) this.offer(control.value);
     this.printed = output.en;
     entries.splice(0, entries.length - SCROLLBACK);
     this.write();
+  }
+
+  /**
+   * Bring back a command to be corrected. It is selected, so that typing a new one replaces it.
+   * @param {string} command
+   */
+  offer(command) {
+    this.input.value = command;
+    this.input.setSelectionRange(0, command.length);
   }
 
   /**

@@ -113,6 +113,7 @@ export interface Player {
   isLive: boolean;
   isPoster: boolean;
   isTelephone: boolean;
+  el: HTMLElement;
   root: HTMLElement;
   main: HTMLElement;
   stageSvg: SVGSVGElement;
