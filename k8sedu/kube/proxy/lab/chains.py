@@ -18,6 +18,7 @@ from k8sedu.kube.proxy.views.walk_words import caption
 from k8sedu.language import Words
 from k8sedu.stage.document import Action, Button, Control, Document, Frame
 from k8sedu.stage.panels import left_out
+from k8sedu.stage.shapes import Group, Shape
 from k8sedu.stage.signs import pill
 
 BACK = Button("back", Words("Back to the Service", "回到 Service"))
@@ -74,7 +75,9 @@ def chains_film(
         said = _lost(walk) if is_lost else caption(moment, walk, state.node)
         scene = walk_scene(moment, drawn, caption=said)
         scene = replace(
-            scene, shapes=(*scene.shapes, back), panels=(left_out("back"), *scene.panels)
+            scene,
+            shapes=(*map(_renamed, scene.shapes), back),
+            panels=(left_out("back"), *scene.panels),
         )
         frames.append(Frame(start_us + number, moment.kind, "", scene))
     return Document(
@@ -84,10 +87,20 @@ def chains_film(
         menus={BACK.id: (Action(BACK.id, ""),)},
         controls=(BACK, *controls),
         pace="step",
+        spotlight=False,
         start=0,
         plays=True,
         language=language,
     )
+
+
+def _renamed(shape: Shape) -> Shape:
+    """Give a shape an id that the picture of the Service does not use. The player would otherwise
+    turn one picture's client into the other's.
+    """
+    if isinstance(shape, Group):
+        shape = replace(shape, shapes=tuple(map(_renamed, shape.shapes)))
+    return replace(shape, id=f"{shape.id}/walk")
 
 
 def _way(state: LabState, walk: Walk) -> Iterator[Moment]:

@@ -130,7 +130,7 @@ class LabState:
         pod = self._pod(name)
         if name in self.killed:
             raise LabError(f"{name} is dead, so it has no probe; replace it with a new Pod first")
-        ready = Condition(type="Ready", status=str(passes))
+        ready = Condition(type="Ready", status="True" if passes else "False")
         self.pods[name] = pod.evolve(status=pod.status.evolve(conditions=(ready,)))
         self.unready.pop(name, None)
         if not passes:

@@ -19,6 +19,7 @@ from k8sedu.kube.proxy.example_service import ADDRESS, APP, PORT, TARGET
 from k8sedu.kube.proxy.packet import Walk, socket_text
 from k8sedu.kube.proxy.ports import ServicePort
 
+SELECTOR = ",".join(f"{key}={value}" for key, value in APP.items())
 State: TypeAlias = Literal["ready", "not ready", "starting", "terminating", "dead"]
 Origin: TypeAlias = Literal["client", "outside", "others"]
 """Where a connection comes from: the client Pod, outside the cluster, or a Pod on another node."""
@@ -29,7 +30,7 @@ class ServiceFacts(NamedTuple):
 
     name: str = "web"
     namespace: str = "default"
-    selector: str | None = ",".join(f"{key}={value}" for key, value in APP.items())
+    selector: str | None = SELECTOR
     """Empty for a Service without a selector; None if the selector is not known."""
     cluster_ip: str = ADDRESS
     port: int = PORT
@@ -138,7 +139,7 @@ class Routing(NamedTuple):
     acting: str = ""
     """What acts now: `service`, `dns`, `slice`, `rules`, an endpoint, or another node."""
 
-    def count(
+    def total(
         self, *, origin: str | None = None, endpoint: str | None = None, outcome: str | None = None
     ) -> int:
         """Return the number of ended connections with these properties."""
@@ -152,12 +153,12 @@ class Routing(NamedTuple):
 
     def sent(self, origin: Origin) -> int:
         """Return the number of connections that a client has opened."""
-        return self.count(origin=origin) + self.departed.count(origin)
+        return self.total(origin=origin) + self.departed.count(origin)
 
     @property
     def failed(self) -> int:
         """The number of connections that got no answer."""
-        return self.count() - self.count(outcome="answered")
+        return self.total() - self.total(outcome="answered")
 
     def pod_at(self, endpoint: str) -> PodFacts | None:
         """Return the Pod that has or had an endpoint."""

@@ -35,7 +35,7 @@ class RuleRow(NamedTuple):
     box: Box
     pod: str
     is_stale: bool
-    count: int = 1
+    size: int = 1
 
 
 @lru_cache(maxsize=64)
@@ -226,10 +226,10 @@ def rule_row(
 
 
 def _share(row: RuleRow, rules: Rules, service: ServiceFacts) -> str | Words:
-    if not is_even(rules, service) or not row.count:
+    if not is_even(rules, service) or not row.size:
         return ""
     total = len(rules.inside)
-    return Words("all", "全部") if row.count == total else f"{row.count}/{total}"
+    return Words("all", "全部") if row.size == total else f"{row.size}/{total}"
 
 
 def _goal(row: RuleRow, form: str) -> str | Words:
@@ -271,7 +271,7 @@ def _other_node(node: OtherNode, box: Box, acting: str, origin: Origin | None) -
     fill = "wash:vermillion" if node.is_stale else "card"
     x = 28 + widest(title, weight=600)
     parts: list[Shape] = [
-        Rect(f"{name}/box", 0, 0, box.w, box.h, r=8, fill=fill, **edge),  # type: ignore[arg-type]  # fields of Rect
+        Rect(f"{name}/box", 0, 0, box.w, box.h, r=8, fill=fill, **edge),
         Icon(f"{name}/sign", 13, box.level, icon, size=14, fill=role),
         Label(f"{name}/name", 24, box.level, title, anchor="start", weight=600),
     ]
@@ -281,13 +281,14 @@ def _other_node(node: OtherNode, box: Box, acting: str, origin: Origin | None) -
         at = end, box.level
         parts.append(Label(f"{name}/lost", *at, lost, anchor="end", weight=600, fill="text:bad"))
         end -= widest(lost, weight=600) + 6
-    elif origin is not None and end - x > 160:
+    elif origin is not None and end - x > 120:
         sent = Words(f"{node.sent} sent", f"已发 {node.sent}")
         parts.append(Label(f"{name}/sent", end, box.level, sent, anchor="end"))
         end -= widest(sent) + 18
         parts.append(mark(f"{name}/mark", end + 9, box.level, origin))
-    if widest(state) <= end - x:
-        parts.append(Label(f"{name}/state", x + 2, box.level, state, anchor="start", fill="muted"))
+    words = STALE if node.is_stale and widest(state) > end - x else state
+    if widest(words) <= end - x:
+        parts.append(Label(f"{name}/state", x + 2, box.level, words, anchor="start", fill="muted"))
     details = (
         (Words("rules", "规则"), state),
         (Words("connections from its client", "其客户端发起的连接"), str(node.sent)),

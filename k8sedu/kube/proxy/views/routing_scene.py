@@ -100,15 +100,15 @@ def _rules(routing: Routing, rows: Rows, layout: Layout, menu: str | None) -> It
         return
     rules = routing.rules
     refused: Counter[str] = Counter()
-    for key, count in (routing.counts or {}).items():
-        if not key.endpoint and key.origin != "others":
-            refused[key.outcome] += count
+    for (origin, endpoint, outcome), count in (routing.counts or {}).items():
+        if not endpoint and origin != "others":
+            refused[outcome] += count
     yield routing_node.rules_box(rules, routing.service, tuple(sorted(refused.items())), layout)
     for key, box in rows.rules.items():
         pod = routing.pod_at(key)
         if pod is None:
             count = sum(endpoint not in rows.pods for endpoint in rules.inside)
-            row = routing_node.RuleRow(REST, box, "", is_stale=False, count=count)
+            row = routing_node.RuleRow(REST, box, "", is_stale=False, size=count)
         else:
             row = routing_node.RuleRow(key, box, pod.name, routing.is_stale(key))
         yield routing_node.rule_row(row, rules, routing.service, layout.form.name, menu)

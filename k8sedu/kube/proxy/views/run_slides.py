@@ -84,13 +84,13 @@ def _caption(moment: Moment, kind: str) -> Words:
 
 def result(routing: Routing) -> Words:
     """Return how many of the connections so far have failed, and why."""
-    total, failed = routing.count(), routing.failed
+    total, failed = routing.total(), routing.failed
     connections = many(total, "connection")
     if not total:
         return Words("No connection was opened.", "没有发起任何连接。")
     if not failed:
         return Words(f"{total} of {connections} reached a Pod.", f"{total} 个连接全部到达 Pod。")
-    if failed == routing.count(outcome="lost"):
+    if failed == routing.total(outcome="lost"):
         nodes = sum(node.lost > 0 for node in routing.others)
         nodes += failed > sum(node.lost for node in routing.others)
         return Words(

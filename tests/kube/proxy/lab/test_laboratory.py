@@ -176,5 +176,5 @@ def test_the_walk_to_a_dead_pod_ends_there(laboratory: Laboratory) -> None:
     frames = do(laboratory, action="walk", shape=f"rule/{WEB_2}")
     assert "answer" not in [frame.kind for frame in frames]
     end = frames[-1].scene
-    assert (end.find("packet").stroke, end.find("packet").icon) == ("vermillion", "cross")  # type: ignore[attr-defined]  # a token
+    assert (end.find("packet/walk").stroke, end.find("packet/walk").icon) == ("vermillion", "cross")  # type: ignore[attr-defined]  # a token
     assert "no Pod is there" in english(end.caption)
