@@ -2,6 +2,7 @@
 
 from __future__ import annotations
 
+from functools import lru_cache
 from typing import Any
 
 from k8sedu.language import Words
@@ -22,7 +23,7 @@ def node_details(node: Frozen, note: Words | None = None) -> tuple[Detail, ...]:
     return (
         (node["id"], _role(node, note)),
         (Words("votes", "选票") if node["votes"] else Words("voted for", "投票给"), _votes(node)),
-        (Words("log", "日志 log"), _log(node, index, term)),
+        (Words("log", "日志 log"), _log(index, term, node["commit_index"])),
         (Words("state", "状态机"), state_text(node["machine"])),
     )
 
@@ -44,7 +45,8 @@ def _votes(node: Frozen) -> Text:
     return node["voted_for"] or NONE
 
 
-def _log(node: Frozen, index: int, term: int) -> Text:
+@lru_cache(maxsize=256)
+def _log(index: int, term: int, commit_index: int) -> Text:
     if not index:
         return Words("empty", "空")
     return say(
@@ -52,7 +54,7 @@ def _log(node: Frozen, index: int, term: int) -> Text:
         "index {i}（term {t}），commit {c}",
         i=index,
         t=term,
-        c=node["commit_index"],
+        c=commit_index,
     )
 
 

@@ -100,7 +100,7 @@ class Stage:
         self.axis: TimeAxis | None = None
         self._grid: Lanes | None = None
         self._window: Shapes = ()
-        self._drawn: dict[object, tuple[object, Any]] = {}
+        self._drawn: dict[object, tuple[object, Shapes]] = {}
         self._flights: dict[str, tuple[Frozen, Ring, Shape]] = {}
 
     def open(self, course: Course) -> None:
@@ -137,7 +137,7 @@ class Stage:
         known = self._drawn.get(name)
         if known is None or known[0] != key:
             known = self._drawn[name] = key, tuple(draw())
-        return known[1]  # type: ignore[no-any-return]  # `_drawn` also has looks
+        return known[1]
 
     # -- the ring ----------------------------------------------------------------------------------
 

@@ -40,7 +40,7 @@ def fault_words(step: Step) -> Words | None:
     kind = FAULTS.shown().get(step.kind)
     if step.kind == "violation":
         return Words("an invariant is violated", "违反了不变式")
-    return kind and say(*kind.caption, n=step.actor)
+    return say(*kind.caption, n=step.actor) if kind else None
 
 
 def sign(own: str, at: tuple[float, float], icon: str, color: str, **more: Any) -> Group:
@@ -160,7 +160,7 @@ class Annotator:
             left, right = grid.x(start_us), grid.x(end_us)
             room = Box(left, top - 24, (grid.axis.right if is_last else right) - left, 24)
             spot = Spot(left + 3, top - 11, within=room)
-            wordings = [say("term {t}", "任期 {t}", t=term), str(term)]
+            wordings: list[str | Words] = [say("term {t}", "任期 {t}", t=term), str(term)]
             label = self._write(f"term/{term}", start_us, wordings, [spot], waits=False, weight=600)
             if label is not None and not has_leader and not is_last:
                 after = [spot._replace(x=_right(label) + 5)]
@@ -217,7 +217,7 @@ class Annotator:
                 for name in quiet or grid.names
                 for x in (left + 54, left + 58, left + 66, left + 6)
             ]
-            wordings = [say("{d} of silence", "沉默 {d}", d=length), length]
+            wordings: list[str | Words] = [say("{d} of silence", "沉默 {d}", d=length), length]
             own = f"silence/{silence.start_us}/length"
             self._write(own, silence.end_us, wordings, spots, waits=False, fill="text:bad")
 
@@ -236,7 +236,7 @@ class Annotator:
             times_us = asked_us.setdefault(step.detail["term"], [])
             times_us.append(step.time_us)
             late_us = step.time_us - times_us[0]
-            wordings = [
+            wordings: list[str | Words] = [
                 Words("election timer runs out", "选举定时器到期"),
                 Words("timeout", "超时"),
             ]

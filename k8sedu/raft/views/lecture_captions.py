@@ -23,6 +23,9 @@ from k8sedu.raft.views.words import say, word
 from k8sedu.stage.lecture import Ranking, beginning
 from k8sedu.stage.text_metrics import fit
 
+VALUE = 100.0
+"""The greatest width of a value in a caption."""
+
 
 class Told(NamedTuple):
     """A step with its short caption and its rank. Steps with lower ranks matter more; those with
@@ -116,7 +119,7 @@ def _closing(last: Beat, shown: Beat) -> Words | None:
     found = newest([node for node in nodes if node["status"] != "stopped"], nodes)
     if found is None:
         return _led_by(last, shown) if last.account.has_logs else None
-    facts = {"v": fit(value_of(found.row), 130), "n": found.holders, "s": len(nodes)}
+    facts = {"v": fit(value_of(found.row), VALUE), "n": found.holders, "s": len(nodes)}
     if not found.is_committed:
         return say(
             "**{v} is not committed:** {n} of {s} servers have it.",
@@ -272,7 +275,7 @@ def _receives(m: Moment) -> Words | None:
         return None  # a client asks; the next step shows what the server does
     if m.get("client") and m.get("index") is None:
         return None  # a member of etcd reads, or waits for a leader: nothing is written
-    written = fit(word(m.get("command", "")), 100)
+    written = fit(word(m.get("command", "")), VALUE)
     if not m.get("accepted", True):
         return say(
             "**{n} refuses {v}:** it is not the leader.",
@@ -303,12 +306,12 @@ def _commits(m: Moment) -> Words | None:
         return say(
             "**{v} is stored,** on one server only.",
             "**{v} 已保存，**只在一个节点上。",
-            v=word(rows[0][3]),
+            v=fit(word(rows[0][3]), VALUE),
         )
     return say(
         "**{v} is committed:** more than half have it.",
         "**{v} 已提交：**过半的节点都有它。",
-        v=word(rows[0][3]),
+        v=fit(word(rows[0][3]), VALUE),
     )
 
 
@@ -321,7 +324,7 @@ def _drops(m: Moment) -> Words | None:
         "**{n} drops {v}:** it was never committed.",
         "**{n} 丢弃 {v}：**它从未提交。",
         n=m.actor,
-        v=word(gone[-1][3]),
+        v=fit(word(gone[-1][3]), VALUE),
     )
 
 

@@ -77,32 +77,51 @@ def _entry(name: str, row: Any, box: Box, state: str) -> Group:
     return Group(own, box.middle, box.level, parts, layer=2, **_described(name, row, state))
 
 
+class Folded(NamedTuple):
+    """The entries of a log up to `last`, whose term is `term`."""
+
+    last: int
+    term: int
+    is_snapshot: bool
+    is_whole_log: bool
+
+
 def _fold(node: Frozen, last: int, box: Box) -> Group:
     """Draw the entries up to an index as one box, in the color of the last of them."""
-    own, row = f"earlier/{node['id']}", entry_at(node, last)
+    row = entry_at(node, last)
     term = row[0] if row else node["snapshot_term"]
-    is_snapshot = last <= node["snapshot_index"]
-    says = Words("snapshot up to index {i}", "快照，到索引 {i}")
-    if not is_snapshot:
-        says = Words(
-            "entries 1 to {i}, the last of term {t}", "条目 1 到 {i}，最后一条属于任期 {t}"
-        )
-    # A vote depends on the index and the term of a log's last entry, so these come first.
-    wordings = [Words("1–{i}: term {t}", "1–{i}：任期 {t}"), Words("…{i} t{t}", "…{i} t{t}")]
-    if is_snapshot:
-        wordings = [Words("snapshot 1–{i}", "快照 1–{i}")]
-    elif last == 1:
-        wordings = [Words("term {t}", "任期 {t}"), Words("t{t}", "t{t}")]
-    elif last < last_entry(node)[0]:
-        wordings = wordings[:1]
-    texts = (say(*each, i=last, t=term) for each in wordings)
-    text = next((each for each in texts if widest(each) < box.w), fit(f"…{last}", box.w))
-    edge = "ink" if is_snapshot else None
+    folded = Folded(last, term, last <= node["snapshot_index"], last >= last_entry(node)[0])
+    return _folded_box(node["id"], folded, box)
+
+
+@lru_cache(maxsize=1024)
+def _folded_box(name: str, folded: Folded, box: Box) -> Group:
+    own, fill = f"earlier/{name}", f"wash:{term_role(folded.term)}"
+    text, label = _folded_words(folded, box.w)
+    edge = "ink" if folded.is_snapshot else None
     parts = (
-        Rect(f"{own}/box", *box, r=4, fill=f"wash:{term_role(term)}", stroke=edge, width=1),
+        Rect(f"{own}/box", *box, r=4, fill=fill, stroke=edge, width=1),
         Label(f"{own}/text", box.middle, box.level, text),
     )
-    return Group(own, 0, 0, parts, layer=2, label=say(*says, i=last, t=term))
+    return Group(own, 0, 0, parts, layer=2, label=label)
+
+
+@lru_cache(maxsize=1024)
+def _folded_words(folded: Folded, room: float) -> tuple[str | Words, Words]:
+    """Return the text in a box of folded entries, and its tooltip."""
+    says = Words("entries 1 to {i}, the last of term {t}", "条目 1 到 {i}，最后一条属于任期 {t}")
+    # A vote depends on the index and the term of a log's last entry, so these come first.
+    wordings = [Words("1–{i}: term {t}", "1–{i}：任期 {t}"), Words("…{i} t{t}", "…{i} t{t}")]
+    if folded.is_snapshot:
+        says = Words("snapshot up to index {i}", "快照，到索引 {i}")
+        wordings = [Words("snapshot 1–{i}", "快照 1–{i}")]
+    elif folded.last == 1:
+        wordings = [Words("term {t}", "任期 {t}"), Words("t{t}", "t{t}")]
+    elif not folded.is_whole_log:
+        wordings = wordings[:1]
+    texts = (say(*each, i=folded.last, t=folded.term) for each in wordings)
+    text = next((each for each in texts if widest(each) < room), None)
+    return text or fit(f"…{folded.last}", room), say(*says, i=folded.last, t=folded.term)
 
 
 # -- rows, on a page and on a phone ----------------------------------------------------------------
@@ -180,6 +199,7 @@ def log_row(
             yield Rect(own, *at, r=4, fill="wash:grey", stroke="ink", width=1, label=says)
 
 
+@lru_cache(maxsize=256)
 def footer(found: Newest | None, size: int, box: Box) -> Label:
     """Say on how many servers the newest value is, or how to read a box."""
     text = Words("dashed: not committed", "虚线：尚未提交")
@@ -208,7 +228,7 @@ def newest(nodes: Sequence[Frozen], everyone: Sequence[Frozen]) -> Newest | None
         return None
     row = max(ends, key=lambda row: (row[0], row[1]))
     holders = sum(_holds(node, row) for node in nodes)
-    return Newest(row, holders, is_committed(row, everyone))
+    return Newest(tuple(row), holders, is_committed(row, everyone))
 
 
 def _holds(node: Frozen, row: Any) -> bool:

@@ -8,7 +8,7 @@ every step of every saved trace can have a caption.
 from __future__ import annotations
 
 from collections.abc import Callable, Iterator
-from functools import wraps
+from functools import lru_cache, wraps
 from typing import Any, NamedTuple
 
 from k8sedu.language import Words
@@ -227,9 +227,13 @@ def entry_at(node: Frozen, index: int) -> Any:
     return node["log"][position] if 0 <= position < len(node["log"]) else None
 
 
+_read = lru_cache(maxsize=256)(read_line)
+"""The caption and the details of a message read the same text several times."""
+
+
 def content(message: Frozen | None) -> Message:
     """Parse the text of a message in a frame. If there is no message, return an empty one."""
-    return read_line(message["text"]) if message else Message("heartbeat", "", "")
+    return _read(message["text"]) if message else Message("heartbeat", "", "")
 
 
 def log_position(message: Frozen | None) -> tuple[int, int]:

@@ -62,7 +62,8 @@ def cut_off(frame: Frozen) -> frozenset[str]:
     sides = sides_of(frame)
     if len(sides) == 1:
         return frozenset(name for link in cut_links(frame) for name in link)
-    return frozenset(frame["nodes"]) - frozenset(max(reversed(sides), key=len))
+    largest = max(reversed(sides), key=len)
+    return frozenset(frame["nodes"]) - frozenset(largest)
 
 
 def walls(frame: Frozen, ring: Ring) -> Iterator[Shape]:

@@ -9,6 +9,7 @@ Source: the design of RaftScope (timer arcs), with names, roles and history adde
 
 from __future__ import annotations
 
+from functools import lru_cache
 from typing import NamedTuple
 
 from k8sedu.language import Words
@@ -75,6 +76,7 @@ def role_of(node: Frozen, group: Frozen) -> str:
     return "learner" if name in group["learners"] else "outside"
 
 
+@lru_cache(maxsize=256)
 def spoken(look: Look) -> Words:
     """Describe a server in words, for screen readers and its tooltip."""
     if look.role in STATUS_WORDS:

@@ -58,7 +58,7 @@ def group_lane(
         inside = [Spot(bar.middle, bar.level, "middle", bar)]
         if rule.leaders:
             yield Rect(f"led/{number}", *bar, fill="blue")
-            wordings = [
+            wordings: list[str | Words] = [
                 say(
                     "{n} lead{s}",
                     "{n} 领导",

@@ -9,6 +9,7 @@ from __future__ import annotations
 import json
 import re
 from collections.abc import Iterable
+from functools import lru_cache
 
 from k8sedu.language import Words
 from k8sedu.raft.roles import ROLE_WORDS
@@ -79,12 +80,17 @@ def say(en: str, zh: str, /, **values: object) -> Words:
     Words(en='n1 leads term 3', zh='n1 是 term 3 的 leader')
     """
     if Words not in map(type, values.values()):
-        return Words(en.format_map(values).rstrip(), _GAP.sub("", zh.format_map(values)))
+        return Words(en.format_map(values).rstrip(), _closed(zh.format_map(values)))
     mine = {name: value.en if isinstance(value, Words) else value for name, value in values.items()}
     theirs = {
         name: value.zh if isinstance(value, Words) else value for name, value in values.items()
     }
-    return Words(en.format(**mine).rstrip(), _GAP.sub("", zh.format(**theirs)))
+    return Words(en.format(**mine).rstrip(), _closed(zh.format(**theirs)))
+
+
+@lru_cache(maxsize=4_096)
+def _closed(text: str) -> str:
+    return _GAP.sub("", text)
 
 
 def joined(names: Iterable[object]) -> Words:
