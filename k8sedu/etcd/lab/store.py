@@ -80,7 +80,7 @@ SCENES: dict[str, tuple[Words, tuple[str, ...]]] = {
         ),
     ),
     "txn": (
-        Words("one transaction, one revision", "一个事务，一个 revision"),
+        Words("one transaction, one revision", "一个事务，一个版本号"),
         (
             "put /nodes/a up",
             "txn if mod /nodes/a = 2 then put /nodes/a down and put /jobs v1 else get /nodes/a",
@@ -259,7 +259,7 @@ class Laboratory(Explorer):
         last = self._story.moments[-1]
         revision = last.frame["revision"]
         at = min(last.read_at, revision) if last.verb == "get" else revision
-        reading = Slider(AT, Words("read at revision", "读取的 revision"), 1, revision, 1, at)
+        reading = Slider(AT, Words("read at revision", "读取的版本号"), 1, revision, 1, at)
         scenes = tuple((name, words) for name, (words, _) in SCENES.items())
         return (
             *([reading] if revision > 1 else []),

@@ -111,7 +111,7 @@ def _answered(actor: str, d: Frozen) -> Words:
     return Words(
         f"**{actor} receives the response from {member}:** {line};{branch} the store is at revision"
         f" {d['revision']}.",
-        f"**{actor} 得到 {member} 的答复：** {line}；{zh}存储的 revision 是 {d['revision']}。",
+        f"**{actor} 得到 {member} 的答复：** {line}；{zh}存储的版本号是 {d['revision']}。",
     )
 
 

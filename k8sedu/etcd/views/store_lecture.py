@@ -68,5 +68,5 @@ def _without_revision(earlier: Sequence[Moment], moment: Moment) -> Words | None
     for other in reversed(earlier):
         if other.kind == "answer" and other.verb == "delete" and not other.is_write:
             command = value_text(other.command, 200, 13)
-            return Words(f"“{command}” made no revision", f"“{command}”没有产生 revision")
+            return Words(f"“{command}” made no revision", f"“{command}”没有产生版本号")
     return None

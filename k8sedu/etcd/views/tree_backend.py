@@ -260,7 +260,7 @@ class Backend:
         above = areas.leaves.y - 10
         spots = [Spot(14, above), Spot(right, above, "end"), Spot(right, top + 16, "end")]
         if areas.form.name == "page":
-            about.append(Words("revision → key, value", "revision → 键、值"))
+            about.append(Words("revision → key, value", "版本号 → 键、值"))
             for number, text in enumerate(about):
                 line = [Spot(14, top + 35 + 17 * number)]
                 sheet.write(f"backend/about/{number}", [text], line, fill="muted")
@@ -413,5 +413,5 @@ def _fold(slot: Slot, count: int, box: Box) -> Group:
     if count:
         parts.append(Label(f"{own}/count", 0, 17, f"+{count}", fill="muted"))
     span = f"{slot.first.main}–{slot.last.main}"
-    label = Words(f"revisions {span} are not shown", f"未显示 revision {span}")
+    label = Words(f"revisions {span} are not shown", f"未显示版本号 {span}")
     return Group(own, box.middle, box.level - 8, tuple(parts), layer=NODES, label=label)

@@ -201,7 +201,7 @@ class Strip:
             Rect(f"{AT}/box", -half, -10, 2 * half, 20, r=10, fill="paper", stroke=role),
             Label(f"{AT}/text", 0, 0, text, weight=600),
         )
-        label = Words(f"read at revision {at}", f"读取 revision {at}") if has_handle else None
+        label = Words(f"read at revision {at}", f"读取版本号 {at}") if has_handle else None
         self.shapes.append(Group(AT, x, y, parts, layer=MARKS, label=label))
         line_x = min(max(stops[at], left - half + 6), right + half - 6)
         line = Line(f"{AT}/line", line_x, y + 10, line_x, self.y + 20, stroke=role, layer=NODES)
@@ -242,10 +242,10 @@ class Strip:
         elif moment.reached >= REVISION:
             sheet.sign("step/2", step_names(moment)[REVISION], spots, number=REVISION)
         elif is_open:
-            own = Words(f"revisions of {name}", f"{name} 的 revision")
+            own = Words(f"revisions of {name}", f"{name} 的版本号")
             sheet.write("strip/title", [own, name], spots, fill="muted")
         else:
-            what = Words("the revisions of one key", "某个键的 revision")
+            what = Words("the revisions of one key", "某个键的版本号")
             sheet.write("strip/title", [what], spots, fill="muted")
 
 

@@ -124,11 +124,11 @@ def summary(account: Frozen) -> Words:
     if after == before:
         return Words(
             f"**{way[0]}**, so {branch} runs; it writes nothing, and the revision stays {after}.",
-            f"**{way[1]}**，执行 {branch}；没有写入，revision 仍是 {after}。",
+            f"**{way[1]}**，执行 {branch}；没有写入，版本号仍是 {after}。",
         )
     return Words(
         f"**{way[0]}**, so {branch} runs; all its writes have the same revision, {after}.",
-        f"**{way[1]}**，执行 {branch}；所有写入属于同一个 revision：{after}。",
+        f"**{way[1]}**，执行 {branch}；所有写入属于同一个版本号：{after}。",
     )
 
 
@@ -147,7 +147,7 @@ def _comparisons(account: Frozen, now: Progress) -> Iterator[Shape]:
         revision = account["revision"]
         text = Words(
             f"every comparison sees the store at revision {revision}",
-            f"所有比较看到的都是 revision 为 {revision} 的存储",
+            f"所有比较看到的都是版本号为 {revision} 的存储",
         )
         yield Label("if/view", 48, 20, text, anchor="start", fill="muted")
     if now.is_chosen:
@@ -378,7 +378,7 @@ def _foot(account: Frozen, now: Progress, y: float) -> Iterator[Shape]:
             "revision/why",
             236,
             y,
-            Words("one transaction, one revision", "一个事务，一个 revision"),
+            Words("one transaction, one revision", "一个事务，一个版本号"),
             anchor="start",
             fill="muted",
         )
@@ -387,7 +387,7 @@ def _foot(account: Frozen, now: Progress, y: float) -> Iterator[Shape]:
             "revision/why",
             142,
             y,
-            Words("nothing was written: no new revision", "没有写入：revision 不变"),
+            Words("nothing was written: no new revision", "没有写入：版本号不变"),
             anchor="start",
             fill="muted",
         )

@@ -89,7 +89,7 @@ def since_text(row: Frozen) -> Words | str:
     return (
         f"revision {newest}"
         if len(seen) == 1
-        else Words(f"revision {newest} and before", f"revision {newest} 及以前")
+        else Words(f"revision {newest} and before", f"版本号 {newest} 及以前")
     )
 
 
