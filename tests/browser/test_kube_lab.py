@@ -124,16 +124,17 @@ def test_a_deleted_pod_comes_back(in_lab: InLab) -> None:
     page.locator(".player").focus()
     page.keyboard.press("End")
     answered(page)
+    before = page.evaluate(f"{PLAYER}.clock.last")
     page.locator(".player [aria-label^='web-']").first.click()
     click(page, "delete", role="menuitem")
-    until_said(page, "You delete web-")
+    page.wait_for_function(f"() => {PLAYER}.clock.last > {before}")
     page.locator(".player").focus()
     page.keyboard.press("End")
     until_said(page, "3 desired, 3 exist")
     slider = page.locator(".player").get_by_role("slider", name="desired Pods")
     slider.focus()
     page.keyboard.press("ArrowRight")
-    until_said(page, "You ask for 4")
+    until_said(page, "4 desired, 4 exist")
 
 
 def test_a_pod_is_broken_and_recovers(in_lab: InLab) -> None:

@@ -21,12 +21,14 @@ from k8sedu.course.notebook import Cell, Notebook
 from k8sedu.course.page import Surroundings, page_of
 from k8sedu.course.shared_files import apart
 from k8sedu.raft.lab import lab
-from k8sedu.stage.encoding import encode
+from k8sedu.stage.encoding import Encoder
 from k8sedu.stage.explore import Event
 
 pytestmark = pytest.mark.browser
 
 PLAYER = "document.querySelector('.k8sedu-film > div').k8sedu"
+FILM = f"(({{ edition, ...film }}) => film)({PLAYER}.model.get('document'))"
+"""The film that the page shows, without the count of films that came before it."""
 RUN: dict[str, Any] = {"size": 3, "seed": 7, "duration_ms": 400}
 
 
@@ -93,14 +95,14 @@ def test_a_page_on_a_stick_answers_as_python_does(
     here = page.evaluate(f"[Math.round({PLAYER}.clock.time), {PLAYER}.clock.index]")
     page.get_by_role("button", name=f"{leader.actor}, stopped").first.wait_for()
     laboratory.act(Event(here[0], here[1], "stop", f"node/{leader.actor}"))
-    film = json.loads(json.dumps(encode(laboratory.film)))
-    assert page.evaluate(f"{PLAYER}.model.get('document')") == film
+    film = json.loads(json.dumps(Encoder().film(laboratory.film)))
+    assert page.evaluate(FILM) == film
     address = _address(page)
     page.get_by_role("button", name="undo").click()
     page.get_by_role("button", name=f"{leader.actor}, leader").first.wait_for()
     page.evaluate("(address) => { location.hash = ''; location.href = address; }", address)
     page.get_by_role("button", name=f"{leader.actor}, stopped").first.wait_for()
-    assert page.evaluate(f"{PLAYER}.model.get('document')") == film
+    assert page.evaluate(FILM) == film
     _write_code(page)
     page.evaluate(
         "(hash) => { location.hash = hash; }",
@@ -212,10 +214,10 @@ def test_another_browser_answers_as_python_does(
         window.wait_for(
             f"{PLAYER}.model.get('document').frames.length !== {len(laboratory.film.frames)}"
         )
-        shown = window.evaluate(f"{PLAYER}.model.get('document')")
+        shown = window.evaluate(FILM)
         asked = window.evaluate("performance.getEntriesByType('resource').map((each) => each.name)")
     laboratory.act(event)
-    assert shown == json.loads(json.dumps(encode(laboratory.film)))
+    assert shown == json.loads(json.dumps(Encoder().film(laboratory.film)))
     assert [url for url in asked if not url.startswith(("file:", "blob:", "data:"))] == []
 
 
