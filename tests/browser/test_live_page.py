@@ -156,7 +156,7 @@ def _write_code(page: Any) -> None:
     ):
         code.fill(written)
         cell.get_by_role("button", name="Run").click()  # it appears when the previous run has ended
-        answer.get_by_text(shown).wait_for()
+        answer.get_by_text(shown).or_(answer.get_by_label(shown)).first.wait_for()
     cell.get_by_role("button", name="Stop").click()
     cell.get_by_text("Stopped.").wait_for()
 
