@@ -154,6 +154,17 @@ def few_tasks(cells: Cells) -> list[str]:
     return [] if 2 <= count <= 4 else [f"{count} tasks, expected 2 to 4"]
 
 
+def crowded_cards(cells: Cells) -> list[str]:
+    """Return tasks on a lab that do not name their controls, so that their card shows all."""
+    return [
+        f"cell {n}: the task does not name its controls"
+        for n, cell in enumerate(cells)
+        if cell["cell_type"] == "code"
+        and re.search(r'lessons\.task\(.*""",.* on=\w', cell["source"], re.DOTALL)
+        and "controls=" not in cell["source"]
+    ]
+
+
 def columns(text: str) -> int:
     """Return the width of a text: a Chinese character counts as two columns."""
     return sum(2 if unicodedata.east_asian_width(letter) in "WF" else 1 for letter in text)
@@ -198,6 +209,7 @@ LAWS = (
     late_picture,
     unanswered,
     few_tasks,
+    crowded_cards,
     too_little_prose,
     missing_parts,
     old_ids,
@@ -219,7 +231,7 @@ def test_the_lesson_keeps_the_law(path: Path, law: Any) -> None:
 @pytest.mark.parametrize("law", LAWS, ids=lambda law: law.__name__)
 def test_the_law_catches_a_violation(law: Any) -> None:
     """Each rule reports a notebook that violates it."""
-    long = "def f():\n" + "    x = 1\n" * 16
+    long = "def f():\n" + "    x = 1\n" * 16 + 'lessons.task("""Go.""", f, on=lab)'
     bad: Cells = [
         {"cell_type": "code", "source": long, "outputs": [{}], "execution_count": 1, "metadata": {}}
     ]

@@ -5,6 +5,7 @@
 
 from __future__ import annotations
 
+import json
 import os
 import re
 from itertools import combinations
@@ -98,7 +99,9 @@ def test_an_animation_is_legible_and_speaks_of_its_run(name, seed):
     run = run_of(seed)
     film = play(run).film
     assert broken(film, most=12) == []
-    known = set(NAME.findall(repr([run.parameters, run[-1].frame, [step[2:5] for step in run]])))
+    known = set(
+        NAME.findall(json.dumps([run.parameters, run[-1].frame, [step[2:5] for step in run]]))
+    )
     for frame in (*film.frames, *(film.lecture.frames if film.lecture else ())):
         scene = frame.scene
         told = [text_at(words, frame.time_us, "en") for words in (scene.title, scene.caption)]

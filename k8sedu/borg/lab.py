@@ -32,7 +32,7 @@ from k8sedu.borg.views.schedule import DULL, Moments, film_of, moments, shown_st
 from k8sedu.errors import K8sEduError
 from k8sedu.language import Words
 from k8sedu.stage.document import Action, Button, Choice, Control, Document, Slider, Toggle
-from k8sedu.stage.explore import Event, Explorer, opens
+from k8sedu.stage.explore import Event, Explorer, opens, told
 from k8sedu.stage.history import UNDO, History, dropped
 from k8sedu.stage.splice import continued
 from k8sedu.trace import Trace
@@ -81,6 +81,14 @@ class Laboratory(Explorer):
             # The small cell opens on the last decision, so that there is something to read.
             first = replace(first, start=len(self._shown) - 2)
         super().__init__(first, self._happen)
+        self.has_new_start = bool(plan.template)
+
+    @told
+    def start_as_before(self) -> None:
+        """Replace the small cell by the generated one, on which release 0.3.0 opened."""
+        self.draft = Draft()
+        self.history = History(Plan.new(), Plan.run)
+        self.show(self._redrawn(0, 0))
 
     @property
     def plan(self) -> Plan:

@@ -70,7 +70,7 @@ class Laboratory(Explorer):
         self.act(Event(time_us=0, step=0, control=slider, value=value))
 
     def ledger(self) -> Document:
-        """Return the ledger for the current positions of the sliders, with the sliders below it."""
+        """Return the ledger for the current positions of the sliders, with the sliders."""
         film = ledger_film(self.capacity, self.demands, language=self.language)
         return replace(film, controls=tuple(self._slider(name) for name in START))
 

@@ -180,7 +180,7 @@ class Document:
         slowdown: the initial speed for "time". With 50, 1 ms of the run takes 50 ms.
         menus: name → actions for shapes with this `menu`. They are only available in a live
             laboratory.
-        controls: sliders, choices, switches and buttons below the player. They are only available
+        controls: sliders, choices, switches and buttons beside the picture. They are only available
             in a live laboratory.
         source: the text for "copy scenario", such as a scenario file.
         program: the same run as Python code, also available to copy.

@@ -105,6 +105,8 @@ class Explorer(Player):
     """The function that hears what the reader does on the card."""
     occasional: tuple[str, ...] = ()
     """The ids of controls that the lab offers only while they apply."""
+    has_new_start = False
+    """Whether release 0.3.0 opened this lab on another run; see `start_as_before`."""
     is_watched = False
     """Whether the current action comes from a browser, which reports where its playhead stops."""
     _waits_us: int | None = None
@@ -215,7 +217,7 @@ class Explorer(Player):
         self.act(Event(self.now_us, self.step, action=action, shape=shape))
 
     def press(self, control: str, *, value: float | str | bool | None = None) -> None:
-        """Press a button or set another control below the picture."""
+        """Press a button or set another control beside the picture."""
         self.act(Event(self.now_us, self.step, control=control, value=value))
 
     @property
@@ -233,6 +235,11 @@ class Explorer(Player):
             yield
         finally:
             self._is_acting = before
+
+    def start_as_before(self) -> None:
+        """Replace the opening run by that of release 0.3.0, to which its stored actions belong. A
+        lab with `has_new_start` has its own version of this method, marked with `told`.
+        """
 
     def _call(self, event: Event) -> Document | None:
         """Repeat a recorded call of a method marked with `told`. The method shows its own film."""
@@ -337,7 +344,10 @@ class Explorer(Player):
         if self._session is None and (cell := cell_id()):
             self._beginning = self._now()
             self._session = Session(f"{cell} {self._signature()}", Path.cwd())
-            self._resume(self._session.recall())
+            actions = self._session.recall()
+            if actions and self.has_new_start and self._session.is_from_before():
+                actions = [list(START_AS_BEFORE), *actions]
+            self._resume(actions)
             is_same = self._is_repeatable() and not self._session.had_other_run(self.run_digest)
             if self.kept and not is_same:
                 sys.stderr.write(f"{OTHER_RUN.in_()}\n")
@@ -386,6 +396,8 @@ TOLD = "told"
 """The `action` of an event that records a call from Python. The event's `shape` is the name of the
 method, and its `value` contains the arguments as JSON.
 """
+START_AS_BEFORE = Event(0, 0, TOLD, "start_as_before", value="[[], {}]")
+"""The event that goes before the actions in a session or an address of release 0.3.0."""
 P = ParamSpec("P")
 Opened = TypeVar("Opened", bound=Explorer)
 Result = TypeVar("Result")

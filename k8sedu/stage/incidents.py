@@ -36,6 +36,8 @@ STEPS: dict[str, tuple[What, Words]] = {
     **dict.fromkeys(("host_up", "machine_restart", "machine_up", "manager_up"), IS_BACK),
     **dict.fromkeys(("machine_reconnected", "replica_up", "scheduler_up"), IS_BACK),
     "machine_cut_off": ("fault", Words("{} is cut off", "{} 失联")),
+    "partition": ("fault", Words("partition", "网络分区")),
+    "heal": ("repair", Words("network healed", "网络恢复")),
     "become_leader": ("leader", Words("{} leads", "{} 成为领导者")),
     "master_elected": ("leader", Words("a new master leads", "新的主控当选")),
 }
@@ -53,6 +55,9 @@ class Incident(NamedTuple):
 def incidents_of(trace: Trace) -> Iterator[Incident]:
     """Yield the incidents of a run of Docker, Mesos, Swarm or Borg."""
     for step in trace:
+        # Borg records a crash when it happens; `machine_down` is the master's later conclusion.
+        if trace.system == "borg" and step.kind in {"machine_down", "machine_up"}:
+            continue
         if step.kind in STEPS:
             what, (en, zh) = STEPS[step.kind]
             yield Incident(step.time_us, what, Words(en.format(step.actor), zh.format(step.actor)))

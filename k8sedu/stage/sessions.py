@@ -78,7 +78,6 @@ class Session:
             runs.pop(self.key, None)
             if told:
                 sessions[self.key] = told
-            if told and digest:
                 runs[self.key] = digest
             record = {"format": FORMAT, "sessions": sessions, "runs": runs}
             write_whole(self._file, json.dumps(record, ensure_ascii=False) + "\n")
@@ -88,7 +87,14 @@ class Session:
     def had_other_run(self, digest: str) -> bool:
         """Return whether the stored actions led to a different run when they were stored."""
         try:
-            return bool(self._part("runs").get(self.key, digest) != digest)
+            return self._part("runs").get(self.key, "") not in ("", digest)
+        except OSError:
+            return False
+
+    def is_from_before(self) -> bool:
+        """Return whether release 0.3.0 stored the actions, which recorded nothing about the run."""
+        try:
+            return self.key not in self._part("runs")
         except OSError:
             return False
 

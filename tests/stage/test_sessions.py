@@ -13,7 +13,8 @@ from typing import Any
 import IPython
 import pytest
 
-from k8sedu import docker, etcd, kube, mesos, raft
+from k8sedu import borg, docker, etcd, kube, mesos, raft
+from k8sedu.course.live.laboratories import follow
 from k8sedu.stage import Explorer, explore
 from k8sedu.stage.sessions import FILE, Session, cell_id
 
@@ -216,3 +217,27 @@ def test_a_session_says_if_an_action_cannot_be_repeated(
     Session(key, Path.cwd()).keep([[1_000, 0, "stop", "node/n9"]])
     shown(opened())
     assert "not the run that you left" in capsys.readouterr().err
+
+
+EARLIER = {
+    "borg.lab": (
+        [[3_000_000, 5, None, None, "submit", True], [4_000_000, 9, "crash", "machine/m2"]],
+        "c110dfe8e74cd159",
+    ),
+    "etcd.lease_lab": ([[210_198, 1, "told", "crash", None, '[["n1"], {}]']], "653a9a36a3e47c17"),
+}
+"""Lab → actions in release 0.3.0, which opened it on another run, and the digest that it gave."""
+
+
+@pytest.mark.parametrize("name", EARLIER)
+def test_actions_of_an_earlier_release_keep_their_run(shown: Shown, name: str) -> None:
+    """An address and a session give the run of that release, also after one more action."""
+    actions, digest = EARLIER[name]
+    assert follow(json.dumps([name, [], {}, "en", actions])).trace.digest().startswith(digest)
+    opened = {"borg.lab": borg.lab, "etcd.lease_lab": etcd.lease_lab}[name]
+    key = shown(opened())._session.key
+    Path(FILE).write_text(json.dumps({"format": 1, "sessions": {key: actions}}), encoding="utf-8")
+    laboratory = shown(opened())
+    assert laboratory.trace.digest().startswith(digest)
+    click(laboratory, control="priority" if name == "borg.lab" else "ttl_s", value=10)
+    assert shown(opened()).trace.digest().startswith(digest)

@@ -21,7 +21,7 @@ from k8sedu.course.live.cells import run
 from k8sedu.course.live.limits import set_limits
 from k8sedu.errors import K8sEduError
 from k8sedu.language import language
-from k8sedu.stage.explore import Event, Explorer
+from k8sedu.stage.explore import START_AS_BEFORE, Event, Explorer
 
 LABORATORIES = (
     "raft.lab",
@@ -62,7 +62,7 @@ def follow(recipe: str) -> Explorer:
     Raises:
         RecipeError: the table has no laboratory with this name.
     """
-    name, positional, named, spoken, events, *_ = json.loads(recipe)
+    name, positional, named, spoken, events, *digest = json.loads(recipe)
     if name not in LABORATORIES:
         raise RecipeError(
             f"a page cannot open {name!r}, expected one of {', '.join(LABORATORIES[:2])}, …"
@@ -72,6 +72,8 @@ def follow(recipe: str) -> Explorer:
     laboratory = cast(
         Explorer, getattr(import_module(f"k8sedu.{package}"), function)(*positional, **named)
     )
+    if events and not digest and laboratory.has_new_start:  # an address of release 0.3.0
+        laboratory.act(START_AS_BEFORE)
     for event in events:
         laboratory.act(Event(*event))
     return laboratory

@@ -3,11 +3,16 @@
 The file is `.k8sedu-progress.json`: lesson → its answers, finished tasks, and whether the reader
 reached its end. It is written atomically, and a damaged file counts as empty. If the folder is
 read-only, only the notebook stores the answers.
+
+A task is stored under its text. If a release rewords one, `reworded.json` has its
+earlier texts, so that the reader's progress stays.
 """
 
 from __future__ import annotations
 
 import json
+from functools import cache
+from importlib.resources import files
 from pathlib import Path
 from typing import Any
 
@@ -58,7 +63,13 @@ class Progress:
         self._write(finished=True)
 
     def _entry(self) -> dict[str, Any]:
-        return dict(read(self.folder).get(self.lesson, {}))
+        entry = dict(read(self.folder).get(self.lesson, {}))
+        today = reworded()
+        if isinstance(entry.get("tasks"), list):
+            # A lesson that the reader has changed keeps the earlier text, so both stay solved.
+            newer = [today[text] for text in entry["tasks"] if text in today]
+            entry["tasks"] = list(dict.fromkeys([*entry["tasks"], *newer]))
+        return entry
 
     def _write(self, **change: Any) -> None:
         if not self.is_on or not self.lesson:
@@ -71,6 +82,13 @@ class Progress:
             write_whole(self.folder / FILE, text + "\n")
         except OSError:
             return
+
+
+@cache
+def reworded() -> dict[str, str]:
+    """Return the text of a task in an earlier release → its text today."""
+    file = files("k8sedu.course.steps") / "reworded.json"
+    return dict(json.loads(file.read_text(encoding="utf-8")))
 
 
 def read(folder: Path) -> dict[str, Any]:

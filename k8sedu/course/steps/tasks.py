@@ -183,19 +183,12 @@ class Task:
     def problems(self) -> list[str]:
         """Return the problems of the task, after trying it once as a reader would."""
         found = [] if items_of(self._text, "hint") else [f"{self.name!r} has no hint"]
-        if self._can_be_seen_done():
+        if self.judge().is_done:
             found.append(f"{self.name!r} is already solved before the reader begins")
         self.solve()
-        if not self._can_be_seen_done():
+        if not self.judge().is_done:
             found.append(f"{self.name!r} is not solved by its own solution")
         return found
-
-    def _can_be_seen_done(self) -> bool:
-        """Return whether the task is done where the lab pauses, or after playing on to the end."""
-        if not isinstance(self._on, Explorer):
-            return self.judge().is_done
-        steps = self._on.pause_step, len(self._on.film.frames) - 1
-        return any(self.judge(step).is_done for step in steps)
 
 
 def _namespace() -> dict[str, Any]:

@@ -76,6 +76,7 @@ class LeaseLaboratory(Explorer):
         self.history = History(trace, _Projector().film)
         self._here: tuple[int, int] | None = None
         """A step, and the later time within it at which the lab stands."""
+        self.has_new_start = is_example
         self._example_us = trace.duration_us if is_example else None
         """The end of the opening example, as long as a script can still replace it."""
         self.picks: dict[str, Any] = {
@@ -215,6 +216,11 @@ class LeaseLaboratory(Explorer):
         """Repeat a call at its time: the number of a step depends on the release."""
         self._here = min(event.step, len(self.film.frames) - 1), event.time_us
         return super()._call(event)
+
+    @told
+    def start_as_before(self) -> None:
+        """Replace the opening example by the empty cluster, on which release 0.3.0 opened."""
+        self._leave_example()
 
     def _leave_example(self) -> None:
         """Replace the opening example by an empty cluster, and repeat the calls so far there. A

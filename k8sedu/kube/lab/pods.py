@@ -48,8 +48,8 @@ of a command.
 """
 TITLE = Words("Your Pods on one node", "你在一个节点上的 Pod")
 WHAT_NOW = Words(
-    "**What next?** Click a container or a Pod, or edit the containers' behaviour below.",
-    "**接下来做什么？** 点击容器或 Pod，或在下面修改容器的行为。",
+    "**What next?** Click a container or a Pod, or type a command.",
+    "**接下来做什么？** 点击容器或 Pod，或输入命令。",
 )
 """The caption of the last picture."""
 POD_MENU = (

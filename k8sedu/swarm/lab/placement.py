@@ -57,7 +57,7 @@ class Laboratory(Explorer):
         return by_hand(clicks, strategy=self.strategy, reschedules=self.reschedules, seed=self.seed)
 
     def picture(self) -> Document:
-        """Return the run as a film that opens at the last click, with the controls below it."""
+        """Return the run as a film that opens at the last click, with the controls."""
         document = film(self.trace, language=self.language)
         return replace(document, controls=self._controls(), start=len(document.frames) - 2)
 

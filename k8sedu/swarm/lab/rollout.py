@@ -69,7 +69,7 @@ class RolloutLaboratory(Explorer):
         return simulate_services([web], orders=[order], seed=self.seed, duration_ms=end_ms)
 
     def picture(self) -> Document:
-        """Return the update as a film that starts to play at once, with the controls below it."""
+        """Return the update as a film that starts to play at once, with the controls."""
         document = update_film(self.trace, language=self.language)
         return replace(document, controls=self._controls(), plays=True)
 

@@ -1,0 +1,132 @@
+"""Bugs to plant in the views, each with a test that must catch it."""
+
+from __future__ import annotations
+
+from typing import NamedTuple
+
+
+class Bug(NamedTuple):
+    """One wrong line in a file."""
+
+    path: str
+    right: str
+    wrong: str
+    caught_by: str
+
+
+BUGS = {
+    "half of the servers count as a majority": Bug(
+        "k8sedu/raft/views/partitions.py",
+        "for name in side) > len(voters)",
+        "for name in side) >= len(voters)",
+        "tests/raft/views/test_lecture.py::test_half_of_the_servers_get_no_strong_frame",
+    ),
+    "the quorum line is one slot early": Bug(
+        "k8sedu/raft/views/tally.py",
+        "line = left + need * pitch",
+        "line = left + (need - 1) * pitch",
+        "tests/raft/views/test_election_scene.py::test_the_tally_has_the_votes_that_a_candidate_has_counted[2]",
+    ),
+    "a quorum counts as too few": Bug(
+        "k8sedu/raft/views/headlines.py",
+        "count(up, voters) < past.quorum",
+        "count(up, voters) <= past.quorum",
+        "tests/raft/views/test_election_scene.py::test_roles_timers_and_headlines_agree_with_the_run[2]",
+    ),
+    "expiry and revocation are swapped": Bug(
+        "k8sedu/etcd/views/lease_captions.py",
+        '("expired", "已到期") if m.is_expiry else',
+        '("expired", "已到期") if not m.is_expiry else',
+        "tests/etcd/views/test_lease_film.py::test_titles_and_captions_are_true",
+    ),
+    "a reset looks like a KeepAlive": Bug(
+        "k8sedu/etcd/views/lease_lane.py",
+        "role=PURPLE, width=4",
+        'role="green", width=4',
+        "tests/etcd/views/test_lease_film.py::test_a_reset_never_looks_like_a_keep_alive",
+    ),
+    "folded leases are miscounted": Bug(
+        "k8sedu/etcd/views/lease_scene.py",
+        "len(m.leases.keys() - leases)",
+        "len(m.leases)",
+        "tests/etcd/views/test_lease_film.py::test_numbers_and_lines_are_those_of_the_leader",
+    ),
+    "half of the members count as a quorum": Bug(
+        "k8sedu/etcd/views/term_moments.py",
+        "for each in now.members) <= len(now.members)",
+        "for each in now.members) < len(now.members)",
+        "tests/etcd/views/test_term_film.py::test_half_of_the_members_is_no_quorum[4-True]",
+    ),
+    "the caption of a change is inverted": Bug(
+        "k8sedu/etcd/views/term_captions.py",
+        "    if not entry.is_change:\n        why",
+        "    if entry.is_change:\n        why",
+        "tests/etcd/views/test_term_film.py::test_headlines_and_sentences_are_true[2]",
+    ),
+    "the wrong entries are hollow": Bug(
+        "k8sedu/etcd/views/term_staircase.py",
+        'fill="ink" if entry.is_change else "paper"',
+        'fill="paper" if entry.is_change else "ink"',
+        "tests/etcd/views/test_term_film.py::test_marks_entries_and_lanes_agree_with_the_run[2]",
+    ),
+    "the wrong revision is picked": Bug(
+        "k8sedu/etcd/views/tree_search.py",
+        "bisect_left(self.texts, Revision(main + 1), key=revision_of)",
+        "bisect_left(self.texts, Revision(main), key=revision_of)",
+        "tests/etcd/views/test_two_trees.py::test_a_read_ends_at_the_tombstone[8]",
+    ),
+    "a transaction's verdict is inverted": Bug(
+        "k8sedu/etcd/views/tree_generations.py",
+        '"check" if condition["holds"] else "cross"',
+        '"cross" if condition["holds"] else "check"',
+        "tests/etcd/views/test_two_trees.py::test_a_transaction_shows_its_verdict[0]",
+    ),
+    "the path from before a split is lit": Bug(
+        "k8sedu/etcd/views/tree_index.py",
+        "walked = {name for name, _ in layout.path} if moment.reached else set()",
+        'walked = set(moment.frame["walk"]["nodes"]) & dict(layout.path).keys()',
+        "tests/etcd/views/test_two_trees.py::test_the_path_after_a_split",
+    ),
+    "a fold counts one record too few": Bug(
+        "k8sedu/etcd/views/tree_search.py",
+        "return bisect_right(self.revisions, last) - bisect_left(self.revisions, first)",
+        "return bisect_left(self.revisions, last) - bisect_left(self.revisions, first)",
+        "tests/etcd/views/test_two_trees.py::test_what_is_folded_is_counted[0]",
+    ),
+    "a full node seems to have room": Bug(
+        "k8sedu/workload/views/decision/amounts.py",
+        "max(capacity[place] - used, 0)",
+        "max(capacity[place], 0)",
+        "tests/kube/scheduler/views/test_cycle.py::test_rows_agree_with_the_cluster",
+    ),
+    "the wrong machine is highlighted": Bug(
+        "k8sedu/workload/views/decision/scene.py",
+        "        if row.name == board.chosen:\n            box =",
+        "        if board.chosen and number == 0:\n            box =",
+        "tests/borg/views/test_decisions.py::test_every_decision_agrees_with_its_run[0]",
+    ),
+    "victims count as staying": Bug(
+        "k8sedu/borg/views/verdicts.py",
+        "for other in row.tasks if not self._may_preempt(other)]",
+        "for other in row.tasks]",
+        "tests/borg/test_lab.py::test_a_waiting_task_is_followed",
+    ),
+    "a lost connection counts as arrived": Bug(
+        "k8sedu/kube/proxy/views/routing_scene.py",
+        'if key.endpoint in endpoints and key.outcome == "answered":',
+        "if key.endpoint in endpoints:",
+        "tests/kube/proxy/views/test_run.py::test_a_lost_connection_has_a_cross_at_the_dead_pod",
+    ),
+    "the rules change before the slice": Bug(
+        "k8sedu/kube/proxy/views/routing_steps.py",
+        'rules=before.rules._replace(is_stale=is_stale), acting="slice"',
+        'rules=after.rules, acting="slice"',
+        "tests/kube/proxy/lab/test_laboratory.py::test_a_probe_changes_the_pod_then_the_slice_then_the_rules",
+    ),
+    "a rule has the wrong probability": Bug(
+        "k8sedu/kube/proxy/views/routing_words.py",
+        "    left = len(peers) - peers.index(endpoint)\n",
+        "    left = len(peers)\n",
+        "tests/kube/proxy/views/test_routing_words.py::test_the_text_of_a_rule_is_on_the_node[iptables-Cluster-0]",
+    ),
+}
