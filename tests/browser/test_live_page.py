@@ -311,4 +311,8 @@ def test_a_click_comes_before_the_preparation_of_laboratories(
     held[0].fulfill(path=tmp_path / NAME)
     page.wait_for_function("asked.length === 3")
     asked = page.evaluate("asked.map(([key, , , question]) => [key, question])")
-    assert asked == [["1", {"control": "undo"}], ["0", None], ["1", None]]
+    assert asked == [
+        ["1", {"control": "undo", "is_phone": False, "can_patch": False}],
+        ["0", None],
+        ["1", None],
+    ]
