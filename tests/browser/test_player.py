@@ -10,13 +10,13 @@ from house.films import film as house_film
 from house.specimen import specimen
 
 from browser.chromium import Watched
-from browser.players import HOME, PLAYER, at_rest, choose_option, go, index, live, playing
+from browser.players import HOME, PLAYER, answer, at_rest, choose_option, go, index, live, playing
 from k8sedu import mesos
 from k8sedu.stage import Player
 from k8sedu.stage.document import Document, Frame
 from k8sedu.stage.encoding import encode
 from k8sedu.stage.scene import Scene
-from k8sedu.stage.shapes import Label, Line, Rect, Shape
+from k8sedu.stage.shapes import Group, Label, Line, Rect, Shape
 
 pytestmark = pytest.mark.browser
 
@@ -530,3 +530,17 @@ def test_a_named_part_keeps_its_colour(watch: Watch) -> None:
     go(watched, 1)
     colored = watched.page.locator(".stage > :not(.dim)")
     assert colored.evaluate_all("(all) => all.map((each) => each.sprite.id)") == ["n0", "new"]
+
+
+def test_a_shape_moves_to_another_group(watch: Watch) -> None:
+    """A shape whose group is gone in the next film is drawn in its new group."""
+
+    def inside(name: str) -> Document:
+        group = Group(name, 0, 0, (Group("pod", 40, 40, (Label("pod/name", 0, 0, "web"),)),))
+        return Document(title=name, frames=(Frame(0, "", "", Scene(shapes=(group,))),))
+
+    watched = playing(watch, inside("node-1"))
+    answer(watched, inside("node-2"))
+    at_rest(watched)
+    assert watched.page.locator(".stage text").all_text_contents() == ["web"]
+    watched.no_failed_requests()

@@ -290,7 +290,7 @@ export class Stage {
     if (frame.shapes === this.shapes) return;
     const before = this.shapes ?? new Map();
     this.shapes = frame.shapes;
-    for (const [id, sprite] of this.sprites) if (frame.shapes.get(id)?.kind !== sprite.shape.kind) this.remove(id, sprite, frame.shapes, now);
+    for (const [id, sprite] of this.sprites) if (!this.livesOn(sprite)) this.remove(id, sprite, frame.shapes, now);
     this.reorder();
     for (const [id, shape] of frame.shapes) {
       const sprite = this.sprites.get(id);
@@ -300,6 +300,12 @@ export class Stage {
         this.restless.add(sprite);
       }
     }
+  }
+
+  // A shape that changes its kind or its group is drawn anew, with all that it contains.
+  livesOn({ id, shape: { kind, parent } }) {
+    const next = this.shapes.get(id);
+    return next?.kind === kind && next.parent === parent && (parent === undefined || this.sprites.has(parent));
   }
 
   // Another film, or another piece of a patched one, numbers its shapes anew.
@@ -320,6 +326,7 @@ export class Stage {
 
   add(id, shape, time, now, isFirst) {
     for (const old of this.leaving) if (old.id === id) this.drop(old);
+    if (shape.parent !== undefined && !this.sprites.has(shape.parent)) this.add(shape.parent, this.shapes.get(shape.parent), time, now, isFirst);
     const sprite = new Sprite(id, shape, this);
     const home = shape.parent === undefined ? this.roots[shape.card ? 1 : 0] : this.sprites.get(shape.parent).element;
     let next = null;
