@@ -59,6 +59,7 @@ KINDS: dict[type[Shape], str] = {
 Placed: TypeAlias = dict[str, tuple[Shape, dict[str, Json]]]
 """Shapes by id, each with its parent."""
 TYPES = {name: kind for kind, name in KINDS.items()}
+PLACING = ("kind", "parent", "card", "layer")
 ROLES = ("fill", "stroke", "text_fill", "halo")
 
 
@@ -309,16 +310,14 @@ class Encoder:
         contains the last encoded state of each shape.
         """
         for key, (shape, home) in shapes.items():
-            if key in before and (before[key][0] is shape or before[key][0] == shape):
+            if before.get(key) == (shape, home):
                 continue
             now = self.shape(shape) | home
             old = written.get(key) if key in before else None
             written[key] = now
-            change = (
-                now
-                if old is None or old["kind"] != now["kind"]
-                else changed(old, now, _defaults_of(KINDS[type(shape)]))
-            )
+            # The player builds a shape again only if it gets all of it.
+            is_new = old is None or any(old.get(name) != now.get(name) for name in PLACING)
+            change = now if old is None or is_new else changed(old, now, _defaults_of(now["kind"]))
             if change:
                 yield self.ids[key], change
 

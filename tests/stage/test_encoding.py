@@ -131,3 +131,12 @@ def test_a_text_box_travels_with_its_words() -> None:
 def test_encoding_is_deterministic() -> None:
     """The same film always gives the same JSON."""
     assert json.dumps(encode(specimen())) == json.dumps(encode(specimen()))
+
+
+def test_a_shape_that_changes_its_group_is_sent_again() -> None:
+    """The player must move it, although none of its own fields has changed."""
+    dot = Circle("dot", 1, 1, 1)
+    scenes = (Scene(shapes=(Group(name, 0, 0, (dot,)),)) for name in ("one", "two"))
+    film = encode(Document(title="", frames=[Frame(0, "", "", scene) for scene in scenes]))
+    sent = film["frames"][1]["s"][film["ids"].index("dot")]
+    assert (sent["kind"], sent["parent"]) == ("circle", film["ids"].index("two"))
