@@ -167,7 +167,7 @@ class Explorer(Player):
         """Return the run as far as the film has shown it at a step. A lab whose film does not
         follow the time of its run has its own version of this method.
         """
-        trace: Trace = self.trace  # type: ignore[attr-defined]  # only some labs have a run
+        trace: Trace = self.trace
         return shown_part(trace, self.film, step) if self.film.pace == "time" else trace
 
     def wait_at(self, time_us: int | None) -> None:

@@ -125,7 +125,7 @@ class _Labels(Artist):
     def draw(self, renderer: RendererBase) -> None:
         """Place the labels from left to right, and hide those without room."""
         plot = self._ax.get_window_extent(renderer)
-        gap = renderer.points_to_pixels(6)
+        gap = 6 * self._ax.figure.dpi / 72
         free = [plot.x0 - 2 * gap] * self._rows
         for label in self._labels:
             label.set(visible=True, horizontalalignment="left")

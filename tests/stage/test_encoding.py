@@ -9,7 +9,18 @@ import pytest
 from house.specimen import specimen
 
 from k8sedu import Words
-from k8sedu.stage import Circle, Countdown, Document, Frame, Label, Ramp, Scene, TextBox, Token
+from k8sedu.stage import (
+    Circle,
+    Countdown,
+    Document,
+    Frame,
+    Group,
+    Label,
+    Ramp,
+    Scene,
+    TextBox,
+    Token,
+)
 from k8sedu.stage.encoding import encode
 from k8sedu.stage.source import FOLDER
 
