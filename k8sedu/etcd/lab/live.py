@@ -45,7 +45,7 @@ CHANGES_TOLD = 3
 STEP_US = 1_000_000
 STATES = {
     "become_leader": Words(
-        "**{name} is leader** in term {term}.", "**{name} 成为领导者（leader）**，term 是 {term}。"
+        "**{name} is leader** in term {term}.", "**{name} 成为领导者（leader）**，任期是 {term}。"
     ),
     "stop": Words(
         "**{name} stops.** The majority continues without it.",
@@ -225,7 +225,7 @@ def _caption(request: Any, response: Any, *, is_group: bool) -> Words:
     if is_group:
         return Words(
             f"**{command}** is answered by {member} in term {term}; the store is at revision {revision}.",
-            f"**{command}** 由 {member} 在 term {term} 答复；存储的版本号是 {revision}。",
+            f"**{command}** 由 {member} 在任期 {term} 答复；存储的版本号是 {revision}。",
         )
     return Words(
         f"**{command}** succeeds; the store is at revision {revision}.",

@@ -76,7 +76,7 @@ def _txn(actor: str, d: Frozen) -> Words:
 def _empty(actor: str, d: Frozen) -> Words:
     return Words(
         f"**{actor} applies an empty entry**: a new term, no new revision ({d['revision']}).",
-        f"**{actor} 应用空条目**：term 变了，版本号不变（{d['revision']}）。",
+        f"**{actor} 应用空条目**：任期变了，版本号不变（{d['revision']}）。",
     )
 
 
@@ -147,11 +147,11 @@ def _sent_late(actor: str, d: Frozen) -> Words:
     if "to" in d:
         return Words(
             f"**{actor} now knows the leader:** it forwards the pending write to {d['to']}.",
-            f"**{actor} 现在知道谁是 leader 了：** 把一直在等待的写入转给 {d['to']}。",
+            f"**{actor} 现在知道谁是领导者了：** 把一直在等待的写入转给 {d['to']}。",
         )
     return Words(
         f"**{actor} is now leader:** the pending write becomes entry {d['index']}.",
-        f"**{actor} 成为 leader：** 一直在等待的写入成为第 {d['index']} 条日志。",
+        f"**{actor} 成为领导者：** 一直在等待的写入成为第 {d['index']} 条日志。",
     )
 
 
@@ -173,7 +173,7 @@ SENTENCES: dict[str, Say] = {
     "lessor_promoted": _promoted,
     "lessor_demoted": lambda actor, _: Words(
         f"**{actor} is no longer leader**, so it stops counting down.",
-        f"**{actor} 不再是 leader**，停止为租约倒计时。",
+        f"**{actor} 不再是领导者**，停止为租约倒计时。",
     ),
     "lease_expired": lambda actor, d: Words(
         f"**Lease {d['lease']} has expired**; {actor} proposes to revoke it.",
@@ -237,7 +237,7 @@ SENTENCES: dict[str, Say] = {
     ),
     "snapshot_installed": lambda actor, d: Words(
         f"**{actor} loads the leader's snapshot**: revision {d['revision']}.",
-        f"**{actor} 载入 leader 的快照**：版本号 {d['revision']}。",
+        f"**{actor} 载入领导者的快照**：版本号 {d['revision']}。",
     ),
 }
 """Kind of etcd's own steps → its caption."""

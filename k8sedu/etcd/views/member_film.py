@@ -126,7 +126,7 @@ def _marks(shown: list[tuple[Step, Way]]) -> tuple[Mark, ...]:
     looks = {
         "crash": ("cross", Words("crash", "崩溃")),
         "restart": ("restart", Words("restarts", "重新启动")),
-        "become_leader": ("crown", Words("becomes leader", "成为 leader")),
+        "become_leader": ("crown", Words("becomes leader", "成为领导者")),
         "snapshot": ("snapshot", Words("snapshot", "快照")),
     }
     return tuple(Mark(step.time_us, *looks[step.kind]) for step, _ in shown if step.kind in looks)
@@ -158,12 +158,12 @@ LEGEND = (
     Legend(
         Words(
             "an entry in the colour of its term; dashed: not committed",
-            "条目，颜色表示 term；虚线：未提交",
+            "条目，颜色表示任期；虚线：未提交",
         ),
         role="blue",
         hollow=True,
     ),
     Legend(Words("on disk: survives a crash", "在磁盘上：崩溃后仍在"), icon="disk", role="ink"),
-    Legend(Words("leader", "leader"), icon="crown", role="ink"),
+    Legend(Words("leader", "领导者"), icon="crown", role="ink"),
 )
 """The legend of the film."""

@@ -16,6 +16,7 @@ from typing import NamedTuple
 
 from k8sedu.etcd.views.member_ways import STAGES, Hops
 from k8sedu.language import Words
+from k8sedu.raft.views.words import ROLE_NAMES, say
 from k8sedu.stage.named_box import TextRow, named_box
 from k8sedu.stage.numbered_steps import numbered_steps
 from k8sedu.stage.scene import Scene
@@ -234,7 +235,7 @@ def _rows(part: str, node: Frozen) -> Iterator[TextRow]:
     for number, line in enumerate(_lines(part, node)):
         yield TextRow(f"line/{number}", line, 38 + 18 * number, left=10, fill="muted")
     if part == "raft":
-        role = f"{node['role']} · term {node['term']}".replace("_", " ")
+        role = say("{r} · term {t}", "{r} · 任期 {t}", r=ROLE_NAMES[node["role"]], t=node["term"])
         yield TextRow("role", role, 17, right=10)
     if part == "api":
         yield TextRow("what", "KV · Watch · Lease · Txn", 17, left=48, fill="muted")
@@ -284,7 +285,7 @@ def _spoken(part: str, node: Frozen) -> Words:
     parts = [line if isinstance(line, Words) else Words(line, line) for line in _lines(part, node)]
     if part == "raft":
         parts = [
-            Words(f"{node['role']} in term {node['term']}", f"{node['role']}，term {node['term']}")
+            say("{r} in term {t}", "{r}，任期 {t}", r=ROLE_NAMES[node["role"]], t=node["term"])
         ]
     return Words(
         ", ".join(part_line.en for part_line in parts) or "takes requests",

@@ -89,7 +89,7 @@ def _request(step: Step, d: Frozen) -> Way:
         explanation = Words(
             f"**{step.actor} is leader: {line} becomes entry {d['index']}.** It does not count"
             " until it is in the WAL.",
-            f"**{step.actor} 是 leader：{line} 成为第 {d['index']} 条日志。** 先写进 WAL，才算数。",
+            f"**{step.actor} 是领导者：{line} 成为第 {d['index']} 条日志。** 先写进 WAL，才算数。",
         )
         return Way({"client>api": 1, "api>raft": 2, "raft>wal": 3, "raft>peers": 0}, explanation)
     if line.startswith("keep_alive"):
@@ -132,7 +132,7 @@ def _commit(_: Step, d: Frozen) -> Way:
     by = (
         ("a majority has it on disk", "多数成员的磁盘上都有")
         if d["by"] == "majority"
-        else ("the leader has confirmed it", "leader 已确认")
+        else ("the leader has confirmed it", "领导者已确认")
     )
     text = Words(
         f"**Entry {index} is committed:** {by[0]}. It can now be applied, and will never be lost.",
@@ -198,7 +198,7 @@ def _leader(step: Step, d: Frozen) -> Way:
         Words(
             f"**{step.actor} is leader in term {d['term']}.** From now on, it proposes entries and"
             " counts down leases.",
-            f"**{step.actor} 在 term {d['term']} 成为 leader。** 从现在起由它提出条目，并为租约倒计时。",
+            f"**{step.actor} 在任期 {d['term']} 成为领导者。** 从现在起由它提出条目，并为租约倒计时。",
         ),
     )
 

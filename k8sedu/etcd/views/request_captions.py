@@ -45,19 +45,19 @@ def _takes(actor: str, d: Frozen) -> Words:
     if d.get("waits"):
         return Words(
             f"**{actor} has no leader**, so {client}'s request waits: {line}.",
-            f"**{actor} 不知道谁是 leader**，{client} 的请求先等待：{line}。",
+            f"**{actor} 不知道谁是领导者**，{client} 的请求先等待：{line}。",
         )
     if "to" in d:
         return Words(
             f"**{actor} is not the leader**, so it forwards {client}'s request to {d['to']}:"
             f" {line}.",
-            f"**{actor} 不是 leader**，把 {client} 的请求转给 {d['to']}：{line}。",
+            f"**{actor} 不是领导者**，把 {client} 的请求转给 {d['to']}：{line}。",
         )
     if "index" in d:
         return Words(
             f"**{actor} is leader:** it appends {client}'s request as entry {d['index']} and"
             f" replicates it: {line}.",
-            f"**{actor} 是 leader：** 把 {client} 的请求追加为第 {d['index']} 条日志，"
+            f"**{actor} 是领导者：** 把 {client} 的请求追加为第 {d['index']} 条日志，"
             f"并发给所有成员：{line}。",
         )
     return _reads(actor, client, line)
@@ -90,12 +90,12 @@ def _proposed(actor: str, d: Frozen) -> Words:
         return Words(
             f"**{actor} drops a write** that {d['sender']} forwarded, because it is not the"
             " leader.",
-            f"**{actor} 丢弃 {d['sender']} 转来的写入**：它不是 leader。",
+            f"**{actor} 丢弃 {d['sender']} 转来的写入**：它不是领导者。",
         )
     return Words(
         f"**{actor} is leader:** the write that {d['sender']} forwarded becomes entry"
         f" {d['index']}.",
-        f"**{actor} 是 leader：** {d['sender']} 转来的写入成为第 {d['index']} 条日志。",
+        f"**{actor} 是领导者：** {d['sender']} 转来的写入成为第 {d['index']} 条日志。",
     )
 
 

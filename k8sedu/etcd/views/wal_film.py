@@ -116,7 +116,7 @@ def _appended(d: Any) -> Words:
             f"A new leader's entry {index} (term {d['term']}) is appended after the old one."
             " Nothing is erased: "
         )
-        zh = f"新 leader 的条目 {index}（term {d['term']}）写在旧条目之后。什么也不擦除："
+        zh = f"新领导者的条目 {index}（任期 {d['term']}）写在旧条目之后。什么也不擦除："
         return Words(
             f"**Overwritten by appending.** {en}a reader drops the old entry {index} and all"
             " entries after it.",
@@ -142,12 +142,12 @@ def _stated(d: Any) -> Words:
         return Words(
             f"**The hard state: term {d['term']}, vote {d['vote']}.** Flushed before the vote is"
             " sent, so that the member cannot vote twice.",
-            f"**硬状态：term {d['term']}，投票给 {d['vote']}。** 落盘之后才发出投票，因此不会投两次。",
+            f"**硬状态：任期 {d['term']}，投票给 {d['vote']}。** 落盘之后才发出投票，因此不会投两次。",
         )
     return Words(
         f"**Commit index {d['commit']} is written without a flush:** if it is lost, the leader"
         " sends it again.",
-        f"**记下 commit {d['commit']}，不刷盘：** 丢了也没关系，leader 会再次告知。",
+        f"**记下提交索引 {d['commit']}，不刷盘：** 丢了也没关系，领导者会再次告知。",
     )
 
 
@@ -285,7 +285,7 @@ def _jumps(frames: tuple[Frame, ...]) -> tuple[Jump, ...]:
 
 
 LEGEND = (
-    Legend(Words("an entry, in the colour of its term", "条目，颜色表示其 term"), role="blue"),
+    Legend(Words("an entry, in the colour of its term", "条目，颜色表示其任期"), role="blue"),
     Legend(
         Words("checksum, metadata, state, snapshot", "校验和、元数据、状态、快照"),
         role="grey",

@@ -54,7 +54,7 @@ def says(piece: Piece) -> Words:
             return Words("none yet: entry 0", "还没有快照：条目 0")
         return Words(
             f"up to entry {field('index')} of term {field('term')}",
-            f"到条目 {field('index')}（term {field('term')}）为止",
+            f"到条目 {field('index')}（任期 {field('term')}）为止",
         )
     return Words(*(field("data"),) * 2)
 

@@ -100,7 +100,8 @@ def between(start: Point, end: Point, share: float) -> Point:
 def _labels(count: int, box: Box) -> str:
     if count <= MOST_LABELED and box.w >= 360:
         return "beside"
-    return "below" if count <= box.w // 48 else ""
+    is_crowded = count > 6 and box.w < 400  # the text would lie on the next server
+    return "below" if count <= box.w // 48 and not is_crowded else ""
 
 
 def _units(count: int) -> list[Point]:

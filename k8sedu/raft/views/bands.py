@@ -22,14 +22,14 @@ IMPORTANT = ("violation", "crash", "partition", "become_leader")
 
 LOOKS: dict[str, tuple[str, Words]] = {
     "violation": ("alert", Words("an invariant is violated", "违反了不变式")),
-    "become_leader": ("crown", Words("{n} becomes leader", "{n} 成为 leader")),
+    "become_leader": ("crown", Words("{n} becomes leader", "{n} 成为领导者")),
     "become_candidate": ("clock", Words("{n} stands for election", "{n} 参选")),
     "become_pre_candidate": ("clock", Words("{n} starts a PreVote", "{n} 预投票")),
     "snapshot": ("snapshot", Words("{n} writes a snapshot", "{n} 写快照")),
     "restore_snapshot": ("snapshot", Words("{n} loads a snapshot", "{n} 载入快照")),
     "change_membership": ("person", Words("the membership changes", "成员变更")),
-    "transfer_leadership": ("swap", Words("{n} transfers leadership", "{n} 转让 leader")),
-    "commit": ("check", Words("index {i} is committed", "index {i} 已提交")),
+    "transfer_leadership": ("swap", Words("{n} transfers leadership", "{n} 移交领导权")),
+    "commit": ("check", Words("index {i} is committed", "索引 {i} 已提交")),
 }
 """Kind of step → icon and label, the most important ones first. Faults define their own.
 """
@@ -75,9 +75,9 @@ def _band(start_us: int, end_us: int, term: int, leader: str) -> Band:
     if not term:
         return Band(start_us, end_us, "", "grey", faint=True)
     text = (
-        say("term {t} · {l} leads", "term {t} · {l} 为 leader", t=term, l=leader)
+        say("term {t} · {l} leads", "任期 {t} · 领导者 {l}", t=term, l=leader)
         if leader
-        else say("term {t}", "term {t}", t=term)
+        else say("term {t}", "任期 {t}", t=term)
     )
     return Band(start_us, end_us, text, f"term-{term}", faint=not leader)
 

@@ -36,10 +36,10 @@ overlap.
 """
 
 ROLE_KEY = {
-    "leader": Words("leader", "领导者 leader"),
-    "candidate": Words("candidate", "候选人 candidate"),
-    "pre_candidate": Words("pre-candidate", "预候选人 pre-candidate"),
-    "follower": Words("follower", "跟随者 follower"),
+    "leader": Words("leader", "领导者"),
+    "candidate": Words("candidate", "候选人"),
+    "pre_candidate": Words("pre-candidate", "预候选人"),
+    "follower": Words("follower", "跟随者"),
 }
 
 ABSENT = {"stopped": Words("stopped", "已停止"), "paused": Words("paused", "已暂停")}
@@ -290,7 +290,7 @@ def commit_timeline(
         trace, ax, start_ms, end_ms, lanes=7, has_numbers=True, language=language, theme=theme
     )
     top = max(committed(step, name) for step in trace for name in group)
-    canvas.counts(top, Words("commit index", "提交位置 commit index"))
+    canvas.counts(top, Words("commit index", "提交索引"))
     offsets = {
         name: ((len(group) - 1) / 2 - place) * 2.4 / canvas.points_per_y
         for place, name in enumerate(group)

@@ -18,7 +18,7 @@ def propose_change(m: Moment) -> Words:
     return say(
         "**{n} proposes a membership change:** {change}. It is replicated through the log and takes"
         " effect when it is committed.",
-        "**{n} 提议变更成员：**{change}。变更写入 log，提交后才生效。",
+        "**{n} 提议变更成员：**{change}。变更写入日志，提交后才生效。",
         n=m.actor,
         change=m.get("change", "?"),
     )
@@ -41,7 +41,7 @@ def change_membership(m: Moment) -> Words:
     also = (
         say(
             " Learners, without a vote: {l}.",
-            "{l} 是 learner，只接收 log，不投票。",
+            "{l} 是学习者，只接收日志，不投票。",
             l=joined(learners),
         )
         if learners
@@ -82,7 +82,7 @@ def _why_refused(why: str) -> Words:
 
 _REFUSED_CHANGES = {
     "no entry of the leader's own term is committed yet": Words(
-        "no entry of the leader’s own term is committed yet", "leader 还没有提交过自己 term 的条目"
+        "no entry of the leader’s own term is committed yet", "领导者还没有提交过自己任期的条目"
     ),
     "an earlier change is not applied yet": Words(
         "an earlier change is not applied yet", "前一个变更还没有执行"
@@ -123,7 +123,7 @@ def client_request(m: Moment) -> Words:
         )
     return say(
         "**{n} accepts the request {c}:** it appends it to its log at index {i} and replicates it.",
-        "**{n} 接受请求 {c}：**写入自己 log 的 index {i}，并发给所有节点。",
+        "**{n} 接受请求 {c}：**写入自己日志的索引 {i}，并发给所有节点。",
         n=m.actor,
         c=wanted,
         i=m.get("index", last_entry(m.node)[0]),
@@ -133,7 +133,7 @@ def client_request(m: Moment) -> Words:
 def _no_leader(m: Moment) -> Words:
     busy = values_of(BUSY, str(m.get("why", "")))
     if busy is None:
-        return Words("there is no leader", "目前没有 leader")
+        return Words("there is no leader", "目前没有领导者")
     chinese = {"stopped": "已停止", "paused": "已暂停", "up": "正忙"}[busy["status"]]
     return say("{n} is {s}", "{n} {zh}", n=busy["server"], s=busy["status"], zh=chinese)
 
@@ -149,11 +149,11 @@ def receive_client_request(m: Moment) -> Words:
         advice = (
             say("the leader is {l}", "它告诉客户端去找 {l}", l=leader)
             if leader
-            else Words("the leader is unknown", "它也不知道谁是 leader")
+            else Words("the leader is unknown", "它也不知道谁是领导者")
         )
         return say(
             "**{n} redirects {c}:** only the leader accepts requests; {whom}.",
-            "**{n} 回绝 {c}：**只有 leader 接受请求；{whom}。",
+            "**{n} 回绝 {c}：**只有领导者接受请求；{whom}。",
             n=m.actor,
             c=client,
             whom=advice,
@@ -162,24 +162,24 @@ def receive_client_request(m: Moment) -> Words:
         return say(
             "**{n} asks the leader {l} for its commit index:** it answers {r} once it has applied"
             " everything up to that index.",
-            "**{n} 向 leader {l} 询问提交到了哪里：**自己也应用到那里之后，才回答 {r}。",
+            "**{n} 向领导者 {l} 询问提交到了哪里：**自己也应用到那里之后，才回答 {r}。",
             n=m.actor,
             l=m.node["leader"] or "?",
             r=wanted,
         )
     if wanted.endswith("?") and m.get("lease"):
         return say(
-            "**{n} answers {r} from memory immediately:** it has a lease, because a majority has"
-            " confirmed a heartbeat within the last election timeout.",
+            "**{n} answers {r} from memory:** it has a lease, since a majority confirmed a"
+            " heartbeat within the election timeout.",
             "**{n} 直接从内存回答 {r}：**它持有租约，因为多数派在最近一个选举超时之内确认过它的心跳。",
             n=m.actor,
             r=wanted,
         )
     if wanted.endswith("?") and _answers_at_once(m):
         return say(
-            "**{n} answers {r} from memory immediately,** without checking whether it is still the"
-            " leader: that rule is switched off.",
-            "**{n} 直接从内存回答 {r}，**没有先确认自己仍是 leader：这条规则被关闭了。",
+            "**{n} answers {r} from memory** without checking that it is still the leader: that"
+            " rule is switched off.",
+            "**{n} 直接从内存回答 {r}，**没有先确认自己仍是领导者：这条规则被关闭了。",
             n=m.actor,
             r=wanted,
         )
@@ -187,13 +187,13 @@ def receive_client_request(m: Moment) -> Words:
         return say(
             "**{n} must not answer {r} from memory yet:** one round of heartbeats must confirm that"
             " it is still the leader.",
-            "**{n} 还不能直接回答 {r}：**要先用一轮心跳确认自己仍是 leader。",
+            "**{n} 还不能直接回答 {r}：**要先用一轮心跳确认自己仍是领导者。",
             n=m.actor,
             r=wanted,
         )
     return say(
         "**{n} accepts {r} from {c}:** it appends it to its log at index {i} and replicates it.",
-        "**{n} 接受 {c} 的 {r}：**写入自己 log 的 index {i}，并发给所有节点。",
+        "**{n} 接受 {c} 的 {r}：**写入自己日志的索引 {i}，并发给所有节点。",
         n=m.actor,
         r=wanted,
         c=client,
@@ -228,12 +228,12 @@ def client_reply(m: Moment) -> Words:
                 Words(
                     "A leader answers only if it can be sure that it still leads; without that rule,"
                     " the value could be stale.",
-                    "leader 确信自己仍是 leader 才会答复；少了这条规则就可能读到旧值。",
+                    "领导者确信自己仍是领导者才会答复；少了这条规则就可能读到旧值。",
                 )
                 if confirms
                 else Words(
                     "The server did not confirm that it still leads, so the value could be stale.",
-                    "节点没有确认自己仍是 leader，所以这可能是旧值。",
+                    "节点没有确认自己仍是领导者，所以这可能是旧值。",
                 )
             ),
             c=m.actor,
@@ -241,8 +241,8 @@ def client_reply(m: Moment) -> Words:
             a=f" {answer}" if answer else Words(" not set yet", "空（还没有写过）"),
         )
     return say(
-        "**{c} receives its answer:** {r} is done, and the value is now {a}. The leader replies"
-        " only after the entry is committed and applied.",
+        "**{c} receives its answer:** {r} is done, so it is committed and applied. The value is"
+        " now {a}.",
         "**{c} 得到答复：**{r} 已完成，现在的值是 {a}。提交并执行之后才会答复。",
         c=m.actor,
         r=wanted,
@@ -255,7 +255,7 @@ def receive_read_index(m: Moment) -> Words:
     return say(
         "**{n} receives a read** from {s}: it uses heartbeats to confirm that it is still the"
         " leader.",
-        "**{s} 把读请求转给 {n}：**它用心跳确认自己仍是 leader。",
+        "**{s} 把读请求转给 {n}：**它用心跳确认自己仍是领导者。",
         n=m.actor,
         s=m.get("sender", "?"),
     )
@@ -265,7 +265,7 @@ def receive_read_index_reply(m: Moment) -> Words:
     """Explain that a follower receives the confirmation of a read."""
     return say(
         "**{n} can answer the read:** the leader confirmed it at index {i}.",
-        "**{n} 可以回答这个读请求：**leader 已在 index {i} 确认。",
+        "**{n} 可以回答这个读请求：**领导者已在索引 {i} 确认。",
         n=m.actor,
         i=log_position(m.message)[0],
     )

@@ -7,7 +7,7 @@ from typing import Any
 
 from k8sedu.language import Words
 from k8sedu.raft.views.moment import ballot, context, granted, hint, last_entry, log_position
-from k8sedu.raft.views.words import MESSAGE_WORDS, ROLE_WORDS, STATUS_WORDS, command, plural, say
+from k8sedu.raft.views.words import MESSAGE_WORDS, ROLE_NAMES, STATUS_WORDS, command, plural, say
 from k8sedu.stage.motion import Countdown, Text
 from k8sedu.stage.shapes import Detail
 from k8sedu.trace import Frozen
@@ -23,16 +23,16 @@ def node_details(node: Frozen, note: Words | None = None) -> tuple[Detail, ...]:
     return (
         (node["id"], _role(node, note)),
         (Words("votes", "选票") if node["votes"] else Words("voted for", "投票给"), _votes(node)),
-        (Words("log", "日志 log"), _log(index, term, node["commit_index"])),
+        (Words("log", "日志"), _log(index, term, node["commit_index"])),
         (Words("state", "状态机"), state_text(node["machine"])),
     )
 
 
 def _role(node: Frozen, note: Words | None) -> Words:
     if node["status"] != "up":
-        return say("{s}, term {t}", "{s}，term {t}", s=STATUS_WORDS[node["status"]], t=node["term"])
-    role = ROLE_WORDS[node["role"]] if note is None or node["role"] != "follower" else note
-    return say("{r}, term {t}", "{r}，term {t}", r=role, t=node["term"])
+        return say("{s}, term {t}", "{s}，任期 {t}", s=STATUS_WORDS[node["status"]], t=node["term"])
+    role = ROLE_NAMES[node["role"]] if note is None or node["role"] != "follower" else note
+    return say("{r}, term {t}", "{r}，任期 {t}", r=role, t=node["term"])
 
 
 def _votes(node: Frozen) -> Text:
@@ -51,7 +51,7 @@ def _log(index: int, term: int, commit_index: int) -> Text:
         return Words("empty", "空")
     return say(
         "to index {i} (term {t}), commit {c}",
-        "index {i}（term {t}），commit {c}",
+        "索引 {i}（任期 {t}），提交到 {c}",
         i=index,
         t=term,
         c=commit_index,
@@ -80,7 +80,7 @@ def message_details(message: Frozen) -> tuple[Detail, ...]:
     )
     return (
         (f"{message['sender']} → {message['receiver']}", kind),
-        (Words("term", "任期 term"), str(message["term"]) if message["term"] else NONE),
+        (Words("term", "任期"), str(message["term"]) if message["term"] else NONE),
         (Words("content", "内容"), _says(message)),
         (Words("in flight", "途中"), fate),
     )
@@ -96,7 +96,7 @@ def _says(message: Frozen) -> Text:
     if kind == "append_entries":
         return say(
             "{c} after index {i} (term {t})",
-            "index {i}（term {t}）之后 {n} 条",
+            "索引 {i}（任期 {t}）之后 {n} 条",
             c=plural(message["entries"], "entry", "entries"),
             n=message["entries"],
             i=index,
@@ -104,15 +104,15 @@ def _says(message: Frozen) -> Text:
         )
     if kind == "append_entries_reply":
         if message["reject"]:
-            return say("no; try from index {h}", "不行；从 index {h} 试起", h=hint(message))
-        return say("stored up to index {i}", "已存到 index {i}", i=index)
+            return say("no; try from index {h}", "不行；从索引 {h} 试起", h=hint(message))
+        return say("stored up to index {i}", "已存到索引 {i}", i=index)
     if kind in ("request_vote", "pre_vote"):
         return (
-            say("my log ends at {i} (term {t})", "我的 log 到 {i}（term {t}）", i=index, t=term)
+            say("my log ends at {i} (term {t})", "我的日志到 {i}（任期 {t}）", i=index, t=term)
             if index
-            else Words("my log is empty", "我的 log 为空")
+            else Words("my log is empty", "我的日志为空")
         )
-    return say("to index {i}", "到 index {i}", i=index) if kind == "install_snapshot" else NONE
+    return say("to index {i}", "到索引 {i}", i=index) if kind == "install_snapshot" else NONE
 
 
 def shortened(text: str, limit: int = 40) -> str:
@@ -124,11 +124,11 @@ def entry_details(name: str, row: Any, *, is_committed: bool) -> tuple[Detail, .
     """Return the rows of a log entry: its position, its content, and whether it is committed."""
     term, index, kind, data = row
     texts: Text = {
-        "no_op": Words("empty entry of a new leader", "新 leader 的空条目"),
+        "no_op": Words("empty entry of a new leader", "新领导者的空条目"),
         "change": say("membership: {d}", "成员变更：{d}", d=data),
     }.get(kind, shortened(command(data)) or Words("empty", "空"))
     return (
-        (f"{name}[{index}]", say("index {i}, term {t}", "index {i}，term {t}", i=index, t=term)),
+        (f"{name}[{index}]", say("index {i}, term {t}", "索引 {i}，任期 {t}", i=index, t=term)),
         (Words("command", "命令"), texts),
         (
             Words("status", "状态"),

@@ -23,7 +23,7 @@ from k8sedu.raft.views.extras import NO_EXTRAS, Extras
 from k8sedu.raft.views.lane_notes import Annotator, brackets
 from k8sedu.raft.views.lanes import Course, Lanes, lanes
 from k8sedu.raft.views.moment import NO_PAST, Past, configuration
-from k8sedu.raft.views.races import latest, rivals, standing
+from k8sedu.raft.views.races import rivals, standing
 from k8sedu.raft.views.servers import ROLES, Look
 from k8sedu.raft.views.tally import ROUTINE_REFUSAL, tally
 from k8sedu.raft.views.windows import MOST_WATCHED, Beat, Window, lanes_of, longest_timeout_us
@@ -282,10 +282,8 @@ class Stage:
             flights[number] = known
         self._flights = flights
         shapes = [shape for _, _, shape in flights.values()]
-        if event.step.kind == "become_leader" and (
-            race := latest(beat.account.races, event.step.actor)
-        ):
-            shapes += traffic.late_votes(frame, race, ring)
+        if event.step.kind == "become_leader" and beat.account.races:
+            shapes += traffic.late_votes(frame, event.step.actor, rivals(beat.account.races), ring)
         if event.last.kind in LOST_KINDS and event.before is not None:
             lost = event.before["messages"].get(str(event.last.detail.get("message")))
             shapes += [traffic.loss(lost, ring, event.last.time_us)] if lost else []

@@ -27,8 +27,15 @@ from k8sedu.raft.views.lecture import lecture_film
 from k8sedu.raft.views.lecture_captions import opening
 from k8sedu.raft.views.missing_rules import matters
 from k8sedu.raft.views.moment import Past
-from k8sedu.raft.views.source import scenario_text
-from k8sedu.raft.views.windows import TIMEOUTS_WIDE, Beat, Cutter, Window, longest_timeout_us
+from k8sedu.raft.views.source import heartbeat_us, scenario_text
+from k8sedu.raft.views.windows import (
+    BEFORE_LOSS,
+    TIMEOUTS_WIDE,
+    Beat,
+    Cutter,
+    Window,
+    longest_timeout_us,
+)
 from k8sedu.raft.views.words import say
 from k8sedu.stage.document import Document, Frame, Jump, LazyFrames, Legend
 from k8sedu.stage.forms import PAGE, PHONE, Form
@@ -37,7 +44,7 @@ from k8sedu.stage.player import player_of
 from k8sedu.trace import Frozen, Trace
 
 SINGLE = 2
-"""A film that is at most this many windows long is drawn on one axis."""
+"""A film that is at most this many windows long is drawn on one axis, except for close-ups."""
 
 
 def film(
@@ -88,10 +95,11 @@ def setting_of(trace: Trace, *, is_live: bool, extras: Extras = NO_EXTRAS) -> Se
     return Setting(longest_timeout_us(trace), Past.of(trace), extras, is_live, shows_all)
 
 
-def cutter_of(setting: Setting, end_us: int) -> Cutter:
+def cutter_of(trace: Trace, setting: Setting, end_us: int) -> Cutter:
     """Return the rules by which a long run is divided into windows."""
     width_us = round(TIMEOUTS_WIDE * setting.full_us)
-    return Cutter(setting.past, width_us, end_us, shows_all=setting.shows_all)
+    before_loss_us = round(BEFORE_LOSS * heartbeat_us(trace))
+    return Cutter(setting.past, width_us, end_us, setting.shows_all, before_loss_us)
 
 
 def _cut(
@@ -112,14 +120,16 @@ def _cut(
         if event is shown[0]:
             break
         account = account.after(event, setting.past)
-    cutter = cutter_of(setting, min(end_us, trace.duration_us))
+    cutter = cutter_of(trace, setting, min(end_us, trace.duration_us))
     span_us = max(end_us - start_us, 1_000)
+    if not setting.is_live and span_us <= cutter.width_us:
+        cutter = cutter._replace(before_loss_us=0)
     if not setting.is_live and span_us <= SINGLE * cutter.width_us:
         # The mark of the last step needs a little room before the edge.
         is_tight = shown[-1].last.time_us > end_us - span_us // 50 and shown[-1].last.kind != "end"
         cutter = cutter._replace(width_us=span_us + is_tight * span_us // 25, is_single=True)
     *windows, last = cutter.windows(shown, account, start_us)
-    if windows and not setting.is_live and last.end_us > end_us:
+    if not (cutter.is_single or setting.is_live) and last.end_us > end_us:
         # Nothing follows, so the last window shows more of the past instead of an empty future.
         early_us = max(last.end_us - end_us - cutter.width_us // 50, 0)
         last = last._replace(start_us=last.start_us - early_us, end_us=last.end_us - early_us)

@@ -168,14 +168,14 @@ def opening(event: Event, past: Past) -> Words:
     if leader is not None:
         return say(
             "**{n} leads** in term {t}; the others follow.",
-            "**{n} 是** term {t} 的 **leader**，其余节点跟随它。",
+            "**{n} 是任期 {t} 的领导者，**其余节点跟随它。",
             n=leader["id"],
             t=leader["term"],
         )
     if event.last.time_us:
-        return Words("**No server leads** at this moment.", "此刻**没有 leader。**")
+        return Words("**No server leads** at this moment.", "此刻**没有领导者。**")
     return say(
-        "**{s} servers start:** none of them leads.", "**{s} 个节点启动：**还没有 leader。", s=size
+        "**{s} servers start:** none of them leads.", "**{s} 个节点启动：**还没有领导者。", s=size
     )
 
 
@@ -208,14 +208,14 @@ def _votes(m: Moment) -> Words:
     if m.past.off:
         return say(
             "**{n} votes for {c}** in term {t}.",
-            "**{n}** 在 term {t} **投给 {c}。**",
+            "**{n}** 在任期 {t} **投给 {c}。**",
             n=m.actor,
             c=m.get("to"),
             t=m.node["term"],
         )
     return say(
         "**{n} votes for {c}:** it has one vote per term.",
-        "**{n} 投给 {c}：**每个 term 它只有一票。",
+        "**{n} 投给 {c}：**每个任期它只有一票。",
         n=m.actor,
         c=m.get("to"),
     )
@@ -224,9 +224,9 @@ def _votes(m: Moment) -> Words:
 def _refuses(m: Moment) -> Words:
     why = {
         "voted for another": Words("it has already voted.", "它已经投过票了。"),
-        "log is behind": Words("that log is out of date.", "对方的 log 缺少内容。"),
-        "has a leader": Words("it has a leader.", "它已经有 leader。"),
-        "stale term": Words("that term is over.", "那个 term 已经过去。"),
+        "log is behind": Words("that log is out of date.", "对方的日志缺少内容。"),
+        "has a leader": Words("it has a leader.", "它已经有领导者。"),
+        "stale term": Words("that term is over.", "那个任期已经过去。"),
     }.get(str(m.get("why")), Words("a rule forbids it.", "规则不允许。"))
     return say(
         "**{n} does not vote for {c}:** {why}",
@@ -249,7 +249,7 @@ def _deposed(m: Moment) -> Words:
 def _leads(m: Moment) -> Words:
     return say(
         "**{n} leads term {t}:** {v} of {s} votes are enough.",
-        "**{n} 成为 term {t} 的 leader：**{s} 票中的 {v} 票就够了。",
+        "**{n} 成为任期 {t} 的领导者：**{s} 票中的 {v} 票就够了。",
         n=m.actor,
         t=m.get("term"),
         v=m.get("votes"),
@@ -262,7 +262,7 @@ def _steps_down(m: Moment) -> Words | None:
         return None
     return say(
         "**{n} no longer leads:** there is a newer term.",
-        "**{n} 不再是 leader：**已经有更新的 term。",
+        "**{n} 不再是领导者：**已经有更新的任期。",
         n=m.actor,
     )
 
@@ -279,20 +279,20 @@ def _receives(m: Moment) -> Words | None:
     if not m.get("accepted", True):
         return say(
             "**{n} refuses {v}:** it is not the leader.",
-            "**{n} 不接受 {v}：**它不是 leader。",
+            "**{n} 不接受 {v}：**它不是领导者。",
             n=m.actor,
             v=written,
         )
     if written.endswith("?"):
         return say(
             "**{n} must answer {v}:** first it checks that it still leads.",
-            "**{n} 要回答 {v}：**先确认自己仍是 leader。",
+            "**{n} 要回答 {v}：**先确认自己仍是领导者。",
             n=m.actor,
             v=written,
         )
     return say(
         "**{n} writes {v} to its log.** No other server has it.",
-        "**{n} 把 {v} 写进自己的 log。**其他节点还没有。",
+        "**{n} 把 {v} 写进自己的日志。**其他节点还没有。",
         n=m.actor,
         v=written,
     )
@@ -338,7 +338,7 @@ def _stops(m: Moment) -> Words:
         )
     if m.old["role"] == "leader" and leader_of(m.after) is None:
         return say(
-            "**{n} stops.** There is no leader.", "**{n} 停止了。**没有 leader 了。", n=m.actor
+            "**{n} stops.** There is no leader.", "**{n} 停止了。**没有领导者了。", n=m.actor
         )
     return say(
         "**{n} stops:** {k} of {s} servers {verb} left.",
@@ -370,14 +370,14 @@ def _breaks(m: Moment) -> Words:
     if m.get("invariant") == "election_safety" and len(leaders) > 1:
         return Words(
             "**Two leaders in one term:** each accepts writes.",
-            "**同一个 term 有两个 leader：**它们都接受写入。",
+            "**同一个任期有两个领导者：**它们都接受写入。",
         )
     return BROKEN.get(str(m.get("invariant")), BROKEN[""])
 
 
 BROKEN = {
     "leader_completeness": Words(
-        "**The new leader lacks a committed value.**", "**新 leader 缺少已提交的值。**"
+        "**The new leader lacks a committed value.**", "**新领导者缺少已提交的值。**"
     ),
     "state_machine_safety": Words(
         "**Two servers disagree** about a committed value.",
@@ -388,7 +388,7 @@ BROKEN = {
         "**两个节点**对已提交的值**说法不一。**",
     ),
     "log_matching": Words(
-        "**Two logs differ** where they must agree.", "**两份 log** 在必须一致处**不同。**"
+        "**Two logs differ** where they must agree.", "**两份日志**在必须一致处**不同。**"
     ),
     "linearizability": Words("**A client reads a wrong value.**", "**客户端读到了错误的值。**"),
     "": Words("**A Raft guarantee is violated.**", "**Raft 的一个保证被打破了。**"),

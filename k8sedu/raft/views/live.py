@@ -80,7 +80,7 @@ class LiveFilm(NamedTuple):
 
 def _script(trace: Trace, mark: Bookmark) -> Script:
     setting = setting_of(trace, is_live=True)
-    cutter = cutter_of(setting, trace.duration_us)
+    cutter = cutter_of(trace, setting, trace.duration_us)
     windows = cutter.windows(events(trace, first=mark.step), mark.account, mark.start_us)
     return Script(trace, setting, windows, trace.duration_us)
 

@@ -33,7 +33,7 @@ def receive_append_entries(m: Moment) -> Words:
         return say(
             "**{n} confirms its log:** {s} checks whether both logs match up to index {i}, and"
             " they do.",
-            "**{n} 确认 log：**{s} 询问到 index {i} 为止是否一致，回答是一致。",
+            "**{n} 确认日志：**{s} 询问到索引 {i} 为止是否一致，回答是一致。",
             n=m.actor,
             s=sender,
             i=index,
@@ -64,20 +64,20 @@ def _what_is_before(old: Frozen, index: int, term: int) -> Words:
     if not index:
         return Words(
             "the log begins here, so no earlier entry can be missing.",
-            "log 就从这里开始，前面不会缺什么。",
+            "日志就从这里开始，前面不会缺什么。",
         )
     own = entry_at(old, index)
     if index > old["snapshot_index"] and (own is None or own[0] != term):
         return say(
             "the entry before them, index {i} of term {t}, is not in its log, but the check is"
             " switched off.",
-            "它自己的 log 里前面并没有 index {i}（term {t}）的条目，但这项检查被关闭了。",
+            "它自己的日志里前面并没有索引 {i}（任期 {t}）的条目，但这项检查被关闭了。",
             i=index,
             t=term,
         )
     return say(
         "the entry before them, index {i} of term {t}, is the same in both logs.",
-        "前一个条目（index {i}、term {t}）两边相同。",
+        "前一个条目（索引 {i}、任期 {t}）两边相同。",
         i=index,
         t=term,
     )
@@ -86,9 +86,9 @@ def _what_is_before(old: Frozen, index: int, term: int) -> Words:
 def _span(sent: list[tuple[int, int]]) -> Words:
     first, last = sent[0][0], sent[-1][0]
     return (
-        say(" at index {a}", "（index {a}）", a=first)
+        say(" at index {a}", "（索引 {a}）", a=first)
         if first == last
-        else say(" at indexes {a} to {b}", "（index {a} 到 {b}）", a=first, b=last)
+        else say(" at indexes {a} to {b}", "（索引 {a} 到 {b}）", a=first, b=last)
     )
 
 
@@ -108,15 +108,15 @@ def refuse_entries(m: Moment) -> Words:
     index = index or m.get("index", 0)
     last, own = last_entry(m.node)[0], entry_at(m.node, index)
     why = (
-        say("its log ends at index {l}.", "自己的 log 到 index {l} 就结束了。", l=last)
+        say("its log ends at index {l}.", "自己的日志到索引 {l} 就结束了。", l=last)
         if own is None
-        else say("its entry there has term {t}.", "自己在那里的条目属于 term {t}。", t=own[0])
+        else say("its entry there has term {t}.", "自己在那里的条目属于任期 {t}。", t=own[0])
     )
     return say(
         "**{n} rejects the entries:** they follow index {i} of term {t}, but {why} Its hint to the"
         " leader: try from index {h}.",
-        "**{n} 拒绝这些条目：**它们接在 index {i}（term {t}）之后，但{why}给 leader 的提示：从"
-        " index {h} 试起。",
+        "**{n} 拒绝这些条目：**它们接在索引 {i}（任期 {t}）之后，但{why}给领导者的提示：从"
+        "索引 {h} 试起。",
         n=m.actor,
         i=index,
         t=term,
@@ -137,13 +137,13 @@ def truncate(m: Moment) -> Words:
     where = (
         say(
             " its entry at index {i} had term {t}, the leader’s has term {other}.",
-            "它在 index {i} 的条目属于 term {t}，而 leader 的属于 term {other}。",
+            "它在索引 {i} 的条目属于任期 {t}，而领导者的属于任期 {other}。",
             i=first[1],
             t=first[0],
             other=(entry_at(m.node, first[1]) or (m.node["term"],))[0],
         )
         if first is not None
-        else Words(" they conflict with the leader’s log.", "它们与 leader 的 log 冲突。")
+        else Words(" they conflict with the leader’s log.", "它们与领导者的日志冲突。")
     )
     return say(
         "**{n} drops {cut}:**{where} They were never committed.",
@@ -158,9 +158,9 @@ def truncate(m: Moment) -> Words:
 def refuse_stale(m: Moment) -> Words:
     """Explain that a server rejects a message from an old leader."""
     return say(
-        "**{n} rejects the message:** {s} still considers itself leader of term {t}, but {n} is in"
-        " term {mine}. {s} learns this from the reply.",
-        "**{n} 拒绝：**{s} 还以为自己是 term {t} 的 leader，但 {n} 已在 term {mine}。{s} 会从答复中得知。",
+        "**{n} rejects the message:** {s} still acts as leader of term {t}, but {n} is in term"
+        " {mine}, and replies so.",
+        "**{n} 拒绝：**{s} 还以为自己是任期 {t} 的领导者，但 {n} 已在任期 {mine}。{s} 会从答复中得知。",
         n=m.actor,
         s=m.get("to"),
         t=m.get("term"),
@@ -175,14 +175,14 @@ def receive_heartbeat(m: Moment) -> Words:
         return say(
             "**{n} receives a heartbeat from its leader {s}** and restarts its election timer, with"
             " {ms:g} ms.",
-            "**{n} 听到 leader {s} 的心跳，**重新设置选举定时器：{ms:g} 毫秒。",
+            "**{n} 听到领导者 {s} 的心跳，**重新设置选举定时器：{ms:g} 毫秒。",
             n=m.actor,
             s=sender,
             ms=m.node["timer_total_us"] / 1000,
         )
     return say(
         "**{n} receives a heartbeat from its leader {s}:** all is well.",
-        "**{n} 听到 leader {s} 的心跳：**一切正常。",
+        "**{n} 听到领导者 {s} 的心跳：**一切正常。",
         n=m.actor,
         s=sender,
     )
@@ -197,7 +197,7 @@ def receive_append_reply(m: Moment) -> Words:
     if m.node["role"] != "leader":
         return say(
             "**{n} no longer leads,** so it ignores {f}’s reply.",
-            "**{n} 已不是 leader，**因此忽略 {f} 的答复。",
+            "**{n} 已不是领导者，**因此忽略 {f} 的答复。",
             n=m.actor,
             f=follower,
         )
@@ -208,14 +208,14 @@ def receive_append_reply(m: Moment) -> Words:
         return say(
             "**{n} records that {f} has stored everything up to index {i}.** That is already"
             " committed.",
-            "**{n} 记下：{f} 已存到 index {i}。**这些早已提交。",
+            "**{n} 记下：{f} 已存到索引 {i}。**这些早已提交。",
             n=m.actor,
             f=follower,
             i=index,
         )
     return say(
         "**{n} records that {f} has stored everything up to index {i}:** {count}.",
-        "**{n} 记下：{f} 已存到 index {i}，**{count}。",
+        "**{n} 记下：{f} 已存到索引 {i}，**{count}。",
         n=m.actor,
         f=follower,
         i=index,
@@ -239,7 +239,7 @@ def _count(leader: Frozen, index: int) -> Words:
         return say(
             "{h} of {s} have it, but an entry of term {t} is committed only along with one of the"
             " leader’s own term",
-            "{s} 个中有 {h} 个存了它，但 term {t} 的旧条目要随 leader 自己 term 的条目一起提交",
+            "{s} 个中有 {h} 个存了它，但任期 {t} 的旧条目要随领导者自己任期的条目一起提交",
             h=have,
             s=size,
             t=row[0],
@@ -251,14 +251,14 @@ def _steps_back(m: Moment, follower: str) -> Words:
     if follower not in m.node["next_index"]:
         return say(
             "**{f} is no longer a member,** so {n} does not repair its log.",
-            "**{f} 已不是成员，**所以 {n} 不再修复它的 log。",
+            "**{f} 已不是成员，**所以 {n} 不再修复它的日志。",
             n=m.actor,
             f=follower,
         )
     return say(
         "**{f}’s log does not match:** {n} goes back and sends entries from index {i}; {f}’s hint"
         " was index {h}.",
-        "**{f} 的 log 对不上：**{n} 往回退，从 index {i} 开始重发；{f} 提示的是 index {h}。",
+        "**{f} 的日志对不上：**{n} 往回退，从索引 {i} 开始重发；{f} 提示的是索引 {h}。",
         n=m.actor,
         f=follower,
         i=m.node["next_index"][follower],
@@ -281,7 +281,7 @@ def committed(m: Moment) -> Words:
         return say(
             "**{n} commits up to index {i}:** its leader has confirmed that a majority has stored"
             " it.",
-            "**{n} 提交到 index {i}：**leader 已确认多数节点存储了这些条目。",
+            "**{n} 提交到索引 {i}：**领导者已确认多数节点存储了这些条目。",
             n=m.actor,
             i=index,
         )
@@ -290,7 +290,7 @@ def committed(m: Moment) -> Words:
         return say(
             "**Index {i} is committed too early:** it has term {was}, but {n} leads term {t}."
             " Figure 8’s rule is switched off.",
-            "**index {i} 提交得过早：**它的条目属于 term {was}，而 {n} 是 term {t} 的 leader。图 8"
+            "**索引 {i} 提交得过早：**它的条目属于任期 {was}，而 {n} 是任期 {t} 的领导者。图 8"
             " 的规则被关闭了。",
             n=m.actor,
             i=index,
@@ -299,7 +299,7 @@ def committed(m: Moment) -> Words:
         )
     return say(
         "**Index {i} is committed:** {why}",
-        "**index {i} 已提交：**{why}",
+        "**索引 {i} 已提交：**{why}",
         i=index,
         why=_majority_stores(m, index),
     )
@@ -325,7 +325,7 @@ def _majority_stores(m: Moment, index: int) -> Words:
         )
     return say(
         "{stored}, and {n} is leader of term {t}, so it can never be lost.",
-        "{stored}，而且 {n} 是 term {t} 的 leader，它不会再丢失。",
+        "{stored}，而且 {n} 是任期 {t} 的领导者，它不会再丢失。",
         stored=_stored(group, have),
         n=m.actor,
         t=m.node["term"],
@@ -389,7 +389,7 @@ def receive_heartbeat_reply(m: Moment) -> Words:
         return say(
             "**{n} learns that {f} is alive** and sends the entries that it may lack, from index"
             " {i}.",
-            "**{n} 得知 {f} 还活着，**补发它可能缺少的条目，从 index {i} 开始。",
+            "**{n} 得知 {f} 还活着，**补发它可能缺少的条目，从索引 {i} 开始。",
             n=m.actor,
             f=follower,
             i=m.old["next_index"].get(follower, last_entry(m.node)[0]),
@@ -409,9 +409,9 @@ def snapshot(m: Moment) -> Words:
     """Explain that a server replaces the first entries of its log with a snapshot."""
     cut = m.node["snapshot_index"] - m.old["snapshot_index"]
     return say(
-        "**{n} writes a snapshot** of its state at index {i} and drops the {cut} before it: applied"
-        " entries need not be replayed.",
-        "**{n} 写下 index {i} 处的 snapshot（快照），**丢掉之前的 {number} 个条目：已执行的内容不必重放。",
+        "**{n} writes a snapshot** at index {i} and drops the {cut} before it: applied entries"
+        " need no replay.",
+        "**{n} 写下索引 {i} 处的快照，**丢掉之前的 {number} 个条目：已执行的内容不必重放。",
         n=m.actor,
         i=m.get("index"),
         cut=plural(cut, "entry", "entries"),
@@ -425,7 +425,7 @@ def restore_snapshot(m: Moment) -> Words:
     return say(
         "**{n} loads a snapshot** up to index {i}: {l} no longer has the older entries that {n}"
         " lacks.",
-        "**{n} 载入 snapshot，**直到 index {i}：{l} 已经没有 {n} 所缺的旧条目了。",
+        "**{n} 载入快照，**直到索引 {i}：{l} 已经没有 {n} 所缺的旧条目了。",
         n=m.actor,
         i=m.get("index"),
         l=leader or "?",
@@ -436,7 +436,7 @@ def receive_install_snapshot(m: Moment) -> Words:
     """Explain that a follower receives a snapshot that it does not need."""
     return say(
         "**{n} needs no snapshot:** it already has everything up to index {i}.",
-        "**{n} 不需要这个 snapshot：**它已经有到 index {i} 的全部内容。",
+        "**{n} 不需要这个快照：**它已经有到索引 {i} 的全部内容。",
         n=m.actor,
         i=m.node["commit_index"],
     )

@@ -29,7 +29,7 @@ from k8sedu.trace import Frozen
     Words(
         "**{n} stores {what} at index {at} without a check.** {why} The rule to compare the"
         " logs first is switched off.",
-        "**{n} 没有核对，就把 {what} 存到 index {at}。**{why}“先核对 log”的规则被关闭了。",
+        "**{n} 没有核对，就把 {what} 存到索引 {at}。**{why}“先核对日志”的规则被关闭了。",
     ),
     Words(
         "**{n} stores {what}** in the wrong place.",
@@ -47,14 +47,14 @@ def stores_unchecked(m: Moment) -> Facts | None:
     if place == sent[0].index:
         why = say(
             "The entry before it, index {i} of term {t}, is not in its log.",
-            "它的 log 里并没有前一个条目（index {i}、term {t}）。",
+            "它的日志里并没有前一个条目（索引 {i}、任期 {t}）。",
             i=index,
             t=term,
         )
     else:
         why = say(
             "In the leader’s log it is at index {i}.",
-            "在 leader 的 log 里，它位于 index {i}。",
+            "在领导者的日志里，它位于索引 {i}。",
             i=sent[0].index,
         )
     return {"what": what(sent[0].data), "at": place, "why": why}
@@ -67,9 +67,9 @@ def what(data: str) -> Words:
 
 @explained(
     Words(
-        "**{n} keeps its own entry at index {i},** of term {own}. The leader’s is of term"
-        " {theirs}, and {n} confirms it anyway: the rule to replace it is switched off.",
-        "**{n} 保留自己在 index {i} 的条目**（term {own}）。leader 的条目属于 term {theirs}，"
+        "**{n} keeps its own entry at index {i}** (term {own}), yet confirms the leader’s (term"
+        " {theirs}): the rule to replace it is switched off.",
+        "**{n} 保留自己在索引 {i} 的条目**（任期 {own}）。领导者的条目属于任期 {theirs}，"
         "{n} 却照样确认：替换冲突条目的规则被关闭了。",
     ),
     Words(
@@ -92,9 +92,9 @@ def keeps_conflict(m: Moment) -> Facts | None:
 
 @explained(
     Words(
-        "**{n} deletes its entries after index {now}:** an old message ends there. They match"
-        " the leader’s and are confirmed, but the rule to keep them is switched off.",
-        "**{n} 删掉了 index {now} 之后的条目：**一条迟到的消息只到那里。它们与 leader 一致，也已确认过，"
+        "**{n} deletes its entries after index {now},** where an old message ends. The rule to"
+        " keep matching, confirmed entries is switched off.",
+        "**{n} 删掉了索引 {now} 之后的条目：**一条迟到的消息只到那里。它们与领导者一致，也已确认过，"
         "但“保留一致条目”的规则被关闭了。",
     ),
     Words(
@@ -112,10 +112,10 @@ def cuts_too_much(m: Moment) -> Facts | None:
 
 @explained(
     Words(
-        "**{n} commits a different entry at index {i}:** its own is of term {own}, the leader’s"
-        " of term {theirs}. The leader has not compared them: that rule is switched off.",
-        "**{n} 在 index {i} 提交了不同的条目：**它自己的属于 term {own}，leader 的属于 term {theirs}。"
-        "leader 没有核对过：这条规则被关闭了。",
+        "**{n} commits a different entry at index {i}:** term {own}, not the leader’s term"
+        " {theirs}. The rule to compare them is switched off.",
+        "**{n} 在索引 {i} 提交了不同的条目：**它自己的属于任期 {own}，领导者的属于任期 {theirs}。"
+        "领导者没有核对过：这条规则被关闭了。",
     ),
     Words(
         "**{n} commits an entry** that the leader has not checked.",
@@ -137,14 +137,14 @@ def commits_unchecked(m: Moment) -> Facts | None:
 
 @explained(
     Words(
-        "**{n} commits index {i} too early:** the entry is of term {was}, but {n} leads term"
-        " {t}, so it can still be lost. The rule of Figure 8 is switched off.",
-        "**{n} 过早提交了 index {i}：**条目属于 term {was}，而 {n} 是 term {t} 的 leader，它仍可能丢失。"
+        "**{n} commits index {i} too early:** in term {t}, an entry of term {was} can still be"
+        " lost. The rule of Figure 8 is switched off.",
+        "**{n} 过早提交了索引 {i}：**条目属于任期 {was}，而 {n} 是任期 {t} 的领导者，它仍可能丢失。"
         "图 8 的规则被关闭了。",
     ),
     Words(
         "**{n} commits an entry of term {was}** in term {t}.",
-        "**{n} 在 term {t} 提交了 term {was} 的条目。**",
+        "**{n} 在任期 {t} 提交了任期 {was} 的条目。**",
     ),
 )
 def commits_old_entry(m: Moment) -> Facts | None:
@@ -157,9 +157,9 @@ def commits_old_entry(m: Moment) -> Facts | None:
 
 @explained(
     Words(
-        "**{n} commits index {i} too early:** the entry is only on {who}, which is not a majority"
-        " of {size} voters, so it can still be lost.",
-        "**{n} 过早提交了 index {i}：**{size} 个有投票权的节点中，只有 {who} 有这个条目，它仍可能丢失。",
+        "**{n} commits index {i} too early:** it is only on {who}, not a majority of {size}"
+        " voters, so it can still be lost.",
+        "**{n} 过早提交了索引 {i}：**{size} 个有投票权的节点中，只有 {who} 有这个条目，它仍可能丢失。",
     ),
     Words(
         "**{n} commits an entry** that only {h} of {size} have.",
@@ -204,7 +204,7 @@ def changes_too_soon(m: Moment) -> Facts | None:
     Words(
         "**{n} commits up to index {i} by itself:** in its configuration only {mine} may vote."
         " For {other}, the voters are still {theirs}.",
-        "**{n} 独自提交到 index {i}：**按它的配置，只有 {mine} 有投票权；而在 {other} 看来，"
+        "**{n} 独自提交到索引 {i}：**按它的配置，只有 {mine} 有投票权；而在 {other} 看来，"
         "有投票权的仍是 {theirs}。",
     ),
     Words(
@@ -239,7 +239,7 @@ def counts_other_members(m: Moment) -> Facts | None:
     Words(
         "**{n} answers {r} from memory,** without asking the others whether it still leads:"
         " that rule is switched off.{known}",
-        "**{n} 直接从内存回答 {r}，**没有先向其他节点确认自己仍是 leader：这条规则被关闭了。{known}",
+        "**{n} 直接从内存回答 {r}，**没有先向其他节点确认自己仍是领导者：这条规则被关闭了。{known}",
     ),
     Words(
         "**{n} answers from memory** and asks no other server.",
@@ -255,7 +255,7 @@ def reads_memory(m: Moment) -> Facts | None:
     known = (
         say(
             " {l} now leads term {t}.",
-            "而 {l} 早已是 term {t} 的 leader。",
+            "而 {l} 早已是任期 {t} 的领导者。",
             l=newer["id"],
             t=newer["term"],
         )
@@ -304,8 +304,8 @@ def learns_old_value(m: Moment) -> Facts | None:
 
 @explained(
     Words(
-        "**{n} executes {r} twice:** {c} sent this request again, because it got no reply. The"
-        " rule to execute it only once is switched off.",
+        "**{n} executes {r} twice:** {c} got no reply and sent it again. The rule to execute it"
+        " only once is switched off.",
         "**{n} 把 {r} 执行了两次：**{c} 没有收到答复，就重发了同一个请求。“只执行一次”的规则被关闭了。",
     ),
     Words(

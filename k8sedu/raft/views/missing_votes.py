@@ -9,16 +9,16 @@ from __future__ import annotations
 
 from k8sedu.language import Words
 from k8sedu.raft.views.moment import Facts, Moment, content, explained, last_entry, log_position
-from k8sedu.raft.views.words import say
+from k8sedu.raft.views.words import ROLE_NAMES, say
 
 # -- state lost in a crash -------------------------------------------------------------------------
 
 
 @explained(
     Words(
-        "**{n} crashes and loses its vote:** its disk has only the term and the log. The rule"
-        " to store the vote is switched off.",
-        "**{n} 崩溃，投票记录随之丢失：**磁盘上只有 term 和 log。“投票先落盘”的规则被关闭了。",
+        "**{n} crashes and loses its vote:** only term and log are on disk. The rule to store the"
+        " vote is switched off.",
+        "**{n} 崩溃，投票记录随之丢失：**磁盘上只有任期和日志。“投票先落盘”的规则被关闭了。",
     ),
     Words(
         "**{n} stops.** Its vote was not on disk.",
@@ -36,7 +36,7 @@ def loses_vote(m: Moment) -> Facts | None:
     Words(
         "**{n} restarts without its vote:** it knows that it is in term {t}, but not that it voted"
         " for {c} in that term.",
-        "**{n} 重新启动，却忘了投过票：**它知道自己在 term {t}，但不知道已经投给了 {c}。",
+        "**{n} 重新启动，却忘了投过票：**它知道自己在任期 {t}，但不知道已经投给了 {c}。",
     ),
     Words(
         "**{n} is back** and has forgotten its vote.",
@@ -55,11 +55,11 @@ def forgot_vote(m: Moment) -> Facts | None:
     Words(
         "**{n} crashes and loses its term:** only the log is on its disk. The rule to store"
         " the term is switched off.",
-        "**{n} 崩溃，term 随之丢失：**磁盘上只有 log。“保存当前 term”的规则被关闭了。",
+        "**{n} 崩溃，任期随之丢失：**磁盘上只有日志。“保存当前任期”的规则被关闭了。",
     ),
     Words(
         "**{n} stops.** Its term was not on disk.",
-        "**{n} 停止了。**term 没有落盘。",
+        "**{n} 停止了。**任期没有落盘。",
     ),
 )
 def loses_term(m: Moment) -> Facts | None:
@@ -73,11 +73,11 @@ def loses_term(m: Moment) -> Facts | None:
     Words(
         "**{n} restarts in term {now}:** it was in term {was} before the crash, and it has"
         " forgotten its vote, too.",
-        "**{n} 重新启动后回到 term {now}：**崩溃前它在 term {was}，在那里投的票也一起忘了。",
+        "**{n} 重新启动后回到任期 {now}：**崩溃前它在任期 {was}，在那里投的票也一起忘了。",
     ),
     Words(
         "**{n} is back in term {now}:** it was in term {was}.",
-        "**{n} 回到了 term {now}，**原来在 term {was}。",
+        "**{n} 回到了任期 {now}，**原来在任期 {was}。",
     ),
 )
 def forgot_term(m: Moment) -> Facts | None:
@@ -90,11 +90,11 @@ def forgot_term(m: Moment) -> Facts | None:
 @explained(
     Words(
         "**{n} votes a second time in term {t}:** {why}",
-        "**{n} 在 term {t} 第二次投票：**{why}",
+        "**{n} 在任期 {t} 第二次投票：**{why}",
     ),
     Words(
         "**{n} votes again in term {t},** now for {c}.",
-        "**{n} 在 term {t} 又投了一票，**这次给 {c}。",
+        "**{n} 在任期 {t} 又投了一票，**这次给 {c}。",
     ),
 )
 def votes_again(m: Moment) -> Facts | None:
@@ -111,7 +111,7 @@ def votes_again(m: Moment) -> Facts | None:
         if m.old["voted_for"] != vote
         else say(
             "its first vote went to {o}. The rule of one vote per term is switched off.",
-            "第一票已经给了 {o}。“每个 term 只投一票”的规则被关闭了。",
+            "第一票已经给了 {o}。“每个任期只投一票”的规则被关闭了。",
             o=vote,
         )
     )
@@ -120,13 +120,13 @@ def votes_again(m: Moment) -> Facts | None:
 
 @explained(
     Words(
-        "**{n} crashes and loses its log:** entries up to index {i} were only in its memory. The"
-        " rule to store them first is switched off.",
-        "**{n} 崩溃，log 随之丢失：**到 index {i} 为止的条目只在内存里。“条目先落盘”的规则被关闭了。",
+        "**{n} crashes and loses its log** up to index {i}: it was only in memory. The rule to"
+        " store it first is switched off.",
+        "**{n} 崩溃，日志随之丢失：**到索引 {i} 为止的条目只在内存里。“条目先落盘”的规则被关闭了。",
     ),
     Words(
         "**{n} stops.** Its log was not on disk.",
-        "**{n} 停止了。**log 没有落盘。",
+        "**{n} 停止了。**日志没有落盘。",
     ),
 )
 def loses_log(m: Moment) -> Facts | None:
@@ -140,11 +140,11 @@ def loses_log(m: Moment) -> Facts | None:
     Words(
         "**{n} restarts with a shorter log:** it ends at index {now}, although {n} had confirmed"
         " entries up to index {was}.",
-        "**{n} 重新启动，log 变短了：**只到 index {now}，而它曾确认已存到 index {was}。",
+        "**{n} 重新启动，日志变短了：**只到索引 {now}，而它曾确认已存到索引 {was}。",
     ),
     Words(
         "**{n} is back,** and its log is lost.",
-        "**{n} 回来了，**但 log 已经丢失。",
+        "**{n} 回来了，**但日志已经丢失。",
     ),
 )
 def forgot_log(m: Moment) -> Facts | None:
@@ -160,9 +160,9 @@ def forgot_log(m: Moment) -> Facts | None:
 
 @explained(
     Words(
-        "**{n} votes for {c}, which lacks entries:** {c}’s log ends at index {theirs}, its own"
-        " at index {own}. The rule that forbids this vote is switched off.",
-        "**{n} 投给了缺少条目的 {c}：**{c} 的 log 只到 index {theirs}，它自己的到 index {own}。"
+        "**{n} votes for {c}, which lacks entries:** that log ends at index {theirs}, its own at"
+        " {own}. The rule against this is switched off.",
+        "**{n} 投给了缺少条目的 {c}：**{c} 的日志只到索引 {theirs}，它自己的到索引 {own}。"
         "禁止这样投票的规则被关闭了。",
     ),
     Words(
@@ -181,19 +181,19 @@ def votes_for_old_log(m: Moment) -> Facts | None:
 def end(position: tuple[int, int]) -> Words:
     """Describe the end of a log within a sentence."""
     index, term = position
-    return say("{i} of term {t}", "{i}（term {t}）", i=index, t=term) if index else Words("0", "0")
+    return say("{i} of term {t}", "{i}（任期 {t}）", i=index, t=term) if index else Words("0", "0")
 
 
 @explained(
     Words(
-        "**{n} becomes leader of term {t} with {got} of {size} votes.** This is not a majority,"
-        " but the rule that requires one is switched off.",
-        "**{n} 只凭 {size} 票中的 {got} 票就成为 term {t} 的 leader。**这不是多数，"
+        "**{n} becomes leader of term {t} with {got} of {size} votes.** The rule that requires a"
+        " majority is switched off.",
+        "**{n} 只凭 {size} 票中的 {got} 票就成为任期 {t} 的领导者。**这不是多数，"
         "但要求多数的规则被关闭了。",
     ),
     Words(
         "**{n} leads term {t}** with only {got} of {size} votes.",
-        "**{n} 成为 term {t} 的 leader，**{size} 票中只得了 {got} 票。",
+        "**{n} 成为任期 {t} 的领导者，**{size} 票中只得了 {got} 票。",
     ),
 )
 def wins_without_majority(m: Moment) -> Facts | None:
@@ -208,11 +208,11 @@ def wins_without_majority(m: Moment) -> Facts | None:
     Words(
         "**{n} sees term {t} and remains {role}:** its votes are from term {was}, so it should"
         " step down. This rule is switched off.",
-        "**{n} 看到 term {t}，仍然当 {role}：**它的选票属于 term {was}，本应退位。这条规则被关闭了。",
+        "**{n} 看到任期 {t}，却仍是{role}：**它的选票属于任期 {was}，本应退位。这条规则被关闭了。",
     ),
     Words(
         "**{n} sees term {t}** and does not step down.",
-        "**{n} 看到 term {t}，**却不退位。",
+        "**{n} 看到任期 {t}，**却不退位。",
     ),
 )
 def stays_in_office(m: Moment) -> Facts | None:
@@ -222,20 +222,19 @@ def stays_in_office(m: Moment) -> Facts | None:
         return None
     if node["term"] <= old["term"] or m.message is None:
         return None
-    role = Words(*[node["role"]] * 2)
-    return {"t": node["term"], "was": old["term"], "role": role}
+    return {"t": node["term"], "was": old["term"], "role": ROLE_NAMES[node["role"]]}
 
 
 @explained(
     Words(
         "**{n} counts an old {asked}:** {v} gave it in term {was}, but {n} is in term {t}. The"
         " rule to ignore old replies is switched off.",
-        "**{n} 把旧的{asked}也算了进来：**{v} 是在 term {was} 给出的，而 {n} 已在 term {t}。"
+        "**{n} 把旧的{asked}也算了进来：**{v} 是在任期 {was} 给出的，而 {n} 已在任期 {t}。"
         "“忽略旧答复”的规则被关闭了。",
     ),
     Words(
         "**{n} counts an old {asked}** from term {was}.",
-        "**{n} 把 term {was} 的旧{asked}**也算数。",
+        "**{n} 把任期 {was} 的旧{asked}**也算数。",
     ),
 )
 def counts_old_reply(m: Moment) -> Facts | None:

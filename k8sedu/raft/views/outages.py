@@ -30,7 +30,7 @@ RING = (255.0, 112.0)
 SERVER, LEADER, DOT = 48.0, 58.0, 11.0
 LOST_AT = 0.55
 """The share of its path after which a message to a stopped server disappears."""
-TITLE = Words("Five servers elect a leader", "五个节点选出 leader")
+TITLE = Words("Five servers elect a leader", "五个节点选出领导者")
 
 
 class Act(NamedTuple):
@@ -142,7 +142,7 @@ def _changed(event: Event) -> Words:
         )
     return say(
         "**All {s} servers are up again.** They need a leader.",
-        "**{s} 个节点又都在运行。**它们需要一个 leader。",
+        "**{s} 个节点又都在运行。**它们需要一个领导者。",
         s=len(framed(event.last)["nodes"]),
     )
 
@@ -158,7 +158,7 @@ def _asks(event: Event) -> Words:
 def _wins(event: Event) -> Words:
     return say(
         "**{n} leads now:** {v} of {s} votes are a majority.",
-        "**{n} 成为新的 leader：**{s} 票中的 {v} 票已经过半。",
+        "**{n} 成为新的领导者：**{s} 票中的 {v} 票已经过半。",
         n=event.step.actor,
         v=len(_voters(event)) + 1,
         s=len(framed(event.last)["nodes"]),
@@ -168,7 +168,7 @@ def _wins(event: Event) -> Words:
 def _leads(event: Event) -> Words:
     return say(
         "**{n} leads.** It sends heartbeats: “I am alive.”",
-        "**{n} 是 leader（领导者）。**它不断发送心跳：“我还在。”",
+        "**{n} 是领导者。**它不断发送心跳：“我还在。”",
         n=event.step.actor,
     )
 
@@ -177,7 +177,7 @@ def _stuck(event: Event) -> Words:
     nodes = framed(event.last)["nodes"]
     return say(
         "**No new leader:** {n} of {s} servers are not a majority.",
-        "**选不出新的 leader：**{s} 个节点中的 {n} 个没有过半。",
+        "**选不出新的领导者：**{s} 个节点中的 {n} 个没有过半。",
         n=sum(node["status"] == "up" for node in nodes.values()),
         s=len(nodes),
     )

@@ -14,7 +14,8 @@ from typing import NamedTuple
 
 from k8sedu.language import Words
 from k8sedu.raft.views.arrangement import NAMED, TIMER, Ring
-from k8sedu.raft.views.words import ROLE_WORDS, STATUS_WORDS, say, term_role
+from k8sedu.raft.views.words import ROLE_NAMES, STATUS_WORDS, say, term_role
+from k8sedu.stage.box import Box
 from k8sedu.stage.motion import Countdown, Ramp, Text
 from k8sedu.stage.shapes import Anchor, Arc, Circle, Group, Icon, Label, Shape
 from k8sedu.stage.text_metrics import fit
@@ -81,7 +82,7 @@ def spoken(look: Look) -> Words:
     """Describe a server in words, for screen readers and its tooltip."""
     if look.role in STATUS_WORDS:
         return say("{n}, {s}", "{n}，{s}", n=look.name, s=STATUS_WORDS[look.role])
-    role = ROLE_WORDS.get(look.role) or ROLES[look.role]
+    role = ROLE_NAMES.get(look.role) or ROLES[look.role]
     return say("{n}, {r} of term {t}", "{n}，{r}，任期 {t}", n=look.name, r=role, t=look.term)
 
 
@@ -151,6 +152,15 @@ def _beside(name: str, ring: Ring) -> tuple[float, float, Anchor]:
     return x + away, y - LINE, "start"
 
 
+def text_box(name: str, ring: Ring) -> Box:
+    """Return the room of the text beside or below a server."""
+    if ring.labels == "below":
+        x, y = ring.places[name]
+        return Box(x - 26, y + ring.radius + TIMER + 2, 52, 18)
+    x, y, anchor = _beside(name, ring)
+    return Box(x - 84 * (anchor == "end"), y - LINE / 2, 84, 3 * LINE)
+
+
 def description(look: Look, ring: Ring, *, is_brief: bool) -> tuple[Shape, ...]:
     """Write a server's role and term next to it. The countdown belongs to `timer`."""
     own = f"role/{look.name}"
@@ -158,7 +168,8 @@ def description(look: Look, ring: Ring, *, is_brief: bool) -> tuple[Shape, ...]:
         x, y = ring.places[look.name]
         room = 2 * min(x - ring.box.x, ring.box.x + ring.box.w - x)
         text = fit(look.note or _term(look.term), room + 4)
-        return (Label(own, x, y + ring.radius + TIMER + 11, text, fill="muted", halo="paper"),)
+        y += ring.radius + TIMER + 11
+        return (Label(own, x, y, text, fill="muted", halo="paper", layer=2),)
     if ring.labels != "beside":
         return ()
     x, y, anchor = _beside(look.name, ring)

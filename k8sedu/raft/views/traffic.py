@@ -10,16 +10,21 @@ from __future__ import annotations
 import math
 from collections.abc import Iterator
 from functools import lru_cache
+from itertools import groupby, pairwise, product
 from typing import Any
 
 from k8sedu.language import Words
+from k8sedu.raft.views import servers
 from k8sedu.raft.views.arrangement import TIMER, Point, Ring, between
 from k8sedu.raft.views.details import message_details
 from k8sedu.raft.views.races import VOTE_MESSAGES, Race, Races
 from k8sedu.raft.views.words import MESSAGE_WORDS, command, say
+from k8sedu.stage.box import Box
 from k8sedu.stage.motion import Ramp
+from k8sedu.stage.notes import Notes, Spot
 from k8sedu.stage.shapes import Circle, Detail, Group, Icon, Label, Line, Shape, Token
 from k8sedu.stage.signs import thread
+from k8sedu.stage.text_metrics import widest
 from k8sedu.trace import Frozen
 
 LOST_AT = 0.4
@@ -27,6 +32,9 @@ LOST_AT = 0.4
 LOST_US = 14_000
 """How long the cross of a lost message stays."""
 MOST_ARROWS = 9
+GREEN_TEXT: dict[str, Any] = {"fill": "text:green", "halo": "paper", "layer": 1}
+LATE_SHIFTS = tuple(product((-20, 0, 20), (-38, -26, -10, 6, 22)))
+"""Where the note on late votes may stand, from the middle of the ring."""
 PAINTS: dict[str, dict[str, Any]] = {
     "request_vote": {"r": 9, "fill": "orange", "icon": "question"},
     "pre_vote": {"r": 9, "fill": "paper", "stroke": "orange", "icon": "question"},
@@ -66,6 +74,8 @@ def flight(message: Frozen, ring: Ring, *, has_logs: bool, is_live: bool) -> Tok
     kind, sender, receiver = message["kind"], message["sender"], message["receiver"]
     start, end = ring.way(sender, receiver, aside=5)
     start = between(start, end, 0.1)  # a message that has just been sent must not cover its sender
+    if ring.labels == "below" and sender in ring.places:
+        start = _past_text(start, end, servers.text_box(sender, ring))
     sent_us = message["sent_us"]
     due_us = max(message["due_us"], sent_us + 1)
     opacity: float | Ramp = 1.0
@@ -89,6 +99,14 @@ def flight(message: Frozen, ring: Ring, *, has_logs: bool, is_live: bool) -> Tok
         menu="message" if is_live else None,
         **look,
     )
+
+
+def _past_text(start: Point, end: Point, text: Box) -> Point:
+    """Return where a flight starts so that it does not cover the text below its sender."""
+    below = text.y + text.h + 6
+    if start[1] < below < end[1] - 12:
+        return between(start, end, (below - start[1]) / (end[1] - start[1]))
+    return start
 
 
 def loss(message: Frozen, ring: Ring, time_us: int) -> Icon:
@@ -124,46 +142,104 @@ def vote_arrows(races: Races, ring: Ring) -> Iterator[Shape]:
     """Draw an arrow for each vote that a candidate has counted."""
     if len(ring.places) > MOST_ARROWS:
         return
-    for race in races:
-        for voter in race.granted:
-            if voter == race.candidate:
-                continue
-            own, way = f"vote/{race.candidate}/{voter}", ring.way(voter, race.candidate)
-            says = say("{v} votes for {c}", "{v} 投票给 {c}", v=voter, c=race.candidate)
-            yield thread(own, way, role="green", width=2.2, dashed=race.is_pre, label=says)
-            if ring.labels == "beside" and math.dist(*way) > 34 and _is_clear(way, ring):
-                x, y = between(*way, 0.45)
-                text = Words("vote", "选票")
-                is_steep = abs(way[1][1] - way[0][1]) > abs(way[1][0] - way[0][0])
-                at = (x + (22 if x >= ring.box.middle else -22), y) if is_steep else (x, y - 12)
-                yield Label(f"{own}/text", *at, text, fill="text:green", halo="paper", layer=1)
+    for race, voter in _counted(races):
+        own, way = f"vote/{race.candidate}/{voter}", _vote_way(voter, race.candidate, ring)
+        says = say("{v} votes for {c}", "{v} 投票给 {c}", v=voter, c=race.candidate)
+        yield thread(own, way, role="green", width=2.2, dashed=race.is_pre, label=says)
+    if ring.labels == "beside":
+        yield from _vote_notes(races, ring).labels
 
 
-def late_votes(frame: Frozen, race: Race, ring: Ring) -> Iterator[Shape]:
+def _counted(races: Races) -> list[tuple[Race, str]]:
+    return [(race, voter) for race in races for voter in race.granted if voter != race.candidate]
+
+
+def _vote_way(voter: str, candidate: str, ring: Ring) -> tuple[Point, ...]:
+    """Return the way of a counted vote. It stops short of the text below either server, or else
+    bends around the texts.
+    """
+    way = ring.way(voter, candidate)
+    if ring.labels != "below":
+        return way
+    texts = [servers.text_box(name, ring) for name in ring.places]
+
+    def is_hidden(point: Point) -> bool:
+        return any(_is_in(point, text) for text in texts)
+
+    runs = (list(run) for hidden, run in groupby(_along(way), key=is_hidden) if not hidden)
+    free = [run for run in runs if len(run) > 3]
+    if len(free) == 1:
+        return free[0][0], free[0][-1]
+    for bent in _bends(voter, candidate, ring):
+        if not any(is_hidden(point) for leg in pairwise(bent) for point in _along(leg)):
+            return bent
+    return way
+
+
+def _bends(voter: str, candidate: str, ring: Ring) -> Iterator[tuple[Point, ...]]:
+    """Yield ways that bend further and further toward the middle of the ring."""
+    one, other, edge = ring.places[voter], ring.places[candidate], ring.radius + TIMER + 4
+    middle = between(one, other, 0.5)
+    for share in (0.2, 0.35, 0.5, 0.7, 1.0):
+        corner = between(middle, ring.center, share)
+        start, end = (between(at, corner, edge / math.dist(at, corner)) for at in (one, other))
+        yield start, corner, end
+
+
+def _along(way: tuple[Point, Point]) -> list[Point]:
+    count = int(math.dist(*way) // 4) + 1
+    return [between(*way, number / count) for number in range(count + 1)]
+
+
+def _is_in(point: Point, box: Box) -> bool:
+    return box.x <= point[0] <= box.x + box.w and box.y <= point[1] <= box.y + box.h
+
+
+def _vote_notes(races: Races, ring: Ring) -> Notes:
+    """Write "vote" at each arrow that has room for it between servers, texts and other arrows."""
+    notes, r = Notes(ring.box), ring.radius + TIMER
+    for name, (x, y) in ring.places.items():
+        notes.keep_clear(Box(x - r + 4, y - r, 2 * r - 8, 2 * r))
+        notes.keep_clear(servers.text_box(name, ring))
+    ways = {
+        f"vote/{race.candidate}/{voter}/text": ring.way(voter, race.candidate)
+        for race, voter in _counted(races)
+    }
+    for x, y in (point for way in ways.values() for point in _along(way)):
+        notes.keep_clear(Box(x, y - 2, 0, 4))
+    for own, way in ways.items():
+        x, y = between(*way, 0.45)
+        side = 1 if x >= ring.box.middle else -1
+        shifts = (0, -12), (22 * side, 0), (-22 * side, 0), (14, -14), (-14, -14), (0, 13)
+        spots = [Spot(x + dx, y + dy, "middle") for dx, dy in shifts]
+        notes.write(own, [Words("vote", "选票")], spots, **GREEN_TEXT)
+    return notes
+
+
+def late_votes(frame: Frozen, winner: str, races: Races, ring: Ring) -> Iterator[Shape]:
     """Say that a new leader has not waited for the votes that are still in flight."""
-    late = sum(
-        (message["kind"], message["receiver"]) == ("request_vote_reply", race.candidate)
-        and not (message["reject"] or message["lost"])
+    late = [
+        message["sender"]
         for message in frame["messages"].values()
-    )
-    if not late or ring.labels != "beside" or len(ring.places) < 5 or ring.box.w < 400:
+        if (message["kind"], message["receiver"]) == ("request_vote_reply", winner)
+        and not (message["reject"] or message["lost"])
+    ]
+    if not late or ring.labels != "beside":
         return
-    x, y = ring.center[0], ring.center[1] - 26
-    ways = (ring.way(voter, race.candidate) for voter in race.granted if voter != race.candidate)
-    points = (between(*way, share / 8) for way in ways for share in range(9))
-    if any(abs(px - x) < 52 and abs(py - y) < 24 for px, py in points):
-        return  # the arrow of a counted vote runs through the middle of the ring
     lines = Words("one more vote", "还有一票"), Words("is on its way", "在路上")
-    if late > 1:
-        lines = say("{k} more votes", "还有 {k} 票", k=late), Words("are on the way", "在路上")
+    if len(late) > 1:
+        lines = say("{k} more votes", "还有 {k} 票", k=len(late)), Words("are on the way", "在路上")
+    notes, wide = _vote_notes(races, ring), max(map(widest, lines))
+    near = between(*ring.way(late[0], winner), 0.5)
+    places = [(ring.center[0] + dx, ring.center[1] + dy) for dx, dy in LATE_SHIFTS]
+    free = [(x, y) for x, y in places if notes.is_free(Box(x - wide / 2, y - 15, wide, 30))]
+    if not free:
+        return
+    x, y = min(free, key=lambda place: math.dist(place, (near[0], near[1] - 30)))
     for number, line in enumerate(lines):
-        at = x, y - 8 + 16 * number
-        yield Label(f"late/{number}", *at, line, fill="text:green", halo="paper", layer=1)
-
-
-def _is_clear(way: tuple[Point, Point], ring: Ring) -> bool:
-    """Return whether a label at an arrow stays away from the text beside the topmost server."""
-    return between(*way, 0.45)[1] > ring.box.y + 2 * ring.radius + 36
+        yield Label(
+            f"late/{number}", round(x, 1), round(y - 8 + 16 * number, 1), line, **GREEN_TEXT
+        )
 
 
 def ballot(name: str, ring: Ring, sign: str) -> Group:

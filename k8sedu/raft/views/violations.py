@@ -21,7 +21,7 @@ def in_both(message: str) -> Words:
     """Return the message of a violation in English and Chinese.
 
     >>> in_both("n3 leads term 1, but n1 was leader of that term already.").zh
-    'n3 成为 term 1 的 leader，但 n1 早已是这个 term 的 leader。'
+    'n3 成为任期 1 的领导者，但 n1 早已是这个任期的领导者。'
     """
     english, chinese = _ENTRY.sub(_entry_en, message), _ENTRY.sub(_entry_zh, message)
     words = in_words(chinese, MESSAGES)
@@ -33,7 +33,7 @@ def _entry_en(match: re.Match[str]) -> str:
 
 
 def _entry_zh(match: re.Match[str]) -> str:
-    return f"{command(match[2]) or '空条目'}（term {match[1]}）"
+    return f"{command(match[2]) or '空条目'}（任期 {match[1]}）"
 
 
 def _chinese(text: str) -> Words:
@@ -42,27 +42,27 @@ def _chinese(text: str) -> Words:
 
 MESSAGES = {
     "{a} leads term {t}, but {b} was leader of that term already.": _chinese(
-        "{a} 成为 term {t} 的 leader，但 {b} 早已是这个 term 的 leader。"
+        "{a} 成为任期 {t} 的领导者，但 {b} 早已是这个任期的领导者。"
     ),
     "{a} changed its log while it was leader of term {t}.": _chinese(
-        "{a} 在担任 term {t} 的 leader 时改动了自己的 log。"
+        "{a} 在担任任期 {t} 的领导者时改动了自己的日志。"
     ),
     'index {i}, term {t} is "{x}" on {a} and "{y}" elsewhere.': _chinese(
-        "index {i}、term {t} 的条目，在 {a} 上是 {x}，在别处是 {y}。"
+        "索引 {i}、任期 {t} 的条目，在 {a} 上是 {x}，在别处是 {y}。"
     ),
     "the entry before index {i}, term {t} is of term {x} on {a} and of term {y} elsewhere.": (
-        _chinese("index {i}（term {t}）的前一个条目，在 {a} 上属于 term {x}，在别处属于 term {y}。")
+        _chinese("索引 {i}（任期 {t}）的前一个条目，在 {a} 上属于任期 {x}，在别处属于任期 {y}。")
     ),
     "{a} became leader of term {t} without entry {i} of term {u}, which was committed in term"
     " {v}.": _chinese(
-        "{a} 当选 term {t} 的 leader，却没有 index {i} 的条目（term {u}），而它在 term {v} 已经提交。"
+        "{a} 当选任期 {t} 的领导者，却没有索引 {i} 的条目（任期 {u}），而它在任期 {v} 已经提交。"
     ),
     "{a} committed entry {i} of term {u} in term {t}, but {b} became leader of term {v} without"
     " it.": _chinese(
-        "{a} 在 term {t} 提交了 index {i} 的条目（term {u}），但 {b} 没有它也当选了 term {v} 的 leader。"
+        "{a} 在任期 {t} 提交了索引 {i} 的条目（任期 {u}），但 {b} 没有它也当选了任期 {v} 的领导者。"
     ),
     "{a} applied {x} at index {i}, where {y} had been applied.": _chinese(
-        "{a} 在 index {i} 执行了{x}，而那里执行过的是{y}。"
+        "{a} 在索引 {i} 执行了{x}，而那里执行过的是{y}。"
     ),
     'no order of the requests explains the answer to "{request} → {answer}".': _chinese(
         "无论请求按什么顺序执行，{request} 都不应得到答复 {answer}。"

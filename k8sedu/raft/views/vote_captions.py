@@ -7,7 +7,7 @@ from collections.abc import Callable
 from k8sedu.language import Words
 from k8sedu.raft.quorum import majority
 from k8sedu.raft.views.moment import Moment, ballot, count, granted, last_entry, log_position
-from k8sedu.raft.views.words import say
+from k8sedu.raft.views.words import ROLE_NAMES, say
 from k8sedu.trace import Frozen
 
 
@@ -19,7 +19,7 @@ def waited_ms(node: Frozen) -> str:
 def log_end(index: int, term: int) -> Words:
     """Describe the end of a log: "index 6, term 2"."""
     return (
-        say("index {i}, term {t}", "index {i}、term {t}", i=index, t=term)
+        say("index {i}, term {t}", "索引 {i}、任期 {t}", i=index, t=term)
         if index
         else Words("empty", "空")
     )
@@ -53,7 +53,7 @@ def become_candidate(m: Moment) -> Words:
         return say(
             "**{n} stands for election:** a majority would vote for {n}, so it now enters term {t}"
             " and requests votes.",
-            "**{n} 正式参选：**多数节点表示愿意投票给 {n}，所以它现在才真正进入 term {t} 并请求投票。",
+            "**{n} 正式参选：**多数节点表示愿意投票给 {n}，所以它现在才真正进入任期 {t} 并请求投票。",
             n=m.actor,
             t=m.node["term"],
         )
@@ -71,7 +71,7 @@ def _stands(m: Moment) -> Words:
         return say(
             "**{n} tries again:** in term {was} it received only {ballot}. It enters term {t} with"
             " a new random timeout of {ms} ms.",
-            "**{n} 再试一次：**它在 term {was} 的票数不够（{ballot}）。它进入 term {t}，"
+            "**{n} 再试一次：**它在任期 {was} 的票数不够（{ballot}）。它进入任期 {t}，"
             "重新随机取超时 {ms} 毫秒。",
             n=m.actor,
             was=old["term"],
@@ -82,7 +82,7 @@ def _stands(m: Moment) -> Words:
     return say(
         "**{n} stands for election:** its timer ran out after {ms} ms, so it enters term {t} and"
         " requests votes.",
-        "**{n} 成为 candidate（候选人）：**定时器在 {ms} 毫秒后到期，于是进入 term（任期）{t} 并请求投票。",
+        "**{n} 成为候选人：**定时器在 {ms} 毫秒后到期，于是进入任期 {t} 并请求投票。",
         n=m.actor,
         ms=waited_ms(old),
         t=node["term"],
@@ -92,10 +92,10 @@ def _stands(m: Moment) -> Words:
 def become_pre_candidate(m: Moment) -> Words:
     """Explain that a server starts a pre-vote."""
     return say(
-        "**{n} starts a PreVote:** it received nothing from a leader for {ms} ms, but stays in term"
-        " {t} until a majority confirms that it could win.",
-        "**{n} 先做 PreVote（预投票）：**{ms} 毫秒没有收到 leader 的消息，但在多数节点表示它能赢之前，"
-        "它仍留在 term {t}。",
+        "**{n} starts a PreVote** after {ms} ms without a leader. It stays in term {t} until a"
+        " majority says it could win.",
+        "**{n} 先做 PreVote（预投票）：**{ms} 毫秒没有收到领导者的消息，但在多数节点表示它能赢之前，"
+        "它仍留在任期 {t}。",
         n=m.actor,
         ms=waited_ms(m.old),
         t=m.node["term"],
@@ -114,8 +114,8 @@ def grant_vote(m: Moment) -> Words:
         return say(
             "**{n} would vote for {c}:** {c}’s log ({theirs}) is at least as up to date as its own"
             " ({own}), and {n} knows of no leader.",
-            "**{n} 愿意投给 {c}：**{c} 的 log（{theirs}）至少和自己的（{own}）一样新，而且 {n}"
-            " 现在不知道有 leader。",
+            "**{n} 愿意投给 {c}：**{c} 的日志（{theirs}）至少和自己的（{own}）一样新，而且 {n}"
+            " 现在不知道有领导者。",
             n=m.actor,
             c=candidate,
             theirs=log_end(*theirs),
@@ -127,15 +127,15 @@ def grant_vote(m: Moment) -> Words:
         return say(
             "**{n} repeats its vote:** it already voted for {c} in term {t}; saying so twice does"
             " no harm.",
-            "**{n} 重复自己的投票：**它在 term {t} 已经投给了 {c}，再说一次也无妨。",
+            "**{n} 重复自己的投票：**它在任期 {t} 已经投给了 {c}，再说一次也无妨。",
             n=m.actor,
             c=candidate,
             t=term,
         )
     return say(
-        "**{n} grants its vote:** {c}’s log ({theirs}) is at least as up to date as its own"
-        " ({own}), and {n} has not voted in term {t}.",
-        "**{n} 投票给 {c}：**{c} 的 log（{theirs}）至少和自己的（{own}）一样新，而且 {n} 在 term"
+        "**{n} grants its vote,** its first in term {t}: {c}’s log ({theirs}) is at least as up"
+        " to date as its own ({own}).",
+        "**{n} 投票给 {c}：**{c} 的日志（{theirs}）至少和自己的（{own}）一样新，而且 {n} 在任期"
         " {t} 还没有投过票。",
         n=m.actor,
         c=candidate,
@@ -159,7 +159,7 @@ def _granted_against_rules(m: Moment, theirs: tuple[int, int], own: tuple[int, i
         return say(
             "**{n} votes a second time in term {t}:** its first vote went to {o}. The rule of one"
             " vote per term is switched off.",
-            "**{n} 在 term {t} 第二次投票：**第一票已经给了 {o}。“每个 term 只投一票”的规则被关闭了。",
+            "**{n} 在任期 {t} 第二次投票：**第一票已经给了 {o}。“每个任期只投一票”的规则被关闭了。",
             n=m.actor,
             t=m.node["term"],
             o=m.old["voted_for"],
@@ -167,7 +167,7 @@ def _granted_against_rules(m: Moment, theirs: tuple[int, int], own: tuple[int, i
     return say(
         "**{n} votes for {c} although {c}’s log ({theirs}) is behind its own ({own}):** the rule"
         " that forbids it is switched off.",
-        "**{n} 投票给 {c}，尽管 {c} 的 log（{theirs}）比自己的（{own}）旧：**禁止这样做的规则被关闭了。",
+        "**{n} 投票给 {c}，尽管 {c} 的日志（{theirs}）比自己的（{own}）旧：**禁止这样做的规则被关闭了。",
         n=m.actor,
         c=m.get("to"),
         theirs=log_end(*theirs),
@@ -184,8 +184,8 @@ def _refused_stale(m: Moment) -> Words:
     term = m.message["term"] if m.message else "?"
     return say(
         "**{n} withholds its vote:** {c} requests a vote for term {t}, but {n} is already in term"
-        " {mine}. {c} learns this from the reply.",
-        "**{n} 拒绝投票：**{c} 请求的是 term {t}，而 {n} 已经在 term {mine}。{c} 会从答复中得知这一点。",
+        " {mine}, and replies so.",
+        "**{n} 拒绝投票：**{c} 请求的是任期 {t}，而 {n} 已经在任期 {mine}。{c} 会从答复中得知这一点。",
         n=m.actor,
         c=m.get("to"),
         t=term,
@@ -196,7 +196,7 @@ def _refused_stale(m: Moment) -> Words:
 def _refused_voted(m: Moment) -> Words:
     return say(
         "**{n} withholds its vote:** it has already voted for {other} in term {t}.",
-        "**{n} 拒绝投票：**每个 term 只有一票，它在 term {t} 已经投给了 {other}。",
+        "**{n} 拒绝投票：**每个任期只有一票，它在任期 {t} 已经投给了 {other}。",
         n=m.actor,
         t=m.node["term"],
         other=Words("itself", "自己") if m.node["voted_for"] == m.actor else m.node["voted_for"],
@@ -206,7 +206,7 @@ def _refused_voted(m: Moment) -> Words:
 def _refused_leader(m: Moment) -> Words:
     return say(
         "**{n} withholds its vote:** it knows that {leader} leads term {t}.",
-        "**{n} 拒绝投票：**它知道 {leader} 是 term {t} 的 leader。",
+        "**{n} 拒绝投票：**它知道 {leader} 是任期 {t} 的领导者。",
         n=m.actor,
         leader=m.node["leader"] or "?",
         t=m.node["term"],
@@ -216,9 +216,9 @@ def _refused_leader(m: Moment) -> Words:
 def _refused_behind(m: Moment) -> Words:
     theirs, own = log_position(m.message), last_entry(m.node)
     return say(
-        "**{n} withholds its vote:** {c}’s log ({theirs}) is behind its own ({own}); a leader must"
-        " not lack entries that may be committed.",
-        "**{n} 拒绝投票：**{c} 的 log（{theirs}）比自己的（{own}）旧；leader 不能缺少可能已经提交的内容。",
+        "**{n} withholds its vote:** {c}’s log ({theirs}) is behind its own ({own}), so it may"
+        " lack committed entries.",
+        "**{n} 拒绝投票：**{c} 的日志（{theirs}）比自己的（{own}）旧；领导者不能缺少可能已经提交的内容。",
         n=m.actor,
         c=m.get("to"),
         theirs=log_end(*theirs),
@@ -230,7 +230,7 @@ def _refused_priority(m: Moment) -> Words:
     return say(
         "**{n} withholds its vote:** its own priority is higher than {c}’s, and {c}’s log is not"
         " longer.",
-        "**{n} 拒绝投票：**自己的优先级高于 {c}，而 {c} 的 log 并不更长。",
+        "**{n} 拒绝投票：**自己的优先级高于 {c}，而 {c} 的日志并不更长。",
         n=m.actor,
         c=m.get("to"),
     )
@@ -260,15 +260,15 @@ def ignore_vote(m: Moment) -> Words:
     leads = m.node["role"] == "leader"
     return say(
         "**{n} ignores {c}’s request:** {why} So it does not even enter the new term.",
-        "**{n} 不理会 {c} 的请求：**{why}所以它连新的 term 也不进入。",
+        "**{n} 不理会 {c} 的请求：**{why}所以它也不更新自己的任期。",
         n=m.actor,
         c=m.get("to"),
         why=(
-            Words("it is the leader itself.", "它自己就是 leader。")
+            Words("it is the leader itself.", "它自己就是领导者。")
             if leads
             else say(
                 "it received a message from its leader {l} a moment ago.",
-                "它刚刚还收到 leader {l} 的消息。",
+                "它刚刚还收到领导者 {l} 的消息。",
                 l=m.node["leader"],
             )
         ),
@@ -284,10 +284,10 @@ def receive_vote_reply(m: Moment) -> Words:
         return say(
             "**{v}’s reply arrives too late:** {n} is already {role}, and that election has been"
             " decided.",
-            "**{v} 的答复来晚了：**{n} 现在已是 {role}，那次选举已有结果。",
+            "**{v} 的答复来晚了：**{n} 现在已是{role}，那次选举已有结果。",
             v=voter,
             n=m.actor,
-            role=Words(node["role"].replace("_", "-"), node["role"].replace("_", "-")),
+            role=ROLE_NAMES[node["role"]],
         )
     if m.step.kind.startswith("receive_pre") == (node["role"] == "candidate"):
         return say(
@@ -334,7 +334,7 @@ def become_leader(m: Moment) -> Words:
         )
     return say(
         "**{n} becomes leader of term {t}:** {why}{after}",
-        "**{n} 成为 term {t} 的 leader（领导者）：**{why}{after}",
+        "**{n} 成为任期 {t} 的领导者：**{why}{after}",
         n=m.actor,
         t=node["term"],
         why=why,
@@ -383,7 +383,7 @@ def _follows_higher_term(m: Moment) -> Words:
     )
     return say(
         "**{n} {office}:** it learned of term {t}, which is higher than its own term {was}.",
-        "**{n} {office}：**它得知了更高的 term {t}，而自己还在 term {was}。",
+        "**{n} {office}：**它得知了更高的任期 {t}，而自己还在任期 {was}。",
         n=m.actor,
         office=office,
         t=m.node["term"],
@@ -394,7 +394,7 @@ def _follows_higher_term(m: Moment) -> Words:
 def _follows_leader(m: Moment) -> Words:
     return say(
         "**{n} gives up its candidacy:** {l} already leads term {t}.",
-        "**{n} 放弃竞选：**{l} 已经是 term {t} 的 leader。",
+        "**{n} 放弃竞选：**{l} 已经是任期 {t} 的领导者。",
         n=m.actor,
         l=m.node["leader"] or "?",
         t=m.node["term"],
@@ -404,9 +404,9 @@ def _follows_leader(m: Moment) -> Words:
 def _follows_refused(m: Moment) -> Words:
     need = m.past.quorum(len(m.node["voters"]))
     return say(
-        "**{n} loses the election:** too many servers refused, so it can no longer reach {need}"
-        " votes. It becomes a follower and waits.",
-        "**{n} 落选：**拒绝的太多，它已经不可能拿到 {need} 票。它回到 follower（跟随者）等待。",
+        "**{n} loses the election** and becomes a follower: too many servers refused for it to"
+        " reach {need} votes.",
+        "**{n} 落选：**拒绝的太多，它已经不可能拿到 {need} 票。它变回跟随者，继续等待。",
         n=m.actor,
         need=need,
     )
@@ -414,8 +414,8 @@ def _follows_refused(m: Moment) -> Words:
 
 def _follows_silence(m: Moment) -> Words:
     return say(
-        "**{n} steps down:** for a whole election timeout, it received no replies from a majority"
-        " (CheckQuorum), so it could not commit anything.",
+        "**{n} steps down:** no majority has replied for a whole election timeout (CheckQuorum),"
+        " so it cannot commit.",
         "**{n} 主动退位：**整整一个选举超时内没有收到多数节点的答复（CheckQuorum），"
         "它已无法提交任何内容。",
         n=m.actor,
@@ -433,7 +433,7 @@ def _follows_removed(m: Moment) -> Words:
 def _follows_otherwise(m: Moment) -> Words:
     return say(
         "**{n} becomes a follower:** {why}.",
-        "**{n} 成为 follower：**{why}。",
+        "**{n} 成为跟随者：**{why}。",
         n=m.actor,
         why=m.get("why", "?"),
     )
@@ -458,14 +458,14 @@ def transfer_leadership(m: Moment) -> Words:
     then = (
         Words(
             "its log is complete, so it can start an election immediately.",
-            "它的 log 已经完整，可以立刻参选。",
+            "它的日志已经完整，可以立刻参选。",
         )
         if ready
-        else Words("first it must receive the rest of the log.", "但要先补齐它的 log。")
+        else Words("first it must receive the rest of the log.", "但要先补齐它的日志。")
     )
     return say(
         "**{n} transfers leadership to {to}:** {then} Meanwhile, {n} accepts no new commands.",
-        "**{n} 把 leader 转让给 {to}：**{then}这期间 {n} 不接受新命令。",
+        "**{n} 把领导权移交给 {to}：**{then}这期间 {n} 不接受新命令。",
         n=m.actor,
         to=target,
         then=then,
@@ -478,7 +478,7 @@ def timeout_now(m: Moment) -> Words:
     return say(
         "**{n} stands for election immediately:** its leader {l} asked it to take over, so it"
         " enters term {t} without waiting.",
-        "**{n} 立刻参选：**leader {l} 请它接任，所以它不等超时就进入 term {t}。",
+        "**{n} 立刻参选：**领导者 {l} 请它接任，所以它不等超时就进入任期 {t}。",
         n=m.actor,
         l=leader,
         t=m.node["term"],
@@ -492,7 +492,7 @@ def transfer_abandoned(m: Moment) -> Words:
     return say(
         "**{n} remains leader:** {to} did not take over within an election timeout, so {n} accepts"
         " commands again.",
-        "**{n} 继续担任 leader：**{to} 没有在一个选举超时内接任，{n} 重新接受命令。",
+        "**{n} 继续担任领导者：**{to} 没有在一个选举超时内接任，{n} 重新接受命令。",
         n=m.actor,
         to=m.get("to"),
     )
@@ -511,7 +511,7 @@ def receive_transfer_leadership(m: Moment) -> Words:
     """Explain that a leader receives a transfer request that a follower forwarded."""
     return say(
         "**{n} receives a request to transfer leadership,** which {s} forwarded.",
-        "**{n} 收到转让 leader 的请求：**由 {s} 转达。",
+        "**{n} 收到移交领导权的请求：**由 {s} 转达。",
         n=m.actor,
         s=m.get("sender") or "?",
     )
@@ -521,7 +521,7 @@ def receive_request_vote(m: Moment) -> Words:
     """Explain that a server receives a vote request, and the trace does not contain the result."""
     return say(
         "**{n} receives a vote request** from {s}, for term {t}.",
-        "**{s} 请求 {n} 投票，**term {t}。",
+        "**{s} 请求 {n} 投票，**任期 {t}。",
         n=m.actor,
         s=m.get("sender") or "?",
         t=m.get("term", m.node["term"]),

@@ -1,8 +1,9 @@
 """Divide a run into the windows of time that the lanes show, and choose the steps of each.
 
 A short run is one window. In a long one, a fault or an election that comes late in a window opens a
-new one, so that a cause and its consequence stand side by side. A window depends only on what
-happened before it, so a fork leaves all earlier windows as they are.
+new one, so that a cause and its consequence stand side by side. The loss of a leader gets a
+close-up: a window from just before the last heartbeat to just after the next win. A window depends
+on nothing after the first event of the next one, so a fork leaves all earlier windows as they are.
 """
 
 from __future__ import annotations
@@ -10,7 +11,7 @@ from __future__ import annotations
 from collections.abc import Iterator, Sequence
 from typing import NamedTuple
 
-from k8sedu.raft.views.account import HEARTBEATS, REPLICATION, Account
+from k8sedu.raft.views.account import HEARTBEATS, REPLICATION, Account, silences
 from k8sedu.raft.views.events import Event
 from k8sedu.raft.views.moment import Past
 from k8sedu.trace import Trace
@@ -22,6 +23,10 @@ TIMEOUTS_WIDE = 2.5
 """A window's width in longest election timeouts: enough for a crash, a split vote and a win."""
 LEAD_IN, LATE = 0.12, 0.35
 """Shares of a window: how much of the past it repeats, and from where on a cause comes too late."""
+BEFORE_LOSS = 1.15
+"""How long before the loss of a leader its close-up begins, in heartbeat intervals."""
+AFTER_WIN = 0.18
+"""The room after the win, as a share of the close-up before it."""
 CAUSES = frozenset({"crash", "pause", "partition", "heal"})
 ROLE_CHANGES = ("become_leader", "crash", "pause", "restart", "become_candidate", "resume")
 """The kinds of steps that earn a server of a large group a lane, most important first."""
@@ -67,7 +72,10 @@ class Cutter(NamedTuple):
     end_us: int
     shows_all: bool
     """Whether acknowledgements are steps, too. In a lab, the reader can drop any message."""
+    before_loss_us: int
+    """How long before the loss of a leader its close-up begins; 0 for no close-ups."""
     is_single: bool = False
+    """Whether all windows except close-ups show the whole run."""
 
     def windows(self, shown: Sequence[Event], account: Account, start_us: int) -> list[Window]:
         """Return the windows of these events. `account` is the one before them, and `start_us` the
@@ -76,18 +84,34 @@ class Cutter(NamedTuple):
         found: list[Window] = []
         before = account
         beats: list[Beat] = []
+        origin_us = start_us
+        closes_us: int | None = None
         for event in shown:
             time_us = max(event.last.time_us, start_us)
-            if beats and self._opens(event, account, time_us - start_us):
-                found.append(self._window(start_us, time_us, before, beats))
-                start_us = time_us - round(LEAD_IN * self.width_us)
+            if beats and self._opens(event, account, time_us, start_us, closes_us):
+                found.append(self._window(start_us, time_us, before, beats, closes_us))
+                start_us = self._start_us(event, time_us, origin_us if self.is_single else start_us)
                 before = account
                 beats = []
+                closes_us = None
             account = account.after(event, self.past)
             beats.append(Beat(event, account, time_us))
-        return [*found, self._window(start_us, self.end_us, before, beats)]
+            if closes_us is None and account.led != before.led and self._is_loss(beats[0].event):
+                closes_us = time_us + round(AFTER_WIN * (time_us - start_us))
+        found.append(self._window(start_us, self.end_us, before, beats, closes_us))
+        return [self._within(each, origin_us) for each in found] if self.is_single else found
 
-    def _opens(self, event: Event, account: Account, elapsed_us: int) -> bool:
+    def _is_loss(self, event: Event) -> bool:
+        return self.before_loss_us > 0 and silences(event)
+
+    def _opens(
+        self, event: Event, account: Account, time_us: int, start_us: int, closes_us: int | None
+    ) -> bool:
+        if self._is_loss(event):
+            return True
+        if closes_us is not None:
+            return time_us > closes_us
+        elapsed_us = time_us - start_us
         if self.is_single or elapsed_us <= LATE * self.width_us:
             return False
         if elapsed_us > (1 - LEAD_IN) * self.width_us:
@@ -96,8 +120,29 @@ class Cutter(NamedTuple):
             return not is_busy or elapsed_us > self.width_us
         return event.steps[0].kind in CAUSES
 
-    def _window(self, start_us: int, until_us: int, before: Account, beats: list[Beat]) -> Window:
-        end_us = start_us + self.width_us
+    def _start_us(self, event: Event, time_us: int, earliest_us: int) -> int:
+        """Return where the axis of the window that an event opens begins."""
+        if self._is_loss(event):
+            return max(time_us - self.before_loss_us, earliest_us)
+        if self.is_single:
+            return earliest_us
+        return max(time_us - round(LEAD_IN * self.width_us), earliest_us)
+
+    def _within(self, window: Window, origin_us: int) -> Window:
+        """Show the whole run instead of a close-up that would be almost as wide."""
+        if window.end_us - window.start_us < (1 - LATE) * self.width_us:
+            return window
+        return window._replace(start_us=origin_us, end_us=origin_us + self.width_us)
+
+    def _window(
+        self,
+        start_us: int,
+        until_us: int,
+        before: Account,
+        beats: list[Beat],
+        closes_us: int | None,
+    ) -> Window:
+        end_us = start_us + self.width_us if closes_us is None else max(closes_us, until_us)
         lanes = lanes_of(beats)
         kept = (beats[0], *self._visible(beats[1:], lanes))
         last = beats[-1].event.last.index

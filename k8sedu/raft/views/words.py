@@ -1,7 +1,7 @@
 """The terms in Raft's films and charts, in English and Chinese.
 
-Technical names (leader, term, log) stay in English in Chinese sentences; where a role is
-introduced, the Chinese word follows.
+Chinese texts use the words of the lessons (任期, 领导者, 日志). Only the names of messages, such as
+RequestVote, stay in English.
 """
 
 from __future__ import annotations
@@ -17,6 +17,7 @@ from k8sedu.raft.roles import ROLE_WORDS
 __all__ = [
     "MESSAGE_LETTERS",
     "MESSAGE_WORDS",
+    "ROLE_NAMES",
     "ROLE_WORDS",
     "STATUS_WORDS",
     "command",
@@ -34,11 +35,11 @@ MESSAGE_WORDS = {
     "pre_vote_reply": Words("PreVote reply", "PreVote 答复"),
     "append_entries": Words("AppendEntries", "AppendEntries（追加日志）"),
     "append_entries_reply": Words("AppendEntries reply", "AppendEntries 答复"),
-    "heartbeat": Words("heartbeat", "heartbeat（心跳）"),
+    "heartbeat": Words("heartbeat", "心跳"),
     "heartbeat_reply": Words("heartbeat reply", "心跳答复"),
     "install_snapshot": Words("InstallSnapshot", "InstallSnapshot（发送快照）"),
     "timeout_now": Words("TimeoutNow", "TimeoutNow（立即竞选）"),
-    "transfer_leadership": Words("TransferLeadership", "TransferLeadership（转让 leader）"),
+    "transfer_leadership": Words("TransferLeadership", "TransferLeadership（移交领导权）"),
     "read_index": Words("ReadIndex", "ReadIndex（确认读）"),
     "read_index_reply": Words("ReadIndex reply", "ReadIndex 答复"),
     "propose": Words("proposal", "提案"),
@@ -61,6 +62,9 @@ MESSAGE_LETTERS = {
 }
 """The letter on a request's dot; replies have + or −."""
 
+ROLE_NAMES = {role: Words(words.en, words.zh.split()[0]) for role, words in ROLE_WORDS.items()}
+"""Role → its name in a sentence, without the English term that `ROLE_WORDS` adds in Chinese."""
+
 STATUS_WORDS = {
     "up": Words("running", "运行中"),
     "stopped": Words("stopped", "已停止"),
@@ -76,8 +80,8 @@ _SESSION = re.compile(r"[^\s:]+:\d+ ")
 def say(en: str, zh: str, /, **values: object) -> Words:
     """Fill numbers, names and other `Words` into a sentence in both languages.
 
-    >>> say("{who} leads term {term}", "{who} 是 term {term} 的 leader", who="n1", term=3)
-    Words(en='n1 leads term 3', zh='n1 是 term 3 的 leader')
+    >>> say("{who} leads term {term}", "{who} 是任期 {term} 的领导者", who="n1", term=3)
+    Words(en='n1 leads term 3', zh='n1 是任期 3 的领导者')
     """
     if Words not in map(type, values.values()):
         return Words(en.format_map(values).rstrip(), _closed(zh.format_map(values)))

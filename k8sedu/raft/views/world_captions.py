@@ -13,7 +13,7 @@ from k8sedu.raft.rules import RULES
 from k8sedu.raft.views.missing_rules import instead
 from k8sedu.raft.views.moment import Moment, Past, configuration, last_entry, leader_of, running
 from k8sedu.raft.views.violations import in_both
-from k8sedu.raft.views.words import MESSAGE_WORDS, joined, plural, say
+from k8sedu.raft.views.words import MESSAGE_WORDS, ROLE_NAMES, joined, plural, say
 
 # -- start and end -----------------------------------------------------------------------------
 
@@ -39,12 +39,12 @@ def start(m: Moment) -> Words:
         return Words(
             "**One server starts:** it is the only member, so it will elect itself as soon as its"
             " timer expires.",
-            "**只有一个节点启动：**组里只有它自己，定时器一到期它就会选自己为 leader（领导者）。",
+            "**只有一个节点启动：**组里只有它自己，定时器一到期它就会选自己为领导者。",
         )
     return say(
-        "**{size} servers start:** there is no leader yet. Each waits for a random time; the first"
-        " whose timer expires requests votes.",
-        "**{size} 个节点启动：**还没有 leader（领导者）。每个节点随机等待一段时间，"
+        "**{size} servers start:** there is no leader yet. The first whose random timer expires"
+        " requests votes.",
+        "**{size} 个节点启动：**还没有领导者。每个节点随机等待一段时间，"
         "谁的定时器先到期，谁就请求投票。",
         size=size,
     )
@@ -55,13 +55,13 @@ def end(m: Moment) -> Words:
     leader = leader_of(m.after)
     commit = max((node["commit_index"] for node in m.after["nodes"].values()), default=0)
     leader_words = (
-        say("{l} leads term {t}", "{l} 是 term {t} 的 leader", l=leader["id"], t=leader["term"])
+        say("{l} leads term {t}", "{l} 是任期 {t} 的领导者", l=leader["id"], t=leader["term"])
         if leader
-        else Words("there is no leader", "没有 leader")
+        else Words("there is no leader", "没有领导者")
     )
     return say(
         "**The run ends:** {who}, and everything up to index {i} is committed.",
-        "**运行结束：**{who}，到 index {i} 为止都已提交。",
+        "**运行结束：**{who}，到索引 {i} 为止都已提交。",
         who=leader_words,
         i=commit,
     )
@@ -111,9 +111,7 @@ def crash(m: Moment) -> Words:
     """Explain that a server crashes."""
     term = m.old["term"]
     lost = (
-        say(
-            " The group has lost its leader of term {t}.", "集群失去了 term {t} 的 leader。", t=term
-        )
+        say(" The group has lost its leader of term {t}.", "集群失去了任期 {t} 的领导者。", t=term)
         if m.old["role"] == "leader"
         else Words("", "")
     )
@@ -136,10 +134,10 @@ def crash(m: Moment) -> Words:
 def writes_lost(m: Moment) -> Words:
     """Explain which writes are lost because the disk confirmed them too early."""
     return say(
-        "**{n}’s disk has lost its last {writes}:** it had confirmed them, but not stored them. What"
-        " is left is term {t} and a log up to index {i}.",
-        "**{n} 的磁盘丢了最后 {number} 次写入：**它确认过，却没有存好。只剩下 term {t} 和到 index {i} 的"
-        " log。",
+        "**{n}’s disk has lost its last {writes},** confirmed but not stored. Term {t} and a log"
+        " up to index {i} remain.",
+        "**{n} 的磁盘丢了最后 {number} 次写入：**它确认过，却没有存好。只剩下任期 {t} 和到索引 {i} 的"
+        "日志。",
         n=m.actor,
         writes=plural(m.get("writes", 0), "write", "writes"),
         number=m.get("writes", 0),
@@ -153,9 +151,9 @@ def _kept(past: Past) -> Words:
     kept = [
         words
         for rule, words in (
-            ("term_persistence", Words("term", " term")),
+            ("term_persistence", Words("term", "任期")),
             ("vote_persistence", Words("vote", "投票")),
-            ("log_persistence", Words("log", " log")),
+            ("log_persistence", Words("log", "日志")),
         )
         if rule not in past.off
     ]
@@ -189,9 +187,9 @@ def restart(m: Moment) -> Words:
     """Explain that a server restarts from its disk."""
     index = last_entry(m.node)[0]
     return say(
-        "**{n} restarts:** its disk contains term {t} and a log up to index {i}; it must learn"
-        " again which entries are committed.",
-        "**{n} 重新启动：**磁盘上保存着 term {t} 和到 index {i} 的 log；哪些条目已提交，需要重新获知。",
+        "**{n} restarts** with term {t} and a log up to index {i} from its disk. It must relearn"
+        " what is committed.",
+        "**{n} 重新启动：**磁盘上保存着任期 {t} 和到索引 {i} 的日志；哪些条目已提交，需要重新获知。",
         n=m.actor,
         t=m.node["term"],
         i=index,
@@ -204,7 +202,7 @@ def pause(m: Moment) -> Words:
     so = (
         Words(
             "it still considers itself leader, but sends no messages.",
-            "它还以为自己是 leader，但不再发送消息。",
+            "它还以为自己是领导者，但不再发送消息。",
         )
         if leads
         else Words(
@@ -224,9 +222,9 @@ def resume(m: Moment) -> Words:
     """Explain that a paused server resumes."""
     return say(
         "**{n} resumes:** it is unaware of the pause, so it still acts as {role} of term {t}.",
-        "**{n} 恢复运行：**对它来说时间没有流逝，它仍以为自己是 term {t} 的 {role}。",
+        "**{n} 恢复运行：**对它来说时间没有流逝，它仍以为自己是任期 {t} 的{role}。",
         n=m.actor,
-        role=Words(*[m.node["role"].replace("_", "-")] * 2),
+        role=ROLE_NAMES[m.node["role"]],
         t=m.node["term"],
     )
 
@@ -273,8 +271,8 @@ def partition(m: Moment) -> Words:
     """Explain that the network is partitioned."""
     if m.get("sender"):
         return say(
-            "**The link from {a} to {b} is cut,** in this direction only: {b} receives nothing from"
-            " {a}, but {a} still receives messages from {b}.",
+            "**The link from {a} to {b} is cut,** in this direction only: {a} still receives"
+            " messages from {b}.",
             "**{a} 到 {b} 的链路断了，**只断这个方向：{b} 收不到 {a} 的消息，{a} 仍能收到 {b} 的消息。",
             a=m.get("sender"),
             b=m.get("receiver"),
@@ -334,7 +332,7 @@ def heal(m: Moment) -> Words:
     meet = (
         say(
             " Servers with terms {a} to {b} are connected again, and the highest term wins.",
-            "term {a} 到 {b} 重新相遇，最高的 term 为准。",
+            "任期 {a} 到 {b} 重新相遇，最高的任期为准。",
             a=terms[0],
             b=terms[-1],
         )

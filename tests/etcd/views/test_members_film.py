@@ -108,7 +108,7 @@ def test_a_view_that_a_trace_does_not_have_is_refused(run: Trace) -> None:
         etcd.views.play(run, "trees")
     with pytest.raises(ViewError, match="expected one of trees, txn"):
         etcd.views.play(etcd.run_commands("put a 1"), "leases")
-    with pytest.raises(ViewError, match="expected one of members, member, leases"):
+    with pytest.raises(ViewError, match="expected one of members, member, terms, leases"):
         etcd.views.play(etcd.run_commands("put a 1"), start_ms=0)
     with pytest.raises(ViewError, match="expected a trace with frames"):
         etcd.views.play(etcd.simulate(duration_ms=100, frames=False))

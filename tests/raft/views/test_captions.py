@@ -19,6 +19,7 @@ from k8sedu.sim.network import Network
 from k8sedu.trace import Frozen, Step, Trace
 
 HOLES = re.compile(r"\{|\}|None|Frozen|Words\(|\bn\?|nan")
+UNTRANSLATED = re.compile("term|leader|follower|candidate|index|commit|log|snapshot")
 CHINESE = re.compile(r"[\u4e00-\u9fff]")
 
 
@@ -101,6 +102,7 @@ def test_captions_speak_both_languages_and_leave_no_holes(wild_runs: list[Trace]
             assert words.en != words.zh, where
             assert CHINESE.search(words.zh), where
             assert not CHINESE.search(words.en), where
+            assert not UNTRANSLATED.search(words.zh), where
             assert all(
                 text.count("**") == 2 and not HOLES.search(text) and "  " not in text
                 for text in words
@@ -153,13 +155,13 @@ def test_a_vote_is_explained_by_both_its_reasons() -> None:
     words = told(trace, "grant_vote", actor="n2")
     assert (
         words.en
-        == "**n2 grants its vote:** n1’s log (index 3, term 2) is at least as up to date as its own"
-        " (index 2, term 1), and n2 has not voted in term 3."
+        == "**n2 grants its vote,** its first in term 3: n1’s log (index 3, term 2) is at least as"
+        " up to date as its own (index 2, term 1)."
     )
     assert (
         words.zh
-        == "**n2 投票给 n1：**n1 的 log（index 3、term 2）至少和自己的（index 2、term 1）一样新，"
-        "而且 n2 在 term 3 还没有投过票。"
+        == "**n2 投票给 n1：**n1 的日志（索引 3、任期 2）至少和自己的（索引 2、任期 1）一样新，"
+        "而且 n2 在任期 3 还没有投过票。"
     )
 
 
@@ -346,7 +348,7 @@ def test_captions_stay_true_when_rules_are_switched_off() -> None:
         check=False,
         rules=Rules.without("reads_confirm_leadership"),
     )
-    assert "from memory immediately" in all_told(stale)
+    assert "from memory** without checking" in all_told(stale)
     torn = simulate(
         size=3,
         seed=1,

@@ -6,19 +6,22 @@ import math
 import random
 import re
 from functools import cache
-from itertools import combinations
+from itertools import combinations, pairwise
 
 import pytest
 from house.laws import broken, said, shown
+from house.letters import Eye, letters
 
 from k8sedu import raft
 from k8sedu.raft.faults import FAULTS
 from k8sedu.raft.views import election_scene, film
+from k8sedu.raft.views.arrangement import between
 from k8sedu.raft.views.election_scene import FramesError
 from k8sedu.raft.views.events import events
 from k8sedu.sim.network import Network
 from k8sedu.stage.document import Frame
 from k8sedu.stage.motion import number_at
+from k8sedu.stage.shapes import Label
 
 SEEDS = range(6)
 
@@ -66,6 +69,65 @@ def voters_in(texts: dict[str, str], row: str) -> list[str]:
 def test_every_form_is_legible(seed: int) -> None:
     """No text overlaps, is cut or is empty."""
     assert broken(random_run(seed)[1], most=5) == []
+
+
+def corners(outline: str) -> list[tuple[float, float]]:
+    """Return the points of a path."""
+    return [(float(x), float(y)) for x, y in re.findall(r"([\d.]+),([\d.]+)", outline)]
+
+
+def overlaps(frame: Frame, language: str) -> list[tuple[str, str]]:
+    """Return each label with a halo that lies on another label, or on the arrow of a vote."""
+    every = letters(frame.scene.shapes, Eye(frame.time_us, "light", language))
+    lines = [line for line in every if isinstance(line.shape, Label)]
+    arrows = [
+        (own, *between(*leg, part / 40))
+        for own, shape in shown(frame).items()
+        if re.fullmatch(r"vote/.*/line", own)
+        for leg in pairwise(corners(shape.d))
+        for part in range(41)
+    ]
+    found = set()
+    for one in (line for line in lines if line.shape.halo):
+        met = [other.shape.id for other in lines if other is not one and one.box.meets(other.box)]
+        met += [own for own, x, y in arrows if one.box.holds(x, y)]
+        found |= {(one.shape.id, own) for own in met}
+    return sorted(found)
+
+
+@pytest.mark.parametrize("seed", SEEDS)
+def test_labels_with_a_halo_are_clear_of_labels_and_arrows(seed: int) -> None:
+    """A halo exempts a label from the general law, but is no excuse for an overlap."""
+    document = random_run(seed)[1]
+    for frame in (*document.frames, *document.phone, *document.lecture.frames):
+        if frame.kind in ("become_leader", "receive_request_vote_reply", "receive_pre_vote_reply"):
+            assert overlaps(frame, "en") + overlaps(frame, "zh") == []
+
+
+def test_the_arrow_of_a_vote_stops_short_of_the_term_below_a_server() -> None:
+    """Beside the logs, n4's vote for n5 comes from where n5's term stands."""
+    faults = ["at 300 request x=1", "at 400 timeout n5"]
+    frames = film(raft.simulate(seed=3, duration_ms=420, faults=faults)).frames
+    won = [frame for frame in frames if frame.kind == "become_leader"][-1]
+    assert {"vote/n5/n4/line", "role/n5"} <= shown(won).keys()
+    assert overlaps(won, "en") == []
+
+
+@pytest.mark.parametrize("seed", SEEDS)
+def test_a_crash_and_its_election_fill_the_lanes(seed: int) -> None:
+    """At the win, the axis runs from just before the last heartbeat to just after that win."""
+    first = raft.simulate(seed=seed, duration_ms=900).where("become_leader")[-1].actor
+    run = raft.simulate(seed=seed, duration_ms=1_400, faults=[f"at 900 crash {first}"])
+    won = run.where("become_leader")[-1]
+    beat = run.where("heartbeat_timeout", actor=first)[-1]
+    for document in (film(run), raft.lab(trace=run).film):
+        frame = document.frame_at(won.time_us)
+        axis = frame.scene.axis
+        assert axis.start_us < beat.time_us < won.time_us < axis.end_us
+        assert won.time_us - beat.time_us > 0.55 * (axis.end_us - axis.start_us)
+        assert {"crash", "last heartbeat"} <= set(said(frame).values())
+        assert overlaps(frame, "en") == []
+    assert film(run).frames[-1].scene.axis.start_us == 0
 
 
 @pytest.mark.parametrize("seed", SEEDS)
