@@ -33,6 +33,18 @@ BUGS = {
         "count(up, voters) <= past.quorum",
         "tests/raft/views/test_election_scene.py::test_roles_timers_and_headlines_agree_with_the_run[2]",
     ),
+    "an arrow crosses a label": Bug(
+        "k8sedu/raft/views/traffic.py",
+        "return free[0][0], free[0][-1]",
+        "return way",
+        "tests/raft/views/test_election_scene.py::test_the_arrow_of_a_vote_stops_short_of_the_term_below_a_server",
+    ),
+    "a crash gets no close-up": Bug(
+        "k8sedu/raft/views/windows.py",
+        "self.before_loss_us > 0 and",
+        "self.before_loss_us < 0 and",
+        "tests/raft/views/test_election_scene.py::test_a_crash_and_its_election_fill_the_lanes[0]",
+    ),
     "expiry and revocation are swapped": Bug(
         "k8sedu/etcd/views/lease_captions.py",
         '("expired", "已到期") if m.is_expiry else',
