@@ -256,7 +256,7 @@ class Explorer(Player):
 
         Args:
             path: the file to write.
-            live: with False, save only the film (100 kB). This also happens, with a warning, if the
+            live: with False, save only the film (200 kB). This also happens, with a warning, if the
                 laboratory was opened with an argument that JSON cannot represent, such as a whole
                 run, or if Python for browsers is not available.
         """

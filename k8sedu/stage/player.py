@@ -143,13 +143,15 @@ class Player(anywidget.AnyWidget):
 
     def encoded(self) -> dict[str, Any]:
         """Return the film in all its forms, for a page that cannot ask for more."""
-        if self.document["language"] != (self.film.language or language()):
-            return encode(self.film)
-        film = {name: value for name, value in self.document.items() if name != "edition"}
-        small = phone_of(self._sent.film if self._sent else self.film)
-        if small is not None and "phone" not in film:
-            film["phone"] = Encoder().film(small)
-        return film
+        film = self._sent.film if self._sent else self.film
+        # A patched film has rows that are no longer used, and a page must not depend on its past.
+        if self._has_patches or self.document["language"] != (film.language or language()):
+            return encode(film)
+        json = {name: value for name, value in self.document.items() if name != "edition"}
+        small = phone_of(film)
+        if small is not None and "phone" not in json:
+            json["phone"] = Encoder().film(small)
+        return json
 
     @doing(DRAWING)
     def to_html(self) -> str:

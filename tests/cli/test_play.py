@@ -290,4 +290,4 @@ def test_a_view_that_there_is_not_is_told() -> None:
     Path("b.scenario").write_text("system etcd\nsize 1\nduration_ms 100\n")
     result = call("b.scenario", "--no-open", "--view", "trees")
     assert result.exit_code == 1
-    assert "expected one of members, member, leases, txn" in result.stderr
+    assert "expected one of members, member, terms, leases, txn" in result.stderr

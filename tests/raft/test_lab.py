@@ -336,3 +336,17 @@ def test_new_timeouts_play_the_last_crash_again(laboratory: Laboratory) -> None:
     assert laboratory.film.frames[laboratory.film.start].kind == "crash"
     with pytest.raises(K8sEduError, match="expected two times"):
         laboratory.on_action(Event(0, 0, control="timeouts", value="soon"))
+
+
+def test_an_action_at_an_election_plays_on_to_its_own_consequence() -> None:
+    """The election at which the lab has paused is not the result of the next action."""
+    laboratory = lab()
+    reached = []
+    for control in ("stop_leader", "request", "stop_leader"):
+        before_us = laboratory.now_us
+        laboratory.press(control)
+        laboratory.step = laboratory.pause_step
+        assert laboratory.now_us > before_us
+        reached.append(laboratory.trace.at(laboratory.now_us).frame)
+    assert len(laboratory.on_screen().trace.where("become_leader")) == 3
+    assert max(node.commit_index for node in reached[1].nodes.values()) == 3

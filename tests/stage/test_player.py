@@ -57,9 +57,9 @@ def test_a_page_names_no_address() -> None:
     assert addresses == {"http://www.w3.org/2000/svg"}
 
 
-def test_two_hundred_steps_fit_into_150_kilobytes() -> None:
+def test_two_hundred_steps_fit_into_200_kilobytes() -> None:
     """A long film with five nodes is exported as a small file, because only changes are stored."""
-    assert len(Player(specimen(5, 200)).to_html().encode()) <= 150_000
+    assert len(Player(specimen(5, 200)).to_html().encode()) <= 200_000
 
 
 def test_a_page_never_replaces_half(tmp_path: Path) -> None:

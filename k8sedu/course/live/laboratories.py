@@ -52,7 +52,7 @@ def follow(recipe: str) -> Explorer:
 
     >>> laboratory = follow('["raft.lab", [], {"size": 3}, "en", []]')
     >>> laboratory.film.title.en
-    'Raft laboratory'
+    'Raft lab'
     >>> follow('["os.system", ["ls"], {}, "en", []]')
     Traceback (most recent call last):
         ...

@@ -134,6 +134,6 @@ def _leads_to(recipe: str, html: str) -> bool:
 
 
 def _without_start(film: dict[str, Any]) -> dict[str, Any]:
-    """Return an encoded film and its short version without the step at which they begin."""
-    short = film.get("lecture")
-    return film | {"start": None, "lecture": short and _without_start(short)}
+    """Return an encoded film and its other forms without the step at which they begin."""
+    forms = {name: _without_start(film[name]) for name in ("lecture", "phone") if film.get(name)}
+    return film | forms | dict.fromkeys(("start", "plays", "until", "poster"))

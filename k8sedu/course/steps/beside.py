@@ -22,6 +22,8 @@ HEADINGS = {
     "question": (Words("Question", "问题"), Words("Question {} of {}", "问题 {}/{}")),
 }
 SOLVED = Words("Solved", "已完成")
+SOLVED_EARLIER = Words("Solved earlier", "此前已完成")
+ANOTHER_MOMENT = Words("The picture now shows another situation.", "图中现在是另一种情形。")
 NOT_YET = Words("Not yet", "还没完成")
 CORRECT = Words("Correct", "回答正确")
 NOT_QUITE = Words("Not quite", "不太对")
@@ -143,7 +145,12 @@ def _task(posed: Posed) -> dict[str, Any]:
     buttons, verdict = [], None
     if posed.is_finished:
         notes = []
-        verdict = _verdict("right", SOLVED, state.get("reply") or content["done"])
+        # Without a reply, the task was solved on an earlier day.
+        is_past = state.get("is_past") or not state.get("reply")
+        if is_past:
+            verdict = _verdict("right", SOLVED_EARLIER, ANOTHER_MOMENT.in_())
+        else:
+            verdict = _verdict("right", SOLVED, state["reply"])
     else:
         if state.get("reply") is not None:
             verdict = _verdict("open", NOT_YET, state["reply"])

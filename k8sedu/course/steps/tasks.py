@@ -117,8 +117,7 @@ class Task:
             self._withdraw()
 
     def _withdraw(self) -> None:
-        if not self.is_done:
-            self.card.change(reply=None)
+        self.card.change(**({"is_past": True} if self.is_done else {"reply": None}))
 
     def _ipython_display_(self) -> None:
         """Show nothing at the end of a cell, because `show` has displayed the task already."""
@@ -144,6 +143,7 @@ class Task:
     def look(self) -> None:
         """Check the task and show the reply. A finished task stays finished."""
         if self.is_done:
+            self._look_again()
             return
         try:
             result = self.judge()
@@ -157,6 +157,18 @@ class Task:
             self._progress.keep_solved(self.name)
             for listener in self.listeners:
                 listener()
+
+    def _look_again(self) -> None:
+        """Keep the reply of a solved task beside a lab only while it is true of the picture."""
+        if not isinstance(self._on, Explorer):
+            return
+        try:
+            result = self.judge()
+        except Exception:  # the reader may have deleted what the check needs
+            result = Verdict(is_done=False)
+        if result.is_done:
+            self.card.change(reply=with_values(html(self._text.text("done")), result.values))
+        self.card.change(is_past=not result.is_done)
 
     def _problem(self, error: Exception) -> str:
         """Return why the check raised an error. In a laboratory, a missing key is an object that

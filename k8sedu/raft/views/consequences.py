@@ -26,7 +26,9 @@ def consequence(trace: Trace, now_us: int) -> Step:
     """
     timeout_us = longest_timeout_us(trace)
     later = trace.between(now_us, now_us + PATIENCE * timeout_us)
-    if decisive := next((step for step in later if step.kind in DECISIVE), None):
+    # A lab pauses at an election, so the next action has the time of an election that is over.
+    news = (step for step in later if step.time_us > now_us or step.kind == "violation")
+    if decisive := next((step for step in news if step.kind in DECISIVE), None):
         is_broken = trace[-1].kind == "violation" and trace[-1].time_us == decisive.time_us
         return trace[-1] if is_broken else decisive
     # A server that is back has rejoined when it hears its leader. The reader may want to act before

@@ -8,7 +8,7 @@ import pytest
 
 from k8sedu.course.live.laboratories import Room, follow
 from k8sedu.stage.document import LazyFrames
-from k8sedu.stage.explore import Event
+from k8sedu.stage.patches import Encoded
 
 RECIPE = '["mesos.lab", [], {}, "en", []]'
 
@@ -55,22 +55,11 @@ def test_a_cell_may_use_the_laboratory_above_it() -> None:
     assert "A/cpu" in str(recipe)
 
 
-@pytest.mark.parametrize(
-    ("name", "event"),
-    [
-        ("kube.lab", Event(0, 0, control="replicas", value=5, is_playing=True)),
-        ("borg.lab", Event(2_000_000, 0, "crash", "machine/m1")),
-    ],
-)
-def test_the_first_film_is_not_drawn_for_the_first_answer(
-    monkeypatch: pytest.MonkeyPatch, name: str, event: Event
-) -> None:
-    """The page already has this film. In a page, a player encodes its film only on request."""
-    monkeypatch.setattr("k8sedu.stage.player.encode", lambda film: {})
-    laboratory = follow(json.dumps([name, [], {}, "en", []]))
-    first = laboratory.film.frames
-    laboratory._answered(None, event._asdict(), None)
-    assert laboratory.film.frames is not first
+@pytest.mark.parametrize("name", ["kube.lab", "borg.lab"])
+def test_the_first_film_is_not_drawn_on_opening(monkeypatch: pytest.MonkeyPatch, name: str) -> None:
+    """The page already has this film. Its frames are drawn once, for the answer that keeps them."""
+    monkeypatch.setattr("k8sedu.stage.player.whole", lambda film, **_: Encoded(film, {}, []))
+    first = follow(json.dumps([name, [], {}, "en", []])).film.frames
     assert isinstance(first, LazyFrames)
     assert "_frames" not in vars(first)
 

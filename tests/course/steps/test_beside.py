@@ -82,6 +82,17 @@ def test_the_verdict_waits_for_the_picture(lab):
     assert "become_leader" in lab.card["verdict"]["text"]
 
 
+def test_a_solved_task_describes_only_what_is_on_screen(lab):
+    """The task stays solved, but its reply goes when the picture shows something else."""
+    task = lessons.task(TASK, has_leader, on=lab)
+    lab.hear(control="stop")
+    for step, word in ((3, "Solved"), (1, "Solved earlier"), (3, "Solved"), (5, "Solved earlier")):
+        lab.step = step
+        assert lab.card["verdict"]["word"] == word
+        assert ("become_leader" in lab.card["verdict"]["text"]) == (word == "Solved")
+        assert task.is_done
+
+
 def test_not_yet_describes_the_step_on_screen(lab):
     """The reply follows the playhead, and goes if the reader rewinds before the consequence."""
     lessons.task(TASK, has_leader, on=lab)

@@ -42,8 +42,9 @@ def run(*where: str) -> Trace:
     steps.append(
         Step(len(steps), 6_000_000, "finish", "m1", Frozen(task="a/1", machine=where[1]), None)
     )
-    for kind, actor in (("machine_down", "m2"), ("master_down", "master")):
-        steps.append(Step(len(steps), 6_000_000 + len(steps), kind, actor, Frozen(), None))
+    steps.insert(4, Step(0, 3_000_000, "machine_down", "m2", Frozen(), None))
+    steps.insert(6, Step(0, 4_000_000, "master_down", "master", Frozen(), None))
+    steps = [step._replace(index=index) for index, step in enumerate(steps)]
     parameters = Frozen(
         machines=Frozen(m1=MACHINE, m2=MACHINE),
         jobs=Frozen(a=JOB),

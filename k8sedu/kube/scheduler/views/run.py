@@ -38,7 +38,7 @@ MARKS = {
 }
 JUMPS = {
     "place": Words("binding", "绑定"),
-    "refuse": Words("waiting", "等待"),
+    "refuse": Words("failed attempt", "调度失败"),
     "nominate": Words("preemption", "抢占"),
 }
 RANKS = {
