@@ -30,6 +30,8 @@ def message(
         x,
         y,
         text=text,
+        # The palette has no "on:ink", so a letter on a dot of ink takes the color of the paper.
+        text_fill="paper" if text and look.role == "ink" and look.fill == "solid" else None,
         icon=look.icon or None,
         r=r,
         fill=look.role if look.fill == "solid" else "paper",

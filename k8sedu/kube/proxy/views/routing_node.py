@@ -69,8 +69,13 @@ def long_lived(pod: str, layout: Layout) -> Label:
         x, y, room = layout.client.x + 86, layout.client.y + 12, 70.0
         words = Words(f"↔ {pod}", f"↔ {pod}") if pod else state
     elif widest(words) > room:
-        words = Words(f"long-lived: {state.en}", words.zh)
-    return text("client/open", x, y, words, room, fill="muted" if pod else "text:bad", layer=4)
+        words = Words(f"stays connected to {pod}" if pod else "connection broken", words.zh)
+    why = Words(
+        "The client’s long-lived connection. Rules choose a Pod only for new connections.",
+        "客户端的长连接。规则只为新连接选择 Pod。",
+    )
+    ink = "muted" if pod else "text:bad"
+    return text("client/open", x, y, words, room, fill=ink, layer=4, label=why)
 
 
 def _edge(name: str, box: Box) -> Rect:
@@ -240,9 +245,7 @@ def _goal(row: RuleRow, form: str) -> str | Words:
 
 
 @lru_cache(maxsize=64)
-def other_nodes(
-    nodes: tuple[OtherNode, ...], acting: str, box: Box, origin: Origin | None
-) -> Group:
+def other_nodes(nodes: tuple[OtherNode, ...], acting: str, box: Box) -> Group:
     """Draw whether the rules of the other nodes are stale, and what their clients have lost."""
     room = int((box.w + 6) // (CHIP + 6))
     shown = list(nodes)
@@ -255,13 +258,13 @@ def other_nodes(
         shown.append(OtherNode(f"+{len(rest)}", is_stale, sent, lost))
     wide = (box.w + 6) / len(shown) - 6
     chips = (
-        _other_node(node, Box((wide + 6) * place, 0, wide, box.h), acting, origin)
+        _other_node(node, Box((wide + 6) * place, 0, wide, box.h), acting)
         for place, node in enumerate(shown)
     )
     return Group("others", box.x, box.y, tuple(chips), layer=3)
 
 
-def _other_node(node: OtherNode, box: Box, acting: str, origin: Origin | None) -> Group:
+def _other_node(node: OtherNode, box: Box, acting: str) -> Group:
     is_rest = node.name.startswith("+")
     name = "others/more" if is_rest else f"others/{node.name}"
     title = Words(f"{node.name} nodes", f"另 {node.name[1:]} 个节点") if is_rest else node.name
@@ -281,11 +284,11 @@ def _other_node(node: OtherNode, box: Box, acting: str, origin: Origin | None) -
         at = end, box.level
         parts.append(Label(f"{name}/lost", *at, lost, anchor="end", weight=600, fill="text:bad"))
         end -= widest(lost, weight=600) + 6
-    elif origin is not None and end - x > 120:
+    elif end - x > 120:
         sent = Words(f"{node.sent} sent", f"已发 {node.sent}")
         parts.append(Label(f"{name}/sent", end, box.level, sent, anchor="end"))
         end -= widest(sent) + 18
-        parts.append(mark(f"{name}/mark", end + 9, box.level, origin))
+        parts.append(mark(f"{name}/mark", end + 9, box.level, "others"))
     words = STALE if node.is_stale and widest(state) > end - x else state
     if widest(words) <= end - x:
         parts.append(Label(f"{name}/state", x + 2, box.level, words, anchor="start", fill="muted"))

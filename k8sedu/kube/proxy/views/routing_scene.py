@@ -90,9 +90,7 @@ def _clients(routing: Routing, layout: Layout) -> Iterator[Shape]:
         sent = routing.sent("outside") if has_traffic else None
         yield routing_node.outside_box(sent, layout.outside)
     if layout.others is not None:
-        # A Pod has room for two counts, and the outside client comes first.
-        origin: Origin | None = "others" if layout.outside is None else None
-        yield routing_node.other_nodes(routing.others, routing.acting, layout.others, origin)
+        yield routing_node.other_nodes(routing.others, routing.acting, layout.others)
 
 
 def _rules(routing: Routing, rows: Rows, layout: Layout, menu: str | None) -> Iterator[Shape]:

@@ -89,7 +89,8 @@ def result(routing: Routing) -> Words:
     if not total:
         return Words("No connection was opened.", "没有发起任何连接。")
     if not failed:
-        return Words(f"{total} of {connections} reached a Pod.", f"{total} 个连接全部到达 Pod。")
+        # No total: it includes the clients of other nodes, whose counts may have no room.
+        return Words("Every connection reached a Pod.", "所有连接都到达了 Pod。")
     if failed == routing.total(outcome="lost"):
         nodes = sum(node.lost > 0 for node in routing.others)
         nodes += failed > sum(node.lost for node in routing.others)

@@ -4,6 +4,7 @@ from __future__ import annotations
 
 from typing import Any
 
+from k8sedu.kube.proxy.backends import choose
 from k8sedu.kube.proxy.packet import Packet, Reason, Step, Walk, socket_text
 from k8sedu.kube.proxy.views.course import Moment
 from k8sedu.kube.proxy.views.rule_words import short_chain
@@ -26,14 +27,43 @@ def asked(walk: Walk, node: Any = None) -> Words:
     meant = socket_text(walk.packet.destination, walk.packet.destination_port)
     if not walk.service_port:
         return Words(f"**A client sends a packet to {meant}.**", f"**客户端向 {meant} 发包。**")
-    count = len(backends_of(walk, node))
-    pods = "one Pod" if count == 1 else f"one of {count} Pods"
+    choice = _choice(_candidates(walk, node))
     return Words(
-        f"**The client connects to {meant}, Service {walk.service_port}.** Its node's rules choose"
-        f" {pods}.",
-        f"**客户端访问 {meant}，即 Service {walk.service_port}。** 本节点的规则把它引向 {count} 个"
-        " Pod 之一。",
+        f"**The client connects to {meant}, Service {walk.service_port}.** {choice.en}",
+        f"**客户端访问 {meant}，即 Service {walk.service_port}。** {choice.zh}",
     )
+
+
+def _choice(count: int | None) -> Words:
+    if count is None:
+        return Words("The node's rules decide where it goes.", "节点的规则决定它的去向。")
+    if not count:
+        return Words("Its node's rules lead to no Pod.", "本节点的规则不通向任何 Pod。")
+    if count == 1:
+        return Words("Its node's rules lead to one Pod.", "本节点的规则只通向 1 个 Pod。")
+    return Words(
+        f"Its node's rules choose one of {count} Pods.",
+        f"本节点的规则把它引向 {count} 个 Pod 之一。",
+    )
+
+
+def _candidates(walk: Walk, node: Any) -> int | None:
+    """Return how many endpoints the rules can choose for this packet, or None if that is unknown.
+
+    The node also knows endpoints that have no rule, such as those that are not ready.
+    """
+    ports = node.tracker.ports.items() if node is not None else ()
+    port = next((port for name, port in ports if str(name) == walk.service_port), None)
+    if port is None:
+        return None
+    backends = backends_of(walk, node)
+    if walk.mode == "userspace":  # this mode ignores traffic policies
+        return sum(backend.is_ready for backend in backends)
+    choice = choose(backends, port, node.settings)
+    if walk.packet.destination == port.cluster_ip:
+        return len(choice.local if port.is_internal_local else choice.cluster)
+    # With the external policy Local, the number depends on the mode and on who sends the packet.
+    return None if port.is_external_local else len(choice.cluster)
 
 
 def backends_of(walk: Walk, node: Any) -> tuple[Any, ...]:

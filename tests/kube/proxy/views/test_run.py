@@ -181,6 +181,15 @@ def test_the_slide_of_the_lecture_ends_with_its_answer() -> None:
     assert all(said(frame)["clock"] == f"{frame.time_us // 1_000} ms" for frame in slides.frames)
 
 
+def test_the_end_of_a_run_with_an_outside_client_hides_no_count() -> None:
+    """The page accounts for every connection, and the caption names no number of its own."""
+    trace = simulate(["at 300 unready web-4"], pods=4, outside_per_s=3, duration_ms=1_000)
+    last = film(trace).frames[-1]
+    sent = [int(text.split()[0]) for key, text in said(last).items() if key.endswith("/sent")]
+    assert sum(sent) == len(trace.where("request"))
+    assert english(last.scene.caption) == "Every connection reached a Pod."
+
+
 def test_an_unknown_node_is_refused(traces: dict[str, Trace]) -> None:
     """The error lists the nodes of the run."""
     with pytest.raises(WalkError, match="'node-9' is not in the run, expected one of node-1"):
