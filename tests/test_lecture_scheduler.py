@@ -23,7 +23,10 @@ ANSWERS = {
         "node/b1/verdict": "needs 3 cores, 2 free",
         "node/b1/verdict/more": "needs 10 GiB, 7 GiB free",
     },
-    "cron: one Pod": {"caption": "cron must go, and shop is nominated for n4"},
+    "cron: one Pod": {
+        "caption": "cron must go, and shop is nominated for n4",
+        "node/n2/verdict": "2 PDB violations, but n4 has 0",
+    },
     "After a minute": {
         "caption": "shop is bound to n5 after waiting 60 s",
         "clock": "t = 65.1 s",

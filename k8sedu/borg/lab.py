@@ -54,7 +54,7 @@ MENUS = {
 }
 BANDS = (
     ("400", Words("monitoring 400", "监控 400")),
-    ("200", Words("production 200", "生产 200")),
+    ("200", Words("prod 200", "生产 200")),
     ("110", Words("batch 110", "批处理 110")),
     ("0", Words("best effort 0", "尽力而为 0")),
 )

@@ -126,10 +126,9 @@ def _ended(detail: Frozen, actor: str) -> Words:
 
 def _ready(detail: Frozen, actor: str) -> Words:
     return Words(
-        f"**{actor} is the master** of term {detail.term}: it has read {detail.objects} machines"
-        " and tasks and reassigned the borglets to the link shards.",
-        f"**{actor} 成为主控（term {detail.term}）：** 已读取 {detail.objects} 个机器与任务，"
-        "并重新分配 borglet。",
+        f"**{actor} is the master** of term {detail.term}: it has read the cell's state and can"
+        " accept jobs.",
+        f"**{actor} 成为主控（term {detail.term}）：** 已读取单元的状态，可以接收作业。",
     )
 
 

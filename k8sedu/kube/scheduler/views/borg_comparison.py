@@ -51,11 +51,26 @@ CAPTIONS = (
         "Borg charges for victims in the score; kube-scheduler seeks them only if no node passes.",
         "Borg 在得分中扣除牺牲者的代价；kube-scheduler 只在没有节点通过时才寻找牺牲者。",
     ),
-    Words(
+)
+"""The captions of the stages before the outcome."""
+OUTCOMES = {
+    (True, True): Words(
         "In Borg, a victim is queued again; in Kubernetes, it is deleted while the Pod waits.",
         "Borg 的牺牲者重新排队；Kubernetes 的牺牲者被删除，新 Pod 在此期间等待。",
     ),
-)
+    (True, False): Words(
+        "Only Borg preempts in this decision, and a victim is queued again.",
+        "这次决策中只有 Borg 抢占，牺牲者重新排队。",
+    ),
+    (False, True): Words(
+        "Only kube-scheduler preempts in this decision; the Pod waits until its victims end.",
+        "这次决策中只有 kube-scheduler 抢占，新 Pod 要等牺牲者终止。",
+    ),
+    (False, False): Words(
+        "Neither scheduler preempts in this decision.", "这次决策中两个调度器都没有抢占。"
+    ),
+}
+"""(Borg preempts, kube-scheduler preempts) → the caption of the outcome."""
 
 
 def beside_borg_film(
@@ -156,9 +171,9 @@ def _frames(pairs: Sequence[tuple[Moment, Moment]], title: Words, form: Form) ->
     )
     for stage, (borg, kube) in enumerate(pairs):
         shapes = (_half(SYSTEMS[0], borg, (0, 0)), rule, _half(SYSTEMS[1], kube, second))
-        scene = paper.scene(
-            shapes, title=title, caption=CAPTIONS[stage], stages=STAGES, stage=stage
-        )
+        preempts = (borg.board.is_harmful, kube.board.is_harmful)
+        caption = OUTCOMES[preempts] if stage == OUTCOME else CAPTIONS[stage]
+        scene = paper.scene(shapes, title=title, caption=caption, stages=STAGES, stage=stage)
         yield Frame(stage * 1_000_000, STAGES[stage].en, "", scene)
 
 

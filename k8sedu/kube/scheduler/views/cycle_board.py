@@ -172,7 +172,7 @@ class CycleBoards:
         weight.
         """
         counts = Counter(self._rejections.values())
-        yield Rule(Words("Filter plugins", "过滤插件"), state="heading")
+        yield Rule(Words("Filters", "过滤插件"), Words("nodes", "节点数"), "heading")
         for place, plugin in enumerate(self.filters, start=1):
             rule = Rule(plugin, f"−{counts[place]}" if counts[place] else "", "done")
             if moment.kind == "filter" and place == moment.filters:

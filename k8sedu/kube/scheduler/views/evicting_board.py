@@ -141,7 +141,9 @@ class PreemptionBoards:
             if place == stand.rounds:
                 row = row._replace(score=Score(values[row.name], name=name))
             if row.name not in asked.left:
-                why = _lost(name, values[row.name], asked.left[0], values[asked.left[0]])
+                # A node that loses a later round would be a confusing rival.
+                rival = stand.node or self.found.rounds[stand.rounds - 1].left[0]
+                why = _lost(name, values[row.name], rival, values[rival])
                 tasks = with_state(row.tasks, (task.name for task in row.tasks), "")
                 return row._replace(tasks=tasks, verdict=Verdict("dot", (why,)))
         return row

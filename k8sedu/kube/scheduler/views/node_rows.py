@@ -61,8 +61,8 @@ NO_SCORES = Words("nothing is scored", "不打分")
 
 def section(queue: str, tasks: Iterable[Task]) -> Section:
     """Return a part of the scheduling queue."""
-    aside = Words("until", "截止") if queue == "backoff" else ""
-    return Section(*QUEUES[queue], tuple(tasks), aside)
+    asides = {"active": Words("priority", "优先级"), "backoff": Words("until", "截止")}
+    return Section(*QUEUES[queue], tuple(tasks), asides.get(queue, ""))
 
 
 def resources_for(pod: Any, residents: Iterable[Iterable[Any]]) -> tuple[str, ...]:

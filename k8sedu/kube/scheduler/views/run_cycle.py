@@ -103,7 +103,7 @@ class RunCycle:
         self.board = self.board._replace(queue=now.queue, task=about)
         to = QUEUES.get(step.detail.get("to", ""), Words("the queue", "队列"))
         if self.victims:
-            note = Words("the victims keep their room until they end", "牺牲者终止之前仍占用资源")
+            note = Words("victims still hold their room", "牺牲者终止之前仍占用资源")
             self._land(self.pod._replace(state="planned"), note)
             self.board = self.board._replace(is_harmful=True)
             title = Words(

@@ -97,7 +97,7 @@ class Rule(NamedTuple):
     """A line of the list below the queue: a plugin or a criterion, or a heading."""
 
     text: str | Words
-    aside: str = ""
+    aside: str | Words = ""
     state: Literal["heading", "done", "acting", "ahead"] = "ahead"
 
 

@@ -172,9 +172,12 @@ def _requests(
             amount(bar.resource, asked[place]),
             number(bar.resource, asked[place]),
         ]
-        text = next((each for each in wordings if widest(each) + 6 <= wide), None)
+        # The machine's edge may divide the outline; the amount goes into the longer part.
+        inside = min((row.capacity[place] - min(used, row.capacity[place])) * bar.scale, wide)
+        left, part = (x, inside) if inside >= wide / 2 else (x + inside, wide - inside)
+        text = next((each for each in wordings if widest(each) + 6 <= part), None)
         if text is not None and used >= row.used(place):
-            at = x + wide / 2, y + high / 2
+            at = left + part / 2, y + high / 2
             yield Label(f"{name}/amount", *at, text, fill=f"text:{role}", halo="paper")
 
 

@@ -43,6 +43,18 @@ def test_another_task_can_be_chosen(runs: tuple[Trace, Trace]) -> None:
     assert texts["kube-scheduler/title"].startswith("batch-1 is assumed on")
 
 
+def test_the_last_caption_says_who_preempts(runs: tuple[Trace, Trace]) -> None:
+    """Victims are mentioned only for a scheduler that has chosen some."""
+    workload = borg.small_cell.workload(web_priority=200)
+    unequal = [system.simulate(workload, duration_ms=6_000) for system in (borg, scheduler)]
+    for pair, task, start in (
+        (runs, "web/0", "In Borg, a victim is queued again; in Kubernetes, it is deleted"),
+        (runs, "batch/1", "Neither scheduler preempts"),
+        (unequal, "web/0", "Only Borg preempts"),
+    ):
+        assert beside_borg_film(*pair, task=task).frames[-1].scene.caption.en.startswith(start)
+
+
 def test_runs_that_cannot_be_compared_are_refused(runs: tuple[Trace, Trace]) -> None:
     """Each mistake gives one sentence."""
     with pytest.raises(ScheduleError, match=r"expected a trace from borg\.simulate"):
