@@ -58,7 +58,7 @@ def _candidates(walk: Walk, node: Any) -> int | None:
         return None
     backends = backends_of(walk, node)
     if walk.mode == "userspace":  # this mode ignores traffic policies
-        return sum(backend.is_ready for backend in backends)
+        return len([backend for backend in backends if backend.is_ready])
     choice = choose(backends, port, node.settings)
     if walk.packet.destination == port.cluster_ip:
         return len(choice.local if port.is_internal_local else choice.cluster)
