@@ -111,7 +111,7 @@ class Laboratory(Explorer):
         wish, before = event.action or event.control or "", self.plan
         if wish in Draft._fields:
             self.draft = self.draft._replace(**{wish: int(event.value or 0)})
-            # A browser keeps its own playhead; a saved page needs to be told where to begin.
+            # A browser keeps its own playhead; a saved page needs the step to start at.
             return replace(self._dressed(self.film), start=None if self.is_watched else self.step)
         if wish == "follow":
             return self._follow((event.shape or "").partition("/")[2], event.time_us)

@@ -1,4 +1,4 @@
-"""The six pictures, each at the step that tells its story."""
+"""The six pictures, each at the step that shows its result."""
 
 from __future__ import annotations
 

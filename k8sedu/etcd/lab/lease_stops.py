@@ -9,7 +9,7 @@ from __future__ import annotations
 from k8sedu.trace import Step, Trace
 
 SECOND_US, APART_US = 1_000_000, 120_000
-"""A whole second is no stop if another stop is at most `APART_US` away."""
+"""A whole second gets no step if another step is at most `APART_US` away."""
 REACH_US = 3 * SECOND_US
 """Two stops are always closer than this."""
 ENTRIES = frozenset(

@@ -76,7 +76,7 @@ class _Band:
         name = f"{reign.start_us}/{reign.cause}"
         bottom = axis.bottom if reign.is_gap else wash_bottom
         if bottom is not None:
-            # A ground is no box that labels have to stay in, so it is not a `Rect`.
+            # Labels may extend beyond this background, so it is not a `Rect`.
             area = f"M0,0H{fixed(box.w)}V{fixed(bottom - box.y)}H0Z"
             yield Path(f"ground/{name}", area, x=box.x, y=box.y, fill=f"wash:{reign.role}")
         if reign.is_gap:
