@@ -21,13 +21,16 @@ SPEED = 10
 
 
 def test_each_exercise_expects_something() -> None:
-    """No command is run without a look at its output. `docs/trust.md` has the same number."""
+    """Each command prints a line, because only a missing line makes the test wait for the cluster.
+
+    `docs/trust.md` has the same number of exercises.
+    """
     exercises = [exercise for path in FILES for exercise in read_exercises(path)]
     assert len(exercises) == 135
     for exercise in exercises:
         assert exercise.commands, exercise.title
         for command in exercise.commands:
-            assert problems(command, "") or command.unwanted, command.text
+            assert problems(command, ""), command.text
 
 
 @pytest.mark.slow
