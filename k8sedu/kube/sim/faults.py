@@ -170,6 +170,7 @@ def _switch_kubelet(kubelet: Kubelet, *, works: bool) -> None:
 def _catch_up(cluster: Cluster, name: str) -> None:
     """Process the changes that a recovered node or API server has missed."""
     if name in cluster.kubelets.on:
+        cluster.proxies.catch_up(name)
         if cluster.kubelets.on[name].can_speak:
             cluster.kubelets.on[name].renew()
             cluster.kubelets.catch_up(name)

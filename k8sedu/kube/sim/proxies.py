@@ -76,13 +76,23 @@ class Proxy:
         self._period_us = cluster.settings.proxy_sync_ms * 1_000
         self._allowance_us, self._since_us = BURST * self._period_us, 0
         self.is_planned = False
+        self.unheard: dict[tuple[str, str], Change[Any]] = {}
+        """Kind and key → the last change of an object that has not reached the node yet."""
 
     def hear(self, change: Change[Any]) -> None:
-        """Handle a change of a Service or its endpoints."""
-        if not (self.works and self.cluster.kubelets.is_reachable(self.name)):
+        """Handle a change of a Service or its endpoints, as soon as the node can be reached."""
+        if self.works:
+            self.unheard[change.object.KIND, change.object.key] = change
+            self.catch_up()
+
+    def catch_up(self) -> None:
+        """Handle the changes that the node has not heard of, if it can be reached."""
+        if not (self.unheard and self.works and self.cluster.kubelets.is_reachable(self.name)):
             return
-        self.because = self.cluster.recording.step_of(change.object)
-        self.take(change)
+        for change in self.unheard.values():
+            self.because = self.cluster.recording.step_of(change.object)
+            self.take(change)
+        self.unheard.clear()
         self.plan()
 
     def take(self, change: Change[Any]) -> None:
@@ -173,7 +183,13 @@ class Proxies:
         if is_restart:
             # The process has missed changes, so it lists everything again, as the real one does.
             node_proxy.tracker = ChangeTracker(node_proxy.tracker.settings)
+            node_proxy.unheard.clear()
             self.join(node)
+
+    def catch_up(self, node: str) -> None:
+        """Give the kube-proxy of a node that is back the changes that it has missed."""
+        if node in self.on:
+            self.on[node].catch_up()
 
     def stop(self) -> None:
         """Stop all kube-proxies. The module `faults` can also stop a single kube-proxy."""

@@ -220,6 +220,19 @@ def test_only_a_node_has_a_disk_that_fills() -> None:
         kube.simulate(faults=["at 2s fill disk of etcd-1"], nodes=1)
 
 
+@pytest.mark.parametrize("outage", ["cut off", "stop"])
+def test_a_node_that_is_back_learns_the_services_that_it_missed(outage):
+    """No Pod runs on the node, so no later change of the endpoints could repair its rules."""
+    lines = [
+        "at 0s cordon node-2",
+        f"at 1s {outage} node-2 until 15s",
+        "at 2s create deployment web --image=web:1",
+        "at 2s expose deployment web --port=80",
+    ]
+    syncs = kube.simulate(commands=lines, duration_s=25).where("synced")
+    assert [step.time_ms // 1_000 for step in syncs if step.actor == "kube-proxy/node-2"] == [15]
+
+
 def test_a_restarted_kube_proxy_catches_up():
     """The node loses requests while its rules are stale, and none after kube-proxy is back."""
     lines = [
