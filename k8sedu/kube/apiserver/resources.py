@@ -171,14 +171,9 @@ class Catalog(Kinds):
 
     def of_kind(self, version: str, kind: str) -> Resource | None:
         """Return the resource of a kind."""
-        return next(
-            (
-                resource
-                for resource in self
-                if resource.version == version and resource.kind == kind
-            ),
-            None,
-        )
+        more = (*self._ordered, *self.others)
+        matching = (each for each in more if each.version == version and each.kind == kind)
+        return _kinds().get((version, kind)) or next(matching, None)
 
     def of(self, version: str, kind: str) -> type[ApiObject] | None:
         """Return the class of a kind in a version, or None if the server does not know it."""
@@ -287,6 +282,12 @@ def built_in() -> tuple[Resource, ...]:
 @cache
 def _places() -> dict[tuple[str, str], Resource]:
     return {(resource.version, resource.name): resource for resource in built_in()}
+
+
+@cache
+def _kinds() -> dict[tuple[str, str], Resource]:
+    # Reversed, so that the first resource of a kind is the one that stays.
+    return {(resource.version, resource.kind): resource for resource in reversed(built_in())}
 
 
 def _resource(line: Line) -> Resource:

@@ -294,12 +294,11 @@ def verb_of(words: list[str]) -> tuple[str, list[str]]:
     first, second = words[0], SHORT.get(words[1], words[1]) if len(words) > 1 else ""
     if f"{first} {second}" in VERBS:
         return f"{first} {second}", words[2:]
-    seconds = [name.partition(" ")[2] for name in VERBS if name.startswith(f"{first} ")]
     if f"{first} {second}" in ELSEWHERE:
         first = f"{first} {second}"
-        seconds = []
     if first in VERBS and (first != "create" or not second or second.startswith("-")):
         return first, words[1:]
+    seconds = [name.partition(" ")[2] for name in VERBS if name.startswith(f"{first} ")]
     if not seconds:
         if first in ELSEWHERE:
             raise CommandError(
