@@ -141,7 +141,11 @@ class Value:
         """
         kind: Any = type(self)
         given = self.__dict__
-        written = {wire: plain(given[name]) for name, wire in _written(kind, tuple(given))}
+        written = {}
+        for name, wire in _written(kind, tuple(given)):
+            value = given[name]
+            # Most fields are strings, and the call would cost more than the copy.
+            written[wire] = value if type(value) is str else plain(value)
         if "extra" in given:
             written.update({name: plain(value) for name, value in given["extra"].items()})
         return written

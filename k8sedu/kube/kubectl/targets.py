@@ -142,11 +142,9 @@ def targets_of(call: Call, words: Sequence[str]) -> list[Target]:
     """
     resources = served(call)
     named = {name for word in words for name in word.partition("/")[0].lower().split(",")}
-    for resource in resources:
+    for resource in (resource for resource in resources if resource.cls.IS_CUSTOM):
         api_group, _, version = resource.version.rpartition("/")
-        if resource.cls.IS_CUSTOM and any(
-            f"{name}.{version}.{api_group}" in named for name in resource.names
-        ):
+        if any(f"{name}.{version}.{api_group}" in named for name in resource.names):
             call.server.versions[resource.cls] = resource.version
     return targets(words, resources)
 
