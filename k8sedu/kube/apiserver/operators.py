@@ -1,8 +1,9 @@
-"""Which Pods seem to be operators, ingress controllers or load balancer controllers.
+"""Which Pods seem to be operators, ingress controllers, load balancer controllers or schedulers.
 
 In a real cluster, such a Pod acts on a new Certificate or Ingress. Here its program does not run,
 so the object never gets a status, and a learner would look for a mistake in the manifest. The
-permissions of a Pod's service account show which kinds it is meant to handle.
+permissions of a Pod's service account show which kinds it is meant to handle. A second scheduler
+is known by the `schedulerName` of the Pods that wait for it.
 """
 
 from __future__ import annotations
@@ -10,15 +11,21 @@ from __future__ import annotations
 from collections.abc import Iterable, Iterator, Mapping
 from typing import Any
 
+from k8sedu.kube.api.errors import CommandError
 from k8sedu.kube.api.objects.meta import ApiObject
 from k8sedu.kube.api.objects.pod import Pod
 from k8sedu.kube.api.objects.service import Service
+from k8sedu.kube.apiserver.printing.pod_specs import spec_of
 from k8sedu.kube.apiserver.rbac import Access, Attributes, covers, user_of_pod
 from k8sedu.kube.apiserver.resources import Resource
 
 IDLE = (
     "this simulation does not run the program of Pod {}, which seems to be the controller of this"
     " {}, so that Pod does not act on it"
+)
+NO_SCHEDULER = (
+    'this simulation cannot run a scheduler in a Pod, so a Pod that waits for "{}" stays Pending'
+    " until a client binds it"
 )
 
 
@@ -53,6 +60,7 @@ def _controls(rules: list[Mapping[str, Any]], resource: Resource) -> bool:
 
 def controller_warnings(found: ApiObject, resource: Resource, access: Access) -> Iterator[str]:
     """Yield a warning if the controller of a new object is a Pod, whose program does not run."""
+    yield from _about_scheduler(found)
     if not (needs_controller(resource) and awaits_controller(found)):
         return
     by_account: dict[str, Pod] = {}
@@ -63,3 +71,12 @@ def controller_warnings(found: ApiObject, resource: Resource, access: Access) ->
         if handled_by(pod, [resource], access):
             yield IDLE.format(pod.key, found.KIND)
             return
+
+
+def _about_scheduler(found: ApiObject) -> Iterator[str]:
+    try:
+        spec = spec_of(found)
+    except CommandError:  # the object has no Pod template
+        return
+    if spec.scheduler_name not in {"", "default-scheduler"} and not spec.node_name:
+        yield NO_SCHEDULER.format(spec.scheduler_name)

@@ -51,7 +51,7 @@ from k8sedu.kube.rest.forms import (
     whole_list,
 )
 from k8sedu.kube.rest.health import CHECKS, health
-from k8sedu.kube.rest.left_out import absence_warnings
+from k8sedu.kube.rest.left_out import absence_warnings, path_warnings, result_warnings
 from k8sedu.kube.rest.logs import FollowedLog, guesses_of, line_of, lines_of, runs
 from k8sedu.kube.rest.messages import (
     PEOPLE,
@@ -63,6 +63,7 @@ from k8sedu.kube.rest.messages import (
     refusal,
     written,
 )
+from k8sedu.kube.rest.mounted_data import before_change, update_warnings
 from k8sedu.kube.rest.parsing import document_of, duplicates_in, json_of, program_of
 from k8sedu.kube.rest.routes import NoPageError, place_of, verb_of, wanted_by
 from k8sedu.kube.rest.sessions import SHORT
@@ -130,7 +131,9 @@ class RestApi(Handler):
         try:
             answer = self._answer(request, now_ms)
         except NoPageError as error:
-            return Answer(404, f"{error}\n".encode(), TEXT)
+            return Answer(
+                404, f"{error}\n".encode(), TEXT, _as_headers(path_warnings(request.path))
+            )
         except ApiError as error:
             return refusal(error, pretty=pretty)
         if isinstance(answer, Answer | Stream | Upgrade):
@@ -174,11 +177,13 @@ class RestApi(Handler):
                 raise NoMetricsError
             usage = metrics_api.answer(request, place, self.server, self.nodes.metrics)
             return 200, usage, (metrics_api.MADE_UP,)
+        old = before_change(asked, self.server)
         try:
             reply = self.handle(asked, now_ms=now_ms, parse=partial(self.with_body, request))
         except NotFoundError as error:
             missing = refusal(error, pretty=request.is_for_people)
-            return missing._replace(headers=_as_headers(absence_warnings(place)))
+            reasons = (*absence_warnings(place), *path_warnings(request.path))
+            return missing._replace(headers=_as_headers(reasons))
         if place.subresource in SESSIONS:
             return Upgrade(place)
         if place.subresource == "log":
@@ -187,7 +192,12 @@ class RestApi(Handler):
             timeout_s = number_in(request.query, "timeoutSeconds")
             return Stream(reply.result, EventWriter(request, place.resource), timeout_s)
         document = self._in_form(request, place, reply.result, now_ms)
-        warnings = (*reply.warnings, *metrics_api.usage_warnings(reply.result))
+        warnings = (
+            *reply.warnings,
+            *metrics_api.usage_warnings(reply.result),
+            *result_warnings(asked, reply.result, self.access),
+            *update_warnings(old, reply.result, self.server),
+        )
         return 201 if reply.is_created else 200, document, warnings
 
     def _user(self, request: Request) -> User:

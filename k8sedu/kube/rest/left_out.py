@@ -1,35 +1,143 @@
-"""The objects that a cluster made by kubeadm has, and that this cluster leaves out.
+"""The objects and paths that a cluster made by kubeadm has, and that this cluster leaves out.
 
-Exam exercises ask for them by name. A bare `NotFound` would suggest a typo or a broken control
-plane, so a warning says why the object is missing.
+Exam exercises ask for them by name or by label, and bind their roles. A bare `NotFound` or an empty
+list would suggest a typo or a broken control plane, so a warning says why they are missing.
 
-Source: kubeadm, "Implementation details".
+Source: kubeadm, "Implementation details"; the objects and paths of a new API server, release 1.34.
 """
 
 from __future__ import annotations
 
 import re
+from collections.abc import Iterator
+from typing import Any, NamedTuple
 
-from k8sedu.kube.apiserver.handling.requests import Place
+from k8sedu.kube.api import selectors
+from k8sedu.kube.apiserver.handling.requests import ApiRequest, Place
+from k8sedu.kube.apiserver.listing import Listing
+from k8sedu.kube.apiserver.rbac import RBAC, Access
 
+
+class LeftOut(NamedTuple):
+    """A group of missing objects."""
+
+    resources: str
+    """A pattern for the name of their resource."""
+    namespace: str
+    names: str
+    """A pattern for their names."""
+    warning: str
+    labels: str = ""
+    """A pattern for the label selectors that find them; by default, the empty selector."""
+
+
+def _left_out(what: str) -> str:
+    return f"this simulation leaves out {what}; a kubeadm cluster has them"
+
+
+CONTROL_PLANE = "etcd|kube-(apiserver|controller-manager|scheduler)"
+SYSTEM_ROLES = (
+    "kubeadm:.*|extension-apiserver-authentication-reader|system:(:.*|controller:.*"
+    "|certificates.k8s.io:.*|heapster|kube-(aggregator|controller-manager|dns|scheduler)"
+    "|kubelet-api-admin|monitoring|node(-bootstrapper|-problem-detector|-proxier)?"
+    "|persistent-volume-provisioner|volume-scheduler)"
+)
+NO_ROLES = _left_out("the roles of the control plane and the kubelets")
 LEFT_OUT = (
-    (
-        "kube-system/pods/(etcd|kube-(apiserver|controller-manager|scheduler))(-.*)?",
+    LeftOut(
+        "pods",
+        "kube-system",
+        f"({CONTROL_PLANE})(-.*)?",
         "this simulation has no Pods or logs for the control plane; a kubeadm cluster has them",
+        labels=rf".*\b(component\b.*\b({CONTROL_PLANE})|tier\b.*\bcontrol-plane)\b.*",
     ),
-    (
-        "kube-system/configmaps/(kube-proxy|kubeadm-config|kubelet-config)",
+    LeftOut(
+        "nodes",
+        "",
+        ".*(control-?plane|master).*",
+        "this simulation has no control plane node; a kubeadm cluster has one",
+        labels="node-role.kubernetes.io/(control-plane|master)=?",
+    ),
+    LeftOut(
+        "configmaps",
+        "kube-system",
+        "kube-proxy|kubeadm-config|kubelet-config|extension-apiserver-authentication",
         "this simulation leaves out this ConfigMap; a kubeadm cluster has it",
     ),
-    (
-        "/nodes/.*(control-?plane|master).*",
-        "this simulation has no control plane node; a kubeadm cluster has one",
+    LeftOut(
+        "configmaps",
+        "kube-public",
+        "cluster-info",
+        "this simulation leaves out this ConfigMap; a kubeadm cluster has it",
+    ),
+    LeftOut("clusterroles|clusterrolebindings", "", SYSTEM_ROLES, NO_ROLES),
+    LeftOut("roles|rolebindings", "kube-system", SYSTEM_ROLES, NO_ROLES),
+    LeftOut(
+        "leases",
+        "kube-system",
+        f"{CONTROL_PLANE}|apiserver-.*",
+        _left_out("the Leases of the control plane"),
+    ),
+    LeftOut(
+        "apiservices",
+        "",
+        r"v\d\.(apps|autoscaling|batch|policy|.*\.k8s\.io)?",
+        _left_out("the APIServices of the built-in APIs"),
+    ),
+    LeftOut(
+        "csinodes|flowschemas|ipaddresses|prioritylevelconfigurations|servicecidrs",
+        "",
+        ".*",
+        _left_out("the objects of this kind"),
     ),
 )
-"""A pattern for `namespace/resource/name`, and the warning for the objects that match."""
+PATHS = (
+    (r"/api/v1/nodes/[^/]+/proxy(/.*)?", "the endpoints of the kubelets"),
+    (r"/|/(metrics|debug)(/.*)?", "the index, the metrics and the profiles of the API server"),
+    (r"/readyz/(etcd-readiness|informer-sync|shutdown)", "some checks of the API server"),
+)
+"""A pattern for the missing paths, and what they serve."""
+
+
+def path_warnings(path: str) -> list[str]:
+    """Return the warnings for a path that was not found.
+
+    >>> path_warnings("/api/v1/nodes/node-1/proxy/configz"), path_warnings("/typo")
+    (['this simulation leaves out the endpoints of the kubelets; a kubeadm cluster has them'], [])
+    """
+    return [_left_out(what) for pattern, what in PATHS if re.fullmatch(pattern, path)]
 
 
 def absence_warnings(place: Place) -> list[str]:
     """Return the warnings for a request whose object was not found."""
-    key = f"{place.namespace or ''}/{place.resource.name}/{place.name}"
-    return [warning for pattern, warning in LEFT_OUT if re.fullmatch(pattern, key)]
+    return _about_name(place.resource.name, place.namespace, place.name)
+
+
+def result_warnings(asked: ApiRequest, result: Any, access: Access) -> Iterator[str]:
+    """Yield the warnings for an empty list, and for a new binding whose role is left out."""
+    place = asked.place
+    if isinstance(result, Listing) and not result.items and not asked.options.get("fieldSelector"):
+        selector = str(selectors.parse(asked.options.get("labelSelector", "")))
+        yield from (
+            group.warning
+            for group in LEFT_OUT
+            if re.fullmatch(group.resources, place.resource.name)
+            and place.namespace in {"", group.namespace}
+            and re.fullmatch(group.labels, selector)
+        )
+    if asked.verb == "create" and place.resource.group == RBAC:
+        role = result.document().get("roleRef")
+        if role and access.role(role, place.namespace) is None:
+            namespace = place.namespace if role["kind"] == "Role" else ""
+            warnings = _about_name(f"{role['kind'].lower()}s", namespace, role["name"])
+            yield from (f'"{role["name"]}" grants nothing here: {text}' for text in warnings)
+
+
+def _about_name(resource: str, namespace: str, name: str) -> list[str]:
+    return [
+        group.warning
+        for group in LEFT_OUT
+        if re.fullmatch(group.resources, resource)
+        and group.namespace == namespace
+        and re.fullmatch(group.names, name)
+    ]

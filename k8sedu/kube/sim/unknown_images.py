@@ -14,7 +14,14 @@ from k8sedu.kube.kubelet.behavior import Behavior
 from k8sedu.kube.kubelet.image_servers.servers import server_in
 from k8sedu.kube.kubelet.known_images.entrypoints import command_line
 from k8sedu.kube.kubelet.known_images.tags import NEWEST
-from k8sedu.kube.kubelet.registry import SYSTEMS, is_placeholder, is_server, knows_image, short_name
+from k8sedu.kube.kubelet.registry import (
+    SYSTEMS,
+    is_placeholder,
+    is_rebuilt,
+    is_server,
+    knows_image,
+    short_name,
+)
 from k8sedu.kube.kubelet.shell.programs import PROGRAMS
 
 HOOK = "helm.sh/hook"
@@ -88,7 +95,9 @@ def _program_guess(container: Container, behavior: Behavior) -> str:
     probes = (container.startup_probe, container.readiness_probe, container.liveness_probe)
     is_probed = any(probe is not None for probe in probes)
     is_made_up = is_placeholder(container.image) and not container.command
-    if server_in(container) is not None or (is_made_up and not is_probed):
+    # A rebuilt server has its own start script, which may exit without certain variables.
+    is_known = server_in(container) is not None and not is_rebuilt(container.image)
+    if is_known or (is_made_up and not is_probed):
         return ""
     health = " and is healthy" * is_probed
     return f"does not know {about}, and assumes that it runs until it is stopped{health}"

@@ -18,6 +18,7 @@ from k8sedu.kube.sim.settings import Settings
 SETTINGS = Settings(nodes=1, etcd_members=0, requests_per_s=0, system_objects=True)
 PODS = "/api/v1/namespaces/default/pods"
 SYSTEM = "/api/v1/namespaces/kube-system"
+RBAC = "/apis/rbac.authorization.k8s.io/v1"
 CONTAINERS: dict[str, dict[str, Any]] = {
     "plain": {"image": "nginx"},
     "probed": {"image": "nginx", "readinessProbe": {"httpGet": {"port": 80}}},
@@ -75,6 +76,13 @@ def test_metrics_say_that_they_are_made_up(api: Api, path: str) -> None:
         f"{SYSTEM}/pods/etcd-first/log",
         f"{SYSTEM}/configmaps/kube-proxy",
         "/api/v1/nodes/controlplane",
+        "/api/v1/nodes/node-1/proxy/stats/summary",
+        "/api/v1/namespaces/kube-public/configmaps/cluster-info",
+        "/apis/coordination.k8s.io/v1/namespaces/kube-system/leases/kube-scheduler",
+        "/apis/networking.k8s.io/v1/servicecidrs/kubernetes",
+        f"{RBAC}/clusterroles/system:kube-scheduler",
+        f"{RBAC}/namespaces/kube-system/roles/extension-apiserver-authentication-reader",
+        "/metrics",
     ],
 )
 def test_a_missing_object_of_kubeadm_is_explained(api: Api, path: str) -> None:
@@ -88,6 +96,81 @@ def test_a_missing_object_of_kubeadm_is_explained(api: Api, path: str) -> None:
 def test_any_other_missing_object_has_no_warning(api: Api, path: str) -> None:
     """A real cluster lacks it, too."""
     assert api.get(path) == (404, "")
+
+
+@pytest.mark.parametrize(
+    ("path", "is_left_out"),
+    [
+        (f"{SYSTEM}/pods?labelSelector=component%3Dkube-apiserver", True),
+        ("/api/v1/pods?labelSelector=tier%3Dcontrol-plane", True),
+        ("/api/v1/nodes?labelSelector=node-role.kubernetes.io/control-plane", True),
+        ("/apis/networking.k8s.io/v1/servicecidrs", True),
+        (f"{PODS}?labelSelector=component%3Detcd", False),
+        (f"{SYSTEM}/pods?labelSelector=component%3Dweb", False),
+        ("/api/v1/persistentvolumes", False),
+    ],
+)
+def test_an_empty_list_says_what_kubeadm_would_show(api: Api, path: str, is_left_out: bool) -> None:
+    """Exercises find the control plane by its labels as often as by its names."""
+    status, warning = api.get(path)
+    assert status == 200
+    assert ("a kubeadm cluster has" in warning) is is_left_out
+
+
+@pytest.mark.parametrize(
+    ("role", "count"), [("system:volume-scheduler", 1), ("system:typo", 0), ("view", 0)]
+)
+def test_a_binding_says_that_its_role_is_left_out(api: Api, role: str, count: int) -> None:
+    """The same binding grants permissions in a real cluster."""
+    binding = {"metadata": {"name": role}, "roleRef": {"kind": "ClusterRole", "name": role}}
+    request = Request("POST", f"{RBAC}/clusterrolebindings", body=json.dumps(binding).encode())
+    status, warnings = api.send(request)
+    assert (status, len(warnings)) == (201, count)
+
+
+@pytest.mark.parametrize(("scheduler", "count"), [("second", 1), ("default-scheduler", 0)])
+def test_a_pod_says_that_its_scheduler_cannot_run(api: Api, scheduler: str, count: int) -> None:
+    """Otherwise, a learner would search a correct manifest of the scheduler for a mistake."""
+    spec = {"schedulerName": scheduler, "containers": [{"name": "app", "image": "nginx"}]}
+    body = json.dumps({"metadata": {"name": scheduler}, "spec": spec}).encode()
+    status, warnings = api.send(Request("POST", PODS, body=body))
+    assert status == 201
+    assert sum("stays Pending" in warning for warning in warnings) == count
+
+
+def test_a_change_of_mounted_data_says_that_a_kubelet_is_slower(api: Api) -> None:
+    """Only new data in a volume without a subPath reaches a running Pod."""
+    volumes = [
+        {"name": "a", "configMap": {"name": "whole"}},
+        {"name": "b", "configMap": {"name": "part"}},
+        {"name": "c", "projected": {"sources": [{"secret": {"name": "key"}}]}},
+    ]
+    mounts = [{"name": name, "mountPath": f"/{name}"} for name in "abc"]
+    mounts[1]["subPath"] = "x"
+    container = {"name": "app", "image": "nginx", "volumeMounts": mounts}
+    pod = {"metadata": {"name": "reader"}, "spec": {"volumes": volumes, "containers": [container]}}
+    for kind in ("configmap whole", "configmap part", "configmap key", "secret generic key"):
+        api.live.type(f"create {kind} --from-literal=x=1")
+    api.send(Request("POST", PODS, body=json.dumps(pod).encode()))
+    api.live.go_on(until_us=api.live.now_us + 10_000_000)
+
+    def warns(path: str) -> bool:
+        headers = {"content-type": "application/merge-patch+json"}
+        whole = f"/api/v1/namespaces/default/{path}"
+        request = Request("PATCH", whole, headers=headers, body=b'{"data": {"x": "Mg=="}}')
+        status, warnings = api.send(request)
+        assert status == 200
+        return any("a real kubelet can take a minute" in warning for warning in warnings)
+
+    paths = ["configmaps/whole"] * 2 + ["configmaps/part", "configmaps/key", "secrets/key"]
+    assert [warns(path) for path in paths] == [True, False, False, False, True]
+
+
+def test_a_rebuilt_server_says_that_its_start_is_assumed(api: Api) -> None:
+    """The real image exits unless a variable sets or waives its password."""
+    api.live.type("run cache --image=bitnami/redis")
+    api.live.go_on(until_us=api.live.now_us + 10_000_000)
+    assert "assumes that it runs until it is stopped" in api.get(f"{PODS}/cache/log")[1]
 
 
 def test_a_log_says_that_it_lacks_the_requests_of_probes(api: Api) -> None:

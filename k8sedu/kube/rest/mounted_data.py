@@ -1,0 +1,64 @@
+"""The warning about a change to a ConfigMap or Secret that a running Pod has mounted.
+
+The files change at once here. A learner who relied on that would take the old content in a real
+Pod for a mistake.
+
+Source: Kubernetes documentation, "ConfigMaps", "Mounted ConfigMaps are updated automatically".
+"""
+
+from __future__ import annotations
+
+from collections.abc import Iterator
+from typing import Any
+
+from k8sedu.kube.api.objects.meta import ApiObject
+from k8sedu.kube.api.objects.pod import Pod
+from k8sedu.kube.apiserver.handling.requests import ApiRequest
+from k8sedu.kube.apiserver.server import ApiServer
+
+SOURCES = {"ConfigMap": "configMap", "Secret": "secret"}
+"""Kind → its field in a volume."""
+AT_ONCE = (
+    "this simulation updates the files of a mounted {} at once; a real kubelet can take a minute"
+    " or more"
+)
+
+
+def before_change(asked: ApiRequest, server: ApiServer) -> ApiObject | None:
+    """Return the ConfigMap or Secret that a request is about to change, if any."""
+    resource, namespace, name, _ = asked.place
+    is_change = asked.verb in {"patch", "update"} and not asked.options.get("dryRun")
+    if not is_change or resource.cls.BUILT_IN not in SOURCES:
+        return None
+    return server.storage.get(resource.cls, namespace, name)
+
+
+def update_warnings(old: ApiObject | None, new: Any, server: ApiServer) -> Iterator[str]:
+    """Yield a warning if a change has reached the files of a running Pod."""
+    if old is None or _data(old) == _data(new):
+        return
+    pods = server.storage.all(Pod, old.namespace)
+    if any(pod.status.phase == "Running" and _follows(pod, old) for pod in pods):
+        yield AT_ONCE.format(old.KIND)
+
+
+def _data(found: ApiObject) -> tuple[Any, Any]:
+    document = found.document()
+    return document.get("data"), document.get("binaryData")
+
+
+def _follows(pod: Pod, found: ApiObject) -> bool:
+    """Return whether a Pod mounts an object without a `subPath`, which is never updated."""
+    mounted = {
+        mount.name
+        for container in (*pod.spec.init_containers, *pod.spec.containers)
+        for mount in container.volume_mounts
+        if not (mount.sub_path or mount.sub_path_expr)
+    }
+    volumes = (volume.document() for volume in pod.spec.volumes if volume.name in mounted)
+    sources = (
+        source.get(SOURCES[found.KIND]) or {}
+        for volume in volumes
+        for source in (volume.get("projected") or {}).get("sources") or [volume]
+    )
+    return any(found.name in {source.get("name"), source.get("secretName")} for source in sources)
