@@ -18,38 +18,19 @@ from k8sedu.kube.kubelet.file_modes import mode_of
 from k8sedu.kube.kubelet.known_images.systems import security_of, system_of, user_of
 from k8sedu.kube.kubelet.non_root import is_official
 from k8sedu.kube.kubelet.registry import SYSTEMS, knows_image, short_name
+from k8sedu.kube.kubelet.shell.ignored_options import ignored_options
 from k8sedu.kube.kubelet.shell.installed import lacks
 from k8sedu.kube.kubelet.shell.shell import PARTLY_KNOWN, Inside, Output, missing_folder
 from k8sedu.kube.kubelet.shell.text_tools import options
 from k8sedu.kube.kubelet.shell.unknown_programs import NOT_FOUND
 from k8sedu.kube.kubelet.volumes import spot_of
 
-OPTIONS: Mapping[str, str] = {
-    "cat": "",
-    "cp": "LRafpr",
-    "date": "IRu",
-    "du": "hs",
-    "grep": "EFceiqv",
-    "hostname": "Ii",
-    "ls": "1Ral",
-    "mv": "f",
-    "set": "e",
-    "sort": "ru",
-    "stat": "Lc",
-    "sysctl": "anw",
-    "touch": "",
-    "uniq": "",
-    "wc": "clw",
-}
-"""Program → its short options that are supported. The program ignores all others."""
 WRAPPER = re.compile(r"command|env|exec|nohup|time|timeout|\w+=.*|[\d.]+[sm]?")
 """The words that can precede a program, as in `env A=1 timeout 2 curl`."""
-FIND_OPTIONS = {"-maxdepth", "-name", "-print", "-type"}
 INSTALLS = "installs no packages, and makes up the output of"
 SIMPLIFIED: Mapping[str, str] = {
     **dict.fromkeys(("apk", "apt", "apt-get"), INSTALLS),
     **dict.fromkeys(("df", "free", "uptime"), "makes up the numbers of"),
-    "dig": "always applies the search domains, unlike the real",
     "mysql": "checks no password and runs no statements for",
     "ping": "applies no NetworkPolicies to",
 }
@@ -69,6 +50,8 @@ WITHOUT_PACKAGES = {"alpine", "busybox", "debian", "httpd", "nginx", "redis", "u
 NEW_NSLOOKUP = {"alpine": (3, 11), "busybox": (1, 29)}
 """Image → its first version whose `nslookup` applies the search domains in its own way."""
 UNCHECKED = "this simulation does not check file permissions"
+MODE_TESTS = {"-L", "-O", "-S", "-b", "-c", "-h", "-p", "-w", "-x"}
+"""The conditions of `test` that every existing file meets here."""
 EXECUTABLE = 0o111
 GROUP_READS, OTHERS_READ = 0o040, 0o004
 
@@ -180,28 +163,9 @@ def is_absent(container: Container, program: str) -> bool:
 
 
 def _about_options(words: list[str]) -> Iterator[str]:
-    """Yield a notice about the options that a program ignores.
-
-    >>> list(_about_options(["grep", "-iA", "2", "error"])), list(_about_options(["ls", "-la"]))
-    (['this simulation ignores -A in "grep"'], [])
-    """
     name = words[0].rpartition("/")[2]
-    given = [word for word in words[1:] if re.match(r"--?[A-Za-z]", word)]
-    ignored: list[str] = []
-    if name == "find":
-        ignored = [option for option in given if option not in FIND_OPTIONS]
-    elif name in OPTIONS:
-        ignored = [part for option in given for part in _ignored(option, OPTIONS[name])]
-    if ignored:
-        yield f'this simulation ignores {", ".join(dict.fromkeys(ignored))} in "{name}"'
-
-
-def _ignored(option: str, supported: str) -> list[str]:
-    if option.startswith("--"):
-        return [option]
-    if option.startswith(("-Is", "-c%")):  # the rest of the word is a value
-        return []
-    return [f"-{letter}" for letter in option[1:] if letter.isalpha() and letter not in supported]
+    if ignored := ", ".join(ignored_options(words)):
+        yield f'this simulation ignores {ignored} in "{name}"'
 
 
 def _about_missing_files(
@@ -249,6 +213,8 @@ def _about_claims(paths: list[str], inside: Inside) -> Iterator[str]:
 
 def _about_modes(words: list[str], inside: Inside) -> Iterator[str]:
     pod, container, _ = inside.site
+    if words[0] in {"[", "[[", "test"} and MODE_TESTS.intersection(words):
+        yield f'{UNCHECKED} or links in "{words[0]}", only whether the file exists'
     if words[0] == "chmod" and user_of(pod, container):
         yield f"{UNCHECKED}, or whether this user may change them"
     path = inside.path(words[0])

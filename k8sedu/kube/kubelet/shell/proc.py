@@ -58,8 +58,10 @@ def mounts(site: Site) -> Iterator[Mount]:
     yield Mount("overlay", "/", DISK_KIB, bool(security.get("readOnlyRootFilesystem")))
     yield Mount("tmpfs", "/dev", 64 * 2**10)
     for mount in site.container.volume_mounts:
-        place, _, _, is_writable = spot_of(site, mount.mount_path.rstrip("/"))
-        is_memory = place.in_memory or place.scope == "object"
+        place, _, volume, is_writable = spot_of(site, mount.mount_path.rstrip("/"))
+        # The kubelet keeps the files of a ConfigMap on disk, and those of other objects in memory.
+        is_config_map = volume is not None and "configMap" in volume.document()
+        is_memory = place.in_memory or (place.scope == "object" and not is_config_map)
         size_kib = MEMORY_KIB if is_memory else DISK_KIB
         device = "tmpfs" if is_memory else "/dev/sda1"
         yield Mount(device, mount.mount_path, size_kib, not is_writable)

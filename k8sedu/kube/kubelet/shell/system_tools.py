@@ -15,7 +15,8 @@ from itertools import pairwise
 
 from k8sedu.kube.kubelet.file_modes import changed_mode, mode_of, owner_of, text_of
 from k8sedu.kube.kubelet.known_images.systems import KERNEL, user_of
-from k8sedu.kube.kubelet.shell.proc import CAPABILITIES, MEMORY_KIB, capabilities, mounts
+from k8sedu.kube.kubelet.shell.dig import dig
+from k8sedu.kube.kubelet.shell.proc import CAPABILITIES, MEMORY_KIB, Mount, capabilities, mounts
 from k8sedu.kube.kubelet.shell.shell import DEPTH, Inside, Output
 from k8sedu.kube.kubelet.shell.text_filters import values_of
 from k8sedu.kube.kubelet.volumes import spot_of
@@ -47,14 +48,20 @@ def _size(kib: int, *, is_short: bool) -> str:
     return f"{kib}.0K" if kib else "0"
 
 
+def _mount_of(inside: Inside, word: str) -> Mount:
+    """Return the innermost file system that contains a path."""
+    path = f"{inside.path(word)}/"
+    outer = [each for each in mounts(inside.site) if path.startswith(f"{each.path.rstrip('/')}/")]
+    return max(outer, key=lambda each: len(each.path))
+
+
 def _df(inside: Inside, words: list[str]) -> Output:
     options, paths = values_of(words, "")
     is_short = "h" in options
     head = ("Size", "Used") if is_short else ("1K-blocks", "Used")
     rows = [f"{'Filesystem':<20} {head[0]:>9} {head[1]:>9} Available Use% Mounted on"]
-    for device, path, kib, _ in mounts(inside.site):
-        if paths and not any(inside.path(wanted).startswith(path) for wanted in paths):
-            continue
+    shown = [_mount_of(inside, path) for path in paths] or mounts(inside.site)
+    for device, path, kib, _ in shown:
         used = kib // 5 if device != "tmpfs" else 0
         sizes = [_size(amount, is_short=is_short) for amount in (kib, used, kib - used)]
         percent = f"{100 * used // kib}%"
@@ -233,9 +240,19 @@ def _ip(inside: Inside, words: list[str]) -> Output:
         if not _may_change_network(inside):
             return Output(error="ip: RTNETLINK answers: Operation not permitted\n", code=2)
         return Output(notices=('this simulation accepts "ip", but does not change the network',))
-    if words[:1] in (["route"], ["r"]):
+    subject = next((word for word in words if not word.startswith("-")), "address")
+    if "route".startswith(subject):
         gateway = f"{inside.address.rpartition('.')[0]}.1"
         return Output(f"default via {gateway} dev eth0\n")
+    output = _interfaces(inside)
+    if "link".startswith(subject):
+        return Output(re.sub(r" +inet .*\n", "", output.text))
+    if "address".startswith(subject):
+        return output
+    return Output(notices=(f'this simulation does not have "ip {subject}"',))
+
+
+def _interfaces(inside: Inside) -> Output:
     return Output(
         "1: lo: <LOOPBACK,UP,LOWER_UP> mtu 65536 qdisc noqueue qlen 1000\n"
         "    inet 127.0.0.1/8 scope host lo\n"
@@ -274,32 +291,6 @@ def _getent(inside: Inside, words: list[str]) -> Output:
     addresses = own or _addresses(inside, words[1])
     lines = [f"{address:<15} {words[1]}\n" for address in addresses]
     return Output("".join(lines), code=0 if lines else 2)
-
-
-def _dig(inside: Inside, words: list[str]) -> Output:
-    """Look up the addresses of a name in DNS, as `dig +short` and `dig +noall +answer` do."""
-    signs = {word for word in words if word.startswith("+")}
-    plain = [word for word in words if not word.startswith(("+", "-", "@"))]
-    name, kind = (plain or ["."])[0], (plain[1:] or ["A"])[0].upper()
-    output = inside.fetch(["dig", name, kind], "") if inside.fetch is not None else Output(code=9)
-    if output.code:
-        return output
-    records = [line.split(" ", 2) for line in output.text.splitlines()]
-    values = [
-        value if made in {"A", "AAAA"} else f"{value.rstrip('.')}." for _, made, value in records
-    ]
-    answers = [
-        f"{owner.rstrip('.')}.\t30\tIN\t{made}\t{value}\n"
-        for (owner, made, _), value in zip(records, values, strict=True)
-    ]
-    if "+short" in signs:
-        return Output("".join(f"{value}\n" for value in values))
-    if "+noall" in signs:
-        return Output("".join(answers))
-    status = "NOERROR" if answers else "NXDOMAIN"
-    question = f";; QUESTION SECTION:\n;{name.rstrip('.')}.\t\tIN\t{kind}\n"
-    section = "\n;; ANSWER SECTION:\n" * bool(answers) + "".join(answers)
-    return Output(f";; ->>HEADER<<- opcode: QUERY, status: {status}\n{question}{section}")
 
 
 def ping(inside: Inside, words: list[str]) -> Output:
@@ -350,7 +341,7 @@ SYSTEM_TOOLS: Mapping[str, Callable[[Inside, list[str]], Output]] = {
     "apt-get": _install,
     "chmod": _chmod,
     "df": _df,
-    "dig": _dig,
+    "dig": dig,
     "du": _du,
     "find": _find,
     "free": _free,

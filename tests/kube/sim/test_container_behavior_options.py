@@ -1,0 +1,89 @@
+"""Tests for the options of the programs in a served cluster: each one works or causes a notice."""
+
+from __future__ import annotations
+
+import pytest
+
+from k8sedu.kube.kubelet.shell.ignored_options import CHECKED, ignored_options
+from tests.kube.sim.test_container_behavior import ASLEEP, EMPTY_DIR, Served, mounted, pod
+
+FULL_NAME = "web.default.svc.cluster.local"
+
+
+@pytest.fixture(scope="module")
+def served() -> Served:
+    """Return a cluster with a server, and a Pod that has three kinds of volumes."""
+    volumes = {
+        "/data": EMPTY_DIR,
+        "/settings": {"configMap": {"name": "none", "optional": True}},
+        "/secret": {"secret": {"secretName": "none", "optional": True}},
+    }
+    tools = mounted("tools", "busybox", volumes, args=ASLEEP)
+    return Served(pod("web", "nginx"), tools)
+
+
+@pytest.mark.parametrize("program", sorted(CHECKED))
+def test_every_program_reports_an_option_that_it_does_not_know(program: str) -> None:
+    """The rule needs no entry for a program."""
+    assert ignored_options([program, "--unheard-of", "-J"]) == ["--unheard-of", "-J"]
+
+
+@pytest.mark.parametrize(
+    ("command", "notice"),
+    [
+        ("curl --resolve shop:80:192.0.2.1 web", 'ignores --resolve in "curl"'),
+        ("curl -su ann:key web", 'ignores -u in "curl"'),
+        ("echo a | awk -v n=1 '{print n}'", 'ignores -v in "awk"'),
+        ("mkdir -m 700 /tmp/a", 'ignores -m in "mkdir"'),
+        ("tar -czf /tmp/a.tgz /data", 'ignores -z in "tar"'),
+        ("[ -w /etc/hosts ]", "does not check file permissions"),
+        ("ip neigh", 'does not have "ip neigh"'),
+        ("dig +trace web", 'ignores +trace in "dig"'),
+        ("dig @192.0.2.1 web", 'ignores @192.0.2.1 in "dig"'),
+        ("dig TXT web", "no DNS records of type TXT"),
+    ],
+)
+def test_an_option_without_effect_is_named(served: Served, command: str, notice: str) -> None:
+    """Each of these commands would otherwise seem to have done what it says."""
+    assert notice in served.notices("client", command)
+
+
+@pytest.mark.parametrize(
+    "command",
+    [
+        "wget -qO- -T 2 --spider web",
+        "echo -x | cut -dx -f -1 | head -n1 | tail -1 | base64 -w0 | base64 --decode",
+        "nc -zvw2 web 80",
+        "date -Iseconds; ip -4 a; ip link; ip route",
+        "touch /tmp/b; chmod -x /tmp/b; [ -f /tmp/b ] && rm -rf /tmp/b",
+    ],
+)
+def test_a_supported_option_has_no_notice(served: Served, command: str) -> None:
+    """The value of an option is not taken for more options."""
+    assert not served.notices("client", command)
+
+
+def test_dig_reads_its_question_in_any_order(served: Served) -> None:
+    """The type may precede the name, follow it, or be the value of `-t`."""
+    name = f"_p80._tcp.{FULL_NAME}"
+    for question in (f"SRV {name}", f"{name} srv", f"-t SRV {name}", f"{name} IN SRV"):
+        assert served.run("client", f"dig +short {question}") == f"0 100 80 {FULL_NAME}."
+    assert served.run("client", f"dig +short -x $(dig +short {FULL_NAME})") == f"{FULL_NAME}."
+
+
+def test_dig_applies_the_search_domains_only_on_request(served: Served) -> None:
+    """A name that exists with another type is not NXDOMAIN."""
+    assert "NXDOMAIN" in served.run("client", "dig web")
+    assert served.run("client", "dig +short +search web").startswith("10.")
+    assert "NOERROR" in served.run("client", f"dig AAAA {FULL_NAME}")
+
+
+def test_df_shows_only_the_file_system_of_each_path(served: Served) -> None:
+    """A Secret is in memory, and a ConfigMap on the node's disk."""
+    rows = served.run("tools", "df /data/a /database /settings /secret").splitlines()[1:]
+    assert [(row.split()[0], row.split()[-1]) for row in rows] == [
+        ("/dev/sda1", "/data"),
+        ("overlay", "/"),
+        ("/dev/sda1", "/settings"),
+        ("tmpfs", "/secret"),
+    ]
