@@ -253,6 +253,12 @@ class Commands:
         )
         return printed + [line for _, line in self.server_logs.get(container_id, [])]
 
+    def has_open_line(self, container_id: str) -> bool:
+        """Return whether a command has printed the start of a line, but not yet its end."""
+        script = self.scripts.get(container_id)
+        pieces = script.output.written if script is not None else []
+        return bool(pieces) and not pieces[-1].text.endswith("\n")
+
     def log_times(self, container_id: str) -> list[int]:
         """Return the time of each line in `logs`."""
         times, script, is_open = list[int](), self.scripts.get(container_id), False

@@ -120,7 +120,10 @@ class Containers:
             return "", None
         lines = worker.runtime.logs(record.id, now_ms=self.cluster.now_ms) or []
         age_ms = self.cluster.now_ms - record.started_ms if record.state == "running" else None
-        return "".join(f"{line}\n" for line in lines), age_ms
+        text = "".join(f"{line}\n" for line in lines)
+        # A client counts the characters that it has seen, so the text may only grow at its end.
+        is_open = age_ms is not None and worker.runtime.commands.has_open_line(record.id)
+        return text.removesuffix("\n") if is_open else text, age_ms
 
     def page(self, pod: Pod) -> str:
         """Return the start page that a Pod serves."""

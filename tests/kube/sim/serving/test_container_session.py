@@ -72,6 +72,18 @@ def test_exec_and_attach_print_notices_apart_from_the_output(served: ServedClust
         assert (received[OUT], received[ERR]) == expected
 
 
+def test_attach_loses_nothing_of_a_line_that_grows(served: ServedCluster) -> None:
+    """A load generator prints its responses without line breaks."""
+    served.do("run dots --image=busybox -- sh -c 'while true; do printf ab; sleep 1; done'")
+    served.skip(10)
+    place = place_of("/api/v1/namespaces/default/pods/dots/attach", Catalog())
+    before, _ = served.printed(place, "dots")
+    served.skip(3)
+    after, _ = served.printed(place, "dots")
+    assert before
+    assert after.startswith(f"{before}ab")
+
+
 def _receive(received: dict[int, bytes], channel: int, data: bytes) -> None:
     received[channel] += data
 
