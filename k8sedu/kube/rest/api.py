@@ -131,9 +131,10 @@ class RestApi(Handler):
         try:
             answer = self._answer(request, now_ms)
         except NoPageError as error:
-            return Answer(
-                404, f"{error}\n".encode(), TEXT, _as_headers(path_warnings(request.path))
-            )
+            if reasons := path_warnings(request.path):
+                # kubectl drops the warnings of an error in plain text.
+                return refusal(UnknownResourceError())._replace(headers=_as_headers(reasons))
+            return Answer(404, f"{error}\n".encode(), TEXT)
         except ApiError as error:
             return refusal(error, pretty=pretty)
         if isinstance(answer, Answer | Stream | Upgrade):

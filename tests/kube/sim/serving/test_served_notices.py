@@ -173,6 +173,13 @@ def test_a_rebuilt_server_says_that_its_start_is_assumed(api: Api) -> None:
     assert "assumes that it runs until it is stopped" in api.get(f"{PODS}/cache/log")[1]
 
 
+def test_a_missing_path_with_a_warning_is_a_status(api: Api) -> None:
+    """The real kubectl prints no warning for an error in plain text."""
+    answer = api.live.people.read(Request.of("GET", "/metrics"))
+    assert isinstance(answer, Answer)
+    assert json.loads(answer.body)["kind"] == "Status"
+
+
 def test_a_log_says_that_it_lacks_the_requests_of_probes(api: Api) -> None:
     """A real nginx logs each HTTP probe."""
     assert "leaves the requests of probes out" in api.get(f"{PODS}/probed/log")[1]
