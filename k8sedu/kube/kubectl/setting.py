@@ -110,17 +110,28 @@ def _changed_variables(
     container: Container, changes: Mapping[str, str], stored: list[Patch]
 ) -> list[Patch]:
     """Return the part of the patch that changes the variables of a container."""
-    has = {variable.name: variable.value for variable in container.env}
-    items: list[Patch] = []
-    for name, word in changes.items():
-        if "=" not in word:
-            items += [{"name": name, "$patch": "delete"}] if name in has else []
-        elif has.get(name) != (value := word.partition("=")[2]):
-            items.append({"name": name, "value": value})
-    return [
-        *items,
-        *({**item, "value": None} if has.get(item["name"]) else item for item in stored),
+    has = {variable.name: variable.document() for variable in container.env}
+    removed = [name for name, word in changes.items() if "=" not in word and name in has]
+    literal = [
+        {"name": name, "value": word.partition("=")[2]}
+        for name, word in changes.items()
+        if "=" in word
     ]
+    items: list[Patch] = [{"name": name, "$patch": "delete"} for name in removed]
+    for variable in (*literal, *stored):
+        old = has.get(variable["name"], {})
+        if {"value": "", **old} != {"value": "", **variable}:
+            items.append(_replacing(old, variable))
+    return items
+
+
+def _replacing(old: Patch, new: Patch) -> Patch:
+    """Return the patch that replaces a variable. A merge would keep its old value or source."""
+    gone = {field: None for field in old if field not in new}
+    if "valueFrom" not in new:
+        return {**gone, **new}
+    sources = dict.fromkeys(old.get("valueFrom", ()))
+    return {**gone, **new, "valueFrom": {**sources, **new["valueFrom"]}}
 
 
 def _stored_variables(call: Call) -> list[Patch]:

@@ -15,7 +15,8 @@ from typing import Any, NamedTuple
 from k8sedu.kube.api import selectors
 from k8sedu.kube.apiserver.handling.requests import ApiRequest, Place
 from k8sedu.kube.apiserver.listing import Listing
-from k8sedu.kube.apiserver.rbac import RBAC, Access
+from k8sedu.kube.apiserver.rbac import Access
+from k8sedu.kube.validation.role_rules import RBAC
 
 
 class LeftOut(NamedTuple):

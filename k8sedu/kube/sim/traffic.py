@@ -10,6 +10,7 @@ Left out: differences between the rules of two nodes.
 
 from __future__ import annotations
 
+from collections.abc import Sequence
 from typing import Any, NamedTuple, Protocol
 
 from k8sedu.kube.api.memoize import memoized
@@ -132,10 +133,19 @@ class Traffic:
                 pods.append((Pod(), None))
             else:
                 uid = kubelet.addresses.owners[ip]
-                pods.append(
-                    (kubelet.pods[uid], kubelet.workers.workers[uid].runtime.seen.running[0])
-                )
+                pod = kubelet.pods[uid]
+                running = kubelet.workers.workers[uid].runtime.seen.running
+                pods.append((pod, main_container(pod.spec, running)))
         return pods
+
+
+def main_container(spec: PodSpec, running: Sequence[ContainerRecord]) -> ContainerRecord:
+    """Return the running container that comes first in the manifest. The runtime lists the newest
+    one first, which is usually a sidecar.
+    """
+    names = [container.name for container in (*spec.containers, *spec.init_containers)]
+    by_name = {container.name: container for container in running}
+    return next((by_name[name] for name in names if name in by_name), running[0])
 
 
 @memoized

@@ -225,14 +225,17 @@ def _plain(value: Any, schema: Mapping[str, Any], path: str) -> Iterator[Problem
     """Yield every violation in a single value."""
     is_number = isinstance(value, int | float) and not isinstance(value, bool)
     text = json.dumps(value, ensure_ascii=False)
-    for name, word, holds in (
-        ("minimum", "greater than or equal to", operator.ge),
-        ("maximum", "less than or equal to", operator.le),
+    for name, flag, word, is_inside in (
+        ("minimum", "exclusiveMinimum", "greater than", operator.gt),
+        ("maximum", "exclusiveMaximum", "less than", operator.lt),
     ):
-        if is_number and name in schema and not holds(value, schema[name]):
+        if not is_number or name not in schema or is_inside(value, schema[name]):
+            continue
+        if schema.get(flag) or value != schema[name]:
+            rule = word if schema.get(flag) else f"{word} or equal to"
             yield Problem(
                 path,
-                f"Invalid value: {text}: {path} in body should be {word} {schema[name]}",
+                f"Invalid value: {text}: {path} in body should be {rule} {schema[name]}",
                 "FieldValueInvalid",
             )
     if isinstance(value, str) and "pattern" in schema and rejects(schema["pattern"], value):
