@@ -44,7 +44,7 @@ from k8sedu.kube.kubelet.shell.web_clients import (
 from k8sedu.kube.sim.clients import ClientContext
 from k8sedu.kube.sim.connection_notices import connection_notices
 from k8sedu.kube.sim.nodes import node_ip
-from k8sedu.kube.sim.traffic import Traffic
+from k8sedu.kube.sim.traffic import Traffic, main_container
 from k8sedu.sim.seeds import stream
 
 NO_NAME, REFUSED, SILENT, UNTRUSTED = "no name", "refused", "silent", "untrusted"
@@ -240,6 +240,8 @@ class Curl:
             error=output.error.format(call.host, call.port, address, patience_ms),
             takes_ms=patience_ms if problem == SILENT else 0,
         )
+        if call.program == "curl" and "silent" in call.options and "show-error" not in call.options:
+            return output._replace(error="")
         return self._with_progress(call, output, address)
 
     def _ask_api(self, source: Pod, call: Call) -> Output:
@@ -401,9 +403,9 @@ class Curl:
         runtime = (
             self.cluster.kubelets.on[pod.spec.node_name].workers.workers[pod.metadata.uid].runtime
         )
-        first = next(iter(runtime.seen.running), None)
-        if first is None:  # the request has ended the container
+        if not runtime.seen.running:  # the request has ended the container
             return 0
+        first = main_container(pod.spec, runtime.seen.running)
         return (
             runtime.delay_ms(first.id, port=ANY_PORT)
             + self.cluster.traffic.ask(pod, first) // 1_000
@@ -508,6 +510,8 @@ class Curl:
     def _look_up(self, source: Pod, host: str) -> Output:
         """Return the output of BusyBox's `nslookup`, which lists every address with its name."""
         dns = self._dns()
+        asked = next(iter(pod_dns(source.spec, source.namespace).nameservers), CLUSTER_DNS)
+        server = DNS_SERVER if asked == CLUSTER_DNS else f"Server:    {asked}\nAddress 1: {asked}\n"
         records = self._query(source, host)
         if records is None:
             return Output(";; connection timed out; no servers could be reached\n", code=1)
@@ -517,9 +521,9 @@ class Curl:
         if records and not addresses:
             words = {"CNAME": "canonical name", "SRV": "service"}
             found = (f"{each.name}\t{words[each.type]} = {each.value}" for each in records)
-            return Output("\n".join([DNS_SERVER, *found, ""]))
+            return Output("\n".join([server, *found, ""]))
         if not addresses:
-            return Output(DNS_SERVER, f"nslookup: can't resolve '{host}'\n", 1)
+            return Output(server, f"nslookup: can't resolve '{host}'\n", 1)
         lines = [
             f"Address {number}: {ip} {dns.name_of(ip)}" for number, ip in enumerate(addresses, 1)
         ]
@@ -529,7 +533,7 @@ class Curl:
             if each.type == "CNAME"
         ]
         is_outside = bool(aliases) and addresses == [INTERNET_IP]
-        text = "\n".join([DNS_SERVER, *aliases * is_outside, f"Name:      {host}", *lines, ""])
+        text = "\n".join([server, *aliases * is_outside, f"Name:      {host}", *lines, ""])
         return Output(text, _assumptions(records))
 
     def _connect(self, source: Pod, words: list[str], given: str) -> Output:

@@ -37,6 +37,8 @@ def test_every_program_reports_an_option_that_it_does_not_know(program: str) -> 
         ("mkdir -m 700 /tmp/a", 'ignores -m in "mkdir"'),
         ("tar -czf /tmp/a.tgz /data", 'ignores -z in "tar"'),
         ("[ -w /etc/hosts ]", "does not check file permissions"),
+        ("tail /etc/group /etc/hosts", 'joins the files in "tail"'),
+        ("head /etc/group /etc/hosts", 'joins the files in "head"'),
         ("ip neigh", 'does not have "ip neigh"'),
         ("dig +trace web", 'ignores +trace in "dig"'),
         ("dig @192.0.2.1 web", 'ignores @192.0.2.1 in "dig"'),
@@ -87,3 +89,38 @@ def test_df_shows_only_the_file_system_of_each_path(served: Served) -> None:
         ("/dev/sda1", "/settings"),
         ("tmpfs", "/secret"),
     ]
+
+
+def test_a_silent_curl_prints_its_error_only_on_request(served: Served) -> None:
+    """The exit code is the same."""
+    assert served.run("web", "curl -s nowhere; echo $?") == "6"
+    assert "(6) Could not resolve host" in served.run("web", "curl -sS nowhere")
+
+
+def test_a_pipe_lives_as_long_as_it_follows_a_file() -> None:
+    """A sidecar that filters a log is no crash loop, but a reader that has had enough ends it."""
+    once = {"restartPolicy": "Never"}
+    scripts = {
+        "filter": "tail -f /etc/group | grep root | sed s/root/seen/",
+        "waiter": "tail -f /etc/group | grep -q root",
+        "both": "tail -f /etc/group /etc/hosts",
+    }
+    cluster = Served(
+        *(pod(name, "busybox", once, args=["sh", "-c", text]) for name, text in scripts.items())
+    )
+    assert [cluster.state(name) for name in scripts] == [
+        "1/1 Running",
+        "0/1 Completed",
+        "1/1 Running",
+    ]
+    assert cluster.ask("logs filter").startswith("seen:")
+    assert "no later ones" in " ".join(cluster.guesses("filter"))
+    assert "only the first file" in " ".join(cluster.guesses("both"))
+
+
+def test_nslookup_names_the_server_in_resolv_conf() -> None:
+    """With `dnsPolicy: Default`, this is the server of the node."""
+    cluster = Served(pod("own", "busybox", {"dnsPolicy": "Default"}, args=ASLEEP))
+    for name in ("own", "client"):
+        address = cluster.run(name, "grep nameserver /etc/resolv.conf").split()[1]
+        assert cluster.run(name, "nslookup web").split()[:2] == ["Server:", address]

@@ -56,7 +56,7 @@ from k8sedu.kube.kubelet.shell.script_output import ScriptOutput, check_growth
 from k8sedu.kube.kubelet.shell.shell import Inside, Output
 from k8sedu.kube.kubelet.shell.signals import Signals
 from k8sedu.kube.kubelet.shell.system_tools import ping
-from k8sedu.kube.kubelet.shell.text_tools import options
+from k8sedu.kube.kubelet.shell.text_tools import PIPED_ONCE, options, stops_reading
 from k8sedu.kube.kubelet.shell.tools import TOOLS
 from k8sedu.kube.kubelet.shell.unknown_files import excused
 from k8sedu.kube.kubelet.shell.unknown_programs import UnknownPrograms
@@ -335,6 +335,7 @@ class Script:
         if len(commands) == 1:
             position: Position = "behind" if wanted.is_behind else "alone"
             return self._command(commands[0], inside._replace(is_terminal=is_terminal), position)
+        follows = ""
         for place, command in enumerate(commands[:-1]):
             given = len(self.input.text)
             output = self._command(command, inside._replace(is_terminal=False), "early")
@@ -342,7 +343,12 @@ class Script:
                 check_growth(len(output.text) - given)
             self._print(Output(error=output.preface + output.error), inside)
             self.input = Input(output.text)
-        return self._command(commands[-1], inside._replace(is_terminal=is_terminal), "last")
+            follows = output.follows or ("" if stops_reading(command.words) else follows)
+        last = self._command(commands[-1], inside._replace(is_terminal=is_terminal), "last")
+        if not follows or stops_reading(commands[-1].words):
+            return last
+        tell_differences(["tail"], [], Output(notices=(PIPED_ONCE,)), inside)
+        return last._replace(code=0, takes_ms=None)
 
     def _judge(self, code: int, *, is_tested: bool = False) -> None:
         """Store the exit code of a command, and end the shell if `set -e` requires it."""

@@ -11,7 +11,7 @@ Left out: most options, which are ignored.
 from __future__ import annotations
 
 import re
-from collections.abc import Callable, Mapping
+from collections.abc import Callable, Mapping, Sequence
 
 from k8sedu.kube.kubelet.shell.shell import Inside, Output
 
@@ -27,6 +27,11 @@ ESCAPES = {
 }
 MOST = 100_000
 """The maximum number of lines or characters that a command prints."""
+JOINED = 'this simulation joins the files in "{}"; the real program prints each under a header'
+FIRST_ONLY = 'this simulation follows only the first file in "tail"'
+PIPED_ONCE = (
+    'this simulation passes only the present lines of "tail -f" through a pipe, no later ones'
+)
 TAIL = 10
 MOST_REPEATS = 3
 
@@ -160,8 +165,9 @@ def _bytes_of(inside: Inside, name: str, words: list[str]) -> Output | None:
 def _head(inside: Inside, words: list[str]) -> Output:
     if (output := _bytes_of(inside, "head", words)) is not None:
         return output
-    count, _, output = _ends(inside, "head", words)
-    return output._replace(text="".join(output.text.splitlines(keepends=True)[: int(count)]))
+    count, paths, output = _ends(inside, "head", words)
+    text = "".join(output.text.splitlines(keepends=True)[: int(count)])
+    return output._replace(text=text, notices=(JOINED.format("head"),) * (len(paths) > 1))
 
 
 def _tail(inside: Inside, words: list[str]) -> Output:
@@ -180,9 +186,22 @@ def _tail(inside: Inside, words: list[str]) -> Output:
     follows = (
         paths[0] if paths and re.search(r"(?:^| )(?:-[a-z]*[fF]|--follow)", " ".join(words)) else ""
     )
+    notices = (JOINED.format("tail"),) * (len(paths) > 1)
     if not follows or (output.code and "F" not in "".join(words)):
-        return output._replace(text=text)
-    return Output(text, output.error, takes_ms=None, follows=follows)
+        return output._replace(text=text, notices=notices)
+    notices += (FIRST_ONLY,) * (len(paths) > 1)
+    return Output(text, output.error, takes_ms=None, follows=follows, notices=notices)
+
+
+def stops_reading(words: Sequence[str]) -> bool:
+    """Return whether a command may exit before the end of its input, which ends a pipe.
+
+    >>> [stops_reading(text.split()) for text in ("head -n 1", "grep -iq up", "grep up")]
+    [True, True, False]
+    """
+    letters = options(list(words[1:]))[0]
+    name = words[0] if words else ""
+    return name == "head" or (name == "grep" and ("q" in letters or "m" in letters))
 
 
 def _grep(inside: Inside, words: list[str]) -> Output:
