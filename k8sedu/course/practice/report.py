@@ -68,7 +68,7 @@ def _points(scores: Sequence[Score]) -> str:
 def _review(name: str, work: Work, verdict: Verdict) -> Iterator[str]:
     """Yield the solution of a task that was not solved, and the ways to look at it again."""
     yield f"\n{SOLUTION.in_()}"
-    yield solution_text(work.task, seed=work.seed)
+    yield solution_text(work.task, seed=work.seed, clock_ms=work.clock_ms)
     folder = Path(f"practice-exam-{work.seed}")
     try:
         folder.mkdir(exist_ok=True)

@@ -174,7 +174,8 @@ class TaskTerminal:
 
     def _solution(self) -> Reply:
         self._has_seen_solution = True
-        return Reply(self.cluster.with_endpoint(solution_text(self.task, seed=self.seed)))
+        text = solution_text(self.task, seed=self.seed, clock_ms=self.cluster.work().clock_ms)
+        return Reply(self.cluster.with_endpoint(text))
 
     def _replay(self) -> Reply:
         place = write_replay(self.task, self._judged(), self.seed, f"practice-{self._short_name}")

@@ -131,16 +131,20 @@ def conclude(task: Task, live: LiveCluster, begin: State, folder: Folder = NO_FO
     return Verdict((*checked, *broken), attempt)
 
 
-def session_of(task: Task, session: Session, *, seed: int) -> tuple[Fault, ...]:
-    """Return the lines of a good or a wrong session, with times since the cluster started.
+def session_of(
+    task: Task, session: Session, *, seed: int, clock_ms: int | None = None
+) -> tuple[Fault, ...]:
+    """Return the lines of a good or a wrong session, with times since the cluster started. A served
+    cluster has other generated names, so its session needs its `clock_ms`, as in `prepared`.
 
     Raises:
         TaskError: the session is a script, which only `rehearsal.work_of` can run.
     """
     if isinstance(session, Script):
         raise TaskError("got a script for real programs, expected kubectl commands with times")
-    text = session if isinstance(session, str) else session(State(prepared(task, seed=seed)))
-    return lines_of(text, since_us=task.begin_s * SECOND_US)
+    if not isinstance(session, str):
+        session = session(State(prepared(task, seed=seed, clock_ms=clock_ms)))
+    return lines_of(session, since_us=task.begin_s * SECOND_US)
 
 
 def commands_of(text: str, *, since_us: int = 0) -> tuple[Fault, ...]:

@@ -18,6 +18,9 @@ from k8sedu.kube.sim.serving.kubeadm_etcd import kubeadm_etcd
 from k8sedu.kube.sim.serving.served import ServedCluster, clock_ahead_ms, new_key
 from k8sedu.sim.faults import Fault
 
+SCHEDULE_MS = 5 * 60_000
+"""A task with a CronJob starts on a multiple of this time, so its clock is up to this much late."""
+
 
 class Work(NamedTuple):
     """What a student has done in a task so far; the fields are the arguments of `judge`."""
@@ -72,6 +75,9 @@ class ServedTask(ServedCluster):
         self.is_paused = is_paused
         write_folder(folder, task.files)
         clock_ms = clock_ahead_ms(1_000 * task.begin_s)
+        if any("CronJob" in text for text in task.all_files.values()):
+            # The story says which runs have started, so it must not depend on the time of day.
+            clock_ms -= clock_ms % SCHEDULE_MS
         authority = Authority(new_key())
         certificate = Credentials(authority, clock_ms=clock_ms).certificate
         live = prepared(task, seed=seed, clock_ms=clock_ms, certificate=certificate)

@@ -73,24 +73,25 @@ def solution_files(task: Task, *, seed: int) -> dict[str, str]:
     return {name: text for name, text in task.hidden_files.items() if name in words}
 
 
-def solution_commands(task: Task, *, seed: int) -> list[str]:
+def solution_commands(task: Task, *, seed: int, clock_ms: int | None = None) -> list[str]:
     """Return the commands of the solution as a student types them."""
     if isinstance(task.solution, Script):
         has_endpoint = f"={ENDPOINT}" in task.solution.commands
         return [*([ABOUT_ENDPOINT.in_()] if has_endpoint else []), *task.solution.lines]
-    lines = session_of(task, task.solution, seed=seed)
+    lines = session_of(task, task.solution, seed=seed, clock_ms=clock_ms)
     return [f"kubectl {split_time(line.format(SYSTEM))[1]}" for line in lines]
 
 
-def solution_text(task: Task, *, seed: int) -> str:
+def solution_text(task: Task, *, seed: int, clock_ms: int | None = None) -> str:
     """Return the manifests and commands of a good session, the tempting mistakes, and the lesson of
-    the task.
+    the task. With the `clock_ms` of a served cluster, the commands name its objects.
     """
     files = (
         textwrap.indent(f"# {name}\n{text.rstrip()}\n", "  ")
         for name, text in solution_files(task, seed=seed).items()
     )
-    commands = (f"  {command}" for command in solution_commands(task, seed=seed))
+    typed = solution_commands(task, seed=seed, clock_ms=clock_ms)
+    commands = (f"  {command}" for command in typed)
     tempting = Words("Tempting, but wrong:", "容易想到，但行不通：").in_()
     return "\n".join(
         [
