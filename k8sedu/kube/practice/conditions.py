@@ -6,6 +6,7 @@ from collections.abc import Iterable, Mapping
 from typing import Any, Literal
 
 from k8sedu.kube.api.matching.node_affinity import matches_node
+from k8sedu.kube.api.matching.taints import first_untolerated
 from k8sedu.kube.api.objects import Node, Pod
 from k8sedu.kube.api.pod_resources import pod_requests
 from k8sedu.kube.api.quantity import Quantity
@@ -54,6 +55,16 @@ def out_of_service(
     return None
 
 
+def admits(state: State, node: str, workload: str) -> bool:
+    """Return whether the labels and taints of a node admit the next Pod of a workload, such as
+    "Deployment web". Its present Pods prove nothing, because they are not scheduled again.
+    """
+    pod = Pod.of(state.get(workload, "spec", "template", default={}))
+    target = Node.of(state.get(f"Node {node}", default={}))
+    taint = first_untolerated(pod.spec.tolerations, target.spec.taints)
+    return taint is None and matches_node(pod, target)
+
+
 def may_run_elsewhere(state: State, app: str, node: str) -> Words | None:
     """Return why the next Pod of a Deployment could run on another node than `node`, or None. The
     present Pods may be there by chance, or because of a mere preference.
@@ -91,18 +102,38 @@ def pods_are_ready(app: str, count: int, namespace: str = "default") -> Check:
     )
 
 
+def familiar_image(container: Mapping[str, Any]) -> str:
+    """Return the image of a container without the registry and the path that are the defaults.
+
+    >>> familiar_image({"image": "docker.io/library/web:2"}), familiar_image({"image": "a.io/web"})
+    ('web:2', 'a.io/web')
+    """
+    return str(container["image"]).removeprefix("docker.io/").removeprefix("library/")
+
+
+def _starts_other_image(state: State, app: str, image: str, namespace: str) -> Words | None:
+    """Return why the next Pod of a Deployment would have another image, or None."""
+    key = app if namespace == "default" else f"{namespace}/{app}"
+    container = state.get(f"Deployment {key}", "spec", "template", "spec", "containers", 0)
+    if container is None or (other := familiar_image(container)) == image:
+        return None
+    return Words(
+        f"The Deployment {app} still names {other}, so its next Pod would run that image.",
+        f"Deployment {app} 里写的仍是 {other}，它的下一个 Pod 会运行这个镜像。",
+    )
+
+
 def runs_image(app: str, image: str, count: int, namespace: str = "default") -> Check:
     """Check that `count` ready Pods run an image at the end, and that no other ready Pod of the
     application runs a different one.
     """
 
     def problem(attempt: Attempt) -> Words | None:
-        images = [
-            pod["spec"]["containers"][0]["image"] for pod in replicas(attempt.after, app, namespace)
-        ]
+        pods = replicas(attempt.after, app, namespace)
+        images = [familiar_image(pod["spec"]["containers"][0]) for pod in pods]
         right = images.count(image)
         if right == count == len(images):
-            return None
+            return _starts_other_image(attempt.after, app, image, namespace)
         other = next((found for found in images if found != image), "")
         return Words(
             f"Ready Pods with {image}: {right}, expected {count}."

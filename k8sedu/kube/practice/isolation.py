@@ -9,9 +9,11 @@ from itertools import product
 from typing import TypeAlias
 
 from k8sedu.kube.api.matching.network_policy import Direction
+from k8sedu.kube.apiserver.services.resolver import assumed_server
 from k8sedu.kube.practice.attempt import Attempt
 from k8sedu.kube.practice.task import Check
 from k8sedu.kube.practice.traffic import App, Peer, Port, Traffic, ends
+from k8sedu.kube.sim.curl import POD_NETWORK
 from k8sedu.language import Words
 
 Peers: TypeAlias = Callable[[Traffic], Iterable[Peer]]
@@ -84,14 +86,33 @@ def closes_later(attempt: Attempt, client: App, server: App, port: Port) -> Word
     return None
 
 
-def are_not_restricted(*apps: App) -> Check:
+def resolves_over_tcp(app: App) -> Check:
+    """Check that an application can repeat a DNS query over TCP, as a client does when the answer
+    is too large for UDP. A test connection by name needs only UDP.
+    """
+    server = Peer(Words("DNS", "DNS"), assumed_server(POD_NETWORK))
+
+    def problem(attempt: Attempt) -> Words | None:
+        traffic = Traffic(attempt.after)
+        if all(Port(53) in traffic.open_ports(pod, server) for pod in traffic.pods_of(app)):
+            return None
+        return Words(
+            f"The policies do not let {app.name} reach the cluster's DNS on port 53/TCP.",
+            f"策略不允许 {app.name} 连接集群 DNS 的 53/TCP 端口。",
+        )
+
+    return Check(Words("large DNS answers still arrive", "较大的 DNS 应答仍能收到"), problem)
+
+
+def are_not_restricted(*apps: App, servers: Collection[App] = ()) -> Check:
     """Check that no policy restricts some applications: they may connect to anything, and every Pod
-    may connect to their ports. The policies of the other side are not their concern.
+    may connect to their ports. The policies of the other side are not their concern. For `servers`,
+    only the connections that they open are checked.
     """
 
     def problem(attempt: Attempt) -> Words | None:
         traffic = Traffic(attempt.after)
-        for app, direction in product(apps, DIRECTIONS):
+        for app, direction in (*product(apps, DIRECTIONS), *product(servers, DIRECTIONS[1:])):
             others = list(traffic.pods_except(app))
             others += traffic.hosts() if direction == "Egress" else []
             for own, other in product(traffic.running(app), others):

@@ -183,7 +183,6 @@ class Traffic:
     def _named_ports(self) -> dict[tuple[str, str], int]:
         """Return a number for each port name in the policies."""
         known = {port.name: port.container_port for port in self._declared()}
-        known.setdefault("dns-tcp", 53)  # CoreDNS has a name for each protocol
         return {
             (port.port, port.protocol): known.get(port.port, FIRST_NAMED_PORT + place)
             for place, port in enumerate(self._ports)

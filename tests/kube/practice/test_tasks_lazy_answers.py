@@ -226,12 +226,12 @@ def test_anti_affinity_must_not_block_rollouts(unavailable: int, failed: tuple[s
     assert judged("all-on-one-node", patch(f"deployment {app}", {"spec": spec})).failed == failed
 
 
-@pytest.mark.parametrize("hard", ["cpu=0", "limits.cpu=7"])
+@pytest.mark.parametrize("hard", ["cpu=0", "cpu=3", "limits.cpu=7"])
 def test_a_quota_must_admit_web(hard: str) -> None:
     """Its running Pods would stay, but none could be replaced."""
     quota = f"create quota more -n {names('fair-share')[1]} --hard={hard}"
     verdict = judged("fair-share", quota, after_solution=True)
-    assert verdict.failed == ("the Pods of web fit into the quota",)
+    assert verdict.failed == ("the quota allows the whole share",)
 
 
 def test_an_ingress_without_a_class_is_named() -> None:
@@ -273,3 +273,28 @@ def test_a_preference_does_not_keep_pods_on_their_node(is_required: bool) -> Non
     verdict = judged("a-node-of-its-own", change, after_solution=True)
     assert verdict.holds == is_required
     assert (f"The next Pod of {guest} could run on" in str(verdict)) != is_required
+
+
+def test_the_deployment_must_name_the_image_in_any_spelling() -> None:
+    """Pods that were edited one by one go back to the old image when they are replaced."""
+    app, _, tag = names("one-letter")[0].partition(":")
+    spelled_out = f"set image deployment/{app} {app}=docker.io/library/{app}:{tag}"
+    assert judged("one-letter", spelled_out).holds
+    undo = [f"rollout undo deployment/{app}", "get pods", "get pods"]
+    verdict = judged("one-letter", *undo, f"set image pods -l app={app} {app}={app}:{tag}")
+    assert f"The Deployment {app} still names {app}:{int(tag) - 1}" in str(verdict)
+
+
+def test_the_license_counts_the_pods_of_every_workload() -> None:
+    """A second Deployment runs the same program."""
+    more = f"create deployment more --image={names('slow-since-tuesday')[0]}:1 --replicas=3"
+    assert "the license allows 3" in str(judged("slow-since-tuesday", more, after_solution=True))
+
+
+def test_the_secret_must_keep_the_new_password() -> None:
+    """The running Pods have it, but their replacements would not start."""
+    delete = f"at 60s delete secret {names('yesterdays-password')[0]}"
+    task = draw(find("yesterdays-password"), SEED)
+    lines = (*session_of(task, task.solution, seed=SEED), *session_of(task, delete, seed=SEED))
+    verdict = judge(task, sorted(lines, key=lambda line: line.at_us), seed=SEED)
+    assert "no longer has the new password" in str(verdict)

@@ -34,7 +34,10 @@ DNS_POD = Pod.of(
             "containers": [
                 {
                     "name": "coredns",
-                    "ports": [{"name": "dns", "containerPort": 53, "protocol": "UDP"}],
+                    "ports": [
+                        {"name": "dns", "containerPort": 53, "protocol": "UDP"},
+                        {"name": "dns-tcp", "containerPort": 53, "protocol": "TCP"},
+                    ],
                 }
             ]
         },

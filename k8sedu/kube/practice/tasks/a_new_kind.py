@@ -43,8 +43,9 @@ SCHEMA = """\
                 maximum: {most}
 """
 NO_SCHEMA = "        x-kubernetes-preserve-unknown-fields: true\n"
-VALID = 3
-"""The number of valid examples, which come before the invalid ones."""
+LONG_NAME = "EU_West.orders-" + "0123456789" * 10
+"""Any string is a valid name of a database."""
+INVALID = ("", "spec: {keep: 1}", "spec: {database: 7}", "spec: {database: null}")
 ACCEPTS = Words("valid Backups are accepted with their fields", "合法的 Backup 被接受，字段完整")
 REJECTS = Words("invalid Backups are rejected", "不合法的 Backup 被拒绝")
 NAMED = Words("backups are namespaced, with the short name bk", "backups 属于命名空间，简称 bk")
@@ -54,11 +55,12 @@ def task(random: Random) -> Task:
     """Return the task: teach the API server a new kind, and its rules."""
     group = random.choice(("shop.example", "campus.example", "clinic.example"))
     most = random.choice((7, 14, 30))
-    examples = _examples(most)
+    valid = _valid_specs(most)
+    invalid = _invalid_specs(most)
     start = f"apiVersion: {group}/v1\nkind: Backup\nmetadata:\n  name: "
     tried = {
         f"tried-{number}.yaml": f"{start}tried-{number}\n{body}\n"
-        for number, (body, _) in enumerate(examples)
+        for number, body in enumerate((*valid, *invalid))
     }
     shown = "--dry-run=server -o jsonpath={.spec.database}/{.spec.keep}"
 
@@ -100,7 +102,7 @@ def task(random: Random) -> Task:
         afterwards="".join(f"at 1s create -f {file} {shown}\n" for file in tried)
         + f"at 1s get crd backups.{group} -o jsonpath={{.spec.scope}}/{{.spec.names.shortNames}}",
         watch_s=2,
-        checks=_checks(examples),
+        checks=_checks(valid, invalid),
         hints=(
             Words(
                 "Which object adds a kind to the API server? `kubectl api-resources"
@@ -160,24 +162,23 @@ def task(random: Random) -> Task:
     )
 
 
-def _examples(most: int) -> tuple[tuple[str, str], ...]:
-    """Return the specs that the checks try, each with the start of what kubectl prints if it is
-    valid.
-    """
-    return (
-        ("spec: {database: a, keep: 1}", "a/1"),
-        (f"spec: {{database: b, keep: {most}}}", f"b/{most}"),
-        ("spec: {database: c}", "c/"),
-        ("", ""),
-        ("spec: {keep: 1}", ""),
-        ("spec: {database: 7}", ""),
-        *((f"spec: {{database: a, keep: {keep}}}", "") for keep in (0, most + 1, 1.5, "all")),
-    )
+def _valid_specs(most: int) -> dict[str, str]:
+    """Return the specs that must be accepted, each with the start of what kubectl prints."""
+    return {
+        **{f"spec: {{database: a, keep: {keep}}}": f"a/{keep}" for keep in range(1, most + 1)},
+        **{f"spec: {{database: {name}}}": f"{name}/" for name in ("c", LONG_NAME)},
+    }
 
 
-def _checks(examples: tuple[tuple[str, str], ...]) -> tuple[Check, ...]:
+def _invalid_specs(most: int) -> tuple[str, ...]:
+    """Return the specs that must be rejected."""
+    amounts = (0, -1, most + 1, 1000, 1.5, "all")
+    return (*INVALID, *(f"spec: {{database: a, keep: {keep}}}" for keep in amounts))
+
+
+def _checks(valid: dict[str, str], invalid: tuple[str, ...]) -> tuple[Check, ...]:
     def accepts(attempt: Attempt) -> Words | None:
-        for (body, fields), result in zip(examples[:VALID], attempt.printed, strict=False):
+        for (body, fields), result in zip(valid.items(), attempt.printed, strict=False):
             if not "".join(result.lines).startswith(fields):
                 return Words(
                     f"A Backup with `{body}` is rejected or loses a field.",
@@ -186,7 +187,7 @@ def _checks(examples: tuple[tuple[str, str], ...]) -> tuple[Check, ...]:
         return None
 
     def rejects(attempt: Attempt) -> Words | None:
-        for (body, _), result in zip(examples[VALID:], attempt.printed[VALID:], strict=False):
+        for body, result in zip(invalid, attempt.printed[len(valid) :], strict=False):
             if "is invalid" in result.problem:
                 continue
             if not body:

@@ -2,10 +2,16 @@
 
 from __future__ import annotations
 
+from functools import partial
 from random import Random
 
 from k8sedu.kube.practice.attempt import Attempt
-from k8sedu.kube.practice.conditions import may_run_elsewhere, nothing_is_lost, pods_are_ready
+from k8sedu.kube.practice.conditions import (
+    admits,
+    may_run_elsewhere,
+    nothing_is_lost,
+    pods_are_ready,
+)
 from k8sedu.kube.practice.manifests import deployment, patch_pods, service, together
 from k8sedu.kube.practice.rules import ground_rules
 from k8sedu.kube.practice.task import Check, Mistake, Task
@@ -13,24 +19,39 @@ from k8sedu.kube.proxy.daemon_set import KUBE_PROXY
 from k8sedu.language import Words
 
 
+def _runs_inside(guest: str, node: str, attempt: Attempt) -> Words | None:
+    """Return why the guest is not on its node, now or after a rollout, or None."""
+    for state in (attempt.end, attempt.after):
+        places = state.nodes(f"{guest}-")
+        if not places:
+            return Words(f"{guest} has no ready Pod.", f"{guest} 没有就绪的 Pod。")
+        for pod, at in places.items():
+            if at != node:
+                return Words(f"{pod} is not running on {node}.", f"{pod} 没有在 {node} 上运行。")
+    return may_run_elsewhere(attempt.after, guest, node)
+
+
+def _stays_away(app: str, node: str, attempt: Attempt) -> Words | None:
+    """Return why the other application is on the node, or could get there, or None."""
+    for state in (attempt.end, attempt.after):
+        for pod, at in state.nodes(f"{app}-").items():
+            if at == node:
+                return Words(f"{pod} is also running on {node}.", f"{pod} 也在 {node} 上运行。")
+    if not admits(attempt.after, node, f"Deployment {app}"):
+        return None
+    return Words(
+        f"The next Pod of {app} could run on {node}.",
+        f"{app} 的下一个 Pod 可能运行在 {node} 上。",
+    )
+
+
 def task(random: Random) -> Task:
     """Return the task: run one app on the node, and keep all others away from it."""
     guest, app = random.choice((("film", "web"), ("model", "shop"), ("maps", "mail")))
     node, pods = random.choice(("node-2", "node-3", "node-4")), random.choice((6, 8))
 
-    def inside(attempt: Attempt) -> Words | None:
-        away = [pod for pod, at in attempt.after.nodes(f"{guest}-").items() if at != node]
-        if not attempt.after.nodes(f"{guest}-"):
-            return Words(f"{guest} has no ready Pod.", f"{guest} 没有就绪的 Pod。")
-        if not away:
-            return may_run_elsewhere(attempt.after, guest, node)
-        return Words(f"{away[0]} is not running on {node}.", f"{away[0]} 没有在 {node} 上运行。")
-
-    def alone(attempt: Attempt) -> Words | None:
-        others = [pod for pod, at in attempt.after.nodes(f"{app}-").items() if at == node]
-        if not others:
-            return None
-        return Words(f"{others[0]} is also running on {node}.", f"{others[0]} 也在 {node} 上运行。")
+    inside = partial(_runs_inside, guest, node)
+    alone = partial(_stays_away, app, node)
 
     def reserved(attempt: Attempt) -> Words | None:
         if node in attempt.after.cordoned:
@@ -61,7 +82,7 @@ def task(random: Random) -> Task:
             f"的 Pod 也在上面，而 `{guest}` 则是哪里有空就在哪里。",
         ),
         goal=Words(
-            f"Run both Pods of `{guest}` on `{node}`, and keep `{app}` off it, even after the next"
+            f"Run both Pods of `{guest}` on `{node}`, and keep `{app}` off it, now and after the next"
             " rollout of each. Reserve the node against future applications, too, without leaving"
             f" it cordoned. `{app}` must keep its {pods} Pods and lose no requests.",
             f"让 `{guest}` 的两个 Pod 都在 `{node}` 上运行，`{app}` 的一个也不能在那里；两者下次发布之后也是如"

@@ -4,13 +4,17 @@ from __future__ import annotations
 
 from itertools import product
 from random import Random
+from typing import Any
 
-from k8sedu.kube.practice.attempt import Attempt
+from k8sedu.kube.api import selectors
+from k8sedu.kube.api.objects import LabelSelector
+from k8sedu.kube.practice.attempt import Attempt, State
 from k8sedu.kube.practice.conditions import is_unharmed
 from k8sedu.kube.practice.manifests import deployment, patch_pods, service, together
 from k8sedu.kube.practice.task import Check, Mistake, Task
 from k8sedu.language import Words
 
+HOSTNAME = "kubernetes.io/hostname"
 TOGETHER = """
 affinity:
   podAffinity:
@@ -22,6 +26,46 @@ affinity:
           matchLabels:
             app: {app}
 """
+
+
+def _may_gather(state: State, app: str) -> Words | None:
+    """Return why a later rollout could put all but one Pod on the same node, or None. The present
+    Pods may be apart by chance, or because of a mere preference.
+    """
+    spec = state.get(f"Deployment {app}", "spec")
+    if spec is None:
+        return Words(f"There is no Deployment {app}.", f"没有 Deployment {app}。")
+    pod = spec["template"]["spec"]
+
+    def separates(rule: dict[str, Any]) -> bool:
+        if rule["topologyKey"] != HOSTNAME or "labelSelector" not in rule:
+            return False
+        selector = selectors.of(LabelSelector.of(rule["labelSelector"]))
+        return selector.matches(spec["template"]["metadata"]["labels"])
+
+    apart = pod.get("affinity", {}).get("podAntiAffinity", {})
+    if any(map(separates, apart.get("requiredDuringSchedulingIgnoredDuringExecution", ()))):
+        return None
+    spreads = [
+        rule
+        for rule in pod.get("topologySpreadConstraints", ())
+        if separates(rule)
+        and rule["whenUnsatisfiable"] == "DoNotSchedule"
+        and rule["maxSkew"] < spec["replicas"] - 1
+    ]
+    if not spreads:
+        return Words(
+            f"The Pods of {app} are apart today, but no required rule keeps them apart.",
+            f"{app} 的 Pod 现在是分散的，但没有硬性规则保证以后也如此。",
+        )
+    surges = spec["strategy"].get("rollingUpdate", {}).get("maxSurge", 0) not in {0, "0%"}
+    if not surges or any("pod-template-hash" in rule.get("matchLabelKeys", ()) for rule in spreads):
+        return None
+    return Words(
+        f"The spread constraint of {app} counts old Pods, too, so a rollout can leave the new ones"
+        " unevenly spread.",
+        f"{app} 的拓扑分布约束把旧 Pod 也计算在内，所以发布之后新 Pod 可能分布不均。",
+    )
 
 
 def task(random: Random) -> Task:
@@ -38,7 +82,7 @@ def task(random: Random) -> Task:
                     f"Ready Pods of {app} if {failed} fails: {left}, expected at least 2.",
                     f"如果 {failed} 故障，{app} 就绪的 Pod 只剩 {left} 个，至少应有 2 个。",
                 )
-        return None
+        return _may_gather(attempt.after, app)
 
     def rolls_out(attempt: Attempt) -> Words | None:
         old = attempt.end.named(f"Pod {app}-")
@@ -51,7 +95,7 @@ def task(random: Random) -> Task:
 
     spread = {
         "maxSkew": 1,
-        "topologyKey": "kubernetes.io/hostname",
+        "topologyKey": HOSTNAME,
         "whenUnsatisfiable": "DoNotSchedule",
         "labelSelector": {"matchLabels": {"app": app}},
         "matchLabelKeys": ["pod-template-hash"],
@@ -112,11 +156,13 @@ def task(random: Random) -> Task:
                 "它们为什么在同一个节点上？看看 Pod 模板里的 `affinity`。",
             ),
             Words(
-                "Use `topologySpreadConstraints` with `topologyKey: kubernetes.io/hostname` and"
-                " `whenUnsatisfiable: DoNotSchedule`. Required Pod anti-affinity works, too, but"
+                "Use `topologySpreadConstraints` with `topologyKey: kubernetes.io/hostname`,"
+                " `whenUnsatisfiable: DoNotSchedule` and `matchLabelKeys: [pod-template-hash]`, so"
+                " that a rollout does not count old Pods. Required Pod anti-affinity works, too, but"
                 " with one Pod on every node, a rollout then needs `maxUnavailable: 1`.",
                 "用 `topologySpreadConstraints`，其中 `topologyKey: kubernetes.io/hostname`、"
-                "`whenUnsatisfiable: DoNotSchedule`。硬性的 Pod 反亲和性也可以，"
+                "`whenUnsatisfiable: DoNotSchedule`，再加上 `matchLabelKeys: [pod-template-hash]`，"
+                "发布时就不会把旧 Pod 计算在内。硬性的 Pod 反亲和性也可以，"
                 "但每个节点上都有一个 Pod 时，发布需要 `maxUnavailable: 1`。",
             ),
         ),

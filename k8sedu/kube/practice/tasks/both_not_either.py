@@ -91,10 +91,11 @@ def task(random: Random) -> Task:
         goal=Words(
             f"Allow connections to `db` only from the Pods of `{app}` in `{space}`, and only on TCP"
             f" port {port}. This must also hold for Pods and namespaces that are created later."
-            " Restrict no other application: `cache` must stay reachable. Do not change any"
-            " Deployment or Service.",
+            " Restrict nothing else: `cache` must stay reachable, and the database may still open"
+            " connections. Do not change any Deployment or Service.",
             f"只允许 `{space}` 里 `{app}` 的 Pod 连接 `db`，而且只能连 TCP {port} 端口；对以后新建的 Pod 和"
-            "命名空间也要如此。不要限制其他应用：`cache` 要照常可以访问。不要改动任何 Deployment 或 Service。",
+            "命名空间也要如此。不要限制其他流量：`cache` 要照常可以访问，数据库也仍能向外发起连接。"
+            "不要改动任何 Deployment 或 Service。",
         ),
         files={
             "all.yaml": together(
@@ -120,7 +121,7 @@ def task(random: Random) -> Task:
             other_ports,
             other_pods,
             outside,
-            are_not_restricted(CACHE, wanted.client, unwanted.client),
+            are_not_restricted(CACHE, wanted.client, unwanted.client, servers=(DB,)),
             is_unharmed(Words("the applications", "各个应用"), ("Deployment ", "Service ")),
         ),
         hints=(

@@ -5,6 +5,7 @@ from __future__ import annotations
 from random import Random
 
 from k8sedu.kube.practice.attempt import Attempt
+from k8sedu.kube.practice.conditions import admits
 from k8sedu.kube.practice.manifests import deployment, patch_pods, pod
 from k8sedu.kube.practice.task import Check, Mistake, Task
 from k8sedu.language import Words
@@ -44,24 +45,34 @@ def task(random: Random) -> Task:
                 for owner in each["metadata"].get("ownerReferences", ())
             )
         }
-        missing = sorted(set(attempt.after.frame.nodes) - own)
-        if not missing:
-            return None
-        return Words(
-            f"The DaemonSet {agent} has no ready Pod on {missing[0]}.",
-            f"DaemonSet {agent} 在 {missing[0]} 上没有就绪的 Pod。",
-        )
+        for name in attempt.after.frame.nodes:
+            if name not in own:
+                return Words(
+                    f"The DaemonSet {agent} has no ready Pod on {name}.",
+                    f"DaemonSet {agent} 在 {name} 上没有就绪的 Pod。",
+                )
+            if not admits(attempt.after, name, f"DaemonSet {agent}"):
+                return Words(
+                    f"The DaemonSet {agent} could not replace its Pod on {name}.",
+                    f"DaemonSet {agent} 在 {name} 上的 Pod 一旦被删除，就无法重建。",
+                )
+        return None
 
     def reserved(attempt: Attempt) -> Words | None:
         taints = attempt.after.get(f"Node {node}", "spec", "taints", default=[])
-        if not any(taint["key"] == key and taint["effect"] == "NoSchedule" for taint in taints):
+        if {"key": key, "value": value, "effect": "NoSchedule"} not in taints:
             return Words(
-                f"{node} has lost its taint, so any Pod can be scheduled there.",
-                f"{node} 的污点没有了，什么 Pod 都能调度过去。",
+                f"{node} has lost its taint {key}={value}:NoSchedule.",
+                f"{node} 的污点 {key}={value}:NoSchedule 没有了。",
             )
-        if node not in attempt.after.nodes("shop-").values():
+        if node in attempt.after.nodes("shop-").values():
+            return Words(f"The shop is running on {node}.", f"商店的 Pod 跑到了 {node} 上。")
+        if not admits(attempt.after, node, "Deployment shop"):
             return None
-        return Words(f"The shop is running on {node}.", f"商店的 Pod 跑到了 {node} 上。")
+        return Words(
+            f"The next Pod of the shop could run on {node}.",
+            f"商店的下一个 Pod 可能运行在 {node} 上。",
+        )
 
     toleration = {"key": key, "operator": "Equal", "value": value, "effect": "NoSchedule"}
     return Task(
@@ -77,9 +88,9 @@ def task(random: Random) -> Task:
             f"`kubectl get daemonset` 却说一切正常。研究组用污点预留了 `{node}`。",
         ),
         goal=Words(
-            f"Get a ready Pod of the DaemonSet `{agent}` onto every node. `{node}` must stay"
+            f"Make the DaemonSet `{agent}` keep a ready Pod on every node. `{node}` must stay"
             " reserved: keep its taint, and keep the shop, which scales up this evening, off it.",
-            f"让 DaemonSet `{agent}` 在每个节点上都有一个就绪的 Pod。`{node}` 仍然是预留的：污点不变，商店"
+            f"让 DaemonSet `{agent}` 在每个节点上始终有一个就绪的 Pod。`{node}` 仍然是预留的：污点不变，商店"
             "今晚扩容，也不会跑到那里。",
         ),
         files={

@@ -3,6 +3,7 @@
 from __future__ import annotations
 
 from random import Random
+from typing import Any
 
 from k8sedu.kube.practice.attempt import Attempt
 from k8sedu.kube.practice.conditions import nothing_is_lost, runs_image
@@ -21,6 +22,18 @@ LONGEST_DELAY_S = 180
 """How long the liveness probe may wait after a container has started."""
 
 
+def _failing_s(probe: dict[str, Any]) -> int:
+    """Return how long a probe must fail before the kubelet restarts the container."""
+    each_s = max(probe.get("periodSeconds", 10), probe.get("timeoutSeconds", 1))
+    return int(each_s * probe.get("failureThreshold", 3))
+
+
+def _startup_s(container: dict[str, Any]) -> int:
+    """Return how long the startup probe waits for a container, or 0 if there is none."""
+    probe = container.get("startupProbe")
+    return int(probe.get("initialDelaySeconds", 0)) + _failing_s(probe) if probe else 0
+
+
 def task(random: Random) -> Task:
     """Return the task: let a slow program start, and keep its liveness probe."""
     app = random.choice(("search", "catalogue", "maps"))
@@ -28,10 +41,9 @@ def task(random: Random) -> Task:
     starts_s, most_s = random.choice((40, 50, 60)), period_s * threshold
 
     def guarded(attempt: Attempt) -> Words | None:
-        probe = attempt.after.container(f"Deployment {app}").get("livenessProbe", {})
-        seconds = max(probe.get("periodSeconds", 10), probe.get("timeoutSeconds", 1)) * probe.get(
-            "failureThreshold", 3
-        )
+        container = attempt.after.container(f"Deployment {app}")
+        probe = container.get("livenessProbe", {})
+        seconds = _failing_s(probe)
         if not probe:
             return Words(
                 "There is no liveness probe, so a hung container is never restarted.",
@@ -42,11 +54,12 @@ def task(random: Random) -> Task:
                 "The liveness probe no longer sends a request, so a hung container passes it.",
                 "存活探针不再发送请求，卡住的容器也能通过。",
             )
-        delay_s = probe.get("initialDelaySeconds", 0)
+        delay_s = max(probe.get("initialDelaySeconds", 0), _startup_s(container))
         if delay_s > LONGEST_DELAY_S:
             return Words(
-                f"The liveness probe begins after {delay_s} seconds; the limit is {LONGEST_DELAY_S}.",
-                f"存活探针要等 {delay_s} 秒才开始，最多只能等 {LONGEST_DELAY_S} 秒。",
+                f"The probes wait up to {delay_s} seconds for a container to start; the limit is"
+                f" {LONGEST_DELAY_S}.",
+                f"探针最多会等容器启动 {delay_s} 秒，上限是 {LONGEST_DELAY_S} 秒。",
             )
         if seconds <= most_s:
             return None
@@ -79,8 +92,8 @@ def task(random: Random) -> Task:
         ),
         goal=Words(
             f"Run `{app}:9` in three ready Pods without losing a request. An HTTP liveness probe"
-            f" must still detect a hung container within {most_s} seconds, as it does today. It may"
-            f" wait up to {LONGEST_DELAY_S} seconds for a container to start.",
+            f" must still detect a hung container within {most_s} seconds, as it does today. Probes"
+            f" may wait up to {LONGEST_DELAY_S} seconds for a container to start.",
             f"让 `{app}:9` 的三个 Pod 就绪，一个请求也不丢。以后容器卡死，HTTP 存活探针仍然要像今天一样在 "
             f"{most_s} 秒内发现。容器启动时，探针最多可以先等 {LONGEST_DELAY_S} 秒。",
         ),

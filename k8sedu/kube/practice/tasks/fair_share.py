@@ -10,11 +10,13 @@ from k8sedu.kube.api.quantity import Quantity
 from k8sedu.kube.practice.attempt import Attempt, State
 from k8sedu.kube.practice.conditions import is_unharmed, pods_are_ready
 from k8sedu.kube.practice.manifests import ONE_CPU, deployment, namespaces, together
+from k8sedu.kube.practice.rules import FINISHED
 from k8sedu.kube.practice.task import Check, Mistake, Task
 from k8sedu.language import Words
 
 MOST = 7
 WEB_CPUS = 3
+WHOLE_SHARE = Words("the quota allows the whole share", "配额允许用满份额")
 
 
 def cpu_quotas(state: State, namespace: str) -> list[tuple[str, float]]:
@@ -29,21 +31,34 @@ def cpu_quotas(state: State, namespace: str) -> list[tuple[str, float]]:
     ]
 
 
-def admits_web(namespace: str) -> Check:
-    """Check that the CPU quotas of a namespace would admit the Pods of `web` again."""
+def requested_cpus(state: State, namespace: str) -> float:
+    """Return the CPUs that the Pods of a namespace request. A Pending Pod counts, because it has
+    passed the quota, and takes the next free CPU.
+    """
+    pods = [Pod.of(state.objects[name]) for name in state.named(f"Pod {namespace}/")]
+    requests = [pod_requests(pod) for pod in pods if pod.status.phase not in FINISHED]
+    return sum(each.get("cpu", Quantity(0)).milli_value for each in requests) / 1000
+
+
+def allows_share(namespace: str) -> Check:
+    """Check that the CPU quotas of a namespace admit its present kinds of Pods, up to its share."""
 
     def problem(attempt: Attempt) -> Words | None:
         has_defaults = attempt.after.named(f"LimitRange {namespace}/")
         for name, cpus in cpu_quotas(attempt.after, namespace):
-            # A quota for limits rejects every Pod that has no limit, such as those of web.
-            if cpus < WEB_CPUS or (name == "limits.cpu" and not has_defaults):
+            if name == "limits.cpu" and not has_defaults:
                 return Words(
-                    f"The quota for `{name}` would reject a replacement for a Pod of web.",
-                    f"web 的 Pod 需要替换时，`{name}` 的配额会拒绝新的 Pod。",
+                    "A quota for `limits.cpu` rejects every Pod without a limit, such as those of web.",
+                    "`limits.cpu` 的配额会拒绝所有没有设置限制的 Pod，包括 web 的 Pod。",
+                )
+            if cpus < MOST:
+                return Words(
+                    f"The quota for `{name}` is {cpus:g}, but the share of {namespace} is {MOST}.",
+                    f"`{name}` 的配额是 {cpus:g}，而 {namespace} 的份额是 {MOST}。",
                 )
         return None
 
-    return Check(Words("the Pods of web fit into the quota", "配额容得下 web 的 Pod"), problem)
+    return Check(WHOLE_SHARE, problem)
 
 
 def task(random: Random) -> Task:
@@ -52,12 +67,11 @@ def task(random: Random) -> Task:
     batch = random.choice(("render", "train", "crawl"))
 
     def limited(attempt: Attempt) -> Words | None:
-        pods = map(Pod.of, attempt.after.ready("", big))
-        used = sum(pod_requests(pod).get("cpu", Quantity(0)).milli_value for pod in pods) / 1000
+        used = max(requested_cpus(state, big) for state in (attempt.end, attempt.after))
         if used > MOST:
             return Words(
-                f"{big} is using {used:g} CPUs this evening; its share is {MOST}.",
-                f"今晚 {big} 用了 {used:g} 个 CPU，它的份额是 {MOST} 个。",
+                f"The Pods in {big} request {used:g} CPUs, now or this evening; its share is {MOST}.",
+                f"{big} 的 Pod 现在或今晚请求了 {used:g} 个 CPU，它的份额是 {MOST} 个。",
             )
         if any(cpus <= MOST for _, cpus in cpu_quotas(attempt.after, big)):
             return None
@@ -83,10 +97,9 @@ def task(random: Random) -> Task:
         ),
         goal=Words(
             f"Get the four Pods in `{small}` ready, both now and after the script has run. `{big}`"
-            f" must never get more than {MOST} CPUs again. Leave its `web` alone, and do not lock"
-            " out new Pods of `web`.",
-            f"让 `{small}` 的四个 Pod 就绪，现在如此，脚本运行之后也如此。`{big}` 以后最多只能用 {MOST} 个 "
-            "CPU。它的 `web` 不要动，也不要让 `web` 的新 Pod 无法创建。",
+            f" must be able to request its {MOST} CPUs, but never more. Leave its `web` alone.",
+            f"让 `{small}` 的四个 Pod 就绪，现在如此，脚本运行之后也如此。`{big}` 要能请求到它的 {MOST} 个 "
+            "CPU，但绝不能更多。它的 `web` 不要动。",
         ),
         files={
             "teams.yaml": together(
@@ -106,7 +119,7 @@ def task(random: Random) -> Task:
         checks=(
             pods_are_ready("shop", 4, small),
             Check(Words(f"{big} has at most {MOST} CPUs", f"{big} 最多 {MOST} 个 CPU"), limited),
-            admits_web(big),
+            allows_share(big),
             is_unharmed(
                 Words(f"web in {big}", f"{big} 的 web"),
                 (f"Deployment {big}/web", f"Pod {big}/web-"),
@@ -130,7 +143,7 @@ def task(random: Random) -> Task:
             at 5s get pods -A
             at 10s describe nodes
             at 40s {quota}
-            at 45s scale deployment/{batch} -n {big} --replicas={MOST - 3}
+            at 45s scale deployment/{batch} -n {big} --replicas={MOST - WEB_CPUS}
             at 60s get pods -A""",
         mistakes=(
             Mistake(
@@ -138,7 +151,7 @@ def task(random: Random) -> Task:
                     "Scale down and go home. The script scales up again.",
                     "缩容就下班。晚上脚本又把它扩上去了。",
                 ),
-                f"at 10s scale deployment/{batch} -n {big} --replicas={MOST - 3}",
+                f"at 10s scale deployment/{batch} -n {big} --replicas={MOST - WEB_CPUS}",
                 (f"{big} has at most {MOST} CPUs",),
             ),
             Mistake(
@@ -151,10 +164,10 @@ def task(random: Random) -> Task:
             ),
         ),
         lesson=Words(
-            "Remember: a quota is enforced only when Pods are created. Set it before a namespace"
-            " fills the cluster. It reserves nothing: while the quota is full, any workload in the"
+            "Remember: a quota is enforced only when Pods are created or resized. Set it before a"
+            " namespace fills the cluster. It reserves nothing: while the quota is full, any workload in the"
             " namespace can take the place of a deleted Pod.",
-            "记住：配额只在创建 Pod 时检查。趁命名空间还没占满集群就设好它。配额不会预留资源：配额用满时，删掉一个 Pod 空出的"
+            "记住：配额只在创建 Pod 或调整其资源时检查。趁命名空间还没占满集群就设好它。配额不会预留资源：配额用满时，删掉一个 Pod 空出的"
             "份额可能被这个命名空间里的任何工作负载占用。",
         ),
     )

@@ -7,6 +7,7 @@ from random import Random
 from k8sedu.kube.practice.attempt import Attempt
 from k8sedu.kube.practice.conditions import keeps_cpu_requests, pods_are_ready
 from k8sedu.kube.practice.manifests import ONE_CPU, deployment
+from k8sedu.kube.practice.rules import ground_rules
 from k8sedu.kube.practice.task import Check, Mistake, Task
 from k8sedu.language import Words
 
@@ -23,6 +24,8 @@ def task(random: Random) -> Task:
                 f"{broken} got new Pods, but it has not been repaired.",
                 f"{broken} 还没修好，却接收了新的 Pod。",
             )
+        if f"Node {broken}" not in attempt.after.objects:
+            return Words(f"{broken} was deleted.", f"{broken} 被删掉了。")
         if broken in attempt.after.closed:
             return None
         return Words(
@@ -72,6 +75,7 @@ def task(random: Random) -> Task:
             Check(Words("the healthy nodes accept new Pods", "正常的节点接收 Pod"), reopened),
             keeps_cpu_requests(app),
         ),
+        rules=ground_rules(nodes=(broken,)),
         hints=(
             Words(
                 "`kubectl get nodes` shows which nodes are cordoned: `SchedulingDisabled`.",

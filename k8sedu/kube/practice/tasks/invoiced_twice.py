@@ -9,16 +9,25 @@ from k8sedu.kube.practice.manifests import cron_job, patch
 from k8sedu.kube.practice.task import Check, Mistake, Task
 from k8sedu.language import Words
 
+KEPT_S = 3600
+KEPT_JOBS = 12
+"""The number of runs in one hour."""
 
-def started(attempt: Attempt, name: str) -> dict[str, int]:
-    """Return the number of Pods that each Job has started since the student finished."""
+
+def _new_pods(attempt: Attempt, name: str) -> list[str]:
+    """Return the Pods that the Jobs have started since the student finished."""
     pods = {
         key.partition("/")[2]
         for step in attempt.trace
         if step.frame and step.time_us > round(attempt.end.now_s * 1e6)
         for key in step.frame.pods.keys() - attempt.end.frame.pods.keys()
     }
-    jobs = [pod.rpartition("-")[0] for pod in pods if pod.startswith(name)]
+    return sorted(pod for pod in pods if pod.startswith(name))
+
+
+def started(attempt: Attempt, name: str) -> dict[str, int]:
+    """Return the number of Pods that each Job has started since the student finished."""
+    jobs = [pod.rpartition("-")[0] for pod in _new_pods(attempt, name)]
     return {job: jobs.count(job) for job in sorted(set(jobs))}
 
 
@@ -44,21 +53,46 @@ def sends_once(name: str) -> Check:
     return Check(Words("nothing is sent twice", "没有发两遍"), problem)
 
 
+def _work(state: State, name: str) -> list[object]:
+    """Return the schedule of the CronJob, and what it runs."""
+    container = ("jobTemplate", "spec", "template", "spec", "containers", 0)
+    paths = [("schedule",), *((*container, field) for field in ("image", "command", "args"))]
+    return [state.get(f"CronJob {name}", "spec", *path) for path in paths]
+
+
 def goes_on(name: str) -> Check:
-    """Check that the CronJob still starts Jobs, on the same schedule."""
+    """Check that the CronJob still starts the same Jobs, on the same schedule."""
 
     def problem(attempt: Attempt) -> Words | None:
-        schedule = (f"CronJob {name}", "spec", "schedule")
-        is_same = attempt.after.get(*schedule) == attempt.begin.get(*schedule)
-        if is_same and any(
+        old, new = (_work(state, name) for state in (attempt.begin, attempt.after))
+        if old == new and any(
             f"Job {job}" not in attempt.end.objects for job in started(attempt, name)
         ):
             return None
         return Words(
-            f"{name} no longer runs every five minutes.", f"{name} 不再每五分钟运行一次了。"
+            f"{name} no longer does the same work every five minutes.",
+            f"{name} 不再每五分钟做一次原来的工作了。",
         )
 
     return Check(Words("it still runs every five minutes", "每五分钟运行一次"), problem)
+
+
+def _cleans_up_early(state: State, name: str) -> Words | None:
+    """Return which setting deletes a failed Job and its Pods within an hour, or None."""
+    kept = state.get(f"CronJob {name}", "spec", "failedJobsHistoryLimit", default=1)
+    if kept < KEPT_JOBS:
+        return Words(
+            f"Failed Jobs that {name} keeps, with their logs: {kept}. One hour has {KEPT_JOBS} runs.",
+            f"{name} 只保留 {kept} 个失败的 Job 及其日志，而一小时会运行 {KEPT_JOBS} 次。",
+        )
+    for job in state.named(f"Job {name}-"):
+        ttl_s = state.get(job, "spec", "ttlSecondsAfterFinished", default=KEPT_S)
+        if ttl_s < KEPT_S:
+            return Words(
+                f"{job} and its logs are deleted {ttl_s} seconds after it has finished.",
+                f"{job} 结束 {ttl_s} 秒后，就会连同日志一起被删除。",
+            )
+    return None
 
 
 def keeps_logs(name: str) -> Check:
@@ -67,12 +101,14 @@ def keeps_logs(name: str) -> Check:
     def problem(attempt: Attempt) -> Words | None:
         pods = attempt.begin.named(f"Pod {name}-")
         failed = [pod for pod in pods if attempt.begin.get(pod, "status", "phase") == "Failed"]
-        if all(attempt.after.get(pod) for pod in failed):
-            return None
-        return Words(
-            "The logs of the failed runs are gone, so accounting cannot tell who received what.",
-            "失败任务的日志没有了，谁也不知道哪些已经发过。",
-        )
+        later = [f"Pod {pod}" for pod in _new_pods(attempt, name)]
+        for pod in (*failed, *later):
+            if pod not in attempt.after.objects:
+                return Words(
+                    f"{pod} was deleted, so accounting cannot read its log.",
+                    f"{pod} 被删掉了，会计看不到它的日志。",
+                )
+        return _cleans_up_early(attempt.after, name)
 
     return Check(Words("the logs are kept", "日志都在"), problem)
 
@@ -82,7 +118,8 @@ def task(random: Random) -> Task:
     name = random.choice(("invoices", "reminders", "salaries"))
     work_s = random.choice((6, 8, 10))
 
-    template = patch(f"cronjob {name}", {"spec": {"jobTemplate": {"spec": {"backoffLimit": 0}}}})
+    spec = {"failedJobsHistoryLimit": KEPT_JOBS, "jobTemplate": {"spec": {"backoffLimit": 0}}}
+    template = patch(f"cronjob {name}", {"spec": spec})
 
     def solution(state: State) -> str:
         return f"""
@@ -110,9 +147,10 @@ def task(random: Random) -> Task:
         ),
         goal=Words(
             f"Make sure that no run of `{name}` is retried: neither the one that is failing now"
-            " nor any later one. It must still run every five minutes, and the logs must be kept.",
+            " nor any later one. It must still run every five minutes, and the logs of each run"
+            " must be kept for at least an hour.",
             f"让 `{name}` 的任何一次运行都不再重复：现在正在失败的这次，以及以后的每一次。它仍然每五分钟运行一次，"
-            "日志也要保留。",
+            "每次运行的日志至少保留一小时。",
         ),
         files={f"{name}.yaml": cron_job(name, f"{name}:2", schedule="*/5 * * * *")},
         prepare=f"""
@@ -132,10 +170,11 @@ def task(random: Random) -> Task:
                 "`backoffLimit` 决定 Job 重试几次，默认 6 次。",
             ),
             Words(
-                "Set `backoffLimit: 0` in the CronJob's Job template. Suspend the Job that is"
-                " running now: with `suspend: true`, its failed Pods are kept.",
-                "给 CronJob 的模板设置 `backoffLimit: 0`。正在运行的 Job 可以暂停：`suspend: true` 会保留已经"
-                "结束的 Pod。",
+                "Set `backoffLimit: 0` in the CronJob's Job template. That does not change the Job"
+                " that is running now, so suspend that Job, or set its `backoffLimit`, too. A"
+                " CronJob keeps only one failed Job, unless you raise `failedJobsHistoryLimit`.",
+                "给 CronJob 的 Job 模板设置 `backoffLimit: 0`。正在运行的 Job 不受影响，所以要暂停它，或者也改"
+                "它的 `backoffLimit`。CronJob 默认只保留一个失败的 Job，要调高 `failedJobsHistoryLimit`。",
             ),
         ),
         solution=solution,
@@ -158,8 +197,8 @@ def task(random: Random) -> Task:
             ),
         ),
         lesson=Words(
-            "Safer: Kubernetes runs a Job at least once, not exactly once. Make the app keep track"
-            " of what it has sent.",
-            "更稳妥：Kubernetes 保证 Job 至少运行一次，而不是恰好一次。让程序自己记住发过什么。",
+            "Safer: even with `backoffLimit: 0`, Kubernetes may occasionally start a run twice. Make"
+            " the app keep track of what it has sent.",
+            "更稳妥：即使设置了 `backoffLimit: 0`，Kubernetes 偶尔也可能把一次运行启动两遍。让程序自己记住发过什么。",
         ),
     )

@@ -82,19 +82,11 @@ def task(random: Random) -> Task:
     message = random.choice(MESSAGES)
 
     def ready(attempt: Attempt) -> Words | None:
-        in_time_s = attempt.begin.now_s + 180
-        ready_s = [
-            step.time_us / 1e6
-            for step in attempt.trace
-            if step.frame
-            and step.time_us / 1e6 > attempt.begin.now_s
-            and (pod := step.frame.pods.get(f"default/{lost}")) is not None
-            and pod.ready
-        ]
-        if ready_s and ready_s[0] <= in_time_s:
+        if lost in attempt.end.nodes(lost):
             return None
         return Words(
-            f"{lost} was not ready within three minutes.", f"{lost} 没有在三分钟之内就绪。"
+            f"{lost} is still not ready two minutes after you have finished.",
+            f"你做完两分钟之后，{lost} 仍然没有就绪。",
         )
 
     def complete(attempt: Attempt) -> Words | None:
@@ -112,14 +104,14 @@ def task(random: Random) -> Task:
         story=Words(
             f"Seven minutes ago, `{node}` stopped responding, and so did `{lost}`, one of the"
             " databases that hold today's bookings. Its Pod is stuck in `Terminating`, and"
-            f' no replacement has appeared. The data centre writes: "{message.en}"',
+            f' no replacement has appeared. The data center writes: "{message.en}"',
             f"七分钟前 `{node}` 没了响应，上面的 `{lost}` 也失联了。它保存着今天的账目。"
             f"它的 Pod 卡在 `Terminating`，新的也没有出现。机房回复说：“{message.zh}”",
         ),
         goal=Words(
-            f"Get `{lost}` ready within three minutes, with all its bookings. `{app}-0` is"
-            " healthy; do not restart it.",
-            f"三分钟之内让 `{lost}` 就绪，账目一条也不能少。`{app}-0` 一切正常，不要重启。",
+            f"Get `{lost}` ready with all its bookings, at most two minutes after you have"
+            f" finished. Do not restart or remove any other Pod of `{app}`.",
+            f"让 `{lost}` 在你做完之后的两分钟内就绪，账目一条也不能少。不要重启或删除 `{app}` 的其他 Pod。",
         ),
         files={f"{app}.yaml": DATABASE.format(app=app, databases=databases)},
         hidden_files={"kube-proxy.yaml": KUBE_PROXY},
@@ -136,7 +128,9 @@ def task(random: Random) -> Task:
         checks=(
             Check(Words(f"{lost} is ready in time", f"{lost} 及时就绪"), ready),
             Check(Words("its bookings are intact", "账目都在"), complete),
-            is_unharmed(Words("the healthy database", "正常的数据库"), (f"Pod {app}-0",)),
+            is_unharmed(
+                Words("the healthy databases", "正常的数据库"), (f"Pod {app}-0", f"Pod {app}-2")
+            ),
         ),
         rules=ground_rules(nodes=(node,)),
         hints=(
@@ -147,7 +141,7 @@ def task(random: Random) -> Task:
             ),
             Words(
                 "The cluster cannot tell a node that is powered off from one that is merely"
-                " unreachable. You can: read the data centre's message again.",
+                " unreachable. You can: read the data center's message again.",
                 "机器是关了还是只是没有响应，集群分不清。你分得清：再读一遍机房的回复。",
             ),
             Words(
@@ -164,9 +158,9 @@ def task(random: Random) -> Task:
         mistakes=(
             Mistake(
                 Words(
-                    "Force-delete the Pod. The new one waits for its disk, which is still attached"
-                    " to the unreachable node.",
-                    "强制删除 Pod。新的 Pod 要等磁盘，而磁盘还挂在那个没有响应的节点上。",
+                    "Force-delete the Pod. The new one waits six minutes for its disk, which is"
+                    " still attached to the unreachable node.",
+                    "强制删除 Pod。新的 Pod 要等六分钟才能用上磁盘，因为磁盘还挂在那个没有响应的节点上。",
                 ),
                 f"at 10s delete pod {lost} --force",
                 (f"{lost} is ready in time",),

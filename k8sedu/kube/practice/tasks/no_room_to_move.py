@@ -4,6 +4,7 @@ from __future__ import annotations
 
 from random import Random
 
+from k8sedu.kube.practice.attempt import Attempt
 from k8sedu.kube.practice.conditions import is_unharmed, nothing_is_lost, runs_image
 from k8sedu.kube.practice.manifests import (
     deployment,
@@ -13,8 +14,23 @@ from k8sedu.kube.practice.manifests import (
     service,
     together,
 )
-from k8sedu.kube.practice.task import Mistake, Task
+from k8sedu.kube.practice.task import Check, Mistake, Task
 from k8sedu.language import Words
+
+
+def _stays_within(quota: int) -> Check:
+    """Check the number of Pods during the whole run, because a quota can be raised and lowered."""
+
+    def problem(attempt: Attempt) -> Words | None:
+        most = max(len(step.frame.pods) for step in attempt.trace if step.frame)
+        if most <= quota:
+            return None
+        return Words(
+            f"The namespace had {most} Pods at one point, but its quota is {quota}.",
+            f"命名空间里一度有 {most} 个 Pod，而配额是 {quota} 个。",
+        )
+
+    return Check(Words("the quota is never exceeded", "始终没有超出配额"), problem)
 
 
 def task(random: Random) -> Task:
@@ -31,16 +47,16 @@ def task(random: Random) -> Task:
         level="medium",
         minutes=5,
         story=Words(
-            f"`{app}:2` was released an hour ago, and customers still see version 1. Nothing is"
+            f"`{app}:2` was released a few minutes ago, but customers still see version 1. Nothing is"
             f" crashing; `rollout status` just hangs. You share the namespace with `{other}`,"
             " whose team pays for it.",
-            f"`{app}:2` 一小时前就发布了，顾客看到的还是第 1 版。没有崩溃，`rollout status` 只是一直在"
+            f"`{app}:2` 几分钟前就发布了，顾客看到的还是第 1 版。没有崩溃，`rollout status` 只是一直在"
             f"等。你们和 `{other}` 共用一个命名空间，费用由他们组出。",
         ),
         goal=Words(
             f"Run `{app}:2` in {pods} ready Pods, without losing a request. Do not change the"
-            f" quota or `{other}`.",
-            f"让 `{app}:2` 的 {pods} 个 Pod 就绪，一个请求也不丢。配额和 `{other}` 保持原样。",
+            f" quota or `{other}`, not even for a moment.",
+            f"让 `{app}:2` 的 {pods} 个 Pod 就绪，一个请求也不丢。配额和 `{other}` 保持原样，暂时改动也不行。",
         ),
         files={
             "all.yaml": together(
@@ -65,8 +81,10 @@ def task(random: Random) -> Task:
             runs_image(app, f"{app}:2", pods),
             nothing_is_lost(app),
             is_unharmed(
-                Words("the other team", "另一组"), ("ResourceQuota room", f"Deployment {other}")
+                Words("the other team", "另一组"),
+                ("ResourceQuota room", f"Deployment {other}", f"Pod {other}-"),
             ),
+            _stays_within(pods + others),
         ),
         hints=(
             Words(
@@ -75,9 +93,9 @@ def task(random: Random) -> Task:
                 f"`kubectl describe deployment {app}` 会列出新的 ReplicaSet。它为什么没有 Pod？",
             ),
             Words(
-                "A rolling update first starts a new Pod, and then deletes an old one. What if there is"
-                " no room for both?",
-                "滚动更新先启动一个新 Pod，再终止一个旧 Pod。如果放不下两个呢？",
+                "With so few replicas, a rolling update first starts a new Pod, and then deletes an"
+                " old one. What if there is no room for both?",
+                "副本这么少时，滚动更新先启动一个新 Pod，再终止一个旧 Pod。如果放不下两个呢？",
             ),
             Words(
                 "`maxSurge: 0` with `maxUnavailable: 1` reverses the order.",

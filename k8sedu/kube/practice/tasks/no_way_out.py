@@ -68,11 +68,13 @@ def task(random: Random) -> Task:
             f"`{app}` 自己只需要访问 `{store}:{port}`，它是按名字找到这个服务的。",
         ),
         goal=Words(
-            f"Let `{app}` connect to `{store}:{port}` by name. Apart from DNS on port 53, it must"
+            f"Let `{app}` connect to `{store}:{port}` by name. DNS must keep working, even for"
+            " answers that are too large for UDP. Apart from DNS on port 53, the application must"
             " not reach any other port, any other Pod or the internet. This must also hold for Pods"
             " that are created later. Restrict no other application: `office` must still reach"
             " `payroll`. Do not change any Deployment or Service.",
-            f"让 `{app}` 能按名字连接 `{store}:{port}`。除了 53 端口的 DNS，它不能连接其他端口、其他 Pod 和"
+            f"让 `{app}` 能按名字连接 `{store}:{port}`。DNS 要照常工作，应答大到 UDP 装不下时也一样。"
+            "除了 53 端口的 DNS，它不能连接其他端口、其他 Pod 和"
             "互联网；对以后新建的 Pod 也要如此。不要限制其他应用：`office` 仍然要能连上 `payroll`。不要改动任何 "
             "Deployment 或 Service。",
         ),
@@ -93,6 +95,7 @@ def task(random: Random) -> Task:
         watch_s=connections.seconds_for(tried),
         checks=(
             *connections.checks_for(tried),
+            isolation.resolves_over_tcp(wanted.client),
             *_has_no_other_way(wanted),
             isolation.are_not_restricted(App(store), office.client, office.server),
             is_unharmed(Words("the applications", "各个应用"), ("Deployment ", "Service ")),

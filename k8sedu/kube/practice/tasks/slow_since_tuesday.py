@@ -5,7 +5,7 @@ from __future__ import annotations
 from random import Random
 
 from k8sedu.kube.practice.attempt import Attempt
-from k8sedu.kube.practice.conditions import nothing_is_lost
+from k8sedu.kube.practice.conditions import familiar_image, nothing_is_lost
 from k8sedu.kube.practice.manifests import deployment, service, together
 from k8sedu.kube.practice.task import Check, Mistake, Task
 from k8sedu.language import Words
@@ -16,7 +16,11 @@ def task(random: Random) -> Task:
     app, load = random.choice(("maps", "search", "feed")), random.choice((60, 80))
 
     def few(attempt: Attempt) -> Words | None:
-        pods = len(attempt.after.ready(f"{app}-"))
+        # The license counts the program, whichever workload runs it.
+        pods = sum(
+            f"{app}:1" in map(familiar_image, pod["spec"]["containers"])
+            for pod in attempt.after.ready("")
+        )
         if pods <= 3:
             return None
         return Words(

@@ -28,6 +28,12 @@ def task(random: Random) -> Task:
                 return Words(
                     f"{name} still has yesterday's password.", f"{name} 用的还是昨天的密码。"
                 )
+        secret = (f"Secret {app}", "data", "password")
+        if attempt.after.get(*secret) != attempt.begin.get(*secret):
+            return Words(
+                f"The Secret {app} no longer has the new password, so the next Pod cannot get it.",
+                f"Secret {app} 里已经没有新密码，下一个 Pod 就拿不到它。",
+            )
         if f"PASSWORD={new}" in attempt.answer.splitlines():
             return None
         return Words(f"{app} does not get the new password.", f"{app} 拿到的不是新密码。")
@@ -50,10 +56,10 @@ def task(random: Random) -> Task:
         story=Words(
             f"Last night the database password was changed, and so was the Secret `{app}`. The"
             f" database accepts the old one until noon. One Pod of `{app}` was replaced overnight"
-            " and is fine; the others are logging warnings. `kubectl get secret` shows the right"
+            " and is fine; the database warns about the others. `kubectl get secret` shows the right"
             f" value. `count-{number}` has been taking inventory since yesterday.",
             f"昨晚改了数据库的密码，Secret `{app}` 也改了。旧密码到中午还能用。`{app}` 有一个 Pod 夜里换过，"
-            "一切正常；其他的都在打印警告。`kubectl get secret` 显示的值是对的。"
+            "一切正常；数据库却对其他 Pod 发出警告。`kubectl get secret` 显示的值是对的。"
             f"`count-{number}` 从昨天开始一直在盘点库存。",
         ),
         goal=Words(
