@@ -434,6 +434,7 @@ RENAMED = {
     "k8sedu.kube.kubelet.running.NOT_FOUND": "k8sedu.kube.kubelet.shell.unknown_programs.NOT_FOUND",
     "k8sedu.kube.kubelet.running.Written": "k8sedu.kube.kubelet.shell.shell.Written",
     "k8sedu.kube.kubelet.script": "k8sedu.kube.kubelet.shell.script",
+    "k8sedu.kube.kubelet.server.TITLES": "k8sedu.kube.kubelet.known_images.entrypoints.TITLES",
     "k8sedu.kube.kubelet.sim.node_run.FILL_S": "k8sedu.kube.kubelet.sim.node_actions.FILL_S",
     "k8sedu.kube.kubelet.sim.node_run.NodeRunError": "k8sedu.kube.kubelet.sim.node_state.NodeRunError",
     "k8sedu.kube.kubelet.sim.node_run.SLOWLY": "k8sedu.kube.kubelet.sim.node_actions.SLOWLY",

@@ -52,7 +52,8 @@ def execute(call: Call) -> Iterator[OutputItem]:
     call.server.create_subresource(Pod, pod.name, "exec", {}, namespace=pod.namespace)
     spec = next(each for each in all_containers(pod) if each.name == container)
     if call.has("tty") and not lacks(spec, words[0]):
-        words = ["env", "TERM=xterm", *words]
+        at = int(words[0] == "exec")  # it must stay first; see `kubelet.server.execute`
+        words[at:at] = ["env", "TERM=xterm"]
     output = _nodes(call).execute(pod, container, words)
     if output is None:
         raise CommandError(f'unable to upgrade connection: container not found ("{container}")')

@@ -19,8 +19,9 @@ from typing import TypeAlias
 from k8sedu.kube.api.fields import EMPTY
 from k8sedu.kube.api.objects.pod import Container, Pod
 from k8sedu.kube.kubelet.ephemeral import all_containers, target_of
+from k8sedu.kube.kubelet.known_images.entrypoints import process_title
 from k8sedu.kube.kubelet.known_images.systems import working_folder
-from k8sedu.kube.kubelet.registry import is_placeholder, knows_image, short_name, software
+from k8sedu.kube.kubelet.registry import is_placeholder, knows_image, short_name
 from k8sedu.kube.kubelet.shell.running import run
 from k8sedu.kube.kubelet.shell.shell import Inside, Output, Process
 from k8sedu.kube.kubelet.volumes import Site, with_sub_paths
@@ -29,8 +30,6 @@ from k8sedu.kube.kubelet.worker import PodWorker
 FIRST_PID, STEP = 7, 7
 UNKNOWN = 'this simulation does not know the programs, files and users of the image "{}"'
 MOST_NOTICES = 6
-TITLES = {"nginx": "nginx: master process nginx -g daemon off;", "pause": "/pause"}
-"""Image → its process as `ps` shows it, if that differs from the name of the program."""
 Fetch: TypeAlias = Callable[[Pod, list[str], str], Output]
 """Sends the request of a command such as `curl` and returns its output. The arguments are the Pod,
 the words of the command, and its input.
@@ -65,15 +64,8 @@ def processes(pod: Pod, running: Mapping[str, Container], container: str) -> tup
 
 
 def program(container: Container) -> str:
-    """Return the program of a container, if its manifest names it."""
-    image = software(container.image)
-    if image in TITLES and not container.command:
-        return TITLES[image]
-    return (
-        " ".join((*container.command, *container.args))
-        or short_name(container.image)
-        or container.name
-    )
+    """Return the program of a container. The image's name stands for an unknown program."""
+    return process_title(container) or short_name(container.image) or container.name
 
 
 def inside(worker: PodWorker, container: str, fetch: Fetch | None = None) -> Inside:
@@ -107,6 +99,7 @@ def inside(worker: PodWorker, container: str, fetch: Fetch | None = None) -> Ins
         if len(seen) > 1
         else EMPTY,
         folder=working_folder(spec),
+        pid=next((process.pid for process in seen if process.container == container), 1),
         tell=partial(guesses.repeat, container, "command") if guesses.is_on else None,
     )
 
@@ -124,9 +117,15 @@ def _with_address(worker: PodWorker) -> Pod:
 def execute(
     worker: PodWorker, container: str, words: list[str], *, now_ms: int, fetch: Fetch | None = None
 ) -> Output:
-    """Run a command in a running container. Processes that the command kills terminate at once."""
+    """Run a command in a running container. Processes that the command kills terminate at once.
+
+    The command is a new process. After the word `exec`, it has the ID of the container's own
+    process instead; that is how an attached client types into the container's shell.
+    """
     worker.runtime.commands.catch_up(now_ms)
     seen = inside(worker, container, fetch)._replace(now_ms=now_ms)
+    if words[:1] != ["exec"]:
+        seen = seen._replace(pid=seen.unused_pid)
     result = run(seen, words) if seen.tell is None else _run_with_notices(seen, words)
     if result.killed:
         worker.runtime.signal(

@@ -9,7 +9,7 @@ from collections.abc import Mapping
 from typing import NamedTuple
 
 from k8sedu.kube.api.objects.pod import Container
-from k8sedu.kube.kubelet.registry import software
+from k8sedu.kube.kubelet.registry import short_name, software
 
 
 class Entrypoint(NamedTuple):
@@ -36,6 +36,15 @@ ENTRYPOINTS: Mapping[str, Entrypoint] = {
     "whoami": Entrypoint(("/whoami",)),
 }
 """Image → the command that it runs by default."""
+DEFAULT_SHELLS: Mapping[str, str] = {
+    **dict.fromkeys(("alpine", "busyboxplus"), "/bin/sh"),
+    **dict.fromkeys(("amazonlinux", "centos", "fedora", "rockylinux", "ubuntu"), "/bin/bash"),
+    **dict.fromkeys(("bash", "debian"), "bash"),
+    "busybox": "sh",
+}
+"""Image → the shell that it runs by default. Such an image has no entry point."""
+TITLES = {"nginx": "nginx: master process nginx -g daemon off;", "pause": "/pause"}
+"""Image → its default process as `ps` shows it, if that differs from the command."""
 
 
 def command_line(container: Container) -> tuple[str, ...]:
@@ -56,3 +65,18 @@ def command_line(container: Container) -> tuple[str, ...]:
     if software(container.image) == "redis" and "".join(container.args).startswith("-"):
         return (*entrypoint.arguments, *container.args)  # its entry point adds the program
     return (*entrypoint.program, *(container.args or entrypoint.arguments))
+
+
+def process_title(container: Container) -> str:
+    """Return a container's main process as `ps` shows it, or an empty string if it is not known.
+
+    >>> [process_title(Container(image=image)) for image in ("busybox", "redis", "shop/web:2")]
+    ['sh', 'redis-server', '']
+    >>> process_title(Container(image="nginx", args=("sleep", "9")))
+    'sleep 9'
+    """
+    image = software(container.image)
+    words = command_line(container) or container.args
+    if image in TITLES and not container.command and words[:1] in {(), (image,)}:
+        return TITLES[image]
+    return " ".join(words) or DEFAULT_SHELLS.get(short_name(container.image), "")

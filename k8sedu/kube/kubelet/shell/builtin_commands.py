@@ -77,7 +77,8 @@ def _shell(script: Interpreter, inside: Inside, words: list[str]) -> Output:
     if text is None:
         return Output(error=f"sh: can't open '{left[0]}': No such file or directory\n", code=2)
     rest = left[1:] if "c" in letters else left
-    variables = {**inside.environment, "0": rest[0] if rest else name}
+    pid = inside.pid if len(script.stack.frames) == 1 else inside.unused_pid
+    variables = {**inside.environment, "0": rest[0] if rest else name, "$": str(pid)}
     frame = Frame(read_script(text), variables, set(inside.environment), "e" in letters)
     frame.input = script.input if left else Input()
     frame.set_arguments(rest[1:])

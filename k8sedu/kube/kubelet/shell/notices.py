@@ -15,6 +15,7 @@ from itertools import dropwhile
 
 from k8sedu.kube.api.objects.pod import Container
 from k8sedu.kube.kubelet.file_modes import mode_of
+from k8sedu.kube.kubelet.known_images.entrypoints import process_title
 from k8sedu.kube.kubelet.known_images.systems import security_of, system_of, user_of
 from k8sedu.kube.kubelet.non_root import is_official
 from k8sedu.kube.kubelet.registry import SYSTEMS, knows_image, short_name
@@ -109,6 +110,10 @@ def _about_processes(words: list[str], output: Output, inside: Inside) -> Iterat
         yield "this simulation does not show the processes of the node, although hostPID is set"
     if words[0] == "ps" and "nginx: master" in output.text:
         yield "this simulation does not show the worker processes of nginx"
+    if words[0] == "ps":
+        listed = (container, *(site.container for site in inside.neighbours.values()))
+        for image in dict.fromkeys(spec.image for spec in listed if not process_title(spec)):
+            yield f'this simulation does not know the processes of "{image}", and shows its name'
     if words[0] == "hostname" and options(words[1:])[1]:
         yield "this simulation does not change the hostname; a real container needs SYS_ADMIN"
     if output.killed and words[-1] == "1" and short_name(container.image) in SYSTEMS:

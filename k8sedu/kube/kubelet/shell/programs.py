@@ -20,8 +20,8 @@ from k8sedu.kube.api.objects.pod import Container
 from k8sedu.kube.api.quantity import Quantity, QuantityError
 from k8sedu.kube.api.times import TimeError, duration_ms
 from k8sedu.kube.kubelet.behavior import Answer, Behavior, Run
-from k8sedu.kube.kubelet.known_images.entrypoints import command_line
-from k8sedu.kube.kubelet.registry import SYSTEMS, knows_image, short_name
+from k8sedu.kube.kubelet.known_images.entrypoints import DEFAULT_SHELLS, command_line
+from k8sedu.kube.kubelet.registry import knows_image, short_name
 from k8sedu.kube.kubelet.shell.builtin_commands import BUILTINS
 from k8sedu.kube.kubelet.shell.installed import BRIEF, CLIENTS, LASTING
 from k8sedu.kube.kubelet.shell.interactive import is_interactive
@@ -69,7 +69,7 @@ def behavior_of(container: Container) -> Behavior | None:
     if is_prompt(container):
         return None
     if not words:
-        return Behavior(command=("sh",)) if image in SYSTEMS else None
+        return Behavior(command=("sh",)) if image in DEFAULT_SHELLS else None
     if _is_subcommand(container):
         return None
     name = words[0].rpartition("/")[2]
@@ -113,7 +113,8 @@ def is_prompt(container: Container) -> bool:
     [True, False]
     """
     words = (*container.command, *container.args)
-    is_shell = is_interactive(list(words)) if words else short_name(container.image) in SYSTEMS
+    has_shell = short_name(container.image) in DEFAULT_SHELLS
+    is_shell = is_interactive(list(words)) if words else has_shell
     return is_shell and bool(container.document().get("stdin"))
 
 

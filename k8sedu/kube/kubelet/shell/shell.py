@@ -99,6 +99,13 @@ class Inside(NamedTuple):
     """Receives the guesses about the files of an unknown image, or None if none are made."""
     tell: Callable[[str], None] | None = None
     """Receives the notices about commands, or None in a cluster that is not served."""
+    pid: int = 1
+    """The ID of the command's process."""
+
+    @property
+    def unused_pid(self) -> int:
+        """The ID of the next process that starts."""
+        return 1 + max((self.pid, *(process.pid for process in self.processes)))
 
     def path(self, word: str) -> str:
         """Return the absolute path.

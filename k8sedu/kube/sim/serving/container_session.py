@@ -41,6 +41,11 @@ UNANSWERED = (
     " only plain HTTP there, without TLS. A real cluster would forward this connection"
 )
 
+NO_INPUT = (
+    'this simulation passes your input only to a shell, not to the program of "{}"; for a prompt,'
+    ' end "kubectl run" or "kubectl debug" with "-- sh"'
+)
+
 
 class PodAccess(Protocol):
     """The parts of the served cluster that a session uses."""
@@ -170,6 +175,8 @@ class Session:
             # Between quotes, the shell reads the data as one piece instead of letter by letter.
             source = f"echo '{b64encode(given).decode()}' | base64 -d"
             words = ["sh", "-c", f"{source} | {shlex.join(words)}"]
+        if self.owns_shell:
+            words = ["exec", *words]
         try:
             is_keyboard = self._has("tty")
             return self.served.run(self.place, self.container, words, is_keyboard=is_keyboard)
@@ -178,12 +185,27 @@ class Session:
 
     def interrupt(self) -> None:
         """Send SIGINT to the container's program."""
-        self.served.run(self.place, self.container, ["kill", "-2", "1"])
+        self._signal("-2")
 
     def end(self) -> None:
         """Terminate the container if the client has exited the shell that is its own program."""
         if self.owns_shell:
-            self.served.run(self.place, self.container, ["kill", "1"])
+            self._signal("-15")
+
+    def _signal(self, option: str) -> None:
+        """Send a signal to the container's program. In a shared process namespace, such as that of
+        `kubectl debug --target`, process 1 belongs to another container.
+        """
+        self.served.run(self.place, self.container, ["exec", "sh", "-c", f"kill {option} $$"])
+
+    def guesses(self) -> list[str]:
+        """Return the notices for a client that is attached to the container's own program."""
+        spec = self.spec
+        may_prompt = self._has("stdin") and not (spec.command or spec.args)
+        return [
+            *self.served.guesses(self.place, spec.name),
+            *[NO_INPUT.format(spec.image)] * may_prompt,
+        ]
 
     # -- ports -------------------------------------------------------------------------------------
 
@@ -230,7 +252,7 @@ class AttachedOutput:
         return self.session.served.printed(self.session.place, self.session.container)
 
     def _tell_guesses(self) -> None:
-        for guess in self.session.served.guesses(self.session.place, self.session.spec.name):
+        for guess in self.session.guesses():
             if guess not in self._told:
                 self._told.add(guess)
                 channel, end = (OUT, "\r\n") if self.is_keyboard else (ERR, "\n")

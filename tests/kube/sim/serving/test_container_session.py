@@ -2,6 +2,7 @@
 
 from __future__ import annotations
 
+import json
 from collections import defaultdict
 from collections.abc import Iterator
 from functools import partial
@@ -82,6 +83,68 @@ def test_attach_loses_nothing_of_a_line_that_grows(served: ServedCluster) -> Non
     after, _ = served.printed(place, "dots")
     assert before
     assert after.startswith(f"{before}ab")
+
+
+def attach(served: ServedCluster, pod: str, container: str, keys: bytes) -> str:
+    """Attach to a container, type, and disconnect. Return what the client receives."""
+    received: dict[int, bytes] = defaultdict(bytes)
+    place = place_of(f"/api/v1/namespaces/default/pods/{pod}/attach", Catalog())
+    session = Session(served, place, {**SHELL, "container": [container]})
+    terminal = session.terminal(partial(_receive, received), lambda _: True)
+    terminal.begin()
+    terminal.type(keys)
+    session.end()
+    served.skip(5)
+    return received[OUT].decode()
+
+
+@pytest.mark.parametrize(
+    ("command", "keys", "lines"),
+    [
+        ([], b"ps\recho shell $$\rexit\r", ["    8 root      0:00 sh", "shell 8"]),
+        (["sleep", "999"], b"\x03", ["^C"]),
+    ],
+)
+def test_leaving_a_debug_container_ends_it_and_not_its_target(
+    served: ServedCluster, command: list[str], keys: bytes, lines: list[str]
+) -> None:
+    """Process 1 belongs to the target."""
+    debugger = {"name": "look", "image": "busybox", "targetContainerName": "web"}
+    more = {"stdin": True, "tty": True, "command": command}
+    body = json.dumps({"spec": {"ephemeralContainers": [{**debugger, **more}]}}).encode()
+    path = "/api/v1/namespaces/default/pods/web/ephemeralcontainers"
+    headers = {"content-type": "application/merge-patch+json"}
+    served.answer(Request.of("PATCH", path, headers, body))
+    served.skip(10)
+    assert set(lines) <= set(attach(served, "web", "look", keys).splitlines())
+    status = json.loads("".join(served.do("get pod web -o json").lines))["status"]
+    assert list(status["ephemeralContainerStatuses"][0]["state"]) == ["terminated"]
+    assert list(status["containerStatuses"][0]["state"]) == ["running"]
+    assert status["containerStatuses"][0]["restartCount"] == 0
+
+
+def test_each_shell_has_its_process_id(served: ServedCluster) -> None:
+    """A subshell keeps `$$`, and a nested shell does not. A manifest writes `$$` for one `$`."""
+    served.do("""run own --image=busybox -- sh -c 'echo $$$$ `echo $$$$`; sleep 99'""")
+    served.skip(10)
+    assert list(served.do("logs own").lines) == ["1 1"]
+    place = place_of("/api/v1/namespaces/default/pods/own/exec", Catalog())
+    output = served.run(place, "", ["sh", "-c", "echo $$; sh -c 'echo $$'"])
+    assert output.text.split() == ["2", "3"]
+
+
+def test_the_default_program_of_an_image_is_known_or_has_a_notice(served: ServedCluster) -> None:
+    """An attached client must not wait silently for a prompt that never comes."""
+    for name, image in (("plus", "radial/busyboxplus:curl"), ("tool", "shop/tool:1")):
+        container = {"name": name, "image": image, "stdin": True, "tty": True}
+        pod = {"metadata": {"name": name}, "spec": {"containers": [container]}}
+        body = json.dumps(pod).encode()
+        served.answer(Request.of("POST", "/api/v1/namespaces/default/pods", {}, body))
+    served.skip(20)
+    assert "42" in attach(served, "plus", "plus", b"echo $((6*7))\rexit\r")
+    assert 'not to the program of "shop/tool:1"' in attach(served, "tool", "tool", b"")
+    place = place_of("/api/v1/namespaces/default/pods/tool/exec", Catalog())
+    assert any("processes of" in notice for notice in served.run(place, "", ["ps"]).notices)
 
 
 def _receive(received: dict[int, bytes], channel: int, data: bytes) -> None:
