@@ -191,6 +191,8 @@ def _dropped(name: str, event: Event) -> Words | None:
     if len(values) != 1:
         return None
     value = fit(word(values[0]), VALUE)
+    if value.isalpha():  # without quotes, "old" would read as a part of the sentence
+        value = f"“{value}”"
     return say(
         "{n} drops {v}: it conflicts with the leader", "{n} 丢弃与领导者冲突的 {v}", n=name, v=value
     )

@@ -279,9 +279,12 @@ class Annotator:
         for cut in self.course.cuts:
             left = grid.x(cut.start_us)
             room = Box(left, grid.box.y, grid.x(cut.end_us) - left, grid.box.h)
-            led = [name for name, _, bar in self._bars("leader") if bar.x < room.middle]
+            bars = self._bars("leader")
+            led = [name for name, _, bar in bars if bar.x < room.middle and left < bar.x + bar.w]
             for number, side in enumerate(cut.sides):
                 names = [name for name in grid.names if name in side]
+                if all(self._is_down(name, cut) for name in names):
+                    continue
                 free = [name for name in names if name not in led]
                 ink = "text:green" if side == cut.majority else "text:bad"
                 style: dict[str, Any] = {"fill": ink}
@@ -292,6 +295,14 @@ class Annotator:
                 own = f"cut/{cut.start_us}/side/{number}"
                 wordings = _side_words(side, cut)[grid.box.w < NARROW :]
                 self._write(own, cut.start_us, wordings, spots, weight=600, **style)
+
+    def _is_down(self, name: str, cut: Cut) -> bool:
+        """Return whether a server is stopped for as long as a partition lasts."""
+        lane = self.course.stretches[name]
+        during = (
+            each for each in lane if each.start_us < cut.end_us and cut.start_us < each.end_us
+        )
+        return all(each.role == "stopped" for each in during)
 
     def _silences(self) -> None:
         grid = self.grid
@@ -433,14 +444,17 @@ def right_of(shape: Label | Rect) -> float:
 def terms_of(course: Course) -> Iterator[tuple[int, int, bool]]:
     """Yield each highest term of a window with its beginning, and whether anyone has won it."""
     window, steps = course.window, course.steps
-    starts = {max(node["term"] for node in frame_of(steps[0])["nodes"].values()): window.start_us}
+    nodes = frame_of(steps[0])["nodes"].values()
+    starts = {max(node["term"] for node in nodes): window.start_us}
     won = {window.before.led[0], *(race.term for race in window.before.races if race.is_won)}
+    # Only the leader of a term can have written its entries, even if that was before the run.
+    won |= {row[0] for node in nodes for row in node["log"]}
     for step in steps:
         if step.kind == "become_leader":
             won.add(step.detail["term"])
         elif step.kind == "become_candidate" and step.detail["term"] > max(starts):
             starts[step.detail["term"]] = max(step.time_us, window.start_us)
-    # A term from given logs has had a leader, before the run began.
+    # Of a given term in which no server has asked for votes, the run says nothing.
     begun = {race.term for beat in window.beats for race in beat.account.races}
     for term, start_us in starts.items():
         if term:

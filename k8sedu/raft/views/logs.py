@@ -230,7 +230,8 @@ def footer(nodes: Sequence[NodeFrame], everyone: Sequence[NodeFrame], box: Box) 
     found = newest(nodes, everyone)
     lines = [_count("logs/count", found, len(nodes), box)]
     if found is None:
-        return lines
+        has_dashes = any(last_entry(node)[0] > node["commit_index"] for node in nodes)
+        return lines if has_dashes else []
     # Entries of one term never conflict.
     ends = [row for node in nodes for row in node["log"][-1:] if row[3] and row[0] != found.row[0]]
     if not ends:

@@ -182,3 +182,28 @@ def test_a_phone_tells_a_partition_from_the_cut_to_the_step_down() -> None:
     )
     down = [mark.time_us for mark in document.marks if mark.label.en == "n5 steps down"]
     assert down == [run.where("become_follower", actor="n5")[-1].time_us]
+
+
+def test_a_server_that_is_down_is_no_side_of_a_partition() -> None:
+    """It takes no part in a vote, whichever servers it could reach."""
+    faults = ["at 900 crash n5", "at 900 partition n1 n2 | n3 n4"]
+    run = raft.simulate(size=5, seed=7, duration_ms=1_060, faults=faults)
+    texts = said(film(run, start_ms=860).frames[-1]).values()
+    sides = sorted(text for text in texts if text.startswith("no majority"))
+    assert sides == ["no majority: n1 n2", "no majority: n3 n4"]
+
+
+def test_a_term_with_entries_is_not_called_leaderless() -> None:
+    """n3 asks in vain for term 3, which had its leader before the run began."""
+    logs = {"n1": [1, 1, 3], "n2": [1, 1, 3], "n3": [1, 1, 2, 2, 2]}
+    run = raft.simulate(size=3, seed=1, logs=logs, duration_ms=300, faults=["at 50 timeout n3"])
+    frame = film(run).frame_at(run.where("become_leader")[0].time_us)
+    assert {"term/3", "term/3/lost"} & said(frame).keys() == {"term/3"}
+
+
+def test_dashes_are_explained_only_while_there_are_any() -> None:
+    """The logs hold only empty entries here, which are dashed until they are committed."""
+    run = raft.simulate(size=3, seed=1, logs={"n1": [1], "n2": [1], "n3": [1]}, duration_ms=600)
+    frames = film(run).frames
+    assert said(frames[0])["logs/count"] == "dashed: not committed"
+    assert "logs/count" not in said(frames[-1])
