@@ -49,6 +49,16 @@ def test_output_is_kept_below_the_picture(prompt: Watched) -> None:
     assert top == pytest.approx(log.bounding_box()["y"], abs=8)
 
 
+def test_a_click_on_the_output_lets_you_type(prompt: Watched) -> None:
+    """A click that selects output leaves it selected."""
+    page = prompt.page
+    page.get_by_role("log").click()
+    enter(prompt, "scale")
+    answer(prompt, printing("scaled"))
+    page.locator(".log pre").dblclick(position={"x": 10, "y": 5})
+    assert page.evaluate("String(getSelection()).trim()") == "scaled"
+
+
 def test_each_command_gets_its_own_output(prompt: Watched) -> None:
     """This also holds if you type ahead, and if a repeated command brings no new film."""
     enter(prompt, "a")

@@ -24,6 +24,8 @@ export class Terminal {
     this.known = h("datalist", { id: "known" });
     this.input = h("input", { type: "text", spellcheck: "false", autocomplete: "off", autocapitalize: "off" });
     this.input.addEventListener("keydown", (/** @type {KeyboardEvent} */ event) => this.press(event));
+    // As in a terminal, a click anywhere lets you type, unless it has selected output to copy.
+    this.log.addEventListener("click", () => String(document.getSelection()) || this.input.focus());
     this.input.addEventListener("input", () => (this.recall = undefined));
     this.element = h("div", { class: "prompt", hidden: true }, this.log, h("label", {}, this.name, this.input), this.known);
   }
