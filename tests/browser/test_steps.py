@@ -62,9 +62,37 @@ def test_a_film_waits_for_the_answer(in_lab: Callable[..., Watched], lab: Lab) -
     assert errors.first.is_hidden(), "the copy of the question takes the widget's place"
 
 
+ROWS = """rows = lessons.ask('''
+How many may crash?
+
+places: one, two
+of three -> one
+of five -> two
+
+---
+A majority must remain.
+''')
+rows.reveal()"""
+
+
+def test_a_matching_question_shows_the_wrong_choices(in_lab: Callable[..., Watched]) -> None:
+    """Only a wrong row repeats what the reader chose."""
+    page = in_lab("rows.ipynb", ASK, ROWS, shows=".k8sedu-card select").page
+    card = page.locator(".k8sedu-card:has(select)").locator("visible=true").last
+    for row in card.locator("select").all():
+        row.select_option(label="two")
+    card.get_by_role("button", name="This is my answer").click()
+    given = page.locator(".k8sedu-card tr .given").locator("visible=true")
+    given.wait_for(timeout=SLOW_MS)
+    assert given.all_inner_texts() == ["✕ Your answer: two"]
+
+
 def test_a_task_sees_the_next_cell(in_lab: Callable[..., Watched]) -> None:
     """The reader sets a variable, and the task above replies."""
     watched = in_lab("task.ipynb", ASK, TASK, "guess = 2", shows=".k8sedu-card.task")
     page: Any = watched.page
     page.locator(".k8sedu-card .reply.right").locator("visible=true").wait_for(timeout=SLOW_MS)
+    assert (
+        "Solved" in page.locator(".k8sedu-card .reply.right").locator("visible=true").inner_text()
+    )
     watched.no_failed_requests()

@@ -21,12 +21,12 @@ HEADINGS = {
     "task": (Words("Task", "任务"), Words("Task {} of {}", "任务 {}/{}")),
     "question": (Words("Question", "问题"), Words("Question {} of {}", "问题 {}/{}")),
 }
-SOLVED = Words("Solved", "已完成")
+SOLVED = WORDS["solved"]
 SOLVED_EARLIER = Words("Solved earlier", "此前已完成")
 ANOTHER_MOMENT = Words("The picture now shows another situation.", "图中现在是另一种情形。")
-NOT_YET = Words("Not yet", "还没完成")
-CORRECT = Words("Correct", "回答正确")
-NOT_QUITE = Words("Not quite", "不太对")
+NOT_YET = WORDS["open"]
+CORRECT = WORDS["correct"]
+NOT_QUITE = WORDS["wrong"]
 SKIPPED = Words("The answer", "答案")
 NEXT = Words("Next", "下一个")
 SKIP = Words("Skip", "跳过")

@@ -99,13 +99,15 @@ function asking(form, words, key, commit, ...more) {
   return [rich(form.text), controls, h("p", {}, main, " ", ...more)];
 }
 
+const headline = (sign, text) => h("strong", { class: "verdict" }, h("span", { "aria-hidden": "true" }, `${sign} `), text);
+
 // "Correct" or "Not quite", and why.
 function verdict(form, answer, words) {
   const [isRight, reply] = replyTo(form, answer);
   if (isRight === null) return [];
-  const word = h("strong", { class: "verdict" }, h("span", { "aria-hidden": "true" }, isRight ? "✓ " : "✕ "), isRight ? words.correct : words.wrong);
+  const word = isRight ? headline("✓", words.correct) : headline("✕", words.wrong);
   const box = h("div", { class: isRight ? "reply right" : "reply wrong" }, word);
-  if (form.type === "rows") return [box, rowReplies(form, answer)];
+  if (form.type === "rows") return [box, rowReplies(form, answer, words)];
   box.append(rich(yours(form, answer, words), "p", { class: "given" }), rich(reply ?? ""));
   if (!isRight && form.type === "choice") box.append(rich(`${words.expected}: <strong>${sayAnswer(form, form.right)}</strong>`, "p"));
   return [box];
@@ -131,7 +133,7 @@ function answer({ card, state }) {
   if (state.answer == null && !state.skipped) return [h("p", { class: "waits" }, card.words.locked)];
   if (!state.open) return [h("p", { class: "waits" }, state.waits || card.words.wait)];
   return [...(state.answer == null ? [] : verdict(card.form, state.answer, card.words)), rich(card.answer),
-    state.needs_play && h("p", { class: "next" }, card.words.play)];
+    state.needs_play && h("p", { class: "advice" }, card.words.play)];
 }
 
 // `state.queue` has the ids of the missed questions that are still to come, and `state.answer` the answer to the first.
@@ -150,18 +152,20 @@ function score({ card, state, set, key, isAsleep }) {
     !isAsleep && card.missed.length > 0 && h("p", {}, button(card.retry, () => set({ queue: card.missed, answer: null }), { class: "strong" }))];
 }
 
-const rowReplies = (form, answers) => h("table", {}, ...form.rows.map((row, i) => {
+const rowReplies = (form, answers, words) => h("table", {}, ...form.rows.map((row, i) => {
   const side = answers[i] < row.right ? "less" : answers[i] > row.right ? "more" : "reply";
   const isRight = side === "reply";
-  return h("tr", { class: isRight ? "right" : "" }, rich(row.label, "th"), h("td", {}, isRight ? "✓ " : "→ ", rich(form.places[row.right], "strong")), rich(row[side], "td"));
+  const given = !isRight && rich(`✕ ${words.yours}: <strong>${form.places[answers[i]]}</strong>`, "div", { class: "given" });
+  return h("tr", { class: isRight ? "right" : "" }, rich(row.label, "th"), h("td", {}, isRight ? "✓ " : "→ ", rich(form.places[row.right], "strong")), h("td", {}, given, rich(row[side])));
 }));
 
 function task({ card, state, set }) {
-  if (state.done) return [rich(card.text), h("div", { class: "reply right" }, rich(state.reply || card.done))];
+  if (state.done) return [rich(card.text), h("div", { class: "reply right" }, headline("✓", card.words.solved), rich(state.reply || card.done))];
   const shown = state.hints ?? 0, more = card.hints.length - shown;
   const solution = state.solved && h("div", { class: "solution" }, rich(card.solution));
   return [rich(card.text),
-    state.reply && h("div", { class: "reply" }, rich(state.reply)),
+    card.advice && h("p", { class: "advice" }, card.advice),
+    state.reply && h("div", { class: "reply open" }, headline("…", card.words.open), rich(state.reply)),
     ...card.hints.slice(0, shown).map((hint, i) => h("div", { class: "hint" }, h("strong", {}, `${card.words.hint} ${i + 1} `), rich(hint, "span"))),
     solution,
     h("p", {}, more > 0 && button(`${card.words.hint} (${more})`, () => set({ hints: shown + 1 }), { class: "quiet" }), " ",

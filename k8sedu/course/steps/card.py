@@ -39,6 +39,8 @@ WORDS = {
     "wait": Words("One moment …", "请稍候……"),
     "correct": Words("Correct", "回答正确"),
     "wrong": Words("Not quite", "不太对"),
+    "solved": Words("Solved", "已完成"),
+    "open": Words("Not yet", "还没完成"),
     "expected": Words("Right answer", "正确答案"),
     "play": Words(
         "Press Play (▶) below the animation to watch this happen.",

@@ -30,6 +30,10 @@ GONE = Words(
     "Something that this task needs is missing. If you have deleted it, press *undo*.",
     "这个任务要用的东西不见了。如果是你删掉的，按“撤销”。",
 )
+HOW_TO_RUN = Words(
+    "Edit the code, then press Shift+Enter to run it and have it checked.",
+    "修改代码后，按 Shift+Enter 运行，结果会自动检查。",
+)
 CODE = re.compile(r"```(?P<language>\w*)\n(?P<code>.*?)```", re.DOTALL)
 
 
@@ -64,6 +68,8 @@ class Task:
             "solution": html(self._text.text("solution")),
             "done": html(self._text.text("done")),
         }
+        if isinstance(on, str) and Progress.is_on:
+            content["advice"] = HOW_TO_RUN.in_()
         is_solved = progress.is_solved(self.id)
         plain = f'<div class="k8sedu-task">{content["text"]}</div>'
         self.card = Card("task", content, plain=plain, state={"done": True} if is_solved else {})
@@ -176,8 +182,14 @@ class Task:
         """Return why the check raised an error. In a laboratory, a missing key is an object that
         the reader has deleted.
         """
+        from k8sedu.kube.api.manifest import ManifestError  # slow, and only an error needs it
+
         if isinstance(error, KeyError | AttributeError) and not isinstance(self._on, str):
             return GONE.in_()
+        if isinstance(error, ManifestError) and isinstance(self._on, str):
+            # If the check has built the manifest, its line numbers mean nothing to the reader.
+            has_lines = "\n" in str(_namespace().get(self._on)).strip()
+            return STOPPED.in_().format(error if has_lines else error.problem)
         told = str(error) if isinstance(error, K8sEduError) else f"{type(error).__name__}: {error}"
         return STOPPED.in_().format(told)
 
