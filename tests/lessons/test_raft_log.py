@@ -39,9 +39,10 @@ def test_every_server_must_store_the_command(attempt, actions, is_done, case):
     [
         (("n1 stop", "n2 stop", "request"), False, ""),
         (("n5 stop", "request"), False, "none"),
+        (("n5 isolate", "wait", "request"), False, "two"),
         (("request", "wait", "n5 isolate", "n5 request"), True, ""),
     ],
-    ids=["a quorum remains", "no leader", "the second command waits"],
+    ids=["a quorum remains", "no leader", "the new leader commits it", "the second command waits"],
 )
 def test_a_command_waits_only_at_a_leader_without_a_quorum(attempt, actions, is_done, case):
     """An earlier command that was committed does not spoil the task."""
