@@ -264,13 +264,13 @@ class Handler:
         else:
             is_created = verb == "create"
             found = write.create() if is_created else write.update()
-        return self._signed(found, write), is_created
+        return self._signed(found, write, is_created=is_created), is_created
 
-    def _signed(self, found: Any, write: Write) -> Any:
+    def _signed(self, found: Any, write: Write, *, is_created: bool) -> Any:
         """Return a written object with the token or the certificate that it asks for."""
         if self.credentials is None or write.is_trial:
             return found
-        if write.request.verb == "create":
+        if is_created:
             user = write.request.user
             return self.credentials.complete(self.server, found, user, now_ms=write.now_ms)
         if write.place.subresource == "approval":
@@ -283,10 +283,10 @@ class Handler:
         document = write.request.body
         account = write.old()
         subresources.check_token_request(self.server, document, account.namespace)
+        spec = subresources.with_binding(self.server, document.get("spec") or {}, account)
         if self.credentials is None:
             status = {"token": token_of(account)}
         else:
-            spec = document.get("spec") or {}
             status = self.credentials.requested_token(account, spec, now_ms=write.now_ms)
         kind = {"kind": "TokenRequest", "apiVersion": "authentication.k8s.io/v1"}
         return {**kind, "metadata": {}, **document, "status": status}

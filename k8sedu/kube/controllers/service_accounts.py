@@ -4,9 +4,11 @@ with which they verify the API server.
 In Kubernetes two controllers create them, one for each object. If you delete one of these objects,
 its controller creates it again. If you change the certificate, its controller restores it.
 
-Source: kubernetes 1.35, pkg/controller/serviceaccount/serviceaccounts_controller.go,
+A third controller deletes the token Secrets of accounts that do not exist.
+
+Source: kubernetes 1.35, pkg/controller/serviceaccount/{serviceaccounts,tokens}_controller.go,
 pkg/controller/certificates/rootcacertpublisher.
-Left out: tokens in Secrets, which releases before 1.24 created.
+Left out: the token Secret that releases before 1.24 created for each account.
 """
 
 from __future__ import annotations
@@ -14,11 +16,11 @@ from __future__ import annotations
 from collections.abc import Iterator
 from typing import Any
 
-from k8sedu.kube.api.objects.cluster import ConfigMap, Namespace, ServiceAccount
+from k8sedu.kube.api.objects.cluster import ConfigMap, Namespace, Secret, ServiceAccount
 from k8sedu.kube.api.objects.meta import ApiObject
 from k8sedu.kube.api.times import to_text
 from k8sedu.kube.apiserver.server import ApiServer
-from k8sedu.kube.controllers.runtime.informers import Informer
+from k8sedu.kube.controllers.runtime.informers import Change, Informer
 from k8sedu.kube.controllers.runtime.loop import Loop
 
 ACCOUNT = {"apiVersion": "v1", "kind": "ServiceAccount", "metadata": {"name": "default"}}
@@ -45,6 +47,10 @@ OWNED = {
     "f:metadata": {"f:annotations": {".": {}, f"f:{DESCRIPTION}": {}}},
 }
 """The fields of the certificate's ConfigMap that the controller manages."""
+TOKEN_TYPE = "kubernetes.io/service-account-token"
+ACCOUNT_NAME = "kubernetes.io/service-account.name"
+ACCOUNT_UID = "kubernetes.io/service-account.uid"
+"""The type of a token Secret, and the annotations that identify its account."""
 
 
 class NamespaceDefaults:
@@ -111,6 +117,51 @@ class NamespaceDefaults:
             **self.document,
             "metadata": {**self.document["metadata"], "managedFields": [entry]},
         }
+
+
+class TokensController:
+    """Deletes the token Secrets whose service account does not exist."""
+
+    def __init__(self, server: ApiServer) -> None:
+        self.server = server
+        self.secrets = Informer(server, Secret)
+        self.accounts = Informer(server, ServiceAccount)
+        self.loop = Loop(self.sync, self.secrets, self.accounts)
+        self.secrets.handlers.append(self._secret_changed)
+        self.accounts.handlers.append(self._account_changed)
+
+    def _secret_changed(self, change: Change[Secret]) -> None:
+        if change.new is not None and account_of(change.new):
+            self.loop.queue.add(change.new.key)
+
+    def _account_changed(self, change: Change[ServiceAccount]) -> None:
+        account = change.object
+        for secret in self.secrets.cache:
+            if (secret.namespace, account_of(secret)) == (account.namespace, account.name):
+                self.loop.queue.add(secret.key)
+
+    def sync(self, key: str, now_ms: int) -> Iterator[str]:
+        """Delete a token Secret if its account is missing, or is a later one with the same name."""
+        secret = self.secrets.cache.get(key)
+        if secret is None or secret.metadata.deletion_timestamp or not account_of(secret):
+            return
+        # The cache may not have an account yet that was created together with the Secret.
+        account = self.server.storage.get(ServiceAccount, secret.namespace, account_of(secret))
+        uid = secret.metadata.annotations.get(ACCOUNT_UID, "")
+        if account is None or uid not in {"", account.metadata.uid}:
+            self.server.delete(
+                Secret,
+                secret.name,
+                namespace=secret.namespace,
+                uid=secret.metadata.uid,
+                now_ms=now_ms,
+            )
+            yield f"delete {key}"
+
+
+def account_of(secret: Secret) -> str:
+    """Return the name of a token Secret's service account, or an empty string for other Secrets."""
+    return secret.metadata.annotations.get(ACCOUNT_NAME, "") if secret.type == TOKEN_TYPE else ""
 
 
 def default_accounts(server: ApiServer) -> NamespaceDefaults:

@@ -317,7 +317,8 @@ def _written(pod: Pod, source: Mapping[str, Any], known: Known) -> dict[str, str
         return None
     account = pod.spec.service_account_name or "default"
     wanted = source["serviceAccountToken"]
-    name = f"{account}/{wanted['audience']}" if wanted.get("audience") else account
+    # `PodRequests.token_of` reads this name.
+    name = f"{account}:{pod.name}:{wanted.get('expirationSeconds') or ''}/{wanted.get('audience') or ''}"
     issued = known("Token", pod.namespace or "default", name) or {}
     path = wanted.get("path") or "token"
     return {f"/{path}": issued.get("token", "eyJhbGciOiJSUzI1NiJ9")}

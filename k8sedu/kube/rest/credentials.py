@@ -5,7 +5,8 @@ service account, or with a client certificate. `apiserver.rbac` decides what the
 
 Source: kubernetes, pkg/serviceaccount/{claims,jwt}.go, pkg/controller/serviceaccount/
 tokens_controller.go, pkg/controller/certificates/signer/signer.go; RFC 7519.
-Left out: RSA signatures; tokens are signed on the curve P-256.
+Left out: RSA signatures; tokens are signed on the curve P-256. A token does not name the node of
+its Pod, and the token in a Secret has the same form as any other.
 """
 
 from __future__ import annotations
@@ -16,17 +17,32 @@ from collections.abc import Callable, Iterable, Mapping
 from typing import Any
 
 from k8sedu.kube.api.errors import ApiError
-from k8sedu.kube.api.objects import ServiceAccount
+from k8sedu.kube.api.objects import Node, Pod, Secret, ServiceAccount
 from k8sedu.kube.api.objects.meta import ApiObject
-from k8sedu.kube.api.times import UNIX_MS, to_text
+from k8sedu.kube.api.times import UNIX_MS, to_ms, to_text
 from k8sedu.kube.apiserver.default_roles import AUTHENTICATED, MASTERS
 from k8sedu.kube.apiserver.rbac import User, service_account_groups
+from k8sedu.kube.controllers.service_accounts import (
+    ACCOUNT_NAME,
+    ACCOUNT_UID,
+    TOKEN_TYPE,
+    account_of,
+)
 from k8sedu.kube.rest.certificates import Authority, CertificateError, Key, SigningRequest, Subject
 
 ISSUER = "https://kubernetes.default.svc.cluster.local"
 ALGORITHM = "ES256"
 HOUR_S, YEAR_S = 3_600, 365 * 24 * 3_600
-ACCOUNT, ACCOUNT_TOKEN = "kubernetes.io/service-account.name", "kubernetes.io/service-account-token"
+ACCOUNT = ACCOUNT_NAME
+ACCOUNT_TOKEN = TOKEN_TYPE
+BOUND_KINDS: Mapping[str, type[ApiObject]] = {"pod": Pod, "secret": Secret, "node": Node}
+"""Claim → the kind of object to which a token can be bound."""
+EXTENDED_S = 3_607
+"""The lifetime that the default token of a Pod asks for. The API server makes such a token valid
+for a year, because old programs never read the file again.
+"""
+LEEWAY_MS = 60_000
+"""How long a token stays valid after the deletion timestamp of its object."""
 SIGNERS = {
     "kubernetes.io/kube-apiserver-client": ("client auth",),
     "kubernetes.io/kube-apiserver-client-kubelet": ("client auth",),
@@ -74,18 +90,26 @@ class Credentials:
         now_ms: int,
         seconds: int | None = HOUR_S,
         audiences: Iterable[str] = (),
+        bound: Mapping[str, str] | None = None,
     ) -> str:
         """Return a token for a service account; without `seconds` it does not expire. The token is
-        valid only for the programs in `audiences`, by default for the API server.
+        valid only for the programs in `audiences`, by default for the API server, and only while
+        the object exists whose `kind`, `name` and `uid` are in `bound`.
         """
         now_s = (UNIX_MS + self.clock_ms + now_ms) // 1000
-        about = {"name": account.name, "uid": account.metadata.uid}
+        about: dict[str, Any] = {"namespace": account.namespace}
+        if bound:
+            about[bound["kind"].lower()] = {"name": bound["name"], "uid": bound["uid"]}
+        about["serviceaccount"] = {"name": account.name, "uid": account.metadata.uid}
+        if seconds == EXTENDED_S and "pod" in about and {*audiences} <= {ISSUER}:
+            about["warnafter"] = now_s + EXTENDED_S
+            seconds = YEAR_S
         claims: dict[str, Any] = {"aud": [*audiences] or [ISSUER]}
         claims |= {} if seconds is None else {"exp": now_s + seconds}
         claims |= {
             "iat": now_s,
             "iss": ISSUER,
-            "kubernetes.io": {"namespace": account.namespace, "serviceaccount": about},
+            "kubernetes.io": about,
             "sub": f"system:serviceaccount:{account.namespace}:{account.name}",
         }
         text = ".".join(
@@ -98,7 +122,13 @@ class Credentials:
     ) -> dict[str, str]:
         """Return the status of a TokenRequest."""
         seconds, audiences = spec.get("expirationSeconds") or HOUR_S, spec.get("audiences") or ()
-        token = self.token(account, now_ms=now_ms, seconds=seconds, audiences=audiences)
+        token = self.token(
+            account,
+            now_ms=now_ms,
+            seconds=seconds,
+            audiences=audiences,
+            bound=spec.get("boundObjectRef"),
+        )
         return {"token": token, "expirationTimestamp": to_text(now_ms + 1000 * seconds)}
 
     def _has_signed(self, text: str, signature: str) -> bool:
@@ -125,16 +155,11 @@ class Credentials:
         if not {*claims["aud"]} & ({*audiences} or {ISSUER}):
             return None
         about = claims["kubernetes.io"]
-        name, uid = (about["serviceaccount"][part] for part in ("name", "uid"))
         now_s = (UNIX_MS + self.clock_ms + now_ms) // 1000
-        try:
-            account = server.get(ServiceAccount, name, namespace=about["namespace"])
-        except ApiError:
-            return None
-        if account.metadata.uid != uid or claims.get("exp", now_s) < now_s:
+        if claims.get("exp", now_s) < now_s or not _all_exist(server, about, now_ms):
             return None
         groups = (*service_account_groups(claims["sub"]), AUTHENTICATED)
-        return User(claims["sub"], groups, uid)
+        return User(claims["sub"], groups, about["serviceaccount"]["uid"])
 
     def complete(self, server: Any, item: Any, user: User, *, now_ms: int) -> Any:
         """Add what the server knows to a new object: the token to a Secret for a service account,
@@ -143,20 +168,29 @@ class Credentials:
         kind = type(item).BUILT_IN
         if kind == "Secret":
             return self.with_token(server, item, now_ms=now_ms)
+        if kind == "ServiceAccount":  # its Secret may have come first, in the same manifest
+            for secret in server.storage.all(Secret, item.namespace):
+                if account_of(secret) == item.name and "token" not in secret.data:
+                    self.with_token(server, secret, now_ms=now_ms)
         if kind == "CertificateSigningRequest":
             return server.update(requested_by(item, user))
         return item
 
     def with_token(self, server: Any, secret: Any, *, now_ms: int) -> Any:
-        """Return a Secret with the token of the service account that its annotation names."""
-        name = secret.metadata.annotations.get(ACCOUNT, "")
-        if secret.document().get("type") != ACCOUNT_TOKEN or not name:
+        """Return a Secret with the token of the service account that its annotation names. If the
+        account does not exist, the Secret stays as it is, and the tokens controller deletes it.
+        """
+        name = account_of(secret)
+        account = server.storage.get(ServiceAccount, secret.namespace, name) if name else None
+        if account is None:
             return secret
-        account = server.get(ServiceAccount, name, namespace=secret.namespace)
-        token = self.token(account, now_ms=now_ms, seconds=None)
+        notes = {ACCOUNT_UID: account.metadata.uid, **secret.metadata.annotations}
+        bound = {"kind": "Secret", "name": secret.name, "uid": secret.metadata.uid}
+        token = self.token(account, now_ms=now_ms, seconds=None, bound=bound)
         data = {"ca.crt": self.certificate, "namespace": secret.namespace, "token": token}
         packed = {key: base64.b64encode(text.encode()).decode() for key, text in data.items()}
-        return server.update(secret.evolve(data={**secret.data, **packed}))
+        metadata = secret.metadata.evolve(annotations=notes)
+        return server.update(secret.evolve(metadata=metadata, data={**secret.data, **packed}))
 
     # -- certificates ------------------------------------------------------------------------------
 
@@ -195,6 +229,22 @@ class Credentials:
             failed = {"type": "Failed", "status": "True", "reason": "SignerValidationFailure"}
             return {**status, "conditions": [*conditions, {**failed, "message": str(error)}]}
         return {**status, "certificate": base64.b64encode(made.encode()).decode()}
+
+
+def _all_exist(server: Any, about: Mapping[str, Any], now_ms: int) -> bool:
+    """Return whether a token's account, and the object to which it is bound, still exist."""
+    for claim, kind in {"serviceaccount": ServiceAccount, **BOUND_KINDS}.items():
+        if claim not in about:
+            continue
+        namespace = about["namespace"] if kind.NAMESPACED else ""
+        try:
+            meta = server.get(kind, about[claim]["name"], namespace=namespace).metadata
+        except ApiError:
+            return False
+        deleted = meta.deletion_timestamp
+        if meta.uid != about[claim]["uid"] or (deleted and to_ms(deleted) + LEEWAY_MS < now_ms):
+            return False
+    return True
 
 
 def _refuse_masters(wanted: SigningRequest) -> None:

@@ -76,6 +76,7 @@ FOR_ALL_KINDS = (*FOR_CUSTOM_KINDS, "resourcequota-controller")
 """Controllers that handle objects of every kind in a served cluster."""
 AGGREGATION = Descriptor("role_aggregation.RoleAggregationController")
 AVAILABILITY = Descriptor("api_services.AvailabilityController")
+TOKENS = Descriptor("service_accounts.TokensController")
 MIRRORING = Descriptor("services.endpointslice_mirroring.EndpointSliceMirroringController")
 """Controllers that run only in served clusters."""
 LEAST_TTL_S = 3
@@ -309,6 +310,7 @@ class Cluster:
         return {
             **{name: partial(CONTROLLERS[name].make, **own) for name, own in options.items()},
             "endpointslicemirroring-controller": MIRRORING.make,
+            "serviceaccount-token-controller": TOKENS.make,
             "clusterrole-aggregation-controller": partial(
                 AGGREGATION.make, built_in=system_roles()
             ),

@@ -145,3 +145,26 @@ def test_a_damaged_request_fails(ask: Client, why: str) -> None:
     status = approved(ask, changed if why == "invalid signature" else changed[:100])
     assert "certificate" not in status
     assert why in status["conditions"][-1]["message"]
+
+
+@pytest.mark.parametrize("kind", ["Pod", "Secret"])
+def test_a_bound_token_ends_with_its_object(ask: Client, kind: str) -> None:
+    """A later object with the same name does not make it valid again."""
+    path = f"/api/v1/namespaces/default/{kind.lower()}s"
+    spec = {"serviceAccountName": "robot", "containers": [{"name": "a", "image": "a"}]}
+    body = {"metadata": {"name": "a"}} | ({"spec": spec} if kind == "Pod" else {})
+    ask("POST", path, body)
+
+    def request(account: str, **more: str) -> Any:
+        bound = {"kind": kind, "name": "a", **more}
+        return ask("POST", f"{ACCOUNTS}/{account}/token", {"spec": {"boundObjectRef": bound}})
+
+    token = request("robot")["status"]["token"]
+    assert ask.review(token)["authenticated"]
+    assert request("robot", uid="1")["code"] == 409
+    ask("POST", ACCOUNTS, {"metadata": {"name": "other"}})
+    assert request("other").get("code") == (400 if kind == "Pod" else None)
+    ask("DELETE", f"{path}/a")
+    assert not ask.review(token)["authenticated"]
+    assert "code" not in ask("POST", path, body)
+    assert not ask.review(token)["authenticated"]

@@ -7,7 +7,6 @@ the containers.
 
 Source: kubernetes 1.35,
 plugin/pkg/admission/{priority,defaulttolerationseconds,runtimeclass,serviceaccount}/admission.go.
-Left out: image pull secrets of a service account.
 """
 
 from __future__ import annotations
@@ -48,6 +47,7 @@ BAD_NODES = ("node.kubernetes.io/not-ready", "node.kubernetes.io/unreachable")
 
 def with_account(known: Lookup, pod: Pod) -> Pod:
     """Set the service account of a Pod (by default `default`), and mount its token as a volume.
+    A Pod without `imagePullSecrets` gets those of the account.
 
     If the account `default` does not exist, the cluster has no controller that creates accounts, so
     the Pod is accepted without one.
@@ -68,6 +68,8 @@ def with_account(known: Lookup, pod: Pod) -> Pod:
         )
         raise ForbiddenError.of(Pod, pod.name, why)
     spec = spec.evolve(service_account_name=name, service_account=name)
+    if account.image_pull_secrets and not spec.image_pull_secrets:
+        spec = spec.evolve(image_pull_secrets=account.image_pull_secrets)
     settings = (spec.automount_service_account_token, account.automount_service_account_token)
     wants = next((setting for setting in settings if setting is not None), True)
     return pod.evolve(spec=_with_token(spec, pod.metadata.uid) if wants else spec)

@@ -14,7 +14,7 @@ from collections.abc import Mapping
 from typing import Any
 
 from k8sedu.kube.api import selectors
-from k8sedu.kube.api.errors import BadRequestError, InvalidError, invalid
+from k8sedu.kube.api.errors import BadRequestError, ConflictError, InvalidError, invalid
 from k8sedu.kube.api.fields import plain
 from k8sedu.kube.api.objects import Node, Pod, Secret
 from k8sedu.kube.api.objects.meta import ApiObject
@@ -150,8 +150,39 @@ def check_token_request(server: Any, document: Mapping[str, Any], namespace: str
         )
         problem = invalid("spec.expirationSeconds", seconds, why)
         raise InvalidError.of_kind("TokenRequest", "authentication.k8s.io", "", [problem])
-    bound = spec.get("boundObjectRef") or {}
+    _bound_object(server, spec.get("boundObjectRef") or {}, namespace)
+
+
+def _bound_object(server: Any, bound: Mapping[str, str], namespace: str) -> Any:
+    """Return the object that a `boundObjectRef` names, or None if it is empty."""
+    if not bound:
+        return None
     kinds: Mapping[str, type[ApiObject]] = {"Pod": Pod, "Secret": Secret, "Node": Node}
-    if bound.get("kind") in kinds:
-        kind = kinds[bound["kind"]]
-        server.get(kind, bound.get("name", ""), namespace=namespace if kind.NAMESPACED else "")
+    kind = kinds.get(bound.get("kind", ""))
+    if kind is None:
+        raise BadRequestError(f"cannot bind token to object of type {bound.get('kind', '')}")
+    return server.get(kind, bound.get("name", ""), namespace=namespace if kind.NAMESPACED else "")
+
+
+def with_binding(server: Any, spec: Mapping[str, Any], account: ApiObject) -> Mapping[str, Any]:
+    """Return the spec of a TokenRequest with the UID of the object to which it binds the token.
+
+    Raises:
+        ApiError: the object has another UID, or is a Pod with another service account.
+    """
+    bound = spec.get("boundObjectRef") or {}
+    found = _bound_object(server, bound, account.namespace)
+    if found is None:
+        return spec
+    if isinstance(found, Pod) and (found.spec.service_account_name or "default") != account.name:
+        raise BadRequestError(
+            f'cannot bind token for serviceaccount "{account.name}" to pod running with different'
+            " serviceaccount name."
+        )
+    if bound.get("uid", "") not in {"", found.metadata.uid}:
+        raise ConflictError(
+            f'Operation cannot be fulfilled on {found.KIND} "{found.name}": the UID in the bound'
+            f" object reference ({bound['uid']}) does not match the UID in record. The object might"
+            " have been deleted and then recreated"
+        )
+    return {**spec, "boundObjectRef": {**bound, "uid": found.metadata.uid}}

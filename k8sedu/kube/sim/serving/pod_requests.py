@@ -14,15 +14,17 @@ from collections.abc import Callable
 from k8sedu.kube.api.errors import ApiError
 from k8sedu.kube.api.objects import Pod
 from k8sedu.kube.api.objects.cluster import ServiceAccount
+from k8sedu.kube.api.times import to_ms
 from k8sedu.kube.apiserver.rbac import ANONYMOUS
 from k8sedu.kube.kubelet.known_images.http import HttpRequest, HttpResponse
 from k8sedu.kube.kubelet.shell.web_clients import refusal
 from k8sedu.kube.rest.api import RestApi
 from k8sedu.kube.rest.authentication import sent_by
+from k8sedu.kube.rest.credentials import HOUR_S
 from k8sedu.kube.rest.messages import Answer, Request
 
-RENEWED_MS = 1_800_000
-"""The interval at which the kubelet writes a new token. A token is valid for an hour."""
+RENEWED_MS = 24 * 3_600_000
+"""The kubelet writes a new token after 80 % of its lifetime, and at the latest after this time."""
 
 
 class PodRequests:
@@ -46,20 +48,29 @@ class PodRequests:
         self.api, self.now_ms, self.inward, self.outward = api, now_ms, inward, outward
 
     def token_of(self, namespace: str, name: str) -> str:
-        """Return the token of a service account, or an empty string if it does not exist. After a
-        `/`, the name can contain the audience of the token.
+        """Return the current token in a projected volume, or an empty string if its account or its
+        Pod does not exist. `name` is `ACCOUNT:POD:SECONDS/AUDIENCE`; only the account is required.
         """
         name, _, audience = name.partition("/")
-        since_ms = self.now_ms() // RENEWED_MS * RENEWED_MS
+        name, pod_name, lifetime = (*name.split(":"), "", "")[:3]
+        seconds = int(lifetime) if lifetime.isdecimal() else HOUR_S
+        server, credentials = self.api.server, self.api.credentials
         try:
-            account = self.api.server.get(ServiceAccount, name, namespace=namespace)
+            account = server.get(ServiceAccount, name, namespace=namespace)
+            owner = server.get(Pod, pod_name, namespace=namespace) if pod_name else account
         except ApiError:
             return ""
-        credentials = self.api.credentials
-        return (
-            credentials.token(account, now_ms=since_ms, audiences=[audience] * bool(audience))
-            if credentials is not None
-            else ""
+        if credentials is None:
+            return ""
+        age_ms = self.now_ms() - to_ms(owner.metadata.creation_timestamp)
+        return credentials.token(
+            account,
+            now_ms=self.now_ms() - age_ms % min(800 * seconds, RENEWED_MS),
+            seconds=seconds,
+            audiences=[audience] * bool(audience),
+            bound={"kind": "Pod", "name": pod_name, "uid": owner.metadata.uid}
+            if pod_name
+            else None,
         )
 
     def answer(self, _: Pod, asked: HttpRequest) -> HttpResponse:
