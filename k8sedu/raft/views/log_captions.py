@@ -146,15 +146,19 @@ def truncate(m: Moment) -> Words:
             other=(entry_at(m.node, first[1]) or (m.node["term"],))[0],
         )
         if first is not None
-        else Words(" they conflict with the leader’s log.", "它们与领导者的日志冲突。")
+        else Words(" its log conflicts with the leader’s.", "它的日志与领导者的冲突。")
     )
+    fate = Words("They were never committed.", "这些条目从未提交。")
+    if cut == 1:
+        fate = Words("It was never committed.", "该条目从未提交。")
     return say(
-        "**{n} drops {cut}:**{where} They were never committed.",
-        "**{n} 丢弃 {number} 个条目：**{where}这些条目从未提交。",
+        "**{n} drops {cut}:**{where} {fate}",
+        "**{n} 丢弃 {number} 个条目：**{where}{fate}",
         n=m.actor,
         cut=plural(cut, "entry", "entries"),
         number=cut,
         where=where,
+        fate=fate,
     )
 
 

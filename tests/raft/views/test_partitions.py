@@ -55,6 +55,10 @@ def test_the_lanes_and_logs_of_a_side_stand_together_under_its_name() -> None:
     assert {name for name, token in tokens.items() if token.opacity != 1} == {"n2", "n3", "n4"}
     last = document.phone[-1]
     assert last.scene.title.en == "n1 drops x=4: it conflicts with the leader"
+    captions = [frame.scene.caption.en for frame in document.frames]
+    assert next(text for text in captions if "drops 1 entry" in text).endswith(
+        "It was never committed."
+    )
     own = next(own for own, text in said(last).items() if text == "healed")
     assert shown(last)[own].x == pytest.approx(last.scene.axis.x(1_200_000), abs=0.1)
 
