@@ -36,7 +36,7 @@ from k8sedu.kube.apiserver.handling.requests import (
     UnknownResourceError,
 )
 from k8sedu.kube.apiserver.listing import Listing
-from k8sedu.kube.apiserver.rbac import User
+from k8sedu.kube.apiserver.rbac import Attributes, User
 from k8sedu.kube.apiserver.resources import Catalog
 from k8sedu.kube.kubectl.call import Nodes
 from k8sedu.kube.rest import discovery, metrics_api, openapi
@@ -220,8 +220,15 @@ class RestApi(Handler):
     # -- the server itself -------------------------------------------------------------------------
 
     def _about(self, request: Request, words: list[str]) -> Any:
-        """Return the response to a request for discovery, API descriptions or health."""
+        """Return the response to a request for discovery, API descriptions or health.
+
+        Raises:
+            ForbiddenError: no role lists the path in `nonResourceURLs`.
+        """
+        # Health checkers often send HEAD, which the default roles do not name.
+        verb = "get" if request.method == "HEAD" else request.method.lower()
         path = "/".join(words)
+        self.access.check(self._user(request), Attributes(verb, path=f"/{path}"))
         if words[0] in {"healthz", "livez", "readyz"} and "/".join(words[1:]) in {"", *CHECKS}:
             return Answer(200, health(path, is_verbose="verbose" in request.query).encode(), TEXT)
         if path in {"api", "apis"} and "apidiscovery" in request.header("accept"):

@@ -296,3 +296,22 @@ def test_a_custom_resource_can_have_the_name_of_a_built_in_kind(ask: Client, kin
     assert (code, made.keys()) == (201, {"apiVersion", "kind", "metadata", "spec"})
     shown = ask("GET", target, accept="application/json;as=Table;v=v1;g=meta.k8s.io")[1]
     assert [column["name"] for column in shown["columnDefinitions"]] == ["Name", "Age"]
+
+
+@pytest.mark.parametrize(
+    ("path", "anonymous", "authenticated"),
+    [
+        *((path, 200, 200) for path in ("/version", "/healthz", "/livez", "/readyz")),
+        *((path, 403, 200) for path in ("/api", "/api/v1", "/apis", "/openapi/v3")),
+        *((path, 403, 403) for path in ("/readyz/ping", "/typo")),
+    ],
+)
+def test_paths_without_a_resource_need_a_role(
+    path: str, anonymous: int, authenticated: int
+) -> None:
+    """The default roles allow discovery only to authenticated users."""
+    api = RestApi(ApiServer(Random(1)))
+    for user, status in (("system:anonymous", anonymous), ("ann", authenticated)):
+        answer = api.answer(Request.of("GET", path, {"x-remote-user": user}), now_ms=0)
+        assert isinstance(answer, Answer)
+        assert answer.status == status, user
