@@ -32,6 +32,8 @@ LAX = {"false", "warn", "ignore"}
 ENDPOINTS_WARNING = f"Warning: {DEPRECATED['Endpoints']}"
 DEFAULT_GRACE_S = 30
 """The grace period of a Pod that specifies none."""
+POD_PARTS = {"ephemeralcontainers": "ephemeralcontainers", "resize": "resize"}
+"""Subresources that allow changes of fields that are otherwise immutable."""
 
 
 def as_written(document: dict[str, Any], kind: str) -> dict[str, Any]:

@@ -265,6 +265,7 @@ RENAMED = {
     "k8sedu.kube.apiserver.admission_storage": "k8sedu.kube.apiserver.admission_plugins.storage",
     "k8sedu.kube.apiserver.bodies.Document": "k8sedu.kube.apiserver.strategy.Document",
     "k8sedu.kube.apiserver.deletion.DEFAULT_GRACE_S": "k8sedu.kube.older_code.DEFAULT_GRACE_S",
+    "k8sedu.kube.apiserver.handling.writes.POD_PARTS": "k8sedu.kube.older_code.POD_PARTS",
     "k8sedu.kube.apiserver.server.Document": "k8sedu.kube.apiserver.strategy.Document",
     "k8sedu.kube.apiserver.services.dns.resolv_conf": "k8sedu.kube.apiserver.services.pod_dns.resolv_conf",
     "k8sedu.kube.autoscaling_rules": "k8sedu.kube.validation.autoscaling_rules",

@@ -15,7 +15,8 @@ Read in this order:
 7. `rbac`, `default_roles`, `escalation`: RBAC, the authorizer that decides who may send a request
 8. `managed_fields`: server-side apply, and which field manager owns which field; its parts are in
    `field_management/`
-9. `crd_rules`, `policies`, `webhooks`, `cel`: the rules that an administrator adds
+9. `crd_rules`, `policies`, `webhooks`, `cel`: the rules that an administrator adds; `scale`: the
+   object that they see when a workload is scaled
 10. `sim`, `views`: scripted requests of several clients, and an animation that shows them
 
 >>> from random import Random

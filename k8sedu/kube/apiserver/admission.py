@@ -50,18 +50,28 @@ class Plugin(NamedTuple):
 
 class AdmissionPolicy(Protocol):
     """The policies and webhooks that an administrator has configured. Both functions are called
-    with the server, the operation, the new object and the old object.
+    with the server, the operation, the new object, the old object and the subresource.
     """
 
     def mutated(
-        self, server: Any, operation: str, new: ApiObject, old: ApiObject | None
+        self,
+        server: Any,
+        operation: str,
+        new: ApiObject,
+        old: ApiObject | None,
+        subresource: str = "",
     ) -> ApiObject:
         """Return the new object with the changes of the webhooks and policies. The server calls
         this before validation.
         """
 
     def __call__(
-        self, server: Any, operation: str, new: ApiObject | None, old: ApiObject | None
+        self,
+        server: Any,
+        operation: str,
+        new: ApiObject | None,
+        old: ApiObject | None,
+        subresource: str = "",
     ) -> None:
         """Raise an error if the write is not allowed."""
 

@@ -5,7 +5,8 @@ where they apply and what happens if one is not met. With a webhook, a program d
 condition; see `webhooks`.
 
 Source: kubernetes, staging/src/k8s.io/apiserver/pkg/admission/plugin/{policy/validating,webhook}.
-Left out: the authorizer in expressions, MutatingAdmissionPolicies, and audit annotations.
+Left out: the authorizer in expressions, MutatingAdmissionPolicies, and audit annotations; the
+subresources in `UNCHECKED`; mutating webhooks for status updates and evictions.
 """
 
 from __future__ import annotations
@@ -13,6 +14,7 @@ from __future__ import annotations
 import json
 import re
 from collections.abc import Callable, Iterator, Mapping
+from contextlib import contextmanager
 from typing import Any, NamedTuple
 
 from k8sedu.kube.api import selectors
@@ -35,6 +37,7 @@ from k8sedu.kube.apiserver.cel.values import DYN, CelError, UnsupportedError
 from k8sedu.kube.apiserver.crd_rules import message_of
 from k8sedu.kube.apiserver.rbac import User
 from k8sedu.kube.apiserver.resources import Catalog
+from k8sedu.kube.apiserver.scale import scale_of
 from k8sedu.kube.apiserver.webhooks import (
     REVIEW,
     NoAnswerError,
@@ -65,6 +68,19 @@ IN_CLUSTER = (
 )
 ASSUMED = "this cluster does not call {}, and assumes that the webhook allows the request as it is"
 
+UNCHECKED = {
+    "pods/attach": "CONNECT",
+    "pods/binding": "CREATE",
+    "pods/exec": "CONNECT",
+    "pods/portforward": "CONNECT",
+    "pods/proxy": "CONNECT",
+    "serviceaccounts/token": "CREATE",
+    "services/proxy": "CONNECT",
+}
+"""The subresources whose requests no policy or webhook sees here, each with its operation."""
+NOT_CHECKED = "this simulation applies no policies or webhooks to {}; a real cluster does"
+NOT_PATCHED = "this simulation ignores the patch of the webhook {} for a Scale"
+
 
 class Write(NamedTuple):
     """A write that admission has to check."""
@@ -73,6 +89,16 @@ class Write(NamedTuple):
     """CREATE, UPDATE or DELETE."""
     new: ApiObject | None
     old: ApiObject | None
+    subresource: str = ""
+    sent: tuple[Document, Document | None] | None = None
+    """The new and the old document, if the subresource has a kind of its own, such as Scale."""
+
+    @property
+    def documents(self) -> tuple[Document | None, Document | None]:
+        """The new and the old document, as a policy or a webhook sees them."""
+        new = self.new.document() if self.new is not None else None
+        old = self.old.document() if self.old is not None else None
+        return self.sent or (new, old)
 
     @property
     def object(self) -> ApiObject:
@@ -117,6 +143,7 @@ class Policies:
         """The warnings for the client."""
         self.is_trial = False
         """Whether the current request is a dry run."""
+        self._is_evicting = False
         self._reviews = 0
         """The number of reviews that were sent to webhooks."""
         self.outward: Callable[[bytes], bytes] = bytes
@@ -129,19 +156,54 @@ class Policies:
         self.user, self.is_trial, self.warnings = user, is_trial, []
 
     def __call__(
-        self, server: Any, operation: str, new: ApiObject | None, old: ApiObject | None
+        self,
+        server: Any,
+        operation: str,
+        new: ApiObject | None,
+        old: ApiObject | None,
+        subresource: str = "",
     ) -> None:
         """Check a write.
 
         Raises:
             ApiError: a policy or a webhook rejects it.
         """
-        write = Write(operation, new, old)
+        write = Write(operation, new, old, subresource)
         if group(type(write.object)) == ADMISSION:  # so that a wrong policy can be corrected
             self._is_in_use = True
-            return
-        if not self._is_in_use:
-            return
+        elif self._is_in_use and not self._is_evicting:
+            self._check(server, self._as_sent(write))
+
+    @contextmanager
+    def eviction(self, server: Any, pod: ApiObject, options: Document) -> Iterator[None]:
+        """Check the eviction of a Pod. Admission sees only the Eviction, and not the deletion that
+        follows inside this context.
+
+        Raises:
+            ApiError: a policy or a webhook rejects the eviction.
+        """
+        metadata = {"name": pod.name, "namespace": pod.namespace}
+        sent: dict[str, Any] = {"apiVersion": "policy/v1", "kind": "Eviction", "metadata": metadata}
+        if options:
+            sent["deleteOptions"] = options
+        if self._is_in_use:
+            self._check(server, Write("CREATE", pod, None, "eviction", (sent, None)))
+        self._is_evicting = True
+        try:
+            yield
+        finally:
+            self._is_evicting = False
+
+    def _as_sent(self, write: Write) -> Write:
+        """Return a write with the documents that its subresource has."""
+        if write.subresource != "scale" or write.new is None or write.old is None:
+            return write
+        resource = self.catalog.of_kind(write.new.API_VERSION, write.new.KIND)
+        assert resource is not None, "a stored object has a resource"
+        places = resource.replicas
+        return write._replace(sent=(scale_of(write.new, places), scale_of(write.old, places)))
+
+    def _check(self, server: Any, write: Write) -> None:
         for configuration in self._all(server, "validatingwebhookconfigurations"):
             for webhook in configuration.get("webhooks") or ():
                 self._ask(server, webhook, write)
@@ -230,17 +292,24 @@ class Policies:
         kind = {"group": group(type(found)), "version": version}
         namespace = server.storage.get(Namespace, "", found.namespace) if found.NAMESPACED else None
         resource = {**kind, "resource": found.RESOURCE}
+        kind["kind"] = found.KIND
+        if write.sent is not None:
+            own_group, _, own_version = write.sent[0]["apiVersion"].partition("/")
+            kind = {"group": own_group, "version": own_version, "kind": write.sent[0]["kind"]}
+        parts = ("subResource", "requestSubResource") if write.subresource else ()
+        new, old = write.documents
         return {
-            "object": write.new.document() if write.new is not None else None,
-            "oldObject": write.old.document() if write.old is not None else None,
+            "object": new,
+            "oldObject": old,
             "params": params,
             "namespaceObject": namespace.document() if namespace is not None else None,
             "request": {
                 "operation": write.operation,
-                "kind": {**kind, "kind": found.KIND},
+                "kind": kind,
                 "resource": resource,
-                "requestKind": {**kind, "kind": found.KIND},
+                "requestKind": kind,
                 "requestResource": resource,
+                **dict.fromkeys(parts, write.subresource),
                 "name": found.name,
                 "namespace": found.namespace,
                 "userInfo": self.user.document(),
@@ -272,7 +341,12 @@ class Policies:
     # -- webhooks ----------------------------------------------------------------------------------
 
     def mutated(
-        self, server: Any, operation: str, new: ApiObject, old: ApiObject | None
+        self,
+        server: Any,
+        operation: str,
+        new: ApiObject,
+        old: ApiObject | None,
+        subresource: str = "",
     ) -> ApiObject:
         """Return a new object with the changes of all mutating webhooks.
 
@@ -283,8 +357,11 @@ class Policies:
             return new
         for configuration in self._all(server, "mutatingwebhookconfigurations"):
             for webhook in configuration.get("webhooks") or ():
-                patch = self._ask(server, webhook, Write(operation, new, old))
-                if patch:
+                write = self._as_sent(Write(operation, new, old, subresource))
+                patch = self._ask(server, webhook, write)
+                if patch and write.sent is not None:
+                    self.warnings.append(NOT_PATCHED.format(webhook["name"]))
+                elif patch:
                     new = _patched(new, patch)
         return new
 
@@ -325,11 +402,12 @@ class Policies:
     def _review(self, write: Write, request: Document) -> dict[str, Any]:
         """Return the field `request` of an admission review."""
         self._reviews += 1
+        new, old = write.documents
         return {
             "uid": f"00000000-0000-0000-0000-{self._reviews:012x}",
             **request,
-            "object": write.new.document() if write.new is not None else None,
-            "oldObject": write.old.document() if write.old is not None else None,
+            "object": new,
+            "oldObject": old,
             "options": None,
         }
 
@@ -352,7 +430,7 @@ def _matches(server: Any, constraints: Document, write: Write, *, must_match: bo
     if any(_rules_match(rule, write) for rule in constraints.get("excludeResourceRules") or ()):
         return False
     chosen = constraints.get("objectSelector")
-    if chosen and not _selects(chosen, found):
+    if chosen and not _selects_write(chosen, write):
         return False
     chosen = constraints.get("namespaceSelector")
     if not chosen or not (found.NAMESPACED or isinstance(found, Namespace)):
@@ -365,13 +443,32 @@ def _selects(selector: Document, found: ApiObject) -> bool:
     return selectors.of(LabelSelector.of(selector)).matches(found.labels)
 
 
+def _selects_write(selector: Document, write: Write) -> bool:
+    """Return whether an `objectSelector` matches the new or the old object. A Scale and an Eviction
+    have no labels.
+    """
+    if write.sent is not None:
+        return selectors.of(LabelSelector.of(selector)).matches({})
+    return any(_selects(selector, found) for found in (write.new, write.old) if found is not None)
+
+
+def _patterns(resource: str, subresource: str) -> set[str]:
+    """Return the entries in the `resources` of a rule that match a request. `*` matches no
+    subresource, but `pods/*` also matches Pods themselves.
+
+    >>> sorted(_patterns("pods", "")), sorted(_patterns("pods", "status"))
+    (['*', '*/*', 'pods', 'pods/*'], ['*/*', '*/status', 'pods/*', 'pods/status'])
+    """
+    ends = ("/*", f"/{subresource}" if subresource else "")
+    return {start + end for start in ("*", resource) for end in ends}
+
+
 def _rules_match(rule: Document, write: Write) -> bool:
     cls = type(write.object)
     matching = {
         "operations": {"*", write.operation},
         "apiGroups": {"*", group(cls)},
-        # The wildcard for subresources also matches the resource itself.
-        "resources": {"*", "*/*", cls.RESOURCE, f"{cls.RESOURCE}/*"},
+        "resources": _patterns(cls.RESOURCE, write.subresource),
     }
     if (rule.get("scope") or "*") not in {"*", "Namespaced" if cls.NAMESPACED else "Cluster"}:
         return False
@@ -431,11 +528,30 @@ def _uncalled_webhooks(document: Document, server: Any, *, is_served: bool) -> I
         yield template.format(first + more, effect)
 
 
+def _unchecked(document: Document) -> list[str]:
+    """Return the subresources in `UNCHECKED` that a policy or a webhook configuration names."""
+    constraints = (document.get("spec") or {}).get("matchConstraints") or {}
+    rules = list(constraints.get("resourceRules") or ())
+    rules += [rule for hook in document.get("webhooks") or () for rule in hook.get("rules") or ()]
+    return [
+        name
+        for name, operation in UNCHECKED.items()
+        if any(
+            {"*", ""} & set(rule.get("apiGroups") or ())
+            and {"*", operation} & set(rule.get("operations") or ())
+            and _patterns(*name.split("/")) & set(rule.get("resources") or ())
+            for rule in rules
+        )
+    ]
+
+
 def warnings(document: Document, server: Any, *, is_served: bool = True) -> Iterator[str]:
     """Yield a warning for each part of a new policy or webhook configuration that does not work in
     this cluster.
     """
     yield from _uncalled_webhooks(document, server, is_served=is_served)
+    if unchecked := _unchecked(document):
+        yield NOT_CHECKED.format(", ".join(unchecked))
     spec = document.get("spec") or {}
     if "Audit" in spec.get("validationActions", ()):
         yield "spec.validationActions: Audit has no effect: this cluster has no audit log"

@@ -345,9 +345,9 @@ class ApiServer:
         if cls.BUILT_IN == DEFINITION:
             self.kinds.define(self.storage.all(cls))
 
-    def _mutated(self, operation: str, new: ObjectT, old: ApiObject | None) -> ObjectT:
+    def _mutated(self, verb: str, new: ObjectT, old: ApiObject | None, part: str = "") -> ObjectT:
         """Return the new object with the changes that webhooks have made."""
-        made = new if self.policy is None else self.policy.mutated(self, operation, new, old)
+        made = new if self.policy is None else self.policy.mutated(self, verb, new, old, part)
         return new if made is new else with_defaults(cast(ObjectT, made))
 
     def _free_name(self, found: ApiObject) -> str:
@@ -445,7 +445,7 @@ class ApiServer:
             new = kept(new, old)
         if new == old:
             return old
-        new = new if status else self._mutated("UPDATE", new, old)
+        new = new if status else self._mutated("UPDATE", new, old, subresource)
         refuse(
             new,
             (
@@ -454,9 +454,9 @@ class ApiServer:
                 else problems_of_update(new, allowing(new, old, subresource))
             ),
         )
+        if self.policy is not None:
+            self.policy(self, "UPDATE", new, old, "status" if status else subresource)
         if not status:
-            if self.policy is not None:
-                self.policy(self, "UPDATE", new, old)
             admission.validate_update(self.storage, new, old)
             if self.capacity is not None:
                 self.capacity.admit(new, old)

@@ -17,7 +17,9 @@ from k8sedu.kube.api.objects.meta import ApiObject
 from k8sedu.kube.api.objects.pod import Pod, PodSpec
 from k8sedu.kube.api.pod_resources import qos_class
 
-Subresource: TypeAlias = Literal["", "status", "resize", "ephemeralcontainers"]
+Subresource: TypeAlias = Literal[
+    "", "status", "resize", "ephemeralcontainers", "scale", "approval", "finalize"
+]
 QOS = "Pod QOS Class may not change as a result of resizing"
 
 

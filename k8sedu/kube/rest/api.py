@@ -27,7 +27,6 @@ from k8sedu.kube.api.errors import ApiError, BadRequestError, NotFoundError
 from k8sedu.kube.api.objects.pod import Pod
 from k8sedu.kube.apiserver.deletion import is_gone
 from k8sedu.kube.apiserver.handler import SESSIONS, Handler, number_in
-from k8sedu.kube.apiserver.handling import subresources
 from k8sedu.kube.apiserver.handling.decoding import UnsupportedMediaTypeError
 from k8sedu.kube.apiserver.handling.requests import (
     ApiRequest,
@@ -38,6 +37,7 @@ from k8sedu.kube.apiserver.handling.requests import (
 from k8sedu.kube.apiserver.listing import Listing
 from k8sedu.kube.apiserver.rbac import Attributes, User
 from k8sedu.kube.apiserver.resources import Catalog
+from k8sedu.kube.apiserver.scale import scale_of
 from k8sedu.kube.kubectl.call import Nodes
 from k8sedu.kube.rest import discovery, metrics_api, openapi
 from k8sedu.kube.rest.authentication import impersonated, sender_of, user_of
@@ -326,7 +326,7 @@ class RestApi(Handler):
         if isinstance(result, dict):
             return result
         if place.subresource == "scale":
-            return scale_in_form(request, subresources.scale_of(result, resource.replicas), now_ms)
+            return scale_in_form(request, scale_of(result, resource.replicas), now_ms)
         if request.method == "DELETE":
             return self._deleted(place, result)
         if not isinstance(result, Listing):

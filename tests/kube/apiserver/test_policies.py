@@ -252,3 +252,65 @@ def test_a_custom_resource_obeys_the_rules_of_its_schema(ask: Client) -> None:
         return {**shop(0, name), "metadata": made["metadata"]}
 
     assert [ask("PUT", f"{shops}/a", renamed(name))[0] for name in "yx"] == [422, 200]
+
+
+WEB = "/apis/apps/v1/namespaces/default/deployments"
+PODS = "/api/v1/namespaces/default/pods"
+SUBRESOURCE_WRITES = {
+    "UPDATE Deployment -": (f"{WEB}/web", {"metadata": {"labels": {"new": "1"}}}),
+    "UPDATE Scale scale": (f"{WEB}/web/scale", {"spec": {"replicas": 2}}),
+    "UPDATE Deployment status": (f"{WEB}/web/status", {"status": {"collisionCount": 1}}),
+    "CREATE Eviction eviction": (f"{PODS}/web/eviction", {"metadata": {"name": "web"}}),
+}
+"""What a policy sees → the path and the body of the request."""
+
+
+@pytest.mark.parametrize(
+    ("resource", "denied"),
+    [
+        ("deployments", [0]),
+        ("*", [0]),
+        ("deployments/scale", [1]),
+        ("deployments/*", [0, 1, 2]),
+        ("*/status", [2]),
+        ("pods", []),
+        ("pods/*", [3]),
+    ],
+)
+def test_a_rule_matches_only_the_subresources_that_it_names(
+    resource: str, denied: list[int]
+) -> None:
+    """A real API server, release 1.34, denied the same requests."""
+    ask = Client()
+    labels = {"app": "web"}
+    pod = {
+        "metadata": {"name": "web", "labels": labels},
+        "spec": {"containers": [{"name": "a", "image": "a"}]},
+    }
+    spec = {"selector": {"matchLabels": labels}, "template": pod}
+    ask("POST", PODS, pod)
+    ask("POST", WEB, {"metadata": {"name": "web"}, "spec": spec})
+    rule = {"apiGroups": ["*"], "apiVersions": ["*"], "operations": ["*"], "resources": [resource]}
+    seen = (
+        "request.operation + ' ' + object.kind + ' '"
+        " + (has(request.subResource) ? request.subResource : '-')"
+    )
+    spec = {
+        "matchConstraints": {"resourceRules": [rule]},
+        "validations": [{"expression": "false", "messageExpression": seen}],
+    }
+    named = {"metadata": {"name": "no"}}
+    warnings = ask("POST", f"{ADMISSION}/validatingadmissionpolicies", {**named, "spec": spec})[2]
+    assert ("pods/exec" in warnings) == (resource == "pods/*")
+    spec = {"policyName": "no", "validationActions": ["Deny"]}
+    ask("POST", f"{ADMISSION}/validatingadmissionpolicybindings", {**named, "spec": spec})
+    for number, (message, (path, body)) in enumerate(SUBRESOURCE_WRITES.items()):
+        method = "POST" if message.startswith("CREATE") else "PATCH"
+        headers = {"content-type": "application/merge-patch+json"} if method == "PATCH" else {}
+        request = Request.of(method, path, headers, json.dumps(body).encode())
+        answer = ask.api.answer(request, now_ms=0)
+        assert isinstance(answer, Answer)
+        if number in denied:
+            assert json.loads(answer.body)["message"].endswith(f"denied request: {message}")
+        else:
+            assert answer.status in {200, 201}, answer.body

@@ -11,63 +11,21 @@ from __future__ import annotations
 
 import json
 from collections.abc import Mapping
+from contextlib import nullcontext
 from typing import Any
 
-from k8sedu.kube.api import selectors
 from k8sedu.kube.api.errors import BadRequestError, ConflictError, InvalidError, invalid
-from k8sedu.kube.api.fields import plain
 from k8sedu.kube.api.objects import Node, Pod, Secret
 from k8sedu.kube.api.objects.meta import ApiObject
 from k8sedu.kube.api.patches import PATCHES, merge, patch_at
 from k8sedu.kube.apiserver.handling.decoding import UnsupportedMediaTypeError
 from k8sedu.kube.apiserver.handling.writes import Write
-from k8sedu.kube.apiserver.printing.jsonpath import find
+from k8sedu.kube.apiserver.scale import scale_of
 
 Document = dict[str, Any]
 CREATED = {"kind": "Status", "apiVersion": "v1", "metadata": {}, "status": "Success", "code": 201}
 LEAST_S = 600
 """Minimum lifetime of a token that a client may request, in seconds."""
-
-
-def scale_of(
-    found: ApiObject, places: tuple[str, str] = ("spec.replicas", "status.replicas")
-) -> Document:
-    """Return the Scale of an object; `places` has the paths of its replica counts.
-
-    >>> from k8sedu.kube.api.objects import ReplicaSet
-    >>> web = ReplicaSet.of(
-    ...     {
-    ...         "metadata": {"name": "web"},
-    ...         "spec": {"replicas": 3, "selector": {"matchLabels": {"app": "web"}}},
-    ...     }
-    ... )
-    >>> scale_of(web)["spec"], scale_of(web)["status"]
-    ({'replicas': 3}, {'replicas': 0, 'selector': 'app=web'})
-    """
-    document = found.document()
-    names = ("name", "namespace", "uid", "resourceVersion", "creationTimestamp")
-    metadata = {name: document["metadata"][name] for name in names if name in document["metadata"]}
-    chosen: Any = getattr(getattr(found, "spec", None), "selector", None)
-    text = (
-        str(selectors.of(chosen))
-        if chosen is not None and not hasattr(chosen, "items")
-        else _equal(chosen)
-    )
-    replicas, present = (
-        next(iter(find(f".{place}", document)), default)
-        for place, default in zip(places, (1, 0), strict=True)
-    )
-    return {
-        "kind": "Scale",
-        "apiVersion": "autoscaling/v1",
-        "metadata": metadata,
-        "spec": {"replicas": replicas} if replicas else {},
-        "status": {"replicas": present} | ({"selector": text} if text else {}),
-    }
-
-
-def _equal(chosen: Any) -> str:
-    return ",".join(f"{name}={value}" for name, value in sorted((plain(chosen) or {}).items()))
 
 
 def scale(changes: Write) -> ApiObject:
@@ -97,13 +55,14 @@ def scale(changes: Write) -> ApiObject:
 def evict(changes: Write) -> Document:
     """Evict a Pod, if its PodDisruptionBudgets allow it."""
     options = changes.request.body.get("deleteOptions") or {}
-    if options.get("dryRun") or changes.is_trial:
-        return CREATED
+    server, place = changes.server, changes.place
     grace = options.get("gracePeriodSeconds")
     more = {} if grace is None else {"grace_period_s": grace}
-    changes.server.evict(
-        changes.place.name, namespace=changes.place.namespace, now_ms=changes.now_ms, **more
-    )
+    pod = server.storage.get(Pod, place.namespace, place.name)
+    is_checked = server.policy is not None and pod is not None
+    with server.policy.eviction(server, pod, options) if is_checked else nullcontext():
+        if not options.get("dryRun") and not changes.is_trial:
+            server.evict(place.name, namespace=place.namespace, now_ms=changes.now_ms, **more)
     return CREATED
 
 
@@ -118,7 +77,7 @@ def finalize(changes: Write) -> Document:
         changes.server.finalize_namespace(old.name)
         return changes.shown(old)
     new = old.evolve(spec=old.spec.evolve(finalizers=finalizers))
-    return changes.shown(changes.server.update(new))
+    return changes.shown(changes.server.update(new, subresource="finalize"))
 
 
 def bind(changes: Write) -> Document:

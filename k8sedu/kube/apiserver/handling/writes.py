@@ -103,11 +103,6 @@ PODS_STAY = (
     "child pods are preserved by default when jobs are deleted; set propagationPolicy=Background to"
     " remove them or set propagationPolicy=Orphan to suppress this warning"
 )
-POD_PARTS: Mapping[str, Subresource] = {
-    "ephemeralcontainers": "ephemeralcontainers",
-    "resize": "resize",
-}
-"""Subresources that allow changes of fields that are otherwise immutable."""
 
 
 class Write:
@@ -359,7 +354,7 @@ class Write:
             has_status = self._has_model or self.place.resource.cls.IS_CUSTOM
             if self.place.subresource == "status" and has_status:
                 return self.server.update_status(self._with_notes(updated, stored))
-            part = POD_PARTS.get(self.place.subresource, "")
+            part = cast(Subresource, self.place.subresource)
             changed: ApiObject = self.server.update(updated, subresource=part)
             return changed
 
@@ -377,7 +372,7 @@ class Write:
         return (
             updated
             if changed == stored
-            else updated.evolve(metadata=self.server.update(changed).metadata)
+            else updated.evolve(metadata=self.server.update(changed, subresource="status").metadata)
         )
 
     def patch(self) -> tuple[ApiObject, bool]:

@@ -242,6 +242,7 @@ class HorizontalPodAutoscalerController:
                     scale.found.name,
                     {"spec": {"replicas": after}, **_as_owner(scale.found)},
                     namespace=stored.namespace,
+                    subresource="scale",
                 )
             except ApiError as error:
                 self._record_event(

@@ -1,0 +1,56 @@
+"""The Scale of an object, which its subresource `scale` shows to clients and admission policies.
+
+Source: kubernetes, pkg/registry/apps/deployment/storage/storage.go (scaleFromDeployment).
+"""
+
+from __future__ import annotations
+
+from typing import Any
+
+from k8sedu.kube.api import selectors
+from k8sedu.kube.api.fields import plain
+from k8sedu.kube.api.objects.meta import ApiObject
+from k8sedu.kube.apiserver.printing.jsonpath import find
+
+Document = dict[str, Any]
+
+
+def scale_of(
+    found: ApiObject, places: tuple[str, str] = ("spec.replicas", "status.replicas")
+) -> Document:
+    """Return the Scale of an object; `places` has the paths of its replica counts.
+
+    >>> from k8sedu.kube.api.objects import ReplicaSet
+    >>> web = ReplicaSet.of(
+    ...     {
+    ...         "metadata": {"name": "web"},
+    ...         "spec": {"replicas": 3, "selector": {"matchLabels": {"app": "web"}}},
+    ...     }
+    ... )
+    >>> scale_of(web)["spec"], scale_of(web)["status"]
+    ({'replicas': 3}, {'replicas': 0, 'selector': 'app=web'})
+    """
+    document = found.document()
+    names = ("name", "namespace", "uid", "resourceVersion", "creationTimestamp")
+    metadata = {name: document["metadata"][name] for name in names if name in document["metadata"]}
+    chosen: Any = getattr(getattr(found, "spec", None), "selector", None)
+    text = (
+        str(selectors.of(chosen))
+        if chosen is not None and not hasattr(chosen, "items")
+        else _equal(chosen)
+    )
+    replicas, present = (
+        next(iter(find(f".{place}", document)), default)
+        for place, default in zip(places, (1, 0), strict=True)
+    )
+    return {
+        "kind": "Scale",
+        "apiVersion": "autoscaling/v1",
+        "metadata": metadata,
+        "spec": {"replicas": replicas} if replicas else {},
+        "status": {"replicas": present} | ({"selector": text} if text else {}),
+    }
+
+
+def _equal(chosen: Any) -> str:
+    return ",".join(f"{name}={value}" for name, value in sorted((plain(chosen) or {}).items()))
