@@ -17,12 +17,12 @@ from typing import NamedTuple, cast
 
 from k8sedu.errors import K8sEduError, choices
 from k8sedu.kube.api.objects.service import Service
-from k8sedu.kube.apiserver.services.dns import ZONE, Dns, service_of
-from k8sedu.kube.apiserver.services.pod_dns import in_hosts_file, pod_dns
-from k8sedu.kube.apiserver.services.resolver import POD_NAME
+from k8sedu.kube.apiserver.services.dns import ZONE, Dns, search, service_of
+from k8sedu.kube.apiserver.services.pod_dns import CLUSTER_DNS, PodDns, in_hosts_file, pod_dns
+from k8sedu.kube.apiserver.services.resolver import POD_NAME, records_of
 from k8sedu.kube.controllers.services.pod_endpoints import ENDED, ips_of
 from k8sedu.kube.proxy.cluster import ProxyCluster
-from k8sedu.kube.proxy.external_names import ExternalName, external_name, followed
+from k8sedu.kube.proxy.external_names import EVERYWHERE, ExternalName, external_name, followed
 from k8sedu.kube.proxy.packet import Packet, Protocol
 from k8sedu.text.spelling import nearest
 
@@ -173,7 +173,7 @@ def target_of(
     *,
     namespace: str = "default",
     rng: Random | None = None,
-    searches: Sequence[str] = (),
+    resolver: PodDns | None = None,
 ) -> Target:
     """Parse the target of a request.
 
@@ -183,15 +183,18 @@ def target_of(
         cluster: the cluster from the manifests.
         namespace: the client's namespace, in which short names are looked up.
         rng: chooses one of several addresses; without it, the first address is used.
-        searches: the client's search domains, in addition to those of its namespace.
+        resolver: the client's DNS settings; by default, the usual ones of its namespace.
 
     Raises:
         NoSuchNameError: the name does not exist.
         ExternalNameError: the name leads to a target outside the manifests.
         AddressingError: the port is unknown, or the text is not valid.
     """
-    protocol, typed, port = _taken_apart(_without_kind(text, cluster, namespace))
-    name = _completed(typed.lower(), searches, cluster, namespace)  # names are not case-sensitive
+    plain = _without_kind(text, cluster, namespace)
+    protocol, typed, port = _taken_apart(plain)
+    name = typed.lower()  # names are not case-sensitive
+    if resolver is not None and plain == text:  # `svc/web` is not a DNS name
+        name = _completed(name, resolver, cluster, namespace)
     followed_target = followed(name, cluster.services, namespace=namespace)
     host, aliases = followed_target
     service = service_of(host, cluster.services, namespace=namespace)
@@ -219,10 +222,15 @@ def target_of(
     )
 
 
-def searches_of(client: Client, cluster: ProxyCluster) -> tuple[str, ...]:
-    """Return the search domains of a client; only a Pod has any."""
+def dns_settings_of(client: Client, cluster: ProxyCluster) -> PodDns | None:
+    """Return the DNS settings of a client, or None if it is not a Pod or does not use the cluster's
+    DNS at all. The request of such a Pod fails later, with a better explanation.
+    """
     pod = cluster.pod_at(client.ip)
-    return () if pod is None else pod_dns(pod.spec, pod.namespace).searches
+    if pod is None:
+        return None
+    settings = pod_dns(pod.spec, pod.namespace)
+    return settings if settings.searches or CLUSTER_DNS in settings.nameservers else None
 
 
 def through_hosts_file(text: str, client: Client, cluster: ProxyCluster) -> str:
@@ -236,14 +244,21 @@ def through_hosts_file(text: str, client: Client, cluster: ProxyCluster) -> str:
     return f"{text[: host.start(group)]}{address}{text[host.end(group) :]}" if address else text
 
 
-def _completed(name: str, searches: Sequence[str], cluster: ProxyCluster, namespace: str) -> str:
-    """Return a name with the first search domain that makes it the name of a Service, if it needs
-    one.
+def _completed(name: str, resolver: PodDns, cluster: ProxyCluster, namespace: str) -> str:
+    """Return the full name that a resolver finds for a name. If the usual search domains of the
+    namespace have the same result, return the name as it is.
     """
-    tried = (name, *(f"{name}.{domain}." for domain in searches))
-    return next(
-        (full for full in tried if service_of(full, cluster.services, namespace=namespace)), name
+    usual_names = tuple(f"{full}." for full in search(name, namespace=namespace))
+    own_names = resolver.names(name)
+    if own_names == usual_names:
+        return name
+    dns = Dns([*cluster.services.values(), *cluster.slices])
+    services = {f"{short}.{space}.svc.{ZONE}." for space, short in (*cluster.services, *EVERYWHERE)}
+    own, usual = (
+        next((full for full in names if full in services or records_of(dns, full)), "")
+        for names in (own_names, usual_names)
     )
+    return name if own == usual else own or f"{name}."
 
 
 def _address_of(host: str, cluster: ProxyCluster, namespace: str) -> str | None:

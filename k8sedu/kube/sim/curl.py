@@ -23,11 +23,11 @@ from k8sedu.kube.apiserver.services.dns import Dns, Record
 from k8sedu.kube.apiserver.services.pod_dns import CLUSTER_DNS, in_hosts_file, pod_dns
 from k8sedu.kube.apiserver.services.resolver import (
     INTERNET_IP,
-    POD_NAME,
     Resolver,
     assumed_server,
     depends_on_address,
     is_on_internet,
+    records_of,
     resolver_of,
 )
 from k8sedu.kube.kubelet.behavior import ANY_PORT
@@ -40,6 +40,7 @@ from k8sedu.kube.kubelet.shell.web_clients import (
     printed,
     read_call,
     with_progress,
+    written_out,
 )
 from k8sedu.kube.sim.clients import ClientContext
 from k8sedu.kube.sim.connection_notices import connection_notices
@@ -240,6 +241,7 @@ class Curl:
             error=output.error.format(call.host, call.port, address, patience_ms),
             takes_ms=patience_ms if problem == SILENT else 0,
         )
+        output = output._replace(text=written_out(call, None, takes_ms=output.takes_ms or 0))
         if call.program == "curl" and "silent" in call.options and "show-error" not in call.options:
             return output._replace(error="")
         return self._with_progress(call, output, address)
@@ -487,13 +489,9 @@ class Curl:
             ip = ".".join(reversed(name.partition(".in-addr")[0].split(".")))
             owner = self._dns().name_of(ip)
             return (Record(name, "PTR", f"{owner}."),) if owner else ()
-        match = POD_NAME.fullmatch(name)
-        if match is not None:
-            return (Record(name, "A", match[1].replace("-", ".")),)
-        namespace = source.namespace or "default"
-        domains = pod_dns(source.spec, namespace).searches
         dns = self._dns()
-        records = dns.ask(name, namespace=namespace, type=kind, more_domains=domains).records
+        names = pod_dns(source.spec, source.namespace or "default").names(name)
+        records = next(filter(None, (records_of(dns, full, kind) for full in names)), ())
         for _ in range(MOST_ALIASES):  # the server also resolves the target of an ExternalName
             if records and records[-1].type == "CNAME" and kind != "CNAME":
                 records += dns.ask(f"{records[-1].value.rstrip('.')}.", type=kind).records

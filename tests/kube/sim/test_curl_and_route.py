@@ -219,3 +219,38 @@ def test_a_mistyped_name_does_not_exist(served: ServedCluster) -> None:
     apply(served, egress("{}"))
     for host in ("web.default.svc.local", "web.default.svc.cluster", "999.1.1.1"):
         assert run(served, "client", f"curl {host}").code != 0
+
+
+@pytest.mark.parametrize(
+    ("name", "searches", "expected"),
+    [
+        ("bare", "", [NO_NAME, NO_NAME, OPEN]),
+        ("wide", "svc.cluster.local", [NO_NAME, OPEN, OPEN]),
+        ("near", "default.svc.cluster.local", [OPEN, NO_NAME, OPEN]),
+    ],
+)
+def test_a_pod_without_a_dns_policy_has_only_its_own_search_domains(
+    served: ServedCluster, tmp_path: Path, name: str, searches: str, expected: list[str]
+) -> None:
+    """With `dnsPolicy: None`, the domains of its namespace are not tried."""
+    pod = (
+        f"{{apiVersion: v1, kind: Pod, metadata: {{name: {name}}}, spec: {{dnsPolicy: None,"
+        f" dnsConfig: {{nameservers: [10.96.0.10], searches: [{searches}]}},"
+        " containers: [{name: c, image: busybox, command: [sleep, 1d]}]}}"
+    )
+    apply(served, f"{pod}\n---\n{egress('{}')}")
+    served.do("delete networkpolicy guard")
+    served.skip(15)
+    path = tmp_path / "all.yaml"
+    path.write_text(f"{APP}---\n{pod}", encoding="utf-8")
+    targets = ("web", "web.default", "web.default.svc.cluster.local")
+    assert [in_cluster(served, name, target) for target in targets] == expected
+    assert [by_route(path, name, target) for target in targets] == expected
+
+
+def test_curl_writes_out_000_without_a_response(served: ServedCluster) -> None:
+    """Scripts compare the status even if the request fails."""
+    apply(served, egress(DNS))
+    form = "-s -m 2 -o /dev/null -w %{http_code}/%{time_total}"
+    assert run(served, "client", f"curl {form} nowhere")[:3] == ("000/0.002", "", 6)
+    assert run(served, "client", f"curl {form} web")[:3] == ("000/2.002", "", 28)

@@ -21,8 +21,8 @@ from k8sedu.kube.proxy.addressing import (
     ExternalNameError,
     Target,
     client_of,
+    dns_settings_of,
     packet_of,
-    searches_of,
     target_of,
     through_hosts_file,
 )
@@ -169,7 +169,7 @@ def request_of(files: Files, options: RouteOptions) -> Request:
             cluster,
             namespace=namespace,
             rng=Random(options.seed),
-            searches=searches_of(client, cluster),
+            resolver=dns_settings_of(client, cluster),
         )
     except ExternalNameError as error:
         asked = Asked(

@@ -35,6 +35,22 @@ class PodDns(NamedTuple):
         ]
         return "".join(f"{line}\n" for line in lines if line)
 
+    def names(self, name: str) -> tuple[str, ...]:
+        """Return the full names that the resolver tries for a name, in order.
+
+        >>> PodDns(searches=("shop.svc.cluster.local",)).names("web")
+        ('web.shop.svc.cluster.local.', 'web.')
+        >>> PodDns(searches=("svc.cluster.local",)).names("web.shop")
+        ('web.shop.', 'web.shop.svc.cluster.local.')
+        """
+        if name.endswith("."):
+            return (name,)
+        options = dict(option.partition(":")[::2] for option in self.options)
+        ndots = options.get("ndots", "")
+        least = int(ndots[:9]) if ndots.isdecimal() else 1
+        longer = tuple(f"{name}.{domain.rstrip('.')}." for domain in self.searches)
+        return (*longer, f"{name}.") if name.count(".") < least else (f"{name}.", *longer)
+
 
 def resolv_conf(namespace: str, *, nameserver: str = CLUSTER_DNS, zone: str = ZONE) -> str:
     """Return /etc/resolv.conf of a Pod without DNS settings.

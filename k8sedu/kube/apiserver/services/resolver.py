@@ -20,7 +20,7 @@ from typing import NamedTuple
 
 from k8sedu.kube.api.matching.network_policy import ALLOWED, Decision, NetworkPolicies, Party
 from k8sedu.kube.api.objects.pod import Pod
-from k8sedu.kube.apiserver.services.dns import ZONE
+from k8sedu.kube.apiserver.services.dns import ZONE, Dns, Record
 from k8sedu.kube.apiserver.services.pod_dns import CLUSTER_DNS, pod_dns
 
 DNS_POD = Pod.of(
@@ -67,6 +67,18 @@ class Resolver(NamedTuple):
     """Whether the server that answers is the cluster's, the only one that knows Services."""
     decision: Decision = ALLOWED
     """The decision of the NetworkPolicies, if they block the queries."""
+
+
+def records_of(dns: Dns, full_name: str, kind: str = "") -> tuple[Record, ...]:
+    """Return the records of a name that ends with a dot, which may contain the address of a Pod.
+
+    >>> [len(records_of(Dns(), f"10-244-1-5.shop.pod.{end}")) for end in ("cluster.local.", "")]
+    [1, 0]
+    """
+    match = POD_NAME.fullmatch(full_name)
+    if match is not None and full_name.endswith(f".{ZONE}."):
+        return (Record(full_name.removesuffix("."), "A", match[1].replace("-", ".")),)
+    return dns.ask(full_name, type=kind).records
 
 
 def assumed_server(pod_network: str) -> Party:

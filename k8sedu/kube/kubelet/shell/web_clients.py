@@ -156,10 +156,11 @@ def printed(call: Call, response: HttpResponse) -> tuple[str, str, int]:
         shown = "".join(f"  {line}\n" for line in head.splitlines() if line)
         return "" if "spider" in options else response.body, shown * shows_head, 0
     if "fail" in options and response.status >= FIRST_ERROR:
-        return "", f"curl: (22) The requested URL returned error: {response.status}\n", 22
+        error = f"curl: (22) The requested URL returned error: {response.status}\n"
+        return written_out(call, response), error, 22
     text = "" if call.request.method == "HEAD" else response.body
     text = head + text if "include" in options or "head" in options else text
-    written = "".join(_written(form, call, response) for form in options.get("write-out", ()))
+    written = written_out(call, response)
     if "output" in options and written:
         written = f"{END_OF_PAGE}{written}"
     return text + written, _conversation(call, response) * ("verbose" in options), 0
@@ -208,15 +209,21 @@ def not_saved(program: str, output: Output, path: str, why: str) -> Output:
     return output._replace(text="", error=error, preface=preface, code=1)
 
 
-def _written(form: str, call: Call, response: HttpResponse) -> str:
-    """Return the text that `--write-out` prints."""
+def written_out(call: Call, response: HttpResponse | None, *, takes_ms: int = 0) -> str:
+    """Return the text that curl's `--write-out` prints, even if there is no response.
+
+    >>> written_out(read_call(["curl", "-w", "%{http_code}", "web"]), None)
+    '000'
+    """
+    form = "".join(call.options.get("write-out", ())) if call.program == "curl" else ""
+    response = response or HttpResponse("", 0, "")
     known = {
         "http_code": f"{response.status:03}",
         "response_code": f"{response.status:03}",
         "content_type": response.kind,
         "size_download": str(len(response.body.encode(errors="surrogateescape"))),
         "url_effective": f"{call.scheme}://{call.request.host}{call.request.target}",
-        "time_total": "0.002",
+        "time_total": f"{(takes_ms + 2) / 1000:.3f}",
     }
     text = re.sub(r"%\{(\w+)\}", lambda found: known.get(found[1], ""), form)
     return text.replace("\\n", "\n").replace("\\t", "\t")
