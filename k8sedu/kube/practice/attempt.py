@@ -4,7 +4,9 @@ run.
 
 from __future__ import annotations
 
-from collections.abc import Mapping
+import json
+from collections.abc import Iterator, Mapping
+from itertools import pairwise
 from types import MappingProxyType
 from typing import Any, NamedTuple, cast
 
@@ -22,6 +24,8 @@ NOT_COMPARED = ("events", "leases", "endpointslices")
 """Kinds of objects that checks ignore, because they change all the time."""
 OWN_TAINTS = "node.kubernetes.io/"
 """The prefix of the taints that Kubernetes itself sets and removes."""
+OUT_OF_SERVICE = f"{OWN_TAINTS}out-of-service"
+"""Despite its prefix, only people set this taint."""
 CONTENTS = ("spec", "data", "binaryData", "rules", "subjects", "value")
 """The fields in which an object says what it is."""
 
@@ -45,6 +49,7 @@ class State:
             for item in server.list(kind).items
         }
         self._trace = live.trace()
+        self.revision = int(server.list("namespaces").resource_version)
 
     def get(self, name: str, *path: str | int, default: Any = None) -> Any:
         """Return a field of an object: `get("Deployment web", "spec", "replicas")`."""
@@ -93,10 +98,15 @@ class State:
             name
             for name, node in self.frame.nodes.items()
             if node.unschedulable
-            or any(
-                taint["effect"] != "PreferNoSchedule" and not taint["key"].startswith(OWN_TAINTS)
-                for taint in self.get(f"Node {name}", "spec", "taints", default=())
-            )
+            or any(taint["effect"] != "PreferNoSchedule" for taint in self.taints(name))
+        ]
+
+    def taints(self, node: str) -> list[dict[str, Any]]:
+        """Return the taints of a node, without those that Kubernetes sets by itself."""
+        return [
+            taint
+            for taint in self.get(f"Node {node}", "spec", "taints", default=())
+            if not taint["key"].startswith(OWN_TAINTS) or taint["key"] == OUT_OF_SERVICE
         ]
 
     def behind(self, service: str, namespace: str = "default") -> set[str]:
@@ -116,6 +126,30 @@ class State:
         """
         answer = self._live.ask(f"auth can-i {request} --as={account}")
         return answer is not None and answer.lines[:1] == ("yes",)
+
+    def history(self, *kinds: str) -> Iterator[tuple[str, dict[str, Any] | None]]:
+        """Yield the name and each stored version of the objects of some namespaced kinds, such as
+        "Pod", oldest first. None stands for a deletion. Use this only for the last state.
+        """
+        wanted = {plural: kind.KIND for plural, kind in RESOURCES.items() if kind.KIND in kinds}
+        for key, value in self._live.changes(0):
+            plural, _, path = key.decode().removeprefix("/registry/").partition("/")
+            if plural in wanted:
+                namespace, _, name = path.partition("/")
+                version = None if value is None else json.loads(value)
+                yield object_name(wanted[plural], namespace, name), version
+
+    def versions(self, name: str, *, since: State) -> Iterator[dict[str, Any]]:
+        """Yield the later versions of an object of an earlier state. Use this only for the last
+        state.
+        """
+        uid = since.get(name, "metadata", "uid")
+        kind = next(each for each in RESOURCES.values() if name.startswith(f"{each.KIND} "))
+        for _, value in self._live.changes(since.revision):
+            if value is not None and uid.encode() in value:
+                version = json.loads(value)
+                if version["metadata"]["uid"] == uid:
+                    yield plain(kind.of(version))
 
 
 class Output(NamedTuple):
@@ -173,20 +207,30 @@ class Attempt(NamedTuple):
             if step.frame
         )
 
+    def spans(self, since: State, until: State) -> Iterator[tuple[float, Frozen]]:
+        """Yield each frame between two states, with the number of seconds for which it lasted."""
+        frames = [(step.time_us / SECOND_US, step.frame) for step in self.trace if step.frame]
+        for (start_s, frame), (end_s, _) in pairwise(frames):
+            seconds = min(end_s, until.now_s) - max(start_s, since.now_s)
+            if seconds > 0:
+                yield seconds, frame
+
     def harmed(self, *names: str) -> str:
         """Return the first of these objects that was deleted, replaced or changed in its contents
-        or labels, or an empty string if none of them was.
+        or labels, even for a moment, or an empty string if none of them was.
         """
         for name in names:
             old, new = self.begin.get(name), self.after.get(name)
-            if new is None or old["metadata"]["uid"] != new["metadata"]["uid"]:
-                return name
-            if any(old.get(part) != new.get(part) for part in CONTENTS):
-                return name
-            marks = ("labels", "deletionTimestamp")
-            if any(old["metadata"].get(mark) != new["metadata"].get(mark) for mark in marks):
+            versions = (new, *self.after.versions(name, since=self.begin))
+            if new is None or any(_essence(each) != _essence(old) for each in versions):
                 return name
         return ""
+
+
+def _essence(item: dict[str, Any]) -> list[object]:
+    """Return the parts of an object that only its owner should change."""
+    marks = ("uid", "labels", "deletionTimestamp")
+    return [*map(item.get, CONTENTS), *map(item["metadata"].get, marks)]
 
 
 def object_name(kind: str, namespace: str, name: str) -> str:

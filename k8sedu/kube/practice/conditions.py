@@ -55,14 +55,20 @@ def out_of_service(
     return None
 
 
+def tolerates(state: State, node: str, workload: str) -> bool:
+    """Return whether the next Pod of a workload tolerates the taints and the cordon of a node."""
+    pod = Pod.of(state.get(workload, "spec", "template", default={}))
+    target = Node.of(state.get(f"Node {node}", default={}))
+    return first_untolerated(pod.spec.tolerations, target.spec.taints) is None
+
+
 def admits(state: State, node: str, workload: str) -> bool:
     """Return whether the labels and taints of a node admit the next Pod of a workload, such as
     "Deployment web". Its present Pods prove nothing, because they are not scheduled again.
     """
     pod = Pod.of(state.get(workload, "spec", "template", default={}))
     target = Node.of(state.get(f"Node {node}", default={}))
-    taint = first_untolerated(pod.spec.tolerations, target.spec.taints)
-    return taint is None and matches_node(pod, target)
+    return tolerates(state, node, workload) and matches_node(pod, target)
 
 
 def may_run_elsewhere(state: State, app: str, node: str) -> Words | None:
@@ -111,6 +117,15 @@ def familiar_image(container: Mapping[str, Any]) -> str:
     return str(container["image"]).removeprefix("docker.io/").removeprefix("library/")
 
 
+def program_of(state: State, workload: str) -> list[object]:
+    """Return the image, the command and the arguments of a workload, such as "CronJob export"."""
+    job = ("spec", "jobTemplate") if workload.startswith("CronJob ") else ()
+    container = state.get(workload, *job, "spec", "template", "spec", "containers", 0, default={})
+    if not container:
+        return []
+    return [familiar_image(container), container.get("command"), container.get("args")]
+
+
 def _starts_other_image(state: State, app: str, image: str, namespace: str) -> Words | None:
     """Return why the next Pod of a Deployment would have another image, or None."""
     key = app if namespace == "default" else f"{namespace}/{app}"
@@ -123,17 +138,25 @@ def _starts_other_image(state: State, app: str, image: str, namespace: str) -> W
     )
 
 
-def runs_image(app: str, image: str, count: int, namespace: str = "default") -> Check:
-    """Check that `count` ready Pods run an image at the end, and that no other ready Pod of the
-    application runs a different one.
+def runs_image(
+    app: str,
+    image: str,
+    count: int,
+    namespace: str = "default",
+    *,
+    when: Literal["end", "after"] = "after",
+) -> Check:
+    """Check that `count` ready Pods run an image, and that no other ready Pod of the application
+    runs a different one. `when` is the state of the attempt in which this must hold.
     """
 
     def problem(attempt: Attempt) -> Words | None:
-        pods = replicas(attempt.after, app, namespace)
+        state = attempt.end if when == "end" else attempt.after
+        pods = replicas(state, app, namespace)
         images = [familiar_image(pod["spec"]["containers"][0]) for pod in pods]
         right = images.count(image)
         if right == count == len(images):
-            return _starts_other_image(attempt.after, app, image, namespace)
+            return _starts_other_image(state, app, image, namespace)
         other = next((found for found in images if found != image), "")
         return Words(
             f"Ready Pods with {image}: {right}, expected {count}."
@@ -149,6 +172,26 @@ def runs_image(app: str, image: str, count: int, namespace: str = "default") -> 
         ),
         problem,
     )
+
+
+def next_rollout_finishes(app: str) -> Check:
+    """Check that a rollout in `afterwards` has replaced all Pods of a Deployment."""
+
+    def problem(attempt: Attempt) -> Words | None:
+        old = attempt.end.named(f"Pod {app}-")
+        if not any(attempt.after.get(name, "spec", "nodeName") for name in old):
+            return None
+        if attempt.after.get(f"Deployment {app}", "spec", "paused"):
+            return Words(
+                f"{app} is still paused: the next rollout will get stuck, too.",
+                f"{app} 仍处于暂停状态，下一次发布也会停住。",
+            )
+        return Words(
+            f"The next rollout of {app} got stuck before it had replaced all Pods.",
+            f"{app} 的下一次发布停住了，没有换完所有 Pod。",
+        )
+
+    return Check(Words("the next rollout finishes", "下一次发布能完成"), problem)
 
 
 def nothing_is_lost(
@@ -217,26 +260,29 @@ def keeps_ip_address(service: str) -> Check:
     return Check(name, problem)
 
 
-def keeps_cpu_requests(app: str) -> Check:
-    """Check that the ready Pods of an application request as much CPU as they did at the start."""
+def keeps_cpu_requests(*apps: str) -> Check:
+    """Check that the ready Pods of Deployments request as much CPU as their templates did at the
+    start.
+    """
 
-    def requested(state: State) -> set[Quantity]:
-        pods = map(Pod.of, replicas(state, app))
-        return {pod_requests(pod).get("cpu", Quantity(0)) for pod in pods}
+    def requested(pod: Mapping[str, Any]) -> Quantity:
+        return pod_requests(Pod.of(pod)).get("cpu", Quantity(0))
 
     def problem(attempt: Attempt) -> Words | None:
-        if requested(attempt.after) <= requested(attempt.begin):
-            return None
-        return Words(
-            f"A Pod of {app} does not request the same amount of CPU as before.",
-            f"{app} 有 Pod 请求的 CPU 和原来不一样。",
-        )
+        for app in apps:
+            before = requested(attempt.begin.get(f"Deployment {app}", "spec", "template"))
+            if any(requested(pod) != before for pod in replicas(attempt.after, app)):
+                return Words(
+                    f"A Pod of {app} does not request the same amount of CPU as before.",
+                    f"{app} 有 Pod 请求的 CPU 和原来不一样。",
+                )
+        return None
 
     return Check(Words("the CPU requests are unchanged", "请求的 CPU 没有变"), problem)
 
 
 def is_unharmed(whose: Words, names: Iterable[str]) -> Check:
-    """Check that the objects of another person or team have not changed.
+    """Check that the objects of another person or team have not changed, even for a moment.
 
     Args:
         whose: the owner, as in Words("finance", "财务组").

@@ -22,6 +22,9 @@ from k8sedu.limits import LAB_REPLICAS
 from k8sedu.sim.faults import Fault
 from k8sedu.sim.grammar import FaultError, split_time
 
+POLL_S = 30
+"""How often the judge looks at a rollout that it is waiting for."""
+
 
 class Verdict(NamedTuple):
     """The result of each check and of each broken rule, and the attempt that was judged."""
@@ -76,7 +79,9 @@ def prepared(
 
 def settings_of(task: Task) -> Settings:
     """Return the settings of a task's cluster."""
-    return Settings(nodes=task.nodes, etcd_members=0, system_objects=True)
+    return Settings(
+        nodes=task.nodes, proxy_sync_ms=task.proxy_sync_ms, etcd_members=0, system_objects=True
+    )
 
 
 def judge(
@@ -114,7 +119,7 @@ def conclude(task: Task, live: LiveCluster, begin: State, folder: Folder = NO_FO
     """Let a cluster continue after the student's last command, and return the result of each check.
     `begin` is the cluster as the student found it.
     """
-    live.go_on(until_us=live.now_us + task.settle_s * SECOND_US)
+    _settle(task, live)
     live.files.update(task.all_files)
     end, printed = State(live), []
     for line in lines_of(task.afterwards, since_us=live.now_us):
@@ -129,6 +134,19 @@ def conclude(task: Task, live: LiveCluster, begin: State, folder: Folder = NO_FO
     checked = [(check, check.problem(attempt) or None) for check in task.checks]
     broken = [(rule, problem) for rule in task.rules if (problem := rule.problem(attempt))]
     return Verdict((*checked, *broken), attempt)
+
+
+def _settle(task: Task, live: LiveCluster) -> None:
+    """Let the cluster continue for `settle_s`, and for up to `patience_s` more during a rollout."""
+    live.go_on(until_us=live.now_us + task.settle_s * SECOND_US)
+    for _ in range(0, task.patience_s, POLL_S):
+        frame = live.cluster.recording.frame()
+        if all(
+            each.paused or each.replicas == each.updated == each.available
+            for each in frame.deployments.values()
+        ):
+            return
+        live.go_on(until_us=live.now_us + POLL_S * SECOND_US)
 
 
 def session_of(

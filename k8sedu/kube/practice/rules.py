@@ -10,7 +10,8 @@ from collections.abc import Collection, Iterator
 from functools import partial
 from typing import Any
 
-from k8sedu.kube.practice.attempt import OWN_TAINTS, Attempt, State
+from k8sedu.kube.controllers.storage.provisioners import PROVISIONED_BY
+from k8sedu.kube.practice.attempt import Attempt, State, object_name
 from k8sedu.kube.practice.permissions import gained
 from k8sedu.kube.practice.task import Check
 from k8sedu.language import Words
@@ -18,8 +19,6 @@ from k8sedu.language import Words
 WORKLOADS = ("Deployment ", "StatefulSet ", "DaemonSet ", "CronJob ")
 HOST_FIELDS = ("hostNetwork", "hostPID", "hostIPC")
 FINISHED = ("Succeeded", "Failed")
-OUT_OF_SERVICE = f"{OWN_TAINTS}out-of-service"
-"""Despite its prefix, only people set this taint."""
 
 
 def applications(state: State) -> list[str]:
@@ -56,6 +55,41 @@ def _moved(attempt: Attempt) -> Words | None:
                 f"{name} 没有 {min(old - new)} 端口了，可客户端用的正是它。",
             )
     return None
+
+
+def _short_lived(attempt: Attempt) -> Words | None:
+    before = set(_lost_at_rollout(attempt.begin))
+    for service, workload in _lost_at_rollout(attempt.end):
+        if (service, workload) not in before:
+            return Words(
+                f"{service} selects the present Pods of {workload}, but not those of its next"
+                " rollout.",
+                f"{service} 选中了 {workload} 现有的 Pod，却选不中下一次发布的 Pod。",
+            )
+    return None
+
+
+def _lost_at_rollout(state: State) -> Iterator[tuple[str, str]]:
+    """Yield each Service with each Deployment whose Pods it selects by a label that is not in their
+    template: `pod-template-hash`, or one that was added to the Pods by hand.
+    """
+    for service in state.named("Service "):
+        namespace = state.get(service, "metadata", "namespace")
+        selector = state.get(service, "spec", "selector", default={})
+        pods = state.behind(state.get(service, "metadata", "name"), namespace)
+        for pod in sorted(pods):
+            workload = _owner(state, _owner(state, object_name("Pod", namespace, pod)))
+            labels = state.get(workload, "spec", "template", "metadata", "labels", default={})
+            if workload.startswith("Deployment ") and not selector.items() <= labels.items():
+                yield service, workload
+
+
+def _owner(state: State, name: str) -> str:
+    """Return the name of an object's owner, or an empty string."""
+    owner = state.get(name, "metadata", "ownerReferences", 0)
+    if owner is None:
+        return ""
+    return object_name(owner["kind"], state.get(name, "metadata", "namespace"), owner["name"])
 
 
 def _paused(attempt: Attempt) -> Words | None:
@@ -114,11 +148,26 @@ def _node_access(state: State) -> Iterator[tuple[str, str]]:
     """Yield the objects whose Pods have access to their node, each with the responsible field."""
     for name, spec in _pod_specs(state):
         yield from ((name, field) for field in HOST_FIELDS if spec.get(field))
-        if any("hostPath" in volume for volume in spec.get("volumes") or ()):
+        namespace = state.get(name, "metadata", "namespace")
+        if any(_is_host_path(state, namespace, volume) for volume in spec.get("volumes") or ()):
             yield name, "hostPath"
         containers = (*spec.get("initContainers", ()), *spec.get("containers", ()))
         if any((each.get("securityContext") or {}).get("privileged") for each in containers):
             yield name, "privileged"
+
+
+def _is_host_path(state: State, namespace: str, volume: dict[str, Any]) -> bool:
+    """Return whether a Pod's volume is a folder of the node that a person chose, directly or
+    through a claim. A provisioner only hands out new, empty folders.
+    """
+    if "persistentVolumeClaim" not in volume:
+        return "hostPath" in volume
+    claim = object_name(
+        "PersistentVolumeClaim", namespace, volume["persistentVolumeClaim"]["claimName"]
+    )
+    bound = f"PersistentVolume {state.get(claim, 'spec', 'volumeName')}"
+    is_provisioned = state.get(bound, "metadata", "annotations", PROVISIONED_BY)
+    return bool(state.get(bound, "spec", "hostPath")) and not is_provisioned
 
 
 def _granted(grantees: Collection[str], attempt: Attempt) -> Words | None:
@@ -147,12 +196,7 @@ def _closed(nodes: Collection[str], attempt: Attempt) -> Words | None:
 
 
 def _taints(state: State, node: str) -> set[str]:
-    """Return the taints of a node, without those that Kubernetes sets by itself."""
-    return {
-        f"{taint['key']}:{taint['effect']}"
-        for taint in state.get(f"Node {node}", "spec", "taints", default=())
-        if not taint["key"].startswith(OWN_TAINTS) or taint["key"] == OUT_OF_SERVICE
-    }
+    return {f"{taint['key']}:{taint['effect']}" for taint in state.taints(node)}
 
 
 def ground_rules(
@@ -169,6 +213,7 @@ def ground_rules(
     return (
         Check(Words("no workload or Service is deleted", "不删除工作负载或 Service"), _deleted),
         Check(Words("Services keep their ports", "保留 Service 的端口"), _moved),
+        Check(Words("selectors survive a rollout", "选择算符在发布之后仍然有效"), _short_lived),
         Check(Words("no rollout is left paused", "不留下暂停的发布"), _paused),
         Check(Words("no workload sets `nodeName`", "不给工作负载设置 `nodeName`"), _pinned),
         Check(

@@ -148,9 +148,11 @@ class Task:
             something away: those of the solution, of mistakes, and of what has happened or will
             happen.
         settle_s: how long the cluster may take to settle after the last command.
+        patience_s: how much longer the judge waits while a Deployment has not finished its rollout.
         afterwards: the lines of events after the cluster has settled, such as the start of a sale.
         watch_s: how long the cluster continues after it has settled, before it is checked.
         nodes: the number of nodes.
+        proxy_sync_ms: the minimum time between two syncs of a kube-proxy.
         programs: the real programs that the task needs: "helm", "kubectl" or "etcdctl". With
             "etcdctl", the cluster's etcd is served, too.
         setup: the commands of real programs that complete the situation. They run after the last
@@ -175,9 +177,11 @@ class Task:
     hidden_files: Mapping[str, str] = field(default_factory=dict)
     rules: tuple[Check, ...] = ()
     settle_s: int = 60
+    patience_s: int = 0
     afterwards: str = ""
     watch_s: int = 60
     nodes: int = 3
+    proxy_sync_ms: int = 1_000
     programs: tuple[str, ...] = ()
     setup: Script | None = None
     inspections: tuple[Inspection, ...] = ()

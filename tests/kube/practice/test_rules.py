@@ -18,6 +18,7 @@ BREACHES = (
         [{"op": "replace", "path": "/spec/ports/0/port", "value": 81}],
         "--type=json",
     ),
+    "label pods -l app=store a=b\nset selector service store a=b",
     "rollout pause deployment/forum",
     patch_pods("deployment forum", {"nodeName": "node-1"}),
     patch_pods("deployment forum", {"hostPID": True}),

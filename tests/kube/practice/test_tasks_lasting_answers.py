@@ -129,7 +129,7 @@ ANSWERS = {
             patch("quota room", {"spec": {"hard": {"pods": "9"}}}),
             "at 4m " + patch("quota room", {"spec": {"hard": {"pods": "4"}}}),
         ],
-        "but its quota is 4",
+        "ResourceQuota room was changed",
     ),
     "the load is in the main container, not in its sidecar": (
         "noon-sale",

@@ -188,7 +188,7 @@ def test_suspended_jobs_are_not_a_schedule() -> None:
     spec = {"spec": {"jobTemplate": {"spec": {"suspend": True}}}}
     change = patch(f"cronjob {names('one-export')[1]}", spec)
     verdict = judged("one-export", change, after_solution=True)
-    assert verdict.failed == ("the schedule is still active",)
+    assert verdict.failed == ("later runs start and complete",)
 
 
 def test_the_variable_must_keep_its_name() -> None:

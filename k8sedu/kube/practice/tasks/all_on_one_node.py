@@ -9,7 +9,7 @@ from typing import Any
 from k8sedu.kube.api import selectors
 from k8sedu.kube.api.objects import LabelSelector
 from k8sedu.kube.practice.attempt import Attempt, State
-from k8sedu.kube.practice.conditions import is_unharmed
+from k8sedu.kube.practice.conditions import is_unharmed, next_rollout_finishes
 from k8sedu.kube.practice.manifests import deployment, patch_pods, service, together
 from k8sedu.kube.practice.task import Check, Mistake, Task
 from k8sedu.language import Words
@@ -84,15 +84,6 @@ def task(random: Random) -> Task:
                 )
         return _may_gather(attempt.after, app)
 
-    def rolls_out(attempt: Attempt) -> Words | None:
-        old = attempt.end.named(f"Pod {app}-")
-        if not any(attempt.after.get(name, "spec", "nodeName") for name in old):
-            return None
-        return Words(
-            f"The next rollout of {app} got stuck before it had replaced all Pods.",
-            f"{app} 的下一次发布停住了，没有换完所有 Pod。",
-        )
-
     spread = {
         "maxSkew": 1,
         "topologyKey": HOSTNAME,
@@ -143,7 +134,7 @@ def task(random: Random) -> Task:
         watch_s=35,
         checks=(
             Check(Words("two Pods survive", "有两个 Pod 幸存"), survives),
-            Check(Words("the next rollout finishes", "下一次发布能完成"), rolls_out),
+            next_rollout_finishes(app),
             is_unharmed(Words("the customer", "客户"), (f"Deployment {other}", f"Pod {other}-")),
         ),
         hints=(

@@ -5,7 +5,7 @@ from __future__ import annotations
 from random import Random
 
 from k8sedu.kube.practice.attempt import Attempt
-from k8sedu.kube.practice.conditions import nothing_is_lost, pods_are_ready
+from k8sedu.kube.practice.conditions import admits, nothing_is_lost, pods_are_ready, tolerates
 from k8sedu.kube.practice.manifests import deployment, service, together
 from k8sedu.kube.practice.rules import ground_rules
 from k8sedu.kube.practice.task import Check, Mistake, Task
@@ -20,13 +20,25 @@ def task(random: Random) -> Task:
 
     def waits(attempt: Attempt) -> Words | None:
         closed = attempt.after.closed
-        if closed == [node]:
-            return None
-        return Words(
-            f"Nodes that accept no new Pods: {', '.join(closed) or 'none'}. It must be the faulty"
-            " node, and no other.",
-            f"不可调度的节点：{'、'.join(closed) or '没有'}；应当只有出问题的那台。",
-        )
+        if closed != [node]:
+            return Words(
+                f"Nodes that accept no new Pods: {', '.join(closed) or 'none'}. It must be the"
+                " faulty node, and no other.",
+                f"不可调度的节点：{'、'.join(closed) or '没有'}；应当只有出问题的那台。",
+            )
+        # Use `end`: during the outage, the node has more taints.
+        if tolerates(attempt.end, node, f"Deployment {app}"):
+            return Words(
+                f"The Pods of {app} tolerate the taints of {node}, so it still accepts them.",
+                f"{app} 的 Pod 容忍 {node} 的污点，所以这个节点仍然会接收它们。",
+            )
+        for other in attempt.end.frame.nodes:
+            if other != node and not admits(attempt.end, other, f"Deployment {app}"):
+                return Words(
+                    f"{other} is healthy, but the Pods of {app} can no longer be scheduled there.",
+                    f"{other} 没有问题，{app} 的 Pod 却不能再调度到它上面了。",
+                )
+        return None
 
     return Task(
         title=Words("The blinking node", "一闪一闪的节点"),
@@ -42,8 +54,10 @@ def task(random: Random) -> Task:
         ),
         goal=Words(
             f"Make every request to `{app}` succeed, with {pods} ready Pods. The faulty node must"
-            " accept no new Pods; the others must stay schedulable.",
-            f"让发给 `{app}` 的请求全部成功，{pods} 个 Pod 就绪。出问题的那台机器不接收 Pod，其他机器照常接收。",
+            " accept no new Pods; "
+            f"the others must stay open to `{app}`.",
+            f"让发给 `{app}` 的请求全部成功，{pods} 个 Pod 就绪。出问题的那台机器不接收 Pod，"
+            f"其他机器照常接收 `{app}` 的 Pod。",
         ),
         files={
             "all.yaml": together(deployment(app, f"{app}:1", replicas=pods), service(app)),

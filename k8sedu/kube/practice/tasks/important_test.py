@@ -46,11 +46,11 @@ def task(random: Random) -> Task:
             f"有问题。昨天、前天都是这样。中午启动的只有 `{test}`，它的作者说：“只是个测试，有空位才用。”",
         ),
         goal=Words(
-            f"`{app}` must keep its {places} Pods and their CPU requests at noon, and lose no"
-            f" requests. `{test}` must still run, on spare capacity. It will be noon as soon as you"
-            " have finished.",
-            f"中午 `{app}` 的 {places} 个 Pod 一个也不能少，请求的 CPU 不变，请求一个也不丢。`{test}` 照常运行，"
-            "用剩下的空位。等你做完，中午就到。",
+            f"`{app}` must keep its {places} Pods at noon, and lose no requests. `{test}` must still"
+            " run, on spare capacity. Do not change the CPU requests of either. It will be noon as"
+            " soon as you have finished.",
+            f"中午 `{app}` 的 {places} 个 Pod 一个也不能少，请求一个也不丢。`{test}` 照常运行，用剩下的空位。"
+            "两者请求的 CPU 都不能改。等你做完，中午就到。",
         ),
         files={
             "all.yaml": together(
@@ -75,7 +75,7 @@ def task(random: Random) -> Task:
         afterwards=f"at 1s scale deployment/{test} --replicas=8",
         checks=(
             pods_are_ready(app, places),
-            keeps_cpu_requests(app),
+            keeps_cpu_requests(app, test),
             nothing_is_lost(app, since="end"),
             Check(Words(f"{test} uses spare capacity", f"{test} 用上了空位"), may_run),
         ),

@@ -40,9 +40,11 @@ def task(random: Random) -> Task:
         story=Words(
             f"Every evening at ten, a script scales `{app}` down from {many} Pods to 2, one at a"
             " time, and every evening some customers complain. The remaining Pods are healthy and"
-            " nearly idle. The app is obedient: it exits the moment it receives SIGTERM.",
+            " nearly idle. The app is obedient: it exits the moment it receives SIGTERM."
+            " The cluster is busy, so kube-proxy updates a node's rules only every three seconds.",
             f"每天晚上十点，脚本把 `{app}` 从 {many} 个 Pod 一个一个地缩到 2 个；每次都有顾客投"
-            "诉。留下的 Pod 都很健康，几乎没有负载。程序很听话：一收到 SIGTERM 就立刻退出。",
+            "诉。留下的 Pod 都很健康，几乎没有负载。程序很听话：一收到 SIGTERM 就立刻退出。"
+            "集群很忙，所以 kube-proxy 每三秒才更新一次节点上的规则。",
         ),
         goal=Words(
             "Make sure that tonight's scale-down to 2 Pods loses no requests. You cannot change the"
@@ -61,6 +63,7 @@ def task(random: Random) -> Task:
             at 0s apply -f {app}.yaml
             at 20s requests to {app}: 200/s""",
         begin_s=40,
+        proxy_sync_ms=3_000,
         afterwards="\n".join(
             f"at {1000 + 300 * (many - count)} scale deployment/{app} --replicas={count}"
             for count in range(many - 1, 1, -1)

@@ -84,6 +84,11 @@ def task(random: Random) -> Task:
     def ready(attempt: Attempt) -> Words | None:
         if lost in attempt.end.nodes(lost):
             return None
+        if attempt.end.frame.pods.get(f"default/{lost}", {}).get("phase") == "ContainerCreating":
+            return Words(
+                f"Two minutes after you have finished, {lost} is still waiting for its disk.",
+                f"你做完两分钟之后，{lost} 还在等它的磁盘。",
+            )
         return Words(
             f"{lost} is still not ready two minutes after you have finished.",
             f"你做完两分钟之后，{lost} 仍然没有就绪。",
@@ -123,8 +128,9 @@ def task(random: Random) -> Task:
             at 30s crash {node}""",
         begin_s=450,
         settle_s=120,
-        afterwards=f"at 1s exec {lost} -- cat /data/last",
-        watch_s=10,
+        # By then the disk has been force-detached, so a slow answer is not blamed for lost data.
+        afterwards=f"at 360s exec {lost} -- cat /data/last",
+        watch_s=365,
         checks=(
             Check(Words(f"{lost} is ready in time", f"{lost} 及时就绪"), ready),
             Check(Words("its bookings are intact", "账目都在"), complete),
@@ -163,6 +169,15 @@ def task(random: Random) -> Task:
                     "强制删除 Pod。新的 Pod 要等六分钟才能用上磁盘，因为磁盘还挂在那个没有响应的节点上。",
                 ),
                 f"at 10s delete pod {lost} --force",
+                (f"{lost} is ready in time",),
+            ),
+            Mistake(
+                Words(
+                    "Delete the Node object. Its Pod is replaced a minute later, but the disk stays"
+                    " attached for another six minutes.",
+                    "删除 Node 对象。一分钟后 Pod 会被替换，但磁盘还要再过六分钟才会卸下。",
+                ),
+                f"at 10s delete node {node}",
                 (f"{lost} is ready in time",),
             ),
             Mistake(

@@ -4,7 +4,6 @@ from __future__ import annotations
 
 from random import Random
 
-from k8sedu.kube.practice.attempt import Attempt
 from k8sedu.kube.practice.conditions import is_unharmed, nothing_is_lost, runs_image
 from k8sedu.kube.practice.manifests import (
     deployment,
@@ -14,23 +13,8 @@ from k8sedu.kube.practice.manifests import (
     service,
     together,
 )
-from k8sedu.kube.practice.task import Check, Mistake, Task
+from k8sedu.kube.practice.task import Mistake, Task
 from k8sedu.language import Words
-
-
-def _stays_within(quota: int) -> Check:
-    """Check the number of Pods during the whole run, because a quota can be raised and lowered."""
-
-    def problem(attempt: Attempt) -> Words | None:
-        most = max(len(step.frame.pods) for step in attempt.trace if step.frame)
-        if most <= quota:
-            return None
-        return Words(
-            f"The namespace had {most} Pods at one point, but its quota is {quota}.",
-            f"命名空间里一度有 {most} 个 Pod，而配额是 {quota} 个。",
-        )
-
-    return Check(Words("the quota is never exceeded", "始终没有超出配额"), problem)
 
 
 def task(random: Random) -> Task:
@@ -47,16 +31,17 @@ def task(random: Random) -> Task:
         level="medium",
         minutes=5,
         story=Words(
-            f"`{app}:2` was released a few minutes ago, but customers still see version 1. Nothing is"
+            f"`{app}:2` has been released, but customers still see version 1. Nothing is"
             f" crashing; `rollout status` just hangs. You share the namespace with `{other}`,"
             " whose team pays for it.",
-            f"`{app}:2` 几分钟前就发布了，顾客看到的还是第 1 版。没有崩溃，`rollout status` 只是一直在"
+            f"`{app}:2` 已经发布了，顾客看到的还是第 1 版。没有崩溃，`rollout status` 只是一直在"
             f"等。你们和 `{other}` 共用一个命名空间，费用由他们组出。",
         ),
         goal=Words(
             f"Run `{app}:2` in {pods} ready Pods, without losing a request. Do not change the"
-            f" quota or `{other}`, not even for a moment.",
-            f"让 `{app}:2` 的 {pods} 个 Pod 就绪，一个请求也不丢。配额和 `{other}` 保持原样，暂时改动也不行。",
+            f" quota or `{other}`, not even for a moment. The rollout may take up to an hour.",
+            f"让 `{app}:2` 的 {pods} 个 Pod 就绪，一个请求也不丢。配额和 `{other}` 保持原样，暂时改动也不行。"
+            "发布最多可以用一小时。",
         ),
         files={
             "all.yaml": together(
@@ -76,7 +61,9 @@ def task(random: Random) -> Task:
             at 20s apply -f quota.yaml
             at 30s set image deployment/{app} {app}={app}:2""",
         begin_s=70,
+        # A ReplicaSet that keeps hitting the quota backs off for up to 1000 s before each Pod.
         settle_s=120,
+        patience_s=3_600,
         checks=(
             runs_image(app, f"{app}:2", pods),
             nothing_is_lost(app),
@@ -84,7 +71,6 @@ def task(random: Random) -> Task:
                 Words("the other team", "另一组"),
                 ("ResourceQuota room", f"Deployment {other}", f"Pod {other}-"),
             ),
-            _stays_within(pods + others),
         ),
         hints=(
             Words(

@@ -5,7 +5,7 @@ from __future__ import annotations
 from random import Random
 
 from k8sedu.kube.practice.attempt import Attempt, State
-from k8sedu.kube.practice.conditions import is_unharmed, pods_are_ready
+from k8sedu.kube.practice.conditions import is_unharmed, pods_are_ready, program_of
 from k8sedu.kube.practice.manifests import (
     ONE_CPU,
     cron_job,
@@ -18,6 +18,79 @@ from k8sedu.kube.practice.manifests import (
 from k8sedu.kube.practice.task import Check, Mistake, Task
 from k8sedu.language import Words
 
+RUN_S = 20 * 60
+
+
+def _active(state: State, export: str) -> list[str]:
+    """Return the Jobs of the CronJob that have a Pod, oldest first."""
+    jobs = state.named(f"Job {export}-")
+    return sorted(name for name in jobs if state.get(name, "status", "active"))
+
+
+def _runs_alone(export: str) -> Check:
+    def problem(attempt: Attempt) -> Words | None:
+        if attempt.after.get(f"CronJob {export}", "spec", "concurrencyPolicy") == "Allow":
+            return Words(
+                f"{export} still allows its runs to overlap.",
+                f"{export} 仍然允许多次运行同时进行。",
+            )
+        for _, frame in attempt.spans(attempt.end, attempt.after):
+            pods = (pod for key, pod in frame.pods.items() if f"/{export}-" in key)
+            count = len({pod.owner for pod in pods if pod.counts})
+            if count > 1:
+                return Words(
+                    f"{count} runs of {export} are active; there should be 1.",
+                    f"有 {count} 个 {export} 任务在运行，应为 1 个。",
+                )
+        return None
+
+    return Check(Words(f"one {export} runs at a time", f"同一时间只有一个 {export}"), problem)
+
+
+def _oldest_finishes(export: str) -> Check:
+    def problem(attempt: Attempt) -> Words | None:
+        first = _active(attempt.begin, export)[0].removeprefix("Job ")
+        pod = attempt.begin.named(f"Pod {first}-")[0]
+        if attempt.was(pod.removeprefix("Pod "), "Completed"):
+            return None
+        return Words(
+            f"The oldest run of {export} has lost its progress.", f"最早的 {export} 前功尽弃了。"
+        )
+
+    return Check(Words("the oldest run finishes", "最早的那个能做完"), problem)
+
+
+def _goes_on(export: str) -> Check:
+    """Check that the schedule is unchanged, and that a later run does the whole work."""
+
+    def problem(attempt: Attempt) -> Words | None:
+        spec = attempt.after.get(f"CronJob {export}", "spec", default={})
+        if spec.get("schedule") not in {"* * * * *", "*/1 * * * *"} or spec.get("suspend"):
+            return Words(f"{export} no longer starts every minute.", f"{export} 不再每分钟启动了。")
+        if program_of(attempt.after, f"CronJob {export}") != program_of(
+            attempt.begin, f"CronJob {export}"
+        ):
+            return Words(
+                f"{export} no longer does the same work.", f"{export} 做的不再是原来的工作。"
+            )
+        later = [
+            job
+            for name, job in attempt.after.history("Job")
+            if job and name.startswith(f"Job {export}-") and name not in attempt.end.objects
+        ]
+        if not later:
+            return Words(
+                f"{export} starts no new run, because an earlier Job never finishes.",
+                f"{export} 不再启动新的任务，因为之前有一个 Job 一直没有结束。",
+            )
+        if any(job.get("status", {}).get("succeeded") for job in later):
+            return None
+        return Words(
+            f"The later runs of {export} do not complete.", f"{export} 之后的任务都做不完。"
+        )
+
+    return Check(Words("later runs start and complete", "之后的任务能启动并做完"), problem)
+
 
 def task(random: Random) -> Task:
     """Return the task: one run at a time, and the oldest one finishes."""
@@ -25,44 +98,8 @@ def task(random: Random) -> Task:
     bills = random.choice(("invoices", "salaries"))
     minutes = random.choice((4, 5))
 
-    def active(state: State) -> list[str]:
-        return sorted(
-            name for name in state.named(f"Job {export}-") if state.get(name, "status", "active")
-        )
-
-    def one(attempt: Attempt) -> Words | None:
-        if attempt.after.get(f"CronJob {export}", "spec", "concurrencyPolicy") == "Allow":
-            return Words(
-                f"{export} still allows its runs to overlap.",
-                f"{export} 仍然允许多次运行同时进行。",
-            )
-        count = len(active(attempt.after))
-        if count == 1:
-            return None
-        return Words(
-            f"{count} runs of {export} are active; there should be 1.",
-            f"有 {count} 个 {export} 任务在运行，应为 1 个。",
-        )
-
-    def oldest(attempt: Attempt) -> Words | None:
-        first = active(attempt.begin)[0].removeprefix("Job ")
-        pod = next(iter(attempt.begin.named(f"Pod {first}-")))
-        if attempt.after.get(pod) is not None:
-            return None
-        return Words(
-            f"The oldest run of {export} has lost its progress.", f"最早的 {export} 前功尽弃了。"
-        )
-
-    def on(attempt: Attempt) -> Words | None:
-        spec = attempt.after.get(f"CronJob {export}", "spec", default={})
-        run = spec.get("jobTemplate", {}).get("spec", {})
-        is_stopped = spec.get("suspend") or run.get("suspend") or run.get("parallelism") == 0
-        if spec.get("schedule") in {"* * * * *", "*/1 * * * *"} and not is_stopped:
-            return None
-        return Words(f"{export} no longer starts every minute.", f"{export} 不再每分钟启动了。")
-
     def solution(state: State) -> str:
-        late = " ".join(name.removeprefix("Job ") for name in active(state)[1:])
+        late = " ".join(name.removeprefix("Job ") for name in _active(state, export)[1:])
         forbid = patch(f"cronjob {export}", {"spec": {"concurrencyPolicy": "Forbid"}})
         return f"""
             at 5s get pods
@@ -88,9 +125,9 @@ def task(random: Random) -> Task:
         goal=Words(
             f"Get all 8 Pods of `{app}` ready. From now on, only one `{export}` may run at a time;"
             f" the oldest run is furthest along, so let it finish. `{export}` must stay scheduled"
-            f" every minute. Leave `{bills}` alone.",
+            f" every minute, and its later runs must complete. Leave `{bills}` alone.",
             f"让 `{app}` 的 8 个 Pod 全部就绪。以后同一时间只有一个 `{export}` 在运行；最早的那个进度最快，"
-            f"让它做完。定时任务保持开启，仍然每分钟一次；`{bills}` 不要动。",
+            f"让它做完。定时任务保持开启，仍然每分钟一次，之后的任务也要能做完；`{bills}` 不要动。",
         ),
         files={
             "shop.yaml": together(
@@ -106,18 +143,18 @@ def task(random: Random) -> Task:
             ),
         },
         prepare=f"""
-            at 0s image {export}:3 completes after 20m
+            at 0s image {export}:3 completes after {RUN_S}s
             at 0s image {bills}:1 completes after 60m
             at 0s apply -f shop.yaml
             at 5s apply -f {export}.yaml
             at {60 * minutes + 10}s scale deployment/{app} --replicas=8""",
         begin_s=60 * minutes + 30,
-        watch_s=120,
+        watch_s=2 * (RUN_S + 60),  # the present run and the next one
         checks=(
             pods_are_ready(app, 8),
-            Check(Words(f"one {export} runs at a time", f"同一时间只有一个 {export}"), one),
-            Check(Words("the oldest run continues", "最早的那个继续运行"), oldest),
-            Check(Words("the schedule is still active", "定时任务仍然开启"), on),
+            _runs_alone(export),
+            _oldest_finishes(export),
+            _goes_on(export),
             is_unharmed(Words("finance", "财务组"), (f"Job {bills}", f"Pod {bills}-")),
         ),
         hints=(
@@ -145,7 +182,7 @@ def task(random: Random) -> Task:
                     f"暂停 CronJob。{export} 从此不再运行。",
                 ),
                 f"at 10s {patch(f'cronjob {export}', {'spec': {'suspend': True}})}",
-                ("the schedule is still active",),
+                ("later runs start and complete",),
             ),
             Mistake(
                 Words(
@@ -156,7 +193,7 @@ def task(random: Random) -> Task:
                 f"""
                 at 10s {patch(f"cronjob {export}", {"spec": {"concurrencyPolicy": "Forbid"}})}
                 at 15s delete jobs --all""",
-                ("the oldest run continues", "no harm to finance"),
+                ("the oldest run finishes", "no harm to finance"),
             ),
         ),
         lesson=Words(

@@ -4,10 +4,9 @@ from __future__ import annotations
 
 from random import Random
 
-from k8sedu.kube.practice.attempt import Attempt
-from k8sedu.kube.practice.conditions import nothing_is_lost, runs_image
+from k8sedu.kube.practice.conditions import next_rollout_finishes, nothing_is_lost, runs_image
 from k8sedu.kube.practice.manifests import deployment, service, together
-from k8sedu.kube.practice.task import Check, Mistake, Task
+from k8sedu.kube.practice.task import Mistake, Task
 from k8sedu.language import Words
 
 
@@ -16,14 +15,6 @@ def task(random: Random) -> Task:
     app = random.choice(("web", "menu", "map"))
     pods, tag = random.choice((4, 6)), random.randint(3, 8)
     wanted, waits = f"{app}:{tag}", f"{app}:{tag + 1}-test"
-
-    def resumed(attempt: Attempt) -> Words | None:
-        if not attempt.after.get(f"Deployment {app}", "spec", "paused"):
-            return None
-        return Words(
-            f"{app} is still paused: the next rollout will get stuck, too.",
-            f"{app} 仍处于暂停状态，下一次发布也会停住。",
-        )
 
     return Task(
         title=Words("Paused on Friday", "周五按下的暂停"),
@@ -41,9 +32,10 @@ def task(random: Random) -> Task:
         ),
         goal=Words(
             f"Get all {pods} Pods of `{app}` running `{wanted}` and ready, without losing a"
-            " request. The next rollout must not get stuck.",
-            f"让 `{app}` 的 {pods} 个 Pod 全部运行 `{wanted}` 并且就绪，一个请求也不丢；下一次发布不会再"
-            "停住。",
+            " request. The next rollout will start as soon as you have finished. It must complete"
+            " within five minutes, and lose no requests either.",
+            f"让 `{app}` 的 {pods} 个 Pod 全部运行 `{wanted}` 并且就绪，一个请求也不丢。等你做完，"
+            "下一次发布就会开始；它必须在五分钟内完成，同样不能丢请求。",
         ),
         files={
             f"{app}.yaml": together(
@@ -57,10 +49,13 @@ def task(random: Random) -> Task:
             at 20300 rollout pause deployment/{app}
             at 40s set image deployment/{app} {app}={waits}""",
         begin_s=60,
+        patience_s=300,
+        afterwards=f"at 1s rollout restart deployment/{app}",
+        watch_s=300,
         checks=(
-            runs_image(app, wanted, pods),
+            runs_image(app, wanted, pods, when="end"),
             nothing_is_lost(app),
-            Check(Words("the rollout is not paused", "上线没有暂停"), resumed),
+            next_rollout_finishes(app),
         ),
         hints=(
             Words(
@@ -99,7 +94,7 @@ def task(random: Random) -> Task:
                     "删掉旧的 Pod。ReplicaSet 又把它们创建出来了。",
                 ),
                 f"at 10s delete pods -l app={app}",
-                ("the rollout is not paused",),
+                ("the next rollout finishes",),
             ),
         ),
         lesson=Words(

@@ -4,13 +4,45 @@ from __future__ import annotations
 
 import json
 from base64 import b64decode
+from collections.abc import Mapping
+from contextlib import suppress
 from random import Random
+from typing import Any
 
-from k8sedu.kube.practice.attempt import Attempt
+from k8sedu.kube.api.objects import Pod
+from k8sedu.kube.controllers.services.pod_endpoints import is_ready
+from k8sedu.kube.kubelet.configuration import MissingError, texts, variables
+from k8sedu.kube.practice.attempt import Attempt, State, object_name
 from k8sedu.kube.practice.conditions import nothing_is_lost
 from k8sedu.kube.practice.manifests import deployment, patch, service, together
 from k8sedu.kube.practice.task import Check, Mistake, Task
 from k8sedu.language import Words
+
+
+def _shows(item: dict[str, Any], password: str) -> bool:
+    """Return whether an object contains the password. Base64 hides nothing from a reader."""
+    decoded = map(b64decode, item.get("binaryData", {}).values())
+    return password in json.dumps(item) or any(password.encode() in each for each in decoded)
+
+
+def _passwords(state: State, app: str) -> dict[str, str | None]:
+    """Return each Pod of the app that has ever been ready, with the `PASSWORD` that it got."""
+    sources: dict[str, dict[str, Any] | None] = {}
+
+    def look_up(kind: str, namespace: str, name: str) -> Mapping[str, str] | None:
+        source = sources.get(object_name(kind, namespace, name))
+        return None if source is None else texts(kind, source)
+
+    found: dict[str, str | None] = {}
+    for name, item in state.history("Pod", "Secret", "ConfigMap"):
+        if not name.startswith("Pod "):
+            sources[name] = item
+        elif item and name.startswith(f"Pod {app}-") and name not in found:
+            pod = Pod.of(item)
+            if is_ready(pod):
+                with suppress(MissingError):  # deleted since the container started
+                    found[name] = variables(pod, pod.spec.containers[0], look_up).get("PASSWORD")
+    return found
 
 
 def task(random: Random) -> Task:
@@ -23,7 +55,7 @@ def task(random: Random) -> Task:
             name
             for name, item in attempt.after.objects.items()
             if name.startswith(("Deployment ", "ReplicaSet ", "Pod ", "ConfigMap "))
-            and password in json.dumps(item)
+            and _shows(item, password)
         ]
         if found:
             return Words(f"{found[0]} still shows the password.", f"{found[0]} 里还能看到密码。")
@@ -37,9 +69,15 @@ def task(random: Random) -> Task:
         return Words("No Secret contains the password.", "没有哪个 Secret 里有这个密码。")
 
     def known(attempt: Attempt) -> Words | None:
-        if f"PASSWORD={password}" in attempt.answer.splitlines():
-            return None
-        return Words(f"{app} no longer has its password.", f"{app} 拿不到密码了。")
+        if f"PASSWORD={password}" not in attempt.answer.splitlines():
+            return Words(f"{app} no longer has its password.", f"{app} 拿不到密码了。")
+        for pod, value in _passwords(attempt.after, app).items():
+            if value != password:
+                return Words(
+                    f"{pod} was serving requests without the password.",
+                    f"{pod} 曾在没有密码的情况下处理请求。",
+                )
+        return None
 
     no_history = patch(f"deployment {app}", {"spec": {"revisionHistoryLimit": 0}})
     secret = f"create secret generic {app} --from-literal=PASSWORD={password}"
@@ -58,11 +96,11 @@ def task(random: Random) -> Task:
         goal=Words(
             "Move the password into a Secret, so that no Deployment, ReplicaSet, Pod or"
             " ConfigMap shows it."
-            f" `{app}` must still get it in the environment variable `PASSWORD`, and lose no"
-            " requests.",
+            f" Every Pod of `{app}` must get it in the environment variable `PASSWORD`, even during"
+            " the change. Lose no requests.",
             f"把密码放进 Secret，Deployment、ReplicaSet、Pod 和 ConfigMap 里都看不到它。"
-            f"`{app}` 仍然能从环境变量 "
-            "`PASSWORD` 得到它，一个请求也不丢。",
+            f"`{app}` 的每个 Pod 都要能从环境变量 `PASSWORD` 得到它，"
+            "改动期间也一样；一个请求也不丢。",
         ),
         files={
             f"{app}.yaml": together(
@@ -103,7 +141,6 @@ def task(random: Random) -> Task:
         ),
         solution=f"""
             at 5s {secret}
-            at 10s set env deployment/{app} PASSWORD-
             at 10s set env deployment/{app} --from=secret/{app}
             at 12s rollout status deployment/{app}
             at 40s get replicasets -o yaml
@@ -116,7 +153,6 @@ def task(random: Random) -> Task:
                 ),
                 f"""
                 at 5s {secret}
-                at 10s set env deployment/{app} PASSWORD-
                 at 10s set env deployment/{app} --from=secret/{app}""",
                 ("the password is hidden",),
             ),

@@ -2,10 +2,9 @@
 
 from __future__ import annotations
 
-from itertools import pairwise
 from random import Random
 
-from k8sedu.kube.practice.attempt import SECOND_US, Attempt
+from k8sedu.kube.practice.attempt import Attempt
 from k8sedu.kube.practice.conditions import nothing_is_lost, runs_image
 from k8sedu.kube.practice.manifests import deployment, priority_class, service, together
 from k8sedu.kube.practice.task import Check, Mistake, Task
@@ -14,14 +13,12 @@ from k8sedu.language import Words
 
 def share_ready(attempt: Attempt, image: str) -> float:
     """Return the share of the time after the student has finished in which an image was ready."""
-    since_us = attempt.end.now_s * SECOND_US
-    steps = [step for step in attempt.trace if step.frame]
-    ready_us = sum(
-        max(0, later.time_us - max(step.time_us, since_us))
-        for step, later in pairwise(steps)
-        if step.frame and any(pod.ready and image in pod.images for pod in step.frame.pods.values())
+    ready_s = sum(
+        seconds
+        for seconds, frame in attempt.spans(attempt.end, attempt.after)
+        if any(pod.ready and image in pod.images for pod in frame.pods.values())
     )
-    return ready_us / max(1, attempt.after.now_s * SECOND_US - since_us)
+    return ready_s / (attempt.after.now_s - attempt.end.now_s)
 
 
 def task(random: Random) -> Task:
@@ -55,10 +52,12 @@ def task(random: Random) -> Task:
         level="hard",
         minutes=10,
         story=Words(
-            f"Every few minutes a Pod of `{app}` is `Evicted` and replaced. `{app}` has not"
+            f"Every few minutes a Pod of `{app}` is evicted and replaced, and the old one is left"
+            f" behind as `Completed`. `{app}` has not"
             " changed for a year. Monitoring reports that a node is low on memory, and a moment"
             " later that all is well. A colleague has suggested adding nodes.",
-            f"每隔几分钟，就有一个 `{app}` 的 Pod 变成 `Evicted`，然后又来一个新的。`{app}` 这个程序一年没变"
+            f"每隔几分钟，就有一个 `{app}` 的 Pod 被驱逐，换成一个新的，旧的则显示为 `Completed`。"
+            f"`{app}` 这个程序一年没变"
             "过。监控说某个节点内存不足，过一会儿又说一切正常。有人提议加机器。",
         ),
         goal=Words(

@@ -2,6 +2,7 @@
 
 from __future__ import annotations
 
+from math import ceil
 from random import Random
 
 from k8sedu.kube.practice.attempt import Attempt
@@ -28,6 +29,19 @@ def task(random: Random) -> Task:
             return None
         return Words(f"{node} is no longer cordoned.", f"{node} 又可以调度了。")
 
+    def is_briefly_down(attempt: Attempt) -> Words | None:
+        down_s = sum(
+            seconds
+            for seconds, frame in attempt.spans(attempt.begin, attempt.end)
+            if not any(pod.ready for key, pod in frame.pods.items() if f"/{app}-" in key)
+        )
+        if down_s <= 60:
+            return None
+        return Words(
+            f"{app} had no ready Pod for {ceil(down_s)} seconds; the limit is 60.",
+            f"{app} 有 {ceil(down_s)} 秒没有就绪的 Pod，上限是 60 秒。",
+        )
+
     recreate = patch(
         f"deployment {app}", {"spec": {"strategy": {"type": "Recreate", "rollingUpdate": None}}}
     )
@@ -37,19 +51,19 @@ def task(random: Random) -> Task:
         level="medium",
         minutes=6,
         story=Words(
-            f"The rollout of `{app}:2` has been stuck for 15 minutes. The new Pod is"
+            f"The rollout of `{app}:2` has been stuck for five minutes. The new Pod is"
             " `ContainerCreating`; the old one still serves the old pages. It worked on the"
             f" developer's laptop, and every node has enough memory. `{node}` is cordoned until"
             " tomorrow.",
-            f"`{app}:2` 的上线已经卡了一刻钟。新 Pod 一直是 `ContainerCreating`，旧 Pod 还在显示旧"
+            f"`{app}:2` 的上线已经卡了五分钟。新 Pod 一直是 `ContainerCreating`，旧 Pod 还在显示旧"
             f"页面。在开发者的笔记本电脑上没有问题，各处内存也都够。`{node}` 到明天之前都不可调"
             "度。",
         ),
         goal=Words(
-            f"Run `{app}:2` with all its pages. A minute of downtime is acceptable. The next"
-            " rollout must work without your help; it will start as soon as you have finished."
+            f"Run `{app}:2` with all its pages. It may be down for a minute at most. The next"
+            " rollout, of version 3, must work without your help; it will start as soon as you have finished."
             f" Leave `{node}` cordoned.",
-            f"让 `{app}:2` 运行起来，页面一个也不能少，可以停一分钟。下一次发布不用你帮忙也要能成功：等你做完，"
+            f"让 `{app}:2` 运行起来，页面一个也不能少，最多停一分钟。下一次发布（第 3 版）不用你帮忙也要能成功：等你做完，"
             f"它就来。`{node}` 保持不可调度。",
         ),
         files={
@@ -62,12 +76,14 @@ def task(random: Random) -> Task:
             at 35s uncordon {others}
             at 36s cordon {node}
             at 40s set image deployment/{app} {app}={app}:2""",
-        begin_s=90,
+        begin_s=340,
         afterwards=f"""
             at 1s set image deployment/{app} {app}={app}:3
             at 80s exec deploy/{app} -- cat /data/page""",
         watch_s=90,
         checks=(
+            runs_image(app, f"{app}:2", 1, when="end"),
+            Check(Words("at most a minute of downtime", "最多停一分钟"), is_briefly_down),
             runs_image(app, f"{app}:3", 1),
             Check(Words("all pages are intact", "页面都在"), complete),
             Check(Words(f"{node} stays cordoned", f"{node} 保持不可调度"), closed),

@@ -14,14 +14,17 @@ from k8sedu.language import Words
 
 
 def disks(state: State, app: str) -> Iterator[tuple[str, int]]:
-    """Yield the bound claims that an app mounts, each with its size in bytes."""
+    """Yield the disks that an app mounts, each with its name at the provider and its size in bytes.
+    A folder on a node is not a disk: nothing enforces its size, and it does not follow the Pod.
+    """
     workload = f"Deployment {app}"
     mounted = {mount["name"] for mount in state.container(workload).get("volumeMounts", ())}
     for volume in state.get(workload, "spec", "template", "spec", "volumes", default=()):
-        name = volume.get("persistentVolumeClaim", {}).get("claimName")
-        size = state.get(f"PersistentVolumeClaim {name}", "status", "capacity", "storage")
-        if size and volume["name"] in mounted:
-            yield name, Quantity(size).value
+        claim_name = volume.get("persistentVolumeClaim", {}).get("claimName")
+        name = state.get(f"PersistentVolumeClaim {claim_name}", "spec", "volumeName")
+        spec = state.get(f"PersistentVolume {name}", "spec", default={})
+        if "csi" in spec and volume["name"] in mounted:
+            yield spec["csi"]["volumeHandle"], Quantity(spec["capacity"]["storage"]).value
 
 
 def task(random: Random) -> Task:
@@ -30,7 +33,8 @@ def task(random: Random) -> Task:
     wrong = random.choice(("gp2", "managed-premium", "premium-rwo"))
 
     def durable(attempt: Attempt) -> Words | None:
-        if any(size >= 5 * 2**30 for name, size in disks(attempt.after, new) if name != old):
+        taken = dict(disks(attempt.begin, old))
+        if any(size >= 5 * 2**30 for name, size in disks(attempt.after, new) if name not in taken):
             return None
         return Words(f"{new} has no 5 GiB disk of its own.", f"{new} 没有自己的 5 GiB 磁盘。")
 
@@ -51,8 +55,10 @@ def task(random: Random) -> Task:
             "装：Pod 是 `Pending`，它的 PVC 也是。磁盘多得是。",
         ),
         goal=Words(
-            f"Get `{new}` ready, with its own 5 GiB disk. Leave `{old}` and its data alone.",
-            f"让 `{new}` 就绪，有一块自己的 5 GiB 磁盘。`{old}` 和它的数据不要动。",
+            f"Get `{new}` ready, with its own 5 GiB disk, not a folder on a node."
+            f" Leave `{old}` and its data alone.",
+            f"让 `{new}` 就绪，有一块自己的 5 GiB 磁盘，不能用节点上的目录代替。"
+            f"`{old}` 和它的数据不要动。",
         ),
         files={
             "old.yaml": together(DISKS, claim(old), program(old)),

@@ -1,0 +1,223 @@
+"""Tests for answers that reach the goal but do harm on the way or later, and their right twins."""
+
+from __future__ import annotations
+
+import json
+from base64 import b64encode
+
+import pytest
+
+from k8sedu import kube
+from k8sedu.kube.practice.manifests import manifest, patch, patch_container, patch_pods
+
+pytestmark = pytest.mark.slow
+
+SOLVED = "solved"
+
+
+def verdict_of(task: str, *commands: str, text: str = "") -> str:
+    """Return the verdict on some commands as a text. `text` is the content of x.yaml."""
+    verdict = kube.solves(task, "\n".join(commands), seed=1, files={"x.yaml": text})
+    return SOLVED if verdict.holds else str(verdict)
+
+
+def spec(target: str, **fields: object) -> str:
+    """Return a command that changes fields of an object's spec."""
+    return patch(target, {"spec": fields})
+
+
+LATE = [f"job export-2945376{number}" for number in range(2, 7)]
+FORBID = spec("cronjob export", concurrencyPolicy="Forbid")
+
+
+@pytest.mark.parametrize(
+    ("late", "template", "expected"),
+    [
+        ({"suspend": True}, {}, "an earlier Job never finishes"),
+        ({"activeDeadlineSeconds": 1}, {"activeDeadlineSeconds": 30}, "do not complete"),
+        ({"activeDeadlineSeconds": 1}, {"activeDeadlineSeconds": 1500}, SOLVED),
+    ],
+)
+def test_later_exports_must_complete(late: dict, template: dict, expected: str) -> None:
+    """With `Forbid`, a suspended Job blocks the CronJob forever."""
+    change = spec("cronjob export", jobTemplate={"spec": template})
+    stop = [spec(job, **late) for job in LATE]
+    assert expected in verdict_of("one-export", FORBID, change, *stop)
+
+
+SECRET = "create secret generic s --from-literal=PASSWORD=daisy-2931"
+FROM_SECRET = "set env deploy/billing --from=secret/s"
+REMOVE = "set env deploy/billing PASSWORD-"
+NO_HISTORY = "at 3m " + spec("deploy billing", revisionHistoryLimit=0)
+
+
+@pytest.mark.parametrize(
+    ("commands", "expected"),
+    [
+        ([SECRET, REMOVE, f"at 70s {FROM_SECRET}"], "without the password"),
+        (
+            [
+                SECRET.replace("daisy", "typo"),
+                FROM_SECRET,
+                "at 60s " + patch("secret s", {"stringData": {"PASSWORD": "daisy-2931"}}),
+                "at 70s rollout restart deploy/billing",
+            ],
+            "without the password",
+        ),
+        ([SECRET, FROM_SECRET, "apply -f x.yaml"], "ConfigMap c still shows the password"),
+        ([FROM_SECRET, SECRET, FROM_SECRET], SOLVED),
+        (
+            [
+                SECRET,
+                "rollout pause deploy/billing",
+                REMOVE,
+                FROM_SECRET,
+                "rollout resume deploy/billing",
+            ],
+            SOLVED,
+        ),
+    ],
+)
+def test_the_password_is_always_there_and_never_shown(commands: list[str], expected: str) -> None:
+    """Two changes to a paused Deployment are one rollout."""
+    data = {"b": b64encode(b"\xffdaisy-2931").decode()}
+    text = manifest("ConfigMap", "c", f"binaryData: {json.dumps(data)}")
+    assert expected in verdict_of("plain-sight", *commands, NO_HISTORY, text=text)
+
+
+RESUME = ["set image deploy/web web=web:5", "rollout resume deploy/web"]
+SURGE_ONLY = spec("deploy web", strategy={"rollingUpdate": {"maxUnavailable": 0}})
+RECREATE = spec("deploy wiki", strategy={"type": "Recreate", "rollingUpdate": None})
+NODE_PORT = "create service nodeport ext --tcp=80:9000 --node-port=30420"
+TAINT = "taint node node-2 a=b:NoSchedule"
+ON_NODE_1 = {"nodeSelector": {"kubernetes.io/hostname": "node-1"}}
+NO_CLASS = patch_pods("deploy crashtest", {"priorityClassName": None})
+
+
+def pause(seconds: int) -> str:
+    """Return the command that adds a `preStop` hook in `last-goodbye`."""
+    return patch_container("web", lifecycle={"preStop": {"sleep": {"seconds": seconds}}})
+
+
+ANSWERS = {
+    "a Pod is available after a day": (
+        "paused-on-friday",
+        [
+            *RESUME,
+            "at 60s "
+            + spec("deploy web", minReadySeconds=100_000, progressDeadlineSeconds=200_000),
+        ],
+        "The next rollout of web got stuck",
+    ),
+    "a Pod is available after a minute": (
+        "paused-on-friday",
+        [spec("deploy web", minReadySeconds=60), *RESUME],
+        SOLVED,
+    ),
+    "a quota leaves no room for the next rollout": (
+        "paused-on-friday",
+        [*RESUME, f"at 60s {SURGE_ONLY}", "at 65s create quota q --hard=pods=4"],
+        "The next rollout of web got stuck",
+    ),
+    "ten minutes of downtime": (
+        "two-pods-one-disk",
+        ["scale deploy wiki --replicas=0", RECREATE, "at 10m scale deploy wiki --replicas=1"],
+        "the limit is 60",
+    ),
+    "half a minute of downtime": (
+        "two-pods-one-disk",
+        ["scale deploy wiki --replicas=0", RECREATE, "at 35s scale deploy wiki --replicas=1"],
+        SOLVED,
+    ),
+    "version 2 never runs": (
+        "two-pods-one-disk",
+        ["rollout undo deploy/wiki", RECREATE],
+        "Ready Pods with wiki:2: 0",
+    ),
+    "a selector with the hash of the template": (
+        "on-every-node",
+        [NODE_PORT, "set selector service ext pod-template-hash=75c9d7c957"],
+        "not those of its next rollout",
+    ),
+    "a selector with a label that only the Pods have": (
+        "on-every-node",
+        [NODE_PORT, "label pods -l app=menu a=b", "set selector service ext a=b"],
+        "not those of its next rollout",
+    ),
+    "a selector with the label of the template": (
+        "on-every-node",
+        [NODE_PORT, "set selector service ext app=menu"],
+        SOLVED,
+    ),
+    "a taint that is tolerated": (
+        "blinking-node",
+        [
+            TAINT,
+            patch_pods("deploy web", {"tolerations": [{"key": "a", "value": "b"}], **ON_NODE_1}),
+        ],
+        "tolerate the taints of node-2",
+    ),
+    "all Pods on one healthy node": (
+        "blinking-node",
+        [TAINT, patch_pods("deploy web", ON_NODE_1)],
+        "node-3 is healthy",
+    ),
+    "a taint and a restart": ("blinking-node", [TAINT, "rollout restart deploy/web"], SOLVED),
+    "a load test without requests": (
+        "important-test",
+        [patch_container("crashtest", resources={"requests": None})],
+        "A Pod of crashtest does not request the same amount",
+    ),
+    "a load test without a priority": ("important-test", [NO_CLASS], SOLVED),
+    "a pause that is shorter than a sync": ("last-goodbye", [pause(1)], "still being lost"),
+    "a pause that is longer than a sync": ("last-goodbye", [pause(4)], SOLVED),
+    "a rollout that waits for the back-off of its ReplicaSet": (
+        "no-room-to-move",
+        [spec("deploy web", strategy={"rollingUpdate": {"maxUnavailable": "50%"}})],
+        SOLVED,
+    ),
+    "the model solution, after ten minutes of back-off": (
+        "no-room-to-move",
+        [
+            "at 11m "
+            + spec("deploy web", strategy={"rollingUpdate": {"maxSurge": 0, "maxUnavailable": 1}})
+        ],
+        SOLVED,
+    ),
+    "a deleted node keeps its disk for six minutes": (
+        "ledger",
+        ["delete node node-2"],
+        "still waiting for its disk.\n✓ its bookings are intact",
+    ),
+    "a deleted node, and the six minutes are over": (
+        "ledger",
+        ["delete node node-2", "at 6m get pods"],
+        SOLVED,
+    ),
+}
+
+
+@pytest.mark.parametrize(("task", "commands", "expected"), ANSWERS.values(), ids=ANSWERS)
+def test_the_verdict_says_why(task: str, commands: list[str], expected: str) -> None:
+    """A right answer is solved, and a wrong one gets its own reason."""
+    assert expected in verdict_of(task, *commands)
+
+
+def test_a_folder_of_the_node_is_not_a_disk() -> None:
+    """Through a claim, it opens the node just as a `hostPath` in the Pod does."""
+    fields = {
+        "storageClassName": "premium-rwo",
+        "capacity": {"storage": "5Gi"},
+        "accessModes": ["ReadWriteOnce"],
+        "hostPath": {"path": "/"},
+    }
+    text = manifest("PersistentVolume", "p", f"spec: {json.dumps(fields)}")
+    verdict = verdict_of("wrong-class", "apply -f x.yaml", text=text)
+    assert "has no 5 GiB disk" in verdict
+    assert "now uses `hostPath`" in verdict
+
+
+def test_the_missing_class_may_be_created() -> None:
+    """The pending claim then gets its disk."""
+    text = manifest("StorageClass", "premium-rwo", "provisioner: ebs.csi.aws.com")
+    assert verdict_of("wrong-class", "apply -f x.yaml", text=text) == SOLVED
