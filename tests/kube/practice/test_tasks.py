@@ -7,6 +7,9 @@ from typing import Any
 
 import pytest
 
+from k8sedu.kube.api.objects import Pod
+from k8sedu.kube.apiserver.printing.pod_cells import pod_cells
+from k8sedu.kube.practice.attempt import State
 from k8sedu.kube.practice.catalog import find, names, summary_of
 from k8sedu.kube.practice.judge import draw, prepared
 from k8sedu.kube.practice.rehearsal import work_of
@@ -79,3 +82,23 @@ def test_events_name_the_blinking_node(seed: int) -> None:
     named = {word for line in events.lines for word in line.split() if word.startswith("node/")}
     assert len(named) == 1
     assert f"cut off {named.pop().removeprefix('node/')} " in task.afterwards
+
+
+MINUTES = {"a few": 2, "five": 5, "seven": 7, "ten": 10, "15": 15}
+STATUSES = {"Completed", "ContainerCreating", "Evicted", "Init:0/1", "Pending", "Running"}
+
+
+@pytest.mark.slow
+@pytest.mark.parametrize("name", [name for name in names() if not summary_of(name).programs])
+def test_the_story_agrees_with_the_cluster(name: str) -> None:
+    """The minutes that it counts have passed, and kubectl prints each status that it quotes."""
+    task = draw(find(name), 1)
+    story = task.story.en.lower()
+    for word, minutes in MINUTES.items():
+        if f"for {word} minutes" in story or f"{word} minutes ago" in story:
+            assert task.begin_s >= 60 * minutes
+    quoted = STATUSES & set(task.story.en.split("`")[1::2])
+    if quoted:
+        state = State(prepared(task, seed=1))
+        pods = (Pod.of(pod) for _, pod in state.history("Pod") if pod)
+        assert quoted <= {pod_cells(pod, 0).status for pod in pods}

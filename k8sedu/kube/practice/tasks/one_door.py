@@ -86,9 +86,9 @@ def task(random: Random) -> Task:
         minutes=8,
         story=Words(
             f"Since the audit, a NetworkPolicy protects `{db}`: nothing gets in. That includes"
-            f" `{app}`, which has been showing an empty page for ten minutes. Its Pods are ready,"
+            f" `{app}`, which now shows only an empty page. Its Pods are ready,"
             f" the name `{db}` resolves, and the Service has an endpoint.",
-            f"审计之后，有一条 NetworkPolicy 保护着 `{db}`：什么都进不去，`{app}` 也一样，它已经十分钟只显示"
+            f"审计之后，有一条 NetworkPolicy 保护着 `{db}`：什么都进不去，`{app}` 也一样，它现在只显示"
             f"空白页了。它的 Pod 是就绪的，`{db}` 这个名字能解析，Service 也有端点。",
         ),
         goal=Words(
