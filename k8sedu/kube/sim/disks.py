@@ -6,9 +6,11 @@ removes it from the list. Only then can the disk be attached to another node. A 
 its list unchanged.
 
 Files belong to the volume, not to the claim: a volume that is retained after the deletion of its
-claim keeps its files.
+claim keeps its files. With `Retain`, the disk even outlives its PersistentVolume, and a new one
+with the same `volumeHandle` finds them.
 
 Source: kubernetes 1.35, pkg/kubelet/volumemanager.
+Left out: a served cluster that restarts forgets the disks that have no PersistentVolume.
 """
 
 from __future__ import annotations
@@ -42,12 +44,17 @@ NAME = "disks"
 
 def owner_of(volume: PersistentVolume) -> str:
     """Return the name under which containers find the files of a volume: its claim while it is
-    bound, and otherwise its own name.
+    bound, and otherwise the name of its storage.
     """
     claim = volume.spec.claim_ref
     if claim is not None and volume.status.phase == "Bound":
         return f"{claim.namespace}/{claim.name}"
-    return volume.name
+    return _storage_of(volume)
+
+
+def _storage_of(volume: PersistentVolume) -> str:
+    """Return the name of the disk behind a volume, or the volume's own name if it has no driver."""
+    return unique_name(volume) if volume.spec.csi else volume.name
 
 
 class Disks:
@@ -92,13 +99,16 @@ class Disks:
             self.cluster.later(RETRY_US, self.sync_caches)
 
     def _hear(self, change: Change[PersistentVolume]) -> None:
-        """Keep the files of a volume whose claim was deleted, and delete the files of a deleted
-        volume.
-        """
-        if change.new is None:
-            self.files.drop("claim", owner_of(change.object))
-        elif change.old is not None and owner_of(change.old) != owner_of(change.new):
-            self.files.move("claim", owner_of(change.old), owner_of(change.new))
+        """Hand the files of a volume to its new owner, or delete them with the volume."""
+        volume = change.object
+        is_retained = volume.spec.csi and volume.spec.persistent_volume_reclaim_policy == "Retain"
+        if change.new is None and not is_retained:
+            self.files.drop("claim", owner_of(volume))
+            return
+        old = owner_of(change.old) if change.old is not None else _storage_of(volume)
+        new = owner_of(change.new) if change.new is not None else _storage_of(volume)
+        if old != new:
+            self.files.move("claim", old, new)
 
     def _services(self, pod: Pod) -> list[Service]:
         """Return the Services for a Pod's environment variables: the Services in the Pod's

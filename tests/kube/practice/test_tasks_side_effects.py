@@ -221,3 +221,22 @@ def test_the_missing_class_may_be_created() -> None:
     """The pending claim then gets its disk."""
     text = manifest("StorageClass", "premium-rwo", "provisioner: ebs.csi.aws.com")
     assert verdict_of("wrong-class", "apply -f x.yaml", text=text) == SOLVED
+
+
+@pytest.mark.parametrize(
+    ("is_same_disk", "is_deleted_first", "expected"),
+    [(True, True, SOLVED), (True, False, SOLVED), (False, True, "does not return its old data")],
+)
+def test_a_retained_disk_may_get_a_new_volume(
+    expected: str, *, is_same_disk: bool, is_deleted_first: bool
+) -> None:
+    """This is how the Kubernetes documentation reclaims a volume."""
+    begin = kube.solves("released-not-lost", "", seed=1).attempt.begin
+    (name,) = begin.named("PersistentVolume ")
+    fields = {**begin.get(name, "spec"), "claimRef": None}
+    if not is_same_disk:
+        fields["csi"] = {**fields["csi"], "volumeHandle": "other"}
+    text = manifest("PersistentVolume", "again", f"spec: {json.dumps(fields)}")
+    commands = ["apply -f x.yaml", "apply -f claim.yaml"]
+    commands.insert(0 if is_deleted_first else 2, f"delete pv {name.split()[1]}")
+    assert expected in verdict_of("released-not-lost", *commands, text=text)
