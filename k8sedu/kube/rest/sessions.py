@@ -45,7 +45,7 @@ def line_of(request: Request, *, at_us: int) -> Fault:
         # Duplicate fields may decide the response, so a replay needs them, too.
         body = re.sub(r"[\r\n]", " ", request.body.decode(errors="replace")).strip()
     kind = SHORT.get(request.header("content-type").partition(";")[0].strip(), "")
-    program = request.header("user-agent").partition("/")[0].replace(" ", "-")
+    program = program_of(request)
     if speaks := request.header("impersonate-user"):
         program += f"@{speaks}"
     target = f"{quote(request.path)}?{query}" if query else quote(request.path)
@@ -54,6 +54,15 @@ def line_of(request: Request, *, at_us: int) -> Fault:
         at_us,
         Frozen(method=request.method, target=target, type=kind, program=program, body=body),
     )
+
+
+def program_of(request: Request) -> str:
+    """Return the name of the program that sent a request, or an empty string.
+
+    >>> program_of(Request.of("DELETE", "/api/v1/nodes/a", {"User-Agent": "Helm/4.0.1"}))
+    'Helm'
+    """
+    return request.header("user-agent").partition("/")[0].replace(" ", "-")
 
 
 def request_of(line: Fault) -> Request:

@@ -17,7 +17,7 @@ from k8sedu.kube.kubectl import Kubectl, Result
 from k8sedu.kube.kubelet.static_pods import FOLDER, Copy, read_copy
 from k8sedu.kube.kubelet.words import read_scenario
 from k8sedu.kube.rest.messages import Answer, Request, Stream, Upgrade
-from k8sedu.kube.rest.sessions import request_of, summary
+from k8sedu.kube.rest.sessions import program_of, request_of, summary
 from k8sedu.kube.sim.containers import Containers
 from k8sedu.kube.sim.faults import FAULTS
 from k8sedu.kube.sim.load import read_load
@@ -149,7 +149,9 @@ class KubectlUser:
     def send(self, request: Request) -> Answer | Stream | Upgrade:
         """Handle a program's request that changes something, and return the response."""
         recording = self.cluster.recording
-        recording.note("command", NAME, text=summary(request))
+        program = program_of(request).lower().removesuffix(".exe")
+        sender = {} if program in {"", NAME} else {"program": program}
+        recording.note("command", NAME, text=summary(request), **sender)
         self.connection.because = len(recording.recorder) - 1
         return self.read(request)
 

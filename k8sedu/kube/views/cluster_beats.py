@@ -18,6 +18,7 @@ from k8sedu.kube.views.cluster_names import (
     object_of,
     pictured,
     problem_of,
+    sender_of,
     short_name,
 )
 from k8sedu.kube.views.cluster_own import CALLS, is_own, own_news
@@ -230,7 +231,7 @@ def said(trace: Trace, beat: Beat) -> Words:
     many = MANY.get(f"{beat.kind} {beat.step.actor}") or MANY.get(beat.kind)
     if many is None or len(names) == 1:
         return sentence(trace, beat.steps[-1])
-    actors = list(dict.fromkeys(step.actor for step in beat.steps))
+    actors = list(dict.fromkeys(sender_of(trace, step) for step in beat.steps))
     is_plural = actors[0].startswith("kubelet") and len(actors) > 1
     en, zh = (line.format(len(names), s="" if is_plural else "s") for line in many)
     if is_plural:
@@ -248,7 +249,7 @@ def _scaled(trace: Trace, beat: Beat) -> Words:
         return sentence(trace, beat.step)
     name, old, new = short_name(object_of(beat.step)[1]), before.replicas, after.replicas
     return does(
-        beat.step.actor,
+        sender_of(trace, beat.step),
         f"scales the ReplicaSet {name} {'up' if new > old else 'down'} from {old} to {new}.",
         f"把 ReplicaSet {name} 从 {old} 个{'扩' if new > old else '缩'}到 {new} 个。",
     )

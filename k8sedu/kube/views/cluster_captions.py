@@ -26,6 +26,7 @@ from k8sedu.kube.views.cluster_names import (
     pictured,
     pods,
     problem_of,
+    sender_of,
     short_name,
     typed,
 )
@@ -60,7 +61,7 @@ def sentence(trace: Trace, step: SupportsIndex | Step) -> Words:
         or HAPPENINGS.get(shown_step.kind)
         or (cluster_own.written if cluster_own.is_own(trace, shown_step) else any_write)
     )
-    return say(trace, shown_step)
+    return say(trace, shown_step._replace(actor=sender_of(trace, shown_step)))
 
 
 def _placeholder(step: Step) -> Words:

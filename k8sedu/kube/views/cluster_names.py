@@ -41,6 +41,17 @@ def actor_name(actor: str) -> Words:
     return Words(actor, actor)
 
 
+def sender_of(trace: Trace, step: Step) -> str:
+    """Return the actor of a step. All external programs share the actor `kubectl`, so for their
+    requests and writes, return the program, such as "helm".
+    """
+    if step.actor != "kubectl":
+        return step.actor
+    cause = step.detail.get("because", -1)
+    command = trace[cause] if step.kind != "command" and 0 <= cause < len(trace) else step
+    return abridged(command.detail.get("program", step.actor))
+
+
 def does(actor: str, en: str, zh: str) -> Words:
     """Return a sentence that begins with its actor."""
     subject = actor_name(actor)

@@ -27,7 +27,7 @@ from k8sedu.kube.views.cluster_layout import (
     Layout,
     layout_of,
 )
-from k8sedu.kube.views.cluster_names import object_of
+from k8sedu.kube.views.cluster_names import object_of, sender_of
 from k8sedu.kube.views.cluster_own import BOXES, STOPPED, by_box, last_call, short_title, view_of
 from k8sedu.kube.views.cluster_panels import panels
 from k8sedu.kube.views.cluster_pods import PodBoxes, reasons
@@ -288,7 +288,9 @@ def _control_plane(view: View) -> Iterator[Shape]:
         frame.components["kube-scheduler"],
         frame.components["kube-controller-manager"],
     )
-    yield from _part(view, "kubectl", parts["kubectl"], Words("kubectl", "kubectl"))
+    step = view.beat.step
+    client = sender_of(view.trace, step) if step.actor == "kubectl" else "kubectl"
+    yield from _part(view, "kubectl", parts["kubectl"], Words(client, client))
     yield _note(view, "kubectl", Words("you", "你"))
     yield from _part(
         view,

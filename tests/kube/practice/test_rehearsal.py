@@ -11,6 +11,7 @@ from k8sedu.kube.practice.catalog import names, summary_of
 from k8sedu.kube.practice.rehearsal import set_up, work_of
 from k8sedu.kube.practice.task import Script, Task, TaskError
 from k8sedu.kube.practice.tasks import backup_first, lost_values, one_base
+from k8sedu.kube.views.cluster_film import film
 
 pytestmark = pytest.mark.slow
 
@@ -151,3 +152,14 @@ def test_a_setup_must_end_in_time(playable: Playable) -> None:
     task = replace(playable("backup-first", SEED), setup=Script("skip 60s"))
     with pytest.raises(TaskError, match="expected an end before begin_s=20"):
         set_up(task, seed=SEED)
+
+
+def test_a_replay_names_helm(playable: Playable) -> None:
+    """Its writes are not attributed to kubectl, in the caption or in the picture."""
+    task = playable("second-release", SEED)
+    trace = work_of(task, task.solution, seed=SEED).judged().attempt.trace
+    scenes = [frame.scene for frame in film(trace, since_s=task.begin_s).frames]
+    assert not [scene for scene in scenes if "**kubectl**" in str(scene.caption)]
+    scene = next(scene for scene in scenes if "**helm** creates" in str(scene.caption))
+    (label,) = (shape for shape in scene.shapes if shape.id == "part/kubectl/name")
+    assert "helm" in repr(label)
