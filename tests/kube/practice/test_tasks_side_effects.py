@@ -99,7 +99,19 @@ def pause(seconds: int) -> str:
     return patch_container("web", lifecycle={"preStop": {"sleep": {"seconds": seconds}}})
 
 
+def search(policy: str) -> str:
+    """Return the command that adds the database's namespace to the search list in `wrong-db`."""
+    config = {"nameservers": ["10.96.0.10"], "searches": ["core.svc.cluster.local"]}
+    return patch_pods("deploy shop -n front", {"dnsPolicy": policy, "dnsConfig": config})
+
+
 ANSWERS = {
+    "a search list of its own": ("wrong-db", [search("None")], SOLVED),
+    "a search domain after the Pod's namespace": (
+        "wrong-db",
+        [search("ClusterFirst")],
+        "does not reach the database in core",
+    ),
     "a Pod is available after a day": (
         "paused-on-friday",
         [
