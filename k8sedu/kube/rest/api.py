@@ -40,6 +40,7 @@ from k8sedu.kube.apiserver.resources import Catalog
 from k8sedu.kube.apiserver.scale import scale_of
 from k8sedu.kube.kubectl.call import Nodes
 from k8sedu.kube.rest import discovery, metrics_api, openapi
+from k8sedu.kube.rest.attached_runs import run_warnings
 from k8sedu.kube.rest.authentication import impersonated, sender_of, user_of
 from k8sedu.kube.rest.credentials import Credentials
 from k8sedu.kube.rest.forms import (
@@ -197,6 +198,7 @@ class RestApi(Handler):
             *reply.warnings,
             *metrics_api.usage_warnings(reply.result),
             *result_warnings(asked, reply.result, self.access),
+            *run_warnings(asked, reply.result),
             *update_warnings(old, reply.result, self.server),
         )
         return 201 if reply.is_created else 200, document, warnings

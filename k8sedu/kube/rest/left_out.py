@@ -13,9 +13,10 @@ from collections.abc import Iterator
 from typing import Any, NamedTuple
 
 from k8sedu.kube.api import selectors
+from k8sedu.kube.apiserver.default_roles import system_roles
 from k8sedu.kube.apiserver.handling.requests import ApiRequest, Place
 from k8sedu.kube.apiserver.listing import Listing
-from k8sedu.kube.apiserver.rbac import Access
+from k8sedu.kube.apiserver.rbac import DEFAULT_BINDINGS, Access
 from k8sedu.kube.validation.role_rules import RBAC
 
 
@@ -92,6 +93,12 @@ LEFT_OUT = (
         _left_out("the objects of this kind"),
     ),
 )
+BUILT_IN = {
+    "clusterrolebindings": tuple(DEFAULT_BINDINGS),
+    "clusterroles": tuple(role["metadata"]["name"] for role in system_roles()),
+}
+"""Resource → the default objects that apply even if they are not stored, as in a practice task."""
+NOT_STORED = "this simulation applies these default {} without showing them: {}"
 PATHS = (
     (r"/api/v1/nodes/[^/]+/proxy(/.*)?", "the endpoints of the kubelets"),
     (r"/|/(metrics|debug)(/.*)?", "the index, the metrics and the profiles of the API server"),
@@ -111,12 +118,16 @@ def path_warnings(path: str) -> list[str]:
 
 def absence_warnings(place: Place) -> list[str]:
     """Return the warnings for a request whose object was not found."""
+    if place.name in BUILT_IN.get(place.resource.name, ()):
+        return [NOT_STORED.format(place.resource.name, place.name)]
     return _about_name(place.resource.name, place.namespace, place.name)
 
 
 def result_warnings(asked: ApiRequest, result: Any, access: Access) -> Iterator[str]:
-    """Yield the warnings for an empty list, and for a new binding whose role is left out."""
+    """Yield the warnings for an incomplete list, and for a new binding whose role is left out."""
     place = asked.place
+    if isinstance(result, Listing):
+        yield from _unlisted(asked, result)
     if isinstance(result, Listing) and not result.items and not asked.options.get("fieldSelector"):
         selector = str(selectors.parse(asked.options.get("labelSelector", "")))
         yield from (
@@ -132,6 +143,16 @@ def result_warnings(asked: ApiRequest, result: Any, access: Access) -> Iterator[
             namespace = place.namespace if role["kind"] == "Role" else ""
             warnings = _about_name(f"{role['kind'].lower()}s", namespace, role["name"])
             yield from (f'"{role["name"]}" grants nothing here: {text}' for text in warnings)
+
+
+def _unlisted(asked: ApiRequest, listing: Listing[Any]) -> Iterator[str]:
+    """Yield a warning if a list of all objects lacks default ones."""
+    resource = asked.place.resource.name
+    is_part = any(map(asked.options.get, ("labelSelector", "fieldSelector", "continue")))
+    if resource in BUILT_IN and not is_part and not listing.continue_:
+        listed = {item.name for item in listing.items}
+        if missing := [name for name in BUILT_IN[resource] if name not in listed]:
+            yield NOT_STORED.format(resource, ", ".join(missing))
 
 
 def _about_name(resource: str, namespace: str, name: str) -> list[str]:

@@ -16,7 +16,7 @@ from typing import Any, Protocol
 
 from k8sedu.kube.controllers.runtime.metrics import MetricsError, NoMetrics, Sample
 from k8sedu.kube.kubelet.metrics_server import MetricsServer, PodReadings, Reading
-from k8sedu.kube.kubelet.registry import short_name
+from k8sedu.kube.kubelet.registry import SYSTEMS, software
 from k8sedu.kube.sim.component import ComponentContext
 from k8sedu.kube.sim.kubelet import Kubelet
 from k8sedu.kube.sim.kubelets import Kubelets
@@ -46,6 +46,8 @@ IDLE_MIB = {
     "redis": 4,
 }
 """Image → the memory that its server uses without any requests."""
+OTHER_MIB = 3
+"""The memory that the program of any other image uses. A shell needs less than 1 MiB."""
 STOPPED, NEVER = (
     "is currently unable to handle the request",
     "could not find the requested resource",
@@ -169,7 +171,7 @@ def readings(cluster: MetricsContext, kubelet: Kubelet) -> tuple[dict[str, PodRe
             used_us = own_us + cluster.traffic.used_us(uid, record)
             used_bytes = memory[record.name]
             if is_whole:
-                used_bytes = used_bytes or IDLE_MIB.get(short_name(record.image), 0) * 2**20
+                used_bytes = used_bytes or _idle_mib(record.image) * 2**20
             containers[record.name] = Reading(now_ms, record.started_ms, used_us, used_bytes)
             total_us, total_bytes = total_us + used_us, total_bytes + used_bytes
         if containers:
@@ -178,3 +180,13 @@ def readings(cluster: MetricsContext, kubelet: Kubelet) -> tuple[dict[str, PodRe
         total_us += SYSTEM_MILLI * now_ms
         total_bytes += (SYSTEM_MIB + POD_MIB * len(by_pod)) * 2**20
     return by_pod, Reading(now_ms, -1, total_us, total_bytes)
+
+
+def _idle_mib(image: str) -> int:
+    """Return the memory that a container uses if nothing else is known about its program.
+
+    >>> [_idle_mib(image) for image in ("nginx", "shop/web:2", "busybox")]
+    [4, 3, 0]
+    """
+    name = software(image)
+    return IDLE_MIB.get(name, 0 if name in SYSTEMS or name == "pause" else OTHER_MIB)

@@ -5,11 +5,14 @@ and for their absence from ordinary answers.
 from __future__ import annotations
 
 import json
+from random import Random
 from typing import Any
 
 import pytest
 
+from k8sedu.kube.apiserver import ApiServer
 from k8sedu.kube.proxy.daemon_set import KUBE_PROXY
+from k8sedu.kube.rest.api import RestApi
 from k8sedu.kube.rest.messages import Answer, Request
 from k8sedu.kube.rest.metrics_api import registration
 from k8sedu.kube.sim.live import LiveCluster
@@ -225,3 +228,30 @@ def test_an_autoscaler_says_that_its_usage_is_made_up(api: Api) -> None:
     api.live.go_on(until_us=api.live.now_us + 90_000_000)
     for asked in (path, f"{path}/busy"):
         assert "makes up their CPU and memory usage" in api.get(asked)[1]
+
+
+def test_default_bindings_that_are_not_stored_are_named(api: Api) -> None:
+    """They apply all the same, so an empty list would mislead."""
+    assert "cluster-admin, system:basic-user" in api.get(f"{RBAC}/clusterrolebindings")[1]
+    assert "system:discovery" in api.get(f"{RBAC}/clusterroles")[1]
+    status, warning = api.get(f"{RBAC}/clusterrolebindings/cluster-admin")
+    assert (status, "without showing them" in warning) == (404, True)
+    assert not api.get(f"{RBAC}/clusterrolebindings?labelSelector=app%3Dweb")[1]
+
+
+@pytest.mark.parametrize(
+    ("args", "policy", "is_warned"),
+    [(["echo", "hi"], "Always", True), (["echo", "hi"], "Never", False), (["sh"], "Always", False)],
+)
+def test_an_attached_run_that_may_time_out_has_a_warning(
+    args: list[str], policy: str, *, is_warned: bool
+) -> None:
+    """A shell waits for input, so its Pod becomes ready."""
+    container = {"name": "a", "image": "busybox", "args": args, "stdin": True, "stdinOnce": True}
+    pod = {"metadata": {"name": "a"}, "spec": {"restartPolicy": policy, "containers": [container]}}
+    path = "/api/v1/namespaces/default/pods?fieldManager=kubectl-run"
+    request = Request.of("POST", path, {}, json.dumps(pod).encode())
+    answer = RestApi(ApiServer(Random(1))).answer(request, now_ms=0)
+    assert isinstance(answer, Answer)
+    assert answer.status == 201
+    assert ("--restart=Never" in str(answer.headers)) == is_warned
