@@ -476,6 +476,7 @@ RENAMED = {
     "k8sedu.kube.proxy.reach.DNS": "k8sedu.kube.apiserver.services.resolver.DNS_POD",
     "k8sedu.kube.sim.curl.DNS_POD": "k8sedu.kube.apiserver.services.resolver.DNS_POD",
     "k8sedu.kube.sim.curl.OUTSIDE": "k8sedu.kube.apiserver.services.resolver.PUBLIC_NAME",
+    "k8sedu.kube.sim.curl.POD_NAME": "k8sedu.kube.apiserver.services.resolver.POD_NAME",
     "k8sedu.kube.proxy.elsewhere.Elsewhere": "k8sedu.kube.proxy.external_names.ExternalName",
     "k8sedu.kube.proxy.elsewhere.elsewhere": "k8sedu.kube.proxy.external_names.external_name",
     "k8sedu.kube.proxy.iptables.conditions.MODULES": "k8sedu.kube.proxy.iptables.matches.MODULES",
