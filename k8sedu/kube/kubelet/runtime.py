@@ -539,6 +539,8 @@ class ContainerRuntime:
             result, killed = self.commands.hook(record.id, tuple(command), now_ms=now_ms)
             if killed:
                 self.signal(killed, now_ms=now_ms, is_kill=False)
+        elif result == Hook() and "sleep" in handler:
+            result = Hook(1000 * handler["sleep"]["seconds"])
         elif self.has_network and handler.get("httpGet") and record is not None:
             result = self.commands.get(record.id, handler["httpGet"], now_ms=now_ms)
         self._hooks[name, kind] = result
