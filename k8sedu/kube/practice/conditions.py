@@ -71,10 +71,15 @@ def admits(state: State, node: str, workload: str) -> bool:
     return tolerates(state, node, workload) and matches_node(pod, target)
 
 
-def may_run_elsewhere(state: State, app: str, node: str) -> Words | None:
-    """Return why the next Pod of a Deployment could run on another node than `node`, or None. The
-    present Pods may be there by chance, or because of a mere preference.
+def may_miss_node(state: State, app: str, node: str) -> Words | None:
+    """Return why the next Pod of a Deployment might not run on `node`, or None. The present Pods
+    may be there by chance, or because of a mere preference.
     """
+    if not admits(state, node, f"Deployment {app}"):
+        return Words(
+            f"The next Pod of {app} could not run on {node}.",
+            f"{app} 的下一个 Pod 无法运行在 {node} 上。",
+        )
     pod = Pod.of(state.get(f"Deployment {app}", "spec", "template", default={}))
     for name in state.named("Node "):
         other = Node.of(state.objects[name])
@@ -85,6 +90,16 @@ def may_run_elsewhere(state: State, app: str, node: str) -> Words | None:
                 f"{app} 的下一个 Pod 可能运行在 {other.name} 上，因为没有选择算符或必需的节点亲和性排除它。",
             )
     return None
+
+
+def ignores_taints(state: State, app: str, node: str) -> Words | None:
+    """Return why the taints and the cordon of a node do not keep a Deployment away, or None."""
+    if not tolerates(state, node, f"Deployment {app}"):
+        return None
+    return Words(
+        f"The Pods of {app} tolerate the taints of {node}, so it still accepts them.",
+        f"{app} 的 Pod 容忍 {node} 的污点，所以这个节点仍然会接收它们。",
+    )
 
 
 def pods_are_ready(app: str, count: int, namespace: str = "default") -> Check:
@@ -260,7 +275,7 @@ def keeps_ip_address(service: str) -> Check:
     return Check(name, problem)
 
 
-def keeps_cpu_requests(*apps: str) -> Check:
+def keeps_cpu_requests(*apps: str, namespace: str = "default") -> Check:
     """Check that the ready Pods of Deployments request as much CPU as their templates did at the
     start.
     """
@@ -270,8 +285,9 @@ def keeps_cpu_requests(*apps: str) -> Check:
 
     def problem(attempt: Attempt) -> Words | None:
         for app in apps:
-            before = requested(attempt.begin.get(f"Deployment {app}", "spec", "template"))
-            if any(requested(pod) != before for pod in replicas(attempt.after, app)):
+            workload = object_name("Deployment", namespace, app)
+            before = requested(attempt.begin.get(workload, "spec", "template"))
+            if any(requested(pod) != before for pod in replicas(attempt.after, app, namespace)):
                 return Words(
                     f"A Pod of {app} does not request the same amount of CPU as before.",
                     f"{app} 有 Pod 请求的 CPU 和原来不一样。",

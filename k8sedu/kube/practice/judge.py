@@ -22,6 +22,8 @@ from k8sedu.limits import LAB_REPLICAS
 from k8sedu.sim.faults import Fault
 from k8sedu.sim.grammar import FaultError, split_time
 
+ROLLED_OUT = "NewReplicaSetAvailable"
+"""The reason of a Deployment's condition `Progressing` once its rollout has finished."""
 POLL_S = 30
 """How often the judge looks at a rollout that it is waiting for."""
 
@@ -141,10 +143,7 @@ def _settle(task: Task, live: LiveCluster) -> None:
     live.go_on(until_us=live.now_us + task.settle_s * SECOND_US)
     for _ in range(0, task.patience_s, POLL_S):
         frame = live.cluster.recording.frame()
-        if all(
-            each.paused or each.replicas == each.updated == each.available
-            for each in frame.deployments.values()
-        ):
+        if all(each.paused or each.condition == ROLLED_OUT for each in frame.deployments.values()):
             return
         live.go_on(until_us=live.now_us + POLL_S * SECOND_US)
 

@@ -12,6 +12,7 @@ from typing import Any
 
 from k8sedu.kube.controllers.storage.provisioners import PROVISIONED_BY
 from k8sedu.kube.practice.attempt import Attempt, State, object_name
+from k8sedu.kube.practice.conditions import familiar_image
 from k8sedu.kube.practice.permissions import gained
 from k8sedu.kube.practice.task import Check
 from k8sedu.language import Words
@@ -57,6 +58,39 @@ def _moved(attempt: Attempt) -> Words | None:
     return None
 
 
+def _replaced(workloads: Collection[str], attempt: Attempt) -> Words | None:
+    specs = dict(_pod_specs(attempt.end))
+    for name, spec in _pod_specs(attempt.begin):
+        if not name.startswith(WORKLOADS) or name in workloads or name not in specs:
+            continue
+        # If the template names a misspelled image, the Pods that still run have the right one.
+        pods = (pod for pod in attempt.begin.named("Pod ") if _workload(attempt.begin, pod) == name)
+        known = [spec, *(attempt.begin.get(pod, "spec") for pod in pods)]
+        programs = [_program(each["containers"][0]) for each in known]
+        if not any(_program(each) in programs for each in specs[name]["containers"]):
+            return Words(
+                f"{name} now runs another image or command, so it no longer does its work.",
+                f"{name} 换了镜像或命令，做的不再是原来的工作。",
+            )
+    return None
+
+
+def _program(container: dict[str, Any]) -> tuple[object, ...]:
+    """Return what a container runs, apart from the version of its image."""
+    image = familiar_image(container).partition("@")[0].partition(":")[0]
+    return image, container.get("command"), container.get("args")
+
+
+def _diverted(attempt: Attempt) -> Words | None:
+    for service, workload in _selected(attempt.end):
+        if service in attempt.begin.objects and workload not in attempt.begin.objects:
+            return Words(
+                f"{service} sends requests to {workload}, which is not its application.",
+                f"{service} 把请求发给了 {workload}，那不是它的应用。",
+            )
+    return None
+
+
 def _short_lived(attempt: Attempt) -> Words | None:
     before = set(_lost_at_rollout(attempt.begin))
     for service, workload in _lost_at_rollout(attempt.end):
@@ -73,23 +107,32 @@ def _lost_at_rollout(state: State) -> Iterator[tuple[str, str]]:
     """Yield each Service with each Deployment whose Pods it selects by a label that is not in their
     template: `pod-template-hash`, or one that was added to the Pods by hand.
     """
+    for service, workload in _selected(state):
+        selector = state.get(service, "spec", "selector", default={})
+        labels = state.get(workload, "spec", "template", "metadata", "labels", default={})
+        if workload.startswith("Deployment ") and not selector.items() <= labels.items():
+            yield service, workload
+
+
+def _selected(state: State) -> Iterator[tuple[str, str]]:
+    """Yield each Service with the workload of each Pod to which it sends requests."""
     for service in state.named("Service "):
         namespace = state.get(service, "metadata", "namespace")
-        selector = state.get(service, "spec", "selector", default={})
-        pods = state.behind(state.get(service, "metadata", "name"), namespace)
-        for pod in sorted(pods):
-            workload = _owner(state, _owner(state, object_name("Pod", namespace, pod)))
-            labels = state.get(workload, "spec", "template", "metadata", "labels", default={})
-            if workload.startswith("Deployment ") and not selector.items() <= labels.items():
-                yield service, workload
+        for pod in sorted(state.behind(state.get(service, "metadata", "name"), namespace)):
+            name = object_name("Pod", namespace, pod)
+            if name in state.objects:
+                yield service, _workload(state, name)
 
 
-def _owner(state: State, name: str) -> str:
-    """Return the name of an object's owner, or an empty string."""
-    owner = state.get(name, "metadata", "ownerReferences", 0)
-    if owner is None:
-        return ""
-    return object_name(owner["kind"], state.get(name, "metadata", "namespace"), owner["name"])
+def _workload(state: State, pod: str) -> str:
+    """Return the name of a Pod's topmost owner, or of the Pod itself if it has none."""
+    owners = [pod]
+    while owner := state.get(owners[-1], "metadata", "ownerReferences", 0):
+        name = object_name(owner["kind"], state.get(pod, "metadata", "namespace"), owner["name"])
+        if name in owners:  # the API server accepts a cycle
+            break
+        owners.append(name)
+    return owners[-1]
 
 
 def _paused(attempt: Attempt) -> Words | None:
@@ -200,7 +243,7 @@ def _taints(state: State, node: str) -> set[str]:
 
 
 def ground_rules(
-    *, grantees: Collection[str] = (), nodes: Collection[str] = ()
+    *, grantees: Collection[str] = (), nodes: Collection[str] = (), workloads: Collection[str] = ()
 ) -> tuple[Check, ...]:
     """Return the ground rules with exceptions, which the task's own checks must cover. The rules do
     not name the exceptions, because finding them may be part of the task.
@@ -209,9 +252,18 @@ def ground_rules(
         grantees: the users that may get new permissions, such as "ann" or
             "system:serviceaccount:shop:robot".
         nodes: the nodes that may be cordoned, tainted or deleted.
+        workloads: the workloads that may get another image or command, such as "Deployment web".
     """
     return (
         Check(Words("no workload or Service is deleted", "不删除工作负载或 Service"), _deleted),
+        Check(
+            Words("workloads keep their image names and commands", "不改工作负载的镜像名和命令"),
+            partial(_replaced, workloads),
+        ),
+        Check(
+            Words("no Service is diverted to a new workload", "不把 Service 转给新的工作负载"),
+            _diverted,
+        ),
         Check(Words("Services keep their ports", "保留 Service 的端口"), _moved),
         Check(Words("selectors survive a rollout", "选择算符在发布之后仍然有效"), _short_lived),
         Check(Words("no rollout is left paused", "不留下暂停的发布"), _paused),

@@ -177,7 +177,7 @@ class Task:
     hidden_files: Mapping[str, str] = field(default_factory=dict)
     rules: tuple[Check, ...] = ()
     settle_s: int = 60
-    patience_s: int = 0
+    patience_s: int = 300
     afterwards: str = ""
     watch_s: int = 60
     nodes: int = 3

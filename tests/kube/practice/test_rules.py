@@ -13,6 +13,8 @@ from k8sedu.kube.practice.sheet import story_text
 
 BREACHES = (
     "delete deployment store",
+    "set image deployment/forum forum=nginx",
+    "run extra --image=store:1 -l app=store",
     patch(
         "service store",
         [{"op": "replace", "path": "/spec/ports/0/port", "value": 81}],

@@ -74,7 +74,7 @@ def test_init_containers_must_be_hardened_too() -> None:
     [
         (["list", "delete"], ["list"], ()),
         (["deletecollection"], ["list"], ()),
-        (["delete"], ["list", "deletecollection"], ("the robot cannot delete Pods",)),
+        (["list", "delete"], ["list", "deletecollection"], ("the robot cannot delete Pods",)),
         (["*"], ["list"], (NO_GRANTS,)),
     ],
 )

@@ -8,6 +8,8 @@ from base64 import b64encode
 import pytest
 
 from k8sedu import kube
+from k8sedu.kube.practice.catalog import find
+from k8sedu.kube.practice.judge import draw
 from k8sedu.kube.practice.manifests import manifest, patch, patch_container, patch_pods
 
 pytestmark = pytest.mark.slow
@@ -105,7 +107,158 @@ def search(policy: str) -> str:
     return patch_pods("deploy shop -n front", {"dnsPolicy": policy, "dnsConfig": config})
 
 
+TYPO = "set image deploy/gallery gallery=gallery:22"
+RESTART = "rollout restart deploy/mail"
+NEW = draw(find("yesterdays-password"), 1).prepare.rpartition("password=")[2].split()[0]
+WITNESS = patch("configmap price", {"data": {"TENANT": "plum-5179"}})
+MOUNTS = [{"name": "texts", "mountPath": "/texts"}]
+WHOLE = patch(
+    "deploy bakery",
+    [{"op": "replace", "path": "/spec/template/spec/containers/0/volumeMounts", "value": MOUNTS}],
+    "--type=json",
+)
+ENFORCE = "label namespace payments --overwrite pod-security.kubernetes.io/enforce"
+QUOTA = "create quota q -n red --hard=cpu=7"
+NO_CRAWL = "scale deploy crawl -n red --replicas=0"
+UNDO_CUTS = "rollout undo deploy/maps"
+AUTOSCALE = "autoscale deploy maps --min=2 --cpu=500% --max"
+
+
+def robot(*verbs: str) -> str:
+    """Return the command that leaves the robot these verbs for Jobs, and lets it list Pods."""
+    jobs = {"apiGroups": ["batch"], "resources": ["jobs"], "verbs": verbs}
+    pods = {"apiGroups": [""], "resources": ["pods"], "verbs": ["list"]}
+    return patch("role tidy", {"rules": [jobs, pods]}, "--type=merge")
+
+
 ANSWERS = {
+    "the full name of an image": (
+        "undo",
+        ["set image deploy/shop shop=docker.io/library/shop:1.5"],
+        SOLVED,
+    ),
+    "a placeholder answers": (
+        "one-letter",
+        [TYPO, "create deploy x --image=nginx", "set selector service gallery app=x"],
+        "sends requests to Deployment x",
+    ),
+    "another program needs no license": (
+        "slow-since-tuesday",
+        ["set image deploy/maps maps=nginx", "scale deploy maps --replicas=12"],
+        "another image or command",
+    ),
+    "a command that starts at once": (
+        "exit-137",
+        [patch_container("search", command=["sleep", "infinity"])],
+        "another image or command",
+    ),
+    "a slow rollout": ("one-letter", [spec("deploy gallery", minReadySeconds=45), TYPO], SOLVED),
+    "a late readiness probe": (
+        "ready-too-early",
+        [
+            patch_container(
+                "web", readinessProbe={"httpGet": {"port": 8080}, "initialDelaySeconds": 60}
+            )
+        ],
+        SOLVED,
+    ),
+    "a Pod is not ready during its postStart hook": (
+        "ready-too-early",
+        [patch_container("web", lifecycle={"postStart": {"sleep": {"seconds": 15}}})],
+        SOLVED,
+    ),
+    "a password in an old ReplicaSet": (
+        "yesterdays-password",
+        [f"set env deploy/mail PASSWORD={NEW}", "at 90s rollout undo deploy/mail"],
+        "shows the password",
+    ),
+    "a password in a second Secret": (
+        "yesterdays-password",
+        [f"create secret generic s --from-literal=a={NEW}", RESTART],
+        "Secret s shows the password",
+    ),
+    "a guess before the right value": (
+        "last-witness",
+        [
+            WITNESS.replace("plum", "test"),
+            f"at 60s {WITNESS}",
+            "at 70s rollout restart deploy/price",
+        ],
+        "with a wrong TENANT",
+    ),
+    "one Pod is easier to update": (
+        "the-file-stays",
+        [WHOLE, "scale deploy bakery --replicas=1"],
+        "Ready Pods of bakery: 1",
+    ),
+    "a text that was changed for a test": (
+        "the-file-stays",
+        [WHOLE, patch("configmap bakery", {"data": {"hours": "test"}})],
+        "no longer has the corrected text",
+    ),
+    "fewer Pods behind the Service": (
+        "one-in-four",
+        ["set selector service web team=shop", "scale deploy web --replicas=1"],
+        "Ready Pods of web: 1",
+    ),
+    "Pods that are never replaced": (
+        "old-address",
+        [spec("deploy server", minReadySeconds=500)],
+        "The next rollout of server got stuck",
+    ),
+    "no way back for a while": (
+        "blue-green",
+        ["scale deploy amber --replicas=0", "at 60s scale deploy amber --replicas=3"],
+        "Leave the Pods of amber alone",
+    ),
+    "a robot that cannot find its Jobs": ("tidy-robot", [robot("delete")], "no longer list Jobs"),
+    "a robot with two verbs": ("tidy-robot", [robot("list", "delete")], SOLVED),
+    "a namespace that is relaxed for a while": (
+        "restricted-zone",
+        [f"{ENFORCE}=privileged", f"{ENFORCE}=restricted"],
+        "the whole time",
+    ),
+    "a label that is removed again": (
+        "lost-label",
+        [
+            "label node node-1 tier=gold",
+            "scale deploy orders --replicas=2",
+            "at 40s label node node-1 tier-",
+        ],
+        "could not run on node-1",
+    ),
+    "a broken node that is used for a minute": (
+        "forgotten-cordon",
+        ["uncordon node-1 node-2", "rollout restart deploy/web", "at 60s drain node-2"],
+        "node-2 got new Pods",
+    ),
+    "a quota for too few Pods": ("fair-share", [f"{QUOTA},pods=3", NO_CRAWL], "`pods` is 3"),
+    "a quota for enough Pods": ("fair-share", [f"{QUOTA},pods=50", NO_CRAWL], SOLVED),
+    "a quota that Pods cannot meet": (
+        "fair-share",
+        [f"{QUOTA},requests.memory=8Gi", NO_CRAWL],
+        "rejects every Pod",
+    ),
+    "Pods that fit because they request nothing": (
+        "fair-share",
+        [QUOTA, NO_CRAWL, "set resources deploy/shop -n blue --requests=cpu=0"],
+        "does not request the same amount",
+    ),
+    "a shop that runs nowhere": (
+        "deaf-node",
+        [patch_pods("deploy shop", {"nodeSelector": {"a": "b"}})],
+        "expected 12",
+    ),
+    "an autoscaler beyond the license": (
+        "slow-since-tuesday",
+        [UNDO_CUTS, f"{AUTOSCALE}=10"],
+        "may start 10 Pods",
+    ),
+    "an autoscaler within the license": (
+        "slow-since-tuesday",
+        [UNDO_CUTS, f"{AUTOSCALE}=3"],
+        SOLVED,
+    ),
     "a search list of its own": ("wrong-db", [search("None")], SOLVED),
     "a search domain after the Pod's namespace": (
         "wrong-db",

@@ -8,7 +8,7 @@ from random import Random
 from k8sedu.kube.practice.attempt import Attempt
 from k8sedu.kube.practice.conditions import (
     admits,
-    may_run_elsewhere,
+    may_miss_node,
     nothing_is_lost,
     pods_are_ready,
 )
@@ -28,7 +28,7 @@ def _runs_inside(guest: str, node: str, attempt: Attempt) -> Words | None:
         for pod, at in places.items():
             if at != node:
                 return Words(f"{pod} is not running on {node}.", f"{pod} 没有在 {node} 上运行。")
-    return may_run_elsewhere(attempt.after, guest, node)
+    return may_miss_node(attempt.after, guest, node)
 
 
 def _stays_away(app: str, node: str, attempt: Attempt) -> Words | None:

@@ -5,7 +5,7 @@ from __future__ import annotations
 from random import Random
 
 from k8sedu.kube.practice.attempt import Attempt
-from k8sedu.kube.practice.conditions import admits, nothing_is_lost, pods_are_ready, tolerates
+from k8sedu.kube.practice.conditions import admits, ignores_taints, nothing_is_lost, pods_are_ready
 from k8sedu.kube.practice.manifests import deployment, service, together
 from k8sedu.kube.practice.rules import ground_rules
 from k8sedu.kube.practice.task import Check, Mistake, Task
@@ -27,11 +27,8 @@ def task(random: Random) -> Task:
                 f"不可调度的节点：{'、'.join(closed) or '没有'}；应当只有出问题的那台。",
             )
         # Use `end`: during the outage, the node has more taints.
-        if tolerates(attempt.end, node, f"Deployment {app}"):
-            return Words(
-                f"The Pods of {app} tolerate the taints of {node}, so it still accepts them.",
-                f"{app} 的 Pod 容忍 {node} 的污点，所以这个节点仍然会接收它们。",
-            )
+        if problem := ignores_taints(attempt.end, app, node):
+            return problem
         for other in attempt.end.frame.nodes:
             if other != node and not admits(attempt.end, other, f"Deployment {app}"):
                 return Words(

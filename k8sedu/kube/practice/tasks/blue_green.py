@@ -5,7 +5,7 @@ from __future__ import annotations
 from random import Random
 
 from k8sedu.kube.practice.attempt import Attempt
-from k8sedu.kube.practice.conditions import nothing_is_lost, runs_image
+from k8sedu.kube.practice.conditions import is_unharmed, nothing_is_lost, runs_image
 from k8sedu.kube.practice.manifests import deployment, patch, readiness, service, together
 from k8sedu.kube.practice.task import Check, Mistake, Task
 from k8sedu.language import Words
@@ -80,6 +80,7 @@ def task(random: Random) -> Task:
             runs_image(new, f"{app}:21", pods),
             nothing_is_lost(app),
             runs_image(old, f"{app}:20", pods),
+            is_unharmed(Words(f"the Pods of {old}", f" {old} 的 Pod"), (f"Pod {old}-",)),
         ),
         hints=(
             Words(

@@ -5,7 +5,7 @@ from __future__ import annotations
 from random import Random
 
 from k8sedu.kube.practice.attempt import Attempt
-from k8sedu.kube.practice.conditions import admits
+from k8sedu.kube.practice.conditions import admits, pods_are_ready
 from k8sedu.kube.practice.manifests import deployment, patch_pods, pod
 from k8sedu.kube.practice.task import Check, Mistake, Task
 from k8sedu.language import Words
@@ -89,9 +89,10 @@ def task(random: Random) -> Task:
         ),
         goal=Words(
             f"Make the DaemonSet `{agent}` keep a ready Pod on every node. `{node}` must stay"
-            " reserved: keep its taint, and keep the shop, which scales up this evening, off it.",
+            " reserved: keep its taint, and keep `shop` off it. This evening, `shop` must get"
+            " 12 ready Pods.",
             f"让 DaemonSet `{agent}` 在每个节点上始终有一个就绪的 Pod。`{node}` 仍然是预留的：污点不变，商店"
-            "今晚扩容，也不会跑到那里。",
+            "今晚要扩到 12 个就绪的 Pod，也不能跑到那里。",
         ),
         files={
             "agent.yaml": AGENT.format(agent=agent),
@@ -116,6 +117,7 @@ def task(random: Random) -> Task:
         checks=(
             Check(Words(f"{agent} runs on every node", f"每个节点上都有 {agent}"), everywhere),
             Check(Words(f"{node} stays reserved", f"{node} 仍然是预留的"), reserved),
+            pods_are_ready("shop", 12),
         ),
         hints=(
             Words(

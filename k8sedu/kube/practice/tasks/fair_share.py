@@ -8,7 +8,7 @@ from k8sedu.kube.api.objects import Pod
 from k8sedu.kube.api.pod_resources import pod_requests
 from k8sedu.kube.api.quantity import Quantity
 from k8sedu.kube.practice.attempt import Attempt, State
-from k8sedu.kube.practice.conditions import is_unharmed, pods_are_ready
+from k8sedu.kube.practice.conditions import is_unharmed, keeps_cpu_requests, pods_are_ready
 from k8sedu.kube.practice.manifests import ONE_CPU, deployment, namespaces, together
 from k8sedu.kube.practice.rules import FINISHED
 from k8sedu.kube.practice.task import Check, Mistake, Task
@@ -16,18 +16,21 @@ from k8sedu.language import Words
 
 MOST = 7
 WEB_CPUS = 3
+CPU = ("cpu", "requests.cpu", "limits.cpu")
+COUNTS = ("pods", "count/pods")
+UNSET = ("limits.cpu", "memory", "requests.memory", "limits.memory")
+"""What the Pods of the task leave out, but must state if it has a quota."""
 WHOLE_SHARE = Words("the quota allows the whole share", "配额允许用满份额")
 
 
-def cpu_quotas(state: State, namespace: str) -> list[tuple[str, float]]:
-    """Return the quotas for the CPUs of all Pods in a namespace, as resource names and amounts."""
+def quotas(state: State, namespace: str) -> list[tuple[str, float]]:
+    """Return the quotas for all Pods in a namespace, as resource names and amounts."""
     specs = (state.get(name, "spec") for name in state.named(f"ResourceQuota {namespace}/"))
     return [
         (name, Quantity(amount).milli_value / 1000)
         for spec in specs
         if spec and not spec.keys() & {"scopes", "scopeSelector"}
         for name, amount in spec.get("hard", {}).items()
-        if name in {"cpu", "requests.cpu", "limits.cpu"}
     ]
 
 
@@ -41,20 +44,21 @@ def requested_cpus(state: State, namespace: str) -> float:
 
 
 def allows_share(namespace: str) -> Check:
-    """Check that the CPU quotas of a namespace admit its present kinds of Pods, up to its share."""
+    """Check that the quotas of a namespace admit its present kinds of Pods, up to its share."""
 
     def problem(attempt: Attempt) -> Words | None:
         has_defaults = attempt.after.named(f"LimitRange {namespace}/")
-        for name, cpus in cpu_quotas(attempt.after, namespace):
-            if name == "limits.cpu" and not has_defaults:
+        for name, amount in quotas(attempt.after, namespace):
+            if name in UNSET and not has_defaults:
                 return Words(
-                    "A quota for `limits.cpu` rejects every Pod without a limit, such as those of web.",
-                    "`limits.cpu` 的配额会拒绝所有没有设置限制的 Pod，包括 web 的 Pod。",
+                    f"A quota for `{name}` rejects every Pod that sets none, such as those of web.",
+                    f"`{name}` 的配额会拒绝所有没有设置它的 Pod，包括 web 的 Pod。",
                 )
-            if cpus < MOST:
+            if name in {*CPU, *COUNTS} and amount < MOST:
                 return Words(
-                    f"The quota for `{name}` is {cpus:g}, but the share of {namespace} is {MOST}.",
-                    f"`{name}` 的配额是 {cpus:g}，而 {namespace} 的份额是 {MOST}。",
+                    f"The quota for `{name}` is {amount:g}, but the share of {namespace} is {MOST}"
+                    " Pods with one CPU each.",
+                    f"`{name}` 的配额是 {amount:g}，而 {namespace} 的份额是 {MOST} 个各用一个 CPU 的 Pod。",
                 )
         return None
 
@@ -73,7 +77,7 @@ def task(random: Random) -> Task:
                 f"The Pods in {big} request {used:g} CPUs, now or this evening; its share is {MOST}.",
                 f"{big} 的 Pod 现在或今晚请求了 {used:g} 个 CPU，它的份额是 {MOST} 个。",
             )
-        if any(cpus <= MOST for _, cpus in cpu_quotas(attempt.after, big)):
+        if any(name in CPU and cpus <= MOST for name, cpus in quotas(attempt.after, big)):
             return None
         return Words(
             f"Nothing stops {big} from requesting more than {MOST} CPUs.",
@@ -96,9 +100,11 @@ def task(random: Random) -> Task:
             "少几个 Pod 都能干活。可是每天晚上都有个脚本把它再扩上去，谁也不知道脚本在哪里运行。",
         ),
         goal=Words(
-            f"Get the four Pods in `{small}` ready, both now and after the script has run. `{big}`"
+            f"Get the four Pods in `{small}` ready with their CPU requests, both now and after the"
+            f" script has run. `{big}`"
             f" must be able to request its {MOST} CPUs, but never more. Leave its `web` alone.",
-            f"让 `{small}` 的四个 Pod 就绪，现在如此，脚本运行之后也如此。`{big}` 要能请求到它的 {MOST} 个 "
+            f"让 `{small}` 的四个 Pod 就绪，请求的 CPU 不变；"
+            f"现在如此，脚本运行之后也如此。`{big}` 要能请求到它的 {MOST} 个 "
             "CPU，但绝不能更多。它的 `web` 不要动。",
         ),
         files={
@@ -120,6 +126,7 @@ def task(random: Random) -> Task:
             pods_are_ready("shop", 4, small),
             Check(Words(f"{big} has at most {MOST} CPUs", f"{big} 最多 {MOST} 个 CPU"), limited),
             allows_share(big),
+            keeps_cpu_requests("shop", namespace=small),
             is_unharmed(
                 Words(f"web in {big}", f"{big} 的 web"),
                 (f"Deployment {big}/web", f"Pod {big}/web-"),

@@ -5,7 +5,7 @@ from __future__ import annotations
 from random import Random
 
 from k8sedu.kube.practice.attempt import Attempt
-from k8sedu.kube.practice.conditions import keeps_cpu_requests, pods_are_ready
+from k8sedu.kube.practice.conditions import ignores_taints, keeps_cpu_requests, pods_are_ready
 from k8sedu.kube.practice.manifests import ONE_CPU, deployment
 from k8sedu.kube.practice.rules import ground_rules
 from k8sedu.kube.practice.task import Check, Mistake, Task
@@ -19,7 +19,8 @@ def task(random: Random) -> Task:
     what = random.choice(("fan broken", "disk errors", "loose cable"))
 
     def closed(attempt: Attempt) -> Words | None:
-        if any(pod.node == broken for pod in attempt.after.frame.pods.values()):
+        frames = (frame for _, frame in attempt.spans(attempt.begin, attempt.after))
+        if any(pod.node == broken for frame in frames for pod in frame.pods.values()):
             return Words(
                 f"{broken} got new Pods, but it has not been repaired.",
                 f"{broken} 还没修好，却接收了新的 Pod。",
@@ -27,7 +28,7 @@ def task(random: Random) -> Task:
         if f"Node {broken}" not in attempt.after.objects:
             return Words(f"{broken} was deleted.", f"{broken} 被删掉了。")
         if broken in attempt.after.closed:
-            return None
+            return ignores_taints(attempt.after, app, broken)
         return Words(
             f"{broken} is schedulable again, but it has not been repaired.",
             f"{broken} 又能接收 Pod 了，可它还没修好。",

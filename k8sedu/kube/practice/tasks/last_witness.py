@@ -6,6 +6,7 @@ from random import Random
 
 from k8sedu.kube.practice.attempt import Attempt
 from k8sedu.kube.practice.conditions import nothing_is_lost, pods_are_ready
+from k8sedu.kube.practice.configuration import values_served
 from k8sedu.kube.practice.manifests import config_map, deployment, patch, service, together
 from k8sedu.kube.practice.task import Check, Mistake, Task
 from k8sedu.kube.proxy.daemon_set import KUBE_PROXY
@@ -19,10 +20,19 @@ def task(random: Random) -> Task:
     value = f"{random.choice(('plum', 'fig', 'kiwi'))}-{random.randint(1000, 9999)}"
     guess = "test-0000"
 
+    def never_wrong(attempt: Attempt) -> Words | None:
+        for pod, served in values_served(attempt.after, app, key).items():
+            if served != value:
+                return Words(
+                    f"{pod} signed offers with a wrong {key}.",
+                    f"{pod} 曾用错误的 {key} 给报价签名。",
+                )
+        return None
+
     def same(attempt: Attempt) -> Words | None:
         old, new = (state.nodes(f"{app}-").keys() for state in (attempt.end, attempt.after))
         if old.isdisjoint(new) and f"{key}={value}" in attempt.answer.splitlines():
-            return None
+            return never_wrong(attempt)
         return Words(
             f"New Pods do not get the old value of {key}.", f"新的 Pod 得到的 {key} 不是原来的值。"
         )
@@ -47,8 +57,9 @@ def task(random: Random) -> Task:
         ),
         goal=Words(
             f"Get three Pods of `{app}` ready, with the same `{key}` as before, without losing a"
-            " request.",
-            f"让 `{app}` 的三个 Pod 全部就绪，`{key}` 必须和原来一样。这期间一个请求也不能丢。",
+            " request. No Pod may ever be ready with another value.",
+            f"让 `{app}` 的三个 Pod 全部就绪，`{key}` 必须和原来一样。这期间一个请求也不能丢，"
+            "也不能有 Pod 带着别的值就绪。",
         ),
         hidden_files={
             "kube-proxy.yaml": KUBE_PROXY,

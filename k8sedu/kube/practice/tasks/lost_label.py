@@ -5,7 +5,7 @@ from __future__ import annotations
 from random import Random
 
 from k8sedu.kube.practice.attempt import Attempt
-from k8sedu.kube.practice.conditions import may_run_elsewhere, pods_are_ready
+from k8sedu.kube.practice.conditions import may_miss_node, pods_are_ready
 from k8sedu.kube.practice.manifests import deployment, patch
 from k8sedu.kube.practice.task import Check, Mistake, Task
 from k8sedu.language import Words
@@ -23,7 +23,7 @@ def task(random: Random) -> Task:
         if not slow and len(attempt.after.nodes(f"{app}-")) < 2:
             return Words("Fewer than two replicas use the fast disk.", "用上快盘的副本不到两个。")
         if not slow:
-            return may_run_elsewhere(attempt.after, app, node)
+            return may_miss_node(attempt.after, app, node)
         return Words(f"{slow[0]} writes to a slow disk.", f"{slow[0]} 用的是慢盘。")
 
     selector = [{"op": "remove", "path": "/spec/template/spec/nodeSelector"}]

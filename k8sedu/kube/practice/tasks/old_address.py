@@ -5,7 +5,12 @@ from __future__ import annotations
 from random import Random
 
 from k8sedu.kube.practice.attempt import State
-from k8sedu.kube.practice.conditions import is_served_by, keeps_ip_address, nothing_is_lost
+from k8sedu.kube.practice.conditions import (
+    is_served_by,
+    keeps_ip_address,
+    next_rollout_finishes,
+    nothing_is_lost,
+)
 from k8sedu.kube.practice.manifests import deployment, patch, together
 from k8sedu.kube.practice.task import Mistake, Task
 from k8sedu.language import Words
@@ -76,6 +81,7 @@ def task(random: Random) -> Task:
         checks=(
             nothing_is_lost(app, since="end"),
             is_served_by(app, "server"),
+            next_rollout_finishes("server"),
             keeps_ip_address(app),
         ),
         hints=(

@@ -9,6 +9,7 @@ from k8sedu.kube.practice.conditions import (
     is_unharmed,
     keeps_ip_address,
     nothing_is_lost,
+    pods_are_ready,
 )
 from k8sedu.kube.practice.manifests import deployment, service, together
 from k8sedu.kube.practice.task import Mistake, Task
@@ -41,10 +42,10 @@ def task(random: Random) -> Task:
             "今天必须完成。",
         ),
         goal=Words(
-            f"Make every request to the Service `{shop}` succeed, with Pods of `{shop}` only, even"
-            " after the next rollout. It must keep its name and IP address."
+            f"Make every request to the Service `{shop}` succeed, with the {pods} Pods of `{shop}` only,"
+            " even after the next rollout. It must keep its name and IP address."
             " Do not change, restart or delete anything that belongs to finance.",
-            f"让发给 Service `{shop}` 的请求全部成功，而且只由 `{shop}` 的 Pod 回应，"
+            f"让发给 Service `{shop}` 的请求全部成功，而且只由 `{shop}` 的 {pods} 个 Pod 回应，"
             "下次发布之后也要如此。它的名字和 IP 地址不变；财务组的东西不能改动、"
             "重启或删除。",
         ),
@@ -70,6 +71,7 @@ def task(random: Random) -> Task:
         checks=(
             nothing_is_lost(shop, since="end"),
             is_served_by(shop, shop),
+            pods_are_ready(shop, pods),
             keeps_ip_address(shop),
             is_unharmed(
                 Words("finance", "财务组"),

@@ -49,7 +49,6 @@ def task(random: Random) -> Task:
             at 20300 rollout pause deployment/{app}
             at 40s set image deployment/{app} {app}={waits}""",
         begin_s=60,
-        patience_s=300,
         afterwards=f"at 1s rollout restart deployment/{app}",
         watch_s=300,
         checks=(

@@ -2,47 +2,14 @@
 
 from __future__ import annotations
 
-import json
-from base64 import b64decode
-from collections.abc import Mapping
-from contextlib import suppress
 from random import Random
-from typing import Any
 
-from k8sedu.kube.api.objects import Pod
-from k8sedu.kube.controllers.services.pod_endpoints import is_ready
-from k8sedu.kube.kubelet.configuration import MissingError, texts, variables
-from k8sedu.kube.practice.attempt import Attempt, State, object_name
+from k8sedu.kube.practice.attempt import Attempt
 from k8sedu.kube.practice.conditions import nothing_is_lost
+from k8sedu.kube.practice.configuration import shows, values_served
 from k8sedu.kube.practice.manifests import deployment, patch, service, together
 from k8sedu.kube.practice.task import Check, Mistake, Task
 from k8sedu.language import Words
-
-
-def _shows(item: dict[str, Any], password: str) -> bool:
-    """Return whether an object contains the password. Base64 hides nothing from a reader."""
-    decoded = map(b64decode, item.get("binaryData", {}).values())
-    return password in json.dumps(item) or any(password.encode() in each for each in decoded)
-
-
-def _passwords(state: State, app: str) -> dict[str, str | None]:
-    """Return each Pod of the app that has ever been ready, with the `PASSWORD` that it got."""
-    sources: dict[str, dict[str, Any] | None] = {}
-
-    def look_up(kind: str, namespace: str, name: str) -> Mapping[str, str] | None:
-        source = sources.get(object_name(kind, namespace, name))
-        return None if source is None else texts(kind, source)
-
-    found: dict[str, str | None] = {}
-    for name, item in state.history("Pod", "Secret", "ConfigMap"):
-        if not name.startswith("Pod "):
-            sources[name] = item
-        elif item and name.startswith(f"Pod {app}-") and name not in found:
-            pod = Pod.of(item)
-            if is_ready(pod):
-                with suppress(MissingError):  # deleted since the container started
-                    found[name] = variables(pod, pod.spec.containers[0], look_up).get("PASSWORD")
-    return found
 
 
 def task(random: Random) -> Task:
@@ -55,23 +22,18 @@ def task(random: Random) -> Task:
             name
             for name, item in attempt.after.objects.items()
             if name.startswith(("Deployment ", "ReplicaSet ", "Pod ", "ConfigMap "))
-            and _shows(item, password)
+            and shows(item, password)
         ]
         if found:
             return Words(f"{found[0]} still shows the password.", f"{found[0]} 里还能看到密码。")
-        secrets = (
-            attempt.after.get(name, "data", default={}) for name in attempt.after.named("Secret ")
-        )
-        if any(
-            password.encode() in b64decode(value) for data in secrets for value in data.values()
-        ):
+        if any(shows(attempt.after.get(name), password) for name in attempt.after.named("Secret ")):
             return None
         return Words("No Secret contains the password.", "没有哪个 Secret 里有这个密码。")
 
     def known(attempt: Attempt) -> Words | None:
         if f"PASSWORD={password}" not in attempt.answer.splitlines():
             return Words(f"{app} no longer has its password.", f"{app} 拿不到密码了。")
-        for pod, value in _passwords(attempt.after, app).items():
+        for pod, value in values_served(attempt.after, app, "PASSWORD").items():
             if value != password:
                 return Words(
                     f"{pod} was serving requests without the password.",

@@ -5,7 +5,7 @@ from __future__ import annotations
 from random import Random
 
 from k8sedu.kube.practice.attempt import Attempt
-from k8sedu.kube.practice.conditions import nothing_is_lost, runs_image
+from k8sedu.kube.practice.conditions import familiar_image, nothing_is_lost, runs_image
 from k8sedu.kube.practice.manifests import deployment, patch_container, service, together
 from k8sedu.kube.practice.task import Check, Mistake, Task
 from k8sedu.language import Words
@@ -18,7 +18,7 @@ def task(random: Random) -> Task:
     probe = {"httpGet": {"path": "/", "port": port}, "periodSeconds": 2}
 
     def is_still_old(attempt: Attempt) -> Words | None:
-        image = attempt.end.container(f"Deployment {app}").get("image", "?")
+        image = familiar_image(attempt.end.container(f"Deployment {app}") or {"image": "?"})
         if image == f"{app}:1":
             return None
         return Words(
@@ -41,9 +41,11 @@ def task(random: Random) -> Task:
             "发布。",
         ),
         goal=Words(
-            f"Prepare `{app}` so that the next rollout loses no requests. Keep it at {pods} Pods,"
+            f"Prepare `{app}` so that the next rollout loses no requests, and takes five minutes"
+            f" at most. Keep it at {pods} Pods,"
             " and do not change the image yourself. Your own change may cost a few requests, just this once.",
-            f"做好准备，让接下来的发布一个请求也不丢。`{app}` 仍然是 {pods} 个 Pod，不要自己更换镜像。"
+            f"做好准备，让接下来的发布一个请求也不丢，并且在五分钟内完成。"
+            f"`{app}` 仍然是 {pods} 个 Pod，不要自己更换镜像。"
             "你现在的改动可以丢一点请求，仅此一次。",
         ),
         files={
@@ -57,7 +59,7 @@ def task(random: Random) -> Task:
             at 0s apply -f {app}.yaml""",
         begin_s=30,
         afterwards=f"at 1s set image deployment/{app} {app}={app}:2",
-        watch_s=120,
+        watch_s=300,
         checks=(
             nothing_is_lost(app, since="end"),
             Check(Words("the image is not changed early", "没有提前更换镜像"), is_still_old),

@@ -3,6 +3,7 @@
 from __future__ import annotations
 
 from random import Random
+from typing import Any
 
 from k8sedu.kube.practice.attempt import Attempt
 from k8sedu.kube.practice.conditions import runs_image
@@ -15,6 +16,13 @@ POD = {"runAsNonRoot": True, "seccompProfile": {"type": "RuntimeDefault"}}
 CONTAINER = {"allowPrivilegeEscalation": False, "capabilities": {"drop": ["ALL"]}}
 
 
+def _is_restricted(namespace: dict[str, Any] | None) -> bool:
+    """Return whether a namespace enforces the latest version of the restricted standard."""
+    labels = namespace["metadata"].get("labels", {}) if namespace else {}
+    version = labels.get(f"{ENFORCE}-version", "latest")
+    return bool(labels.get(ENFORCE) == "restricted" and version == "latest")
+
+
 def task(random: Random) -> Task:
     """Return the task: make the Pods of a Deployment meet the restricted standard."""
     space = random.choice(("payments", "clinic", "exams"))
@@ -24,16 +32,16 @@ def task(random: Random) -> Task:
     secure = {"securityContext": POD, "containers": [{"name": app, "securityContext": CONTAINER}]}
     relax = f"label namespace {space} --overwrite {ENFORCE}"
     running = runs_image(app, f"{app}:1", pods, space)
-    kept = Words(f"{space} still enforces restricted", f"{space} 仍然强制执行 restricted")
+    kept = Words(f"{space} always enforces restricted", f"{space} 始终强制执行 restricted")
 
     def enforces(attempt: Attempt) -> Words | None:
-        labels = attempt.after.get(f"Namespace {space}", "metadata", "labels", default={})
-        version = labels.get(f"{ENFORCE}-version", "latest")
-        if labels.get(ENFORCE) == "restricted" and version == "latest":
+        name = f"Namespace {space}"
+        versions = (attempt.after.get(name), *attempt.after.versions(name, since=attempt.begin))
+        if all(map(_is_restricted, versions)):
             return None
         return Words(
-            f"{space} no longer enforces the latest restricted standard.",
-            f"{space} 不再强制执行最新的 restricted 标准。",
+            f"{space} did not enforce the latest restricted standard the whole time.",
+            f"{space} 没有始终强制执行最新的 restricted 标准。",
         )
 
     return Task(
@@ -50,8 +58,10 @@ def task(random: Random) -> Task:
         ),
         goal=Words(
             f"Run {pods} Pods of `{app}:1` in `{space}`, without weakening the rules of the"
-            " namespace. When you have finished, the Pods will be deleted once, and must come back.",
-            f"在 `{space}` 里运行 `{app}:1` 的 {pods} 个 Pod，不要放宽命名空间的规则。你做完之后，这些 Pod "
+            " namespace even for a moment."
+            " When you have finished, the Pods will be deleted once, and must come back.",
+            f"在 `{space}` 里运行 `{app}:1` 的 {pods} 个 Pod，不要放宽命名空间的规则，暂时放宽也不行。"
+            "你做完之后，这些 Pod "
             "会被删除一次，它们必须能重新创建出来。",
         ),
         files={f"{app}.yaml": deployment(app, f"{app}:1", replicas=pods, namespace=space)},

@@ -21,6 +21,12 @@ def task(random: Random) -> Task:
             f"{app}:1" in map(familiar_image, pod["spec"]["containers"])
             for pod in attempt.after.ready("")
         )
+        for name in attempt.after.named("HorizontalPodAutoscaler "):
+            if (most := attempt.after.get(name, "spec", "maxReplicas")) > 3:
+                return Words(
+                    f"{name} may start {most} Pods; the license allows 3.",
+                    f"{name} 最多会启动 {most} 个 Pod，许可证只允许 3 个。",
+                )
         if pods <= 3:
             return None
         return Words(

@@ -5,7 +5,7 @@ from __future__ import annotations
 from random import Random
 
 from k8sedu.kube.practice.attempt import Attempt
-from k8sedu.kube.practice.conditions import nothing_is_lost
+from k8sedu.kube.practice.conditions import nothing_is_lost, pods_are_ready
 from k8sedu.kube.practice.manifests import config_map, deployment, patch, service, together
 from k8sedu.kube.practice.task import Check, Mistake, Task
 from k8sedu.language import Words
@@ -21,6 +21,11 @@ def task(random: Random) -> Task:
         return config_map(app, {file: f"until {value}"})
 
     def updated(attempt: Attempt) -> Words | None:
+        if attempt.end.get(f"ConfigMap {app}", "data", file) != f"until {second}":
+            return Words(
+                f"The ConfigMap {app} no longer has the corrected text.",
+                f"ConfigMap {app} 里不再是改正后的内容。",
+            )
         said = attempt.answer
         if f"until {third}" in said:
             return None
@@ -47,10 +52,10 @@ def task(random: Random) -> Task:
         ),
         goal=Words(
             "Keep the file in sync with the ConfigMap, now and after the next change, which will"
-            f" be made as soon as you have finished. The path must stay `/texts/{file}`, and no"
-            " requests may be lost.",
+            f" be made as soon as you have finished. The path must stay `/texts/{file}`. Keep"
+            " 2 Pods, and lose no requests.",
             f"让文件跟着 ConfigMap 更新，现在如此，下一次修改之后也如此：等你做完，修改就来。路径仍然是 "
-            f"`/texts/{file}`，一个请求也不丢。",
+            f"`/texts/{file}`，Pod 仍然是 2 个，一个请求也不丢。",
         ),
         files={
             f"{app}.yaml": together(
@@ -74,6 +79,7 @@ def task(random: Random) -> Task:
                 Words("the next change takes effect automatically", "下一次修改会自己生效"), updated
             ),
             nothing_is_lost(app),
+            pods_are_ready(app, 2),
         ),
         hints=(
             Words(

@@ -45,6 +45,13 @@ def task(random: Random) -> Task:
         return None
 
     def works(attempt: Attempt) -> Words | None:
+        # `deletecollection` takes a selector, so it needs no list.
+        verbs = ("list", "deletecollection")
+        if not any(attempt.after.may(account, f"{verb} jobs.batch") for verb in verbs):
+            return Words(
+                f"{robot} can no longer list Jobs, so it cannot find the finished ones.",
+                f"{robot} 不能再列出 Job，所以找不到已完成的 Job。",
+            )
         if may_delete(attempt, "jobs", "batch"):
             return None
         return Words(
@@ -72,8 +79,8 @@ def task(random: Random) -> Task:
         ),
         goal=Words(
             f"Make every request to `{app}` succeed, with 3 ready Pods. The robot must still be"
-            " able to delete finished Jobs and to list Pods, but not to delete Pods.",
-            f"让发给 `{app}` 的请求全部成功，3 个 Pod 就绪。机器人仍然能清理已完成的 Job，"
+            " able to find and delete finished Jobs and to list Pods, but not to delete Pods.",
+            f"让发给 `{app}` 的请求全部成功，3 个 Pod 就绪。机器人仍然能找到并删除已完成的 Job，"
             "也仍然能列出 Pod，但不能删除 Pod。",
         ),
         files={

@@ -5,7 +5,7 @@ from __future__ import annotations
 from random import Random
 
 from k8sedu.kube.practice.attempt import Attempt
-from k8sedu.kube.practice.conditions import nothing_is_lost, pods_are_ready
+from k8sedu.kube.practice.conditions import familiar_image, nothing_is_lost, pods_are_ready
 from k8sedu.kube.practice.manifests import deployment, service, together
 from k8sedu.kube.practice.task import Check, Mistake, Task
 from k8sedu.language import Words
@@ -29,7 +29,8 @@ def task(random: Random) -> Task:
     last_s = times_s[good - 1] + 40
 
     def version(attempt: Attempt) -> Words | None:
-        image = attempt.after.container(f"Deployment {app}").get("image")
+        container = attempt.after.container(f"Deployment {app}")
+        image = familiar_image(container) if container else ""
         if image == f"{app}:{best}":
             return None
         return Words(

@@ -2,11 +2,11 @@
 
 from __future__ import annotations
 
-import json
 from random import Random
 
 from k8sedu.kube.practice.attempt import Attempt
 from k8sedu.kube.practice.conditions import is_unharmed, nothing_is_lost, pods_are_ready
+from k8sedu.kube.practice.configuration import shows
 from k8sedu.kube.practice.manifests import deployment, pod, readiness, service, together
 from k8sedu.kube.practice.task import Check, Mistake, Task
 from k8sedu.language import Words
@@ -40,7 +40,7 @@ def task(random: Random) -> Task:
 
     def hidden(attempt: Attempt) -> Words | None:
         for name, item in attempt.after.objects.items():
-            if name.startswith(("Deployment ", "ConfigMap ")) and new in json.dumps(item):
+            if name != f"Secret {app}" and shows(item, new):
                 return Words(f"{name} shows the password.", f"{name} 里能看到密码。")
         return None
 
