@@ -14,9 +14,10 @@ Left out: NodeRestriction, and updates of everything but PersistentVolumeClaims.
 
 from __future__ import annotations
 
-from collections.abc import Callable
+from collections.abc import Callable, Mapping
+from contextlib import AbstractContextManager, nullcontext
 from functools import cache
-from typing import Any, NamedTuple, Protocol, TypeVar
+from typing import Any, NamedTuple, Protocol, TypeVar, cast
 
 from k8sedu.kube.api.errors import ForbiddenError, NotFoundError
 from k8sedu.kube.api.objects.cluster import Namespace, PriorityClass
@@ -50,8 +51,24 @@ class Plugin(NamedTuple):
 
 class AdmissionPolicy(Protocol):
     """The policies and webhooks that an administrator has configured. Both functions are called
-    with the server, the operation, the new object, the old object and the subresource.
+    with the server, the operation, the new object and the old object.
     """
+
+    def mutated(
+        self, server: Any, operation: str, new: ApiObject, old: ApiObject | None
+    ) -> ApiObject:
+        """Return the new object with the changes of the webhooks and policies. The server calls
+        this before validation.
+        """
+
+    def __call__(
+        self, server: Any, operation: str, new: ApiObject | None, old: ApiObject | None
+    ) -> None:
+        """Raise an error if the write is not allowed."""
+
+
+class SubresourcePolicy(Protocol):
+    """An `AdmissionPolicy` that tells subresources apart, and that is asked about a status, too."""
 
     def mutated(
         self,
@@ -61,9 +78,7 @@ class AdmissionPolicy(Protocol):
         old: ApiObject | None,
         subresource: str = "",
     ) -> ApiObject:
-        """Return the new object with the changes of the webhooks and policies. The server calls
-        this before validation.
-        """
+        """Return the new object with the changes of the webhooks and policies."""
 
     def __call__(
         self,
@@ -74,6 +89,32 @@ class AdmissionPolicy(Protocol):
         subresource: str = "",
     ) -> None:
         """Raise an error if the write is not allowed."""
+
+    def eviction(
+        self, server: Any, pod: ApiObject, options: Mapping[str, Any]
+    ) -> AbstractContextManager[None]:
+        """Check the eviction of a Pod, and return the context in which the Pod is deleted."""
+
+
+class _WholeObjects(NamedTuple):
+    """A policy that knows no subresources. It sees a scaled object, a deletion, and no status."""
+
+    policy: AdmissionPolicy
+
+    def mutated(self, *write: Any) -> ApiObject:
+        return self.policy.mutated(*write[:4])
+
+    def __call__(self, *write: Any) -> None:
+        if write[4:] != ("status",):
+            self.policy(*write[:4])
+
+    def eviction(self, *_: Any) -> AbstractContextManager[None]:
+        return nullcontext()
+
+
+def with_subresources(policy: AdmissionPolicy) -> SubresourcePolicy:
+    """Return a policy in the form that takes a subresource."""
+    return cast(SubresourcePolicy, policy if hasattr(policy, "eviction") else _WholeObjects(policy))
 
 
 def in_a_namespace(known: Lookup, found: ObjectT) -> ObjectT:

@@ -347,7 +347,9 @@ class ApiServer:
 
     def _mutated(self, verb: str, new: ObjectT, old: ApiObject | None, part: str = "") -> ObjectT:
         """Return the new object with the changes that webhooks have made."""
-        made = new if self.policy is None else self.policy.mutated(self, verb, new, old, part)
+        if self.policy is None:
+            return new
+        made = admission.with_subresources(self.policy).mutated(self, verb, new, old, part)
         return new if made is new else with_defaults(cast(ObjectT, made))
 
     def _free_name(self, found: ApiObject) -> str:
@@ -455,7 +457,8 @@ class ApiServer:
             ),
         )
         if self.policy is not None:
-            self.policy(self, "UPDATE", new, old, "status" if status else subresource)
+            part = "status" if status else subresource
+            admission.with_subresources(self.policy)(self, "UPDATE", new, old, part)
         if not status:
             admission.validate_update(self.storage, new, old)
             if self.capacity is not None:

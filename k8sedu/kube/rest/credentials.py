@@ -233,7 +233,8 @@ class Credentials:
 
 def _all_exist(server: Any, about: Mapping[str, Any], now_ms: int) -> bool:
     """Return whether a token's account, and the object to which it is bound, still exist."""
-    for claim, kind in {"serviceaccount": ServiceAccount, **BOUND_KINDS}.items():
+    kinds: dict[str, type[ApiObject]] = {"serviceaccount": ServiceAccount, **BOUND_KINDS}
+    for claim, kind in kinds.items():
         if claim not in about:
             continue
         namespace = about["namespace"] if kind.NAMESPACED else ""

@@ -150,7 +150,7 @@ class KubectlUser:
         """Handle a program's request that changes something, and return the response."""
         recording = self.cluster.recording
         program = program_of(request).lower().removesuffix(".exe")
-        sender = {} if program in {"", NAME} else {"program": program}
+        sender: dict[str, Any] = {} if program in {"", NAME} else {"program": program}
         recording.note("command", NAME, text=summary(request), **sender)
         self.connection.because = len(recording.recorder) - 1
         return self.read(request)

@@ -18,6 +18,7 @@ from k8sedu.kube.api.errors import BadRequestError, ConflictError, InvalidError,
 from k8sedu.kube.api.objects import Node, Pod, Secret
 from k8sedu.kube.api.objects.meta import ApiObject
 from k8sedu.kube.api.patches import PATCHES, merge, patch_at
+from k8sedu.kube.apiserver.admission import with_subresources
 from k8sedu.kube.apiserver.handling.decoding import UnsupportedMediaTypeError
 from k8sedu.kube.apiserver.handling.writes import Write
 from k8sedu.kube.apiserver.scale import scale_of
@@ -59,8 +60,8 @@ def evict(changes: Write) -> Document:
     grace = options.get("gracePeriodSeconds")
     more = {} if grace is None else {"grace_period_s": grace}
     pod = server.storage.get(Pod, place.namespace, place.name)
-    is_checked = server.policy is not None and pod is not None
-    with server.policy.eviction(server, pod, options) if is_checked else nullcontext():
+    policy = None if server.policy is None else with_subresources(server.policy)
+    with nullcontext() if policy is None or pod is None else policy.eviction(server, pod, options):
         if not options.get("dryRun") and not changes.is_trial:
             server.evict(place.name, namespace=place.namespace, now_ms=changes.now_ms, **more)
     return CREATED
