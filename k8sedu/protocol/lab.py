@@ -40,14 +40,18 @@ def play(run: Trace | Counterexample | Result | None, **options: Any) -> Player:
 
     The player's `.save("run.html")` writes one file; so do .pptx, .pdf, .gif, .svg and more. The
     options are `title`, `advice`, `variables`, `every_step`, `start_ms`, `end_ms`, `language` and
-    `theme`; see `views.film`. A search that found nothing shows its sentence.
+    `theme`; see `views.film`. A counterexample opens on its violation, and a search that found
+    nothing shows its sentence.
     """
     if isinstance(run, Result):
         if run.counterexample is None:
             return cast(Player, Sentence(run.sentence))
         return cast(Player, run.play(**options))
-    trace = trace_of(run) if isinstance(run, Counterexample) else run
-    return views.play(cast(Trace, trace), **options)
+    if not isinstance(run, Counterexample):
+        return views.play(cast(Trace, run), **options)
+    player = views.play(trace_of(run), **options)
+    player.step = len(player.film.frames) - 1
+    return player
 
 
 class Laboratory(Explorer):

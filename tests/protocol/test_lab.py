@@ -25,6 +25,12 @@ def tray(lab):
     return [shape.id for shape in shapes if shape.menu in ("message", "delayed", "timer")]
 
 
+def test_a_counterexample_opens_on_its_violation():
+    """Its first frame is only an empty diagram."""
+    player = protocol.play(protocol.explore(lock.system(fencing=False)))
+    assert player.film.frames[player.step].kind == "violation"
+
+
 def test_clicks_deliver_drop_delay_and_copy():
     """The tray has exactly what is in flight, and a delayed message waits for its own click."""
     lab = protocol.lab("lock")

@@ -253,7 +253,7 @@ def _title(trace: Trace) -> Words:
     if end.detail.kind not in ("invariant", "progress"):
         return Words("A run in which the code fails", "一次代码出错的运行")
     if len(rule_of(end).en) <= TITLE_RULE:
-        return say("Violated: {rule}", "违反：{rule}", rule=rule_of(end))
+        return say("Violated: “{rule}”", "违反：“{rule}”", rule=rule_of(end))
     if end.detail.kind == "invariant":
         return Words("A run that violates an invariant", "一次违反不变式的运行")
     return Words("A run that makes no progress", "一次没有进展的运行")

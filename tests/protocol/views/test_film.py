@@ -260,7 +260,7 @@ def test_captions_and_details_have_the_fields_and_entries():
     """Objects and dicts are spelled out, ticks share a row, and `_tries` is hidden."""
     film = run_of("repliers")[1]
     start, ticks, received, _ = (frame.scene.caption.en for frame in film.frames)
-    assert film.title.en == "Violated: The log stays empty"
+    assert film.title.en == "Violated: “The log stays empty”"
     assert "n1 starts the request read x." in start
     assert ticks.startswith("**n1’s tick timer fires 3 times.** ticks: 0 → 3. n1 sends")
     assert "append_reply(term=4, match=1234567890, success=False) to n2" in ticks
