@@ -59,6 +59,13 @@ def test_a_click_on_the_output_lets_you_type(prompt: Watched) -> None:
     assert page.evaluate("String(getSelection()).trim()") == "scaled"
 
 
+def test_the_message_of_an_event_is_not_cut_off(prompt: Watched) -> None:
+    """Its last words usually name the cause."""
+    enter(prompt, "get events")
+    answer(prompt, printing(f"REASON   MESSAGE\nFailed   {'very ' * 80}long"))
+    assert prompt.page.get_by_role("log").evaluate("log => log.scrollWidth <= log.clientWidth")
+
+
 def test_each_command_gets_its_own_output(prompt: Watched) -> None:
     """This also holds if you type ahead, and if a repeated command brings no new film."""
     enter(prompt, "a")

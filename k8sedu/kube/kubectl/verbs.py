@@ -301,8 +301,9 @@ def verb_of(words: list[str]) -> tuple[str, list[str]]:
     seconds = [name.partition(" ")[2] for name in VERBS if name.startswith(f"{first} ")]
     if not seconds:
         if first in ELSEWHERE:
+            others = "patch, set, apply" if first == "edit" else ", ".join(FIRST)
             raise CommandError(
-                f"kubectl {first} is not part of this model, expected one of {', '.join(FIRST)}"
+                f"kubectl {first} is not part of this model, expected one of {others}"
             )
         meant = nearest(first, FIRST)
         raise CommandError(

@@ -115,7 +115,8 @@ export class Terminal {
     const pre = /** @type {HTMLElement} */ (row.lastElementChild);
     if (pre.textContent !== text) pre.textContent = text;
     pre.classList.toggle("failed", Boolean(entry.hasFailed));
-    pre.classList.toggle("wrapped", !/\S {2,}\S/.test(text)); // only a table keeps its long lines
+    // Only a table keeps its long lines, unless they end in a message, which is what one came to read.
+    pre.classList.toggle("wrapped", !/\S {2,}\S/.test(text) || / {2}message$/im.test(text));
     return row;
   }
 

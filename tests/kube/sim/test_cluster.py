@@ -418,7 +418,7 @@ def test_commands_that_the_model_lacks_are_told_by_kubectl() -> None:
     """A scenario may contain `kubectl edit`, whose output says that it is not supported."""
     trace = kube.simulate(commands=["at 1s edit pod web"], duration_s=2, frames=False)
     assert trace.where("answer")[0].detail.problem.startswith(
-        "error: kubectl edit is not part of this model, expected one of"
+        "error: kubectl edit is not part of this model, expected one of patch, set, apply"
     )
 
 
