@@ -167,6 +167,7 @@ def test_charts_mark_faults_and_leaders_under_true_titles(trace: Trace) -> None:
     elected = f"leader/{trace.where('become_leader')[1].time_us}"
     marks = {line.get_gid() for line in views.head_of_line({"one": trace}).lines}
     assert marks >= {"fault/5000000", "fault/8000000", "fault/12000000", elected}
+    assert f"leader/{trace.where('become_leader')[0].time_us}" not in marks
     ax = views.recovery_timeline({"one": trace})
     assert {line.get_gid() for line in ax.lines} == {"fault/8000000", "fault/12000000", elected}
     (phases,) = views.failovers(trace)

@@ -8,6 +8,7 @@ manager.
 from __future__ import annotations
 
 from collections.abc import Mapping, Sequence
+from itertools import dropwhile
 
 import pandas as pd
 from matplotlib.axes import Axes
@@ -251,7 +252,12 @@ def head_of_line(
         ax.set_yticks(range(len(rows)), rows)
         ax.set_ylim(len(rows) - 0.5, -0.5)
     charts.time_axis(ax, start_us=0, end_us=last_us * 1.05, language=language)
-    found = dict.fromkeys(each for trace in traces.values() for each in incidents_of(trace))
+    # An election before any fault is only the start of the cell, and explains nothing here.
+    found = dict.fromkeys(
+        each
+        for trace in traces.values()
+        for each in dropwhile(lambda one: one.what == "leader", incidents_of(trace))
+    )
     mark(ax, found, theme=theme, language=language)
     return ax
 
