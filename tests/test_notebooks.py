@@ -366,6 +366,15 @@ def test_both_languages_have_the_same_parts(name: str) -> None:
             assert marks_of(english) == marks_of(chinese), section.id
 
 
+def test_the_place_of_a_choice_does_not_give_the_answer_away() -> None:
+    """Always picking the first, the second or the last choice is no better than guessing."""
+    sections = [section for name in NAMES for section in source.of(name).sections]
+    asked = [re.findall(r"^\(([ x])\) ", one.texts.get("en", ""), re.MULTILINE) for one in sections]
+    choices = [marks for marks in asked if marks]
+    for place in (0, 1, -1):
+        assert 0.25 < sum(marks[place] == "x" for marks in choices) / len(choices) < 0.4
+
+
 def marks_of(text: str) -> tuple[list[str], set[str]]:
     """Return the marks of a text in order, and its values, whose order depends on the language."""
     found = re.findall(MARKS, text)
