@@ -68,7 +68,7 @@ class AdmissionPolicy(Protocol):
 
 
 class SubresourcePolicy(Protocol):
-    """An `AdmissionPolicy` that tells subresources apart, and that is asked about a status, too."""
+    """An `AdmissionPolicy` that distinguishes subresources and also checks status updates."""
 
     def mutated(
         self,

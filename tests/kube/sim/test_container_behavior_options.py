@@ -98,7 +98,7 @@ def test_a_silent_curl_prints_its_error_only_on_request(served: Served) -> None:
 
 
 def test_a_pipe_lives_as_long_as_it_follows_a_file() -> None:
-    """A sidecar that filters a log is no crash loop, but a reader that has had enough ends it."""
+    """A sidecar that filters a log keeps running, unless the last command of its pipe exits."""
     once = {"restartPolicy": "Never"}
     scripts = {
         "filter": "tail -f /etc/group | grep root | sed s/root/seen/",
