@@ -11,6 +11,9 @@ import pytest
 
 from browser.chromium import Lab, Watched
 from browser.test_predictions import SLOW_MS, reopened
+from k8sedu.course.steps.card import Card, widget_script
+from k8sedu.course.steps.forms import form_of
+from k8sedu.course.steps.markup import parts
 
 pytestmark = pytest.mark.browser
 
@@ -96,3 +99,39 @@ def test_a_task_sees_the_next_cell(in_lab: Callable[..., Watched]) -> None:
         "Solved" in page.locator(".k8sedu-card .reply.right").locator("visible=true").inner_text()
     )
     watched.no_failed_requests()
+
+
+WIDGET = """async ([script, card]) => {
+    const values = { key: "score", card, state: {} }, listeners = {};
+    window.model = {
+        get: (name) => values[name],
+        set: (name, value) => ((values[name] = value), listeners[`change:${name}`]()),
+        on: (event, listener) => (listeners[event] = listener),
+        save_changes: () => {},
+    };
+    const module = await import(URL.createObjectURL(new Blob([script], { type: "text/javascript" })));
+    module.default.render({ model, el: document.body });
+}"""
+UPDATE = "(change) => model.set('card', { ...model.get('card'), ...change })"
+
+
+def test_a_late_update_keeps_the_focus_and_the_choice(browser: Any) -> None:
+    """A slow kernel updates the score while the reader is already at the next control."""
+    form = form_of(parts("Who leads?\n\n( ) n1\n    No.\n(x) n2\n    Yes.\n\n---\nn2."))
+    questions = {name: {"form": form, "answer": ""} for name in "abc"}
+    content = {"title": "", "counts": [], "retry": "Retry", "questions": questions}
+    card = Card("score", {**content, "missed": ["a", "c"]}, plain="", state={})
+    with browser.new_page() as page:
+        page.evaluate(WIDGET, [widget_script(), card.card])
+        page.evaluate(UPDATE, {"missed": ["a", "b"]})
+        page.get_by_role("button", name="Retry").press("Enter")
+        assert page.evaluate("model.get('state').queue") == ["a", "b"]
+        page.get_by_role("radio").last.press("Enter")
+        page.keyboard.press("Tab")
+        page.evaluate(UPDATE, {"missed": ["b"]})
+        page.keyboard.press("Enter")
+        assert page.evaluate("model.get('state').queue") == ["b"]
+        page.get_by_role("radio").last.check()
+        page.evaluate(UPDATE, {"title": "Lesson finished"})
+        page.keyboard.press("Enter")
+        assert page.evaluate("model.get('state').answer") == 1

@@ -149,7 +149,7 @@ function score({ card, state, set, key, isAsleep }) {
   return [h("p", {}, h("strong", { class: "verdict" }, card.title)),
     ...card.counts.map(({ text, marks }) => h("p", {}, text, signs(marks))),
     card.missing && h("p", {}, card.missing),
-    !isAsleep && card.missed.length > 0 && h("p", {}, button(card.retry, () => set({ queue: card.missed, answer: null }), { class: "strong" }))];
+    !isAsleep && card.missed.length > 0 && h("p", {}, button(card.retry, () => set({ queue: card.missed, answer: null }), { class: "strong", value: card.missed }))];
 }
 
 const rowReplies = (form, answers, words) => h("table", {}, ...form.rows.map((row, i) => {
@@ -174,11 +174,18 @@ function task({ card, state, set }) {
 
 const KINDS = { question, answer, task, score };
 
+const drawn = new WeakMap();
+
 function draw(element, view) {
   const hadFocus = element.contains(document.activeElement);
   element.className = `k8sedu-card ${view.card.kind}${view.card.has_picture && view.state.open ? " with-picture" : ""}`;
   element.tabIndex = -1;
-  element.replaceChildren(...KINDS[view.card.kind](view).filter(Boolean));
+  const children = KINDS[view.card.kind](view).filter(Boolean);
+  // The kernel's updates arrive at any moment. One that changes nothing here must not take away the focus, or a choice that is half made.
+  const content = JSON.stringify([view.state, children.map((child) => child.outerHTML)]);
+  if (drawn.get(element) === content) return;
+  drawn.set(element, content);
+  element.replaceChildren(...children);
   if (hadFocus) element.focus({ preventScroll: true }); // the focused control is gone, and the keyboard must stay in the card
 }
 
