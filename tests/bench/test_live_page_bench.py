@@ -200,7 +200,8 @@ def test_a_first_click(expect: Expect, browser: Any, folder: Path, address: str,
         page.close()
         return float(click_s) / bare_s(browser, address)
 
-    expect(measure, {f"a first click in {name} / start of a bare Pyodide": CLICK_BOUNDS[name]})
+    what = f"a first click in {name} / start of a bare Pyodide"
+    expect(measure, {what: CLICK_BOUNDS[name]}, turns=3)
 
 
 def test_each_laboratory_has_a_first_click() -> None:
