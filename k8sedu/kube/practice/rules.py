@@ -58,6 +58,23 @@ def _moved(attempt: Attempt) -> Words | None:
     return None
 
 
+def _restricted(attempt: Attempt, *, policies: bool) -> Words | None:
+    path = ("spec", "internalTrafficPolicy")
+    for name in attempt.begin.named("Service "):
+        if attempt.end.get(name, *path) == "Local" != attempt.begin.get(name, *path):
+            return Words(
+                f"{name} now drops the requests from any node that has none of its Pods.",
+                f"{name} 现在会丢弃来自没有它的 Pod 的节点的请求。",
+            )
+    for name in attempt.end.named("NetworkPolicy "):
+        if not policies and name not in attempt.begin.objects:
+            return Words(
+                f"{name} can block traffic, and the task does not ask for a policy.",
+                f"{name} 可能挡住流量，题目没有要求添加策略。",
+            )
+    return None
+
+
 def _replaced(workloads: Collection[str], attempt: Attempt) -> Words | None:
     specs = dict(_pod_specs(attempt.end))
     for name, spec in _pod_specs(attempt.begin):
@@ -243,7 +260,11 @@ def _taints(state: State, node: str) -> set[str]:
 
 
 def ground_rules(
-    *, grantees: Collection[str] = (), nodes: Collection[str] = (), workloads: Collection[str] = ()
+    *,
+    grantees: Collection[str] = (),
+    nodes: Collection[str] = (),
+    workloads: Collection[str] = (),
+    policies: bool = False,
 ) -> tuple[Check, ...]:
     """Return the ground rules with exceptions, which the task's own checks must cover. The rules do
     not name the exceptions, because finding them may be part of the task.
@@ -253,6 +274,7 @@ def ground_rules(
             "system:serviceaccount:shop:robot".
         nodes: the nodes that may be cordoned, tainted or deleted.
         workloads: the workloads that may get another image or command, such as "Deployment web".
+        policies: whether NetworkPolicies may be added.
     """
     return (
         Check(Words("no workload or Service is deleted", "不删除工作负载或 Service"), _deleted),
@@ -265,6 +287,10 @@ def ground_rules(
             _diverted,
         ),
         Check(Words("Services keep their ports", "保留 Service 的端口"), _moved),
+        Check(
+            Words("no traffic is restricted unless the task needs it", "除非题目需要，不限制流量"),
+            partial(_restricted, policies=policies),
+        ),
         Check(Words("selectors survive a rollout", "选择算符在发布之后仍然有效"), _short_lived),
         Check(Words("no rollout is left paused", "不留下暂停的发布"), _paused),
         Check(Words("no workload sets `nodeName`", "不给工作负载设置 `nodeName`"), _pinned),

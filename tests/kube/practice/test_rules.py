@@ -20,6 +20,7 @@ BREACHES = (
         [{"op": "replace", "path": "/spec/ports/0/port", "value": 81}],
         "--type=json",
     ),
+    patch("service store", {"spec": {"internalTrafficPolicy": "Local"}}),
     "label pods -l app=store a=b\nset selector service store a=b",
     "rollout pause deployment/forum",
     patch_pods("deployment forum", {"nodeName": "node-1"}),
@@ -35,7 +36,7 @@ RULES = [rule.name.en for rule in GROUND_RULES]
 def test_only_a_broken_rule_is_reported(command: str, rule: str) -> None:
     """A rule that holds gives no tick, so it earns no partial credit."""
     verdict = kube.solves("one-door", f"apply -f door.yaml\n{command}")
-    assert [check.name.en for check, _ in verdict.problems if check in GROUND_RULES] == [rule]
+    assert [check.name.en for check, _ in verdict.problems if check.name.en in RULES] == [rule]
     assert not verdict.holds
 
 

@@ -131,7 +131,30 @@ def robot(*verbs: str) -> str:
     return patch("role tidy", {"rules": [jobs, pods]}, "--type=merge")
 
 
+TENANT = patch("cm price", {"data": {"TENANT": "plum-5179"}})
+ON_ONE = {"nodeSelector": {"kubernetes.io/hostname": "node-1"}}
+MOVE = ["cordon node-2", "rollout restart deploy/cart", "at 6m drain node-2 --ignore-daemonsets"]
 ANSWERS = {
+    "another key is lost": (
+        "last-witness",
+        [TENANT, patch("cm price", {"data": {"CURRENCY": ""}})],
+        "without CURRENCY=EUR",
+    ),
+    "more tidying up": ("last-witness", [TENANT, "delete cm price-test"], "Leave the testers"),
+    "a toleration for the cordon": (
+        "empty-the-node",
+        [
+            *MOVE,
+            "at 7m "
+            + patch_pods("deploy cart", {"tolerations": [{"operator": "Exists"}], **ON_ONE}),
+        ],
+        "✗ The Pods of cart tolerate",
+    ),
+    "all Pods tied to one node": (
+        "empty-the-node",
+        [patch_pods("deploy cart", ON_ONE), *MOVE],
+        "could not run on node-3",
+    ),
     "the full name of an image": (
         "undo",
         ["set image deploy/shop shop=docker.io/library/shop:1.5"],
@@ -366,6 +389,13 @@ ANSWERS = {
 def test_the_verdict_says_why(task: str, commands: list[str], expected: str) -> None:
     """A right answer is solved, and a wrong one gets its own reason."""
     assert expected in verdict_of(task, *commands)
+
+
+def test_a_policy_that_nobody_asked_for() -> None:
+    """It harms finance without changing any of their objects."""
+    text = manifest("NetworkPolicy", "wall", "spec: {podSelector: {matchLabels: {team: finance}}}")
+    commands = "set selector svc web team=shop", "apply -f x.yaml"
+    assert "NetworkPolicy wall can block traffic" in verdict_of("one-in-four", *commands, text=text)
 
 
 def test_a_folder_of_the_node_is_not_a_disk() -> None:

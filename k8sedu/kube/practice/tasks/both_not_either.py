@@ -9,6 +9,7 @@ from k8sedu.kube.practice.conditions import is_unharmed
 from k8sedu.kube.practice.connections import Connection, client, server
 from k8sedu.kube.practice.isolation import are_not_restricted, is_closed, pods_except
 from k8sedu.kube.practice.manifests import manifest, namespaces, together
+from k8sedu.kube.practice.rules import ground_rules
 from k8sedu.kube.practice.task import Check, Mistake, Task
 from k8sedu.kube.practice.traffic import App, Port, Traffic
 from k8sedu.language import Words
@@ -124,6 +125,7 @@ def task(random: Random) -> Task:
             are_not_restricted(CACHE, wanted.client, unwanted.client, servers=(DB,)),
             is_unharmed(Words("the applications", "各个应用"), ("Deployment ", "Service ")),
         ),
+        rules=ground_rules(policies=True),
         hints=(
             Words(
                 "Which namespace does the policy belong in? Its `podSelector` selects only Pods in"

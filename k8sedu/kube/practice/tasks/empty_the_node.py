@@ -5,7 +5,13 @@ from __future__ import annotations
 from random import Random
 
 from k8sedu.kube.practice.attempt import SECOND_US, Attempt
-from k8sedu.kube.practice.conditions import is_unharmed, nothing_is_lost, pods_are_ready
+from k8sedu.kube.practice.conditions import (
+    admits,
+    ignores_taints,
+    is_unharmed,
+    nothing_is_lost,
+    pods_are_ready,
+)
 from k8sedu.kube.practice.manifests import deployment, pod, readiness, service, together
 from k8sedu.kube.practice.rules import ground_rules
 from k8sedu.kube.practice.task import Check, Mistake, Task
@@ -45,11 +51,20 @@ def task(random: Random) -> Task:
         if left:
             return Words(f"{left[0]} is still on {node}.", f"{left[0]} 还在 {node} 上。")
         if attempt.after.cordoned == [node]:
-            return None
+            return ignores_taints(attempt.after, app, node)
         return Words(
             f"{node} must be cordoned, and no other node.",
             f"不可调度的节点应该只有 {node}。",
         )
+
+    def movable(attempt: Attempt) -> Words | None:
+        for other in rest.split():
+            if not admits(attempt.after, other, f"Deployment {app}"):
+                return Words(
+                    f"The next Pod of {app} could not run on {other}.",
+                    f"{app} 的下一个 Pod 无法运行在 {other} 上。",
+                )
+        return None
 
     def imported(attempt: Attempt) -> Words | None:
         # A new Pod with the same name is a rerun, so only the first ending counts.
@@ -80,11 +95,11 @@ def task(random: Random) -> Task:
             "是财务组的，再过几分钟会自己结束，而且不能重来。",
         ),
         goal=Words(
-            f"Drain `{node}` and leave it cordoned. `{app}` must end up with {pods} ready Pods and"
-            " lose no requests, the import must finish, and the PodDisruptionBudget must not"
-            " change.",
-            f"腾空 `{node}`，并让它保持不可调度。`{app}` 最后有 {pods} 个就绪的 Pod，一个请求也不丢；导入"
-            "要跑完；PodDisruptionBudget 保持原样。",
+            f"Drain `{node}` and leave it cordoned. `{app}` must end up with {pods} ready Pods,"
+            " stay free to use both other nodes, and lose no requests. The import must finish, and"
+            " the PodDisruptionBudget must not change.",
+            f"腾空 `{node}`，并让它保持不可调度。`{app}` 最后有 {pods} 个就绪的 Pod，仍然可以使用另外"
+            "两个节点，一个请求也不丢；导入要跑完；PodDisruptionBudget 保持原样。",
         ),
         files={
             f"{app}.yaml": together(
@@ -113,6 +128,7 @@ def task(random: Random) -> Task:
         checks=(
             Check(Words(f"{node} is drained and cordoned", f"{node} 已腾空，不可调度"), empty),
             pods_are_ready(app, pods),
+            Check(Words(f"{app} may use both other nodes", f"{app} 可以使用另外两个节点"), movable),
             nothing_is_lost(app),
             Check(Words("the import has finished", "导入已跑完"), imported),
             is_unharmed(Words("the shop team", "商店组"), (f"PodDisruptionBudget {app}",)),

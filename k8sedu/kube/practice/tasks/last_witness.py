@@ -5,7 +5,7 @@ from __future__ import annotations
 from random import Random
 
 from k8sedu.kube.practice.attempt import Attempt
-from k8sedu.kube.practice.conditions import nothing_is_lost, pods_are_ready
+from k8sedu.kube.practice.conditions import is_unharmed, nothing_is_lost, pods_are_ready
 from k8sedu.kube.practice.configuration import values_served
 from k8sedu.kube.practice.manifests import config_map, deployment, patch, service, together
 from k8sedu.kube.practice.task import Check, Mistake, Task
@@ -37,6 +37,15 @@ def task(random: Random) -> Task:
             f"New Pods do not get the old value of {key}.", f"新的 Pod 得到的 {key} 不是原来的值。"
         )
 
+    def in_euros(attempt: Attempt) -> Words | None:
+        for pod, served in values_served(attempt.after, app, "CURRENCY").items():
+            if served != "EUR":
+                return Words(
+                    f"{pod} served offers without CURRENCY=EUR.",
+                    f"{pod} 给出报价时没有 CURRENCY=EUR。",
+                )
+        return None
+
     env = "".join(
         f"- name: {name}\n  valueFrom: {{configMapKeyRef: {{name: {app}, key: {name}}}}}\n"
         for name in ("CURRENCY", key)
@@ -56,10 +65,11 @@ def task(random: Random) -> Task:
             "谁也没有备份。",
         ),
         goal=Words(
-            f"Get three Pods of `{app}` ready, with the same `{key}` as before, without losing a"
-            " request. No Pod may ever be ready with another value.",
-            f"让 `{app}` 的三个 Pod 全部就绪，`{key}` 必须和原来一样。这期间一个请求也不能丢，"
-            "也不能有 Pod 带着别的值就绪。",
+            f"Get three Pods of `{app}` ready, with the same `{key}` and `CURRENCY` as before,"
+            " without losing a request. No Pod may ever be ready with other values. Leave the"
+            " testers' ConfigMap alone.",
+            f"让 `{app}` 的三个 Pod 全部就绪，`{key}` 和 `CURRENCY` 必须和原来一样。这期间一个请求"
+            "也不能丢，也不能有 Pod 带着别的值就绪。不要改动测试组的 ConfigMap。",
         ),
         hidden_files={
             "kube-proxy.yaml": KUBE_PROXY,
@@ -88,7 +98,9 @@ def task(random: Random) -> Task:
         checks=(
             pods_are_ready(app, 3),
             Check(Words(f"{key} has its old value", f"{key} 是原来的值"), same),
+            Check(Words("CURRENCY has its old value", "CURRENCY 是原来的值"), in_euros),
             nothing_is_lost(app),
+            is_unharmed(Words("the testers", "测试组"), (f"ConfigMap {app}-test",)),
         ),
         hints=(
             Words(

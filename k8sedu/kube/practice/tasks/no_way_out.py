@@ -8,6 +8,7 @@ from k8sedu.kube.practice import connections, isolation
 from k8sedu.kube.practice.conditions import is_unharmed
 from k8sedu.kube.practice.connections import Connection, client, server
 from k8sedu.kube.practice.manifests import manifest, together
+from k8sedu.kube.practice.rules import ground_rules
 from k8sedu.kube.practice.task import Check, Mistake, Task
 from k8sedu.kube.practice.traffic import App, Port, Traffic
 from k8sedu.language import Words
@@ -100,6 +101,7 @@ def task(random: Random) -> Task:
             isolation.are_not_restricted(App(store), office.client, office.server),
             is_unharmed(Words("the applications", "各个应用"), ("Deployment ", "Service ")),
         ),
+        rules=ground_rules(policies=True),
         hints=(
             Words(
                 "Which Pods should the policy select, and in which direction? Test with `kubectl"

@@ -14,6 +14,7 @@ from k8sedu.kube.practice.isolation import (
     pods_except,
 )
 from k8sedu.kube.practice.manifests import deployment, service, together
+from k8sedu.kube.practice.rules import ground_rules
 from k8sedu.kube.practice.task import Check, Mistake, Task
 from k8sedu.kube.practice.traffic import App, Port, Traffic
 from k8sedu.language import Words
@@ -134,6 +135,7 @@ def task(random: Random) -> Task:
             is_unharmed(Words(guest, f" {guest}"), (f"Deployment {guest}",)),
             is_unharmed(Words("the auditors", "审计组"), ("NetworkPolicy wall",)),
         ),
+        rules=ground_rules(policies=True),
         hints=(
             Words(
                 "`kubectl describe networkpolicy wall` shows which Pods it selects, and what it"
