@@ -90,6 +90,13 @@ def test_a_matching_question_shows_the_wrong_choices(in_lab: Callable[..., Watch
     assert given.all_inner_texts() == ["✕ Your answer: two"]
 
 
+def test_a_code_task_says_how_to_run_it(in_lab: Callable[..., Watched]) -> None:
+    """A newcomer does not know the keys."""
+    page = in_lab("open-task.ipynb", ASK, TASK, shows=".k8sedu-card.task").page
+    advice = page.locator(".k8sedu-card.task .advice").locator("visible=true").first
+    assert "Shift+Enter" in advice.inner_text()
+
+
 def test_a_task_sees_the_next_cell(in_lab: Callable[..., Watched]) -> None:
     """The reader sets a variable, and the task above replies."""
     watched = in_lab("task.ipynb", ASK, TASK, "guess = 2", shows=".k8sedu-card.task")

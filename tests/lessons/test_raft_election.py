@@ -2,7 +2,11 @@
 
 from __future__ import annotations
 
+from unittest.mock import Mock
+
 import pytest
+
+from k8sedu import raft
 
 
 def stops(*numbers: int) -> str:
@@ -86,3 +90,13 @@ def test_a_stopped_follower_does_not_spoil_two_leaders(attempt):
     """Only the two leaders have to be running."""
     outcome = attempt("crowns", 'apart.click("node/n2", "stop"); apart.click("node/n5", "isolate")')
     assert outcome.is_done
+
+
+def test_the_answer_opens_on_the_split_vote(attempt):
+    """The lesson finds this step by its caption, which a rewording could change."""
+    names = {"raft": raft, "split": Mock()}
+    for section in attempt.lesson.sections:
+        if section.id in {"split-run", "split-film"}:
+            exec(section.code, names)
+    player = names["film"]
+    assert "no candidate has a quorum" in player.film.frames[player.step].scene.caption.en
