@@ -190,7 +190,9 @@ class ProberManager:
             how = {"is_late": answer is None, "is_refused": is_refused}
             # An early probe can come before the Pod's status has the address.
             address = pod.status.pod_ip or self.runtime.addresses[0]
-            text = failure_text(prober.probe, address, **how, status=status, said=prober.said)
+            text = failure_text(
+                prober.probe, address, **how, status=status, said=prober.said, port=prober.port
+            )
             done.append(
                 ContainerEvent(
                     "Warning",

@@ -54,9 +54,14 @@ def probe_of(container: Container, kind: ProbeKind) -> Probe | None:
     return probe
 
 
+def _asked_port(probe: Probe) -> int | str:
+    handler = probe.http_get or probe.tcp_socket or probe.grpc
+    return handler.port if handler is not None else 0
+
+
 def port_of(container: Container, probe: Probe) -> int:
     """Return the port number of a probe, which may refer to a container port by name, or 0 if the
-    probe runs a command.
+    probe runs a command or the container has no port with this name.
 
     >>> web = Container.of({"ports": [{"name": "http", "containerPort": 8080}]})
     >>> (
@@ -65,8 +70,7 @@ def port_of(container: Container, probe: Probe) -> int:
     ... )
     (8080, 0)
     """
-    handler = probe.http_get or probe.tcp_socket or probe.grpc
-    port = handler.port if handler is not None else 0
+    port = _asked_port(probe)
     return (
         port
         if isinstance(port, int)
@@ -84,8 +88,10 @@ def failure_text(
     is_refused: bool = False,
     status: int = 503,
     said: str = "",
+    port: int = 0,
 ) -> str:
-    """Return the message that `kubectl describe` shows for a failed probe.
+    """Return the message that `kubectl describe` shows for a failed probe. If the probe refers to
+    its port by name, `port` is the number.
 
     >>> print(
     ...     failure_text(
@@ -98,13 +104,13 @@ def failure_text(
     awaiting headers)
     """
     timeout_s = probe.timeout_seconds
+    number = port or _asked_port(probe)
     if probe.http_get is not None:
         get = probe.http_get
-        url = f"{get.scheme.lower()}://{get.host or address}:{get.port}{get.path}"
+        url = f"{get.scheme.lower()}://{get.host or address}:{number}{get.path}"
         if is_refused:
             return (
-                f'Get "{url}": dial tcp {get.host or address}:{get.port}: connect: connection'
-                " refused"
+                f'Get "{url}": dial tcp {get.host or address}:{number}: connect: connection refused'
             )
         if not is_late:
             return f"HTTP probe failed with statuscode: {status}"
@@ -114,7 +120,7 @@ def failure_text(
         )
     if probe.tcp_socket is not None:
         why = "i/o timeout" if is_late else "connect: connection refused"
-        return f"dial tcp {probe.tcp_socket.host or address}:{probe.tcp_socket.port}: {why}"
+        return f"dial tcp {probe.tcp_socket.host or address}:{number}: {why}"
     if probe.grpc is not None:
         if is_late:
             return (
@@ -255,6 +261,10 @@ class Prober:
         A probe that only connects (`tcpSocket`) succeeds even if the program hangs, because the
         kernel accepts the connection.
         """
+        if not self.port and (name := _asked_port(self.probe)):
+            # The kubelet looks for the name in this container only, and then tries it as a number.
+            self.error = f'strconv.Atoi: parsing "{name}": invalid syntax'
+            return Asked(self.kind, self.container.name, answer=False)
         timeout_ms = 1000 * self.probe.timeout_seconds
         is_late = runtime.delay_ms(self.container_id, port=self.port) > timeout_ms
         answer = runtime.ask(self.container_id, self.kind, port=self.port, now_ms=now_ms)

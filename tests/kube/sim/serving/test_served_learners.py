@@ -2,6 +2,8 @@
 
 from __future__ import annotations
 
+import json
+
 import pytest
 
 from k8sedu.kube.api.times import as_date_form
@@ -84,3 +86,35 @@ def test_a_definition_adds_fields_for_selectors(live: LiveCluster) -> None:
     typed(live, "apply -f definition.yaml", "apply -f shirts.yaml")
     found = typed(live, "get shirts --field-selector=spec.color=red -o name")
     assert found == "shirt.example.com/red"
+
+
+def start(live: LiveCluster, name: str, **container: object) -> None:
+    """Create a Pod with one container, and let it run for a minute."""
+    spec = {"containers": [{"name": "app", **container}]}
+    pod = {"apiVersion": "v1", "kind": "Pod", "metadata": {"name": name}, "spec": spec}
+    live.files["pod.yaml"] = json.dumps(pod)
+    typed(live, "apply -f pod.yaml", wait_s=60)
+
+
+@pytest.mark.parametrize(
+    ("probe", "handler", "ready"),
+    [
+        ("readinessProbe", "httpGet", "0/1"),
+        ("startupProbe", "tcpSocket", "0/1"),
+        ("livenessProbe", "httpGet", "1/1"),
+    ],
+)
+def test_a_probe_needs_a_declared_port_name(
+    live: LiveCluster, probe: str, handler: str, ready: str
+) -> None:
+    """The probe has no result, so it neither makes the container ready nor restarts it."""
+    start(live, "a", image="nginx", **{probe: {handler: {"port": "web"}}})
+    assert typed(live, "get pod a --no-headers").split()[1:4] == [ready, "Running", "0"]
+    assert 'unknown state: strconv.Atoi: parsing "web"' in typed(live, "describe pod a")
+
+
+def test_a_failed_probe_shows_the_number_of_a_named_port(live: LiveCluster) -> None:
+    """The number is the clue that the name stands for the wrong port."""
+    ports = [{"name": "web", "containerPort": 81}]
+    start(live, "a", image="nginx", ports=ports, readinessProbe={"httpGet": {"port": "web"}})
+    assert ":81: connect: connection refused" in typed(live, "describe pod a")
