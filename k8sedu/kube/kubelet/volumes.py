@@ -50,6 +50,11 @@ class ReadOnlyError(K8sEduError, OSError):
     why = "Read-only file system"
     """The reason in the error message of a program."""
 
+    def __init__(self, message: str = "", *, path: str = "") -> None:
+        super().__init__(message)
+        self.path = path
+        """The file that the container tried to change."""
+
 
 class DeniedError(ReadOnlyError):
     """Raised when a user other than root writes to a folder of the image."""
@@ -193,14 +198,15 @@ class Files:
 
     def _writable(self, site: Site, path: str) -> dict[str, str]:
         spot = spot_of(site, path)
+        name = site.container.name
         is_root = spot.place.scope == "container" and not path.startswith(MADE_BY_RUNTIME)
         if is_root and (site.container.security_context or {}).get("readOnlyRootFilesystem"):
-            raise ReadOnlyError(f"the root filesystem of {site.container.name} is read-only")
+            raise ReadOnlyError(f"the root filesystem of {name} is read-only", path=path)
         if is_root and not path.startswith(FOR_ALL_USERS) and _is_stranger(site):
-            raise DeniedError(f"{site.container.name} does not run as root, and writes {path}")
+            raise DeniedError(f"{name} does not run as root, and writes {path}", path=path)
         if not spot.is_writable:
             raise ReadOnlyError(
-                f"{site.container.name} writes {path}, but {spot.place.volume} is read-only there"
+                f"{name} writes {path}, but {spot.place.volume} is read-only there", path=path
             )
         return self._files.setdefault(spot.place, dict(self._from_image(site, spot)))
 

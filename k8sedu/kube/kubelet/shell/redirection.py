@@ -120,7 +120,8 @@ def write(inside: Inside, path: str, text: str, *, appends: bool) -> None:
         # A hostPath volume can be a single file of the node.
         is_on_node = spot_of(inside.site, inside.path(path)).place.scope == "node"
         if not is_on_node and inside.read(path) is None and inside.has_folder(path):
-            raise FolderError(f"{inside.site.container.name} writes to the folder {path}")
+            name = inside.site.container.name
+            raise FolderError(f"{name} writes to the folder {path}", path=inside.path(path))
         before = (inside.read(path) or "") if appends else ""
         # A file that a user sends in one piece stays whole, and so does what they add to it.
         is_sent = max(len(before), len(text)) > MOST_BYTES

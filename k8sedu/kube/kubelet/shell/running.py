@@ -57,7 +57,7 @@ from k8sedu.kube.kubelet.shell.shell import Inside, Output
 from k8sedu.kube.kubelet.shell.signals import Signals
 from k8sedu.kube.kubelet.shell.system_tools import ping
 from k8sedu.kube.kubelet.shell.text_tools import PIPED_ONCE, options, stops_reading
-from k8sedu.kube.kubelet.shell.tools import TOOLS
+from k8sedu.kube.kubelet.shell.tools import TOOLS, run_tool
 from k8sedu.kube.kubelet.shell.unknown_files import excused
 from k8sedu.kube.kubelet.shell.unknown_programs import UnknownPrograms
 from k8sedu.kube.kubelet.volumes import ReadOnlyError
@@ -402,8 +402,8 @@ class Script:
             return send(excused(output, words, there, self.unknown), files, there)
         except ReadOnlyError as error:
             shell = frame.variables.get("0", "sh")
-            culprit, program = (files[-1][1], shell) if files else (words[-1], words[0])
-            return Output(error=f"{program}: can't create {culprit}: {error.why}\n", code=1)
+            culprit = there.as_typed(error.path, [word for _, word in files])
+            return Output(error=f"{shell}: can't create {culprit}: {error.why}\n", code=1)
 
     def _open_input(self, files: list[tuple[str, str]], inside: Inside) -> str:
         """Redirect the input of the current command. Return the name of a missing file, if any."""
@@ -464,7 +464,7 @@ class Script:
                 for process in inside.processes
                 if not self.killed or process.container != self.killed
             )
-            result = TOOLS[name](inside._replace(processes=left), words[1:])
+            result = run_tool(name, inside._replace(processes=left), words[1:])
             self.killed = result.killed or self.killed
             return result
         if name in CLIENTS and not (name == "nc" and "l" in options(words)[0]):

@@ -12,7 +12,7 @@ Source: Kubernetes documentation, "Share Process Namespace between Containers in
 from __future__ import annotations
 
 import re
-from collections.abc import Callable, Iterator, Mapping
+from collections.abc import Callable, Iterable, Iterator, Mapping
 from posixpath import normpath
 from typing import NamedTuple
 
@@ -195,6 +195,11 @@ class Inside(NamedTuple):
         path = self.path(word)
         paths = self.files.under(self.site, path)
         return sorted({*paths, *folders(self.site.container.image)}) if path == "/" else paths
+
+    def as_typed(self, path: str, words: Iterable[str]) -> str:
+        """Return the word that names a path, as an error message shows it, or else the path."""
+        same = (word for word in words if self.path(word).rstrip("/") == path.rstrip("/"))
+        return next(filter(None, same), path)
 
     def walk(self, word: str, depth: int = DEPTH) -> Iterator[str]:
         """Yield a path and, if it is a folder, the paths of everything in it."""

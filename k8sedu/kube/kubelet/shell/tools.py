@@ -27,13 +27,32 @@ from k8sedu.kube.kubelet.shell.shell import Inside, Output, Process, missing_fol
 from k8sedu.kube.kubelet.shell.system_tools import SYSTEM_TOOLS
 from k8sedu.kube.kubelet.shell.text_filters import FILTERS
 from k8sedu.kube.kubelet.shell.text_tools import TEXT_TOOLS, options, pattern
-from k8sedu.kube.kubelet.volumes import spot_of
+from k8sedu.kube.kubelet.volumes import ReadOnlyError, spot_of
 
 Tool: TypeAlias = Callable[[Inside, list[str]], Output]
 TERMINAL_WIDTH = 80
 RELOADED = {"httpd", "httpd-foreground", "nginx"}
 """Servers that read their configuration again after SIGHUP."""
 FOR_EVER, DAY_MS = {"infinity", "inf"}, 86_400_000
+REFUSALS: Mapping[str, str] = {
+    "cp": "can't create '{}'",
+    "mkdir": "can't create directory '{}'",
+    "mv": "can't rename '{}'",
+    "rm": "can't remove '{}'",
+    "sed": "can't create temp file '{}XXXXXX'",
+    "sort": "can't open '{}'",
+    "tar": "can't open '{}'",
+}
+"""Program → how it names a file that it may not change. The others print only the path."""
+
+
+def run_tool(name: str, inside: Inside, words: list[str]) -> Output:
+    """Run one of the `TOOLS`. If it may not change a file, its error message names that file."""
+    try:
+        return TOOLS[name](inside, words)
+    except ReadOnlyError as error:
+        culprit = REFUSALS.get(name, "{}").format(inside.as_typed(error.path, words))
+        return Output(error=f"{name}: {culprit}: {error.why}\n", code=1)
 
 
 # -- files -----------------------------------------------------------------------------------------
@@ -321,10 +340,12 @@ def sleeps_ms(word: str) -> int | None:
 def _sleep(_: Inside, words: list[str]) -> Output:
     if not words:
         return Output(error="sleep: missing operand\n", code=1)
-    try:
-        durations = [sleeps_ms(word) for word in words]
-    except TimeError:
-        return Output(error=f"sleep: invalid number '{words[0]}'\n", code=1)
+    durations: list[int | None] = []
+    for word in words:
+        try:
+            durations.append(sleeps_ms(word))
+        except TimeError:
+            return Output(error=f"sleep: invalid number '{word}'\n", code=1)
     return Output(takes_ms=None if None in durations else sum(filter(None, durations)))
 
 

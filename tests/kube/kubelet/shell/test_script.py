@@ -104,7 +104,7 @@ def test_files_follow_the_user_and_the_mode() -> None:
     output = finish(Script(["sh", "-c", "touch /tmp/x /etc/x; /a/run; /b/run; sh /a/run"]), inside)
     assert output.text == "ran\nran\n"
     assert output.error.splitlines() == [
-        "touch: can't create /etc/x: Permission denied",
+        "touch: /etc/x: Permission denied",
         "sh: /a/run: Permission denied",
     ]
 

@@ -118,3 +118,19 @@ def test_a_failed_probe_shows_the_number_of_a_named_port(live: LiveCluster) -> N
     ports = [{"name": "web", "containerPort": 81}]
     start(live, "a", image="nginx", ports=ports, readinessProbe={"httpGet": {"port": "web"}})
     assert ":81: connect: connection refused" in typed(live, "describe pod a")
+
+
+def test_an_error_names_the_argument_that_caused_it(live: LiveCluster) -> None:
+    """A message that blames another argument sends the learner the wrong way."""
+    start(live, "a", image="busybox", args=["sleep", "1d"], securityContext={"runAsUser": 7})
+    expected = {
+        "sleep 2 '&&' echo": "sleep: invalid number '&&'",
+        "mv /etc/passwd /tmp/a": "mv: can't rename '/etc/passwd': Permission denied",
+        "rm /etc/passwd > /tmp/log": "rm: can't remove '/etc/passwd': Permission denied",
+        "touch x /tmp/y 2>&1": "touch: x: Permission denied",
+        "cp /etc/passwd /": "cp: can't create '/passwd': Permission denied",
+        "echo > x 2> /tmp/log": "sh: can't create x: Permission denied",
+        "mkdir /x 2> /dev/null || echo quiet": "quiet",
+    }
+    for command, message in expected.items():
+        assert typed(live, f'exec a -- sh -c "{command}"').splitlines()[0] == message
