@@ -21,7 +21,7 @@ from k8sedu.kube.kubelet.non_root import is_official
 from k8sedu.kube.kubelet.registry import SYSTEMS, knows_image, short_name
 from k8sedu.kube.kubelet.shell.ignored_options import ignored_options
 from k8sedu.kube.kubelet.shell.installed import lacks
-from k8sedu.kube.kubelet.shell.shell import PARTLY_KNOWN, Inside, Output, missing_folder
+from k8sedu.kube.kubelet.shell.shell import PARTLY_KNOWN, Inside, Output
 from k8sedu.kube.kubelet.shell.text_tools import options
 from k8sedu.kube.kubelet.shell.unknown_programs import NOT_FOUND
 from k8sedu.kube.kubelet.volumes import spot_of
@@ -200,8 +200,6 @@ def _about_writing(
     changed = [*written, *paths] if is_edit else written
     if any(inside.path(path).startswith("/etc/nginx/") for path in changed):
         yield "this simulation applies the configuration of nginx at once, without a reload"
-    for path in written:
-        yield from missing_folder(inside, path)
 
 
 def _about_claims(paths: list[str], inside: Inside) -> Iterator[str]:

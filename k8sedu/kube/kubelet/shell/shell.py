@@ -20,9 +20,9 @@ from k8sedu.kube.api.fields import EMPTY
 from k8sedu.kube.apiserver.services.pod_dns import pod_dns
 from k8sedu.kube.kubelet.guesses import Guesses
 from k8sedu.kube.kubelet.known_images.systems import folders
-from k8sedu.kube.kubelet.registry import IMAGE_FOLDERS, knows_image
+from k8sedu.kube.kubelet.registry import IMAGE_FOLDERS, is_placeholder, knows_image
 from k8sedu.kube.kubelet.shell import proc
-from k8sedu.kube.kubelet.volumes import Files, Site
+from k8sedu.kube.kubelet.volumes import MADE_BY_RUNTIME, Files, Site, spot_of
 
 ROOT_OF = re.compile(r"/proc/(\d+)/root(/.*)")
 NAMESPACE_FILE = "/var/run/secrets/kubernetes.io/serviceaccount/namespace"
@@ -209,13 +209,18 @@ class Inside(NamedTuple):
                 yield from self.walk(f"{word.rstrip('/')}/{name}", depth - 1)
 
 
-def missing_folder(inside: Inside, word: str) -> tuple[str, ...]:
-    """Return a notice if a file is about to be written to a folder that does not exist, as happens
-    when a volume is not mounted.
+def tell_missing_folder(inside: Inside, word: str) -> None:
+    """Report that a file is about to be written to a folder that does not exist, as happens when a
+    volume is not mounted.
     """
-    path = inside.path(word)
+    if inside.tell is None or inside.read(word) is not None:
+        return
+    path = inside.path(word).rstrip("/")
     folder = path.rpartition("/")[0] or "/"
-    is_known = knows_image(inside.site.container.image) and not path.startswith(PARTLY_KNOWN)
-    if not is_known or inside.has_folder(folder):
-        return ()
-    return (f'this simulation creates the missing folder "{folder}"; a real command would fail',)
+    image = inside.site.container.image
+    if path.startswith(MADE_BY_RUNTIME) or is_placeholder(image) or inside.has_folder(folder):
+        return
+    is_in_image = spot_of(inside.site, path).volume is None
+    is_known = knows_image(image) and not (is_in_image and path.startswith(PARTLY_KNOWN))
+    real = "would fail" if is_known else f'fails unless "{image}" has this folder'
+    inside.tell(f'this simulation creates the missing folder "{folder}"; a real command {real}')

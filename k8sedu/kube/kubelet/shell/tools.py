@@ -23,7 +23,7 @@ from k8sedu.kube.kubelet.shell import redis
 from k8sedu.kube.kubelet.shell.archives import tar
 from k8sedu.kube.kubelet.shell.expansion import Scope, calculate
 from k8sedu.kube.kubelet.shell.script import ScriptError
-from k8sedu.kube.kubelet.shell.shell import Inside, Output, Process, missing_folder
+from k8sedu.kube.kubelet.shell.shell import Inside, Output, Process, tell_missing_folder
 from k8sedu.kube.kubelet.shell.system_tools import SYSTEM_TOOLS
 from k8sedu.kube.kubelet.shell.text_filters import FILTERS
 from k8sedu.kube.kubelet.shell.text_tools import TEXT_TOOLS, options, pattern
@@ -196,11 +196,10 @@ def _all_in(inside: Inside, path: str) -> Iterator[str]:
 
 
 def _touch(inside: Inside, words: list[str]) -> Output:
-    notices: list[str] = []
     for path in options(words)[1]:
-        notices += missing_folder(inside, path)
+        tell_missing_folder(inside, path)
         inside.files.write(inside.site, inside.path(path), inside.read(path) or "")
-    return Output(notices=tuple(notices))
+    return Output()
 
 
 def _mkdir(inside: Inside, words: list[str]) -> Output:
@@ -211,6 +210,8 @@ def _mkdir(inside: Inside, words: list[str]) -> Output:
         if "p" not in letters and (inside.has_folder(path) or inside.read(path) is not None)
     ]
     for path in paths:
+        if "p" not in letters:
+            tell_missing_folder(inside, path)
         if not inside.has_folder(path):
             inside.files.write(inside.site, f"{inside.path(path).rstrip('/')}/", "")
     return Output(
@@ -236,6 +237,8 @@ def _cp(inside: Inside, words: list[str]) -> Output:
         )
         to = f"{into.rstrip('/')}/{whole.rpartition('/')[2]}" if inside.has_folder(into) else into
         errors += [] if sources else [f"cp: can't stat '{path}': No such file or directory"]
+        if sources:
+            tell_missing_folder(inside, to)
         for source in sources:
             inside.files.write(
                 inside.site, inside.path(to + source[len(whole) :]), inside.read(source) or ""
@@ -253,6 +256,7 @@ def _mv(inside: Inside, words: list[str]) -> Output:
 def _tee(inside: Inside, words: list[str]) -> Output:
     letters, paths = options(words)
     for path in paths:
+        tell_missing_folder(inside, path)
         before = (inside.read(path) or "") if "a" in letters else ""
         inside.files.write(inside.site, inside.path(path), before + inside.given)
     return Output(inside.given)

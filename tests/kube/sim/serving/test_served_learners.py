@@ -134,3 +134,22 @@ def test_an_error_names_the_argument_that_caused_it(live: LiveCluster) -> None:
     }
     for command, message in expected.items():
         assert typed(live, f'exec a -- sh -c "{command}"').splitlines()[0] == message
+
+
+def test_every_way_to_write_reports_a_missing_folder(live: LiveCluster) -> None:
+    """A forgotten volume mount must not look like a success, wherever its path is."""
+    scripts = {
+        "/var/log/app": "while true; do date >> /var/log/app/a; sleep 5; done",
+        "/loop": "for i in 1 2; do echo $i; done > /loop/a",
+        "/empty": "> /empty/a",
+        "/tee": "date | tee /tee/a",
+        "/copy": "cp /etc/passwd /copy/a",
+        "/outer": "mkdir /outer/inner",
+        "/page": "wget -qO /page/a example.com",
+    }
+    for number, (folder, script) in enumerate(scripts.items()):
+        start(live, f"p{number}", image="busybox", args=["sh", "-c", f"{script}; sleep 1d"])
+        assert f'creates the missing folder "{folder}"' in typed(live, f"describe pod p{number}")
+    script = "mkdir -p /a/b; date > /a/b/c; cp -r /a /d; date | tee /dev/stderr; sleep 1d"
+    start(live, "right", image="busybox", args=["sh", "-c", script])
+    assert "Simplified" not in typed(live, "describe pod right")
