@@ -12,8 +12,9 @@ from __future__ import annotations
 import re
 from collections.abc import Iterable
 
+from k8sedu.kube.kubelet.known_images.systems import system_of
 from k8sedu.kube.kubelet.shell.shell import Inside, Output, tell_missing_folder
-from k8sedu.kube.kubelet.shell.web_clients import END_OF_PAGE, not_saved
+from k8sedu.kube.kubelet.shell.web_clients import END_OF_PAGE, not_saved, read_call
 from k8sedu.kube.kubelet.volumes import FolderError, ReadOnlyError, spot_of
 from k8sedu.limits import EXEC_INPUT, MIB
 
@@ -92,7 +93,7 @@ def page_file(words: list[str]) -> str:
     ...     for text in (
     ...         "wget -qO- web",
     ...         "wget -O /a web",
-    ...         "wget http://web/b.txt",
+    ...         "wget web/b.txt -T 2",
     ...         "curl -so /c web",
     ...         "curl web",
     ...     )
@@ -106,8 +107,20 @@ def page_file(words: list[str]) -> str:
         if match := re.fullmatch(rf"-\w*{sign}(.*)|--output(?:-document)?(?:=(.*))?", word):
             return (match[1] or match[2] or after).removeprefix("-")
     if words[0] == "wget" or re.search(r" -\w*O", " ".join(words)):
-        return words[-1].partition("://")[2].partition("/")[2].rpartition("/")[2] or "index.html"
+        call = read_call(words) if sign else None
+        return (call.request.path.rpartition("/")[2] or "index.html") if call else ""
     return ""
+
+
+def _keeps_old_page(words: list[str], inside: Inside) -> bool:
+    """Return whether a client refuses to replace its file. BusyBox's `wget` replaces only a file
+    that `-O` names, and continues one with `-c`.
+    """
+    is_busybox = system_of(inside.site.container.image) in {"alpine", "busybox"}
+    call = read_call(words) if words[0] == "wget" and is_busybox else None
+    if call is None or {"output-document", "c", "continue"} & set(call.options):
+        return False
+    return inside.read(page_file(words)) is not None
 
 
 def write(inside: Inside, path: str, text: str, *, appends: bool) -> None:
@@ -141,6 +154,8 @@ def fetched(words: list[str], inside: Inside) -> Output:
     )
     output, path = output._replace(takes_ms=max(output.takes_ms or 0, CLIENT_MS)), page_file(words)
     if path and not output.code:
+        if _keeps_old_page(words, inside):
+            return not_saved(words[0], output, path, "File exists")
         page, _, rest = output.text.partition(END_OF_PAGE)
         try:
             write(inside, path, page, appends=False)

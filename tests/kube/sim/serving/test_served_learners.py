@@ -153,3 +153,12 @@ def test_every_way_to_write_reports_a_missing_folder(live: LiveCluster) -> None:
     script = "mkdir -p /a/b; date > /a/b/c; cp -r /a /d; date | tee /dev/stderr; sleep 1d"
     start(live, "right", image="busybox", args=["sh", "-c", script])
     assert "Simplified" not in typed(live, "describe pod right")
+
+
+def test_wget_does_not_replace_a_page_unless_it_is_asked_to(live: LiveCluster) -> None:
+    """The second test of a connection fails in BusyBox, although the server has answered."""
+    typed(live, "run a --image=nginx:alpine")
+    assert "saved" in typed(live, "exec a -- wget localhost --timeout 2")
+    assert "can't open 'index.html': File exists" in typed(live, "exec a -- wget localhost -T 2")
+    for option in ("-O index.html", "-O-", "--spider", "-c"):
+        assert "File exists" not in typed(live, f"exec a -- wget {option} localhost")
