@@ -22,6 +22,7 @@ from k8sedu.kube.kubelet.ephemeral import all_containers, target_of
 from k8sedu.kube.kubelet.known_images.entrypoints import process_title
 from k8sedu.kube.kubelet.known_images.systems import working_folder
 from k8sedu.kube.kubelet.registry import is_placeholder, knows_image, short_name
+from k8sedu.kube.kubelet.runtime import End
 from k8sedu.kube.kubelet.shell.running import run
 from k8sedu.kube.kubelet.shell.shell import Inside, Output, Process
 from k8sedu.kube.kubelet.volumes import Site, with_sub_paths
@@ -30,6 +31,8 @@ from k8sedu.kube.kubelet.worker import PodWorker
 FIRST_PID, STEP = 7, 7
 UNKNOWN = 'this simulation does not know the programs, files and users of the image "{}"'
 MOST_NOTICES = 6
+OWN_EXIT = ("exec", "exit")
+"""The words before the exit code with which an attached client leaves the container's shell."""
 Fetch: TypeAlias = Callable[[Pod, list[str], str], Output]
 """Sends the request of a command such as `curl` and returns its output. The arguments are the Pod,
 the words of the command, and its input.
@@ -127,7 +130,11 @@ def execute(
     if words[:1] != ["exec"]:
         seen = seen._replace(pid=seen.unused_pid)
     result = run(seen, words) if seen.tell is None else _run_with_notices(seen, words)
-    if result.killed:
+    if tuple(words[:2]) == OWN_EXIT:
+        reason = "Error" if result.code else "Completed"
+        worker.runtime.plan(seen.site.container_id, End(now_ms, result.code, reason))
+        result = result._replace(killed=container)
+    elif result.killed:
         worker.runtime.signal(
             result.killed, now_ms=now_ms, is_kill=any("-9" in word for word in words)
         )

@@ -117,6 +117,11 @@ class Terminal:
         folders.
         """
 
+    @property
+    def exit_code(self) -> int:
+        """The code with which the shell exits: that of `exit`, or of the last command."""
+        return self._code
+
     def begin(self) -> bool:
         """Run the command, or start the shell. Return whether the session has ended."""
         if self.is_shell:
@@ -170,7 +175,7 @@ class Terminal:
             self.write(STATUS, status_of(self._carry_out(self.words, bytes(self._input))))
             return True
         if self._begun or self._line.strip():
-            self._carry_out(["sh", "-c", f"{self._settled}{self._begun}{self._line}"])
+            self._code = self._carry_out(["sh", "-c", f"{self._settled}{self._begun}{self._line}"])
         return self._end()
 
     def _enter(self) -> bool:

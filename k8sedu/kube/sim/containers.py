@@ -148,7 +148,9 @@ class Containers:
 
 def _log_gaps(spec: Container, behavior: Behavior) -> list[str]:
     """Return a notice if the real container's log may have lines that the simulated log lacks."""
-    is_silent = not (behavior.command or behavior.prints or is_prompt(spec))
+    if is_prompt(spec):
+        return ["this simulation leaves the session in an attached shell out of the log"]
+    is_silent = not (behavior.command or behavior.prints)
     if is_silent and not is_placeholder(spec.image):
         return [f'this simulation does not know what "{spec.image}" writes to its log']
     probes = (spec.startup_probe, spec.readiness_probe, spec.liveness_probe)

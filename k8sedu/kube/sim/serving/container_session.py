@@ -19,6 +19,7 @@ from k8sedu.kube.api.objects.pod import Container, Pod
 from k8sedu.kube.apiserver.handling.requests import Place
 from k8sedu.kube.kubelet.guesses import as_notice
 from k8sedu.kube.kubelet.known_images.systems import prompt, user_of, working_folder
+from k8sedu.kube.kubelet.server import OWN_EXIT
 from k8sedu.kube.kubelet.shell.installed import lacks
 from k8sedu.kube.kubelet.shell.programs import is_prompt
 from k8sedu.kube.kubelet.shell.shell import Output
@@ -104,6 +105,7 @@ class Session:
             own = (*self.spec.command, *self.spec.args)
             self.words, self.owns_shell = list(own) or ["sh"], True
         self._connections: dict[int, PodConnection] = {}
+        self._terminal: Terminal | None = None
 
     def _first(self, name: str) -> str:
         return next(iter(self.query.get(name, ())), "")
@@ -146,6 +148,7 @@ class Session:
             container=self.spec.name,
         )
         terminal.is_shell = terminal.is_shell and self._can_start_shell()
+        self._terminal = terminal
         return terminal
 
     def _can_start_shell(self) -> bool:
@@ -184,19 +187,16 @@ class Session:
             return Output(error=f"the command had an error in k8sedu: {described(error)}", code=1)
 
     def interrupt(self) -> None:
-        """Send SIGINT to the container's program."""
-        self._signal("-2")
+        """Send SIGINT to the container's program. In a shared process namespace, such as that of
+        `kubectl debug --target`, process 1 belongs to another container.
+        """
+        self.served.run(self.place, self.container, ["exec", "sh", "-c", "kill -2 $$"])
 
     def end(self) -> None:
         """Terminate the container if the client has exited the shell that is its own program."""
         if self.owns_shell:
-            self._signal("-15")
-
-    def _signal(self, option: str) -> None:
-        """Send a signal to the container's program. In a shared process namespace, such as that of
-        `kubectl debug --target`, process 1 belongs to another container.
-        """
-        self.served.run(self.place, self.container, ["exec", "sh", "-c", f"kill {option} $$"])
+            code = self._terminal.exit_code if self._terminal is not None else 0
+            self.served.run(self.place, self.container, [*OWN_EXIT, str(code)])
 
     def guesses(self) -> list[str]:
         """Return the notices for a client that is attached to the container's own program."""

@@ -123,6 +123,27 @@ def test_leaving_a_debug_container_ends_it_and_not_its_target(
     assert status["containerStatuses"][0]["restartCount"] == 0
 
 
+@pytest.mark.parametrize(
+    ("keys", "code", "phase"),
+    [(b"exit 3\r", 3, "Failed"), (b"false\r\x04", 1, "Failed"), (b"true\rexit\r", 0, "Succeeded")],
+)
+def test_a_container_ends_with_the_exit_code_of_its_shell(
+    served: ServedCluster, keys: bytes, code: int, phase: str
+) -> None:
+    """Without a number, the shell exits with the code of its last command."""
+    container = {"name": "box", "image": "busybox", "stdin": True, "tty": True}
+    spec = {"restartPolicy": "Never", "containers": [container]}
+    body = json.dumps({"metadata": {"name": "box"}, "spec": spec}).encode()
+    served.answer(Request.of("POST", "/api/v1/namespaces/default/pods", {}, body))
+    served.skip(10)
+    attach(served, "box", "box", keys)
+    status = json.loads("".join(served.do("get pod box -o json").lines))["status"]
+    assert status["containerStatuses"][0]["state"]["terminated"]["exitCode"] == code
+    assert status["phase"] == phase
+    place = place_of("/api/v1/namespaces/default/pods/box/log", Catalog())
+    assert "out of the log" in " ".join(served.guesses(place, "box"))
+
+
 def test_each_shell_has_its_process_id(served: ServedCluster) -> None:
     """A subshell keeps `$$`, and a nested shell does not. A manifest writes `$$` for one `$`."""
     served.do("""run own --image=busybox -- sh -c 'echo $$$$ `echo $$$$`; sleep 99'""")
