@@ -3,7 +3,7 @@
 There are three levels. `privileged` allows everything, `baseline` forbids settings with which a
 container can escape its isolation, and `restricted` also requires that a container gives up
 privileges that it does not need. The label `enforce` rejects a Pod, and `warn` only warns, also
-about the template of a workload.
+about the template of a workload. Without a `warn` label, the enforced level also warns.
 
 Source: kubernetes, staging/src/k8s.io/pod-security-admission/{policy,admission}; Kubernetes
 documentation, "Pod Security Standards".
@@ -18,6 +18,7 @@ from typing import Any, NamedTuple
 
 from k8sedu.kube.api.errors import ForbiddenError
 from k8sedu.kube.api.kinds import WITH_TEMPLATE
+from k8sedu.kube.api.objects import CronJob
 from k8sedu.kube.api.objects.cluster import Namespace
 from k8sedu.kube.api.objects.meta import ApiObject
 from k8sedu.kube.api.objects.pod import Pod
@@ -282,9 +283,12 @@ def _asked(namespace: Namespace | None, mode: str) -> tuple[str, str]:
     with its version.
     """
     labels = namespace.labels if namespace is not None else {}
-    level = labels.get(LABEL + mode, "privileged")
+    # `warn` defaults to `enforce`, so a workload whose Pods will be rejected gets a warning.
+    source = mode if LABEL + mode in labels else "enforce"
+    level = labels.get(LABEL + source, "privileged")
     level = level if level in LEVELS else "restricted"
-    return level, f"{level}:{labels.get(f'{LABEL}{mode}-version', 'latest')}"
+    version = labels.get(f"{LABEL}{mode}-version") or labels.get(f"{LABEL}{source}-version")
+    return level, f"{level}:{version or 'latest'}"
 
 
 def _text(found: Mapping[str, str]) -> str:
@@ -313,14 +317,20 @@ def security_warnings(known: Lookup, found: ApiObject) -> Iterator[str]:
     if isinstance(found, Namespace):
         yield from _left(known, found)
         return
-    if not isinstance(found, (Pod, *WITH_TEMPLATE)):
+    if not isinstance(found, (Pod, CronJob, *WITH_TEMPLATE)):
         return
-    level, title = _asked(known.get(Namespace, "", found.namespace), "warn")
+    namespace = known.get(Namespace, "", found.namespace)
+    level, title = _asked(namespace, "warn")
     if level == "privileged":
         return
     spec = found.document()["spec"]
-    broken = violations(spec if isinstance(found, Pod) else spec["template"]["spec"], level)
-    if broken:
+    if isinstance(found, CronJob):
+        spec = spec["jobTemplate"]["spec"]
+    if not isinstance(found, Pod):
+        spec = spec["template"]["spec"]
+    elif violations(spec, _asked(namespace, "enforce")[0]):
+        return  # a new Pod gets an error instead, and an old one may still be labeled
+    if broken := violations(spec, level):
         yield f'would violate PodSecurity "{title}": {_text(broken)}'
 
 

@@ -7,6 +7,7 @@ from typing import Any
 
 import pytest
 
+from k8sedu.kube.api import objects
 from k8sedu.kube.api.errors import ForbiddenError
 from k8sedu.kube.api.objects import Namespace
 from k8sedu.kube.apiserver import ApiServer
@@ -86,3 +87,29 @@ def test_a_new_level_warns_about_pods_that_are_already_there() -> None:
     old = server.get(Namespace, "default", namespace="")
     new = old.evolve(metadata=old.metadata.evolve(labels={f"{LABEL}enforce": "baseline"}))
     assert list(security_warnings(server.storage, new))[1:] == ["p: privileged"]
+
+
+@pytest.mark.parametrize("kind", ["Job", "CronJob", "Pod"])
+@pytest.mark.parametrize(
+    ("labels", "title"),
+    [
+        ({"enforce": "restricted"}, "restricted:latest"),
+        ({"enforce": "restricted", "enforce-version": "v1.30"}, "restricted:v1.30"),
+        ({"enforce": "restricted", "warn-version": "v1.31"}, "restricted:v1.31"),
+        ({"enforce": "restricted", "warn": "privileged"}, ""),
+    ],
+)
+def test_the_enforced_level_warns_about_workloads(
+    kind: str, labels: dict[str, str], title: str
+) -> None:
+    """Without a `warn` label, a workload is checked at the enforced level. A Pod is rejected, and
+    gets no warning.
+    """
+    server = ApiServer(Random(1))
+    metadata = {"name": "shop", "labels": {LABEL + key: value for key, value in labels.items()}}
+    server.create({"apiVersion": "v1", "kind": "Namespace", "metadata": metadata}, now_ms=0)
+    job = {"template": {"spec": pod()["spec"]}}
+    specs = {"Pod": pod()["spec"], "Job": job, "CronJob": {"jobTemplate": {"spec": job}}}
+    found = getattr(objects, kind).of({"metadata": {"namespace": "shop"}, "spec": specs[kind]})
+    titles = [warning.split('"')[1] for warning in security_warnings(server.storage, found)]
+    assert titles == ([title] if title and kind != "Pod" else [])
