@@ -130,9 +130,12 @@ class PersistentVolumeController:
             self.loop.queue.add(VOLUME + change.object.spec.volume_name)
 
     def _on_supply(self, change: Change[StorageClass] | Change[PersistentVolume]) -> None:
-        """Queue all pending claims after a new storage class or volume."""
+        """Queue all pending claims after a new storage class or volume, and after a change to a
+        free volume. The real controller finds these by retrying every 15 seconds.
+        """
         item = change.object
-        if change.type == "added":
+        is_free = isinstance(change.new, PersistentVolume) and change.new.spec.claim_ref is None
+        if change.type == "added" or is_free:
             for claim in self.claims.cache:
                 if not is_bound(claim):
                     self.loop.queue.add(claim.key)

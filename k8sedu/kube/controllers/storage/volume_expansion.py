@@ -3,6 +3,8 @@ enlarges its file system.
 
 The claim shows both steps. When the disk has been enlarged but its file system has not, the claim
 has the condition `FileSystemResizePending` until a Pod uses it on a node. A disk never shrinks.
+A folder or an NFS export has no driver, so its claim waits forever, even if the class allows
+expansion.
 
 In a real cluster three programs take part, and `kubectl describe pvc` shows the events of each.
 Here one controller does the work of all three.
@@ -31,6 +33,8 @@ PENDING = "FileSystemResizePending"
 WAITS = "Waiting for user to (re-)start a pod to finish file system resize of volume on node."
 MANAGER, RESIZER, KUBELET = "volume_expand", "external-resizer", "kubelet"
 """The names in events of the controller manager, the driver's resizer and the kubelet."""
+WITHOUT_DRIVER = ("fc", "hostPath", "iscsi", "local", "nfs")
+"""The types of volumes that the kubelet mounts itself, and that no resizer enlarges."""
 
 
 class VolumeExpansionController:
@@ -98,6 +102,8 @@ class VolumeExpansionController:
                 "waiting for an external controller to expand this PVC",
                 now_ms,
             )
+            if any(source in volume.spec.document() for source in WITHOUT_DRIVER):
+                return
             self._record_event(
                 claim,
                 RESIZER,

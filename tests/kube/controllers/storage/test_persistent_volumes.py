@@ -183,3 +183,67 @@ def test_a_file_system_grows_when_a_pod_uses_it(cluster: Cluster) -> None:
         ("external-resizer", "FileSystemResizeRequired"),
         ("kubelet", "FileSystemResizeSuccessful"),
     }
+
+
+def static_volume(cluster: Cluster, storage: str, **source: Any) -> None:
+    """Create the volume `mine` by hand."""
+    spec = {
+        "accessModes": ["ReadWriteOnce"],
+        "capacity": {"storage": "1Gi"},
+        "storageClassName": storage,
+        **(source or {"hostPath": {"path": "/srv"}}),
+    }
+    cluster.server.create(
+        {
+            "apiVersion": "v1",
+            "kind": "PersistentVolume",
+            "metadata": {"name": "mine"},
+            "spec": spec,
+        },
+        now_ms=cluster.now_ms,
+    )
+
+
+def edit_volume(cluster: Cluster, **spec: Any) -> str:
+    """Change the volume `mine`, and return the phase of the claim `data`."""
+    cluster.server.patch(PersistentVolume, "mine", {"spec": spec}, namespace="", type="merge")
+    cluster.settle(1)
+    return cluster.server.get(PersistentVolumeClaim, "data").status.phase
+
+
+@pytest.mark.parametrize("named", [{}, {"volumeName": "mine"}])
+def test_a_waiting_claim_gets_a_volume_that_is_freed(
+    cluster: Cluster, named: dict[str, str]
+) -> None:
+    """Removing the `claimRef` of a retained volume binds a claim that already exists."""
+    static_volume(cluster, "manual")
+    claim(cluster, "old", storageClassName="manual")
+    cluster.server.delete(PersistentVolumeClaim, "old", now_ms=cluster.now_ms)
+    assert claim(cluster, storageClassName="manual", **named).status.phase == "Pending"
+    assert edit_volume(cluster, claimRef=None) == "Bound"
+
+
+def test_a_waiting_claim_gets_a_volume_that_is_corrected(cluster: Cluster) -> None:
+    """A claim binds as soon as the class of a free volume matches."""
+    static_volume(cluster, "manuel")
+    assert claim(cluster, storageClassName="manual").status.phase == "Pending"
+    assert edit_volume(cluster, storageClassName="manual") == "Bound"
+
+
+@pytest.mark.parametrize(
+    "source", [{"hostPath": {"path": "/srv"}}, {"nfs": {"server": "files", "path": "/srv"}}]
+)
+def test_a_volume_without_a_driver_does_not_grow(cluster: Cluster, source: dict[str, Any]) -> None:
+    """The request is accepted, and the claim waits for a resizer that does not exist."""
+    events = EventRecorder(cluster.server, "external-resizer")
+    cluster.controllers.append(VolumeExpansionController(cluster.server, events=events))
+    static_volume(cluster, "fast", **source)
+    claim(cluster)
+    cluster.server.patch(
+        PersistentVolumeClaim, "data", {"spec": {"resources": {"requests": {"storage": "2Gi"}}}}
+    )
+    cluster.settle(1)
+    (volume,) = cluster.server.list(PersistentVolume).items
+    assert str(volume.spec.capacity["storage"]) == "1Gi"
+    assert not cluster.server.get(PersistentVolumeClaim, "data").status.conditions
+    assert [event.reason for event in cluster.server.list(Event).items] == ["ExternalExpanding"]
