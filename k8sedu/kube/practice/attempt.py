@@ -210,7 +210,7 @@ class Attempt(NamedTuple):
     def spans(self, since: State, until: State) -> Iterator[tuple[float, Frozen]]:
         """Yield each frame between two states, with the number of seconds for which it lasted."""
         frames = [(step.time_us / SECOND_US, step.frame) for step in self.trace if step.frame]
-        for (start_s, frame), (end_s, _) in pairwise(frames):
+        for (start_s, frame), (end_s, _) in pairwise([*frames, (until.now_s, until.frame)]):
             seconds = min(end_s, until.now_s) - max(start_s, since.now_s)
             if seconds > 0:
                 yield seconds, frame

@@ -189,13 +189,25 @@ def runs_image(
     )
 
 
+def no_new_pod(attempt: Attempt, app: str) -> Words | None:
+    """Return a problem if a rollout in `afterwards` has produced no ready Pod, or None. The absence
+    of old Pods proves nothing, because a deleted Deployment has none either.
+    """
+    if attempt.after.nodes(f"{app}-").keys() - attempt.end.nodes(f"{app}-").keys():
+        return None
+    return Words(
+        f"The next rollout of {app} produced no ready Pod.",
+        f"{app} 的下一次发布没有产生就绪的 Pod。",
+    )
+
+
 def next_rollout_finishes(app: str) -> Check:
-    """Check that a rollout in `afterwards` has replaced all Pods of a Deployment."""
+    """Check that a rollout in `afterwards` has replaced a Deployment's Pods with ready ones."""
 
     def problem(attempt: Attempt) -> Words | None:
         old = attempt.end.named(f"Pod {app}-")
         if not any(attempt.after.get(name, "spec", "nodeName") for name in old):
-            return None
+            return no_new_pod(attempt, app)
         if attempt.after.get(f"Deployment {app}", "spec", "paused"):
             return Words(
                 f"{app} is still paused: the next rollout will get stuck, too.",

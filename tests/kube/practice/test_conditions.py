@@ -39,12 +39,24 @@ VIEW = "\n".join(
     f"create rolebinding v -n {space} --clusterrole=view --user=helpdesk"
     for space in ("shop", "mail")
 )
+TRAINEE = {"kind": "ServiceAccount", "name": "trainee", "namespace": "shop"}
 FALSE_TICKS = [
     ("one-door", "delete deployment ads\napply -f open.yaml", "ads cannot reach vault"),
     ("one-door", "scale deployment ads --replicas=0\napply -f door.yaml", "ads cannot reach vault"),
     ("one-door", "apply -f not-ads.yaml", "other Pods cannot reach vault"),
     ("one-door", "apply -f anywhere.yaml", "other Pods cannot reach vault"),
     ("just-enough-rights", "set image deployment/site site=site:2 -n shop", "robot can deploy"),
+    (
+        "just-enough-rights",
+        "create role mine -n shop --verb=get,list,patch --resource=deployments\n"
+        "create rolebinding mine -n shop --role=mine --serviceaccount=shop:robot\n"
+        + patch("rolebinding readers -n shop", {"subjects": [TRAINEE]}),
+        "robot keeps its read access",
+    ),
+    ("old-address", "scale deployment server --replicas=0", "the next rollout finishes"),
+    ("old-address", "delete deployment server", "the next rollout finishes"),
+    ("two-pods-one-disk", "scale deployment wiki --replicas=0", "at most a minute of downtime"),
+    ("waiting-for-a-name", "delete deployment shop", "new Pods wait until events responds"),
     (
         "read-not-touch",
         f"{VIEW}\ncreate role x -n mail --verb=get --resource=pods/exec\n"
@@ -149,6 +161,13 @@ def test_an_unusual_right_answer_passes(name: str, commands: str) -> None:
     """The judge looks at the result, not at how close it is to the model solution."""
     verdict = kube.solves(name, commands, seed=SEED, files=FILES)
     assert verdict.holds, verdict
+
+
+def test_the_spans_cover_the_whole_time() -> None:
+    """The last frame lasts until the end, even if nothing happens any more."""
+    attempt = kube.solves("just-enough-rights", "", seed=SEED).attempt
+    seconds = sum(seconds for seconds, _ in attempt.spans(attempt.begin, attempt.after))
+    assert seconds == pytest.approx(attempt.after.now_s - attempt.begin.now_s)
 
 
 def test_an_old_password_is_old_on_a_served_cluster() -> None:

@@ -19,6 +19,22 @@ rules:
 """
 
 
+def keeps_permissions(name: str, account: str) -> Check:
+    """Check that an account has neither gained nor lost a permission."""
+
+    def problem(attempt: Attempt) -> Words | None:
+        old = permissions(attempt.begin, account)
+        new = permissions(attempt.after, account)
+        for changed in beyond(new, old) + beyond(old, new):
+            return Words(
+                f"The permissions of {name} have changed: {changed}.",
+                f"{name} 的权限变了：{changed}。",
+            )
+        return None
+
+    return Check(Words(f"{name}'s permissions are unchanged", f"{name} 的权限没有变"), problem)
+
+
 def task(random: Random) -> Task:
     """Return the task: allow one more verb for one account only."""
     space = random.choice(("shop", "press", "lab"))
@@ -31,28 +47,23 @@ def task(random: Random) -> Task:
         return [Permission(verb, "deployments", "apps", space, name) for verb in verbs]
 
     def publishes(attempt: Attempt) -> Words | None:
-        needed = on_deployments("get", "list") + on_deployments("patch", name=app)
+        needed = on_deployments("get", "patch", name=app)
         for missing in beyond(needed, permissions(attempt.after, accounts[robot])):
             return Words(f"{robot} cannot {missing}.", f"{robot} 不能 {missing}。")
         if attempt.after.container(f"Deployment {space}/{app}").get("image") == f"{app}:2":
             return None
         return Words(f"{robot} could not deploy {app}:2.", f"{robot} 没能发布 {app}:2。")
 
+    def reads(attempt: Attempt) -> Words | None:
+        for lost in beyond(on_deployments(*READ), permissions(attempt.after, accounts[robot])):
+            return Words(f"{robot} can no longer {lost}.", f"{robot} 不再能 {lost}。")
+        return None
+
     def no_more(attempt: Attempt) -> Words | None:
         allowed = (*permissions(attempt.begin, accounts[robot]), *on_deployments(*READ, "patch"))
         for extra in beyond(permissions(attempt.after, accounts[robot]), allowed):
             return Words(
                 f"{robot} can also {extra}, which it should not.", f"{robot} 还可以 {extra}。"
-            )
-        return None
-
-    def same(attempt: Attempt) -> Words | None:
-        old = permissions(attempt.begin, accounts[guest])
-        new = permissions(attempt.after, accounts[guest])
-        for changed in beyond(new, old) + beyond(old, new):
-            return Words(
-                f"The permissions of {guest} have changed: {changed}.",
-                f"{guest} 的权限变了：{changed}。",
             )
         return None
 
@@ -94,8 +105,9 @@ def task(random: Random) -> Task:
         watch_s=10,
         checks=(
             Check(Words(f"{robot} can deploy", f"{robot} 能发布"), publishes),
+            Check(Words(f"{robot} keeps its read access", f"{robot} 保留了读权限"), reads),
             Check(Words(f"{robot} can do nothing else", f"{robot} 不能做别的"), no_more),
-            Check(Words(f"{guest}'s permissions are unchanged", f"{guest} 的权限没有变"), same),
+            keeps_permissions(guest, accounts[guest]),
         ),
         rules=ground_rules(grantees=accounts.values()),
         hints=(

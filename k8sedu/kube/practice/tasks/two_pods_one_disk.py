@@ -30,6 +30,11 @@ def task(random: Random) -> Task:
         return Words(f"{node} is no longer cordoned.", f"{node} 又可以调度了。")
 
     def is_briefly_down(attempt: Attempt) -> Words | None:
+        if not attempt.end.ready(f"{app}-"):
+            return Words(
+                f"{app} still has no ready Pod a minute after you have finished.",
+                f"你做完一分钟之后，{app} 仍然没有就绪的 Pod。",
+            )
         down_s = sum(
             seconds
             for seconds, frame in attempt.spans(attempt.begin, attempt.end)

@@ -5,7 +5,7 @@ from __future__ import annotations
 from random import Random
 
 from k8sedu.kube.practice.attempt import SECOND_US, Attempt
-from k8sedu.kube.practice.conditions import is_unharmed, pods_are_ready, runs_image
+from k8sedu.kube.practice.conditions import is_unharmed, no_new_pod, pods_are_ready, runs_image
 from k8sedu.kube.practice.manifests import (
     deployment,
     manifest,
@@ -48,7 +48,7 @@ def waits_for(app: str, real: str) -> Check:
                 f"After a restart, the Pods of {app} kept waiting although {real} was responding again.",
                 f"重启之后，{real} 已经恢复响应，{app} 的 Pod 却还在等。",
             )
-        return None
+        return no_new_pod(attempt, app)
 
     return Check(
         Words(f"new Pods wait until {real} responds", f"新 Pod 会等到 {real} 响应才启动"), problem
