@@ -130,12 +130,12 @@ class PersistentVolumeController:
             self.loop.queue.add(VOLUME + change.object.spec.volume_name)
 
     def _on_supply(self, change: Change[StorageClass] | Change[PersistentVolume]) -> None:
-        """Queue all pending claims after a new storage class or volume, and after a change to a
-        free volume. The real controller finds these by retrying every 15 seconds.
+        """Queue all pending claims after a new volume, and after a change to a free volume or
+        to a storage class. The real controller retries them every 15 seconds.
         """
         item = change.object
         is_free = isinstance(change.new, PersistentVolume) and change.new.spec.claim_ref is None
-        if change.type == "added" or is_free:
+        if change.type == "added" or is_free or isinstance(change.new, StorageClass):
             for claim in self.claims.cache:
                 if not is_bound(claim):
                     self.loop.queue.add(claim.key)

@@ -247,3 +247,12 @@ def test_a_volume_without_a_driver_does_not_grow(cluster: Cluster, source: dict[
     assert str(volume.spec.capacity["storage"]) == "1Gi"
     assert not cluster.server.get(PersistentVolumeClaim, "data").status.conditions
     assert [event.reason for event in cluster.server.list(Event).items] == ["ExternalExpanding"]
+
+
+def test_a_waiting_claim_gets_a_class_that_becomes_the_default(cluster: Cluster) -> None:
+    """A claim without a class need not be created again."""
+    assert claim(cluster, storageClassName=None).status.phase == "Pending"
+    patch = {"metadata": {"annotations": {"storageclass.kubernetes.io/is-default-class": "true"}}}
+    cluster.server.patch("storageclass", "fast", patch, namespace="")
+    cluster.settle(1)
+    assert cluster.server.get(PersistentVolumeClaim, "data").status.phase == "Bound"
