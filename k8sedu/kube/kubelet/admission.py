@@ -3,11 +3,11 @@ already did.
 
 The scheduler may not know yet about a Pod that was bound a moment ago, and if you bind a Pod by
 hand, no scheduler checks it. So a Pod may not fit on its node. In that case the kubelet does not
-start it: the Pod fails, and its controller creates a new one.
+start it: the Pod fails, and its controller creates a new one. The same happens if the node lacks
+the labels that the Pod selects, or has a `NoExecute` taint that the Pod does not tolerate.
 
 Source: kubernetes 1.35, pkg/kubelet/lifecycle/predicate.go (GeneralPredicates,
 InsufficientResourceError).
-Left out: node affinity and taints, which the kubelet checks as well.
 """
 
 from __future__ import annotations
@@ -15,6 +15,9 @@ from __future__ import annotations
 from collections.abc import Iterable, Iterator, Mapping
 from typing import NamedTuple
 
+from k8sedu.kube.api.matching.node_affinity import matches_node
+from k8sedu.kube.api.matching.taints import tolerates
+from k8sedu.kube.api.objects.cluster import Node
 from k8sedu.kube.api.objects.pod import ContainerPort, Pod
 from k8sedu.kube.api.pod_resources import pod_requests, whole
 
@@ -67,6 +70,31 @@ def asked_by(pod: Pod) -> dict[str, int]:
     slots.
     """
     return {PODS: 1, **whole(pod_requests(pod))}
+
+
+def failed_predicate(pod: Pod, node: Node | None, *, is_port_taken: bool) -> str:
+    """Return the name of the first check, apart from resources, that a new Pod fails, or "".
+
+    >>> pod = Pod.of({"spec": {"nodeSelector": {"disk": "ssd"}}})
+    >>> failed_predicate(pod, Node(), is_port_taken=False)
+    'NodeAffinity'
+
+    Args:
+        pod: the Pod.
+        node: its node; if the kubelet cannot read it, labels and taints are not checked.
+        is_port_taken: whether another Pod uses one of its host ports.
+    """
+    if node is not None and not matches_node(pod, node):
+        return "NodeAffinity"
+    if is_port_taken:
+        return "NodePorts"
+    # Only the scheduler looks at `NoSchedule`.
+    taints = () if node is None else node.spec.taints
+    is_repelled = any(
+        taint.effect == "NoExecute" and not tolerates(pod.spec.tolerations, taint)
+        for taint in taints
+    )
+    return "TaintToleration" if is_repelled else ""
 
 
 def has_port_conflict(pod: Pod, others: Iterable[Pod]) -> bool:

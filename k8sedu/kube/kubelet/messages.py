@@ -27,6 +27,16 @@ NODE_HAD_CONDITION = "The node had condition: [{conditions}]. "
 PORTS_TAKEN = (
     "Predicate NodePorts failed: node(s) didn't have free ports for the requested pod ports"
 )
+FAILED_PREDICATES = {
+    "NodeAffinity": (
+        "Predicate NodeAffinity failed: node(s) didn't match Pod's node affinity/selector"
+    ),
+    "NodePorts": PORTS_TAKEN,
+    "TaintToleration": (
+        "Predicate TaintToleration failed: node(s) had taints that the pod didn't tolerate"
+    ),
+}
+"""The reason for which a kubelet rejects a Pod → its message."""
 VOLUME_OVER_LIMIT = 'Usage of EmptyDir volume "{volume}" exceeds the limit "{limit}". '
 POD_OVER_LIMIT = "Pod ephemeral local storage usage exceeds the total limit of containers {limit}. "
 CONTAINER_OVER_LIMIT = (

@@ -18,8 +18,10 @@ from functools import partial
 from random import Random
 from typing import NamedTuple
 
+from k8sedu.kube.api.objects.cluster import Node
 from k8sedu.kube.api.objects.pod import Pod, PodStatus
 from k8sedu.kube.api.quantity import Quantity
+from k8sedu.kube.kubelet.admission import failed_predicate
 from k8sedu.kube.kubelet.allocation_manager import AllocationManager
 from k8sedu.kube.kubelet.behavior import Behavior
 from k8sedu.kube.kubelet.configuration import anything
@@ -29,7 +31,7 @@ from k8sedu.kube.kubelet.eviction_monitor import EvictionMonitor
 from k8sedu.kube.kubelet.image_gc import ImageRecords
 from k8sedu.kube.kubelet.known_images.http import HttpRequest, HttpResponse
 from k8sedu.kube.kubelet.memory import NodeMemory
-from k8sedu.kube.kubelet.messages import NODE_HAD_CONDITION, PORTS_TAKEN
+from k8sedu.kube.kubelet.messages import FAILED_PREDICATES, NODE_HAD_CONDITION
 from k8sedu.kube.kubelet.phase import FINISHED
 from k8sedu.kube.kubelet.pleg import LIST_MS
 from k8sedu.kube.kubelet.port_server import is_reachable, page_status, respond
@@ -146,7 +148,9 @@ class PodWorkers:
 
     # -- Pods are created, changed and deleted -----------------------------------------------------
 
-    def update(self, pod: Pod, *, now_ms: int, pod_ip: str = "") -> list[Happening]:
+    def update(
+        self, pod: Pod, *, now_ms: int, pod_ip: str = "", node: Node | None = None
+    ) -> list[Happening]:
         """Accept a new or changed Pod from the API server. If the kubelet rejects a new Pod, return
         the rejection.
 
@@ -154,6 +158,7 @@ class PodWorkers:
             pod: the object.
             now_ms: the time.
             pod_ip: the address of its sandbox, if the Pod is new.
+            node: the node, whose labels and taints must suit a new Pod.
         """
         uid = pod.metadata.uid
         if uid in self.workers:
@@ -161,12 +166,12 @@ class PodWorkers:
         if pod.metadata.deletion_timestamp is None:
             if pod.status.phase in FINISHED:
                 return []
-            if refused := self._refusal(pod):
+            if refused := self._refusal(pod, node):
                 return [Happening(uid, done) for done in refused]
         self.adopt(pod, self.new_runtime(uid), now_ms=now_ms, pod_ip=pod_ip)
         return []
 
-    def _refusal(self, pod: Pod) -> tuple[ContainerEvent, Reported] | None:
+    def _refusal(self, pod: Pod, node: Node | None) -> tuple[ContainerEvent, Reported] | None:
         """Return why a new Pod is rejected, or None if it is admitted."""
         if not self.eviction.manager.admits(pod):
             return refusal(
@@ -175,7 +180,8 @@ class PodWorkers:
         missing = self.allocation.insufficient(pod)
         if missing is not None:
             return refusal(missing.reason, missing.message)
-        return refusal("NodePorts", PORTS_TAKEN) if self.allocation.has_port_conflict(pod) else None
+        reason = failed_predicate(pod, node, is_port_taken=self.allocation.has_port_conflict(pod))
+        return refusal(reason, FAILED_PREDICATES[reason]) if reason else None
 
     def _change(self, pod: Pod, now_ms: int) -> list[Happening]:
         """Update a running Pod. If the Pod requests more than the node has left, the Pod is not

@@ -163,15 +163,16 @@ class Kubelet:
             self.pods[uid]
         ):  # a mirror Pod only represents a static Pod
             self.pods[uid] = pod
-        if is_new:
-            self._learn_resources(pod)
+        node = self._read_node() if is_new else None
+        if node is not None:
+            self._learn_resources(pod, node)
         ip = self._address_for(pod) if is_new else ""
         probed, now_ms = with_probes(pod, self.cluster.scenario), self.cluster.now_ms
         happened = []
         if is_new and has_earlier_runs(pod):
             resume(self.workers, probed, now_ms=now_ms, pod_ip=ip)
         else:
-            happened = self.workers.update(probed, now_ms=now_ms, pod_ip=ip)
+            happened = self.workers.update(probed, now_ms=now_ms, pod_ip=ip, node=node)
         if uid not in self.workers.workers:  # admission rejected the Pod
             self._release(uid)
         elif is_new or has_new_image or pod.spec.ephemeral_containers:
@@ -186,16 +187,22 @@ class Kubelet:
                     self.addresses.release(uid)
         return self.addresses.allocate(pod.metadata.uid, earlier=pod.status.pod_ip)
 
-    def _learn_resources(self, pod: Pod) -> None:
+    def _read_node(self) -> Node | None:
+        """Return the node's object, or None if the API server does not provide it. A real kubelet
+        has the object in its cache, so this does not count as a request.
+        """
+        try:
+            node: Node = self.connection.server.get(Node, self.name)
+        except ApiError:
+            return None
+        return node
+
+    def _learn_resources(self, pod: Pod, node: Node) -> None:
         """Read the node's resources again if a Pod requests one that the node did not have when it
         was registered, such as a device.
         """
         allocatable = self.workers.allocation.allocatable
         if allocatable is not None and any(name not in allocatable for name in asked_by(pod)):
-            try:
-                node = self.connection.get(Node, self.name)
-            except ApiError:
-                return
             self.workers.allocation.allocatable = whole(node.status.allocatable)
 
     def forget(self, pod: Pod) -> None:

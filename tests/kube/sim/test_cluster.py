@@ -120,6 +120,31 @@ spec: {{nodeName: node-1, containers: [{{name: c, image: c, resources: {{request
     assert sorted(pod.phase for pod in frame.pods.values()) == ["OutOfcpu", "Running"]
 
 
+@pytest.mark.parametrize(
+    ("command", "field", "outcome"),
+    [
+        ("label node node-2 disk=ssd", "nodeSelector: {disk: ssd}", "NodeAffinity"),
+        ("label node node-1 disk=ssd", "nodeSelector: {disk: ssd}", "Running"),
+        ("taint node node-1 a=b:NoSchedule", "tolerations: []", "Running"),
+        ("taint node node-1 a=b:NoExecute", "tolerations: []", "TaintToleration"),
+        ("taint node node-1 a=b:NoExecute", "tolerations: [{key: a, value: b}]", "Running"),
+    ],
+)
+def test_a_kubelet_checks_labels_and_taints(command: str, field: str, outcome: str) -> None:
+    """`nodeName` bypasses the scheduler, but not a node selector or a `NoExecute` taint."""
+    spec = f"{{nodeName: node-1, {field}, containers: [{{name: c, image: c}}]}}"
+    trace = kube.simulate(
+        {"a.yaml": f"apiVersion: v1\nkind: Pod\nmetadata: {{name: a}}\nspec: {spec}"},
+        commands=[
+            f"at 0s {command}",
+            "at 1s stop kube-controller-manager",
+            "at 2s apply -f a.yaml",
+        ],
+        duration_s=8,
+    )
+    assert [pod.phase for pod in trace[-1].frame.pods.values()] == [outcome]
+
+
 def test_a_drain_asks_again_when_its_budget_allows_more() -> None:
     """Each eviction reduces the allowed disruptions, and the disruption controller updates them
     when the replacement is running.
