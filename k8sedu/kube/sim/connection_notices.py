@@ -2,11 +2,11 @@
 
 from __future__ import annotations
 
-from k8sedu.kube.kubelet.image_servers.servers import server_of
+from k8sedu.kube.kubelet.image_servers.servers import SERVERS, server_of
 from k8sedu.kube.kubelet.port_server import listener
 from k8sedu.kube.kubelet.registry import is_placeholder
 from k8sedu.kube.kubelet.server import inside
-from k8sedu.kube.kubelet.shell import redis
+from k8sedu.kube.kubelet.shell import nginx, redis
 from k8sedu.kube.kubelet.worker import PodWorker
 
 
@@ -29,6 +29,10 @@ def connection_notices(
     notices += (
         f"this simulation {guess}" for guess in redis.simplifications(target.inside, target.words)
     )
+    if target.server is SERVERS["nginx"]:
+        notices += (
+            f"this simulation {guess}" for guess in nginx.simplifications(target.inside, port)
+        )
     if is_tls:
         notices.append(
             f"this simulation assumes that port {port} speaks TLS with a valid certificate"

@@ -2,6 +2,8 @@
 
 from __future__ import annotations
 
+import json
+
 import pytest
 
 from k8sedu.kube.kubelet.shell.ignored_options import CHECKED, ignored_options
@@ -124,3 +126,37 @@ def test_nslookup_names_the_server_in_resolv_conf() -> None:
     for name in ("own", "client"):
         address = cluster.run(name, "grep nameserver /etc/resolv.conf").split()[1]
         assert cluster.run(name, "nslookup web").split()[:2] == ["Server:", address]
+
+
+@pytest.mark.parametrize(
+    "options", ["--tls-max 1.2 web", "web --tls-max 1.2", "--tls-max 1.2 --tlsv1.2 http://web"]
+)
+def test_the_value_of_an_unknown_option_is_not_the_url(served: Served, options: str) -> None:
+    """The request goes to the server, and the notice names the option."""
+    assert "Welcome to nginx" in served.run("client", f"curl -s {options}")
+    assert "ignores --tls-max" in served.notices("client", f"curl -s {options}")
+
+
+def test_a_client_learns_what_nginx_ignores() -> None:
+    """The notice comes with the response that may be wrong."""
+    site = (
+        r'server { listen 80; index index.html; return 200 "a\n\"b\""; }'
+        " server { listen 3000 ssl; ssl_protocols TLSv1.3; location / { deny all; } }"
+        " server { listen 3001; location ~ php { return 200 $host; } }"
+        " server { listen 8080; server_name a; } server { listen 8080; server_name b; }"
+    )
+    settings = {"apiVersion": "v1", "kind": "ConfigMap", "metadata": {"name": "site"}}
+    served = Served(
+        json.dumps(settings | {"data": {"default.conf": site}}),
+        mounted("web", "nginx", {"/etc/nginx/conf.d": {"configMap": {"name": "site"}}}),
+    )
+    assert served.run("client", "wget -qO- web") == 'a\n"b"'
+    assert not served.notices("client", "wget -qO- web")
+    expected = [
+        (3000, "ignores ssl_protocols, deny in"),
+        (3000, "plain HTTP with status 400"),
+        (3001, "ignores regular expressions, variables in"),
+        (8080, "ignores server_name"),
+    ]
+    for port, notice in expected:
+        assert notice in served.notices("client", f"wget -qO- web:{port}")

@@ -2,7 +2,8 @@
 change: `listen`, `root`, `return` and `proxy_pass`.
 
 Source: nginx.org, "ngx_http_core_module", "ngx_http_rewrite_module" and "ngx_http_proxy_module".
-Left out: all other directives, variables, and locations with regular expressions.
+Left out: all other directives, TLS, variables, and locations with regular expressions. A client
+gets a notice if its site uses them.
 """
 
 from __future__ import annotations
@@ -26,7 +27,11 @@ from k8sedu.kube.kubelet.shell.shell import Inside, Output
 
 Directive: TypeAlias = "tuple[tuple[str, ...], tuple[Directive, ...]]"
 """The words of a directive, and the directives in its block."""
-TOKEN = re.compile(r"""#[^\n]*|"([^"]*)"|'([^']*)'|([{};])|([^\s{};]+)""")
+TOKEN = re.compile(r"""#[^\n]*|"((?:[^"\\]|\\.)*)"|'((?:[^'\\]|\\.)*)'|([{};])|([^\s{};]+)""")
+ESCAPES = {"n": "\n", "r": "\r", "t": "\t", '"': '"', "'": "'", "\\": "\\"}
+FOLLOWED = {"listen", "location", "proxy_pass", "return", "root"}
+WITHOUT_EFFECT = {"access_log", "error_log", "error_page", "server_name"}
+"""The directives that do not change which page a single site serves."""
 SITES, MAIN = "/etc/nginx/conf.d", "/etc/nginx/nginx.conf"
 ROOT, PORT = "/usr/share/nginx/html", 80
 KINDS = {
@@ -51,11 +56,15 @@ def read_configuration(text: str) -> tuple[Directive, ...]:
     ((('server',), ((('listen', '8080'), ()),)),)
     """
     tokens = (
-        (found[3] or "", found[1] or found[2] or found[4] or "")
+        (found[3] or "", _unescape(found[1] or found[2] or found[4] or ""))
         for found in TOKEN.finditer(text)
         if not found[0].startswith("#")
     )
     return tuple(_block(tokens))
+
+
+def _unescape(word: str) -> str:
+    return re.sub(r"\\(.)", lambda found: ESCAPES.get(found[1], found[0]), word)
 
 
 def _block(tokens: Iterator[tuple[str, str]]) -> Iterator[Directive]:
@@ -109,6 +118,30 @@ def is_private(inside: Inside, port: int) -> bool:
     ]
     is_default = port == PORT and any(not any(_ports(site.directives)) for site in sites(inside))
     return bool(hosts) and not is_default and all(map(is_loopback, hosts))
+
+
+def simplifications(inside: Inside, port: int) -> Iterator[str]:
+    """Yield what the response on a port leaves out, as sentences without their subject."""
+    listening = [site for site in sites(inside) if port in site.ports]
+    if len(listening) > 1:
+        yield f"ignores server_name, and lets the first server block of nginx answer on port {port}"
+    for site in listening[:1]:
+        if ignored := ", ".join(dict.fromkeys(_ignored(site.directives))):
+            yield f"ignores {ignored} in the configuration of nginx"
+        if any("ssl" in words and port in _ports(((words, ()),)) for words, _ in site.directives):
+            yield f"has no TLS; on port {port}, a real nginx answers plain HTTP with status 400"
+
+
+def _ignored(block: tuple[Directive, ...]) -> Iterator[str]:
+    for words, inner in block:
+        name = words[0] if words else "location"
+        if name == "location" and {"~", "~*"}.intersection(words):
+            yield "regular expressions"
+        elif name in FOLLOWED and any("$" in word for word in words):
+            yield "variables"
+        elif name not in FOLLOWED | WITHOUT_EFFECT and words[:2] != ("index", "index.html"):
+            yield name
+        yield from _ignored(inner)
 
 
 def answer(inside: Inside, request: HttpRequest, port: int) -> HttpResponse:

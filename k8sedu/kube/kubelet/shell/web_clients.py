@@ -115,14 +115,19 @@ def read_call(words: list[str]) -> Call | None:
 
 
 def _options(program: str, words: list[str]) -> tuple[dict[str, list[str]], list[str]]:
-    """Return the options with their values, and the other words."""
+    """Return the options with their values, and the other words. A word after an unknown long
+    option may be its value, as in `--tls-max 1.2`, so such words come last.
+    """
     options, plain, left = dict[str, list[str]](), list[str](), list(words)
+    doubtful: list[str] = []
     while left:
         word = left.pop(0)
         if word.startswith("--"):
             name, sign, value = word[2:].partition("=")
             if not sign and name in LONG_VALUES and left:
                 value = left.pop(0)
+            elif not sign and name not in NAMES.values() and left and not left[0].startswith("-"):
+                doubtful.append(left.pop(0))
             options.setdefault(name, []).append(value)
         elif word.startswith("-") and len(word) > 1:
             letters = word[1:]
@@ -134,7 +139,7 @@ def _options(program: str, words: list[str]) -> tuple[dict[str, list[str]], list
                 options.setdefault(NAMES.get(letter, letter), []).append(value)
         else:
             plain.append(word)
-    return options, plain
+    return options, [*plain, *sorted(doubtful, key=lambda word: "://" not in word)]
 
 
 def printed(call: Call, response: HttpResponse) -> tuple[str, str, int]:
