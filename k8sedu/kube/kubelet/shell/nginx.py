@@ -129,7 +129,7 @@ def simplifications(inside: Inside, port: int) -> Iterator[str]:
         if ignored := ", ".join(dict.fromkeys(_ignored(site.directives))):
             yield f"ignores {ignored} in the configuration of nginx"
         if any("ssl" in words and port in _ports(((words, ()),)) for words, _ in site.directives):
-            yield f"has no TLS; on port {port}, a real nginx answers plain HTTP with status 400"
+            yield f"ignores ssl on port {port}; a real nginx answers plain HTTP with status 400"
 
 
 def _ignored(block: tuple[Directive, ...]) -> Iterator[str]:
