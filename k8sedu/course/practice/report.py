@@ -25,6 +25,7 @@ LEGEND = Words(
     "每达成一个目标，得到这道题的一份分数；破坏一个原本成立的条件，扣掉一份。每道题最低为零分。",
 )
 POINTS = Words("{:g} of {} points", "{:g} 分（满分 {} 分）")
+GROUP = Words("{:3}%  {} (tasks solved: {} of {})", "{:3}%  {}（完成 {} 题，共 {} 题）")
 TOTAL = Words("Total: {}", "合计：{}")
 SOLUTION = Words("Solution:", "解法：")
 REPLAY = Words("Replay: {}", "回放：{}")
@@ -55,6 +56,7 @@ def report(works: Mapping[str, Work]) -> Iterator[str]:
         yield f"\n{number}. {work.task.title.in_()} ({name}): {percent(scores[-1:])}%, {earned}"
         for share, (check, problem) in zip(grade.shares, grade.verdict.problems, strict=True):
             yield f"{share:>7} {'✗' if problem else '✓'} {(problem or check.name).in_()}"
+        yield from (f"{'':7} {note.in_()}" for note in grade.verdict.notes)
         if grade.credit < 1:
             yield textwrap.indent("\n".join(_review(name, work, grade.verdict)), "   ")
     yield from _summary(scores)
@@ -86,7 +88,7 @@ def _summary(scores: Sequence[Score]) -> Iterator[str]:
     for group, title in GROUPS.items():
         if members := [score for score in scores if score.task.group == group]:
             solved = sum(score.credit == 1 for score in members)
-            yield f"{solved}/{len(members)}  {percent(members):3}%  {title.in_()}"
+            yield GROUP.in_().format(percent(members), title.in_(), solved, len(members))
     total = percent(scores)
     outcome = PASSED if total >= PASS_MARK else FAILED
     yield f"\n{TOTAL.in_().format(_points(scores))}"

@@ -38,7 +38,7 @@ LAST = Words(
     "这是最后一题。用 `tasks` 列出所有题目，用 `quit` 交卷。",
 )
 FIRST = Words("This is the first task.", "这是第一题。")
-POINTS = Words("{:2} of {} points", "{:2}/{} 分")
+POINTS = Words("worth {:2} of {} points", "分值 {:2}（共 {} 分）")
 UNOPENED = Words(" (not opened yet)", "（尚未打开）")
 
 

@@ -215,6 +215,19 @@ class Attempt(NamedTuple):
             if seconds > 0:
                 yield seconds, frame
 
+    def stuck_rollouts(self) -> list[str]:
+        """Return the Deployments whose template the student has changed, and that still have old
+        Pods after the cluster has settled.
+        """
+        stuck = []
+        for name in self.end.named("Deployment "):
+            template = self.end.get(name, "spec", "template")
+            status = self.end.get(name, "status", default={})
+            has_old_pods = status.get("replicas", 0) > status.get("updatedReplicas", 0)
+            if has_old_pods and template != self.begin.get(name, "spec", "template"):
+                stuck.append(name)
+        return stuck
+
     def harmed(self, *names: str) -> str:
         """Return the first of these objects that was deleted, replaced or changed in its contents
         or labels, even for a moment, or an empty string if none of them was.

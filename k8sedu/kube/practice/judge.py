@@ -40,10 +40,29 @@ class Verdict(NamedTuple):
         return all(problem is None for _, problem in self.problems)
 
     def __str__(self) -> str:
-        """Return one line for each check: its name if it passes, otherwise the problem."""
-        return "\n".join(
+        """Return one line for each check: its name if it passes, otherwise the problem. The notes
+        follow.
+        """
+        lines = [
             f"✓ {check.name.in_()}" if problem is None else f"✗ {problem.in_()}"
             for check, problem in self.problems
+        ]
+        return "\n".join([*lines, *(note.in_() for note in self.notes)])
+
+    @property
+    def notes(self) -> tuple[Words, ...]:
+        """What the student must know to understand the problems. If a change never reached the
+        running Pods, a problem describes the old Pods and not the student's manifest.
+        """
+        if self.holds:
+            return ()
+        return tuple(
+            Words(
+                f"Note: the rollout of your change to {name} did not finish, so old Pods were"
+                " checked, too.",
+                f"注意：你对 {name} 的改动没有完成上线，所以检查的对象里还有旧 Pod。",
+            )
+            for name in self.attempt.stuck_rollouts()
         )
 
     @property

@@ -42,12 +42,14 @@ def test_an_exam_from_start_to_report(
     assert sum("NotFound" in text for text in said) == 1
     assert sum("Time is up." in text for text in said) == 1
     assert works["one-letter"].lines == ()
+    assert any("→  2  worth  3 of 6 points" in text for text in said)
 
     text = "\n".join(report(works))
     solved, missed = (work.task for work in works.values())
     share = 100 * solved.minutes // (solved.minutes + missed.minutes)
     assert f"Score: {share}%. Pass mark: 66%." in text
     assert "(undo): 100%" in text
+    assert "100%  Workloads (tasks solved: 1 of 1)" in text
     assert "(one-letter): 0%" in text
     assert text.count("Solution:") == 1
     assert "✗" in text

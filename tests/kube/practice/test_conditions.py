@@ -7,7 +7,14 @@ import pytest
 from k8sedu import kube
 from k8sedu.kube.practice.catalog import find
 from k8sedu.kube.practice.judge import draw, judge
-from k8sedu.kube.practice.manifests import claim, manifest, patch, patch_pods, with_disk
+from k8sedu.kube.practice.manifests import (
+    claim,
+    manifest,
+    patch,
+    patch_container,
+    patch_pods,
+    with_disk,
+)
 
 pytestmark = pytest.mark.slow
 SEED = 1
@@ -106,7 +113,7 @@ FALSE_TICKS = [
         "mapper keeps running",
     ),
     ("waiting-for-a-name", waiting("true"), "new Pods wait until events responds"),
-    ("wrong-class", "apply -f small.yaml\napply -f wiki-other.yaml", "wiki has a disk"),
+    ("wrong-class", "apply -f small.yaml\napply -f wiki-other.yaml", "wiki has its own 5 GiB disk"),
     ("wrong-class", "delete pvc notes --wait=false", "no harm to notes"),
     (
         "yesterdays-password",
@@ -161,6 +168,26 @@ def test_an_unusual_right_answer_passes(name: str, commands: str) -> None:
     """The judge looks at the result, not at how close it is to the model solution."""
     verdict = kube.solves(name, commands, seed=SEED, files=FILES)
     assert verdict.holds, verdict
+
+
+READ_ONLY = patch_container("sensor", securityContext={"readOnlyRootFilesystem": True})
+REASONS = [
+    ("wrong-class", "delete pvc wiki\ncreate -f default.yaml", "is a folder on a node"),
+    ("ready-too-early", "delete deployment web", "There is no Deployment web."),
+    ("the-file-stays", "delete deployment bakery", "The app cannot read /texts/"),
+    ("not-as-root", READ_ONLY, "your change to Deployment sensor did not finish"),
+]
+
+
+@pytest.mark.parametrize(("name", "commands", "reason"), REASONS, ids=[row[0] for row in REASONS])
+def test_a_failure_names_its_real_reason(name: str, commands: str, reason: str) -> None:
+    """The sentence agrees with what the student sees in the cluster."""
+    assert reason in str(kube.solves(name, commands, seed=SEED))
+
+
+def test_a_rollout_that_was_stuck_at_the_start_has_no_note() -> None:
+    """The note is about the student's own change."""
+    assert kube.solves("one-letter", "", seed=SEED).notes == ()
 
 
 def test_the_spans_cover_the_whole_time() -> None:

@@ -408,7 +408,7 @@ def test_a_folder_of_the_node_is_not_a_disk() -> None:
     }
     text = manifest("PersistentVolume", "p", f"spec: {json.dumps(fields)}")
     verdict = verdict_of("wrong-class", "apply -f x.yaml", text=text)
-    assert "has no 5 GiB disk" in verdict
+    assert "is a folder on a node" in verdict
     assert "now uses `hostPath`" in verdict
 
 

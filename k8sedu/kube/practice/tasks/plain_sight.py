@@ -11,6 +11,9 @@ from k8sedu.kube.practice.manifests import deployment, patch, service, together
 from k8sedu.kube.practice.task import Check, Mistake, Task
 from k8sedu.language import Words
 
+# A terminating Pod still shows the password, and the judge looks only after it has gone.
+HIDDEN = Words("the password is hidden once the old Pods are gone", "旧 Pod 消失后，密码不再可见")
+
 
 def task(random: Random) -> Task:
     """Return the task: hide the password from users who may read Deployments."""
@@ -80,7 +83,7 @@ def task(random: Random) -> Task:
         afterwards=f"at 1s exec deploy/{app} -- env",
         watch_s=10,
         checks=(
-            Check(Words("the password is hidden", "谁也看不到密码"), hidden),
+            Check(HIDDEN, hidden),
             Check(Words(f"{app} still has it", f"{app} 仍然能得到它"), known),
             nothing_is_lost(app),
         ),
@@ -116,7 +119,7 @@ def task(random: Random) -> Task:
                 f"""
                 at 5s {secret}
                 at 10s set env deployment/{app} --from=secret/{app}""",
-                ("the password is hidden",),
+                (HIDDEN.en,),
             ),
             Mistake(
                 Words(

@@ -18,7 +18,10 @@ def task(random: Random) -> Task:
     probe = {"httpGet": {"path": "/", "port": port}, "periodSeconds": 2}
 
     def is_still_old(attempt: Attempt) -> Words | None:
-        image = familiar_image(attempt.end.container(f"Deployment {app}") or {"image": "?"})
+        container = attempt.end.container(f"Deployment {app}")
+        if not container:
+            return Words(f"There is no Deployment {app}.", f"没有 Deployment {app}。")
+        image = familiar_image(container)
         if image == f"{app}:1":
             return None
         return Words(

@@ -27,6 +27,10 @@ def task(random: Random) -> Task:
                 f"ConfigMap {app} 里不再是改正后的内容。",
             )
         said = attempt.answer
+        if attempt.printed[-1].exit:
+            return Words(
+                f"The app cannot read /texts/{file}: {said}", f"程序读不到 /texts/{file}：{said}"
+            )
         if f"until {third}" in said:
             return None
         return Words(

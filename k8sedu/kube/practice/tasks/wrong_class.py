@@ -4,6 +4,7 @@ from __future__ import annotations
 
 from collections.abc import Iterator
 from random import Random
+from typing import Any
 
 from k8sedu.kube.api.quantity import Quantity
 from k8sedu.kube.practice.attempt import Attempt, State
@@ -13,17 +14,25 @@ from k8sedu.kube.practice.task import Check, Mistake, Task
 from k8sedu.language import Words
 
 
-def disks(state: State, app: str) -> Iterator[tuple[str, int]]:
-    """Yield the disks that an app mounts, each with its name at the provider and its size in bytes.
-    A folder on a node is not a disk: nothing enforces its size, and it does not follow the Pod.
-    """
+def volumes(state: State, app: str) -> Iterator[dict[str, Any]]:
+    """Yield the spec of each PersistentVolume that an app mounts."""
     workload = f"Deployment {app}"
     mounted = {mount["name"] for mount in state.container(workload).get("volumeMounts", ())}
     for volume in state.get(workload, "spec", "template", "spec", "volumes", default=()):
         claim_name = volume.get("persistentVolumeClaim", {}).get("claimName")
         name = state.get(f"PersistentVolumeClaim {claim_name}", "spec", "volumeName")
         spec = state.get(f"PersistentVolume {name}", "spec", default={})
-        if "csi" in spec and volume["name"] in mounted:
+        if spec and volume["name"] in mounted:
+            yield spec
+
+
+def disks(state: State, app: str) -> Iterator[tuple[str, int]]:
+    """Yield the disks that an app mounts, each with its name at the provider and its size in bytes.
+
+    A folder on a node is not a disk: nothing enforces its size, and it does not follow the Pod.
+    """
+    for spec in volumes(state, app):
+        if "csi" in spec:
             yield spec["csi"]["volumeHandle"], Quantity(spec["capacity"]["storage"]).value
 
 
@@ -36,6 +45,11 @@ def task(random: Random) -> Task:
         taken = dict(disks(attempt.begin, old))
         if any(size >= 5 * 2**30 for name, size in disks(attempt.after, new) if name not in taken):
             return None
+        if any("hostPath" in spec for spec in volumes(attempt.after, new)):
+            return Words(
+                f"The volume of {new} is a folder on a node (`hostPath`), not a disk.",
+                f"{new} 的卷是节点上的目录（`hostPath`），不是磁盘。",
+            )
         return Words(f"{new} has no 5 GiB disk of its own.", f"{new} 没有自己的 5 GiB 磁盘。")
 
     def program(name: str, disk: str = "") -> str:
@@ -66,6 +80,7 @@ def task(random: Random) -> Task:
         },
         hidden_files={
             "disk.yaml": claim(new),
+            "default.yaml": claim(new).replace("  storageClassName: disks\n", ""),
             "borrowed.yaml": program(new, disk=old),
         },
         prepare=f"""
@@ -74,7 +89,7 @@ def task(random: Random) -> Task:
         begin_s=40,
         checks=(
             pods_are_ready(new, 1),
-            Check(Words(f"{new} has a disk", f"{new} 有自己的磁盘"), durable),
+            Check(Words(f"{new} has its own 5 GiB disk", f"{new} 有自己的 5 GiB 磁盘"), durable),
             is_unharmed(Words(old, old), (f"PersistentVolumeClaim {old}", f"Pod {old}-")),
         ),
         hints=(
@@ -95,8 +110,7 @@ def task(random: Random) -> Task:
         solution=f"""
             at 5s describe pvc {new}
             at 10s get storageclass
-            at 40s delete pvc {new} --wait=false
-            at 41s delete pods -l app={new}
+            at 40s delete pvc {new}
             at 45s create -f disk.yaml""",
         mistakes=(
             Mistake(
@@ -106,7 +120,16 @@ def task(random: Random) -> Task:
                     f"让 {new} 用 {old} 的 PVC。那块磁盘挂在 {old} 所在的节点上，存的是 {old} 的数据。",
                 ),
                 "at 10s apply -f borrowed.yaml",
-                (f"{new} has a disk",),
+                (f"{new} has its own 5 GiB disk",),
+            ),
+            Mistake(
+                Words(
+                    "Omit `storageClassName`. The claim is bound, but this cluster's default class"
+                    " provides folders on a node.",
+                    "不写 `storageClassName`。PVC 能绑定，但这个集群的默认存储类提供的是节点上的目录。",
+                ),
+                f"at 10s delete pvc {new}\nat 15s create -f default.yaml",
+                (f"{new} has its own 5 GiB disk",),
             ),
             Mistake(
                 Words(
@@ -118,9 +141,9 @@ def task(random: Random) -> Task:
             ),
         ),
         lesson=Words(
-            "Safer: if `kubectl get storageclass` marks a class as `(default)`, omit"
-            " `storageClassName`. The manifest then works on any cluster that has a default.",
-            "更稳妥：如果 `kubectl get storageclass` 里有标着 `(default)` 的存储类，就不写 "
-            "`storageClassName`。这样的清单在任何有默认存储类的集群上都能用。",
+            "Remember: a claim without `storageClassName` gets the default class, which differs"
+            " from cluster to cluster. Check its `PROVISIONER` in `kubectl get storageclass`.",
+            "记住：不写 `storageClassName` 的 PVC 会使用默认存储类，而各个集群的默认存储类并不相同。"
+            "先用 `kubectl get storageclass` 看看它的 `PROVISIONER`。",
         ),
     )

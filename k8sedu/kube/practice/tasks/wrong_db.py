@@ -29,8 +29,8 @@ def task(random: Random) -> Task:
         if any(name in said for name in pods):
             return None
         return Words(
-            f"{app} does not reach the database in {old}. The response: {said or 'none'}",
-            f"{app} 没有连到 {old} 里的数据库。得到的回应：{said or '没有'}",
+            f"{app} does not reach the database in {old}. The test printed: {said or 'nothing'}",
+            f"{app} 没有连到 {old} 里的数据库。测试的输出：{said or '没有'}",
         )
 
     env = f"env: [{{name: DB, value: {db}}}]"
