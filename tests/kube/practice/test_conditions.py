@@ -70,7 +70,11 @@ FALSE_TICKS = [
         "create rolebinding x -n mail --role=x --user=helpdesk",
         "helpdesk cannot write, read Secrets, or see other namespaces",
     ),
-    ("tidy-robot", "delete rolebinding tidy\ndelete job report", "the robot deletes finished Jobs"),
+    (
+        "tidy-robot",
+        "delete rolebinding tidy\ndelete job report",
+        "the robot can find and delete Jobs",
+    ),
     ("undo", "delete service shop", "shop answers every request"),
     ("one-letter", "delete service gallery\napply -f gallery.yaml", "gallery loses no requests"),
     (

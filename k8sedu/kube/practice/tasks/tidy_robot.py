@@ -103,7 +103,7 @@ def task(random: Random) -> Task:
         checks=(
             nothing_is_lost(app, since="end"),
             pods_are_ready(app, 3),
-            Check(Words("the robot deletes finished Jobs", "机器人能清理已完成的 Job"), works),
+            Check(Words("the robot can find and delete Jobs", "机器人能找到并删除 Job"), works),
             Check(Words("the robot can list Pods", "机器人能列出 Pod"), looks),
             Check(Words("the robot cannot delete Pods", "机器人不能删除 Pod"), harmless),
         ),
@@ -138,7 +138,7 @@ def task(random: Random) -> Task:
                     "删掉机器人的 RoleBinding。已完成的 Job 越堆越多。",
                 ),
                 f"at 10s delete rolebinding {robot}",
-                ("the robot deletes finished Jobs",),
+                ("the robot can find and delete Jobs",),
             ),
             Mistake(
                 Words(
