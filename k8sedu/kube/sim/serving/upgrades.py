@@ -99,7 +99,12 @@ class WebSocket:
 
     def _send(self, event: Any) -> None:
         with self._sending:
-            self.connection.sendall(self._protocol.send(event))
+            if not self._is_closed:
+                self._is_closed = isinstance(event, self._events.CloseConnection)
+                self.connection.sendall(self._protocol.send(event))
+            elif isinstance(event, self._events.Message):
+                raise BrokenPipeError("the WebSocket is closed")
+            # Nothing may follow a close frame, not even the reply to a ping that has crossed it.
 
     def send(self, data: bytes) -> None:
         """Send a message."""
@@ -120,13 +125,11 @@ class WebSocket:
                 elif isinstance(event, self._events.Ping):
                     self._send(event.response())
                 elif isinstance(event, self._events.CloseConnection):
-                    if not self._is_closed:
-                        self._send(event.response())
+                    self._send(event.response())
                     return
 
     def close(self) -> None:
         """Close the connection."""
-        self._is_closed = True
         self._send(self._events.CloseConnection(code=1000))
 
 
