@@ -54,6 +54,7 @@ EXAMPLES: dict[str, tuple[dict[str, Any], dict[str, Any]]] = {
         },
         {},
     ),
+    "millibytes": ({"image": "nginx", "resources": {"limits": {"memory": "256m"}}}, {}),
     "one word": ({"image": "busybox", "command": ["sleep 3600"]}, {}),
     "only a shell": ({"image": "busybox"}, {}),
     "no such program": (
@@ -92,6 +93,7 @@ EXAMPLES: dict[str, tuple[dict[str, Any], dict[str, Any]]] = {
             "Unhealthy",
             "Liveness probe errored and resulted in unknown state: rpc error",
         ),
+        ("millibytes", "Failed", "memory limit too low?"),
         ("nobody listens", "Unhealthy", "connect: connection refused"),
         ("syntax", "Simplified", "does not support ${!a} in shell scripts, and assumes that"),
         (
@@ -120,6 +122,7 @@ def test_people_are_told_what_a_real_cluster_tells(name: str, reason: str, messa
     [
         ("liveness", [("Error", 137)]),
         ("memory", [("OOMKilled", 137)]),
+        ("millibytes", [("StartError", 128)]),
         ("one word", [("StartError", 128)]),
         ("only a shell", [("Completed", 0)]),
         ("no such program", []),

@@ -479,9 +479,10 @@ def test_pulls_probes_and_limits_that_may_fail_are_guesses() -> None:
         "answer gRPC probes": pod("d", "nginx", readinessProbe={"grpc": {"port": 80}}),
         "fits into 20Mi": pod("e", "mysql", env=password, resources=small),
         "passes no input": pod("f", "busybox", args=["sh", "-c", "read a; sleep 1d"], stdin=True),
+        "may fail there": pod("g", "nginx", resources={"limits": {"memory": "256m"}}),
     }
     served = Served(*doubtful.values(), pod("x", "nginx:1.25.99"), pod("y", "does-not-exist:1"))
-    for name, guess in zip("abdef", doubtful, strict=True):
+    for name, guess in zip("abdefg", doubtful, strict=True):
         assert guess in " ".join(served.guesses(name))
     assert all("Pull" in served.state(name) for name in "xy")
 

@@ -10,7 +10,7 @@ import re
 from collections.abc import Iterator, Mapping
 
 from k8sedu.kube.api.objects.pod import Container, Pod
-from k8sedu.kube.kubelet.known_images.failed_starts import PASSWORDS, lacks_password
+from k8sedu.kube.kubelet.known_images.failed_starts import PASSWORDS, lacks_memory, lacks_password
 from k8sedu.kube.kubelet.known_images.files import NGINX_LOGS, image_files
 from k8sedu.kube.kubelet.known_images.systems import security_of
 from k8sedu.kube.kubelet.known_images.tags import NEWEST
@@ -96,7 +96,9 @@ def _about_input(container: Container) -> Iterator[str]:
 def _about_memory(container: Container) -> Iterator[str]:
     limit = container.resources.limits.get("memory")
     enough = LARGE_BYTES if short_name(container.image) in LARGE else SMALL_BYTES
-    if limit is not None and limit.value < enough:
+    if lacks_memory(container):
+        yield f"creates the sandbox despite a memory limit of {limit}; a real node may fail there"
+    elif limit is not None and limit.value < enough:
         yield f'assumes that "{container.image}" fits into {limit}; it may really be OOMKilled'
 
 

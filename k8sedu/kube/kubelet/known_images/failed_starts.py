@@ -2,6 +2,7 @@
 
     image: mysql        or mariadb, without a variable for the password
     image: nginx        without root or CHOWN, with a read-only root file system, or twice in a Pod
+    any image           with a memory limit such as `256m`, does not even start
 
 A line can contain a time, in the format of `date`.
 
@@ -22,6 +23,8 @@ from k8sedu.kube.kubelet.known_images.systems import has_capability, user_of
 from k8sedu.kube.kubelet.non_root import is_official
 from k8sedu.kube.kubelet.registry import short_name
 
+FEWEST_BYTES = 2**20
+"""A smaller memory limit is a mistake in the unit, such as `256m`, and too small for runc."""
 NGINX = "%Y/%m/%d %T [emerg] 1#1:"
 FORBIDDEN = "failed (1: Operation not permitted)"
 MYSQL = ("MYSQL_ROOT_PASSWORD", "MYSQL_ALLOW_EMPTY_PASSWORD", "MYSQL_RANDOM_ROOT_PASSWORD")
@@ -148,6 +151,12 @@ def _without_pid_file(pod: Pod, container: Container) -> tuple[str, ...]:
     if user_of(pod, container):
         return (f'{NGINX} open() "{PID_FILE}" failed (13: Permission denied)',)
     return ()
+
+
+def lacks_memory(container: Container) -> bool:
+    """Return whether a container's memory limit is too small to start any program."""
+    limit = container.resources.limits.get("memory")
+    return limit is not None and 0 < limit.value < FEWEST_BYTES
 
 
 def lacks_password(container: Container) -> bool:

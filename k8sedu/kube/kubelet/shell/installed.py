@@ -14,6 +14,7 @@ Left out: programs that a script installs, such as `apk add curl`.
 from __future__ import annotations
 
 from k8sedu.kube.api.objects.pod import Container
+from k8sedu.kube.kubelet.known_images.failed_starts import lacks_memory
 from k8sedu.kube.kubelet.known_images.systems import system_of
 from k8sedu.kube.kubelet.registry import SYSTEMS, short_name
 from k8sedu.kube.kubelet.shell.builtin_commands import BUILTINS
@@ -83,10 +84,11 @@ BRIEF = {
 """Programs that exit quickly. In this simulation they do nothing."""
 EMPTY = {"coredns", "hello-world", "http-echo", "metrics-server", "pause", "whoami"}
 """Images that contain only their own program."""
-CREATE = (
+RUNC = (
     "failed to create containerd task: failed to create shim task: OCI runtime create failed: runc"
-    " create failed: unable to start container process: error during container init"
+    " create failed: unable to start container process"
 )
+CREATE = f"{RUNC}: error during container init"
 ELSEWHERE = {
     "git",
     "mongosh",
@@ -131,6 +133,8 @@ def start_problem(container: Container) -> str:
     >>> start_problem(Container(image="busybox", command=("sleep 3600",))).rpartition("init: ")[2]
     'exec: "sleep 3600": executable file not found in $PATH'
     """
+    if lacks_memory(container):
+        return f"{RUNC}: container init was OOM-killed (memory limit too low?)"
     words = (*container.command, *container.args)
     if not container.command and short_name(container.image) not in SYSTEMS:
         return ""
