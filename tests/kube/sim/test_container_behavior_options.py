@@ -33,6 +33,7 @@ def test_every_program_reports_an_option_that_it_does_not_know(program: str) -> 
 @pytest.mark.parametrize(
     ("command", "notice"),
     [
+        ("curl -s web web/other", 'requests only the first URL of "curl"'),
         ("curl --resolve shop:80:192.0.2.1 web", 'ignores --resolve in "curl"'),
         ("curl -su ann:key web", 'ignores -u in "curl"'),
         ("echo a | awk -v n=1 '{print n}'", 'ignores -v in "awk"'),

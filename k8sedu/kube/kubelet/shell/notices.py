@@ -24,6 +24,7 @@ from k8sedu.kube.kubelet.shell.installed import lacks
 from k8sedu.kube.kubelet.shell.shell import PARTLY_KNOWN, Inside, Output
 from k8sedu.kube.kubelet.shell.text_tools import options
 from k8sedu.kube.kubelet.shell.unknown_programs import NOT_FOUND
+from k8sedu.kube.kubelet.shell.web_clients import further_urls
 from k8sedu.kube.kubelet.volumes import spot_of
 
 WRAPPER = re.compile(r"command|env|exec|nohup|time|timeout|\w+=.*|[\d.]+[sm]?")
@@ -171,6 +172,8 @@ def _about_options(words: list[str]) -> Iterator[str]:
     name = words[0].rpartition("/")[2]
     if ignored := ", ".join(ignored_options(words)):
         yield f'this simulation ignores {ignored} in "{name}"'
+    elif further_urls(words):  # otherwise, the word may be the value of an ignored option
+        yield f'this simulation requests only the first URL of "{name}"'
 
 
 def _about_missing_files(

@@ -114,6 +114,17 @@ def read_call(words: list[str]) -> Call | None:
     return Call(program, scheme, host, port, request, options)
 
 
+def further_urls(words: list[str]) -> list[str]:
+    """Return the URLs after the first one. A command requests only the first.
+
+    >>> further_urls("curl -o a web http://db".split())
+    ['http://db']
+    """
+    if words[0] not in PROGRAMS:
+        return []
+    return _options(words[0], words[1:])[1][1:]
+
+
 def _options(program: str, words: list[str]) -> tuple[dict[str, list[str]], list[str]]:
     """Return the options with their values, and the other words. A word after an unknown long
     option may be its value, as in `--tls-max 1.2`, so such words come last.
