@@ -98,7 +98,7 @@ def task(random: Random) -> Task:
         checks=(
             pods_are_ready(app, 3),
             Check(Words(f"{key} has its old value", f"{key} 是原来的值"), same),
-            Check(Words("CURRENCY has its old value", "CURRENCY 是原来的值"), in_euros),
+            Check(Words("no Pod serves another CURRENCY", "没有 Pod 使用别的 CURRENCY"), in_euros),
             nothing_is_lost(app),
             is_unharmed(Words("the testers", "测试组"), (f"ConfigMap {app}-test",)),
         ),
