@@ -278,10 +278,16 @@ def verb_of(words: list[str]) -> tuple[str, list[str]]:
     ('rollout status', ['deployment/web', '-n', 'shop'])
     >>> verb_of(["--as", "ann", "get", "pods"])
     ('get', ['pods', '--as', 'ann'])
+    >>> verb_of(["-n", "shop", "exec", "web", "--", "ls", "-l"])
+    ('exec', ['web', '-n', 'shop', '--', 'ls', '-l'])
 
     Raises:
         CommandError: there is no such command.
     """
+    if "--" in words:  # the rest belongs to the container, so no flag may move there
+        end = words.index("--")
+        name, rest = verb_of(words[:end])
+        return name, [*rest, *words[end:]]
     while words and words[0].startswith("-"):  # move flags that come before the command to the end
         taken = 1 if "=" in words[0] or words[0] not in WITH_VALUE else 2
         words = (
