@@ -154,8 +154,13 @@ ports: [{name: https, port: 6443, protocol: TCP}]
 """The address behind the Service `kubernetes`, which is the machine of the API server."""
 
 
+def manifests(*, metrics: bool) -> str:
+    """Return the manifests of the programs and of the system's roles."""
+    roles = "".join(f"---\n{json.dumps(each)}\n" for each in (*system_roles(), *system_bindings()))
+    return f"{DNS}---\n{KUBE_PROXY}{API_ENDPOINTS}{METRICS * metrics}{roles}"
+
+
 def install(served: ServedCluster, *, metrics: bool) -> None:
     """Create the programs and the system's roles in a served cluster, as a line of its run."""
-    roles = "".join(f"---\n{json.dumps(each)}\n" for each in (*system_roles(), *system_bindings()))
-    served.live.files[FILE] = f"{DNS}---\n{KUBE_PROXY}{API_ENDPOINTS}{METRICS * metrics}{roles}"
+    served.live.files[FILE] = manifests(metrics=metrics)
     served.do(f"apply -f {FILE}")
