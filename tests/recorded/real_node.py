@@ -238,7 +238,7 @@ def main() -> None:
         asked.file.write_text("\n".join(map(Session.text, sessions)), encoding="utf-8")
     for session in sessions:
         if re.search(asked.only, session.title) and (found := list(differences(session))):
-            print(f"## {session.title}", *found, sep="\n")
+            print(f"## {session.title}", *found, sep="\n")  # noqa: T201 (a command)
 
 
 if __name__ == "__main__":

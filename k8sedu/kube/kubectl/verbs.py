@@ -271,6 +271,17 @@ def help_about(words: list[str]) -> list[str] | None:
     ]
 
 
+def _command_first(words: list[str]) -> list[str]:
+    """Move the flags that precede the command behind its arguments. They stay before `--`, because
+    the words after it belong to the container.
+    """
+    end = words.index("--") if "--" in words else len(words)
+    start = 0
+    while start < end and words[start].startswith("-"):
+        start += 2 if words[start] in WITH_VALUE else 1
+    return [*words[start:end], *words[:start], *words[end:]] if start < end else []
+
+
 def verb_of(words: list[str]) -> tuple[str, list[str]]:
     """Separate the command from its arguments.
 
@@ -284,17 +295,7 @@ def verb_of(words: list[str]) -> tuple[str, list[str]]:
     Raises:
         CommandError: there is no such command.
     """
-    if "--" in words:  # the rest belongs to the container, so no flag may move there
-        end = words.index("--")
-        name, rest = verb_of(words[:end])
-        return name, [*rest, *words[end:]]
-    while words and words[0].startswith("-"):  # move flags that come before the command to the end
-        taken = 1 if "=" in words[0] or words[0] not in WITH_VALUE else 2
-        words = (
-            [*words[taken:], *words[:taken]]
-            if any(not word.startswith("-") for word in words[taken:])
-            else []
-        )
+    words = _command_first(words)
     if not words:
         raise CommandError(f"no command, expected one of {', '.join(FIRST)}")
     first, second = words[0], SHORT.get(words[1], words[1]) if len(words) > 1 else ""
