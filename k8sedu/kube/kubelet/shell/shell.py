@@ -19,7 +19,7 @@ from typing import NamedTuple
 from k8sedu.kube.api.fields import EMPTY
 from k8sedu.kube.apiserver.services.pod_dns import pod_dns
 from k8sedu.kube.kubelet.guesses import Guesses
-from k8sedu.kube.kubelet.known_images.systems import folders
+from k8sedu.kube.kubelet.known_images.systems import folders, system_of
 from k8sedu.kube.kubelet.registry import IMAGE_FOLDERS, is_placeholder, knows_image
 from k8sedu.kube.kubelet.shell import proc
 from k8sedu.kube.kubelet.volumes import MADE_BY_RUNTIME, Files, Site, spot_of
@@ -106,6 +106,15 @@ class Inside(NamedTuple):
     def unused_pid(self) -> int:
         """The ID of the next process that starts."""
         return 1 + max((self.pid, *(process.pid for process in self.processes)))
+
+    @property
+    def is_gnu(self) -> bool:
+        """Whether programs word their errors as those of GNU do, not as BusyBox does."""
+        return self.files.now_ms is not None and system_of(self.site.container.image) == "debian"
+
+    def why(self, word: str) -> str:
+        """Return why a file cannot be read."""
+        return "Is a directory" if self.has_folder(word) else "No such file or directory"
 
     def path(self, word: str) -> str:
         """Return the absolute path.
