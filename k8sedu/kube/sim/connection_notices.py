@@ -2,6 +2,9 @@
 
 from __future__ import annotations
 
+import re
+from collections.abc import Iterator
+
 from k8sedu.kube.kubelet.image_servers.servers import SERVERS, server_of
 from k8sedu.kube.kubelet.port_server import listener
 from k8sedu.kube.kubelet.registry import is_placeholder
@@ -17,8 +20,9 @@ def connection_notices(
     target = listener(worker, port, None, now_ms=now_ms)
     if target is None:
         guess = f"assumes that port {port} is closed"
-        return tuple(_unknown(image, guess) for image in _unknown_programs(worker))
-    notices = []
+        unknown = (_unknown(image, guess) for image in _unknown_programs(worker))
+        return (*unknown, *_other_configuration(worker))
+    notices = list(_other_configuration(worker))
     container = target.inside.site.container
     is_described = bool(worker.runtime.behavior(container.name).port)
     # Any server will do for a made-up image, but its port is still a guess.
@@ -38,6 +42,20 @@ def connection_notices(
             f"this simulation assumes that port {port} speaks TLS with a valid certificate"
         )
     return tuple(notices)
+
+
+def lacks_tls(worker: PodWorker, port: int, *, now_ms: int) -> bool:
+    """Return whether the server on a port is known to speak only plain HTTP."""
+    target = listener(worker, port, None, now_ms=now_ms)
+    if target is None or target.server is not SERVERS["nginx"]:
+        return False
+    return not nginx.has_tls(target.inside, port)
+
+
+def _other_configuration(worker: PodWorker) -> Iterator[str]:
+    for container in worker.pod.spec.containers:
+        if re.search(r"\bnginx (.* )?-c ", " ".join((*container.command, *container.args))):
+            yield 'this simulation ignores -c in "nginx", and reads the usual configuration'
 
 
 def _unknown_programs(worker: PodWorker) -> list[str]:

@@ -18,38 +18,48 @@ from typing import NamedTuple, Protocol
 from urllib.parse import urljoin
 
 from k8sedu.kube.api.matching.network_policy import NetworkPolicies, Party
-from k8sedu.kube.api.objects import EndpointSlice, Namespace, NetworkPolicy, Pod, Service
-from k8sedu.kube.apiserver.services.dns import Dns, Record
-from k8sedu.kube.apiserver.services.pod_dns import CLUSTER_DNS, in_hosts_file, pod_dns
+from k8sedu.kube.api.objects import Namespace, NetworkPolicy, Pod
+from k8sedu.kube.apiserver.services.pod_dns import CLUSTER_DNS
 from k8sedu.kube.apiserver.services.resolver import (
     INTERNET_IP,
     Resolver,
     assumed_server,
     depends_on_address,
-    is_on_internet,
-    records_of,
     resolver_of,
 )
 from k8sedu.kube.kubelet.behavior import ANY_PORT
 from k8sedu.kube.kubelet.known_images.files import NGINX_PAGE, PAGE
-from k8sedu.kube.kubelet.known_images.http import HttpRequest, HttpResponse, is_loopback
+from k8sedu.kube.kubelet.known_images.http import NO_REPLY, HttpRequest, HttpResponse, is_loopback
 from k8sedu.kube.kubelet.shell.shell import Output
 from k8sedu.kube.kubelet.shell.web_clients import (
     MOST_REDIRECTS,
     Call,
+    call_notices,
     printed,
     read_call,
+    usage_error,
     with_progress,
     written_out,
 )
+from k8sedu.kube.kubelet.worker import PodWorker
 from k8sedu.kube.sim.clients import ClientContext
-from k8sedu.kube.sim.connection_notices import connection_notices
+from k8sedu.kube.sim.connection_notices import connection_notices, lacks_tls
+from k8sedu.kube.sim.name_lookup import ASSUMED, NameLookup
 from k8sedu.kube.sim.nodes import node_ip
 from k8sedu.kube.sim.traffic import Traffic, main_container
 from k8sedu.sim.seeds import stream
 
 NO_NAME, REFUSED, SILENT, UNTRUSTED = "no name", "refused", "silent", "untrusted"
+NO_TLS = "no TLS"
+HUNG_UP = "hung up"
 PROBLEMS = {
+    ("curl", NO_TLS): Output(
+        error="curl: (35) TLS connect error: error:0A00010B:SSL routines::wrong version number\n",
+        code=35,
+    ),
+    ("curl", HUNG_UP): Output(error="curl: (52) Empty reply from server\n", code=52),
+    ("wget", NO_TLS): Output(error="wget: error getting response\n", code=1),
+    ("wget", HUNG_UP): Output(error="wget: error getting response\n", code=1),
     ("curl", NO_NAME): Output(error="curl: (6) Could not resolve host: {0}\n", code=6),
     ("curl", REFUSED): Output(
         error=(
@@ -68,7 +78,7 @@ PROBLEMS = {
         ),
         code=60,
     ),
-    ("wget", NO_NAME): Output(error="wget: bad address '{0}'\n", code=1),
+    ("wget", NO_NAME): Output(error="wget: bad address '{4}'\n", code=1),
     ("wget", REFUSED): Output(
         error="wget: can't connect to remote host ({2}): Connection refused\n", code=1
     ),
@@ -77,8 +87,8 @@ PROBLEMS = {
         error="wget: note: TLS certificate validation not implemented\n", code=1
     ),
 }
-"""Program and problem → the error message, in which {0} is the host, {1} the port, {2} the address
-and {3} the time.
+"""Program and problem → the error message, in which {0} is the host, {1} the port, {2} the address,
+{3} the time, and {4} the host and port as they were typed.
 """
 PATIENCE_MS = 5_000
 POD_NETWORK = "10.244.0.0/16"
@@ -93,23 +103,19 @@ INSIDE = tuple(
 API_SERVER = Party("192.168.10.10")
 API_PORT = 6443
 """The endpoint of the Service `kubernetes`, which is what NetworkPolicies see."""
-ASSUMED = (
-    "k8sedu: {0} is outside of the cluster and only modeled; its address is assumed to be {1}\n"
-)
 ASSUMED_OPEN = "k8sedu: {0} is outside of the cluster and only modeled; all of its ports are open\n"
 MADE_UP = "this simulation does not contact {0}, and makes up its response"
 UNROUTED = (
     "this simulation refuses connections that match no Service port and no Pod; in most real"
     " clusters they time out"
 )
+NO_API = "this simulation lets Pods use the API server only in a served cluster"
+NO_UDP = "this simulation models few UDP servers; a real nc may succeed even if no reply arrives"
 ONLY_NAME = 'this simulation ignores the options and the server in "nslookup"'
 API_IP, OUTSIDE_IP = "10.96.0.1", "192.168.0.1"
 """The addresses of the API server, and of clients outside the cluster."""
-MOST_ALIASES = 8
-ADDRESSES = {"A", "AAAA"}
-DNS_SERVER = (
-    f"Server:    {CLUSTER_DNS}\nAddress 1: {CLUSTER_DNS} kube-dns.kube-system.svc.cluster.local\n"
-)
+MOST_PROXIES = 8
+"""Ends the loop of a proxy that sends requests to itself."""
 CLIENT_PORT = 40_000
 """The port from which clients send requests; the simulation does not count them."""
 
@@ -149,6 +155,9 @@ class Curl:
         """Sends the request of a Pod to the API server."""
         self._chosen: dict[tuple[str, str, int], str] = {}
         """Client, address and port → the endpoint of the last connection."""
+        self._names = NameLookup(cluster, self._draws, self._resolver)
+        self._depth = 0
+        """The number of requests that are waiting for a proxy."""
 
     def fetch(self, source: Pod, words: list[str], given: str = "") -> Output:
         """Return the output of one of these programs in a Pod. The first word is the program's
@@ -156,35 +165,52 @@ class Curl:
         """
         if words[0] == "nslookup":
             plain = [word for word in words[1:] if not word.startswith("-")]
-            found = self._look_up(source, plain[0]) if plain else Output(code=1)
+            found = self._names.look_up(source, plain[0]) if plain else Output(code=1)
             return found._replace(notices=(ONLY_NAME,) * (len(words) > 2))
         if words[0] == "dig":
-            return self._dig(source, *words[1:3])
+            return self._names.dig(source, *words[1:3])
         if words[0] == "nc":
             return self._connect(source, words[1:], given)
         call = read_call(words)
-        if call is None:
-            return Output(error=f"{words[0]}: no URL specified\n", code=2)
+        if (error := usage_error(words)) or call is None:
+            return error or Output(code=1)
+        if self._depth >= MOST_PROXIES:
+            return self._problem(call, REFUSED, "")
+        self._depth += 1
+        try:
+            return self._follow(source, words, call)
+        finally:
+            self._depth -= 1
+
+    def _follow(self, source: Pod, words: list[str], call: Call) -> Output:
+        """Send a request, and follow the redirects if the client does so."""
         output = self._call(source, call)
         for _ in range(MOST_REDIRECTS):
             if not isinstance(output, str):
                 return output
-            following = read_call([*words, "--url", output])
-            assert following is not None
-            call = following._replace(request=following.request._replace(method="GET"))
+            following = read_call(words, redirected_to=output)
+            if following is None:
+                return usage_error([words[0], output]) or Output(code=1)
+            call = following
             output = self._call(source, call)
+        if call.program == "wget":
+            return Output(error="wget: too many redirections\n", code=1)
         return Output(error="curl: (47) Maximum (50) redirects followed\n", code=47)
 
     def _call(self, source: Pod, call: Call) -> Output | str:
         """Send a request. Return the output, or the URL to which the server redirects."""
-        address = self._address(source, call.host)
+        address = self._names.address(source, call.host)
         if not address:
             return self._problem(call, NO_NAME, address)
         reached = self._reach_host(source, call.host, address, call.port)
-        notices = self.notices(reached, is_tls=call.scheme == "https")
+        if call.scheme == "https" and self._lacks_tls(reached):
+            return self._problem(call, NO_TLS, address)
+        notices = self.notices(reached, is_tls=call.scheme == "https") + call_notices(call)
         notices += (MADE_UP.format(call.host),) * (reached.is_outside and not reached.problem)
         output = self._answer(source, call, address, reached)
-        return output if isinstance(output, str) else output._replace(notices=notices)
+        return (
+            output if isinstance(output, str) else output._replace(notices=output.notices + notices)
+        )
 
     def notices(self, reached: Reached, *, is_tls: bool = False) -> tuple[str, ...]:
         """Return the guesses about the Pod that has accepted or refused a connection."""
@@ -193,16 +219,29 @@ class Curl:
         pod = reached.pod or reached.refused_by
         if pod is None or not self.cluster.settings.system_objects:
             return ()
-        worker = self.cluster.kubelets.on[pod.spec.node_name].workers.workers[pod.metadata.uid]
-        return connection_notices(worker, reached.port, is_tls=is_tls, now_ms=self.cluster.now_ms)
+        return connection_notices(
+            self._worker(pod), reached.port, is_tls=is_tls, now_ms=self.cluster.now_ms
+        )
+
+    def _worker(self, pod: Pod) -> PodWorker:
+        return self.cluster.kubelets.on[pod.spec.node_name].workers.workers[pod.metadata.uid]
+
+    def _lacks_tls(self, reached: Reached) -> bool:
+        if reached.pod is None or not self.cluster.settings.system_objects:
+            return False
+        return lacks_tls(self._worker(reached.pod), reached.port, now_ms=self.cluster.now_ms)
 
     def _answer(self, source: Pod, call: Call, address: str, reached: Reached) -> Output | str:
         if reached.pod is None:
             return self._without_pod(source, call, address, reached)
-        request = call.request._replace(client=f"{source.status.pod_ip}:{CLIENT_PORT}")
+        client = "127.0.0.1" if is_loopback(call.host) else source.status.pod_ip
+        host = call.request.headers.get("host", call.request.host)
+        request = call.request._replace(client=f"{client}:{CLIENT_PORT}", host=host)
         response = self.respond(reached.pod, reached.port, request)
         if response is None:
             return self._problem(call, REFUSED, address)
+        if response.status == NO_REPLY:
+            return self._problem(call, HUNG_UP, address)
         where = dict(response.headers).get("Location", "")
         if where and ("location" in call.options or call.program == "wget"):
             return urljoin(f"{call.scheme}://{call.request.host}{call.request.target}", where)
@@ -215,7 +254,9 @@ class Curl:
         if reached.problem:
             output = self._problem(call, reached.problem, address)
         elif reached.is_outside:
-            output = Output(f"{call.host} answers (outside of the cluster)\n")
+            output = Output(
+                *printed(call, HttpResponse(f"{call.host} answers (outside of the cluster)\n"))
+            )
         else:
             return self._ask_api(source, call)
         guess = self._guess(source, call.host, address, call.port, "TCP")
@@ -238,12 +279,19 @@ class Curl:
         output = PROBLEMS[call.program, problem]
         patience_ms = PATIENCE_MS if call.patience_ms is None else call.patience_ms
         output = output._replace(
-            error=output.error.format(call.host, call.port, address, patience_ms),
+            error=output.error.format(
+                call.host, call.port, address, patience_ms, call.request.host
+            ),
             takes_ms=patience_ms if problem == SILENT else 0,
         )
         output = output._replace(text=written_out(call, None, takes_ms=output.takes_ms or 0))
         if call.program == "curl" and "silent" in call.options and "show-error" not in call.options:
-            return output._replace(error="")
+            output = output._replace(error="")
+        if "verbose" in call.options and call.program == "curl" and problem == REFUSED:
+            cause = f"* connect to {address} port {call.port} failed: Connection refused\n"
+            output = output._replace(
+                error=f"*   Trying {address}:{call.port}...\n{cause}{output.error}"
+            )
         return self._with_progress(call, output, address)
 
     def _ask_api(self, source: Pod, call: Call) -> Output:
@@ -253,8 +301,11 @@ class Curl:
         is_trusted = "cacert" in call.options or "insecure" in call.options
         if call.scheme == "https" and call.program == "curl" and not is_trusted:
             return self._problem(call, UNTRUSTED, "")
-        if call.scheme == "http" or self.api is None:
-            return Output("Client sent an HTTP request to an HTTPS server.\n")
+        if call.scheme == "http":
+            refusal = HttpResponse("Client sent an HTTP request to an HTTPS server.\n", 400)
+            return Output(*printed(call, refusal))
+        if self.api is None:
+            return Output(*printed(call, HttpResponse()), notices=(NO_API,))
         text, error, code = printed(call, self.api(source, call.request))
         return Output(text, error, code)
 
@@ -312,8 +363,8 @@ class Curl:
         if name not in kubelets.on or not kubelets.on[name].has_power:
             return None, Reached(problem=SILENT)
         client_ip = source.status.pod_ip if source is not None else OUTSIDE_IP
-        has_rule = (address, port, protocol) in self.cluster.proxies.proxy(name).matched
-        endpoint = self._endpoint(name, client_ip, address, port) if has_rule else ""
+        has_rule = (address, port, protocol) in self.cluster.proxies.proxy(name).rules
+        endpoint = self._endpoint(name, client_ip, address, port, protocol) if has_rule else ""
         if (address, port) == (API_IP, 443):
             return API_SERVER, Reached(port=API_PORT)
         if not endpoint and address in nodes:
@@ -366,15 +417,15 @@ class Curl:
                 return Reached(pod, port)
         return Reached(problem=REFUSED)
 
-    def _endpoint(self, node: str, client_ip: str, address: str, port: int) -> str:
+    def _endpoint(self, node: str, client_ip: str, address: str, port: int, protocol: str) -> str:
         """Return the endpoint that a node's rules choose for a connection. With the session
         affinity `ClientIP`, a client stays with its endpoint.
         """
         proxy, key = self.cluster.proxies.proxy(node), (client_ip, address, port)
-        endpoints = proxy.table.get((address, port), ())
+        endpoints = proxy.rules[address, port, protocol]
         if self._chosen.get(key) in endpoints and self._keeps_clients(address, port):
             return self._chosen[key]
-        self._chosen[key] = proxy.endpoint(address, port, self._draws)
+        self._chosen[key] = endpoints[self._draws.randrange(len(endpoints))] if endpoints else ""
         return self._chosen[key]
 
     def _keeps_clients(self, address: str, port: int) -> bool:
@@ -402,9 +453,7 @@ class Curl:
 
     def _takes_ms(self, pod: Pod) -> int:
         """Return the response time of a Pod."""
-        runtime = (
-            self.cluster.kubelets.on[pod.spec.node_name].workers.workers[pod.metadata.uid].runtime
-        )
+        runtime = self._worker(pod).runtime
         if not runtime.seen.running:  # the request has ended the container
             return 0
         first = main_container(pod.spec, runtime.seen.running)
@@ -430,26 +479,6 @@ class Curl:
 
     # -- names and ports ---------------------------------------------------------------------------
 
-    def _address(self, source: Pod, host: str) -> str:
-        """Resolve a host name in a Pod. If it has several addresses, return one of them; if it has
-        none, return an empty string.
-        """
-        if host in {"localhost", "127.0.0.1"}:
-            return source.status.pod_ip
-        if re.fullmatch(r"[\d.]+", host):
-            return host
-        if self.cluster.settings.system_objects and (address := in_hosts_file(source, host)):
-            return address
-        resolver = self._resolver(source)
-        if not resolver.is_answered:
-            return ""
-        records = self._records(source, host) if resolver.knows_cluster else ()
-        addresses = [record.value for record in records if record.type in ADDRESSES]
-        if addresses:
-            return addresses[self._draws.randrange(len(addresses))]
-        name = records[-1].value if records else host
-        return INTERNET_IP if self._is_on_internet(name) else ""
-
     def _resolver(self, source: Pod) -> Resolver:
         """Return what the DNS queries of a Pod reach. A small cluster shows no CoreDNS Pods, so one
         is assumed.
@@ -461,79 +490,6 @@ class Curl:
             servers = [] if pod is None else [Party.of(pod)]
         return resolver_of(source, self._policies(), servers)
 
-    def _is_on_internet(self, name: str) -> bool:
-        services = self.cluster.proxies.informers[0].cache
-        return is_on_internet(name, {service.namespace for service in services})
-
-    def _query(self, source: Pod, name: str, kind: str = "") -> tuple[Record, ...] | None:
-        """Return the answer to a query, or None if no server answers."""
-        resolver = self._resolver(source)
-        if not resolver.is_answered:
-            return None
-        records = self._records(source, name, kind) if resolver.knows_cluster else ()
-        is_alias = bool(records) and records[-1].type == "CNAME"
-        last = records[-1].value if is_alias else name
-        if (is_alias or not records) and kind in {"", "A"} and self._is_on_internet(last):
-            return (*records, Record(last.removesuffix("."), "A", INTERNET_IP))
-        return records
-
-    def _dns(self) -> Dns:
-        connection = self.cluster.connect("curl")
-        return Dns([*connection.list(Service).items, *connection.list(EndpointSlice).items])
-
-    def _records(self, source: Pod, name: str, kind: str = "") -> tuple[Record, ...]:
-        """Return the DNS records that a Pod receives for a name, including the name of a Pod's
-        address, such as `10-244-1-5.shop.pod.cluster.local`.
-        """
-        if kind == "PTR":
-            ip = ".".join(reversed(name.partition(".in-addr")[0].split(".")))
-            owner = self._dns().name_of(ip)
-            return (Record(name, "PTR", f"{owner}."),) if owner else ()
-        dns = self._dns()
-        names = pod_dns(source.spec, source.namespace or "default").names(name)
-        records = next(filter(None, (records_of(dns, full, kind) for full in names)), ())
-        for _ in range(MOST_ALIASES):  # the server also resolves the target of an ExternalName
-            if records and records[-1].type == "CNAME" and kind != "CNAME":
-                records += dns.ask(f"{records[-1].value.rstrip('.')}.", type=kind).records
-        return records
-
-    def _dig(self, source: Pod, name: str, kind: str) -> Output:
-        """Return one line for each DNS record: its name, type and value."""
-        records = self._query(source, name, kind)
-        if records is None:
-            return Output(error=";; no servers could be reached\n", code=9)
-        lines = (f"{record.name} {record.type} {record.value}\n" for record in records)
-        return Output("".join(lines), _assumptions(records))
-
-    def _look_up(self, source: Pod, host: str) -> Output:
-        """Return the output of BusyBox's `nslookup`, which lists every address with its name."""
-        dns = self._dns()
-        asked = next(iter(pod_dns(source.spec, source.namespace).nameservers), CLUSTER_DNS)
-        server = DNS_SERVER if asked == CLUSTER_DNS else f"Server:    {asked}\nAddress 1: {asked}\n"
-        records = self._query(source, host)
-        if records is None:
-            return Output(";; connection timed out; no servers could be reached\n", code=1)
-        if re.fullmatch(r"[\d.]+", host) and dns.name_of(host):  # a reverse lookup
-            records = (Record(host, "A", host),) * self._resolver(source).knows_cluster
-        addresses = [record.value for record in records if record.type in ADDRESSES]
-        if records and not addresses:
-            words = {"CNAME": "canonical name", "SRV": "service"}
-            found = (f"{each.name}\t{words[each.type]} = {each.value}" for each in records)
-            return Output("\n".join([server, *found, ""]))
-        if not addresses:
-            return Output(server, f"nslookup: can't resolve '{host}'\n", 1)
-        lines = [
-            f"Address {number}: {ip} {dns.name_of(ip)}" for number, ip in enumerate(addresses, 1)
-        ]
-        aliases = [
-            f"{each.name}\tcanonical name = {each.value}"
-            for each in records
-            if each.type == "CNAME"
-        ]
-        is_outside = bool(aliases) and addresses == [INTERNET_IP]
-        text = "\n".join([server, *aliases * is_outside, f"Name:      {host}", *lines, ""])
-        return Output(text, _assumptions(records))
-
     def _connect(self, source: Pod, words: list[str], given: str) -> Output:
         """Return the output of `nc host port`: the server's response to the input. With `-z`, `nc`
         only checks whether the port is open.
@@ -542,22 +498,23 @@ class Curl:
         plain = [
             word
             for before, word in zip(["", *words], words, strict=False)
-            if not word.startswith("-") and before not in {"-w", "-p", "-i", "-s"}
+            if not word.startswith("-") and not re.fullmatch(r"-[a-z]*[wpisq]", before)
         ]
         if len(plain) < 2 or not plain[1].isdecimal():
-            return Output(error="nc: expected a host and a port\n", code=1)
+            notice = 'this simulation knows only the form "nc HOST PORT", with one port number'
+            return Output(error="nc: expected a host and a port\n", code=1, notices=(notice,))
         host, port = plain[0], int(plain[1])
-        address = self._address(source, host)
+        address = self._names.address(source, host)
         if not address:
             return Output(error=f"nc: bad address '{host}'\n", code=1)
         protocol = "UDP" if "u" in letters else "TCP"
         reached = self._reach_host(source, host, address, port, protocol)
         guess = self._guess(source, host, address, port, protocol)
-        notices = self.notices(reached) if protocol == "TCP" else ()
+        notices = self.notices(reached) if protocol == "TCP" else (NO_UDP,)
         if reached.problem:
             why = "timed out" if reached.problem == SILENT else "refused"
             error = f"nc: {host} ({address}:{port}): Connection {why}\n" if "v" in letters else ""
-            patience_ms = PATIENCE_MS if reached.problem == SILENT else 0
+            patience_ms = _wait_ms(words) if reached.problem == SILENT else 0
             return Output(error=guess + error, code=1, takes_ms=patience_ms, notices=notices)
         opened = f"{host} ({address}:{port}) open\n" if "v" in letters else ""
         if reached.is_outside:
@@ -575,6 +532,12 @@ class Curl:
         return Output(text or "", opened, code=int(text is None), notices=notices)
 
 
+def _wait_ms(words: list[str]) -> int:
+    """Return how long `nc` waits for a connection."""
+    found = re.search(r"(?:^| )-[a-z]*w ?(\d{1,6})\b", " ".join(words))
+    return int(found[1]) * 1000 if found else PATIENCE_MS
+
+
 def _is_outside(ip: str) -> bool:
     """Return whether a text is the address of a host outside the cluster."""
     try:
@@ -582,12 +545,3 @@ def _is_outside(ip: str) -> bool:
     except AddressValueError:
         return False
     return not any(address in network for network in INSIDE)
-
-
-def _assumptions(records: tuple[Record, ...]) -> str:
-    """Return a notice for each record whose address is assumed."""
-    return "".join(
-        ASSUMED.format(record.name, record.value)
-        for record in records
-        if record.value == INTERNET_IP
-    )

@@ -69,8 +69,8 @@ class Proxy:
         for each connection. The address is a cluster IP, or the address of this node for a node
         port.
         """
-        self.matched: set[tuple[str, int, str]] = set()
-        """The address, port and protocol of each rule."""
+        self.rules: dict[tuple[str, int, str], tuple[str, ...]] = {}
+        """The address, port and protocol of each rule → its endpoints."""
         self.because = NOTHING
         self.syncs = 0
         self._period_us = cluster.settings.proxy_sync_ms * 1_000
@@ -124,14 +124,14 @@ class Proxy:
         if self.works and self.cluster.kubelets.on[self.name].has_power:
             self.tracker.take()
             known, settings = self.tracker.backends, self.tracker.settings
-            self.table, self.matched = {}, set()
+            self.rules = {}
             for name, port in self.tracker.ports.items():
                 backends = choose(known.get(name, ()), port, settings)
-                self.table[port.cluster_ip, port.port] = _texts(backends.reachable)
-                self.matched.add((port.cluster_ip, port.port, port.protocol))
+                self.rules[port.cluster_ip, port.port, port.protocol] = _texts(backends.reachable)
                 if port.node_port:
-                    self.table[settings.node_ip, port.node_port] = _texts(backends.cluster)
-                    self.matched.add((settings.node_ip, port.node_port, port.protocol))
+                    key = (settings.node_ip, port.node_port, port.protocol)
+                    self.rules[key] = _texts(backends.cluster)
+            self.table = {key[:2]: endpoints for key, endpoints in self.rules.items()}
             self.syncs += 1
             self.cluster.recording.synced(self)
 

@@ -82,6 +82,7 @@ class Dns:
         """The endpoints of Services with a cluster IP. CoreDNS gives them names, too, although the
         specification requires that only for headless Services.
         """
+        self._services: dict[str, tuple[Service, list[EndpointSlice]]] = {}
         items = list(objects)
         slices: dict[tuple[str, str], list[EndpointSlice]] = {}
         for item in items:
@@ -96,9 +97,10 @@ class Dns:
     def _add(self, service: Service, slices: list[EndpointSlice]) -> None:
         for record in records(service, slices, zone=self.zone):
             self._records.setdefault(record.name, []).append(record)
+        name = f"{service.name}.{service.namespace or 'default'}.svc.{self.zone}"
+        self._services[name] = service, slices
         if service.spec.type == "ExternalName" or service.spec.cluster_ip == "None":
             return
-        name = f"{service.name}.{service.namespace or 'default'}.svc.{self.zone}"
         for record in _headless(service, name, slices):
             if record.type != "SRV" and record.name != name:
                 self._endpoints.setdefault(record.name, []).append(record)
@@ -119,6 +121,8 @@ class Dns:
         for name_tried in tried:
             key = name_tried.lower()
             known = self._records.get(key) or self._endpoints.get(key) or []
+            if type == "SRV" and key in self._services:
+                known = _all_ports(key, *self._services[key])
             answers = tuple(
                 record for record in known if type in {"", record.type, ADDRESS.get(record.type)}
             )
@@ -187,6 +191,22 @@ def _headless(service: Service, name: str, slices: Iterable[EndpointSlice]) -> I
             if endpoint.conditions.ready is not False or service.spec.publish_not_ready_addresses:
                 seen |= dict.fromkeys(_of_endpoint(endpoint, piece, name))
     yield from seen
+
+
+def _all_ports(name: str, service: Service, slices: list[EndpointSlice]) -> list[Record]:
+    """Return the SRV records of the Service's own name, with which the Pods of a StatefulSet find
+    their peers. CoreDNS includes ports without a name, and gives all records the same weight.
+    """
+    targets = [f"{port.port} {name}" for port in service.spec.ports if service.spec.cluster_ip]
+    if service.spec.cluster_ip == "None":
+        targets = [
+            f"{number} {record.name}"
+            for piece in slices
+            for record in _headless(service, name, [piece])
+            if record.type != "SRV" and record.name != name
+            for number in [port.port for port in piece.ports] or [0]
+        ]
+    return [Record(name, "SRV", f"0 {100 // len(targets) or 1} {target}") for target in targets]
 
 
 def _of_endpoint(endpoint: Endpoint, piece: EndpointSlice, name: str) -> Iterator[Record]:

@@ -47,7 +47,7 @@ def _forward(inside: Inside, host: str, command: str, asked: dict[str, str]) -> 
     query = urlencode({name: text for name, text in asked.items() if name != "cmd"})
     if inside.fetch is None:
         return HttpResponse("encountered error: no network\n", 417)
-    output = inside.fetch(["curl", "-sf", f"http://{host}/{command}?{query}"], "")
+    output = inside.fetch(["curl", "-sSf", f"http://{host}/{command}?{query}"], "")
     if output.code:
         return HttpResponse(f"encountered error: {output.error}", 417)
     return HttpResponse(output.text)

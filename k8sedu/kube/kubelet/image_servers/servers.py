@@ -159,8 +159,14 @@ def _files(inside: Inside, root: str, request: HttpRequest) -> HttpResponse:
     return HttpResponse(page if page is not None else f"<pre>\n{links}</pre>\n", 200, HTML)
 
 
-def _root_of(inside: Inside, words: Words) -> str:
-    return dict(pairwise(words)).get("-h", inside.site.container.working_dir or "/")
+def _httpd(inside: Inside, words: Words, request: HttpRequest, _: int) -> HttpResponse:
+    """Answer as the `httpd` of BusyBox does, which lists no folders."""
+    root = dict(pairwise(words)).get("-h", inside.site.container.working_dir or "/")
+    path = root.rstrip("/") + request.path
+    text = inside.read(f"{path.rstrip('/')}/index.html" if inside.has_folder(path) else path)
+    if text is None:
+        return HttpResponse("<HTML><BODY><H1>404 Not Found</H1></BODY></HTML>\n", 404, HTML)
+    return HttpResponse(text, kind=HTML)
 
 
 def _hello(inside: Inside, _: Words, __: HttpRequest, ___: int) -> HttpResponse:
@@ -217,9 +223,7 @@ SERVERS: Mapping[str, Server] = {
     "hello-go-gke": Server(_on(80), lambda *_: HttpResponse('{"message":"Hello"}\n', kind=JSON)),
     "hpa-example": Server(_on(80), lambda *_: HttpResponse("OK!", kind=HTML)),
     "http-echo": Server(_on(5678, "listen"), _http_echo),
-    "httpd": Server(
-        _on(80, "p"), lambda inside, words, asked, _: _files(inside, _root_of(inside, words), asked)
-    ),
+    "httpd": Server(_on(80, "p"), _httpd),
     "httpd-foreground": Server(
         _on(SERVER_PROGRAMS["httpd-foreground"]),
         lambda inside, _, asked, __: _files(inside, "/usr/local/apache2/htdocs", asked),

@@ -33,6 +33,8 @@ STATUS = {
 }
 HTML, TEXT, JSON = "text/html", "text/plain; charset=utf-8", "application/json"
 FIRST_ERROR = 400
+NO_REPLY = 0
+"""The status if a server closes the connection without a response."""
 
 
 def is_loopback(host: str) -> bool:
@@ -87,6 +89,8 @@ class HttpResponse(NamedTuple):
     """The lines that the server writes to its log."""
     exit_code: int | None = None
     """The exit code, if the request ends the server."""
+    reason: str = ""
+    """The text after the status code, if it is not the usual one."""
 
     @property
     def head(self) -> str:
@@ -100,5 +104,5 @@ class HttpResponse(NamedTuple):
             ("Content-Type", self.kind),
             ("Content-Length", str(len(self.body.encode(errors="surrogateescape")))),
         )
-        lines = [f"HTTP/1.1 {self.status} {STATUS.get(self.status, '')}".rstrip()]
+        lines = [f"HTTP/1.1 {self.status} {self.reason or STATUS.get(self.status, '')}".rstrip()]
         return "\r\n".join([*lines, *(f"{name}: {value}" for name, value in about), "", ""])

@@ -6,11 +6,12 @@ Unlike other clients, `dig` applies the search domains only with `+search`. That
 finds nothing in a Pod in which `curl web` works.
 
 Source: dig(1) of BIND 9.
-Left out: the flags, the authority section and the statistics of a response.
+Left out: the authority section and the statistics of a response.
 """
 
 from __future__ import annotations
 
+from k8sedu.kube.kubelet.shell.nslookup import nameserver
 from k8sedu.kube.kubelet.shell.shell import Inside, Output
 from k8sedu.kube.kubelet.shell.text_filters import values_of
 
@@ -46,9 +47,11 @@ def dig(inside: Inside, words: list[str]) -> Output:
     # NXDOMAIN means that the name has no records of any type.
     exists = answers or inside.fetch(["dig", asked, ""], "").text
     header = f";; ->>HEADER<<- opcode: QUERY, status: {'NOERROR' if exists else 'NXDOMAIN'}\n"
+    header += f";; flags: qr aa rd; QUERY: 1, ANSWER: {len(records)}\n\n"
+    server = f"\n;; SERVER: {nameserver(inside)}#53({nameserver(inside)}) (UDP)\n"
     question = f";; QUESTION SECTION:\n;{name.rstrip('.')}.\t\tIN\t{kind}\n"
     return output._replace(
-        text=header + question + (answers and f"\n;; ANSWER SECTION:\n{answers}")
+        text=header + question + (answers and f"\n;; ANSWER SECTION:\n{answers}") + server
     )
 
 
@@ -73,6 +76,9 @@ def _notices(words: list[str], kind: str) -> tuple[str, ...]:
         for word in words
         if word.startswith("@")
     ]
+    names = [word for word in words if word[:1] not in "+-@"]
+    if sum(name.upper() not in {"IN", *TYPES, *OTHER_TYPES} for name in names) > 1:
+        notices.append('this simulation looks up only the first name in "dig"')
     if kind not in TYPES:
         notices.append(f"this simulation has no DNS records of type {kind}")
     return tuple(notices)

@@ -13,8 +13,9 @@ import re
 from collections.abc import Iterable
 
 from k8sedu.kube.kubelet.known_images.systems import system_of
+from k8sedu.kube.kubelet.shell.nslookup import nslookup
 from k8sedu.kube.kubelet.shell.shell import Inside, Output, tell_missing_folder
-from k8sedu.kube.kubelet.shell.web_clients import END_OF_PAGE, not_saved, read_call
+from k8sedu.kube.kubelet.shell.web_clients import END_OF_PAGE, not_saved, read_call, wrong_authority
 from k8sedu.kube.kubelet.volumes import FolderError, ReadOnlyError, spot_of
 from k8sedu.limits import EXEC_INPUT, MIB
 
@@ -103,7 +104,7 @@ def page_file(words: list[str]) -> str:
     if "--spider" in words:
         return ""
     sign = {"wget": "O", "curl": "o"}.get(words[0], "")
-    for word, after in zip(words[1:], [*words[2:], ""], strict=True) if sign else ():
+    for word, after in zip(words[1:], [*words[2:], ""], strict=False) if sign else ():
         if match := re.fullmatch(rf"-\w*{sign}(.*)|--output(?:-document)?(?:=(.*))?", word):
             return (match[1] or match[2] or after).removeprefix("-")
     if words[0] == "wget" or re.search(r" -\w*O", " ".join(words)):
@@ -147,7 +148,8 @@ def fetched(words: list[str], inside: Inside) -> Output:
     """Send a request to another program. Return the response, or write it to a file if the
     arguments request this.
     """
-    output = (
+    own = wrong_authority(words, inside) or nslookup(words, inside)
+    output = own or (
         inside.fetch(words, inside.given)
         if inside.fetch is not None
         else Output(error=f"{words[0]}: bad address '{words[-1]}'\n", code=1)

@@ -15,9 +15,11 @@ import json
 import re
 import shlex
 from collections.abc import Callable, Iterator, Mapping
+from fnmatch import fnmatchcase
 from itertools import islice
 from typing import Any, TypeAlias
 
+from k8sedu.errors import K8sEduError
 from k8sedu.kube.kubelet.shell.shell import Inside, Output
 
 MEMORY = "/proc/1/redis"
@@ -58,6 +60,10 @@ class Problem(Simple):
     """An error."""
 
     __slots__ = ()
+
+
+class WrongTypeError(K8sEduError, TypeError):
+    """A command for lists has met a string."""
 
 
 def _data(inside: Inside) -> Data:
@@ -108,6 +114,18 @@ def _set(data: Data, words: list[str]) -> Reply:
     return Simple("OK")
 
 
+def _append(data: Data, words: list[str]) -> Reply:
+    data[words[0]] = data.get(words[0], "") + words[1]
+    return len(data[words[0]])
+
+
+def _list(data: Data, key: str) -> list[str]:
+    items = data.get(key, [])
+    if not isinstance(items, list):
+        raise WrongTypeError(key)
+    return items
+
+
 def _delete(data: Data, words: list[str]) -> Reply:
     return sum(data.pop(word, None) is not None for word in words)
 
@@ -128,13 +146,15 @@ def _push(data: Data, words: list[str], *, at_end: bool) -> Reply:
 
 
 def _pop(data: Data, words: list[str], *, at_end: bool) -> Reply:
-    items = data.get(words[0]) or []
+    items = _list(data, words[0])
+    if len(items) == 1:  # Redis keeps no empty lists
+        del data[words[0]]
     return items.pop(-1 if at_end else 0) if items else None
 
 
 def _range(data: Data, words: list[str]) -> Reply:
     first, last = int(words[1]), int(words[2])
-    items: list[str] = data.get(words[0]) or []
+    items = _list(data, words[0])
     return items[first : len(items) if last == -1 else last + 1]
 
 
@@ -144,7 +164,7 @@ def _flush(data: Data, _: list[str]) -> Reply:
 
 
 COMMANDS: Mapping[str, tuple[int, Callable[[Data, list[str]], Reply]]] = {
-    "append": (2, lambda data, words: len(data.setdefault(words[0], "")) + len(words[1])),
+    "append": (2, _append),
     "auth": (1, lambda *_: Simple("OK")),
     "dbsize": (0, lambda data, _: len(data)),
     "del": (1, _delete),
@@ -153,8 +173,8 @@ COMMANDS: Mapping[str, tuple[int, Callable[[Data, list[str]], Reply]]] = {
     "get": (1, _get),
     "incr": (1, _add),
     "incrby": (2, _add),
-    "keys": (1, lambda data, _: sorted(data)),
-    "llen": (1, lambda data, words: len(data.get(words[0]) or [])),
+    "keys": (1, lambda data, words: sorted(key for key in data if fnmatchcase(key, words[0]))),
+    "llen": (1, lambda data, words: len(_list(data, words[0]))),
     "lpop": (1, lambda data, words: _pop(data, words, at_end=False)),
     "lpush": (2, lambda data, words: _push(data, words, at_end=False)),
     "lrange": (3, _range),
@@ -165,6 +185,16 @@ COMMANDS: Mapping[str, tuple[int, Callable[[Data, list[str]], Reply]]] = {
     "set": (2, _set),
 }
 """Command → the number of words that it needs, and the function that runs it."""
+ANY_NUMBER = {"auth", "del", "exists", "lpush", "ping", "rpush"}
+WITH_OPTIONS = {"flushall", "lpop", "rpop", "set"}
+"""The commands that accept further words, which have no effect here."""
+NO_PASSWORD = (
+    "ERR AUTH <password> called without any password configured for the default user. Are you sure"
+    " your configuration is correct?"
+)
+WITH_VALUE = {"-a", "-h", "-i", "-n", "-p", "-r", "-s", "-t", "-u", "--pass", "--user"}
+FOLLOWED = {"-h", "-p", "--no-auth-warning", "--no-raw", "--raw"}
+"""The options of `redis-cli` that cause no notice."""
 FEW_COMMANDS = f"this simulation knows only the Redis commands config get, {', '.join(COMMANDS)}"
 
 
@@ -181,8 +211,10 @@ def answer(inside: Inside, server: tuple[str, ...], words: list[str]) -> Reply:
     if run is None:
         shown = "".join(f"'{word}' " for word in rest)
         return Problem(f"{UNKNOWN} '{words[0]}', with args beginning with: {shown}")
-    if len(rest) < least:
+    if len(rest) < least or (len(rest) > least and name not in ANY_NUMBER | WITH_OPTIONS):
         return Problem(f"ERR wrong number of arguments for '{name}' command")
+    if name == "auth" and not _configuration(inside, server)["requirepass"]:
+        return Problem(NO_PASSWORD)
     data = _data(inside)
     try:
         reply = run(data, rest)
@@ -278,16 +310,15 @@ def words_of(text: str) -> list[str]:
 
 def client(inside: Inside, words: list[str]) -> Output:
     """Run `redis-cli`, by default against the server in this Pod."""
-    host, port, is_raw, left = "127.0.0.1", str(PORT), True, list(words)
-    while left and left[0].startswith("-"):
-        option = left.pop(0)
-        is_raw = is_raw and option != "--no-raw"
-        if option in {"-a", "-h", "-n", "-p", "-u"} and left:
-            value = left.pop(0)
-            host, port = value if option == "-h" else host, value if option == "-p" else port
+    options, left = _client_options(words)
+    host = options.get("-h", "127.0.0.1")
+    port = options.get("-p", str(PORT))
+    is_raw = "--no-raw" not in options
     lines = [shlex.join(left)] if left else inside.given.splitlines()
     texts = []
-    notices: list[str] = []
+    notices = [
+        f'this simulation ignores {name} in "redis-cli"' for name in options if name not in FOLLOWED
+    ]
     for line in filter(str.strip, lines):
         output = (
             inside.fetch(["nc", host, port], f"{line}\n")
@@ -296,12 +327,31 @@ def client(inside: Inside, words: list[str]) -> Output:
         )
         if output.code:
             error = f"Could not connect to Redis at {host}:{port}: {_cause(output)}\n"
-            return output._replace(error=error, code=1)
+            return output._replace(error=error, code=1, notices=(*notices, *output.notices))
         texts.append(f"{shown(decoded(output.text), is_raw=is_raw)}\n")
-        notices += output.notices
-        if UNKNOWN in output.text:
-            notices.append(FEW_COMMANDS)
+        notices += (*output.notices, *_limits(words_of(line), output.text))
     return Output("".join(texts), notices=tuple(notices))
+
+
+def _client_options(words: list[str]) -> tuple[dict[str, str], list[str]]:
+    """Return the options of `redis-cli` with their values, and the command."""
+    options = {}
+    left = list(words)
+    while left and left[0].startswith("-"):
+        name = left.pop(0)
+        options[name] = left.pop(0) if name in WITH_VALUE and left else ""
+    return options, left
+
+
+def _limits(words: list[str], reply: str) -> Iterator[str]:
+    """Yield a notice if the real reply to a command may differ."""
+    name = words[0].lower() if words else ""
+    if UNKNOWN in reply:
+        yield FEW_COMMANDS
+    elif name in WITH_OPTIONS and (more := words[1 + COMMANDS[name][0] :]):
+        yield f'this simulation ignores "{" ".join(more)}" in the Redis command {name}'
+    elif name == "config" and (reply == encoded([]) or words[-1] == "*" or words[3:]):
+        yield "this simulation knows only a few settings of Redis, and reads one name at a time"
 
 
 def _cause(failure: Output) -> str:

@@ -14,9 +14,9 @@ import re
 from typing import NamedTuple
 
 from k8sedu.kube.kubelet.known_images.http import FIRST_ERROR, HttpRequest, HttpResponse
-from k8sedu.kube.kubelet.shell.shell import Output
+from k8sedu.kube.kubelet.shell.shell import Inside, Output
 
-URL = re.compile(r"(?:(https?)://)?(?:[^/@]*@)?([\w.-]+)(?::(\d+))?([/?]\S*)?", re.IGNORECASE)
+URL = re.compile(r"(?:(https?)://)?(?:[^/@]*@)?([\w.-]+)(?::(\d{1,5}))?([/?]\S*)?", re.IGNORECASE)
 VALUES = {"curl": "AbcCdDeEFHKmoQrTuUwxXyYz", "wget": "OPTUYot"}
 """Program → its short options that take a value."""
 LONG_VALUES = {
@@ -54,6 +54,17 @@ NAMES = {
 DATA = ("data", "data-raw", "data-binary", "data-urlencode", "post-data", "form")
 PORTS = {"http": 80, "https": 443}
 PROGRAMS = {"curl": "curl/8.14.1", "wget": "Wget"}
+LAST_PORT = 65_535
+TRY_HELP = "curl: try 'curl --help' or 'curl --manual' for more information\n"
+WRITTEN = {
+    "content_type",
+    "http_code",
+    "response_code",
+    "size_download",
+    "time_total",
+    "url_effective",
+}
+"""The variables of `--write-out` that have a value."""
 MOST_REDIRECTS = 10
 END_OF_PAGE = "\ud800"
 """Separates the page, which goes to the file after `-o`, from what `--write-out` prints. No page
@@ -82,7 +93,7 @@ class Call(NamedTuple):
         return None
 
 
-def read_call(words: list[str]) -> Call | None:
+def read_call(words: list[str], *, redirected_to: str = "") -> Call | None:
     """Parse the arguments of `curl` or `wget`. Return None if they have no URL.
 
     >>> call = read_call("curl -sX POST -H a:b http://web:8080/page?x=1".split())
@@ -92,8 +103,8 @@ def read_call(words: list[str]) -> Call | None:
     """
     program = words[0]
     options, urls = _options(program, words[1:])
-    match = URL.fullmatch(next(iter([*urls, *options.get("url", [])]), ""))
-    if match is None:
+    match = URL.fullmatch(redirected_to or next(iter([*urls, *options.get("url", [])]), ""))
+    if match is None or int(match[3] or 0) > LAST_PORT:
         return None
     scheme, host = (match[1] or "http").lower(), match[2]
     port = int(match[3] or PORTS[scheme])
@@ -103,6 +114,7 @@ def read_call(words: list[str]) -> Call | None:
         name, _, value = line.partition(":")
         headers[name.strip().lower()] = value.strip()
     body = "&".join(text for name in DATA for text in options.get(name, ()))
+    body = "" if redirected_to else body
     method = "HEAD" if "head" in options or "spider" in options else "POST" if body else "GET"
     request = HttpRequest(
         f"/{target.lstrip('/')}",
@@ -112,6 +124,76 @@ def read_call(words: list[str]) -> Call | None:
         body=body,
     )
     return Call(program, scheme, host, port, request, options)
+
+
+def usage_error(words: list[str]) -> Output | None:
+    """Return the output of `curl` or `wget` if it rejects its arguments.
+
+    >>> [usage_error(text.split()).code for text in ("curl -m 2s web", "curl web:http", "wget")]
+    [2, 3, 1]
+    """
+    options, urls = _options(words[0], words[1:])
+    url = next(iter([*urls, *options.get("url", [])]), "")
+    if error := _wrong_option(words[0], options):
+        return error
+    if not url:
+        return Output(error=f"{words[0]}: no URL specified\n", code=2 if words[0] == "curl" else 1)
+    if read_call(words) is not None:
+        return None
+    output = _wrong_url(words[0], url)
+    return output._replace(error="") if _is_silent(options) else output
+
+
+def _is_silent(options: dict[str, list[str]]) -> bool:
+    return "silent" in options and "show-error" not in options
+
+
+def _wrong_option(program: str, options: dict[str, list[str]]) -> Output | None:
+    if program == "wget":
+        if "0" in options:  # a zero instead of the letter in `-O-`
+            return Output(error="wget: invalid option -- '0'\n", code=1)
+        wrong = [value for value in options.get("timeout", ()) if not value.isdecimal()]
+        return Output(error=f"wget: invalid number '{wrong[0]}'\n", code=1) if wrong else None
+    for name, option in (("max-time", "-m"), ("connect-timeout", "--connect-timeout")):
+        if not all(re.fullmatch(r"\d*\.?\d+", value) for value in options.get(name, ())):
+            error = f"curl: option {option}: expected a proper numerical parameter\n{TRY_HELP}"
+            return Output(error=error, code=2)
+    return None
+
+
+def _wrong_url(program: str, url: str) -> Output:
+    port = re.fullmatch(r"(?:https?://)?[\w.-]+:(\w+)(/\S*)?", url)
+    if port is None:
+        notice = "this simulation knows only HTTP and HTTPS URLs with a name or an IPv4 address"
+        return Output(error=f"{program}: unsupported URL '{url}'\n", code=1, notices=(notice,))
+    if program == "wget":
+        return Output(error=f"wget: bad port '{port[1]}'\n", code=1)
+    cause = f"Port number was not a decimal number between 0 and {LAST_PORT}"
+    return Output(error=f"curl: (3) URL rejected: {cause}\n", code=3)
+
+
+def call_notices(call: Call) -> tuple[str, ...]:
+    """Return a notice about the values of supported options that have no effect."""
+    variables = re.findall(r"%\{(\w+)\}", "".join(call.options.get("write-out", ())))
+    ignored = [f"%{{{name}}}" for name in variables if name not in WRITTEN]
+    values = (
+        value for name in ("data", "data-binary", "header") for value in call.options.get(name, ())
+    )
+    ignored += [f"the file {value}" for value in values if value.startswith("@")]
+    return (f'this simulation ignores {", ".join(ignored)} in "{call.program}"',) * bool(ignored)
+
+
+def wrong_authority(words: list[str], inside: Inside) -> Output | None:
+    """Return the output of `curl` if the file after `--cacert` does not exist."""
+    call = read_call(words) if words[0] == "curl" else None
+    if call is None or call.scheme != "https" or "insecure" in call.options or inside.tell is None:
+        return None
+    for path in call.options.get("cacert", ()):
+        # The image's own certificates are not among the modeled files.
+        if inside.read(path) is None and not path.startswith("/etc/ssl/"):
+            error = f"curl: (77) error setting certificate file: {path}\n"
+            return Output(error="" if _is_silent(call.options) else error, code=77)
+    return None
 
 
 def further_urls(words: list[str]) -> list[str]:
@@ -173,11 +255,11 @@ def printed(call: Call, response: HttpResponse) -> tuple[str, str, int]:
         return "" if "spider" in options else response.body, shown * shows_head, 0
     if "fail" in options and response.status >= FIRST_ERROR:
         error = f"curl: (22) The requested URL returned error: {response.status}\n"
-        return written_out(call, response), error, 22
+        return written_out(call, response), "" if _is_silent(options) else error, 22
     text = "" if call.request.method == "HEAD" else response.body
     text = head + text if "include" in options or "head" in options else text
     written = written_out(call, response)
-    if "output" in options and written:
+    if options.get("output", ["-"])[0] != "-" and written:
         written = f"{END_OF_PAGE}{written}"
     return text + written, _conversation(call, response) * ("verbose" in options), 0
 
@@ -189,9 +271,15 @@ def with_progress(call: Call, output: Output, address: str) -> Output:
     >>> output.preface, output.error.splitlines()[-1]
     ('Connecting to web (10.96.0.7:80)\nwriting to stdout\n', 'written to stdout')
     """
-    if call.program != "wget" or "quiet" in call.options or not address:
+    if call.program != "wget" or not address:
         return output
-    preface = f"Connecting to {call.request.host} ({address}:{call.port})\n"
+    head = ""
+    if not output.code:  # the headers of `-S` come before the page
+        head = output.error
+        output = output._replace(preface=head, error="")
+    if "quiet" in call.options:
+        return output
+    preface = f"Connecting to {call.request.host} ({address}:{call.port})\n{head}"
     if output.code:
         return output._replace(preface=preface)
     if "spider" in call.options:
@@ -210,18 +298,18 @@ def not_saved(program: str, output: Output, path: str, why: str) -> Output:
     r"""Return the output of a program that has received a page, but cannot write it to its file.
     The headers of the response have been printed by then.
 
-    >>> output = Output("page", "  HTTP/1.1 200 OK\n'a' saved\n")
+    >>> output = Output("page", "'a' saved\n")
     >>> print(not_saved("wget", output, "a", "Read-only file system").error, end="")
-      HTTP/1.1 200 OK
     wget: can't open 'a': Read-only file system
     """
     if program == "curl":
         error = "curl: (23) Failure writing output to destination\n"
         written = output.text.partition(END_OF_PAGE)[2]
         return output._replace(text=written, error=output.error + error, code=23)
-    head = "".join(line for line in output.error.splitlines(keepends=True) if line.startswith("  "))
-    preface = "".join(output.preface.splitlines(keepends=True)[:1])
-    error = f"{head}wget: can't open '{path}': {why}\n"
+    preface = "".join(
+        line for line in output.preface.splitlines(keepends=True) if not line.startswith("saving")
+    )
+    error = f"wget: can't open '{path}': {why}\n"
     return output._replace(text="", error=error, preface=preface, code=1)
 
 
@@ -248,8 +336,9 @@ def written_out(call: Call, response: HttpResponse | None, *, takes_ms: int = 0)
 def _conversation(call: Call, response: HttpResponse) -> str:
     """Return the lines of `curl -v`."""
     request = call.request
-    asked = [f"{request.method} {request.target} HTTP/1.1", f"Host: {request.host}"]
-    asked += [f"{name.title()}: {value}" for name, value in request.headers.items()]
+    asked = [f"{request.method} {request.target} HTTP/1.1"]
+    headers = {"host": request.host, **request.headers}
+    asked += [f"{name.title()}: {value}" for name, value in headers.items()]
     lines = [
         f"* Connected to {call.host} port {call.port}",
         *(f"> {line}" for line in (*asked, "")),

@@ -1,0 +1,154 @@
+"""How a program in a Pod resolves a name, and what `dig` and `nslookup` receive.
+
+Source: Kubernetes documentation, "DNS for Services and Pods".
+"""
+
+from __future__ import annotations
+
+import re
+from collections.abc import Callable
+from random import Random
+
+from k8sedu.kube.api.objects import EndpointSlice, Namespace, Pod, Service
+from k8sedu.kube.apiserver.services.dns import Dns, Record
+from k8sedu.kube.apiserver.services.pod_dns import CLUSTER_DNS, in_hosts_file, pod_dns
+from k8sedu.kube.apiserver.services.resolver import (
+    INTERNET_IP,
+    Resolver,
+    is_on_internet,
+    records_of,
+)
+from k8sedu.kube.kubelet.known_images.http import is_loopback
+from k8sedu.kube.kubelet.shell.shell import Output
+from k8sedu.kube.sim.clients import ClientContext
+
+ASSUMED = (
+    "k8sedu: {0} is outside of the cluster and only modeled; its address is assumed to be {1}\n"
+)
+MOST_ALIASES = 8
+ADDRESSES = {"A", "AAAA"}
+DNS_SERVER = (
+    f"Server:    {CLUSTER_DNS}\nAddress 1: {CLUSTER_DNS} kube-dns.kube-system.svc.cluster.local\n"
+)
+
+
+class NameLookup:
+    """Resolves names for Pods. `resolver` returns what the queries of a Pod reach."""
+
+    def __init__(
+        self, cluster: ClientContext, draws: Random, resolver: Callable[[Pod], Resolver]
+    ) -> None:
+        self.cluster = cluster
+        self._draws = draws
+        self._resolver = resolver
+
+    def address(self, source: Pod, host: str) -> str:
+        """Resolve a host name in a Pod. If it has several addresses, return one of them; if it has
+        none, return an empty string.
+        """
+        if self.cluster.settings.system_objects:
+            host = in_hosts_file(source, host) or host
+        if is_loopback(host) or host == "0.0.0.0":
+            return source.status.pod_ip
+        if re.fullmatch(r"[\d.]+", host):
+            return host
+        resolver = self._resolver(source)
+        if not resolver.is_answered:
+            return ""
+        records = self._records(source, host) if resolver.knows_cluster else ()
+        addresses = [record.value for record in records if record.type in ADDRESSES]
+        if addresses:
+            return addresses[self._draws.randrange(len(addresses))]
+        name = records[-1].value if records else host
+        return INTERNET_IP if self._is_on_internet(name) else ""
+
+    def _is_on_internet(self, name: str) -> bool:
+        services = self.cluster.proxies.informers[0].cache
+        return is_on_internet(name, {service.namespace for service in services})
+
+    def _query(self, source: Pod, name: str, kind: str = "") -> tuple[Record, ...] | None:
+        """Return the answer to a query, or None if no server answers."""
+        resolver = self._resolver(source)
+        if not resolver.is_answered:
+            return None
+        records = self._records(source, name, kind) if resolver.knows_cluster else ()
+        is_alias = bool(records) and records[-1].type == "CNAME"
+        last = records[-1].value if is_alias else name
+        if (is_alias or not records) and kind in {"", "A"} and self._is_on_internet(last):
+            return (*records, Record(last.removesuffix("."), "A", INTERNET_IP))
+        return records
+
+    def _dns(self) -> Dns:
+        connection = self.cluster.connect("curl")
+        return Dns([*connection.list(Service).items, *connection.list(EndpointSlice).items])
+
+    def _records(self, source: Pod, name: str, kind: str = "") -> tuple[Record, ...]:
+        """Return the DNS records that a Pod receives for a name, including the name of a Pod's
+        address, such as `10-244-1-5.shop.pod.cluster.local`.
+        """
+        if kind == "PTR":
+            ip = ".".join(reversed(name.partition(".in-addr")[0].split(".")))
+            owner = self._dns().name_of(ip)
+            return (Record(name, "PTR", f"{owner}."),) if owner else ()
+        dns = self._dns()
+        names = pod_dns(source.spec, source.namespace or "default").names(name)
+        records = next(filter(None, (records_of(dns, full, kind) for full in names)), ())
+        if records and not self._has_namespace(records[0].name):
+            return ()
+        for _ in range(MOST_ALIASES):  # the server also resolves the target of an ExternalName
+            if records and records[-1].type == "CNAME" and kind != "CNAME":
+                records += dns.ask(f"{records[-1].value.rstrip('.')}.", type=kind).records
+        return records
+
+    def _has_namespace(self, name: str) -> bool:
+        """Return False for the name of a Pod's address in a namespace that does not exist."""
+        if not name.endswith(".pod.cluster.local") or not self.cluster.settings.system_objects:
+            return True
+        namespaces = self.cluster.connect("curl").list(Namespace).items
+        return any(namespace.name == name.split(".")[1] for namespace in namespaces)
+
+    def dig(self, source: Pod, name: str, kind: str) -> Output:
+        """Return one line for each DNS record: its name, type and value."""
+        records = self._query(source, name, kind)
+        if records is None:
+            return Output(error=";; no servers could be reached\n", code=9)
+        lines = (f"{record.name} {record.type} {record.value}\n" for record in records)
+        return Output("".join(lines), _assumptions(records))
+
+    def look_up(self, source: Pod, host: str) -> Output:
+        """Return the output of BusyBox's `nslookup`, which lists every address with its name."""
+        dns = self._dns()
+        asked = next(iter(pod_dns(source.spec, source.namespace).nameservers), CLUSTER_DNS)
+        server = DNS_SERVER if asked == CLUSTER_DNS else f"Server:    {asked}\nAddress 1: {asked}\n"
+        records = self._query(source, host)
+        if records is None:
+            return Output(";; connection timed out; no servers could be reached\n", code=1)
+        if re.fullmatch(r"[\d.]+", host) and dns.name_of(host):  # a reverse lookup
+            records = (Record(host, "A", host),) * self._resolver(source).knows_cluster
+        addresses = [record.value for record in records if record.type in ADDRESSES]
+        if records and not addresses:
+            words = {"CNAME": "canonical name", "SRV": "service"}
+            found = (f"{each.name}\t{words[each.type]} = {each.value}" for each in records)
+            return Output("\n".join([server, *found, ""]))
+        if not addresses:
+            return Output(server, f"nslookup: can't resolve '{host}'\n", 1)
+        lines = [
+            f"Address {number}: {ip} {dns.name_of(ip)}" for number, ip in enumerate(addresses, 1)
+        ]
+        aliases = [
+            f"{each.name}\tcanonical name = {each.value}"
+            for each in records
+            if each.type == "CNAME"
+        ]
+        is_outside = bool(aliases) and addresses == [INTERNET_IP]
+        text = "\n".join([server, *aliases * is_outside, f"Name:      {host}", *lines, ""])
+        return Output(text, _assumptions(records))
+
+
+def _assumptions(records: tuple[Record, ...]) -> str:
+    """Return a notice for each record whose address is assumed."""
+    return "".join(
+        ASSUMED.format(record.name, record.value)
+        for record in records
+        if record.value == INTERNET_IP
+    )
