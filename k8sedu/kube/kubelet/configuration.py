@@ -84,7 +84,7 @@ def variables(
     Raises:
         MissingError: a required object or key is missing.
     """
-    values = {"HOSTNAME": host_name(pod)}
+    values: dict[str, str] = {}
     for source in container.env_from:
         for field, kind in (("configMapRef", "ConfigMap"), ("secretRef", "Secret")):
             if source.get(field):
@@ -98,7 +98,8 @@ def variables(
         )
         if text is not None:
             values[variable.name] = text
-    return values
+    # The container runtime adds this variable, so the others cannot refer to it.
+    return {"HOSTNAME": host_name(pod), **values}
 
 
 def host_name(pod: Pod) -> str:
@@ -332,10 +333,9 @@ def _chosen(
     ]
     missing = next((item["key"] for item in items if item["key"] not in data), None)
     if missing is not None and not source.get("optional") and known is not anything:
-        raise MissingError(
-            f"references non-existent {'config' if kind == 'ConfigMap' else 'secret'} key:"
-            f" {missing}"
-        )
+        if kind == "ConfigMap":
+            raise MissingError(f"configmap references non-existent config key: {missing}")
+        raise MissingError(f"references non-existent secret key: {missing}")
     return {f"/{item['path']}": data[item["key"]] for item in items if item["key"] in data}
 
 

@@ -31,9 +31,20 @@ WAITS = (
 
 def is_held_up(pod: Pod, files: Files) -> bool:
     """Return whether anything that a Pod mounts is not available yet."""
-    return bool(pod.spec.volumes) and (
-        bool(mount_problem(pod, files.known)) or not files.has_disks(pod)
-    )
+    return bool(pod.spec.volumes) and (bool(_problem(pod, files)) or not files.has_disks(pod))
+
+
+def _problem(pod: Pod, files: Files) -> str:
+    """Return why a volume cannot be mounted. The kubelet of a served cluster, like a real one,
+    skips the volumes that no container mounts.
+    """
+    problem = mount_problem(pod, files.known)
+    if not problem or not files.is_detailed:
+        return problem
+    containers = (*pod.spec.init_containers, *pod.spec.containers)
+    names = {mount.name for container in containers for mount in container.volume_mounts}
+    used = tuple(volume for volume in pod.spec.volumes if volume.name in names)
+    return mount_problem(pod.evolve(spec=pod.spec.evolve(volumes=used)), files.known)
 
 
 class Mounting:
@@ -60,7 +71,7 @@ class Mounting:
         """Retry if the next attempt is due."""
         if self.next_ms is None or self.next_ms > now_ms:
             return []
-        problem = mount_problem(self.pod, self.files.known)
+        problem = _problem(self.pod, self.files)
         if not problem:
             return self._look_for_disks(now_ms)
         self.next_ms = now_ms + self.wait_ms

@@ -22,9 +22,10 @@ changed ConfigMap appears.
 
 from __future__ import annotations
 
+import re
 from collections.abc import Callable, Iterable, Iterator, Mapping
 from contextlib import suppress
-from typing import Literal, NamedTuple, TypeAlias
+from typing import Any, Literal, NamedTuple, TypeAlias
 
 from k8sedu.errors import K8sEduError
 from k8sedu.kube.api.fields import EMPTY
@@ -33,7 +34,8 @@ from k8sedu.kube.api.objects.service import Service
 from k8sedu.kube.kubelet import configuration
 from k8sedu.kube.kubelet.configuration import Known, MissingError
 from k8sedu.kube.kubelet.known_images.files import host_files, image_files
-from k8sedu.kube.kubelet.known_images.systems import user_of
+from k8sedu.kube.kubelet.known_images.systems import security_of, user_of
+from k8sedu.kube.kubelet.known_images.users import account_of
 from k8sedu.kube.kubelet.non_root import is_official
 from k8sedu.kube.kubelet.registry import SYSTEMS, short_name
 
@@ -41,6 +43,10 @@ MADE_BY_RUNTIME = ("/dev/", "/proc/")
 """Folders that a container can always write to."""
 FOR_ALL_USERS = ("/tmp/", "/var/tmp/")
 """Folders of an image that every user can write to."""
+FROM_KUBELET = ("/etc/hostname", "/etc/hosts", "/etc/resolv.conf")
+"""The files that are mounted into every container."""
+VERSION = re.compile(r"/\.\.(data|\d{4}_[\d_.]+)(?=/|$)")
+"""The hidden folder with the real files of a volume from API objects, or the link to it."""
 Scope: TypeAlias = Literal["container", "pod", "node", "claim", "object"]
 
 
@@ -50,14 +56,15 @@ class ReadOnlyError(K8sEduError, OSError):
     why = "Read-only file system"
     """The reason in the error message of a program."""
 
-    def __init__(self, message: str = "", *, path: str = "") -> None:
+    def __init__(self, message: str = "", *, path: str = "", why: str = "") -> None:
         super().__init__(message)
+        self.why = why or self.why
         self.path = path
         """The file that the container tried to change."""
 
 
 class DeniedError(ReadOnlyError):
-    """Raised when a user other than root writes to a folder of the image."""
+    """Raised when the mode of a file or folder does not let a container's user write."""
 
     why = "Permission denied"
 
@@ -101,11 +108,12 @@ class Spot(NamedTuple):
 
 
 class Contents(NamedTuple):
-    """Everything in one place: path → the text, the mode and the modification time of a file."""
+    """Everything in one place: path → the text, the mode, the time and the owner of a file."""
 
     files: dict[str, str]
     modes: dict[str, int]
     times: dict[str, int]
+    owners: Mapping[str, tuple[int, int]] = EMPTY
 
 
 class Files:
@@ -155,6 +163,8 @@ class Files:
         self._files: dict[Place, dict[str, str]] = {}
         self.modes: dict[tuple[Place, str], int] = {}
         """The file modes that programs have set; see `file_modes`."""
+        self.owners: dict[tuple[Place, str], tuple[int, int]] = {}
+        """The user and the group of each file that a known user has created or handed over."""
         self.now_ms: Callable[[], int] | None = None
         """Returns the current time, or None if files have no modification time."""
         self.clock_ms = 0
@@ -164,6 +174,11 @@ class Files:
         self._objects: dict[tuple[str, str, str], Mapping[str, str]] = {}
         self.known: Known = known or (lambda *key: self._objects.get(key))
 
+    @property
+    def is_detailed(self) -> bool:
+        """Whether files have times, owners and permissions, as they do in a served cluster."""
+        return self.now_ms is not None
+
     def write(self, site: Site, path: str, text: str) -> None:
         """Write a file from a container.
 
@@ -172,13 +187,43 @@ class Files:
                 server.
         """
         spot = spot_of(site, path)
-        self._writable(site, path)[spot.path] = text
+        files = self._writable(site, path)
         if self.now_ms is not None:
             self.times[spot.place, spot.path] = self.now_ms()
+            if spot.path not in files and knows_user(site):
+                account = account_of(site.pod, site.container)
+                shared = self.shared_group(site, spot)
+                group = account.group if shared is None else shared
+                self.owners[spot.place, spot.path.rstrip("/")] = (account.user, group)
+        files[spot.path] = text
+
+    def node_folder(self, place: Place) -> str:
+        """Return the `hostPath` of a volume or of a static PersistentVolume, if it has one."""
+        if place.scope != "claim" or not self.is_detailed:
+            return place.volume if place.scope == "node" else ""
+        namespace, _, name = place.owner.partition("/")
+        return (self.known("NodeFolder", namespace, name) or {}).get("path", "")
+
+    def shared_group(self, site: Site, spot: Spot) -> int | None:
+        """Return the Pod's `fsGroup`, if it applies to a file. It never applies to a `hostPath`."""
+        group = (site.pod.spec.security_context or {}).get("fsGroup")
+        if group is None or spot.volume is None or self.node_folder(spot.place):
+            return None
+        return int(group)
+
+    def places(self) -> Iterator[Place]:
+        """Yield the places that contain files."""
+        return (place for place, files in self._files.items() if files)
 
     def make_sub_paths(self, site: Site) -> None:
-        """Create the folders that a container mounts as a `subPath`, as the kubelet does."""
+        """Create the folders that a container mounts as a `subPath`, and the files that it mounts
+        as a `hostPath`, as the kubelet does.
+        """
         for mount in site.container.volume_mounts:
+            place, _, volume, _ = spot_of(site, mount.mount_path)
+            kind = (volume.host_path or {}).get("type") if volume is not None else None
+            if kind == "FileOrCreate":
+                self._files.setdefault(place, dict(host_files(place.volume))).setdefault("", "")
             if mount.sub_path and self.read(site, mount.mount_path) is None:
                 spot = spot_of(site, f"{mount.mount_path.rstrip('/')}/")
                 if spot.place.scope != "object":
@@ -190,24 +235,21 @@ class Files:
         Raises:
             ReadOnlyError: see `write`.
         """
-        files, own = self._writable(site, path), spot_of(site, path).path
+        files = self._writable(site, path)
+        place, own, *_ = spot_of(site, path)
         files.pop(own, None)
+        for known in (self.modes, self.owners):
+            known.pop((place, own.rstrip("/")), None)
         folder = own.rstrip("/").rpartition("/")[0]
         if folder and not any(other.startswith(f"{folder}/") for other in files):
             files[f"{folder}/"] = ""
 
     def _writable(self, site: Site, path: str) -> dict[str, str]:
-        spot = spot_of(site, path)
-        name = site.container.name
-        is_root = spot.place.scope == "container" and not path.startswith(MADE_BY_RUNTIME)
-        if is_root and (site.container.security_context or {}).get("readOnlyRootFilesystem"):
-            raise ReadOnlyError(f"the root filesystem of {name} is read-only", path=path)
-        if is_root and not path.startswith(FOR_ALL_USERS) and _is_stranger(site):
+        spot = check_mount(site, path)
+        is_closed = spot.volume is None and not path.startswith((*MADE_BY_RUNTIME, *FOR_ALL_USERS))
+        if is_closed and user_of(site.pod, site.container) and is_plain(site.container.image):
+            name = site.container.name
             raise DeniedError(f"{name} does not run as root, and writes {path}", path=path)
-        if not spot.is_writable:
-            raise ReadOnlyError(
-                f"{name} writes {path}, but {spot.place.volume} is read-only there", path=path
-            )
         return self._files.setdefault(spot.place, dict(self._from_image(site, spot)))
 
     def read(self, site: Site, path: str) -> str | None:
@@ -272,7 +314,7 @@ class Files:
             for place, files in self._files.items()
             if place.owner != owner or place.scope not in scopes
         }
-        for known in (self.modes, self.times):
+        for known in self._attributes():
             for place, path in list(known):
                 if (place.scope, place.owner) == (scope, owner):
                     del known[place, path]
@@ -285,15 +327,21 @@ class Files:
             ): files
             for place, files in self._files.items()
         }
-        for known in (self.modes, self.times):
+        for known in self._attributes():
             for place, path in list(known):
                 if (place.scope, place.owner) == (scope, owner):
                     known[place._replace(owner=to), path] = known.pop((place, path))
 
+    def _attributes(self) -> tuple[dict[tuple[Place, str], Any], ...]:
+        return self.modes, self.times, self.owners
+
     def on_disks(self) -> dict[Place, Contents]:
         """Return a copy of the volumes that survive a power failure; O(files)."""
+        owners: dict[Place, dict[str, tuple[int, int]]] = {}
+        for (place, path), owner in self.owners.items():
+            owners.setdefault(place, {})[path] = owner
         volumes = {
-            place: Contents(dict(files), {}, {})
+            place: Contents(dict(files), {}, {}, owners.get(place, {}))
             for place, files in self._files.items()
             if place.scope in {"pod", "node", "claim"} and not place.in_memory
         }
@@ -309,6 +357,7 @@ class Files:
         """Put the files of an earlier cluster into a volume."""
         self._files[place] = dict(contents.files)
         self.modes |= {(place, path): mode for path, mode in contents.modes.items()}
+        self.owners |= {(place, path): owner for path, owner in contents.owners.items()}
         self.times |= {(place, path): time_ms for path, time_ms in contents.times.items()}
 
     def lose_power(self, uids: set[str]) -> None:
@@ -322,11 +371,33 @@ class Files:
         }
 
 
-def _is_stranger(site: Site) -> bool:
-    """Return whether a container's user is known to own none of the files in its image."""
-    image = site.container.image
-    is_plain = short_name(image) in {*SYSTEMS, "nginx"} and is_official(image)
-    return is_plain and user_of(site.pod, site.container) != 0
+def is_plain(image: str) -> bool:
+    """Return whether root is known to own all files of an image."""
+    return short_name(image) in {*SYSTEMS, "nginx"} and is_official(image)
+
+
+def knows_user(site: Site) -> bool:
+    """Return whether the user of a container is known. An unknown image may set any user."""
+    is_given = security_of(site.pod, site.container).get("runAsUser") is not None
+    return is_given or is_plain(site.container.image)
+
+
+def check_mount(site: Site, path: str) -> Spot:
+    """Return the location of a file that a container wants to change.
+
+    Raises:
+        ReadOnlyError: its file system is mounted read-only.
+    """
+    spot = spot_of(site, path)
+    name = site.container.name
+    is_root = spot.place.scope == "container" and not path.startswith(MADE_BY_RUNTIME)
+    if is_root and (site.container.security_context or {}).get("readOnlyRootFilesystem"):
+        raise ReadOnlyError(f"the root filesystem of {name} is read-only", path=path)
+    if not spot.is_writable:
+        raise ReadOnlyError(
+            f"{name} writes {path}, but {spot.place.volume} is read-only there", path=path
+        )
+    return spot
 
 
 def spot_of(site: Site, path: str) -> Spot:
@@ -355,10 +426,15 @@ def spot_of(site: Site, path: str) -> Spot:
         Volume(name=mount.name),
     )
     place = place_of(volume, site.pod)
-    is_writable = not mount.read_only and place.scope != "object"
-    if place.scope == "object" and mount.sub_path:
+    claim = volume.persistent_volume_claim
+    is_read_only = mount.read_only or (claim is not None and claim.document().get("readOnly"))
+    inner = _inner(mount, path)
+    if place.scope != "object":
+        return Spot(place, inner, volume, is_writable=not is_read_only)
+    if mount.sub_path:
         place = Place("container", site.container_id, mount.name)
-    return Spot(place, _inner(mount, path), volume, is_writable=is_writable)
+    version = VERSION.match(inner)
+    return Spot(place, inner[version.end() :] if version else inner, volume, is_writable=False)
 
 
 def with_sub_paths(container: Container, environment: Mapping[str, str]) -> Container:
@@ -370,12 +446,15 @@ def with_sub_paths(container: Container, environment: Mapping[str, str]) -> Cont
     'web-1'
 
     Raises:
-        MissingError: the folder would be outside of the volume.
+        MissingError: the folder would be outside of the volume, or a variable has no value.
     """
     if not any(mount.sub_path_expr for mount in container.volume_mounts):
         return container
     mounts = []
     for mount in container.volume_mounts:
+        names = {name for _, name in configuration.REFERENCE.findall(mount.sub_path_expr) if name}
+        if missing := sorted(name for name in names if not environment.get(name)):
+            raise MissingError(f"missing value for {', '.join(missing)}")
         path = configuration.expanded(mount.sub_path_expr, environment) or mount.sub_path
         if path.startswith("/") or ".." in path.split("/"):
             what = "be an absolute path" if path.startswith("/") else "contain '..'"

@@ -129,8 +129,8 @@ class Disks:
         """Return the data of a ConfigMap or Secret, the resources of a Node, or the `hostPath`
         behind a claim, or None if it does not exist or the API server does not respond.
         """
-        if kind == "HostPath":
-            return self._unpinned_host_path(f"{namespace}/{name}")
+        if kind in {"HostPath", "NodeFolder"}:
+            return self._host_path(f"{namespace}/{name}", only_unpinned=kind == "HostPath")
         if kind == "Token":
             return {"token": self.token_of(namespace, name)} if self.token_of is not None else None
         try:
@@ -182,16 +182,16 @@ class Disks:
             else None
         )
 
-    def _unpinned_host_path(self, key: str) -> Mapping[str, str] | None:
-        """Return the `hostPath` of a claim's volume, if a user has created the volume and nothing
-        ties it to one node.
+    def _host_path(self, key: str, *, only_unpinned: bool) -> Mapping[str, str] | None:
+        """Return the `hostPath` of a claim's volume, if a user has created the volume. With
+        `only_unpinned`, nothing may tie the volume to one node.
         """
         volume = self._volume_of(key)
         if volume is None or PROVISIONED_BY in volume.metadata.annotations:
             return None
         spec = volume.spec.document()
         is_pinned = spec.get("nodeAffinity") or self.cluster.settings.nodes == 1
-        return None if is_pinned else spec.get("hostPath")
+        return None if is_pinned and only_unpinned else spec.get("hostPath")
 
     def _is_at(self, volume: PersistentVolume, node: str) -> bool:
         """Return whether a volume is attached to this node."""

@@ -172,4 +172,7 @@ def _files_of(image: str) -> Mapping[str, str]:
     )
     own = SERVERS.get(image, {})
     users = f"{USERS}nginx:x:101:101:nginx:/nonexistent:/bin/false\n" if image == "nginx" else USERS
-    return {"/etc/passwd": users, "/etc/group": GROUPS, "/etc/os-release": release, **own}
+    groups = f"{GROUPS}nginx:x:101:\n" if image == "nginx" else GROUPS
+    if system in {"debian", "ubuntu"}:
+        groups = groups.replace("nobody", "nogroup")
+    return {"/etc/passwd": users, "/etc/group": groups, "/etc/os-release": release, **own}

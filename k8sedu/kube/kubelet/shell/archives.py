@@ -13,13 +13,24 @@ from io import BytesIO
 from tarfile import BLOCKSIZE, DIRTYPE, ReadError, TarError, TarFile, TarInfo
 
 from k8sedu.kube.kubelet.file_modes import mode_of
-from k8sedu.kube.kubelet.shell.shell import Inside, Output
+from k8sedu.kube.kubelet.shell.entries import link_target
+from k8sedu.kube.kubelet.shell.shell import MISSING, Inside, Output, tell_missing_folder
 from k8sedu.kube.kubelet.volumes import ReadOnlyError, spot_of
+
+LINKS = (
+    'this simulation packs the files of a ConfigMap or Secret; a real "tar" packs the links to'
+    " them, which kubectl cp skips"
+)
 
 
 def tar(inside: Inside, words: list[str]) -> Output:
     """Create, list or extract an archive."""
     letters, archive, folder, paths = _arguments(words)
+    if inside.files.is_detailed and not (inside.has_folder(folder) or inside.may_have(folder)):
+        error = f"tar: can't change directory to '{folder}': {MISSING}\n"
+        return Output(error=error, code=2 if inside.is_gnu else 1)
+    if folder and archive != "-":
+        archive = inside.path(archive)  # -C applies only to the members
     inside = inside._replace(folder=inside.path(folder)) if folder else inside
     if "c" in letters:
         return _create(inside, archive, paths)
@@ -31,7 +42,7 @@ def tar(inside: Inside, words: list[str]) -> Output:
     except (TarError, ValueError):
         return Output(error="tar: invalid tar magic\n", code=1)
     if "t" in letters:
-        return Output("".join(f"{member.name}\n" for member, _ in contents))
+        return Output("".join(f"{member.name}{'/' * member.isdir()}\n" for member, _ in contents))
     return _extract(inside, contents)
 
 
@@ -62,10 +73,12 @@ def _create(inside: Inside, archive: str, paths: list[str]) -> Output:
     blocks, errors = list[bytes](), list[str]()
     for path in paths:
         if inside.read(path) is None and not inside.has_folder(path):
-            errors.append(f"tar: {path}: No such file or directory\n")
+            errors.append(f"tar: {path}: {inside.why(path)}\n")
             continue
         for name in inside.walk(path.rstrip("/") or "/"):
-            content = inside.read(name)
+            if inside.tell is not None and link_target(inside, name):
+                inside.tell(LINKS)
+            content = inside.content(name)
             member = TarInfo(name.lstrip("/"))
             member.mode = mode_of(
                 inside.files, inside.site, inside.path(name), is_folder=content is None
@@ -79,6 +92,7 @@ def _create(inside: Inside, archive: str, paths: list[str]) -> Output:
     code = int(bool(errors))
     if archive == "-":
         return Output(text, "".join(errors), code)
+    tell_missing_folder(inside, archive)
     inside.files.write(inside.site, inside.path(archive), text)
     return Output(error="".join(errors), code=code)
 
@@ -112,6 +126,8 @@ def _extract(inside: Inside, contents: list[tuple[TarInfo, bytes | None]]) -> Ou
             )
             continue
         try:
+            if data is not None and inside.has_folder(f"{path}/.."):
+                tell_missing_folder(inside, path)
             if data is not None:
                 inside.files.write(inside.site, path, data.decode(errors="surrogateescape"))
                 spot = spot_of(inside.site, path)

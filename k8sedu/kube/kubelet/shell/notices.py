@@ -14,11 +14,12 @@ from collections.abc import Iterator, Mapping, Sequence
 from itertools import dropwhile
 
 from k8sedu.kube.api.objects.pod import Container
-from k8sedu.kube.kubelet.file_modes import mode_of
+from k8sedu.kube.kubelet.file_modes import may_run, mode_of
 from k8sedu.kube.kubelet.known_images.entrypoints import process_title
-from k8sedu.kube.kubelet.known_images.systems import security_of, system_of, user_of
+from k8sedu.kube.kubelet.known_images.systems import system_of
 from k8sedu.kube.kubelet.non_root import is_official
 from k8sedu.kube.kubelet.registry import SYSTEMS, knows_image, short_name
+from k8sedu.kube.kubelet.shell.entries import entry_of
 from k8sedu.kube.kubelet.shell.ignored_options import ignored_options
 from k8sedu.kube.kubelet.shell.installed import lacks
 from k8sedu.kube.kubelet.shell.shell import PARTLY_KNOWN, Inside, Output
@@ -55,7 +56,6 @@ UNCHECKED = "this simulation does not check file permissions"
 MODE_TESTS = {"-L", "-O", "-S", "-b", "-c", "-h", "-p", "-w", "-x"}
 """The conditions of `test` that every existing file meets here."""
 EXECUTABLE = 0o111
-GROUP_READS, OTHERS_READ = 0o040, 0o004
 
 
 def tell_differences(
@@ -83,7 +83,7 @@ def tell_differences(
         *_about_lookup(command, output, inside),
         *_about_options(command),
         *_about_missing_files(command[0], paths, output, inside),
-        *_about_permissions([*paths, *redirected], inside),
+        *_about_node_folders([*paths, *redirected], inside),
         *_about_claims([*paths, *redirected], inside),
         *_about_modes(command, inside),
         *_about_writing(command, paths, written, inside),
@@ -112,6 +112,8 @@ def _about_processes(words: list[str], output: Output, inside: Inside) -> Iterat
     if words[0] == "ps" and "nginx: master" in output.text:
         yield "this simulation does not show the worker processes of nginx"
     if words[0] == "ps":
+        if not set("".join(words[1:])) <= set("-Aaefuwx"):
+            yield 'this simulation ignores the options of "ps"'
         listed = (container, *(site.container for site in inside.neighbours.values()))
         for image in dict.fromkeys(spec.image for spec in listed if not process_title(spec)):
             yield f'this simulation does not know the processes of "{image}", and shows its name'
@@ -184,7 +186,9 @@ def _about_missing_files(
     """
     is_missed = "no such file" in output.error.lower()
     for word in paths:
-        if program not in {"find", "ls"} and not (is_missed and word in output.error):
+        is_listed = program in {"find", "ls"} and inside.content(word) is None
+        is_skipped = program == "chown" and entry_of(inside, word) is None
+        if not (is_listed or is_skipped or (is_missed and word in output.error)):
             continue
         path = inside.path(word)
         spot = spot_of(inside.site, path)
@@ -217,31 +221,27 @@ def _about_claims(paths: list[str], inside: Inside) -> Iterator[str]:
             )
 
 
+def _about_node_folders(paths: list[str], inside: Inside) -> Iterator[str]:
+    """Yield a notice for each volume whose `hostPath` overlaps with that of another volume."""
+    files = inside.files
+    for place in dict.fromkeys(spot_of(inside.site, inside.path(path)).place for path in paths):
+        own = files.node_folder(place)
+        for other in files.places() if own else ():
+            is_elsewhere = other.scope == "node" and other.owner != inside.site.pod.spec.node_name
+            folder = "" if other == place or is_elsewhere else files.node_folder(other)
+            outer, inner = sorted(f"{each.rstrip('/')}/" for each in (own, folder))
+            if folder and inner.startswith(outer):
+                yield (
+                    f'this simulation keeps the volumes with the hostPaths "{own}" and "{folder}"'
+                    " apart; on a real node, they share files"
+                )
+
+
 def _about_modes(words: list[str], inside: Inside) -> Iterator[str]:
-    pod, container, _ = inside.site
     if words[0] in {"[", "[[", "test"} and MODE_TESTS.intersection(words):
         yield f'{UNCHECKED} or links in "{words[0]}", only whether the file exists'
-    if words[0] == "chmod" and user_of(pod, container):
-        yield f"{UNCHECKED}, or whether this user may change them"
     path = inside.path(words[0])
     is_script = "/" in words[0] and inside.read(path) is not None
-    is_unchecked = is_script and spot_of(inside.site, path).place.scope != "object"
+    is_unchecked = is_script and may_run(inside.files, inside.site, path)
     if is_unchecked and not mode_of(inside.files, inside.site, path, is_folder=False) & EXECUTABLE:
         yield f'{UNCHECKED}; a real container runs "{path}" only after chmod +x'
-
-
-def _about_permissions(paths: list[str], inside: Inside) -> Iterator[str]:
-    """Yield a notice for each file in a volume that a real container's user may be denied."""
-    site = inside.site
-    user = user_of(site.pod, site.container)
-    asked = security_of(site.pod, site.container)
-    is_in_group = asked.get("fsGroup") is not None or not asked.get("runAsGroup")
-    needed = OTHERS_READ | GROUP_READS if is_in_group else OTHERS_READ
-    for path in map(inside.path, paths if user else ()):
-        scope = spot_of(site, path).place.scope
-        if scope == "node":
-            yield f'{UNCHECKED}; a real node may deny user {user} access to "{path}"'
-        elif scope == "object" and inside.read(path) is not None:
-            mode = mode_of(inside.files, site, path, is_folder=False)
-            if not mode & needed:
-                yield f'{UNCHECKED}; user {user} could not read "{path}", which has mode 0{mode:o}'

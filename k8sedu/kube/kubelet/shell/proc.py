@@ -11,9 +11,12 @@ from __future__ import annotations
 from collections.abc import Iterator, Mapping
 from typing import NamedTuple
 
-from k8sedu.kube.api.objects.pod import Container, Pod
+from k8sedu.kube.api.objects.pod import Container, Pod, Volume
+from k8sedu.kube.api.quantity import Quantity
 from k8sedu.kube.apiserver.admission_plugins.pod_security import CAPABILITIES as BASELINE
-from k8sedu.kube.kubelet.known_images.systems import security_of, user_of
+from k8sedu.kube.kubelet.file_modes import is_in_memory
+from k8sedu.kube.kubelet.known_images.systems import security_of
+from k8sedu.kube.kubelet.known_images.users import account_of
 from k8sedu.kube.kubelet.volumes import Site, spot_of
 
 DISK_KIB, MEMORY_KIB = 100 * 2**20, 8 * 2**20
@@ -49,7 +52,7 @@ class Mount(NamedTuple):
     @property
     def kind(self) -> str:
         """The type of the file system."""
-        return "ext4" if self.device.startswith("/dev/") else self.device
+        return "ext4" if self.device.startswith("/dev/") else self.device.replace("shm", "tmpfs")
 
 
 def mounts(site: Site) -> Iterator[Mount]:
@@ -58,14 +61,19 @@ def mounts(site: Site) -> Iterator[Mount]:
     yield Mount("overlay", "/", DISK_KIB, bool(security.get("readOnlyRootFilesystem")))
     yield Mount("tmpfs", "/dev", 64 * 2**10)
     for mount in site.container.volume_mounts:
-        place, _, volume, is_writable = spot_of(site, mount.mount_path.rstrip("/"))
-        # The kubelet keeps the files of a ConfigMap on disk, and those of other objects in memory.
-        is_config_map = volume is not None and "configMap" in volume.document()
-        is_memory = place.in_memory or (place.scope == "object" and not is_config_map)
-        size_kib = MEMORY_KIB if is_memory else DISK_KIB
-        device = "tmpfs" if is_memory else "/dev/sda1"
-        yield Mount(device, mount.mount_path, size_kib, not is_writable)
+        spot = spot_of(site, mount.mount_path.rstrip("/"))
+        if is_in_memory(site, spot):
+            yield Mount("tmpfs", mount.mount_path, _memory_kib(spot.volume), not spot.is_writable)
+        else:
+            yield Mount("/dev/sda1", mount.mount_path, DISK_KIB, not spot.is_writable)
     yield Mount("/dev/sda1", "/etc/hosts", DISK_KIB)
+    if all(mount.mount_path != "/dev/shm" for mount in site.container.volume_mounts):
+        yield Mount("shm", "/dev/shm", 64 * 2**10)
+
+
+def _memory_kib(volume: Volume | None) -> int:
+    limit = (volume.empty_dir or {}).get("sizeLimit") if volume is not None else None
+    return Quantity(str(limit or 0)).value // 1024 or MEMORY_KIB
 
 
 def capabilities(container: Container) -> int:
@@ -77,11 +85,12 @@ def capabilities(container: Container) -> int:
     """
     security = container.security_context or {}
     asked = security.get("capabilities") or {}
-    # The container runtime ignores the case of these names.
-    dropped = {name.upper().removeprefix("CAP_") for name in asked.get("drop") or ()}
-    added = {name.upper().removeprefix("CAP_") for name in asked.get("add") or ()}
-    names = (set() if "ALL" in dropped else USUAL - dropped) | added
-    if security.get("privileged") or "ALL" in added:
+    # The container runtime ignores the case of these names. With the prefix CAP_, it ignores them.
+    dropped = {name.upper() for name in asked.get("drop") or ()}
+    added = {name.upper() for name in asked.get("add") or ()}
+    first = set(CAPABILITIES) if "ALL" in added else USUAL
+    names = (added if "ALL" in dropped else added | first) - dropped
+    if security.get("privileged"):
         names = set(CAPABILITIES)
     return sum(1 << bit for bit, name in enumerate(CAPABILITIES) if name in names)
 
@@ -102,7 +111,8 @@ def limits(container: Container) -> dict[str, str]:
 
 def status(pod: Pod, container: Container, *, pid: int, name: str) -> str:
     """Return the file `status` of a process."""
-    bits, user = capabilities(container), user_of(pod, container)
+    bits = capabilities(container)
+    user, group, groups, _ = account_of(pod, container)
     security = security_of(pod, container)
     profile = (security.get("seccompProfile") or {}).get("type", "Unconfined")
     is_filtered = profile != "Unconfined" and not security.get("privileged")
@@ -111,6 +121,7 @@ def status(pod: Pod, container: Container, *, pid: int, name: str) -> str:
     return (
         f"Name:\t{name}\nState:\tS (sleeping)\nPid:\t{pid}\nPPid:\t0\n"
         f"Uid:\t{user}\t{user}\t{user}\t{user}\n"
+        f"Gid:\t{group}\t{group}\t{group}\t{group}\nGroups:\t{' '.join(map(str, groups))}\n"
         + "".join(f"Cap{kind}:\t{value:016x}\n" for kind, value in sets.items())
         + f"NoNewPrivs:\t{int(security.get('allowPrivilegeEscalation') is False)}\n"
         + f"Seccomp:\t{FILTERED if is_filtered else 0}\n"

@@ -18,16 +18,40 @@ from typing import NamedTuple
 
 from k8sedu.kube.api.fields import EMPTY
 from k8sedu.kube.apiserver.services.pod_dns import pod_dns
+from k8sedu.kube.kubelet.file_modes import READ, RUN, WRITE, is_allowed, is_known, permits
 from k8sedu.kube.kubelet.guesses import Guesses
 from k8sedu.kube.kubelet.known_images.systems import folders, system_of
-from k8sedu.kube.kubelet.registry import IMAGE_FOLDERS, is_placeholder, knows_image
+from k8sedu.kube.kubelet.registry import IMAGE_FOLDERS, is_placeholder
 from k8sedu.kube.kubelet.shell import proc
-from k8sedu.kube.kubelet.volumes import MADE_BY_RUNTIME, Files, Site, spot_of
+from k8sedu.kube.kubelet.volumes import (
+    FROM_KUBELET,
+    MADE_BY_RUNTIME,
+    DeniedError,
+    Files,
+    ReadOnlyError,
+    Site,
+    check_mount,
+    is_plain,
+    spot_of,
+)
 
 ROOT_OF = re.compile(r"/proc/(\d+)/root(/.*)")
 NAMESPACE_FILE = "/var/run/secrets/kubernetes.io/serviceaccount/namespace"
-PARTLY_KNOWN = (*IMAGE_FOLDERS, "/dev/", "/proc/", "/run/", "/sys/")
+PARTLY_KNOWN = (
+    *IMAGE_FOLDERS,
+    "/dev/",
+    "/docker-entrypoint",
+    "/home/ubuntu/",
+    "/proc/",
+    "/run/",
+    "/sys/",
+)
 """The folders in which a real container has more files."""
+MISSING = "No such file or directory"
+IPV6_HOSTS = (
+    "::1\tlocalhost ip6-localhost ip6-loopback\nfe00::0\tip6-localnet\nfe00::0\tip6-mcastprefix\n"
+    "fe00::1\tip6-allnodes\nfe00::2\tip6-allrouters\n"
+)
 DEPTH = 20
 """The maximum depth of folders that a command visits."""
 
@@ -110,11 +134,52 @@ class Inside(NamedTuple):
     @property
     def is_gnu(self) -> bool:
         """Whether programs word their errors as those of GNU do, not as BusyBox does."""
-        return self.files.now_ms is not None and system_of(self.site.container.image) == "debian"
+        return self.files.is_detailed and system_of(self.site.container.image) == "debian"
 
     def why(self, word: str) -> str:
         """Return why a file cannot be read."""
-        return "Is a directory" if self.has_folder(word) else "No such file or directory"
+        if self.content(word) is not None:
+            return DeniedError.why
+        return "Is a directory" if self.has_folder(word) else MISSING
+
+    def may(self, word: str, access: int) -> bool:
+        """Return whether the user may reach an existing file or folder, and `READ` or `WRITE` it.
+        If a refusal would rest on a guess, the user may, and gets a notice.
+        """
+        if not self.files.is_detailed or is_allowed(self.site, "DAC_OVERRIDE"):
+            return True
+        path = self.path(word).rstrip("/") or "/"
+        if f"{path}/".startswith(MADE_BY_RUNTIME):
+            return True
+        is_folder = self.content(path) is None
+        while path and permits(self.files, self.site, path, access, is_folder=is_folder):
+            path, access, is_folder = path.rpartition("/")[0], RUN, True
+        if path and is_known(self.files, self.site, path):
+            return False
+        if path:
+            self.tell_unchecked(path)
+        return True
+
+    def tell_unchecked(self, word: str) -> None:
+        """Report that a command succeeds only because the real permissions are not known."""
+        if self.tell is None:
+            return
+        path = self.path(word)
+        real = "a real container may be denied access"
+        if self.files.node_folder(spot_of(self.site, path).place):
+            real = "on a real node, only root can write to a new hostPath, even with fsGroup"
+        self.tell(f'this simulation does not check file permissions at "{path}"; {real}')
+
+    def may_have(self, word: str) -> bool:
+        """Return whether a real container may have a file that is missing here."""
+        path = self.path(word)
+        spot = spot_of(self.site, path)
+        image = self.site.container.image
+        if spot.volume is None:
+            return not is_plain(image) or f"{path}/".startswith(PARTLY_KNOWN)
+        # Any other program may have created files in a volume.
+        containers = (*self.site.pod.spec.init_containers, *self.site.pod.spec.containers)
+        return spot.place.scope == "node" or not all(is_plain(each.image) for each in containers)
 
     def path(self, word: str) -> str:
         """Return the absolute path.
@@ -127,8 +192,15 @@ class Inside(NamedTuple):
         return f"/{normpath(f'{self.folder}/{word}' if not word.startswith('/') else word).lstrip('/')}{end}"
 
     def read(self, word: str) -> str | None:
+        """Return the content of a file, or None if it is missing or the user may not read it."""
+        text = self.content(word)
+        return text if text is not None and self.may(word, READ) else None
+
+    def content(self, word: str) -> str | None:
         """Return the content of a file, or None if it does not exist."""
         path = self.path(word)
+        if path.endswith("/"):
+            return None
         if path == "/dev/null":
             return ""
         if path.startswith("/proc/"):
@@ -177,7 +249,7 @@ class Inside(NamedTuple):
         )
         return (
             "# Kubernetes-managed hosts file.\n127.0.0.1\tlocalhost\n"
-            f"{self.address}\t{own}{name}\n"
+            f"{IPV6_HOSTS * self.files.is_detailed}{self.address}\t{own}{name}\n"
             + f"\n# Entries added by HostAliases.\n{aliases}"
             * bool(aliases)
         )
@@ -193,7 +265,8 @@ class Inside(NamedTuple):
         }
         return (
             not path
-            or is_mount
+            or (is_mount and self.content(path) is None)
+            or f"{path}/" in self._made_at_start()
             or is_usual
             or self.files.read(self.site, f"{path}/") is not None
             or bool(self.names(path))
@@ -202,8 +275,17 @@ class Inside(NamedTuple):
     def names(self, word: str) -> list[str]:
         """Return the names in a folder."""
         path = self.path(word)
-        paths = self.files.under(self.site, path)
-        return sorted({*paths, *folders(self.site.container.image)}) if path == "/" else paths
+        top = f"{path.rstrip('/')}/"
+        made = (each[len(top) :] for each in self._made_at_start() if each.startswith(top))
+        names = {*self.files.under(self.site, path), *(each.partition("/")[0] for each in made)}
+        names.update(folders(self.site.container.image) if path == "/" else ())
+        return sorted(filter(None, names))
+
+    def _made_at_start(self) -> tuple[str, ...]:
+        """Return what the container runtime adds to an image. Folders end with a slash."""
+        if not self.files.is_detailed:
+            return ()
+        return (*FROM_KUBELET, "/dev/shm/", f"{self.site.container.working_dir.rstrip('/')}/")
 
     def as_typed(self, path: str, words: Iterable[str]) -> str:
         """Return the word that names a path, as an error message shows it, or else the path."""
@@ -213,23 +295,32 @@ class Inside(NamedTuple):
     def walk(self, word: str, depth: int = DEPTH) -> Iterator[str]:
         """Yield a path and, if it is a folder, the paths of everything in it."""
         yield word
-        if depth and self.read(word) is None:
+        if depth and self.content(word) is None:
             for name in self.names(word):
                 yield from self.walk(f"{word.rstrip('/')}/{name}", depth - 1)
 
 
 def tell_missing_folder(inside: Inside, word: str) -> None:
-    """Report that a file is about to be written to a folder that does not exist, as happens when a
-    volume is not mounted.
+    """Check that a container in a served cluster can write or create a file. A missing folder that
+    a real container may have only causes a notice.
+
+    Raises:
+        ReadOnlyError: the user may not write there, or the folder does not exist, as happens when a
+            volume is not mounted.
     """
-    if inside.tell is None or inside.read(word) is not None:
-        return
     path = inside.path(word).rstrip("/")
+    if inside.tell is None or path.startswith(MADE_BY_RUNTIME):
+        return
     folder = path.rpartition("/")[0] or "/"
     image = inside.site.container.image
-    if path.startswith(MADE_BY_RUNTIME) or is_placeholder(image) or inside.has_folder(folder):
-        return
-    is_in_image = spot_of(inside.site, path).volume is None
-    is_known = knows_image(image) and not (is_in_image and path.startswith(PARTLY_KNOWN))
-    real = "would fail" if is_known else f'fails unless "{image}" has this folder'
-    inside.tell(f'this simulation creates the missing folder "{folder}"; a real command {real}')
+    exists = inside.content(path) is not None
+    if exists or inside.has_folder(folder):
+        check_mount(inside.site, path)
+        if not inside.may(path if exists else folder, WRITE):
+            raise DeniedError(f"the user may not write {path}", path=word)
+    elif not inside.may_have(folder):
+        why = MISSING if inside.content(folder) is None else "Not a directory"
+        raise ReadOnlyError(f"the folder {folder} does not exist", path=word, why=why)
+    elif not is_placeholder(image):
+        real = f'fails unless "{image}" has this folder'
+        inside.tell(f'this simulation creates the missing folder "{folder}"; a real command {real}')

@@ -1,6 +1,6 @@
-"""Commands that show the system that a container sees: its disk, memory, network and files.
+"""Commands that show the system that a container sees: its disk, memory and network.
 
-    df -h        stat /etc/hosts        chmod +x run.sh        ip addr        getent hosts web
+    df -h        mount        ip addr        getent hosts web
 
 Source: what BusyBox 1.36 prints.
 Left out: most options, which are ignored.
@@ -10,16 +10,14 @@ from __future__ import annotations
 
 import re
 from collections.abc import Callable, Mapping
-from fnmatch import fnmatchcase
-from itertools import pairwise
 
-from k8sedu.kube.kubelet.file_modes import changed_mode, mode_of, owner_of, text_of
 from k8sedu.kube.kubelet.known_images.systems import KERNEL, user_of
 from k8sedu.kube.kubelet.shell.dig import dig
+from k8sedu.kube.kubelet.shell.entries import entry_of
+from k8sedu.kube.kubelet.shell.listing_tools import printed, short_size
 from k8sedu.kube.kubelet.shell.proc import CAPABILITIES, MEMORY_KIB, Mount, capabilities, mounts
-from k8sedu.kube.kubelet.shell.shell import DEPTH, Inside, Output
+from k8sedu.kube.kubelet.shell.shell import Inside, Output
 from k8sedu.kube.kubelet.shell.text_filters import values_of
-from k8sedu.kube.kubelet.volumes import spot_of
 
 CPUS = 4
 """The number of CPUs of each simulated node."""
@@ -39,15 +37,6 @@ SERVICES = re.compile(r"10\.(9[6-9]|10\d|11[01])\.")
 """The addresses of Services, 10.96.0.0/12."""
 
 
-def _size(kib: int, *, is_short: bool) -> str:
-    if not is_short:
-        return str(kib)
-    for unit, amount in (("G", 2**20), ("M", 2**10)):
-        if kib >= amount:
-            return f"{kib / amount:.1f}{unit}"
-    return f"{kib}.0K" if kib else "0"
-
-
 def _mount_of(inside: Inside, word: str) -> Mount:
     """Return the innermost file system that contains a path."""
     path = f"{inside.path(word)}/"
@@ -60,13 +49,17 @@ def _df(inside: Inside, words: list[str]) -> Output:
     is_short = "h" in options
     head = ("Size", "Used") if is_short else ("1K-blocks", "Used")
     rows = [f"{'Filesystem':<20} {head[0]:>9} {head[1]:>9} Available Use% Mounted on"]
-    shown = [_mount_of(inside, path) for path in paths] or mounts(inside.site)
-    for device, path, kib, _ in shown:
-        used = kib // 5 if device != "tmpfs" else 0
-        sizes = [_size(amount, is_short=is_short) for amount in (kib, used, kib - used)]
+    missing = [path for path in paths if not entry_of(inside, path) and not inside.may_have(path)]
+    shown = [_mount_of(inside, path) for path in paths if path not in missing]
+    for device, path, kib, _ in shown if paths else mounts(inside.site):
+        used = kib // 5 if device not in {"shm", "tmpfs"} else 0
+        sizes = [
+            short_size(1024 * amount) if is_short else amount for amount in (kib, used, kib - used)
+        ]
         percent = f"{100 * used // kib}%"
         rows.append(f"{device:<20} {sizes[0]:>9} {sizes[1]:>9} {sizes[2]:>9} {percent:>4} {path}")
-    return Output("".join(f"{row}\n" for row in rows))
+    why = "No such file or directory" if inside.is_gnu else "can't find mount point"
+    return printed(rows, [f"df: {path}: {why}" for path in missing])
 
 
 def _mount(inside: Inside, words: list[str]) -> Output:
@@ -135,94 +128,6 @@ def _uname(inside: Inside, words: list[str]) -> Output:
         " ".join(text for letter, text in parts.items() if letter in letters or "a" in letters)
         + "\n"
     )
-
-
-# -- files -----------------------------------------------------------------------------------------
-
-
-def _mode(inside: Inside, path: str) -> int | None:
-    """Return the mode of a file or folder, or None if it does not exist."""
-    is_folder = inside.read(path) is None
-    if is_folder and not inside.has_folder(path):
-        return None
-    return mode_of(inside.files, inside.site, inside.path(path), is_folder=is_folder)
-
-
-def _stat(inside: Inside, words: list[str]) -> Output:
-    options, paths = values_of(words, "cf")
-    texts, errors = list[str](), list[str]()
-    for path in paths:
-        mode = _mode(inside, path)
-        if mode is None:
-            errors.append(f"stat: can't stat '{path}': No such file or directory\n")
-            continue
-        text, (user, group) = inside.read(path), owner_of(inside.site, inside.path(path))
-        kind = "directory" if text is None else "regular file"
-        shown = text_of(mode, "d" if text is None else "-")
-        size = 4096 if text is None else len(text.encode(errors="surrogateescape"))
-        known = {"a": f"{mode:o}", "A": shown, "n": path, "s": str(size), "F": kind}
-        known |= {"u": str(user), "g": str(group), "U": "root" if not user else "UNKNOWN"}
-        known |= {"G": "root" if not group else "UNKNOWN"}
-        form = options.get("c") or (
-            "  File: %n\n  Size: %s\t%F\nAccess: (0%a/%A)  Uid: (%u)   Gid: (%g)"
-        )
-        texts.append(re.sub("%(.)", lambda found: known.get(found[1], found[0]), form) + "\n")  # noqa: B023 (used at once)
-    return Output("".join(texts), "".join(errors), int(bool(errors)))
-
-
-def _chmod(inside: Inside, words: list[str]) -> Output:
-    plain = [word for word in words if word not in {"-R", "-v", "-f"}]
-    if len(plain) < 2:
-        return Output(error="chmod: missing operand\n", code=1)
-    errors = []
-    for path in plain[1:]:
-        mode = _mode(inside, path)
-        changed = None if mode is None else changed_mode(mode, plain[0])
-        if changed is None:
-            why = "No such file or directory" if mode is None else f"invalid mode '{plain[0]}'"
-            errors.append(f"chmod: {path}: {why}\n")
-        else:
-            spot = spot_of(inside.site, inside.path(path).rstrip("/"))
-            if spot.place.scope == "object":
-                errors.append(f"chmod: {path}: Read-only file system\n")
-            else:
-                inside.files.modes[spot.place, spot.path] = changed
-    return Output(error="".join(errors), code=int(bool(errors)))
-
-
-def _find(inside: Inside, words: list[str]) -> Output:
-    """List files. Only the options `-name`, `-type` and `-maxdepth` are supported."""
-    places = words[: _first_option(words)] or ["."]
-    asked = dict(pairwise([*words, ""]))
-    depth = asked.get("-maxdepth", "")
-    most = int(depth) if depth.isdecimal() else DEPTH
-    paths = [path for place in places for path in inside.walk(place.rstrip("/") or "/", most)]
-    name, kind = asked.get("-name", "*").strip("'\""), asked.get("-type", "")
-    chosen = [
-        path
-        for path in paths
-        if fnmatchcase(path.rpartition("/")[2], name)
-        and (not kind or (inside.read(path) is None) is (kind == "d"))
-    ]
-    return Output("".join(f"{path}\n" for path in chosen))
-
-
-def _first_option(words: list[str]) -> int:
-    return next((place for place, word in enumerate(words) if word.startswith("-")), len(words))
-
-
-def _du(inside: Inside, words: list[str]) -> Output:
-    options, paths = values_of(words, "d")
-    lines = []
-    for path in paths or ["."]:
-        texts = [inside.read(file) or "" for file in inside.walk(path)]
-        kib = 4 + sum(-(-len(text.encode(errors="surrogateescape")) // 4096) * 4 for text in texts)
-        lines.append(f"{_size(kib, is_short='h' in options)}\t{path}\n")
-    return Output("".join(lines))
-
-
-def _readlink(inside: Inside, words: list[str]) -> Output:
-    return Output("".join(f"{inside.path(word)}\n" for word in words if not word.startswith("-")))
 
 
 # -- network ---------------------------------------------------------------------------------------
@@ -339,11 +244,8 @@ SYSTEM_TOOLS: Mapping[str, Callable[[Inside, list[str]], Output]] = {
     "apk": _install,
     "apt": _install,
     "apt-get": _install,
-    "chmod": _chmod,
     "df": _df,
     "dig": dig,
-    "du": _du,
-    "find": _find,
     "free": _free,
     "getent": _getent,
     "ifconfig": _ifconfig,
@@ -351,9 +253,6 @@ SYSTEM_TOOLS: Mapping[str, Callable[[Inside, list[str]], Output]] = {
     "mount": _mount,
     "nproc": lambda *_: Output(f"{CPUS}\n"),
     "ping": ping,
-    "readlink": _readlink,
-    "realpath": _readlink,
-    "stat": _stat,
     "sysctl": _sysctl,
     "uname": _uname,
     "uptime": _uptime,
