@@ -390,7 +390,8 @@ def check_mount(site: Site, path: str) -> Spot:
     """
     spot = spot_of(site, path)
     name = site.container.name
-    is_root = spot.place.scope == "container" and not path.startswith(MADE_BY_RUNTIME)
+    is_apart = path.startswith(MADE_BY_RUNTIME) or path == "/etc/hosts"
+    is_root = spot.place.scope == "container" and not is_apart
     if is_root and (site.container.security_context or {}).get("readOnlyRootFilesystem"):
         raise ReadOnlyError(f"the root filesystem of {name} is read-only", path=path)
     if not spot.is_writable:

@@ -53,8 +53,10 @@ def owner_of(volume: PersistentVolume) -> str:
 
 
 def _storage_of(volume: PersistentVolume) -> str:
-    """Return the name of the disk behind a volume, or the volume's own name if it has no driver."""
-    return unique_name(volume) if volume.spec.csi else volume.name
+    """Return the name of the disk or the folder behind a volume, or else the volume's own name."""
+    if volume.spec.csi:
+        return unique_name(volume)
+    return (volume.spec.document().get("hostPath") or {}).get("path") or volume.name
 
 
 class Disks:
@@ -101,7 +103,8 @@ class Disks:
     def _hear(self, change: Change[PersistentVolume]) -> None:
         """Hand the files of a volume to its new owner, or delete them with the volume."""
         volume = change.object
-        is_retained = volume.spec.csi and volume.spec.persistent_volume_reclaim_policy == "Retain"
+        has_storage = _storage_of(volume) != volume.name
+        is_retained = has_storage and volume.spec.persistent_volume_reclaim_policy == "Retain"
         if change.new is None and not is_retained:
             self.files.drop("claim", owner_of(volume))
             return

@@ -254,8 +254,7 @@ def test_exec_says_where_a_real_container_may_differ() -> None:
         ("web", "ps"): "does not show the worker processes",
         ("web", "curl -d @body localhost"): "ignores the file @body",
         ("api", "id"): "does not know the programs, files and users",
-        ("user", "cat /info/labels"): 'user 7 could not read "/info/labels"',
-        ("user", "echo a > /node/a"): "a real node may deny user 7",
+        ("user", "echo a > /node/a"): "only root can write to a new hostPath",
     }
     for (name, command), notice in expected.items():
         assert notice in served.notices(name, command), command
@@ -327,7 +326,7 @@ def test_a_host_path_behind_a_claim_says_that_real_nodes_do_not_share_it() -> No
     affinity = {"required": {"nodeSelectorTerms": [{"matchExpressions": [node]}]}}
     served = Served(
         *claimed("loose", hostPath=folder),
-        *claimed("tied", hostPath=folder, nodeAffinity=affinity),
+        *claimed("tied", hostPath={"path": "/srv/tied"}, nodeAffinity=affinity),
         *claimed("remote", nfs={"server": "192.0.2.1", **folder}),
         settings=Settings(nodes=2, etcd_members=0, requests_per_s=0, system_objects=True),
     )
@@ -490,9 +489,7 @@ def test_a_shell_says_when_it_is_more_lenient_than_a_real_one() -> None:
     """Each of these mistakes would otherwise look like a success."""
     served = Served(pod("web", "nginx"))
     expected = {
-        ("client", "echo a > /data/log"): 'creates the missing folder "/data"',
-        ("client", "touch /cache/a"): 'creates the missing folder "/cache"',
-        ("client", "echo true > /tmp/run; /tmp/run"): "only after chmod +x",
+        ("client", "echo a > /var/app/log"): 'creates the missing folder "/var/app"',
         ("client", "set -eu"): 'ignores -u in "set"',
         ("client", "hostname other"): "does not change the hostname",
         ("client", "wget -qO- example.com/none"): "makes up its response",

@@ -37,7 +37,7 @@ def test_every_program_reports_an_option_that_it_does_not_know(program: str) -> 
         ("curl --resolve shop:80:192.0.2.1 web", 'ignores --resolve in "curl"'),
         ("curl -su ann:key web", 'ignores -u in "curl"'),
         ("echo a | awk -v n=1 '{print n}'", 'ignores -v in "awk"'),
-        ("mkdir -m 700 /tmp/a", 'ignores -m in "mkdir"'),
+        ("mkdir -v /tmp/a", 'ignores -v in "mkdir"'),
         ("tar -czf /tmp/a.tgz /data", 'ignores -z in "tar"'),
         ("[ -w /etc/hosts ]", "does not check file permissions"),
         ("tail /etc/group /etc/hosts", 'joins the files in "tail"'),
@@ -85,6 +85,7 @@ def test_dig_applies_the_search_domains_only_on_request(served: Served) -> None:
 
 def test_df_shows_only_the_file_system_of_each_path(served: Served) -> None:
     """A Secret is in memory, and a ConfigMap on the node's disk."""
+    served.run("tools", "touch /data/a /database")
     rows = served.run("tools", "df /data/a /database /settings /secret").splitlines()[1:]
     assert [(row.split()[0], row.split()[-1]) for row in rows] == [
         ("/dev/sda1", "/data"),

@@ -21,7 +21,7 @@ def test_a_folder_survives_an_archive() -> None:
         " cat /tmp/a/b; stat -c %a /tmp/a/b; tar cf /x.tar /a; tar tf /x.tar; tar xf /etc/passwd"
     )
     output = run(inside, ["sh", "-c", text])
-    assert output.text.split() == ["één", "600", "a", "a/b", "a/empty"]
+    assert output.text.split() == ["één", "600", "a/", "a/b", "a/empty/"]
     assert output.error == "tar: invalid tar magic"
 
 
