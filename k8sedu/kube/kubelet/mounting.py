@@ -15,8 +15,11 @@ from __future__ import annotations
 
 from k8sedu.kube.api.objects.pod import Pod
 from k8sedu.kube.kubelet.configuration import mount_problem
+from k8sedu.kube.kubelet.file_modes import may_run
+from k8sedu.kube.kubelet.known_images.files import image_files
 from k8sedu.kube.kubelet.records import ContainerEvent
-from k8sedu.kube.kubelet.volumes import Files
+from k8sedu.kube.kubelet.shell.installed import CREATE, not_found
+from k8sedu.kube.kubelet.volumes import Files, Site, is_plain, place_of, spot_of
 
 FIRST_MS, MOST_MS = 500, 122_000
 LOOK_MS, PATIENCE_MS = 300, 123_000
@@ -45,6 +48,46 @@ def _problem(pod: Pod, files: Files) -> str:
     names = {mount.name for container in containers for mount in container.volume_mounts}
     used = tuple(volume for volume in pod.spec.volumes if volume.name in names)
     return mount_problem(pod.evolve(spec=pod.spec.evolve(volumes=used)), files.known)
+
+
+def runtime_problem(files: Files, site: Site) -> str:
+    """Return why the container runtime cannot start a container with its mounts, or an empty
+    string. Only a served cluster checks this.
+    """
+    if not files.is_detailed:
+        return ""
+    clashes = (_clash(files, site, mount.mount_path) for mount in site.container.volume_mounts)
+    cause = next(filter(None, clashes), "") or _program_problem(files, site)
+    return cause and f"{CREATE}: {cause}"
+
+
+def _clash(files: Files, site: Site, mount_path: str) -> str:
+    """Return an error if a volume from API objects does not fit what the image has at its path."""
+    path = mount_path.rstrip("/")
+    volume = spot_of(site, path).volume
+    if volume is None or place_of(volume, site.pod).scope != "object":
+        return ""
+    is_nested = spot_of(site, path.rpartition("/")[0]).volume is not None
+    if is_nested or not is_plain(site.container.image):
+        return ""
+    if path == "/etc":
+        return 'error mounting "etc-hosts" to rootfs at "/etc/hosts": read-only file system'
+    own = image_files(site.container)
+    is_file = files.read(site, path) is not None
+    is_wrong = any(name.startswith(f"{path}/") for name in own) if is_file else path in own
+    error = f'error mounting "{volume.name}" to rootfs at "{path}": not a directory'
+    return error if is_wrong else ""
+
+
+def _program_problem(files: Files, site: Site) -> str:
+    """Return an error if the command names a file of a ConfigMap or Secret that cannot be run."""
+    program = next(iter(site.container.command), "")
+    volume = spot_of(site, program).volume if program and "$(" not in program else None
+    if volume is None or place_of(volume, site.pod).scope != "object":
+        return ""
+    if files.read(site, program) is None:
+        return not_found(program)
+    return "" if may_run(files, site, program) else f'exec: "{program}": permission denied'
 
 
 class Mounting:

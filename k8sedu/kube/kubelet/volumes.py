@@ -34,7 +34,7 @@ from k8sedu.kube.api.objects.service import Service
 from k8sedu.kube.kubelet import configuration
 from k8sedu.kube.kubelet.configuration import Known, MissingError
 from k8sedu.kube.kubelet.known_images.files import host_files, image_files
-from k8sedu.kube.kubelet.known_images.systems import security_of, user_of
+from k8sedu.kube.kubelet.known_images.systems import security_of, system_of, user_of
 from k8sedu.kube.kubelet.known_images.users import account_of
 from k8sedu.kube.kubelet.non_root import is_official
 from k8sedu.kube.kubelet.registry import SYSTEMS, short_name
@@ -420,6 +420,10 @@ def spot_of(site: Site, path: str) -> Spot:
         if f"{path}/".startswith(f"{mount.mount_path.rstrip('/')}/")
     ]
     if not mounts:
+        # Except in BusyBox, /var/run is a link to /run.
+        is_linked = path.startswith("/run/") and system_of(site.container.image) != "busybox"
+        if is_linked and (spot := spot_of(site, f"/var{path}")).volume is not None:
+            return spot
         return Spot(Place("container", site.container_id), path)
     mount = max(mounts, key=lambda each: len(each.mount_path.rstrip("/")))
     volume = next(

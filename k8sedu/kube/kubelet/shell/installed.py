@@ -123,6 +123,8 @@ def lacks(container: Container, program: str) -> bool:
         return True
     if system_of(container.image) in {"alpine", "busybox"} and name in {"bash", "zsh"}:
         return True
+    if any(mount.mount_path == program for mount in container.volume_mounts):
+        return False
     is_there = any(name in group for group in (BUILTINS, TOOLS, LASTING, BRIEF, CLIENTS))
     return image in SYSTEMS and not folder and not is_there
 

@@ -96,8 +96,6 @@ def _about_program(words: list[str], output: Output, container: Container) -> It
     name, image = words[0].rpartition("/")[2], container.image
     if name in SIMPLIFIED:
         yield f'this simulation {SIMPLIFIED[name]} "{name}"'
-    if name == "nginx" and "-t" in words:
-        yield "this simulation does not check the configuration of nginx"
     if is_absent(container, name):
         yield f'the real image "{image}" comes without "{name}"; this simulation runs it anyway'
     is_missing = output.code == NOT_FOUND and words[0] in output.error and "/" not in words[0]

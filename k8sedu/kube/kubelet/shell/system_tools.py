@@ -175,7 +175,10 @@ def _ifconfig(inside: Inside, _: list[str]) -> Output:
 
 
 def _addresses(inside: Inside, name: str) -> list[str]:
-    """Return the addresses that DNS has for a name."""
+    """Return the addresses that `/etc/hosts`, or else DNS, has for a name."""
+    rows = (line.split() for line in (inside.read("/etc/hosts") or "").splitlines())
+    if own := [row[0] for row in rows if name in row[1:] and "." in row[0]]:
+        return own
     if inside.fetch is None:
         return []
     output = inside.fetch(["nslookup", name], "")
@@ -191,9 +194,7 @@ def _getent(inside: Inside, words: list[str]) -> Output:
         lines = (inside.read(f"/etc/{words[0]}") or "").splitlines(keepends=True)
         text = "".join(line for line in lines if line.startswith(f"{words[1]}:"))
         return Output(text, code=0 if text else 2)
-    known = (line.split() for line in (inside.read("/etc/hosts") or "").splitlines())
-    own = [parts[0] for parts in known if words[1] in parts[1:]]
-    addresses = own or _addresses(inside, words[1])
+    addresses = _addresses(inside, words[1])
     lines = [f"{address:<15} {words[1]}\n" for address in addresses]
     return Output("".join(lines), code=0 if lines else 2)
 
