@@ -26,7 +26,7 @@ from recorded.canonical import Canon
 FOLDER = Path(__file__).parents[1] / "conformance" / "k8s" / "node"
 SETTINGS = Settings(nodes=1, etcd_members=0, requests_per_s=0, system_objects=True)
 TOO_LONG_S = 200
-NOTICES = ("k8sedu: ", "Warning: ")
+NOTICES = ("k8sedu: ", "Warning: ", "error: the built-in kubectl ")
 
 
 class Answer(NamedTuple):

@@ -9,6 +9,7 @@ Source: kubernetes, staging/src/k8s.io/kubectl/pkg/cmd.
 from __future__ import annotations
 
 from collections.abc import Callable, Iterator, Mapping
+from itertools import chain
 from typing import NamedTuple
 
 from k8sedu.errors import K8sEduError
@@ -20,7 +21,9 @@ from k8sedu.kube.kubectl.call import Call, KubectlContext, Nodes, Note, OutputIt
 from k8sedu.kube.kubectl.client import Client
 from k8sedu.kube.kubectl.flags import known_flags, parse, span_ms, split
 from k8sedu.kube.kubectl.problems import sentence
-from k8sedu.kube.kubectl.verbs import EVERYWHERE, FIRST, VERBS, Verb, help_about, verb_of
+from k8sedu.kube.kubectl.real_flags import is_real
+from k8sedu.kube.kubectl.verbs import EVERYWHERE, FIRST, VERBS, help_about, verb_of
+from k8sedu.kube.kubelet.guesses import as_notice
 
 MANAGERS = {
     **dict.fromkeys(("apply", "diff"), "kubectl-client-side-apply"),
@@ -31,6 +34,16 @@ STRICT = ("apply", "create", "replace")
 """The commands for which an unknown field is an error by default."""
 VALIDATIONS = {"warn": "Warn", "ignore": "Ignore", "false": "Ignore"}
 """A value of `--validate` → the option `fieldValidation`, if it is not `Strict`."""
+NOT_ATTACHED = "does not attach; use kubectl logs or exec to reach the container"
+IGNORED = {
+    ("debug", "profile"): "ignores --profile",
+    ("debug", "stdin"): NOT_ATTACHED,
+    ("logs", "follow"): "prints the log so far, and does not follow it",
+    ("run", "attach"): NOT_ATTACHED,
+    ("run", "rm"): "does not delete the Pod afterward",
+    ("run", "stdin"): NOT_ATTACHED,
+}
+"""A command and a flag that it accepts without effect → what the built-in kubectl does instead."""
 
 
 class Unfinished(NamedTuple):
@@ -105,10 +118,12 @@ class Kubectl:
         try:
             if (asked := help_about(words_of(line))) is not None:
                 return Result(tuple(asked))
-            verb, call = self._call(line, now_ms)
+            name, call = self._call(line, now_ms)
+            verb = VERBS[name]
+            output = chain(_about_flags(name, call), verb.run(call))
             timeout_ms = span_ms(call.text("timeout", verb.default_timeout))
             until_ms = now_ms + timeout_ms if timeout_ms else None
-            result = _result(_with_warnings(verb.run(call), call), line, until_ms)
+            result = _result(_with_warnings(output, call), line, until_ms)
         except OverCapacityError:
             raise
         except K8sEduError as error:
@@ -124,7 +139,8 @@ class Kubectl:
             return Result()
         line, until_ms, pending = result.unfinished
         try:
-            verb, call = self._call(line, now_ms)
+            name, call = self._call(line, now_ms)
+            verb = VERBS[name]
             assert verb.follow is not None, f"{line!r} waits, but no function continues it"
             after = _result(verb.follow(call, pending), line, until_ms)
         except K8sEduError as error:
@@ -135,7 +151,7 @@ class Kubectl:
             else after
         )
 
-    def _call(self, line: str, now_ms: int) -> tuple[Verb, Call]:
+    def _call(self, line: str, now_ms: int) -> tuple[str, Call]:
         name, rest = verb_of(words_of(line))
         verb = VERBS[name]
         arguments, flags = parse(rest, known_flags(EVERYWHERE + verb.flags), name)
@@ -149,7 +165,7 @@ class Kubectl:
         client.options = _write_options(name, call)
         if call.text("as"):
             client.user = user_called(call.text("as"), tuple(flags.get("as-group", ())))
-        return verb, call
+        return name, call
 
     def _text(self, name: str) -> str:
         return (
@@ -169,6 +185,15 @@ def _write_options(command: str, call: Call) -> dict[str, str]:
         "fieldValidation": VALIDATIONS.get(validation, "Strict"),
     }
     return options | {"dryRun": "All"} if call.dry_run == "server" or first == "diff" else options
+
+
+def _about_flags(command: str, call: Call) -> Iterator[Note]:
+    """Yield a notice for each flag that the real kubectl would reject, or that does less here."""
+    for flag in call.flags:
+        if flag != "--" and not is_real(command, flag):
+            yield Note(as_notice(f"the real kubectl {command} has no --{flag}, and would fail"))
+        elif (command, flag) in IGNORED:
+            yield Note(as_notice(f"the built-in kubectl {IGNORED[command, flag]}"))
 
 
 def _with_warnings(output: Iterator[OutputItem], call: Call) -> Iterator[OutputItem]:

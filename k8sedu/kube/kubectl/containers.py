@@ -37,9 +37,13 @@ DEFAULT_CONTAINER = "kubectl.kubernetes.io/default-container"
 
 def execute(call: Call) -> Iterator[OutputItem]:
     """Run a command in a container: `exec web -- ls /data`."""
-    if not call.words:
+    start = int(call.text("--", "1"))
+    if not call.words[:start]:
         raise CommandError("pod, type/name or --filename must be specified")
-    pod, words = _pods(call, call.words[0])[0], list(call.words[1:])
+    pod = _pods(call, call.words[0])[0]
+    words = list(call.words[start:])
+    if words and "--" not in call.flags:  # stored scenarios may use this form
+        yield Note(as_notice("the real kubectl exec needs -- before the command, and would fail"))
     if not words:
         raise CommandError("you must specify at least one command for the container")
     if pod.status.phase in OVER:
@@ -56,7 +60,10 @@ def execute(call: Call) -> Iterator[OutputItem]:
         words[at:at] = ["env", "TERM=xterm"]
     output = _nodes(call).execute(pod, container, words)
     if output is None:
-        raise CommandError(f'unable to upgrade connection: container not found ("{container}")')
+        raise CommandError(
+            "Internal error occurred: unable to upgrade connection: container not found"
+            f' ("{container}")'
+        )
     yield from (Note(as_notice(notice)) for notice in output.notices)
     yield from output.text.splitlines()
     if output.error:
@@ -70,11 +77,7 @@ SEE = "See 'kubectl logs -h' for help and examples"
 
 def logs(call: Call) -> Iterator[OutputItem]:
     """Print the logs of a container."""
-    if not call.words:
-        usage = "expected 'logs [-f] [-p] (POD | TYPE/NAME) [-c CONTAINER]'."
-        raise CommandError(
-            f"{usage}\nPOD or TYPE/NAME is a required argument for the logs command\n{SEE}"
-        )
+    call = _with_named_container(call)
     pods, is_previous = _logged(call, call.words[0]), call.has("previous")
     pod = pods[0]
     if len(pods) > 1:
@@ -93,6 +96,27 @@ def logs(call: Call) -> Iterator[OutputItem]:
             yield f"{prefix}{line}"
 
 
+def _with_named_container(call: Call) -> Call:
+    """Read `logs POD CONTAINER` as `logs POD -c CONTAINER`.
+
+    Raises:
+        CommandError: the arguments do not name one Pod and at most one container.
+    """
+    if len(call.words) not in {1, 2}:
+        usage = "expected 'logs [-f] [-p] (POD | TYPE/NAME) [-c CONTAINER]'."
+        raise CommandError(
+            f"{usage}\nPOD or TYPE/NAME is a required argument for the logs command\n{SEE}"
+        )
+    named = (*call.words[1:], *call.flags.get("container", ())[-1:])
+    if len(named) > 1:
+        raise CommandError("only one of -c or an inline [CONTAINER] arg is allowed")
+    if named and call.has("all-containers"):
+        raise CommandError(
+            f"--all-containers=true should not be specified with container name {named[0]}"
+        )
+    return call._replace(flags={**call.flags, "container": named}) if named else call
+
+
 def _logged(call: Call, word: str) -> list[Pod]:
     """Return the Pods whose logs are printed. If the Pod does not exist, `logs` has its own error
     message.
@@ -100,7 +124,7 @@ def _logged(call: Call, word: str) -> list[Pod]:
     try:
         return _pods(call, word)
     except NotFoundError as error:
-        if "/" in word:
+        if not error.message.endswith("not found"):  # the owner exists, but has no Pods
             raise
         raise CommandError(
             f'error from server (NotFound): {error.message} in namespace "{call.namespace}"'
@@ -216,7 +240,7 @@ def _container(call: Call, pod: Pod) -> Generator[OutputItem, None, str]:
         call.text("container") or pod.metadata.annotations.get(DEFAULT_CONTAINER, ""),
         len(all_containers(pod)) > 1,
     )
-    if not wanted and others:
+    if not wanted and others and not call.has("quiet"):
         names = [container.name for container in pod.spec.containers] + [
             f"{container.name} (ephem)" for container in debuggers(pod)
         ]

@@ -113,6 +113,8 @@ def run(call: Call) -> Iterator[OutputItem]:
         raise CommandError(f'Invalid image name "{image}": invalid reference format')
     if restart not in {"Always", "OnFailure", "Never"}:
         raise CommandError(f"invalid restart policy: {restart}\n{SEE_RUN}")
+    if call.has("tty") and not call.has("stdin"):
+        raise CommandError(f"-i/--stdin is required for containers with -t/--tty=true\n{SEE_RUN}")
     if call.has("rm") and not call.has("attach") and not call.has("stdin"):
         raise CommandError(f"--rm should only be used for attached containers\n{SEE_RUN}")
     if call.has("expose") and "port" not in call.flags:

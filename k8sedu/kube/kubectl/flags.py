@@ -19,6 +19,7 @@ from functools import lru_cache
 from typing import NamedTuple
 
 from k8sedu.kube.api.errors import CommandError
+from k8sedu.kube.kubectl.real_flags import is_real
 from k8sedu.text.spelling import nearest
 
 BLANKS = "\u00a0\u2007\u202f\u3000\ufeff"
@@ -172,6 +173,8 @@ def _given(
     if word.startswith("--"):
         name, equals, text = word[2:].partition("=")
         flag = known.get(name) if len(name) > 1 else None
+        if flag is None and len(name) > 1 and is_real(verb, name):
+            raise _unsupported(f"--{name}", verb)
         if flag is None:
             raise _unknown(f"unknown flag: --{name}", name, known, verb)
         yield flag, _value(flag, f"--{name}", text if equals else None, rest, verb)
@@ -179,6 +182,8 @@ def _given(
     letters = word[1:]
     while letters:
         flag = known.get(letters[0])
+        if flag is None and is_real(verb, letters[0]):
+            raise _unsupported(f"-{letters[0]}", verb)
         if flag is None:
             raise _unknown(
                 f"unknown shorthand flag: '{letters[0]}' in -{word[1:]}", "", known, verb
@@ -192,6 +197,13 @@ def _given(
         yield flag, _value(flag, f"-{flag.short}, --{flag.name}", value, rest, verb)
         if value is not None:
             return
+
+
+def _unsupported(flag: str, verb: str) -> CommandError:
+    return CommandError(
+        f"the built-in kubectl does not support {flag}, although the real kubectl {verb} does"
+        f"\nSee 'kubectl {verb} --help' for the flags that work here."
+    )
 
 
 def _unknown(problem: str, name: str, known: Mapping[str, Flag], verb: str) -> CommandError:

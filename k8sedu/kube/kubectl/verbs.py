@@ -8,6 +8,7 @@ Left out: everything that needs a terminal (`port-forward`, `edit`), and kubecon
 
 from __future__ import annotations
 
+import re
 from collections.abc import Callable, Iterator, Mapping
 from typing import NamedTuple, TypeAlias
 
@@ -57,7 +58,7 @@ CONTEXT = "k8sedu"
 EVERYWHERE = "namespace,n= output,o= as= as-group= "
 """Flags that every command accepts."""
 WITH_VALUE = frozenset({"-n", "--namespace", "--as", "--as-group"})
-"""Flags that may come before the command, with their value as the next word."""
+"""The flags of every command that take their value from the next word."""
 SHOWING = "filename,f= selector,l= field-selector= all-namespaces,A "
 """Flags that select the objects to show."""
 CHOOSING = SHOWING + "all "
@@ -227,13 +228,21 @@ SHORT = {generator.short: kind for kind, generator in GENERATORS.items() if gene
 SHORT |= {"pods": "pod", "po": "pod", "nodes": "node", "no": "node"}
 """Short and alternative names for the second word."""
 ELSEWHERE = (
+    "alpha",
     "apply edit-last-applied",
     "attach",
+    "auth reconcile",
+    "certificate",
     "cluster-info",
-    "config",
+    "completion",
+    *(f"config delete-{what}" for what in ("cluster", "context", "user")),
+    *(f"config {what}" for what in ("get-clusters", "get-users", "rename-context", "view")),
+    *(f"config {what}" for what in ("set", "set-cluster", "set-credentials", "unset")),
     "cp",
     "edit",
     "kustomize",
+    "options",
+    "plugin",
     "port-forward",
     "proxy",
 )
@@ -272,13 +281,16 @@ def help_about(words: list[str]) -> list[str] | None:
 
 
 def _command_first(words: list[str]) -> list[str]:
-    """Move the flags that precede the command behind its arguments. They stay before `--`, because
-    the words after it belong to the container.
+    """Move the flags that precede a command or subcommand behind its arguments. They stay before
+    `--`, because the words after it belong to the container.
     """
     end = words.index("--") if "--" in words else len(words)
     start = 0
     while start < end and words[start].startswith("-"):
-        start += 2 if words[start] in WITH_VALUE else 1
+        # The command is not known yet, so, as in kubectl, a bare flag is assumed to take a value.
+        is_bare = re.fullmatch(r"-\w|--[^=]+", words[start]) is not None
+        is_last = start + 1 == end or words[start + 1].startswith("-") or words[start + 1] in FIRST
+        start += 2 if words[start] in WITH_VALUE or (is_bare and not is_last) else 1
     return [*words[start:end], *words[:start], *words[end:]] if start < end else []
 
 
@@ -298,12 +310,14 @@ def verb_of(words: list[str]) -> tuple[str, list[str]]:
     words = _command_first(words)
     if not words:
         raise CommandError(f"no command, expected one of {', '.join(FIRST)}")
-    first, second = words[0], SHORT.get(words[1], words[1]) if len(words) > 1 else ""
+    first = words[0]
+    rest = _command_first(words[1:])
+    second = SHORT.get(rest[0], rest[0]) if rest else ""
     if f"{first} {second}" in VERBS:
-        return f"{first} {second}", words[2:]
+        return f"{first} {second}", rest[1:]
     if f"{first} {second}" in ELSEWHERE:
         first = f"{first} {second}"
-    if first in VERBS and (first != "create" or not second or second.startswith("-")):
+    if first in VERBS and (first != "create" or not second or words[1].startswith("-")):
         return first, words[1:]
     seconds = [name.partition(" ")[2] for name in VERBS if name.startswith(f"{first} ")]
     if not seconds:

@@ -52,7 +52,10 @@ ANSWERS = {
         "Error from server (BadRequest): container db is not valid for pod web",
     ),
     "exec web": ("", "error: you must specify at least one command for the container"),
-    "exec waits -- ls": ("", 'error: unable to upgrade connection: container not found ("app")'),
+    "exec waits -- ls": (
+        "",
+        'error: Internal error occurred: unable to upgrade connection: container not found ("app")',
+    ),
     "exec once -- ls": (
         "",
         "error: cannot exec into a container in a completed pod; current phase is Succeeded",
