@@ -9,7 +9,6 @@ Source: kubernetes, staging/src/k8s.io/kubectl/pkg/cmd.
 from __future__ import annotations
 
 from collections.abc import Callable, Iterator, Mapping
-from itertools import chain
 from typing import NamedTuple
 
 from k8sedu.errors import K8sEduError
@@ -120,7 +119,7 @@ class Kubectl:
                 return Result(tuple(asked))
             name, call = self._call(line, now_ms)
             verb = VERBS[name]
-            output = chain(_about_flags(name, call), verb.run(call))
+            output = _with_notices(name, call)
             timeout_ms = span_ms(call.text("timeout", verb.default_timeout))
             until_ms = now_ms + timeout_ms if timeout_ms else None
             result = _result(_with_warnings(output, call), line, until_ms)
@@ -187,12 +186,14 @@ def _write_options(command: str, call: Call) -> dict[str, str]:
     return options | {"dryRun": "All"} if call.dry_run == "server" or first == "diff" else options
 
 
-def _about_flags(command: str, call: Call) -> Iterator[Note]:
-    """Yield a notice for each flag that the real kubectl would reject, or that does less here."""
+def _with_notices(command: str, call: Call) -> Iterator[OutputItem]:
+    """Run a command, with a notice for each flag that the real kubectl treats differently."""
     for flag in call.flags:
         if flag != "--" and not is_real(command, flag):
             yield Note(as_notice(f"the real kubectl {command} has no --{flag}, and would fail"))
-        elif (command, flag) in IGNORED:
+    yield from VERBS[command].run(call)
+    for flag in call.flags:  # these matter only if the command has not failed
+        if (command, flag) in IGNORED:
             yield Note(as_notice(f"the built-in kubectl {IGNORED[command, flag]}"))
 
 

@@ -67,7 +67,7 @@ def test_no_real_flag_is_called_unknown(command):
         ("rollout restart deployment --all", "the real kubectl rollout restart has no --all"),
         ("describe pods -o yaml", "the real kubectl describe has no --output"),
         ("run app --image=busybox -it --rm", "the built-in kubectl does not delete the Pod"),
-        ("logs -f app", "the built-in kubectl prints the log so far"),
+        ("run app --image=busybox --attach", "the built-in kubectl does not attach"),
     ],
 )
 def test_a_flag_that_differs_has_a_notice(line, notice):
