@@ -20,6 +20,8 @@ from k8sedu.kube.api.matching.taints import tolerates
 from k8sedu.kube.api.objects.cluster import Node
 from k8sedu.kube.api.objects.pod import ContainerPort, Pod
 from k8sedu.kube.api.pod_resources import pod_requests, whole
+from k8sedu.kube.apiserver.admission_plugins.pod_security import SYSCTLS
+from k8sedu.kube.kubelet.container_status import Failure
 
 PODS = "pods"
 ANY_IP = ("", "0.0.0.0")
@@ -95,6 +97,24 @@ def failed_predicate(pod: Pod, node: Node | None, *, is_port_taken: bool) -> str
         for taint in taints
     )
     return "TaintToleration" if is_repelled else ""
+
+
+def unsupported_setting(pod: Pod, node: Node | None) -> Failure | None:
+    """Return why a kubelet rejects a Pod for a setting that the scheduler ignores, or None.
+
+    >>> unsafe = {"sysctls": [{"name": "kernel.msgmax", "value": "65536"}]}
+    >>> unsupported_setting(Pod.of({"spec": {"securityContext": unsafe}}), None).reason
+    'SysctlForbidden'
+    """
+    for sysctl in (pod.spec.security_context or {}).get("sysctls") or ():
+        name = sysctl["name"].replace("/", ".")
+        if name not in SYSCTLS:
+            return Failure("SysctlForbidden", f'forbidden sysctl: "{name}" not allowlisted')
+    system = "linux" if node is None else node.metadata.labels.get("kubernetes.io/os", "linux")
+    if (pod.spec.extra.get("os") or {}).get("name", system) != system:
+        message = "Failed to admit pod as the OS field doesn't match node OS"
+        return Failure("PodOSNotSupported", message)
+    return None
 
 
 def has_port_conflict(pod: Pod, others: Iterable[Pod]) -> bool:

@@ -76,4 +76,10 @@ class AllocationManager:
             for other, worker in self.workers.items()
             if other != uid and worker.may_run
         )
-        return insufficient_resource(requested, others, self.allocatable)
+        # An extended resource that the node lacks may belong to the whole cluster.
+        local = {
+            name: amount
+            for name, amount in requested.items()
+            if name in self.allocatable or "/" not in name
+        }
+        return insufficient_resource(local, others, self.allocatable)

@@ -16,12 +16,13 @@ from typing import Any, NamedTuple, TypeAlias
 
 from k8sedu.kube.api.objects.pod import Container, Pod
 from k8sedu.kube.api.pod_resources import is_sidecar
-from k8sedu.kube.kubelet.behavior import Behavior, Hook
+from k8sedu.kube.kubelet.behavior import Behavior, Hook, Run
 from k8sedu.kube.kubelet.configuration import MissingError, expanded
 from k8sedu.kube.kubelet.guesses import Guesses
 from k8sedu.kube.kubelet.known_images.files import log_files
-from k8sedu.kube.kubelet.registry import knows_files, knows_image
+from k8sedu.kube.kubelet.registry import knows_files, knows_image, software
 from k8sedu.kube.kubelet.shell.installed import lacks, not_found
+from k8sedu.kube.kubelet.shell.nginx import rejected_configuration
 from k8sedu.kube.kubelet.shell.redirection import write
 from k8sedu.kube.kubelet.shell.running import Script, finish
 from k8sedu.kube.kubelet.shell.script_output import readable
@@ -35,6 +36,8 @@ EXEC = (
     "rpc error: code = Unknown desc = failed to exec in container: OCI runtime exec failed: exec"
     " failed: unable to start container process"
 )
+ADDED_LATER = {"HOME", "HOSTNAME", "PATH"}
+"""The runtime adds these variables after the kubelet has replaced `$(NAME)` in a command."""
 MOST_LINES = 10_000
 """The maximum number of lines about requests that a log keeps."""
 MOST_ROUNDS, LAST_ROUNDS = 20_000, 1_000
@@ -58,7 +61,7 @@ class Commands:
 
     >>> commands = Commands(Files())
     >>> app = Container(name="app")
-    >>> commands.start(
+    >>> _ = commands.start(
     ...     "1",
     ...     app,
     ...     Behavior(command=("sh", "-c", "touch /ok; sleep 3; rm /ok; exit 2")),
@@ -105,16 +108,25 @@ class Commands:
         environment: Mapping[str, str],
         *,
         now_ms: int,
-    ) -> None:
-        """Start a container. If its command is not supported, you can only inspect its files."""
+    ) -> Behavior:
+        """Start a container, and return how it behaves with the files that it finds. If its command
+        is not supported, you can only inspect its files.
+        """
         self.containers[container_id] = container
+        if self.guesses.is_on and software(container.image) == "nginx":
+            errors = rejected_configuration(self.look(container, container_id))
+            if errors:
+                return Behavior(runs=(Run(0, 1),), prints=tuple((0, line) for line in errors))
         if guess := self.guesses.at_start.get(container.name):
             self.guesses.tell(container.name, "image", guess)
         for path in log_files(container) if self.guesses.is_on else ():
             self._append(container_id, path, "")
         if does.command:
-            words = [expanded(word, environment) for word in does.command]
+            hidden = ADDED_LATER - {variable.name for variable in container.env}
+            values = {name: text for name, text in environment.items() if name not in hidden}
+            words = [expanded(word, values) for word in does.command]
             self.scripts[container_id] = Script(words, now_ms=now_ms, works_ms=does.works_ms)
+        return does
 
     def stop(self, container_id: str) -> None:
         """Stop the command of a terminated container."""
@@ -335,7 +347,7 @@ class Commands:
             for header in handler.get("httpHeaders") or ()
             for word in ("-H", f"{header.get('name')}: {header.get('value', '')}")
         ]
-        words = ["curl", "-sf", *headers, url]
+        words = ["curl", "-s", *headers, url]  # unlike a probe, a hook accepts every status
         output = inside.fetch(words, "") if inside.fetch is not None else Output()
         return Hook(output.takes_ms or 0, fails=output.code != 0)
 

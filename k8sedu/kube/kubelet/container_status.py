@@ -14,6 +14,7 @@ from __future__ import annotations
 from collections.abc import Iterable, Mapping
 from typing import NamedTuple
 
+from k8sedu.kube.api.fields import EMPTY
 from k8sedu.kube.api.objects.pod import (
     Container,
     ContainerState,
@@ -68,14 +69,18 @@ def container_statuses(
     return tuple(made if init else sorted(made, key=lambda status: status.name))
 
 
-def ephemeral_statuses(pod: Pod, seen: Observed) -> tuple[ContainerStatus, ...]:
+def ephemeral_statuses(
+    pod: Pod, seen: Observed, failures: Mapping[str, Failure] = EMPTY
+) -> tuple[ContainerStatus, ...]:
     """Return the statuses of ephemeral containers, which are never ready and never restarted."""
     made = []
     for container in debuggers(pod):
         records = [record for record in seen.containers if record.name == container.name]
-        made.append(
-            _from_records(records, None) if records else _without_records(container, pod, None)
-        )
+        if records:
+            made.append(_from_records(records, None))
+        else:
+            waiting = _without_records(container, pod, None)
+            made.append(_explained(waiting, container, pod, seen, failures, init=False))
     return tuple(made)
 
 

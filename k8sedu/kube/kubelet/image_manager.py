@@ -11,7 +11,7 @@ Left out: credentials, and names that refer to more than one image.
 
 from __future__ import annotations
 
-from k8sedu.kube.api.objects.pod import Container
+from k8sedu.kube.api.objects.pod import Container, Pod
 from k8sedu.kube.api.times import duration_text
 from k8sedu.kube.controllers.runtime.backoff import Backoff
 from k8sedu.kube.kubelet.container_status import Failure
@@ -96,6 +96,19 @@ class ImageManager:
             None,
             True,
         )
+
+    def check_secrets(self, pod: Pod) -> list[ContainerEvent]:
+        """Return a warning if `imagePullSecrets` are missing. The kubelet pulls without them."""
+        names = [secret.get("name") for secret in pod.spec.image_pull_secrets]
+        known = self.runtime.files.known
+        missing = [name for name in names if name and known("Secret", pod.namespace, name) is None]
+        if not missing:
+            return []
+        message = (
+            f"Unable to retrieve some image pull secrets ({', '.join(missing)}); attempting to pull"
+            " the image may not succeed."
+        )
+        return [ContainerEvent("Warning", "FailedToRetrieveImagePullSecret", "", message)]
 
     def until_ms(self, image: str, now_ms: int) -> int | None:
         """Return the time when a failed pull is retried, or None if there is no wait."""

@@ -13,7 +13,7 @@ from k8sedu.kube.kubelet.observed import Observed
 from k8sedu.kube.kubelet.prober_manager import ProberManager
 from k8sedu.kube.kubelet.probing import Asked, Prober
 from k8sedu.kube.kubelet.records import ContainerEvent
-from k8sedu.kube.kubelet.resizing import IN_PROGRESS, resize
+from k8sedu.kube.kubelet.resizing import IN_PROGRESS, resize, with_actual_resources
 from k8sedu.kube.kubelet.runtime import ContainerRuntime
 from k8sedu.kube.kubelet.status import final, with_readiness, with_startup
 from k8sedu.kube.kubelet.status_generator import StatusGenerator
@@ -68,6 +68,8 @@ class PodSyncer:
             now_ms=now_ms,
             is_terminal=is_terminal,
         )
+        if self.containers.runtime.has_network:  # a small cluster keeps its statuses short
+            status = with_actual_resources(status, seen)
         self._set(status, now_ms, force=pod.metadata.deletion_timestamp is not None)
         return events
 

@@ -21,7 +21,7 @@ from typing import NamedTuple
 from k8sedu.kube.api.objects.cluster import Node
 from k8sedu.kube.api.objects.pod import Pod, PodStatus
 from k8sedu.kube.api.quantity import Quantity
-from k8sedu.kube.kubelet.admission import failed_predicate
+from k8sedu.kube.kubelet.admission import failed_predicate, unsupported_setting
 from k8sedu.kube.kubelet.allocation_manager import AllocationManager
 from k8sedu.kube.kubelet.behavior import Behavior
 from k8sedu.kube.kubelet.configuration import anything
@@ -36,7 +36,7 @@ from k8sedu.kube.kubelet.phase import FINISHED
 from k8sedu.kube.kubelet.pleg import LIST_MS
 from k8sedu.kube.kubelet.port_server import is_reachable, page_status, respond
 from k8sedu.kube.kubelet.records import Call, ContainerEvent, Reported
-from k8sedu.kube.kubelet.resizing import resize_event
+from k8sedu.kube.kubelet.resizing import resize_event, with_resources_of
 from k8sedu.kube.kubelet.runtime import ContainerRuntime
 from k8sedu.kube.kubelet.server import Fetch, execute, inside
 from k8sedu.kube.kubelet.shell.shell import Output
@@ -177,6 +177,8 @@ class PodWorkers:
             return refusal(
                 "Evicted", NODE_HAD_CONDITION.format(conditions=" ".join(self.conditions))
             )
+        if unsupported := unsupported_setting(pod, node):
+            return refusal(unsupported.reason, unsupported.message)
         missing = self.allocation.insufficient(pod)
         if missing is not None:
             return refusal(missing.reason, missing.message)
@@ -194,7 +196,7 @@ class PodWorkers:
             if worker.hold_size(refused.condition):
                 event = resize_event(pod, refused.reason.lower(), error=refused.message)
                 happened.append(Happening(uid, event))
-            pod = pod.evolve(spec=worker.pod.spec)
+            pod = with_resources_of(pod, worker.pod)
         worker.update(pod)
         self._plan(uid, now_ms)
         return happened

@@ -12,7 +12,7 @@ from k8sedu.kube.api.objects.pod import ContainerStatus, Pod, PodStatus
 from k8sedu.kube.api.pod_resources import is_sidecar
 from k8sedu.kube.kubelet.behavior import Answer, ProbeKind
 from k8sedu.kube.kubelet.phase import FINISHED
-from k8sedu.kube.kubelet.probing import Asked, Prober, failure_text, probe_of
+from k8sedu.kube.kubelet.probing import Asked, Prober, failure_text, misses_pod, probe_of
 from k8sedu.kube.kubelet.records import ContainerEvent
 from k8sedu.kube.kubelet.registry import lacks_page
 from k8sedu.kube.kubelet.runtime import ContainerRuntime
@@ -158,7 +158,10 @@ class ProberManager:
             return changed
         if not prober.may_ask(container, self.runtime.started_ms(prober.container_id), now_ms):
             return changed
-        asked = prober.ask(self.runtime, now_ms)
+        if misses_pod(pod, prober.probe):
+            asked = Asked(prober.kind, prober.container.name, answer=False)
+        else:
+            asked = prober.ask(self.runtime, now_ms)
         if prober.error:  # an error is not a result and changes nothing
             problem = (
                 f"{prober.kind.capitalize()} probe errored and resulted in unknown state:"
@@ -184,6 +187,7 @@ class ProberManager:
     ) -> bool:
         if not answer:
             is_refused = self.runtime.asked(prober.container_id, prober.port) is None
+            is_refused = is_refused or misses_pod(pod, prober.probe)
             does = self.runtime.behavior(prober.container.name)
             usual = 404 if lacks_page(prober.container, prober.probe) else does.error_status
             status = prober.status or usual

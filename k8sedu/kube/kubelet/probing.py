@@ -30,8 +30,9 @@ from k8sedu.kube.api.objects.pod import (
     Probe,
 )
 from k8sedu.kube.kubelet.behavior import Answer, ProbeKind
-from k8sedu.kube.kubelet.configuration import MissingError
+from k8sedu.kube.kubelet.configuration import MissingError, expanded
 from k8sedu.kube.kubelet.known_images.http import FIRST_ERROR
+from k8sedu.kube.kubelet.known_images.protocols import LOOPBACK, protocol_error
 from k8sedu.kube.kubelet.restarts import restarts_after
 from k8sedu.kube.kubelet.runtime import ContainerRuntime
 
@@ -80,6 +81,12 @@ def port_of(container: Container, probe: Probe) -> int:
     )
 
 
+def misses_pod(pod: Pod, probe: Probe) -> bool:
+    """Return whether a probe goes to `localhost`, which for the kubelet is the node itself."""
+    handler = probe.http_get or probe.tcp_socket
+    return handler is not None and handler.host in LOOPBACK and not pod.spec.host_network
+
+
 def failure_text(
     probe: Probe,
     address: str,
@@ -91,7 +98,7 @@ def failure_text(
     port: int = 0,
 ) -> str:
     """Return the message that `kubectl describe` shows for a failed probe. If the probe refers to
-    its port by name, `port` is the number.
+    its port by name, `port` is the number. `said` is a command's output or a protocol error.
 
     >>> print(
     ...     failure_text(
@@ -107,11 +114,14 @@ def failure_text(
     number = port or _asked_port(probe)
     if probe.http_get is not None:
         get = probe.http_get
-        url = f"{get.scheme.lower()}://{get.host or address}:{number}{get.path}"
+        path = get.path and f"/{get.path.removeprefix('/')}"
+        url = f"{get.scheme.lower()}://{get.host or address}:{number}{path}"
         if is_refused:
             return (
                 f'Get "{url}": dial tcp {get.host or address}:{number}: connect: connection refused'
             )
+        if said:
+            return f'Get "{url}": {said}'
         if not is_late:
             return f"HTTP probe failed with statuscode: {status}"
         return (
@@ -122,7 +132,7 @@ def failure_text(
         why = "i/o timeout" if is_late else "connect: connection refused"
         return f"dial tcp {probe.tcp_socket.host or address}:{number}: {why}"
     if probe.grpc is not None:
-        if is_late:
+        if is_late or is_refused or said:
             return (
                 f'timeout: failed to connect service "{address}:{probe.grpc.port}" within'
                 f" {timeout_s}s: context deadline exceeded"
@@ -170,7 +180,7 @@ class Prober:
                 "liveness": True,
             }[kind]
         self.said = self.error = ""
-        """The output of the probe's command, and the error if it could not run."""
+        """The probe's output or protocol error, and the error if it could not run."""
         self.status: int | None = None
         """The HTTP status of the requested page, if the program is known."""
         self._last: Answer = None
@@ -275,6 +285,9 @@ class Prober:
         if answer and self.probe.exec is not None:
             answer = self._check(runtime, self.probe.exec.command, now_ms, timeout_ms)
         self.status = None
+        if answer and self.port and runtime.has_network:
+            self.said = protocol_error(self.container, self.probe, self.port)
+            answer = not self.said
         if answer and self.probe.http_get is not None:
             self.status = self._get(runtime, self.probe.http_get, now_ms)
             answer = self.status is None or self.status < FIRST_ERROR
@@ -296,6 +309,9 @@ class Prober:
     ) -> Answer:
         """Run the command of the probe if the simulation can determine its result."""
         self.error = ""
+        # Only values that are written in the manifest replace `$(NAME)` here.
+        values = {variable.name: variable.value or "" for variable in self.container.env}
+        command = tuple(expanded(word, values) for word in command)
         try:
             succeeded = runtime.check(self.container_id, self.kind, command, now_ms=now_ms)
         except MissingError as error:

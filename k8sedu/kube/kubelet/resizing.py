@@ -21,11 +21,12 @@ from typing import Literal, NamedTuple
 
 from k8sedu.kube.api.fields import plain
 from k8sedu.kube.api.objects.meta import Condition
-from k8sedu.kube.api.objects.pod import Container, Pod, PodStatus
+from k8sedu.kube.api.objects.pod import Container, ContainerStatus, Pod, PodStatus
 from k8sedu.kube.kubelet.admission import InsufficientResource
 from k8sedu.kube.kubelet.observed import ContainerRecord, Observed
 from k8sedu.kube.kubelet.records import ContainerEvent
 from k8sedu.kube.kubelet.runtime import ContainerRuntime
+from k8sedu.trace.frozen import freeze
 
 TYPES = ("PodResizePending", "PodResizeInProgress")
 RESIZED = "resize requires restart"
@@ -124,6 +125,37 @@ def with_size(status: PodStatus, resizing: Condition | None) -> PodStatus:
     if resizing is None:
         return status if len(others) == len(status.conditions) else status.evolve(conditions=others)
     return status.evolve(conditions=(resizing, *others))
+
+
+def with_resources_of(pod: Pod, old: Pod) -> Pod:
+    """Undo a refused resize. Other changes, such as a new image, still apply."""
+    groups = {
+        group: tuple(
+            container.evolve(resources=before.resources)
+            for container, before in zip(
+                getattr(pod.spec, group), getattr(old.spec, group), strict=True
+            )
+        )
+        for group in ("containers", "init_containers")
+    }
+    return pod.evolve(spec=pod.spec.evolve(resources=old.spec.resources, **groups))
+
+
+def with_actual_resources(status: PodStatus, seen: Observed) -> PodStatus:
+    """Add the resources with which the containers run. They show whether a resize has happened."""
+
+    def sized(container: ContainerStatus) -> ContainerStatus:
+        record = seen.find(container.name)
+        if record is None or not record.resources.requests:
+            return container
+        resources = _short(plain(record.resources))
+        fields = {"allocatedResources": resources["requests"], "resources": resources}
+        return container.evolve(extra=freeze(fields))
+
+    return status.evolve(
+        container_statuses=tuple(map(sized, status.container_statuses)),
+        init_container_statuses=tuple(map(sized, status.init_container_statuses)),
+    )
 
 
 def resize_event(pod: Pod, what: str, *, error: str = "") -> ContainerEvent:

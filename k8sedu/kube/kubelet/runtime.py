@@ -94,8 +94,7 @@ class ContainerRuntime:
         """Container → how long a new request waits in its queue."""
         self.seen = Observed()
         self._open: tuple[Observed, set[int]] = self.seen, set()
-        """The containers when the ports were last checked, and the ports that were open then.
-        """
+        """The containers when the ports were last checked, and the ports that were open then."""
         self.changed: Callable[[], None] = lambda: None
         """A function that is called after each change of `seen`."""
         self.addresses = "", ""
@@ -208,7 +207,7 @@ class ContainerRuntime:
         if is_taken:  # bind: address already in use
             self.plan(container_id, End(now_ms, 1, "Error"))
         does, environment = self.behavior(record.name), self.environments.get(record.name, {})
-        self.commands.start(
+        does = self.commands.start(
             container_id, self._specs[record.name], does, environment, now_ms=now_ms
         )
         self._prints[container_id] = does.prints
@@ -541,6 +540,8 @@ class ContainerRuntime:
                 self.signal(killed, now_ms=now_ms, is_kill=False)
         elif result == Hook() and "sleep" in handler:
             result = Hook(1000 * handler["sleep"]["seconds"])
+        elif handler.get("tcpSocket"):  # the API accepts it, but no kubelet implements it
+            result = Hook(fails=True)
         elif self.has_network and handler.get("httpGet") and record is not None:
             result = self.commands.get(record.id, handler["httpGet"], now_ms=now_ms)
         self._hooks[name, kind] = result

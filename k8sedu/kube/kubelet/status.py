@@ -108,7 +108,7 @@ def status_of(
         pod, seen, {container.name: container for container in (*begun, *main)}, phase
     )
     kept |= (
-        {"ephemeral_container_statuses": ephemeral_statuses(pod, seen)}
+        {"ephemeral_container_statuses": ephemeral_statuses(pod, seen, failures)}
         if pod.spec.ephemeral_containers
         else {}
     )

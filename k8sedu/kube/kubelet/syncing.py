@@ -26,13 +26,15 @@ from k8sedu.kube.kubelet.container_status import Failure
 from k8sedu.kube.kubelet.ephemeral import all_containers
 from k8sedu.kube.kubelet.image_manager import ImageManager
 from k8sedu.kube.kubelet.killing import Killing, Order, grace_of, turns
-from k8sedu.kube.kubelet.known_images.systems import image_variables, user_of
+from k8sedu.kube.kubelet.known_images.systems import image_variables
+from k8sedu.kube.kubelet.known_images.users import account_of
 from k8sedu.kube.kubelet.messages import START_FAILED
 from k8sedu.kube.kubelet.non_root import root_problem
 from k8sedu.kube.kubelet.observed import Observed
 from k8sedu.kube.kubelet.records import Call, ContainerEvent
 from k8sedu.kube.kubelet.runtime import ContainerRuntime
 from k8sedu.kube.kubelet.shell.installed import start_problem
+from k8sedu.kube.kubelet.start_errors import path_problem, sandbox_problem
 from k8sedu.kube.kubelet.volumes import Site, with_sub_paths
 
 
@@ -103,6 +105,7 @@ class Sync:
         """Take one step. Return whether that was possible."""
         if not self.is_begun:
             self.is_begun = True
+            done += self.images.check_secrets(self.pod) if self.starts else []
             if self.actions.sandbox:
                 done.append(
                     ContainerEvent(
@@ -140,6 +143,10 @@ class Sync:
         if self.actions.ends_pod:
             done += [Call("StopPodSandbox", attempt) for attempt in self.runtime.stop_sandboxes()]
         if self.actions.sandbox is None:
+            return
+        if self.runtime.has_network and (problem := sandbox_problem(self.pod)):
+            done.append(problem)
+            self.outcome.has_failed = self.is_done = True
             return
         self._purge(done)
         done.append(Call("RunPodSandbox", self.actions.sandbox))
@@ -255,7 +262,7 @@ class Sync:
             Call("CreateContainer", container.name, count),
             ContainerEvent("Normal", "Created", container.name, "Container created"),
         ]
-        if problem := start_problem(container):
+        if problem := path_problem(container) or start_problem(container):
             self.runtime.refuse(made, problem, now_ms=now_ms)
             self._refuse(container, Failure("RunContainerError", problem), done)
             return
@@ -285,7 +292,7 @@ class Sync:
             pod = pod.evolve(status=pod.status.evolve(pod_ip=pod_ip, host_ip=host_ip))
         services = service_variables(files.services(pod))
         own = variables(pod, container, files.known, services)
-        more = {**services, "HOME": "/" if user_of(pod, container) else "/root"}
+        more = {**services, "HOME": account_of(pod, container).home}
         return {
             **image_variables(container),
             **own,

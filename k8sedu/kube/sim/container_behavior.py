@@ -15,25 +15,30 @@ from k8sedu.kube.kubelet.known_images.failed_starts import (
     goes_to_background,
 )
 from k8sedu.kube.kubelet.known_images.first_lines import first_lines
-from k8sedu.kube.kubelet.known_images.tags import image_problem
+from k8sedu.kube.kubelet.known_images.tags import image_problem, name_problem
 from k8sedu.kube.kubelet.non_root import root_problem
 from k8sedu.kube.kubelet.registry import (
     MISSING,
+    SYSTEMS,
     ImageSource,
     greeting,
     is_missing,
     is_server,
+    short_name,
     size_of,
 )
 from k8sedu.kube.kubelet.resizing import TYPES
 from k8sedu.kube.kubelet.runtime import ContainerRuntime
 from k8sedu.kube.kubelet.shell.programs import behavior_of, is_prompt
+from k8sedu.kube.kubelet.start_errors import entrypoint_error, sandbox_problem
 from k8sedu.kube.kubelet.words import Scenario
 from k8sedu.kube.sim.settings import Settings
 from k8sedu.kube.sim.unknown_images import first_guess, is_task
 
 RUNS_MS = "k8sedu/runs-ms"
 """The annotation that sets how long a Pod runs before it finishes by itself."""
+TERMINATED = 143
+"""The exit code after SIGTERM (128 + 15)."""
 READY = Probe(
     exec=Exec(command=("is-ready",)),
     period_seconds=1,
@@ -56,6 +61,8 @@ def set_behaviors(
         own = _usual_of(pod, container, settings)
         said = scenario.behaviors.get(container.name) or scenario.behaviors.get(container.image)
         behavior = usual(said or own, _ends(pod, container, own, settings), settings.stop_ms)
+        if settings.system_objects and said is None:
+            behavior = _with_sigterm(pod, container, behavior)
         runtime.behaviors = {**runtime.behaviors, container.name: behavior}
         is_given = said is not None or (own is not None and own.runs != (Run(),))
         if guesses.is_on and not is_given and not is_prompt(container):
@@ -65,7 +72,7 @@ def set_behaviors(
         is_known = container.image in scenario.images
         problem = MISSING * is_missing(container.image)
         if settings.system_objects:
-            problem = image_problem(container.image) or problem
+            problem = name_problem(container.image) or image_problem(container.image) or problem
         source = ImageSource(
             settings.start_ms, failures=-1 if problem else 0, message=problem or MISSING
         )
@@ -82,8 +89,24 @@ def set_behaviors(
                 guesses.tell(container.name, "manifest", doubt)
 
 
+def _with_sigterm(pod: Pod, container: Container, behavior: Behavior) -> Behavior:
+    """Add how a program without a handler reacts to SIGTERM: it dies, unless it is process 1. An
+    interactive shell always ignores the signal.
+    """
+    if is_prompt(container):
+        return behavior._replace(stops_after_ms=None)
+    if short_name(container.image) not in SYSTEMS:
+        return behavior
+    if pod.spec.share_process_namespace:
+        return behavior._replace(stop_code=TERMINATED)
+    is_deaf = (container.command or container.args)[:1] == ("httpd",)
+    return behavior._replace(stops_after_ms=None) if is_deaf else behavior
+
+
 def _starts(pod: Pod, container: Container) -> bool:
-    return not (root_problem(pod, container) or failed_start(pod, container))
+    return not (
+        sandbox_problem(pod) or root_problem(pod, container) or failed_start(pod, container)
+    )
 
 
 def _ends(
@@ -107,6 +130,8 @@ def _usual_of(pod: Pod, container: Container, settings: Settings) -> Behavior | 
     own = None if is_debugger else behavior_of(container)
     if not settings.system_objects:
         return own if is_debugger else own or greeting(container)
+    if error := entrypoint_error(container):
+        return Behavior(runs=(Run(0, 127),), prints=((0, error),))
     if errors := failed_start(pod, container):
         return Behavior(runs=(Run(0, 1),), prints=tuple((0, line) for line in errors))
     if goes_to_background(container):

@@ -385,9 +385,9 @@ def test_a_start_that_a_real_container_may_not_survive_is_a_guess() -> None:
         "envFrom sets MYSQL_ROOT_PASSWORD": pod("b", "mysql", envFrom=from_map),
         "works without root": pod("d", "httpd", securityContext={"runAsUser": 7}),
         "passes runAsNonRoot": pod("e", "shop/api:1", securityContext={"runAsNonRoot": True}),
-        "configuration is valid": mounted("f", "nginx", {"/etc/nginx/conf.d": EMPTY_DIR}),
+        "directives are valid": mounted("f", "nginx", {"/etc/nginx/conf.d": EMPTY_DIR}),
         'it has "/srv/site"': mounted("g", "busybox", node, args=ASLEEP),
-        "HTTPS probes": pod("h", "nginx", readinessProbe=tls),
+        "HTTPS probes": pod("h", "nginx", args=["nginx", "-g", "daemon off;"], readinessProbe=tls),
         "look for it on Docker Hub": pod("i", "nginx-wrong"),
         "needs subPath": mounted("j", "nginx", {"/usr/share/nginx/html/index.html": EMPTY_DIR}),
         'hides "/bin"': mounted("k", "busybox", {"/bin": EMPTY_DIR}, args=ASLEEP),
@@ -474,15 +474,23 @@ def test_pulls_probes_and_limits_that_may_fail_are_guesses() -> None:
     doubtful = {
         "ErrImageNeverPull": pod("a", "web:1", imagePullPolicy="Never"),
         "checks no imagePullSecrets": pod("b", "registry.example.com/busybox", command=ASLEEP),
-        "answer gRPC probes": pod("d", "nginx", readinessProbe={"grpc": {"port": 80}}),
+        "answer gRPC probes": pod("d", "memcached", readinessProbe={"grpc": {"port": 11211}}),
         "fits into 20Mi": pod("e", "mysql", env=password, resources=small),
         "passes no input": pod("f", "busybox", args=["sh", "-c", "read a; sleep 1d"], stdin=True),
-        "may fail there": pod("g", "nginx", resources={"limits": {"memory": "256m"}}),
+        "fits into 2Mi": pod("g", "busybox", args=ASLEEP, resources={"limits": {"memory": "2Mi"}}),
     }
     served = Served(*doubtful.values(), pod("x", "nginx:1.25.99"), pod("y", "does-not-exist:1"))
     for name, guess in zip("abdefg", doubtful, strict=True):
         assert guess in " ".join(served.guesses(name))
     assert all("Pull" in served.state(name) for name in "xy")
+
+
+def test_a_debug_container_says_why_it_waits() -> None:
+    """Its status names a failed pull, like that of any other container."""
+    served = Served(pod("web", "nginx"))
+    served.live.type("debug web --image=ngnix -c tools")
+    served.wait(30)
+    assert "Pull" in served.ask("get pod web -o jsonpath={.status.ephemeralContainerStatuses}")
 
 
 def test_a_shell_says_when_it_is_more_lenient_than_a_real_one() -> None:

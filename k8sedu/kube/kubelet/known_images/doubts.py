@@ -10,8 +10,9 @@ import re
 from collections.abc import Iterator, Mapping
 
 from k8sedu.kube.api.objects.pod import Container, Pod
-from k8sedu.kube.kubelet.known_images.failed_starts import PASSWORDS, lacks_memory, lacks_password
+from k8sedu.kube.kubelet.known_images.failed_starts import PASSWORDS, lacks_password
 from k8sedu.kube.kubelet.known_images.files import NGINX_LOGS, image_files
+from k8sedu.kube.kubelet.known_images.protocols import LOOPBACK, has_default_protocol
 from k8sedu.kube.kubelet.known_images.systems import security_of
 from k8sedu.kube.kubelet.known_images.tags import NEWEST
 from k8sedu.kube.kubelet.non_root import is_official
@@ -39,6 +40,10 @@ PUBLIC = (
 LARGE = {"cassandra", "elasticsearch", "kafka", "mariadb", "mongo", "mysql", "tomcat"}
 LARGE_BYTES, SMALL_BYTES = 512 * 2**20, 16 * 2**20
 """The estimated memory limits below which these servers, and all others, may not start."""
+FILLING = re.compile(r"/dev/zero|\b(dd|fallocate|stress-ng) ")
+"""Matches the commands with which tutorials fill the memory or the disk."""
+RUNTIME_BYTES = 6 * 2**20
+"""The estimated memory that the runtime needs to start any process."""
 
 
 def doubts(pod: Pod, container: Container) -> Iterator[str]:
@@ -53,11 +58,14 @@ def doubts(pod: Pod, container: Container) -> Iterator[str]:
     yield from _about_node(pod, container)
     yield from _about_mounts(pod, container)
     yield from _about_input(container)
+    yield from _about_usage(pod, container)
+    yield from _about_hosts(container)
     is_server = software(container.image) in SERVERS - {"pause"} and not container.command
-    if is_server and not is_rebuilt(container.image):
+    is_server = is_server and not is_rebuilt(container.image)
+    yield from _about_memory(container, is_server=is_server)
+    if is_server:
         yield from _about_restrictions(pod, container)
         yield from _about_configuration(container)
-        yield from _about_memory(container)
         yield from _about_probes(container)
 
 
@@ -78,6 +86,7 @@ def _about_image(pod: Pod, container: Container) -> Iterator[str]:
 def _about_mounts(pod: Pod, container: Container) -> Iterator[str]:
     """Yield a guess for each volume that hides what a container needs to start."""
     on_node = {volume.name for volume in pod.spec.volumes if volume.host_path}
+    projected = {volume.name for volume in pod.spec.volumes if volume.config_map or volume.secret}
     for mount in container.volume_mounts if knows_image(container.image) else ():
         path = mount.mount_path.rstrip("/")
         is_folder = not (mount.sub_path or mount.sub_path_expr or mount.name in on_node)
@@ -85,6 +94,14 @@ def _about_mounts(pod: Pod, container: Container) -> Iterator[str]:
             yield f'mounts a folder over the file "{path}"; a real container needs subPath to start'
         elif is_folder and path in PROGRAM_FOLDERS:
             yield f'keeps the programs of the image, although a volume hides "{path}"'
+        elif path == "/etc":
+            yield 'mounts a volume over "/etc"; with a read-only one, a real container cannot start'
+        elif mount.sub_path and mount.name in projected and _has_folder(container, path):
+            yield f'mounts a subPath over the folder "{path}"; with a file, a real container fails'
+
+
+def _has_folder(container: Container, path: str) -> bool:
+    return any(file.startswith(f"{path}/") for file in image_files(container))
 
 
 def _about_input(container: Container) -> Iterator[str]:
@@ -93,17 +110,36 @@ def _about_input(container: Container) -> Iterator[str]:
         yield "passes no input to the command of a container, unless it is an interactive shell"
 
 
-def _about_memory(container: Container) -> Iterator[str]:
+def _about_usage(pod: Pod, container: Container) -> Iterator[str]:
+    """Yield a guess if a command seems to be written to exceed a limit."""
+    if not FILLING.search(" ".join((*container.command, *container.args))):
+        return
+    limits = container.resources.limits
+    has_size = any((volume.empty_dir or {}).get("sizeLimit") for volume in pod.spec.volumes)
+    if "memory" in limits:
+        yield "does not measure the memory of this command; above its limit, it would be OOMKilled"
+    if has_size or "ephemeral-storage" in limits:
+        yield "does not measure the files of this command; above a limit, the Pod would be evicted"
+
+
+def _about_hosts(container: Container) -> Iterator[str]:
+    for probe in (container.startup_probe, container.readiness_probe, container.liveness_probe):
+        handler = None if probe is None else probe.http_get or probe.tcp_socket
+        if handler is not None and handler.host and handler.host not in LOOPBACK:
+            yield f'probes the Pod itself; a real kubelet connects from the node to "{handler.host}"'
+
+
+def _about_memory(container: Container, *, is_server: bool) -> Iterator[str]:
     limit = container.resources.limits.get("memory")
     enough = LARGE_BYTES if short_name(container.image) in LARGE else SMALL_BYTES
-    if lacks_memory(container):
-        yield f"creates the sandbox despite a memory limit of {limit}; a real node may fail there"
-    elif limit is not None and limit.value < enough:
+    if limit is not None and 0 < limit.value < (enough if is_server else RUNTIME_BYTES):
         yield f'assumes that "{container.image}" fits into {limit}; it may really be OOMKilled'
 
 
 def _about_probes(container: Container) -> Iterator[str]:
     """Yield a guess if a probe speaks another protocol than the server does by default."""
+    if has_default_protocol(container):
+        return  # such a probe fails
     name = software(container.image)
     probes = (container.startup_probe, container.readiness_probe, container.liveness_probe)
     protocols: set[str] = {
@@ -149,8 +185,8 @@ def _about_configuration(container: Container) -> Iterator[str]:
     folders = [mount.mount_path.rstrip("/") for mount in container.volume_mounts]
     if name == "nginx" and any(folder.startswith("/etc/nginx") for folder in folders):
         yield (
-            "follows only listen, root, return and proxy_pass in the configuration of nginx, and"
-            " assumes that the configuration is valid and that its hosts exist"
+            "follows only listen, root, index, return and proxy_pass in the configuration of nginx,"
+            " and assumes that the other directives are valid"
         )
     if lacks_password(container):
         variable = PASSWORDS[name][0]

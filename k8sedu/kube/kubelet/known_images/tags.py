@@ -56,6 +56,8 @@ KINDS = re.compile(
     r"|krypton|innovation|32bit|noarch|full|minimal|onbuild"
 )
 """Matches one part of an official tag. Hyphens separate the parts."""
+MALFORMED = re.compile(r"[^\w./:\[\]-]|//|^[/:.-]|[/:]$|:[^/]*:[^/]*$|:[.-]")
+"""Matches names such as `nginx=1.29`, `https://host/app`, `nginx:` and `nginx::1`."""
 SHORTEST, LONG = 5, 7
 """Shorter image names are never compared, because they resemble too many others. A misspelled name
 may contain one mistake, or two if the correct name has at least `LONG` letters.
@@ -148,7 +150,8 @@ def name_problem(image: str) -> str:
     if name != name.lower():
         shown = name if "/" in name else f"library/{name}"
         return f"invalid reference format: repository name ({shown}) must be lowercase"
-    return "invalid reference format" if " " in image else ""
+    is_malformed = MALFORMED.search(image.partition("@")[0])
+    return "invalid reference format" if is_malformed or " " in image else ""
 
 
 def _without_tag(image: str) -> str:
