@@ -29,6 +29,7 @@ from k8sedu.kube.kubelet.killing import Killing, Order, grace_of, turns
 from k8sedu.kube.kubelet.known_images.systems import image_variables
 from k8sedu.kube.kubelet.known_images.users import account_of
 from k8sedu.kube.kubelet.messages import START_FAILED
+from k8sedu.kube.kubelet.mounting import runtime_problem
 from k8sedu.kube.kubelet.non_root import root_problem
 from k8sedu.kube.kubelet.observed import Observed
 from k8sedu.kube.kubelet.records import Call, ContainerEvent
@@ -262,11 +263,13 @@ class Sync:
             Call("CreateContainer", container.name, count),
             ContainerEvent("Normal", "Created", container.name, "Container created"),
         ]
-        if problem := path_problem(container) or start_problem(container):
+        site = Site(self.pod, mounted, made)
+        problem = path_problem(container) or start_problem(container)
+        if problem := problem or runtime_problem(self.runtime.files, site):
             self.runtime.refuse(made, problem, now_ms=now_ms)
             self._refuse(container, Failure("RunContainerError", problem), done)
             return
-        self.runtime.files.make_sub_paths(Site(self.pod, mounted, made))
+        self.runtime.files.make_sub_paths(site)
         self.runtime.start(made, now_ms=now_ms)
         done += [
             Call("StartContainer", container.name),

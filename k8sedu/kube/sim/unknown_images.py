@@ -8,6 +8,8 @@ declares no port in a Pod that may finish. `kubelet.port_server` has the rule fo
 
 from __future__ import annotations
 
+import re
+
 from k8sedu.kube.api.objects.pod import Container, Pod
 from k8sedu.kube.api.pod_resources import is_sidecar
 from k8sedu.kube.kubelet.behavior import Behavior
@@ -25,6 +27,8 @@ from k8sedu.kube.kubelet.registry import (
 from k8sedu.kube.kubelet.shell.programs import PROGRAMS
 
 HOOK = "helm.sh/hook"
+ENDLESS = re.compile(r"\b(httpd|crond)\b[^;&|\n]* -v*f[^&]*$|^watch |^ping [^-]\S*$")
+"""Matches the commands of BusyBox that never end by themselves."""
 PLAIN = {*SYSTEMS, *PROGRAMS, "coredns", "kube-proxy", "metrics-server", "pause"}
 """Images without a simulated server about which there is nothing to guess."""
 
@@ -40,6 +44,8 @@ def is_task(pod: Pod, container: Container, behavior: Behavior | None) -> bool:
         has_own_job = bool(container.args) and not knows_image(container.image)
         return not is_sidecar(container) and (has_own_job or not is_server(container))
     if pod.spec.restart_policy in {"", "Always"}:
+        return False
+    if behavior is not None and ENDLESS.search(" ".join(behavior.command)):
         return False
     if _is_client(container):
         return True

@@ -67,6 +67,8 @@ def doubts(pod: Pod, container: Container) -> Iterator[str]:
         yield from _about_restrictions(pod, container)
         yield from _about_configuration(container)
         yield from _about_probes(container)
+        if pod.spec.host_network and not container.ports:
+            yield "assumes that the port of this server is free on the node"
 
 
 def _about_image(pod: Pod, container: Container) -> Iterator[str]:
@@ -86,7 +88,6 @@ def _about_image(pod: Pod, container: Container) -> Iterator[str]:
 def _about_mounts(pod: Pod, container: Container) -> Iterator[str]:
     """Yield a guess for each volume that hides what a container needs to start."""
     on_node = {volume.name for volume in pod.spec.volumes if volume.host_path}
-    projected = {volume.name for volume in pod.spec.volumes if volume.config_map or volume.secret}
     for mount in container.volume_mounts if knows_image(container.image) else ():
         path = mount.mount_path.rstrip("/")
         is_folder = not (mount.sub_path or mount.sub_path_expr or mount.name in on_node)
@@ -94,14 +95,6 @@ def _about_mounts(pod: Pod, container: Container) -> Iterator[str]:
             yield f'mounts a folder over the file "{path}"; a real container needs subPath to start'
         elif is_folder and path in PROGRAM_FOLDERS:
             yield f'keeps the programs of the image, although a volume hides "{path}"'
-        elif path == "/etc":
-            yield 'mounts a volume over "/etc"; with a read-only one, a real container cannot start'
-        elif mount.sub_path and mount.name in projected and _has_folder(container, path):
-            yield f'mounts a subPath over the folder "{path}"; with a file, a real container fails'
-
-
-def _has_folder(container: Container, path: str) -> bool:
-    return any(file.startswith(f"{path}/") for file in image_files(container))
 
 
 def _about_input(container: Container) -> Iterator[str]:
