@@ -7,6 +7,7 @@ from dataclasses import dataclass, field
 
 from k8sedu.kube.kubelet.shell.expansion import arguments_of
 from k8sedu.kube.kubelet.shell.script import Instruction, ScriptError, read_script
+from k8sedu.kube.kubelet.shell.script_dialects import Dialect
 from k8sedu.kube.kubelet.shell.skippable_loops import skippable_loops
 
 DEEPEST = 200
@@ -61,6 +62,17 @@ class Frame:
     is_negated: bool = False
     is_tested: bool = False
     """Whether the enclosing shell tests the exit code of this one."""
+    dialect: Dialect = field(default_factory=Dialect)
+    options: set[str] = field(default_factory=set)
+    """The other options of `set -o` that are on, such as "pipefail"."""
+    at_exit: str = ""
+    """The script of `trap … EXIT`."""
+    ends_ms: int | None = None
+    """The time at which `timeout` ends this shell."""
+    round_codes: dict[int, str] = field(default_factory=dict)
+    """The place after a loop → the exit code of its latest round."""
+    pipe_code: int = 0
+    """With `pipefail`: the exit code of a failed command before this shell in a pipe."""
 
     def inner(self, code: tuple[Instruction, ...], *, is_apart: bool = False) -> Frame:
         """Return a frame that shares the variables and functions of this one, or has copies of them
@@ -74,6 +86,8 @@ class Frame:
             is_part=not is_apart,
             functions=dict(self.functions) if is_apart else self.functions,
             input=self.input,
+            dialect=self.dialect,
+            options=set(self.options) if is_apart else self.options,
         )
 
     def hide(self, names: Iterable[str]) -> None:
@@ -107,9 +121,21 @@ class CallStack:
         return self.frames[-1]
 
     @property
+    def shell(self) -> Frame:
+        """The innermost frame that is a process of its own."""
+        return next(frame for frame in reversed(self.frames) if not frame.is_part)
+
+    @property
+    def ends_ms(self) -> int | None:
+        """The earliest time at which `timeout` ends a shell."""
+        return min((each.ends_ms for each in self.frames if each.ends_ms is not None), default=None)
+
+    @property
     def is_in_skippable_loop(self) -> bool:
         """Return whether the script is in a loop that changes nothing until its output is read."""
-        return bool(self.frames) and any(self.frame.place in loop for loop in self.frame.skippable)
+        if not self.frames or self.frame.ends_ms is not None:
+            return False
+        return any(self.frame.place in loop for loop in self.frame.skippable)
 
     def enter(self, frame: Frame) -> None:
         """Run a nested shell before this one continues.
@@ -124,7 +150,7 @@ class CallStack:
 
     def insert(self, text: str) -> None:
         """Run a string as if it were part of the script at this point."""
-        self.enter(self.frame.inner(read_script(text)))
+        self.enter(self.frame.inner(read_script(text, self.frame.dialect.name)))
 
     def pop(self) -> Frame:
         """End the innermost shell. After a function, restore the variables of its caller."""

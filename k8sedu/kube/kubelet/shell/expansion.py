@@ -7,7 +7,7 @@ quotation marks.
 
 Source: POSIX, "Shell Command Language", 2.2 and 2.6; GNU Bash manual, "Brace Expansion" and
 "Arrays".
-Left out: `~`, replacements (`${name/a/b}`), and changes of `IFS` other than for `read`.
+Left out: replacements (`${name/a/b}`), substrings (`${name:1:2}`), and `$'…'`.
 """
 
 from __future__ import annotations
@@ -19,7 +19,8 @@ from collections.abc import Callable, Iterator, Mapping, MutableMapping
 from fnmatch import fnmatchcase
 from typing import Any, NamedTuple, TypeAlias
 
-from k8sedu.kube.kubelet.shell.script import ScriptError, UnknownFormError, skip
+from k8sedu.kube.kubelet.shell.script import SMALL_SHELLS, UnknownFormError, skip
+from k8sedu.kube.kubelet.shell.script_dialects import FailureError
 
 NAME = re.compile(r"\$([A-Za-z_]\w*|[?#$@*!0-9])")
 BRACES = re.compile(
@@ -28,13 +29,15 @@ BRACES = re.compile(
 ITEMS = re.compile(r'"\$\{\w+\[@\]\}"')
 """All items of an array. An array is stored as one string, so its items cannot contain spaces."""
 SEQUENCE = re.compile(r"\{(-?\d+)\.\.(-?\d+)\}")
+CHOICES = re.compile(r"(?<!\$)\{[^{}]*(?:,|\.\.)[^{}]*\}")
+QUOTED = re.compile(r"""\\.|'[^']*'|"(?:[^"\\]|\\.)*"|\$\(.*\)""", re.DOTALL)
 MOST_NUMBERS = 100_000
 """The maximum number of words in a sequence such as `{1..5}`, as for `seq`."""
 STEP = re.compile(
     r"\s*(?:(\+\+|--)\s*([A-Za-z_]\w*)|([A-Za-z_]\w*)\s*(\+\+|--|[-+*/%]?=(?!=))\s*(.*))\s*",
     re.DOTALL,
 )
-SPECIAL = frozenset("$`'\"\\{*?[")
+SPECIAL = frozenset("$`'\"\\{*?[~")
 """A word without these characters does not change."""
 WILD = re.compile(r"[*?[]")
 """The characters that make a word a pattern for file names."""
@@ -50,6 +53,20 @@ class Scope(NamedTuple):
     """Runs a script at once and returns its output."""
     names: Callable[[str], list[str]] = lambda _: []
     """Returns the names in a folder."""
+    dialect: str = ""
+    is_strict: bool = False
+    """Whether a variable that is not set is an error, as after `set -u`."""
+    special: Callable[[str], str | None] = lambda _: None
+    """Returns the value of a variable that the shell provides itself, such as `RANDOM`."""
+    tell: Callable[[str], None] = lambda _: None
+    """Receives notices."""
+
+    def value(self, name: str, *, is_needed: bool = True) -> str | None:
+        """Return the value of a variable, or None if it is not set."""
+        value = self.variables[name] if name in self.variables else self.special(name)
+        if value is None and is_needed and self.is_strict:
+            raise FailureError("unset", name)
+        return value
 
 
 def expand(word: str, scope: Scope) -> list[str]:
@@ -72,10 +89,13 @@ def expand(word: str, scope: Scope) -> list[str]:
         return arguments_of(scope.variables)
     if ITEMS.fullmatch(word):
         return text_of(word, scope).split()
-    if (numbers := SEQUENCE.fullmatch(word)) is not None:
+    has_braces = "{" in word and scope.dialect not in SMALL_SHELLS
+    if has_braces and (numbers := SEQUENCE.fullmatch(word)) is not None:
         first, last = int(numbers[1]), int(numbers[2])
         step = 1 if first <= last else -1
         return [str(number) for number in range(first, last + step, step)[:MOST_NUMBERS]]
+    if has_braces and CHOICES.search(QUOTED.sub("", word)):
+        scope.tell(f'this simulation does not expand the braces in "{word}", as bash does')
     return [path for pieces in _fields(word, scope) for path in _matching(pieces, scope)]
 
 
@@ -84,8 +104,12 @@ def _fields(word: str, scope: Scope) -> Iterator[list[tuple[str, bool]]]:
     and whether they were quoted.
     """
     current: list[tuple[str, bool]] = []
+    separators = scope.variables.get("IFS", " \t\n")
     for text, divides, is_quoted in _pieces(word, scope):
-        for number, part in enumerate(re.split(r"\s+", text) if divides else [text]):
+        parts = re.split(f"[{re.escape(separators)}]", text) if divides and separators else [text]
+        if separators.strip() and "" in parts[:-1]:
+            scope.tell("this simulation drops the empty fields when it splits a value at IFS")
+        for number, part in enumerate(parts):
             if number and current:
                 yield current
                 current = []
@@ -171,6 +195,9 @@ def _names(folder: str, pattern: str, scope: Scope) -> list[str]:
 
 def _pieces(word: str, scope: Scope) -> Iterator[Piece]:
     place = 0
+    if word[:2] in {"~", "~/"}:
+        yield scope.variables.get("HOME", "~"), False, True
+        place = 1
     while place < len(word):
         end = skip(word, place)
         if word[place] == "'":
@@ -180,6 +207,8 @@ def _pieces(word: str, scope: Scope) -> Iterator[Piece]:
         elif word[place] == "\\":
             yield word[place + 1 : end], False, True
         elif word[place] in "$`":
+            if word.startswith("$'", place) and scope.dialect != "dash":
+                scope.tell("this simulation does not support $'…', and keeps its text as it is")
             value, end = _value(word, place, scope)
             yield value, True, False
         else:
@@ -220,7 +249,7 @@ def _value(text: str, place: int, scope: Scope) -> tuple[str, int]:
         return _braces(text[place:end], scope), end
     match = NAME.match(text, place)
     return (
-        (scope.variables.get(match[1], ""), match.end())
+        (scope.value(match[1]) or "", match.end())
         if match is not None
         else (text[place], place + 1)
     )
@@ -228,12 +257,17 @@ def _value(text: str, place: int, scope: Scope) -> tuple[str, int]:
 
 def _braces(text: str, scope: Scope) -> str:
     match = BRACES.fullmatch(text)
+    is_malformed = scope.dialect == "dash" or re.match(r"\$\{\w*[. ]", text)
+    if (match[3] and scope.dialect in SMALL_SHELLS) if match else is_malformed:
+        raise FailureError("substitution", text)
     if match is None:
         raise UnknownFormError(text)
     is_length, name, place, sign, other = match.groups()
-    value = scope.variables.get(name)
+    value = scope.value(name, is_needed=sign is None)
     if place is not None:
         listed = (value or "").split()
+        if is_length and place in "@*":
+            return str(len(listed))
         number = calculate(place, scope) if place not in "@*" else 0
         value = value if place in "@*" else listed[number] if number < len(listed) else ""
     is_missing = value is None or (value == "" and (sign or "").startswith(":"))
@@ -242,12 +276,20 @@ def _braces(text: str, scope: Scope) -> str:
     elif sign is not None and sign[-1] == "+":
         value = "" if is_missing else text_of(other, scope)
     elif sign is not None and is_missing:
-        value = text_of(other, scope)
+        value = _default(other, scope)
         if sign[-1] == "?":
-            raise ScriptError(f"{name}: {value or 'parameter not set'}")
+            raise FailureError("required", name, value or "parameter not set")
         if sign[-1] == "=":
             scope.variables[name] = value
     return str(len(value or "")) if is_length else value or ""
+
+
+def _default(word: str, scope: Scope) -> str:
+    """Expand the word after `:-`. What its quotation marks mean depends on those around `${…}`."""
+    value = text_of(word, scope)
+    if "'" in word or ('"' in word and " " in value):
+        scope.tell(f"this simulation drops the quotation marks in the default value {word}")
+    return value
 
 
 # -- numbers ---------------------------------------------------------------------------------------
@@ -282,6 +324,8 @@ def calculate(text: str, scope: Scope) -> int:
     step = STEP.fullmatch(text)
     if step is not None:
         before, name, after, sign, other = step.groups()
+        if scope.dialect == "dash" and (before or sign in {"++", "--"}):
+            scope.tell('this simulation accepts ++ and --, which the real "sh" of this image lacks')
         return _change(scope, name or after, before or sign, other or "", is_new=bool(before))
     plain = re.sub(
         r"!(?!=)",
@@ -291,10 +335,12 @@ def calculate(text: str, scope: Scope) -> int:
     try:
         number = _number(ast.parse(plain, mode="eval").body, scope)
         return (number + 2**63) % 2**64 - 2**63  # integers have 64 bits, as in a real shell
+    except FailureError:
+        raise
     except (SyntaxError, ValueError):
         raise UnknownFormError(f"(({text}))") from None
     except ZeroDivisionError:
-        raise ScriptError("arithmetic syntax error: divide by zero") from None
+        raise FailureError("zero", text) from None
 
 
 def _change(scope: Scope, name: str, sign: str, other: str, *, is_new: bool) -> int:
@@ -312,7 +358,7 @@ def _number(node: ast.expr, scope: Scope) -> int:
     if isinstance(node, ast.Constant) and isinstance(node.value, int):
         return node.value
     if isinstance(node, ast.Name):
-        return calculate(scope.variables.get(node.id) or "0", scope)
+        return calculate(scope.value(node.id, is_needed=False) or "0", scope)
     if isinstance(node, ast.BinOp) and type(node.op) in SIGNS:
         return int(SIGNS[type(node.op)](_number(node.left, scope), _number(node.right, scope)))
     if isinstance(node, ast.Compare) and len(node.ops) == 1 and type(node.ops[0]) in SIGNS:
@@ -321,7 +367,8 @@ def _number(node: ast.expr, scope: Scope) -> int:
         )
     if isinstance(node, ast.UnaryOp):
         value = _number(node.operand, scope)
-        return int(not value) if isinstance(node.op, ast.Not) else -value
+        results = {ast.Not: int(not value), ast.USub: -value, ast.Invert: ~value}
+        return results.get(type(node.op), value)
     if isinstance(node, ast.BoolOp):
         values = [bool(_number(node_value, scope)) for node_value in node.values]
         return int(all(values) if isinstance(node.op, ast.And) else any(values))

@@ -48,7 +48,6 @@ SUPPORTED: Mapping[str, str] = {
     "readlink": "f",
     "rm": "Rfr",
     "sed": "Ee:inr",
-    "set": "e",
     "sort": "ru",
     "stat": "Lc:",
     "sysctl": "anw",

@@ -115,7 +115,7 @@ def is_prompt(container: Container) -> bool:
     words = (*container.command, *container.args)
     has_shell = short_name(container.image) in DEFAULT_SHELLS
     is_shell = is_interactive(list(words)) if words else has_shell
-    return is_shell and bool(container.document().get("stdin"))
+    return is_shell and any(container.document().get(key) for key in ("stdin", "tty"))
 
 
 # -- programs that tutorials use -------------------------------------------------------------------

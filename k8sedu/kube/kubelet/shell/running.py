@@ -14,22 +14,23 @@ Source: POSIX, "Shell Command Language"; what BusyBox's shell prints.
 
 from __future__ import annotations
 
-import re
-from fnmatch import fnmatchcase
+from functools import partial
 from shlex import join
 from typing import Literal, TypeAlias
 
 from k8sedu.kube.kubelet.file_modes import may_run
 from k8sedu.kube.kubelet.shell import nginx
 from k8sedu.kube.kubelet.shell.agnhost import run_agnhost
-from k8sedu.kube.kubelet.shell.builtin_commands import BUILTINS, SHELLS
+from k8sedu.kube.kubelet.shell.builtin_commands import (
+    run_builtin,
+    run_file,
+    timed_out,
+)
 from k8sedu.kube.kubelet.shell.call_stack import CallStack, Frame, Input
 from k8sedu.kube.kubelet.shell.expansion import (
     Scope,
     calculate,
     document_of,
-    expand,
-    pattern_of,
     text_of,
 )
 from k8sedu.kube.kubelet.shell.installed import CLIENTS, SERVER_PROGRAMS, lacks
@@ -38,39 +39,37 @@ from k8sedu.kube.kubelet.shell.redirection import fetched, opened, send
 from k8sedu.kube.kubelet.shell.script import (
     HERE,
     TRUE,
-    Choose,
     Command,
-    Define,
     Do,
-    Each,
-    Instruction,
-    Jump,
-    Match,
     ScriptError,
-    Take,
     UnknownFormError,
     read_script,
 )
 from k8sedu.kube.kubelet.shell.script_clock import MOST_AT_ONCE_STEPS, ScriptClock
-from k8sedu.kube.kubelet.shell.script_output import ScriptOutput, check_growth
+from k8sedu.kube.kubelet.shell.script_dialects import NO_FILE
+from k8sedu.kube.kubelet.shell.script_output import ScriptOutput, check_growth, follow_notices
+from k8sedu.kube.kubelet.shell.script_words import ASSIGNMENT as ASSIGNMENT  # noqa: PLC0414 (its public place)
+from k8sedu.kube.kubelet.shell.script_words import (
+    LONGEST,
+    assignments,
+    is_path,
+    literal,
+    needs_subshell,
+    special_value,
+    steer,
+    words_of,
+)
 from k8sedu.kube.kubelet.shell.shell import Inside, Output
 from k8sedu.kube.kubelet.shell.signals import Signals
 from k8sedu.kube.kubelet.shell.system_tools import ping
 from k8sedu.kube.kubelet.shell.text_tools import PIPED_ONCE, options, stops_reading
 from k8sedu.kube.kubelet.shell.tools import TOOLS, run_tool
 from k8sedu.kube.kubelet.shell.unknown_files import excused
-from k8sedu.kube.kubelet.shell.unknown_programs import UnknownPrograms
+from k8sedu.kube.kubelet.shell.unknown_programs import NOT_FOUND, UnknownPrograms
 from k8sedu.kube.kubelet.volumes import ReadOnlyError
 
-ASSIGNMENT = re.compile(r"([A-Za-z_]\w*)(\+?)=(.*)", re.DOTALL)
-OUTER = 2
-"""The number of frames around the first shell, which belong to the command that started it."""
 AT_ONCE_MS = 60_000
 """The maximum simulated time of a command that has to finish at once."""
-LONGEST = 100_000
-"""The maximum length of a variable's value."""
-MOST_WORDS = 200_000
-"""The maximum number of words in a command."""
 Position: TypeAlias = Literal["alone", "early", "last", "behind"]
 """The position of a command in its pipe, or that it runs alone in the background."""
 JOBS_END = "sh: in this simulation, commands in the background (&) end with the command line\n"
@@ -161,7 +160,14 @@ class Script:
             self._run_jobs(inside)
             if not self.output.follows and not _is_due(self.clock.next_ms, inside):
                 return
-        self._resume(inside)
+        while (ends_ms := self.stack.ends_ms) is not None and ends_ms <= inside.now_ms:
+            self.output.follows, self.clock.next_ms = "", None
+            self.frame.at_exit = ""
+            self.leave(timed_out(inside))
+        if self.exit_code is None:
+            self._resume(inside)
+        if (ends_ms := self.stack.ends_ms) is not None:
+            self.clock.next_ms = min(self.clock.next_ms or ends_ms, ends_ms)
 
     def _run_jobs(self, inside: Inside) -> None:
         """Continue the jobs that are due. When the last one has ended, `wait` returns."""
@@ -194,9 +200,8 @@ class Script:
             self.output.catch_up(inside)
             return
         if not self.stack.frames:
-            command = Command(tuple(join([word]) for word in self.words))
             environment, given = inside.environment, Input(inside.given)
-            code = (Do((command,)),)
+            code = (Do((literal(self.words),)),)
             self.stack.enter(Frame(code, dict(environment), set(environment), input=given))
         while self.clock.count_step():
             if self.exit_code is not None or not self._step(inside):
@@ -226,13 +231,15 @@ class Script:
         """End the innermost frame. The enclosing one continues; if there is none, the script has
         ended.
         """
-        frames, traps = self.stack.frames, self.signals.traps
-        if len(frames) == OUTER and "EXIT" in traps:
-            self.frame.code = read_script(f"eval {join([traps.pop('EXIT')])}; exit {code}")
-            self.frame.place = 0
+        frame = self.frame
+        if frame.at_exit:
+            sets_code = f"(exit {code}) && :"  # for `$?` in the trap
+            frame.code = read_script(f"{sets_code}; eval {join([frame.at_exit])}; exit {code}")
+            frame.place, frame.at_exit = 0, ""
             return
         left = self.stack.pop()
-        if frames:
+        code = code or left.pipe_code
+        if self.stack.frames:
             self._judge(int(not code) if left.is_negated else code, is_tested=left.is_tested)
         else:
             if self.jobs and not self.unknown.is_main:
@@ -244,10 +251,13 @@ class Script:
         try:
             return self._next(inside)
         except UnknownFormError as error:
+            if inside.tell is not None and not self.unknown.is_main:
+                inside.tell(f"this simulation does not support {error} in shell scripts")
             return self._report(self._unknown(str(error)), TRUE, self.frame, inside)
         except (ScriptError, RecursionError) as error:
-            self._print(Output(error=f"sh: {error}\n"), inside)
-            self.exit(2)
+            failure = self.frame.dialect.fatal(error)
+            self._print(failure, inside)
+            self.exit(failure.code)
             return True
 
     def _next(self, inside: Inside) -> bool:
@@ -263,38 +273,11 @@ class Script:
             if isinstance(instruction, Do):
                 output = self._pipe(instruction, inside)
                 return self._report(output, instruction, frame, inside)
-            self._steer(instruction, inside)
+            place = frame.place
+            steer(frame, instruction, lambda: self.scope(inside))
+            if frame.place < place:  # the next round of a loop begins
+                self.clock.count_round()
         return True
-
-    def _steer(self, instruction: Instruction, inside: Inside) -> None:
-        """Execute an instruction that is not a command."""
-        frame = self.frame
-        match instruction:
-            case Jump(to, when):
-                is_success = frame.variables.get("?", "0") == "0"
-                if when == "always" or (when == "success") is is_success:
-                    self._jump(to)
-            case Each(words):
-                scope = self.scope(inside)
-                frame.lists[frame.place] = [each for word in words for each in expand(word, scope)]
-            case Take(name, _) if frame.lists[frame.place - 1]:
-                frame.variables[name] = frame.lists[frame.place - 1].pop(0)
-            case Take(_, to):
-                frame.place = to
-            case Choose(word):
-                frame.chosen = text_of(word, self.scope(inside))
-            case Match(patterns, to):
-                scope = self.scope(inside)
-                if not any(fnmatchcase(frame.chosen, pattern_of(each, scope)) for each in patterns):
-                    frame.place = to
-            case Define(name, code):
-                frame.functions[name], frame.variables["?"] = code, "0"
-
-    def _jump(self, to: int) -> None:
-        """Continue at another instruction. A jump backward begins the next round of a loop."""
-        if to < self.frame.place:
-            self.clock.count_round()
-        self.frame.place = to
 
     # -- commands ----------------------------------------------------------------------------------
 
@@ -307,6 +290,7 @@ class Script:
             if self.stack.frames[-2:-1] == [frame]:
                 self._fork(self.stack.frames.pop())
             self.clock.spend_in_background(output.takes_ms)
+            frame.variables["!"] = str(inside.unused_pid)
             output = Output()
         elif output.follows:
             self.output.follow(output.follows, inside)
@@ -335,7 +319,7 @@ class Script:
         if len(commands) == 1:
             position: Position = "behind" if wanted.is_behind else "alone"
             return self._command(commands[0], inside._replace(is_terminal=is_terminal), position)
-        follows = ""
+        frame, follows, failed = self.frame, "", 0
         for place, command in enumerate(commands[:-1]):
             given = len(self.input.text)
             output = self._command(command, inside._replace(is_terminal=False), "early")
@@ -343,8 +327,17 @@ class Script:
                 check_growth(len(output.text) - given)
             self._print(Output(error=output.preface + output.error), inside)
             self.input = Input(output.text)
+            failed = output.code or failed
+            if inside.tell is not None:  # recorded runs of other clusters keep their timing
+                self.clock.inner_ms += output.takes_ms or 0
             follows = output.follows or ("" if stops_reading(command.words) else follows)
         last = self._command(commands[-1], inside._replace(is_terminal=is_terminal), "last")
+        if failed and "pipefail" in frame.options:
+            last = last._replace(code=last.code or failed)
+            if self.frame is not frame:
+                self.frame.pipe_code = failed
+        if self.unknown.is_program and output.takes_ms is None and not follows:  # nginx | tee
+            return last if commands[0].words[:1] == ("yes",) else last._replace(takes_ms=None)
         if not follows or stops_reading(commands[-1].words):
             return last
         tell_differences(["tail"], [], Output(notices=(PIPED_ONCE,)), inside)
@@ -358,19 +351,12 @@ class Script:
 
     def _command(self, command: Command, inside: Inside, position: Position) -> Output:
         """Expand the words of a command and run it."""
-        scope, frame, raw = self.scope(inside), self.frame, list(command.words)
-        given: dict[str, str] = {}
+        scope, frame = self.scope(inside), self.frame
         self._inner_code = 0
-        while raw and (match := ASSIGNMENT.fullmatch(raw[0])) is not None:
-            given[match[1]] = _assigned(match, scope)
-            raw.pop(0)
-        if not raw:
-            frame.variables.update(given)
-        elif raw[0].startswith("(("):
+        given, raw = assignments(command.words, frame, scope)
+        if raw and raw[0].startswith("(("):
             return Output(code=int(not calculate(raw[0][2:-2], scope)))
-        words = _words(raw, scope)
-        if len(words) > MOST_WORDS:
-            raise ScriptError(f"{words[0]}: Argument list too long")
+        words = words_of(raw, scope)
         self.clock.outermost.characters += sum(map(len, words)) + len(words)
         environment = {
             name: frame.variables[name] for name in frame.variables if name in frame.exported
@@ -383,7 +369,9 @@ class Script:
             for sign, word in command.files
         ]
         if missing := self._open_input(files, there):
-            return Output(error=f"sh: can't open {missing}: no such file\n", code=1)
+            return frame.dialect.failure("input", missing, there.why(missing))
+        if {(">", ""), (">>", "")}.intersection(files):
+            return frame.dialect.failure("output", "", NO_FILE)
         is_sent = any(sign.startswith((">", "1>", "&>")) for sign, _ in files)
         there = there._replace(given=self.input.text, is_terminal=there.is_terminal and not is_sent)
         try:
@@ -395,15 +383,35 @@ class Script:
                 return self._enter(inner, there, position)
             if not words:
                 return send(Output(code=self._inner_code), files, there)
-            is_apart = files or position in {"early", "last"}
-            output = (self._apart if is_apart else self.run)(words, there)
-            self.clock.outermost.characters += len(output.text)
-            tell_differences(words, files, output, there)
-            return send(excused(output, words, there, self.unknown), files, there)
+            if position in {"early", "last"} and needs_subshell(words[0], there):
+                inner = frame.inner((Do((literal(words),)),), is_apart=True)
+                inner.input, inner.files = self.input, opened(files, there)
+                inner.variables |= given
+                inner.exported |= set(given)
+                return self._enter(inner, there, position)
+            return self._redirected(words, files, there, position)
         except ReadOnlyError as error:
-            shell = frame.variables.get("0", "sh")
+            shell = frame.dialect._replace(program=frame.variables.get("0", "sh"))
             culprit = there.as_typed(error.path, [word for _, word in files])
-            return Output(error=f"{shell}: can't create {culprit}: {error.why}\n", code=1)
+            return shell.failure("output", culprit, error.why)
+
+    def _redirected(
+        self, words: list[str], files: list[tuple[str, str]], inside: Inside, position: Position
+    ) -> Output:
+        """Run a command with its redirections. As in a real shell, `>` empties its file first."""
+        depth = len(self.stack.frames)
+        appending = opened(files, inside) if files else ()
+        if words == ["exec"]:
+            self.stack.shell.files += appending
+            self.frame.input = self.input
+        output = self.run(words, inside)
+        if len(self.stack.frames) > depth:
+            self.frame.files = appending
+        self.clock.outermost.characters += len(output.text)
+        if output.follows:
+            output = follow_notices(output, files, is_behind=position == "behind")
+        tell_differences(words, files, output, inside)
+        return send(excused(output, words, inside, self.unknown), appending, inside)
 
     def _open_input(self, files: list[tuple[str, str]], inside: Inside) -> str:
         """Redirect the input of the current command. Return the name of a missing file, if any."""
@@ -420,28 +428,18 @@ class Script:
         if position != "early":
             self.stack.enter(frame)
             return Output()
-        output = self._at_once([], frame, inside, is_main=self.unknown.is_main)
+        output = self._at_once(frame, inside, is_main=self.unknown.is_main)
         if output.takes_ms is None:
             raise UnknownFormError("a pipe (|) after commands that run for more than a minute")
         self.clock.inner_ms += output.takes_ms
-        return output
+        return output._replace(takes_ms=0)
 
-    def _apart(self, words: list[str], inside: Inside) -> Output:
-        """Run a command whose complete output is needed. If it is a shell, it finishes at once."""
-        is_script = "/" in words[0] and inside.read(words[0]) is not None
-        if words[0].rpartition("/")[2] not in SHELLS and not is_script:
-            return self.run(words, inside)
-        return self._at_once(words, None, inside, is_main=self.unknown.is_main)
-
-    def _at_once(
-        self, words: list[str], frame: Frame | None, inside: Inside, *, is_main: bool
-    ) -> Output:
-        """Run a command or a frame to its end, and return all of its output."""
+    def _at_once(self, frame: Frame, inside: Inside, *, is_main: bool) -> Output:
+        """Run a frame to its end, and return all of its output."""
         unknown = self.unknown
-        inner = Script(words, works_ms=unknown.works_ms if is_main else None, is_main=is_main)
+        inner = Script([], works_ms=unknown.works_ms if is_main else None, is_main=is_main)
         inner.clock, inner._may_fork = ScriptClock(inside.now_ms, self.clock), False
-        if frame is not None:
-            inner.stack.enter(frame)
+        inner.stack.enter(frame)
         output = finish(inner, inside)
         unknown.remarks += inner.unknown.remarks
         unknown.is_unsure = unknown.is_unsure or inner.unknown.is_unsure
@@ -450,10 +448,10 @@ class Script:
     def run(self, words: list[str], inside: Inside) -> Output:
         """Run one command with its arguments."""
         name = words[0].rpartition("/")[2] if words else ":"
-        if words and lacks(inside.site.container, words[0]):
+        if words and lacks(inside.site.container, words[0]) and not is_path(words[0], inside):
             return self._missing(words[0])
-        if name in BUILTINS:
-            return BUILTINS[name](self, inside, words if name in SHELLS else words[1:])
+        if (output := run_builtin(self, inside, words or [name])) is not None:
+            return output
         if "-s" in words and words[-1] in {"quit", "stop"}:  # nginx -s quit
             name, words = "killall", ["killall", name]
         if (output := self._run_own_program(name, words, inside)) is not None:
@@ -470,15 +468,17 @@ class Script:
         if name in CLIENTS and not (name == "nc" and "l" in options(words)[0]):
             self.unknown.is_unsure = True
             return fetched([name, *words[1:]], inside)
-        if "/" in words[0] and inside.read(words[0]) is not None:
+        if is_path(words[0], inside):
             return self._run_file(words, inside)
-        return self._unknown(f'"{words[0]}"', name)
+        return self._unknown(f'"{words[0]}"', words[0])
 
     def _run_file(self, words: list[str], inside: Inside) -> Output:
         """Run a file as a script."""
+        if inside.content(words[0]) is None:
+            return self.frame.dialect.failure("folder", words[0])
         if not may_run(inside.files, inside.site, inside.path(words[0])):
-            return Output(error=f"sh: {words[0]}: Permission denied\n", code=126)
-        return BUILTINS["sh"](self, inside, ["sh", *words])
+            return self.frame.dialect.failure("mode", words[0])
+        return run_file(self, inside, words)
 
     def _run_own_program(self, name: str, words: list[str], inside: Inside) -> Output | None:
         """Run a program of a well-known image. Return None for any other."""
@@ -499,20 +499,28 @@ class Script:
 
     def _missing(self, program: str) -> Output:
         """Report that a program does not exist."""
+        if self.frame.dialect.name:
+            return self.frame.dialect.failure("path" if "/" in program else "program", program)
         return self.unknown.missing(program, in_shell=len(self.stack.frames) > 1)
 
     def _unknown(self, what: str, program: str = "") -> Output:
         """Handle a program or a syntax that this simulation does not support."""
-        return self.unknown.run(what, program, in_shell=len(self.stack.frames) > 1)
+        name = program.rpartition("/")[2]
+        output = self.unknown.run(what, name, in_shell=len(self.stack.frames) > 1)
+        return (
+            self._missing(program)
+            if output.code == NOT_FOUND and self.frame.dialect.name
+            else output
+        )
 
     def scope(self, inside: Inside) -> Scope:
         """Return the variables and files that words can refer to at this point."""
         frame = self.frame
 
         def at_once(text: str) -> str:
-            inner = frame.inner(read_script(text), is_apart=True)
-            inner.stops_at_failure = False
-            result = self._at_once([], inner, inside._replace(is_terminal=False), is_main=False)
+            inner = frame.inner(read_script(text, frame.dialect.name), is_apart=True)
+            inner.stops_at_failure &= frame.dialect.name == "dash"
+            result = self._at_once(inner, inside._replace(is_terminal=False), is_main=False)
             self.clock.inner_ms += AT_ONCE_MS if result.takes_ms is None else result.takes_ms
             self._inner_code = result.code
             self._print(Output(error=result.error), inside)
@@ -521,33 +529,14 @@ class Script:
         def names(folder: str) -> list[str]:
             return inside._replace(folder=frame.variables.get("PWD", inside.folder)).names(folder)
 
-        return Scope(frame.variables, at_once, names)
+        special = partial(special_value, frame, self.clock, inside)
+        shell, is_strict = frame.dialect.name, "nounset" in frame.options
+        tell = inside.tell or (lambda _: None)
+        return Scope(frame.variables, at_once, names, shell, is_strict, special, tell)
 
 
 def _is_due(next_ms: int | None, inside: Inside) -> bool:
     return next_ms is not None and next_ms <= inside.now_ms
-
-
-def _words(raw: list[str], scope: Scope) -> list[str]:
-    """Expand the words of a command. The values after `export` and `local` are not split."""
-    declares = raw[:1] in (["export"], ["local"])
-    if raw[:1] == ["[["]:  # its patterns match strings, not files
-        scope = scope._replace(names=lambda _: [])
-    words: list[str] = []
-    for word in raw:
-        match = ASSIGNMENT.fullmatch(word) if declares else None
-        words += [f"{match[1]}={_assigned(match, scope)}"] if match else expand(word, scope)
-    return words
-
-
-def _assigned(assignment: re.Match[str], scope: Scope) -> str:
-    """Return the value to store in a variable. A list `(a b)` becomes a string with spaces."""
-    name, appends, word = assignment.groups()
-    old = scope.variables.get(name, "") if appends else ""
-    if not word.startswith("("):
-        return (old + text_of(word, scope))[:LONGEST]
-    items = [text_of(part, scope) for part in word[1:-1].split()]
-    return " ".join([*old.split(), *items])[:LONGEST]
 
 
 def finish(script: Script, inside: Inside) -> Output:

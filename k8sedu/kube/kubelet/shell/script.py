@@ -24,6 +24,10 @@ from typing import Literal, NamedTuple, TypeAlias
 from k8sedu.errors import K8sEduError
 
 SIGN = re.compile(r"\n|;;|;|&&|\|\||&>>?|[012]?>&[012]|[012]?>>?|<<[<-]?|<|\||&|\(|\)")
+UNKNOWN_SIGN = re.compile(r"[3-9]>|\d<|[<>]\(|<[&>]|[12]?>&(?![12])|0>|>\||\|&|;;?&")
+SMALL_SHELLS = {"ash", "dash"}
+"""The shells without arrays, `((…))`, `<<<`, `+=` and `{1..5}`."""
+ARRAY = re.compile(r"\w+\+?=(?=\()")
 SENDS = re.compile(r"&>>?|[012]?>>?|<{1,3}")
 """Operators that are followed by a file name, or by the text of an input."""
 HERE = "<<"
@@ -114,12 +118,23 @@ class Define(NamedTuple):
     code: tuple[Instruction, ...]
 
 
-Instruction: TypeAlias = Do | Jump | Each | Take | Choose | Match | Define
+class EndLoop(NamedTuple):
+    """Give a `while` loop the exit code of its last round."""
+
+
+class Fail(NamedTuple):
+    """End the shell, which has reached a line with a syntax error."""
+
+    message: str
+
+
+Instruction: TypeAlias = Do | Jump | Each | Take | Choose | Match | Define | EndLoop | Fail
 TRUE = Do((Command((":",)),))
 
 
-def read_script(text: str) -> tuple[Instruction, ...]:
-    """Parse a script.
+def read_script(text: str, dialect: str = "") -> tuple[Instruction, ...]:
+    """Parse a script. With a dialect such as "dash", only its syntax is valid, and the lines before
+    a syntax error still run.
 
     >>> for instruction in read_script("until test -f /ready; do sleep 2; done"):
     ...     print(instruction.commands[0].words if isinstance(instruction, Do) else instruction)
@@ -132,33 +147,53 @@ def read_script(text: str) -> tuple[Instruction, ...]:
         ScriptError: the script has a syntax error.
         UnknownFormError: the script uses a syntax that is not supported.
     """
-    reader = _Reader(tokens(text))
-    reader.block(may_be_empty=True)
-    if reader.token:
-        raise ScriptError(f'syntax error: unexpected "{reader.token}"')
+    reader = _Reader(tokens(text, dialect), dialect)
+    try:
+        reader.script()
+    except ScriptError as error:
+        if not dialect or isinstance(error, UnknownFormError):
+            raise
+        return (*reader.code[: reader.complete], Fail(str(error)))
     return tuple(reader.code)
 
 
 class _Reader:
     """Parses words and generates instructions."""
 
-    def __init__(self, found: Iterator[str]) -> None:
+    def __init__(self, found: Iterator[str], dialect: str) -> None:
         self.found = found
-        self.token = next(found, "")
+        self.dialect = dialect
+        self.token = ""
+        self.complete = 0
+        """The number of instructions that belong to complete lines."""
         self.code: list[Instruction] = []
         self.loops: list[tuple[int, list[int]]] = []
         """For each enclosing loop, its first instruction and the jumps that leave it."""
 
     def take(self, wanted: str = "") -> str:
         """Return the next word. If `wanted` is given, the word must be this one."""
+        if wanted and self.token != wanted:
+            raise self._unexpected(wanted)
         token, self.token = self.token, next(self.found, "")
-        if wanted and token != wanted:
-            problem = ScriptError if token.strip() else IncompleteError
-            raise problem(
-                f"syntax error: unexpected {f'{token!r}' if token.strip() else 'end'} (expecting"
-                f' "{wanted}")'
-            )
         return token
+
+    def _unexpected(self, wanted: str = "") -> ScriptError:
+        what = {"": "end of file", "\n": "newline"}.get(self.token, f'"{self.token}"')
+        if self.dialect in SMALL_SHELLS and _is_file_sign(self.token):
+            what = "redirection"
+        expecting = f' (expecting "{wanted}")' * bool(wanted)
+        problem = ScriptError if self.token else IncompleteError
+        return problem(f"syntax error: unexpected {what}{expecting}")
+
+    def script(self) -> None:
+        """Parse all lines."""
+        self.take()
+        while self.token:
+            if self.token == "\n":
+                self.complete = len(self.code)
+                self.take()
+            else:
+                self._chain()
 
     def jump(self, when: When = "always") -> int:
         """Add a jump whose target is set later."""
@@ -173,22 +208,19 @@ class _Reader:
     def block(self, *, may_be_empty: bool = False) -> None:
         """Parse commands up to a word that ends the block."""
         begin = len(self.code)
-        while True:
-            while self.token in {";", "\n"}:
-                self.take()
-            if self.token in ENDS:
-                break
+        self._skip_lines()
+        while self.token not in ENDS:
             self._chain()
+            self._skip_lines()
         if len(self.code) == begin and not may_be_empty:
-            problem = ScriptError if self.token else IncompleteError
-            raise problem(f'syntax error: unexpected "{self.token or "end"}"')
+            raise self._unexpected()
 
     def _chain(self) -> None:
         """Parse commands that are joined by `&&` and `||`."""
         begin = len(self.code)
         self._pipeline()
         while self.token in {"&&", "||"}:
-            self._mark_tested()
+            self._mark_tested(begin)
             jump = self.jump("failure" if self.take() == "&&" else "success")
             self._skip_lines()
             self._pipeline()
@@ -200,10 +232,16 @@ class _Reader:
                 command = self._cut(begin)
                 self.code.append(first := Do((command,)))
             self.code[-1] = first._replace(is_behind=True)
+        elif self.token == ";":
+            self.take()
+        elif self.token != "\n" and self.token not in ENDS:
+            raise self._unexpected()
 
-    def _mark_tested(self) -> None:
-        if isinstance(self.code[-1], Do):
-            self.code[-1] = self.code[-1]._replace(is_tested=True)
+    def _mark_tested(self, begin: int) -> None:
+        self.code[begin:] = [
+            each._replace(is_tested=True) if isinstance(each, Do) else each
+            for each in self.code[begin:]
+        ]
 
     def _skip_lines(self) -> None:
         while self.token == "\n":
@@ -212,7 +250,7 @@ class _Reader:
     def _pipeline(self) -> None:
         if self.token == "select":
             raise UnknownFormError('"select"')
-        if self.token == "function":
+        if self.token == "function" and self.dialect != "dash":
             self.take()
             self._function(self.take())
             return
@@ -225,7 +263,7 @@ class _Reader:
         else:
             commands = [self._command()]
         words = commands[0].words
-        if self.token == "(" and len(words) == 1:
+        if self.token == "(" and len(words) == 1 and "=" not in words[0]:
             self._function(words[0])
         elif words[:1] in {("break",), ("continue",)} and self.loops:
             self._leave_round(words)
@@ -244,6 +282,8 @@ class _Reader:
         leaves += [len(self.code) - 1] if words[0] == "break" else []
 
     def _command(self) -> Command:
+        if self.token in ENDS:
+            raise self._unexpected()
         if self.token in COMPOUND:
             is_apart = self.token == "("
             return self._cut(self._compound())._replace(files=self._files(), is_apart=is_apart)
@@ -252,7 +292,7 @@ class _Reader:
             words.append(self.take())
             files += self._files()
         if not words and not files:
-            raise ScriptError(f'syntax error: unexpected "{self.token.strip() or "newline"}"')
+            raise self._unexpected()
         return Command(tuple(words), files)
 
     def _files(self) -> tuple[tuple[str, str], ...]:
@@ -260,6 +300,10 @@ class _Reader:
         files = []
         while _is_file_sign(self.token):
             sign = self.take()
+            if sign == "<<<" and self.dialect in SMALL_SHELLS:
+                raise ScriptError("syntax error: unexpected redirection")
+            if SENDS.fullmatch(sign) and (not self.token or SIGN.fullmatch(self.token)):
+                raise self._unexpected()
             files.append((sign, self.take() if SENDS.fullmatch(sign) else ""))
         return tuple(files)
 
@@ -296,10 +340,7 @@ class _Reader:
     def _condition(self) -> None:
         begin = len(self.code)
         self.block()
-        self.code[begin:] = [
-            each._replace(is_tested=True) if isinstance(each, Do) else each
-            for each in self.code[begin:]
-        ]
+        self._mark_tested(begin)
 
     def _body(self, begin: int, leave: int) -> None:
         """Parse the body of a loop."""
@@ -316,7 +357,7 @@ class _Reader:
         self._condition()
         self._body(begin, self.jump("success" if is_until else "failure"))
         if not is_until:
-            self.code.append(TRUE)
+            self.code.append(EndLoop())
 
     def _for(self) -> None:
         self.take()
@@ -325,7 +366,7 @@ class _Reader:
             self._count(*name[2:-2].split(";"))
             return
         if not name.isidentifier():
-            raise UnknownFormError(f"for {name}")
+            raise ScriptError("syntax error: bad for loop variable")
         if self.token == "in":
             self.take()
             while self.token not in {";", "\n", ""}:
@@ -423,7 +464,7 @@ def _is_file_sign(token: str) -> bool:
 # -- characters ------------------------------------------------------------------------------------
 
 
-def tokens(text: str) -> Iterator[str]:
+def tokens(text: str, dialect: str = "") -> Iterator[str]:
     r"""Return the words and operators of a script.
 
     >>> list(tokens('echo "a; $(date)">>/log 2>&1  # at last'))
@@ -436,38 +477,43 @@ def tokens(text: str) -> Iterator[str]:
         elif text[place] == "#":
             place = (text + "\n").index("\n", place)
         elif not asks and (here := DOCUMENT.match(text, place)):
-            document, text = _here_document(text, here)
+            document, text = _here_document(text, here, may_be_open=bool(dialect))
             yield from (HERE, document)
             place = here.end()
         else:
-            sign = (
-                SIGN.match(text, place) if not asks and not text.startswith("((", place) else None
-            )
-            end = (
-                sign.end()
-                if sign is not None
-                else _word_end(text, place, BLANKS if asks else BREAKS)
-            )
+            end = _word_end(text, place, BLANKS) if asks else _token_end(text, place, dialect)
             end = place + 2 if asks and text.startswith("]]", place) else end
             yield (
                 f"'{text[place:end]}'"
                 if asks and SIGN.fullmatch(text, place, end)
                 else text[place:end]
             )
-            asks = text[place:end] == "[[" or (
+            asks = (text[place:end] == "[[" and dialect != "dash") or (
                 asks and text[place:end] != "]]"
             )  # within `[[ … ]]`, operators are words
             place = max(end, place + 1)
 
 
-def _here_document(text: str, here: re.Match[str]) -> tuple[str, str]:
+def _token_end(text: str, place: int, dialect: str) -> int:
+    if unknown := UNKNOWN_SIGN.match(text, place):
+        raise UnknownFormError(f'"{unknown[0]}"')
+    is_small = dialect in SMALL_SHELLS
+    if dialect == "dash" and text.startswith("&>", place):
+        return place + 1  # so the command runs in the background, and keeps its output
+    if (sign := SIGN.match(text, place)) and (is_small or not text.startswith("((", place)):
+        return sign.end()
+    array = ARRAY.match(text, place) if is_small else None
+    return array.end() if array else _word_end(text, place, BREAKS)
+
+
+def _here_document(text: str, here: re.Match[str], *, may_be_open: bool) -> tuple[str, str]:
     """Return the document that begins on the next line, and the script without it."""
     begin, end_word = _word_end(text, here.end(), "\n") + 1, re.sub(r"['\"\\]", "", here[2])
     lines = text[begin:].split("\n")
     kept = [line.lstrip("\t") for line in lines] if here[1] else lines
-    if end_word not in kept:
+    if end_word not in kept and not may_be_open:
         raise IncompleteError(f'syntax error: unexpected end (expecting "{end_word}")')
-    count = kept.index(end_word)
+    count = kept.index(end_word) if end_word in kept else len(kept) - (not kept[-1])
     quote = '"' if end_word == here[2] else "'"
     document = quote + "".join(f"{line}\n" for line in kept[:count])
     return document, text[:begin] + "\n".join(lines[count + 1 :])

@@ -3,7 +3,7 @@
 from __future__ import annotations
 
 from k8sedu.kube.kubelet.shell.script import ScriptError
-from k8sedu.kube.kubelet.shell.shell import Inside, Written
+from k8sedu.kube.kubelet.shell.shell import Inside, Output, Written
 
 MOST_PIECES, MOST_CHARACTERS = 100_000, 10 * 1024 * 1024
 """The size at which a container's log is rotated: the number of writes, and of characters (the
@@ -25,6 +25,15 @@ def check_growth(added: int) -> None:
             f"a command adds more than {MOST_GROWTH:,} characters to its input, which is the limit"
             " in this simulation; give it less input"
         )
+
+
+def follow_notices(output: Output, files: list[tuple[str, str]], *, is_behind: bool) -> Output:
+    """Add a notice to the output of `tail -f` if later lines do not go where they should."""
+    is_sent = any(sign[0] in ">1&" and not path.startswith("/dev/std") for sign, path in files)
+    if output.follows == "/dev/null" or not (is_behind or is_sent):
+        return output
+    notice = 'this simulation follows a file with "tail" only in the foreground, without ">"'
+    return output._replace(follows="", notices=(*output.notices, notice))
 
 
 def readable(text: str) -> str:

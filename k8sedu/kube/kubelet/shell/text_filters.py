@@ -12,23 +12,29 @@ from __future__ import annotations
 
 import re
 from base64 import b64decode, b64encode
-from binascii import Error
 from collections.abc import Callable, Mapping
+from difflib import unified_diff
 from hashlib import md5, sha1, sha256, sha512
+from itertools import count
 
+from k8sedu.kube.kubelet.known_images.systems import system_of
 from k8sedu.kube.kubelet.shell.script_output import check_growth
 from k8sedu.kube.kubelet.shell.shell import Inside, Output
-from k8sedu.kube.kubelet.shell.text_tools import pattern, unescaped
+from k8sedu.kube.kubelet.shell.text_input import (
+    each_option,
+    input_of,
+    read_files,
+    unsupported,
+    values_in,
+)
+from k8sedu.kube.kubelet.shell.text_sed import sed
+from k8sedu.kube.kubelet.shell.text_tools import CLASSES, knows_pattern, pattern, unescaped
 
-CLASSES = {
-    "[:lower:]": "a-z",
-    "[:upper:]": "A-Z",
-    "[:digit:]": "0-9",
-    "[:space:]": " \t\n",
-    "[:alpha:]": "A-Za-z",
-    "[:alnum:]": "A-Za-z0-9",
-}
-SED = re.compile(r"(?:(\d+|\$|/(?:[^/\\]|\\.)*/)(?:,(\d+|\$))?)?\s*([sdp])(.*)", re.DOTALL)
+AWK_WORD = re.compile(r'"(?:[^"\\]|\\.)*"|\$(?:\d+|NF)\b|N[FR]\b|,')
+"""The words that may follow `print`."""
+MOST_COMPARED = 20_000
+"""The maximum number of characters in which `diff` looks for the changed lines."""
+OTHER_FORMAT = 'this simulation prints the output of "{}" as with {}'
 AWK = re.compile(
     r"\s*(?:(NR\s*(?:==|>|<|>=|<=|!=)\s*\d+)|/((?:[^/\\]|\\.)*)/)?\s*(?:\{\s*print\s*([^}]*)\})?\s*"
 )
@@ -52,17 +58,6 @@ def values_of(words: list[str], letters: str) -> tuple[dict[str, str], list[str]
     return options, plain
 
 
-def input_of(inside: Inside, name: str, paths: list[str]) -> tuple[str, str]:
-    """Return the content of the given files, or the input if no files are given, and any errors."""
-    texts = {path: inside.read(path) for path in paths if path != "-"}
-    errors = "".join(
-        f"{name}: can't open '{path}': No such file or directory\n"
-        for path, text in texts.items()
-        if text is None
-    )
-    return ("".join(filter(None, texts.values())) if texts else inside.given), errors
-
-
 def _ranges(text: str) -> list[tuple[int, int]]:
     """Parse a list such as `1,3-5,7-`. An open end is a large number."""
     ranges = []
@@ -79,6 +74,8 @@ def _cut(inside: Inside, words: list[str]) -> Output:
     wanted = options.get("f") or options.get("c") or options.get("b")
     if not wanted:
         return Output(error="cut: expected a list of bytes, characters, or fields\n", code=1)
+    if re.search(r"[^\d,-]|\b0", wanted) or len(options.get("d", "\t")) != 1:
+        return unsupported("cut", " ".join(words))
     ranges, sign = _ranges(wanted), options.get("d", "\t") if "f" in options else ""
     lines = []
     for line in text.splitlines():
@@ -104,9 +101,9 @@ def _set_of(word: str) -> str:
 
 
 def _tr(inside: Inside, words: list[str]) -> Output:
-    letters = "".join(word[1:] for word in words if word.startswith("-") and len(word) > 1)
-    sets = [_set_of(word) for word in words if not word.startswith("-") or len(word) == 1]
-    if not sets:
+    letters = "".join(option for option, _ in each_option(words, ""))
+    sets = [_set_of(word) for word in values_in(words, "")]
+    if not sets or not sets[0] or (len(sets) == 1 and not letters):
         return Output(error="tr: missing operand\n", code=1)
     first, second = sets[0], sets[1] if len(sets) > 1 else ""
     text = inside.given
@@ -122,74 +119,17 @@ def _tr(inside: Inside, words: list[str]) -> Output:
     return Output(text)
 
 
-def _sed(inside: Inside, words: list[str]) -> Output:
-    options, plain = values_of([word for word in words if word not in {"-E", "-r"}], "e")
-    is_extended = any(word in {"-E", "-r"} for word in words)
-    program = options.get("e") or (plain.pop(0) if plain else "")
-    steps = [SED.fullmatch(step.strip()) for step in program.split(";") if step.strip()]
-    if not steps or None in steps:
-        return Output(error=f"sed: this simulation does not know {program!r}\n", code=1)
-    text, errors = input_of(inside, "sed", plain)
-    is_quiet, output, lines = "n" in options, list[str](), text.splitlines()
-    added = -len(text)
-    for number, line in enumerate(lines, 1):
-        shown: list[str] = [] if is_quiet else [line]
-        for step in filter(None, steps):
-            if not _is_selected(step, line, number, len(lines)):
-                continue
-            if step[3] == "d":
-                shown = []
-                break
-            if step[3] == "p":
-                shown.append(line)
-            else:
-                changed = _substitute(line, step[4], is_extended=is_extended)
-                if changed is None:
-                    return Output(error=f"sed: unmatched '{step[4][:1]}'\n", code=1)
-                shown = [changed if each == line else each for each in shown]
-                line = changed  # noqa: PLW2901 (the next step continues with it)
-        added += sum(map(len, shown)) + len(shown)
-        check_growth(added)
-        output += shown
-    result = "".join(f"{line}\n" for line in output)
-    if "i" in options and plain:
-        inside.files.write(inside.site, inside.path(plain[0]), result)
-        return Output(error=errors, code=int(bool(errors)))
-    return Output(result, errors, int(bool(errors)))
-
-
-def _is_selected(step: re.Match[str], line: str, number: int, last: int) -> bool:
-    begin, end = step[1], step[2]
-    if not begin:
-        return True
-    if begin.startswith("/"):
-        return pattern(begin[1:-1], is_extended=False).search(line) is not None
-    first, until = (last if place == "$" else int(place) for place in (begin, end or begin))
-    return first <= number <= until
-
-
-def _substitute(line: str, text: str, *, is_extended: bool) -> str | None:
-    """Apply `s/pattern/replacement/flags`, whose first character is the separator."""
-    parts = re.split(rf"(?<!\\){re.escape(text[:1])}", text[1:]) if text else []
-    if len(parts) != 3:
-        return None
-    wanted, by, flags = parts
-    form = pattern(wanted, is_extended=is_extended, ignores_case="i" in flags.lower())
-    replacement = re.sub(r"(?<!\\)&", r"\\g<0>", by).replace("\\/", "/").replace("\\&", "&")
-    count = 0 if "g" in flags else 1
-    # One substitution can square the length of a line, so its result is estimated first.
-    rest, matches = form.subn("", line, count=count)
-    copies = len(re.findall(r"\\[g1-9]", replacement))
-    check_growth(matches * len(by) + (copies - 1) * (len(line) - len(rest)))
-    return form.sub(replacement, line, count=count)
-
-
 def _awk(inside: Inside, words: list[str]) -> Output:
     options, plain = values_of(words, "Fv")
     program = plain.pop(0) if plain else ""
     match = AWK.fullmatch(program)
-    if match is None or not program.strip():
-        return Output(error=f"awk: this simulation does not know {program!r}\n", code=2)
+    printed = (match[3] or "$0") if match else ""
+    separator = unescaped(options.get("F") or " ")
+    separator = re.escape(separator) if len(separator) == 1 else separator
+    if match is None or not program.strip() or AWK_WORD.sub("", printed).strip("; \n"):
+        return unsupported("awk", program, 2)
+    if not (knows_pattern(match[2] or "") and knows_pattern(separator)):
+        return unsupported("awk", " ".join(words), 2)
     text, errors = input_of(inside, "awk", plain)
     lines, added = [], -len(text)
     for number, line in enumerate(text.splitlines(), 1):
@@ -197,21 +137,23 @@ def _awk(inside: Inside, words: list[str]) -> Output:
             continue
         if match[2] and pattern(match[2]).search(line) is None:
             continue
-        fields = line.split(options["F"]) if options.get("F") else line.split()
-        values = {"$0": line, "NR": str(number), "NF": str(len(fields))}
-        values |= {f"${place}": field for place, field in enumerate(fields, 1)}
-        values["$NF"] = fields[-1] if fields else ""
-        parts = [
-            [
-                word[1:-1] if word.startswith('"') else values.get(word, "")
-                for word in re.findall(r'"[^"]*"|\$?\w+', part)
-            ]
-            for part in (match[3] or "$0").split(",")
-        ]
-        added += sum(len(word) for part in parts for word in part) + len(parts)
+        fields = line.split() if separator == r"\ " or not line else pattern(separator).split(line)
+        parts = _printed(printed, [line, *fields], number)
+        added += sum(map(len, parts)) + 1
         check_growth(added)
-        lines.append(" ".join(map("".join, parts)))
-    return Output("".join(f"{line}\n" for line in lines), errors, int(bool(errors)))
+        lines.append("".join(parts))
+    code = (2 if inside.is_gnu else 1) if errors else 0
+    return Output("".join(f"{line}\n" for line in lines), errors, code)
+
+
+def _printed(printed: str, fields: list[str], number: int) -> list[str]:
+    """Return the values of the words after `print`. The field 0 is the whole line."""
+    values = {f"${place}": field or "" for place, field in enumerate(fields)}
+    values |= {",": " ", "NR": str(number), "NF": str(len(fields) - 1), "$NF": fields[-1]}
+    return [
+        unescaped(word[1:-1].replace('\\"', '"')) if word[0] == '"' else values.get(word, "")
+        for word in AWK_WORD.findall(printed)
+    ]
 
 
 def _holds(condition: str, number: int) -> bool:
@@ -230,17 +172,30 @@ def _holds(condition: str, number: int) -> bool:
 def _base64(inside: Inside, words: list[str]) -> Output:
     options, paths = values_of(words, "w")
     text, errors = input_of(inside, "base64", paths)
-    if "d" in options or "decode" in "".join(words):
+    if errors:
+        return Output(error=errors, code=1)
+    if not options.get("w", "0").isdecimal():
+        return unsupported("base64", " ".join(words))
+    if (
+        "--decode" in words
+        and inside.tell
+        and system_of(inside.site.container.image) in {"alpine", "busybox"}
+    ):
+        return Output(error="base64: unrecognized option '--decode'\n", code=1)
+    if "d" in options:
         try:
-            return Output(b64decode(text, validate=False).decode(errors="surrogateescape"))
-        except Error:
-            return Output(error="base64: truncated input\n", code=1)
+            data = b64decode(text.replace("\n", ""), validate=inside.is_gnu)
+        except ValueError:
+            return Output(
+                error=f"base64: {'invalid' if inside.is_gnu else 'truncated'} input\n", code=1
+            )
+        return Output(data.decode(errors="surrogateescape"))
     coded, width = (
         b64encode(text.encode(errors="surrogateescape")).decode(),
         int(options.get("w") or 76),
     )
     lines = [coded[at : at + width] for at in range(0, len(coded), width)] if width else [coded]
-    return Output("\n".join(lines) + "\n" * bool(width), errors, int(bool(errors)))
+    return Output("\n".join(lines) + "\n" * bool(width and coded))
 
 
 def _sums(name: str, hashed: Callable[..., object]) -> Callable[[Inside, list[str]], Output]:
@@ -248,17 +203,11 @@ def _sums(name: str, hashed: Callable[..., object]) -> Callable[[Inside, list[st
 
     def run(inside: Inside, words: list[str]) -> Output:
         _, paths = values_of(words, "")
-        texts = {path: inside.read(path) for path in paths} or {"-": inside.given}
+        files, errors = read_files(inside, name, paths)
         lines = [
             f"{hashed(text.encode(errors='surrogateescape')).hexdigest()}  {path}\n"  # type: ignore[attr-defined]  # one of hashlib
-            for path, text in texts.items()
-            if text is not None
+            for path, text in files
         ]
-        errors = "".join(
-            f"{name}: can't open '{path}': No such file or directory\n"
-            for path, text in texts.items()
-            if text is None
-        )
         return Output("".join(lines), errors, int(bool(errors)))
 
     return run
@@ -273,12 +222,18 @@ def _hexdump(inside: Inside, words: list[str]) -> Output:
         numbers = [f"{byte:02x}" for byte in part] + ["  "] * (16 - len(part))
         shown = "".join(chr(byte) if 32 <= byte < 127 else "." for byte in part)
         lines.append(f"{at:08x}  {' '.join(numbers[:8])}  {' '.join(numbers[8:])}  |{shown}|\n")
-    return Output("".join([*lines, f"{len(data):08x}\n"]), errors, int(bool(errors)))
+    notices = (OTHER_FORMAT.format("hexdump", "-C"),) * ("-C" not in words)
+    return Output(
+        "".join([*lines, f"{len(data):08x}\n"]), errors, int(bool(errors)), notices=notices
+    )
 
 
 def _nl(inside: Inside, words: list[str]) -> Output:
     text, errors = input_of(inside, "nl", values_of(words, "")[1])
-    lines = "".join(f"{number:6}\t{line}\n" for number, line in enumerate(text.splitlines(), 1))
+    numbers = count(1)
+    lines = "".join(
+        f"{next(numbers):6}\t{line}\n" if line else f"{'':7}\n" for line in text.splitlines()
+    )
     return Output(lines, errors, int(bool(errors)))
 
 
@@ -288,18 +243,18 @@ def _tac(inside: Inside, words: list[str]) -> Output:
 
 
 def _diff(inside: Inside, words: list[str]) -> Output:
-    """Compare two files. The exit code is exact; the printed differences are simplified."""
-    texts = [inside.read(word) for word in words if not word.startswith("-")]
-    if len(texts) != 2 or None in texts:
-        return Output(error="diff: expected two files\n", code=2)
-    if texts[0] == texts[1]:
+    """Compare two files, in the unified format that BusyBox always uses."""
+    files, errors = read_files(inside, "diff", values_of(words, "")[1])
+    if len(files) != 2:
+        return Output(error=errors or "diff: expected two files\n", code=2)
+    (old, before), (new, after) = files
+    if before == after:
         return Output()
-    before, after = ((text or "").splitlines() for text in texts)
-    gone, new = (
-        [line for line in a if line not in b] for a, b in ((before, after), (after, before))
-    )
-    lines = [*(f"-{line}\n" for line in gone), *(f"+{line}\n" for line in new)]
-    return Output("".join(lines), code=1)
+    if len(before) + len(after) > MOST_COMPARED:
+        return unsupported("diff", "such large files")
+    lines = unified_diff(before.splitlines(), after.splitlines(), old, new, lineterm="")
+    notices = (OTHER_FORMAT.format("diff", "-u"),) * (inside.is_gnu and "-u" not in words)
+    return Output("".join(f"{line}\n" for line in lines), code=1, notices=notices)
 
 
 FILTERS: Mapping[str, Callable[[Inside, list[str]], Output]] = {
@@ -310,7 +265,7 @@ FILTERS: Mapping[str, Callable[[Inside, list[str]], Output]] = {
     "hexdump": _hexdump,
     "md5sum": _sums("md5sum", md5),
     "nl": _nl,
-    "sed": _sed,
+    "sed": sed,
     "sha1sum": _sums("sha1sum", sha1),
     "sha256sum": _sums("sha256sum", sha256),
     "sha512sum": _sums("sha512sum", sha512),

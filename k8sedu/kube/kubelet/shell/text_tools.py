@@ -12,8 +12,17 @@ from __future__ import annotations
 
 import re
 from collections.abc import Callable, Mapping, Sequence
+from contextlib import suppress
+from posixpath import dirname
 
 from k8sedu.kube.kubelet.shell.shell import Inside, Output
+from k8sedu.kube.kubelet.shell.text_input import (
+    each_option,
+    input_of,
+    read_files,
+    unsupported,
+    values_in,
+)
 
 ESCAPES = {
     "n": "\n",
@@ -23,17 +32,32 @@ ESCAPES = {
     "b": "\b",
     "e": "\x1b",
     "\\": "\\",
-    "0": "\0",
+    "f": "\f",
+    "v": "\v",
 }
 MOST = 100_000
 """The maximum number of lines or characters that a command prints."""
-JOINED = 'this simulation joins the files in "{}"; the real program prints each under a header'
 FIRST_ONLY = 'this simulation follows only the first file in "tail"'
 PIPED_ONCE = (
     'this simulation passes only the present lines of "tail -f" through a pipe, no later ones'
 )
 TAIL = 10
 MOST_REPEATS = 3
+CLASSES = {
+    "[:alnum:]": "0-9A-Za-z",
+    "[:alpha:]": "A-Za-z",
+    "[:blank:]": r"\t ",
+    "[:cntrl:]": r"\x00-\x1f\x7f",
+    "[:digit:]": "0-9",
+    "[:graph:]": "!-~",
+    "[:lower:]": "a-z",
+    "[:print:]": " -~",
+    "[:punct:]": r"!-/:-@\x5b-`\x7b-~",
+    "[:space:]": r"\t-\r ",
+    "[:upper:]": "A-Z",
+    "[:xdigit:]": "0-9A-Fa-f",
+}
+CONVERSION = re.compile(r"%(-?0?\d{0,5}(?:\.\d{1,2})?)(.?)", re.DOTALL)
 
 
 def options(words: list[str]) -> tuple[str, list[str]]:
@@ -54,7 +78,14 @@ def unescaped(text: str) -> str:
     >>> unescaped(r"a\tb\\n\q")
     'a\tb\\n\\q'
     """
-    return re.sub(r"\\(.)", lambda found: ESCAPES.get(found[1], found[0]), text)
+    return re.sub(r"\\(?:(0?[0-7]{1,3})|x([0-9a-fA-F]{1,2})|(.))", _character, text)
+
+
+def _character(escape: re.Match[str]) -> str:
+    if escape[3]:
+        return ESCAPES.get(escape[3], escape[0])
+    byte = int(escape[1], 8) if escape[1] else int(escape[2], 16)
+    return bytes([byte % 256]).decode(errors="surrogateescape")
 
 
 def _echo(_: Inside, words: list[str]) -> Output:
@@ -67,49 +98,34 @@ def _echo(_: Inside, words: list[str]) -> Output:
 
 def _printf(_: Inside, words: list[str]) -> Output:
     """Print the arguments in a format, which is repeated until all arguments are used."""
+    words = words[words[:1] == ["--"] :]
     if not words:
         return Output(error="printf: missing operand\n", code=1)
+    if words[0] == "-v":
+        return unsupported("printf", "-v")
     form, left, output = unescaped(words[0]), words[1:], ""
     while True:
         before = len(left)
-        output += re.sub(
-            r"%(-?0?\d*)([sd%])", lambda found: _printed(found[1], found[2], left), form
-        )
+        try:
+            output += CONVERSION.sub(lambda found: _printed(found[1], found[2], left), form)
+        except ValueError:
+            return unsupported("printf", " ".join(words))
         if not left or len(left) == before:
             return Output(output)
 
 
 def _printed(width: str, sign: str, left: list[str]) -> str:
+    """Convert the next argument. An unknown conversion or a bad number raises a ValueError."""
     if sign == "%":
         return "%"
-    word, size = (
-        left.pop(0) if left else "0" * (sign == "d"),
-        min(int(width.lstrip("-") or 0), MOST),
-    )
-    return (
-        word.ljust(size)
-        if width.startswith("-")
-        else word.zfill(size)
-        if width.startswith("0")
-        else word.rjust(size)
-    )
-
-
-def _read(inside: Inside, name: str, paths: list[str]) -> tuple[str, str]:
-    """Return the concatenated content of files, and the errors for missing ones."""
-    if not paths:
-        return inside.given, ""
-    texts = {path: inside.given if path == "-" else inside.read(path) for path in paths}
-    missing = "".join(
-        f"{name}: can't open '{path}': {_why(inside, path)}\n"
-        for path, text in texts.items()
-        if text is None
-    )
-    return "".join(filter(None, texts.values())), missing
-
-
-def _why(inside: Inside, path: str) -> str:
-    return "Is a directory" if inside.has_folder(path) else "No such file or directory"
+    word = left.pop(0) if left else ""
+    if sign in {"s", "b", "c"}:
+        return f"%{width}s" % {"b": unescaped(word), "c": word[:1]}.get(sign, word)
+    if sign in {"d", "i", "o", "u", "x", "X"}:
+        return f"%{width}{sign}" % int(word or "0", 0)
+    if sign == "f":
+        return f"%{width}f" % float(word or "0")
+    raise ValueError(sign)
 
 
 def _reads(
@@ -121,76 +137,65 @@ def _reads(
 
     def run(inside: Inside, words: list[str]) -> Output:
         letters, paths = options(words)
-        text, missing = _read(inside, name, paths)
+        text, missing = input_of(inside, name, paths)
         return Output(
             "".join(f"{line}\n" for line in change(text.splitlines(), letters)),
             missing,
-            int(bool(missing)),
+            (2 if name == "sort" else 1) if missing else 0,
         )
 
     return run
 
 
 def _cat(inside: Inside, words: list[str]) -> Output:
-    text, missing = _read(inside, "cat", options(words)[1])
+    text, missing = input_of(inside, "cat", options(words)[1])
     return Output(text, missing, int(bool(missing)))
 
 
-def _ends(inside: Inside, name: str, words: list[str]) -> tuple[str, list[str], Output]:
-    """Parse the arguments of `head` and `tail`. Return the number of lines (`-5`, `-n 5`, `-n+1`),
-    the files, and their content.
-    """
-    options = re.sub(r"(^| )-n ?(\S+)", r"\1-n\2", " ".join(words)).split()
-    count = next(
-        (word.lstrip("-n") for word in options if re.fullmatch(r"-n?\+?-?\d{1,9}", word)), str(TAIL)
-    )
-    paths = [word for word in options if not word.startswith("-")]
-    text, missing = _read(inside, name, paths)
-    return count, paths, Output(text, missing, int(bool(missing)))
+def _ends(inside: Inside, name: str, words: list[str]) -> Output:
+    """Print the first or last lines (`-5`, `-n 5`, `-n+1`) or bytes (`-c 5`) of each file."""
+    given = dict(each_option(words, "cns"))
+    short = next((match[1] for word in words if (match := re.match(r"-(\d+)", word))), str(TAIL))
+    size = given.get("c", given.get("--bytes"))
+    count = given.get("n", short) if size is None else size
+    if not re.fullmatch(r"[-+]?\d{1,9}", count):
+        return unsupported(name, count)
+    paths = values_in(words, "cns")
+    files, missing = read_files(inside, name, paths)
+    parts = []
+    for path, text in files:
+        if size is None:
+            lines = text.splitlines(keepends=True)
+            part = "".join(lines[_end(name, count, len(lines))])
+        else:
+            data = text.encode(errors="surrogateescape")
+            part = data[_end(name, count, len(data))].decode(errors="surrogateescape")
+        parts.append(f"==> {path} <==\n{part}" if len(paths) > 1 else part)
+    return Output("\n".join(parts), missing, int(bool(missing)))
 
 
-def _bytes_of(inside: Inside, name: str, words: list[str]) -> Output | None:
-    """Run `head -c` and `tail -c`, which count bytes. Return None without this option."""
-    match = re.search(r"(?:^| )(?:-c ?|--bytes=)(\+?)(\d{1,9})(?: |$)", " ".join(words))
-    if match is None:
-        return None
-    plain = re.sub(r"(?:^| )(?:-c ?|--bytes=)\+?\d+", " ", " ".join(words)).split()
-    text, missing = _read(inside, name, [word for word in plain if not word.startswith("-")])
-    data, count = text.encode(errors="surrogateescape"), int(match[2])
-    begin = max(count - 1, 0) if match[1] else max(0, len(data) - count)
-    part = data[:count] if name == "head" else data[begin:]
-    return Output(part.decode(errors="surrogateescape"), missing, int(bool(missing)))
-
-
-def _head(inside: Inside, words: list[str]) -> Output:
-    if (output := _bytes_of(inside, "head", words)) is not None:
-        return output
-    count, paths, output = _ends(inside, "head", words)
-    text = "".join(output.text.splitlines(keepends=True)[: int(count)])
-    return output._replace(text=text, notices=(JOINED.format("head"),) * (len(paths) > 1))
+def _end(name: str, count: str, length: int) -> slice:
+    if name == "head":
+        return slice(int(count))
+    return slice(max(0, int(count) - 1 if count[0] == "+" else length - abs(int(count))), None)
 
 
 def _tail(inside: Inside, words: list[str]) -> Output:
     """Print the last lines. With `-f` or `-F`, print new lines as the file grows; only `-F` waits
     for a file that does not exist yet.
     """
-    if (whole := _bytes_of(inside, "tail", words)) is not None:
-        return whole
-    count, paths, output = _ends(inside, "tail", words)
-    lines = output.text.splitlines(keepends=True)
-    text = "".join(
-        lines[int(count) - 1 :]
-        if count.startswith("+")
-        else lines[max(0, len(lines) - int(count)) :]
-    )
-    follows = (
-        paths[0] if paths and re.search(r"(?:^| )(?:-[a-z]*[fF]|--follow)", " ".join(words)) else ""
-    )
-    notices = (JOINED.format("tail"),) * (len(paths) > 1)
-    if not follows or (output.code and "F" not in "".join(words)):
-        return output._replace(text=text, notices=notices)
-    notices += (FIRST_ONLY,) * (len(paths) > 1)
-    return Output(text, output.error, takes_ms=None, follows=follows, notices=notices)
+    output, paths = _ends(inside, "tail", words), values_in(words, "cns")
+    given = dict(each_option(words, "cns"))
+    follows = bool({"f", "F", "--follow"} & set(given))
+    if output.notices or not paths:
+        return output
+    if "F" not in given and output.code and not read_files(inside, "tail", paths)[0]:
+        last = "tail: no files remaining\n" * follows if inside.is_gnu else "tail: no files\n"
+        return output._replace(error=output.error + last)
+    if not follows:
+        return output
+    notices = (FIRST_ONLY,) * (len(paths) > 1)
+    return output._replace(code=0, takes_ms=None, follows=inside.path(paths[0]), notices=notices)
 
 
 def stops_reading(words: Sequence[str]) -> bool:
@@ -205,22 +210,32 @@ def stops_reading(words: Sequence[str]) -> bool:
 
 
 def _grep(inside: Inside, words: list[str]) -> Output:
-    letters, plain = options(words)
-    if not plain:
+    given, paths = dict(each_option(words, "ABCem")), values_in(words, "ABCem")
+    if not paths and "e" not in given:
         return Output(error="grep: missing pattern\n", code=2)
-    text, missing = _read(inside, "grep", plain[1:])
-    form = pattern(
-        plain[0], is_extended="E" in letters, is_text="F" in letters, ignores_case="i" in letters
-    )
-    lines = [line for line in text.splitlines() if (form.search(line) is None) is ("v" in letters)]
-    output = (
-        ""
-        if "q" in letters
-        else f"{len(lines)}\n"
-        if "c" in letters
-        else "".join(f"{line}\n" for line in lines)
-    )
-    return Output(output, missing, 2 if missing else int(not lines))
+    texts = values_in(words, "ABCem", "e") or [paths.pop(0)]
+    is_extended, is_text = "E" in given, "F" in given
+    if not is_text and not all(knows_pattern(text, is_extended=is_extended) for text in texts):
+        return unsupported("grep", " ".join(texts), 2)
+    forms = [
+        pattern(text, is_extended=is_extended, is_text=is_text, ignores_case="i" in given)
+        for text in texts
+    ]
+    files, missing = read_files(inside, "grep", paths)
+    output, is_found = "", False
+    for path, text in files:
+        lines = _matching(text, forms, is_inverted="v" in given)
+        is_found |= bool(lines)
+        label = f"{path}:" * (len(paths) > 1)
+        output += "".join(
+            f"{label}{line}\n" for line in ([str(len(lines))] if "c" in given else lines)
+        )
+    return Output("" if "q" in given else output, missing, 2 if missing else int(not is_found))
+
+
+def _matching(text: str, forms: list[re.Pattern[str]], *, is_inverted: bool) -> list[str]:
+    lines = text.splitlines()
+    return [line for line in lines if any(form.search(line) for form in forms) != is_inverted]
 
 
 def pattern(
@@ -236,18 +251,34 @@ def pattern(
     ... )
     (False, True, True)
     """
+    plain = None if is_text else _translated(text, is_extended=is_extended)
+    return re.compile(plain or re.escape(text), re.IGNORECASE if ignores_case else 0)
+
+
+def knows_pattern(text: str, *, is_extended: bool = True) -> bool:
+    r"""Return whether `pattern` treats this text as a real program does.
+
+    >>> [knows_pattern(text) for text in ("[[:digit:]]+", r"\d+", "(a+)+")]
+    [True, False, False]
+    """
+    return _translated(text, is_extended=is_extended) is not None
+
+
+def _translated(text: str, *, is_extended: bool) -> str | None:
+    """Return a POSIX expression in Python's syntax, or None if it is invalid, could take too long,
+    or means something else in Python.
+    """
     plain = text if is_extended else re.sub(r"\\?[()+?{}|]", _swapped, text)
-    flags = re.IGNORECASE if ignores_case else 0
-    if (
-        not is_text
-        and len(re.findall(r"[*+?{]", plain)) <= MOST_REPEATS
-        and re.search(r"[)][*+?{]", plain) is None
-    ):
-        try:
-            return re.compile(plain, flags)
-        except re.error:
-            pass
-    return re.compile(re.escape(text), flags)
+    if not is_extended:  # `$` is an anchor only at the end, as in s/${NAME}/web/
+        plain = re.sub(r"(?<!\\)\$(?=[^|)])", r"\\$", plain)
+    bare = re.sub(r"\\[^dDAZ]", "x", plain)
+    if len(re.findall(r"[*+?{]", bare)) > MOST_REPEATS or re.search(r"\)[*+?{]|[(*+]\?|\\", bare):
+        return None
+    for name, letters in {**CLASSES, r"\<": r"\b", r"\>": r"\b"}.items():
+        plain = plain.replace(name, letters)
+    with suppress(re.error):
+        return re.compile(plain).pattern
+    return None
 
 
 def _swapped(found: re.Match[str]) -> str:
@@ -257,23 +288,40 @@ def _swapped(found: re.Match[str]) -> str:
 
 def _wc(inside: Inside, words: list[str]) -> Output:
     letters, paths = options(words)
-    text, missing = _read(inside, "wc", paths)
-    counts = {
-        "l": text.count("\n"),
-        "w": len(text.split()),
-        "c": len(text.encode(errors="surrogateescape")),
-    }
-    counts_text = " ".join(
-        str(amount) for letter, amount in counts.items() if not letters or letter in letters
+    files, missing = read_files(inside, "wc", paths)
+    rows = [(f" {path}" * bool(paths), _counts(text)) for path, text in files]
+    total = {letter: sum(counts[letter] for _, counts in rows) for letter in "lwc"}
+    rows += [(" total", total)] * (len(paths) > 1)
+    shown = [letter for letter in total if letter in letters] or list(total)
+    width = len(str(total["c"])) if inside.is_gnu else 9
+    width = 0 if len(shown) == len(rows) == 1 else width
+    lines = (
+        " ".join(str(counts[each]).rjust(width) for each in shown) + label for label, counts in rows
     )
-    return Output(
-        f"{counts_text}{''.join(f' {path}' for path in paths)}\n", missing, int(bool(missing))
-    )
+    return Output("".join(f"{line}\n" for line in lines), missing, int(bool(missing)))
+
+
+def _counts(text: str) -> dict[str, int]:
+    size = len(text.encode(errors="surrogateescape"))
+    return {"l": text.count("\n"), "w": len(text.split()), "c": size}
+
+
+def _basename(_: Inside, words: list[str]) -> Output:
+    if not 1 <= len(words) <= 2:
+        return Output(error="Usage: basename FILE [SUFFIX]\n", code=1)
+    name = words[0].rstrip("/").rpartition("/")[2] or words[0][:1]
+    return Output(f"{name.removesuffix(''.join(words[1:])) or name}\n")
+
+
+def _dirname(_: Inside, words: list[str]) -> Output:
+    if not words:
+        return Output(error="Usage: dirname FILENAME\n", code=1)
+    return Output(f"{dirname(words[0].rstrip('/') or words[0]) or '.'}\n")
 
 
 def _seq(_: Inside, words: list[str]) -> Output:
     if not 1 <= len(words) <= 3 or any(re.fullmatch(r"-?\d{1,9}", word) is None for word in words):
-        return Output(error="seq: expected whole numbers\n", code=1)
+        return unsupported("seq", " ".join(words))
     numbers = [int(word) for word in words]
     first, step, last = (
         numbers[0] if len(numbers) > 1 else 1,
@@ -289,14 +337,12 @@ def _unlike(lines: list[str], _: str) -> list[str]:
 
 
 TEXT_TOOLS: Mapping[str, Callable[[Inside, list[str]], Output]] = {
-    "basename": lambda _, words: Output(
-        f"{words[0].rstrip('/').rpartition('/')[2] if words else ''}\n"
-    ),
+    "basename": _basename,
     "cat": _cat,
-    "dirname": lambda _, words: Output(f"{words[0].rpartition('/')[0] or '.' if words else '.'}\n"),
+    "dirname": _dirname,
     "echo": _echo,
     "grep": _grep,
-    "head": _head,
+    "head": lambda inside, words: _ends(inside, "head", words),
     "printf": _printf,
     "rev": _reads("rev", lambda lines, _: [line[::-1] for line in lines]),
     "seq": _seq,

@@ -12,29 +12,28 @@ Left out: most options, which are ignored.
 
 from __future__ import annotations
 
-import re
 from collections.abc import Callable, Mapping
+from functools import partial
 from typing import TypeAlias
 
-from k8sedu.kube.api.times import TimeError, as_date_form, as_date_prints, duration_ms
 from k8sedu.kube.kubelet.known_images.systems import user_of
 from k8sedu.kube.kubelet.shell import redis
 from k8sedu.kube.kubelet.shell.archives import tar
-from k8sedu.kube.kubelet.shell.expansion import Scope, calculate
 from k8sedu.kube.kubelet.shell.file_tools import FILE_TOOLS, refusal
 from k8sedu.kube.kubelet.shell.listing_tools import LISTING_TOOLS
-from k8sedu.kube.kubelet.shell.script import ScriptError
+from k8sedu.kube.kubelet.shell.script_dialects import Dialect
 from k8sedu.kube.kubelet.shell.shell import Inside, Output, Process
 from k8sedu.kube.kubelet.shell.system_tools import SYSTEM_TOOLS
+from k8sedu.kube.kubelet.shell.text_conditions import Condition, expr
 from k8sedu.kube.kubelet.shell.text_filters import FILTERS
-from k8sedu.kube.kubelet.shell.text_tools import TEXT_TOOLS, options, pattern
+from k8sedu.kube.kubelet.shell.text_times import date, sleep
+from k8sedu.kube.kubelet.shell.text_tools import TEXT_TOOLS, options
 from k8sedu.kube.kubelet.shell.user_tools import USERS, name_of, show_id, whoami
 from k8sedu.kube.kubelet.volumes import ReadOnlyError
 
 Tool: TypeAlias = Callable[[Inside, list[str]], Output]
 RELOADED = {"httpd", "httpd-foreground", "nginx"}
 """Servers that read their configuration again after SIGHUP."""
-FOR_EVER, DAY_MS = {"infinity", "inf"}, 86_400_000
 
 
 def run_tool(name: str, inside: Inside, words: list[str]) -> Output:
@@ -45,42 +44,21 @@ def run_tool(name: str, inside: Inside, words: list[str]) -> Output:
         return Output(error=f"{refusal(name, inside, words, error)}\n", code=1)
 
 
-def _expr(_: Inside, words: list[str]) -> Output:
-    """Evaluate an expression such as `expr $i + 1`, which scripts used before `$((…))` existed."""
-    try:
-        value = calculate(" ".join(words), Scope({}, run=str))
-    except ScriptError:
-        return Output(error="expr: syntax error\n", code=2)
-    return Output(f"{value}\n", code=int(not value))
-
-
 # -- conditions ------------------------------------------------------------------------------------
 
 
-def _test(inside: Inside, words: list[str]) -> Output:
-    """Evaluate `test`, `[ … ]` and `[[ … ]]`."""
-    asked = words[:-1] if words[-1:] in (["]"], ["]]"]) else words
-    return Output(code=int(not _holds(inside, asked)))
-
-
-def _holds(inside: Inside, words: list[str]) -> bool:
-    for signs, joins in ((("-o", "||"), any), (("-a", "&&"), all)):
-        if (
-            place := next((place for place in range(1, len(words) - 1) if words[place] in signs), 0)
-        ) > 0:
-            return joins([_holds(inside, words[:place]), _holds(inside, words[place + 1 :])])
-    if words[:1] == ["!"]:
-        return not _holds(inside, words[1:])
-    if len(words) == 3:
-        return _compares(words[0], words[1], words[2])
-    return _is(inside, words[0], words[1]) if len(words) == 2 else words not in ([], [""])
+def condition(name: str, dialect: Dialect, inside: Inside, words: list[str]) -> Output:
+    """Evaluate `test`, `[ … ]` or `[[ … ]]` as a certain shell does."""
+    return Condition(name, dialect, partial(_is, inside)).run(words)
 
 
 def _is(inside: Inside, sign: str, word: str) -> bool:
     """Evaluate a test of one word, which is a string or a file name."""
     if sign in {"-n", "-z"}:
         return (word != "") is (sign == "-n")
-    text = inside.read(word)
+    if sign == "-r" and not inside.has_folder(word):
+        return inside.read(word) is not None
+    text = inside.content(word)
     return {
         "-d": inside.has_folder(word) and text is None,
         "-f": text is not None,
@@ -88,64 +66,7 @@ def _is(inside: Inside, sign: str, word: str) -> bool:
     }.get(sign, text is not None or inside.has_folder(word))
 
 
-def _compares(left: str, sign: str, right: str) -> bool:
-    if sign == "=~":
-        return pattern(right).search(left) is not None
-    if sign in {"=", "==", "!=", "<", ">"}:
-        return {"!=": left != right, "<": left < right, ">": left > right}.get(sign, left == right)
-    first, second = (
-        int(operand) if re.fullmatch(r"\s*-?\d{1,18}\s*", operand) else 0
-        for operand in (left, right)
-    )
-    return {
-        "-eq": first == second,
-        "-ne": first != second,
-        "-lt": first < second,
-        "-le": first <= second,
-        "-gt": first > second,
-        "-ge": first >= second,
-    }.get(sign, False)
-
-
 # -- time, processes, names ------------------------------------------------------------------------
-
-
-def sleeps_ms(word: str) -> int | None:
-    """Return how long `sleep` takes. A number without a unit means seconds.
-
-    >>> sleeps_ms("1.5"), sleeps_ms("2m"), sleeps_ms("1d"), sleeps_ms("infinity")
-    (1500, 120000, 86400000, None)
-
-    Raises:
-        TimeError: the word is not a valid time.
-    """
-    if re.fullmatch(r"\d{1,5}d", word):
-        return int(word[:-1]) * DAY_MS
-    return None if word in FOR_EVER else duration_ms(word + "s" * word.replace(".", "").isdecimal())
-
-
-def _sleep(_: Inside, words: list[str]) -> Output:
-    if not words:
-        return Output(error="sleep: missing operand\n", code=1)
-    durations: list[int | None] = []
-    for word in words:
-        try:
-            durations.append(sleeps_ms(word))
-        except TimeError:
-            return Output(error=f"sleep: invalid number '{word}'\n", code=1)
-    return Output(takes_ms=None if None in durations else sum(filter(None, durations)))
-
-
-def _date(inside: Inside, words: list[str]) -> Output:
-    form = next((word[1:] for word in words if word.startswith("+")), "")
-    form = (
-        "%Y-%m-%dT%H:%M:%S+00:00"
-        if any(word.startswith(("-I", "--iso")) for word in words)
-        else form
-    )
-    if form:  # a served cluster recognizes only the usual format, and shifts it on its way out
-        return Output(f"{as_date_form(form, inside.now_ms + inside.files.clock_ms)}\n")
-    return Output(f"{as_date_prints(inside.now_ms)}\n")
 
 
 def list_variables(inside: Inside) -> Output:
@@ -248,10 +169,10 @@ TOOLS: Mapping[str, Tool] = {
     **LISTING_TOOLS,
     **SYSTEM_TOOLS,
     ":": lambda *_: Output(),
-    "[": _test,
-    "[[": _test,
-    "date": _date,
-    "expr": _expr,
+    "[": partial(condition, "[", Dialect()),
+    "[[": partial(condition, "[[", Dialect()),
+    "date": date,
+    "expr": expr,
     "false": lambda *_: Output(code=1),
     "hostname": _hostname,
     "id": show_id,
@@ -262,9 +183,9 @@ TOOLS: Mapping[str, Tool] = {
     "mysql": _mysql,
     "redis-cli": redis.client,
     "pwd": lambda inside, _: Output(f"{inside.folder}\n"),
-    "sleep": _sleep,
+    "sleep": sleep,
     "tar": tar,
-    "test": _test,
+    "test": partial(condition, "test", Dialect()),
     "true": lambda *_: Output(),
     "whoami": whoami,
 }
