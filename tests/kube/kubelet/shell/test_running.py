@@ -48,7 +48,7 @@ def followed(script: Script, inside: Inside, until_ms: int = 60_000) -> list[tup
     ("text", "lines", "code"),
     [
         ("echo a; sleep 2; echo b && exit 3", [(0, "a\n"), (2_000, "b\n")], 3),
-        ("sleep 1m30s; echo late", [], None),
+        ("sleep 1m 30s; echo late", [], None),
         ("false; echo a", [(0, "a\n")], 0),
         ("false && echo a || sleep 1; date +%s", [(1_000, "1767225601\n")], 0),
         ("set -e; false || true; false; echo a", [], 1),
