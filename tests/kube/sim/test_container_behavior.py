@@ -498,7 +498,7 @@ def test_a_shell_says_when_it_is_more_lenient_than_a_real_one() -> None:
     served = Served(pod("web", "nginx"))
     expected = {
         ("client", "echo a > /var/app/log"): 'creates the missing folder "/var/app"',
-        ("client", "set -eu"): 'ignores -u in "set"',
+        ("client", "set -ex"): 'ignores -x in "set"',
         ("client", "hostname other"): "does not change the hostname",
         ("client", "wget -qO- example.com/none"): "makes up its response",
         ("web", "sed -i s/80/81/ /etc/nginx/conf.d/default.conf"): "without a reload",

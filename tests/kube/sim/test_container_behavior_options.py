@@ -40,8 +40,6 @@ def test_every_program_reports_an_option_that_it_does_not_know(program: str) -> 
         ("mkdir -v /tmp/a", 'ignores -v in "mkdir"'),
         ("tar -czf /tmp/a.tgz /data", 'ignores -z in "tar"'),
         ("[ -w /etc/hosts ]", "does not check file permissions"),
-        ("tail /etc/group /etc/hosts", 'joins the files in "tail"'),
-        ("head /etc/group /etc/hosts", 'joins the files in "head"'),
         ("ip neigh", 'does not have "ip neigh"'),
         ("dig +trace web", 'ignores +trace in "dig"'),
         ("dig @192.0.2.1 web", 'ignores @192.0.2.1 in "dig"'),

@@ -530,9 +530,9 @@ class Script:
             return inside._replace(folder=frame.variables.get("PWD", inside.folder)).names(folder)
 
         special = partial(special_value, frame, self.clock, inside)
-        shell, is_strict = frame.dialect.name, "nounset" in frame.options
+        is_strict = "nounset" in frame.options and inside.guesses is None
         tell = inside.tell or (lambda _: None)
-        return Scope(frame.variables, at_once, names, shell, is_strict, special, tell)
+        return Scope(frame.variables, at_once, names, frame.dialect.name, is_strict, special, tell)
 
 
 def _is_due(next_ms: int | None, inside: Inside) -> bool:

@@ -144,6 +144,9 @@ def special_value(frame: Frame, clock: ScriptClock, inside: Inside, name: str) -
         frame.dialect.name == "bash" and UNKNOWN_IN_BASH.fullmatch(name)
     ):
         inside.tell(f"this simulation does not set the shell variable {name}")
+        return ""
+    if "nounset" in frame.options and inside.guesses is not None:
+        inside.tell('this simulation ignores "set -u", because the image may set more variables')
     return None
 
 

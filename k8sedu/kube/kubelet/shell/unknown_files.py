@@ -30,11 +30,8 @@ def excused(output: Output, words: list[str], inside: Inside, unknown: UnknownPr
             if sign in FILE_TESTS and _is_missing(inside, path) and _may_exist(inside, path):
                 _tell(inside, path, "assumes that it does not exist")
         return output
-    if (
-        output.code == NOT_FOUND
-        and f"{words[0]}: " in output.error
-        and output.error.endswith("not found\n")
-    ):
+    is_shell = words[0].rpartition("/")[2] in SHELLS
+    if output.code == NOT_FOUND and f"{words[0]}: " in output.error and not is_shell:
         _tell(inside, words[0], "cannot run it for its output")
     if not output.code or "no such file" not in output.error.lower():
         return output
