@@ -448,6 +448,7 @@ RENAMED = {
     "k8sedu.kube.kubelet.shell.tools.has_times": "k8sedu.kube.kubelet.shell.entries.has_times",
     "k8sedu.kube.kubelet.shell.tools.in_columns": "k8sedu.kube.kubelet.shell.listing_tools.in_columns",
     "k8sedu.kube.kubelet.tools": "k8sedu.kube.kubelet.shell.tools",
+    "k8sedu.kube.kubelet.tools.as_date_form": "k8sedu.kube.api.times.as_date_form",
     "k8sedu.kube.kubelet.views.told": "k8sedu.kube.kubelet.views.beat_context",
     "k8sedu.kube.kubelet.views.told.Told": "k8sedu.kube.kubelet.views.beat_context.BeatContext",
     "k8sedu.kube.kubelet.worker.COMPARE_MS": "k8sedu.kube.kubelet.status_manager.RECONCILE_MS",

@@ -14,6 +14,7 @@ Source: POSIX, "Shell Command Language"; what BusyBox's shell prints.
 
 from __future__ import annotations
 
+import re
 from functools import partial
 from shlex import join
 from typing import Literal, TypeAlias
@@ -73,6 +74,7 @@ AT_ONCE_MS = 60_000
 Position: TypeAlias = Literal["alone", "early", "last", "behind"]
 """The position of a command in its pipe, or that it runs alone in the background."""
 JOBS_END = "sh: in this simulation, commands in the background (&) end with the command line\n"
+ENDS_PING = re.compile(r"-[4nq]*[cw]|--line")
 MOST_JOBS = 50
 """The maximum number of loops, groups and functions in the background."""
 
@@ -489,7 +491,7 @@ class Script:
             return self.unknown.where(inside.site.container, words[1:])
         if name == "nginx" and (output := nginx.command(inside, words[1:])) is not None:
             return output
-        if name == "ping" and not {"-c", "--line"} & set(words) and len(words) > 1:
+        if name == "ping" and words[1:] and not any(map(ENDS_PING.match, words)):
             output = ping(inside, words[1:])
             loop = f"for n in $(seq 0 999); do ping --line $n {join(words[-1:])}; sleep 1; done"
             self.stack.insert(loop if not output.code else f"exit {output.code}")
