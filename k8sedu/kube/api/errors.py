@@ -262,7 +262,7 @@ def not_found(field: str, met: str) -> Problem:
     return Problem(field, f"Not found: {json.dumps(met)}", "FieldValueNotFound")
 
 
-def duplicate(field: str, met: str) -> Problem:
+def duplicate(field: str, met: str | int) -> Problem:
     """Return the problem for a duplicate value."""
     return Problem(field, f"Duplicate value: {_quoted(met)}", "FieldValueDuplicate")
 

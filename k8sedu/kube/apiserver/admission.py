@@ -24,12 +24,14 @@ from k8sedu.kube.api.objects.cluster import Namespace, PriorityClass
 from k8sedu.kube.api.objects.limits import ResourceQuota
 from k8sedu.kube.api.objects.meta import ApiObject
 from k8sedu.kube.api.objects.pod import Pod
+from k8sedu.kube.api.objects.service import Ingress, Service
 from k8sedu.kube.api.objects.storage import PersistentVolume, PersistentVolumeClaim
 from k8sedu.kube.apiserver.admission_plugins import limit_ranger as admission_limits
 from k8sedu.kube.apiserver.admission_plugins import pod_security as admission_security
 from k8sedu.kube.apiserver.admission_plugins import pods as admission_pods
 from k8sedu.kube.apiserver.admission_plugins import resource_quota as admission_quota
 from k8sedu.kube.apiserver.admission_plugins import storage as admission_storage
+from k8sedu.kube.apiserver.admission_plugins.ingress_class import with_ingress_class
 from k8sedu.kube.apiserver.lookup import Lookup
 
 ObjectT = TypeVar("ObjectT", bound=ApiObject)
@@ -161,6 +163,7 @@ PLUGINS = (
         kinds=(PersistentVolume, PersistentVolumeClaim),
     ),
     Plugin("RuntimeClass", admission_pods.with_runtime, admission_pods.as_its_runtime),
+    Plugin("DefaultIngressClass", mutates=with_ingress_class, kinds=(Ingress,)),
     Plugin("ResourceQuota", validates=admission_quota.within_quotas, kinds=()),
 )
 """All plugins, in the order of the real server."""
@@ -200,8 +203,14 @@ def validate_update(known: Lookup, new: ApiObject, old: ApiObject) -> None:
     """
     if isinstance(new, PersistentVolumeClaim) and isinstance(old, PersistentVolumeClaim):
         admission_storage.may_grow(known, new, old)
+        if new.spec.resources != old.spec.resources:
+            admission_limits.within_limits(known, new)
     if isinstance(new, PriorityClass):
         admission_pods.one_default_class(known, new)
+    if isinstance(new, Pod) and isinstance(old, Pod) and new.spec is not old.spec:
+        admission_security.secure_update(known, new, old)
+    if isinstance(new, Pod | Service | PersistentVolumeClaim):
+        admission_quota.grows_within_quotas(known, new, old)
 
 
 @cache

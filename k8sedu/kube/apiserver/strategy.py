@@ -27,6 +27,7 @@ from k8sedu.kube.api.pod_resources import qos_class
 from k8sedu.kube.api.times import to_text
 from k8sedu.kube.apiserver.admission_plugins.pods import tolerating
 from k8sedu.kube.validation.defaults import FIRST_STATUS, with_defaults
+from k8sedu.kube.validation.job_rules import generated_labels
 
 Document = dict[str, Any]
 ObjectT = TypeVar("ObjectT", bound=ApiObject)
@@ -104,17 +105,14 @@ def _without_empty(meta: ObjectMeta, *names: str) -> ObjectMeta:
 
 def _selecting_by_uid(job: Job) -> Job:
     """Return a Job that selects its Pods by its own UID, unless it has a manual selector."""
-    template, names = job.spec.template, {"controller-uid": job.metadata.uid, "job-name": job.name}
-    own = {
-        f"{prefix}{name}": value
-        for prefix in ("batch.kubernetes.io/", "")
-        for name, value in names.items()
-    }
-    labels = {**template.metadata.labels, **own}
+    template = job.spec.template
+    labels = dict(template.metadata.labels)
+    for key, value in generated_labels(job).items():
+        labels.setdefault(key, value)
     template = template.evolve(metadata=template.metadata.evolve(labels=labels))
     given = job.spec.selector.match_labels if job.spec.selector else {}
     selector = LabelSelector(
-        match_labels={**given, "batch.kubernetes.io/controller-uid": job.metadata.uid}
+        match_labels={"batch.kubernetes.io/controller-uid": job.metadata.uid, **given}
     )
     meta = job.metadata.evolve(labels=job.metadata.labels or labels)
     return job.evolve(metadata=meta, spec=job.spec.evolve(template=template, selector=selector))

@@ -92,14 +92,18 @@ def _weight(weight: int, field: str) -> Problems:
 def _to_nodes(found: NodeAffinity, field: str) -> Problems:
     needed = found.required_during_scheduling_ignored_during_execution
     if needed is not None:
-        where = f"{field}.{REQUIRED}.nodeSelectorTerms"
-        if not needed.node_selector_terms:
-            yield required(where, "must have at least one node selector term")
-        for place, term in enumerate(needed.node_selector_terms):
-            yield from _node_term(term, f"{where}[{place}]")
+        yield from node_terms_problems(needed.node_selector_terms, f"{field}.{REQUIRED}")
     for place, wish in enumerate(found.preferred_during_scheduling_ignored_during_execution):
         yield from _weight(wish.weight, f"{field}.{PREFERRED}[{place}]")
         yield from _node_term(wish.preference, f"{field}.{PREFERRED}[{place}].preference")
+
+
+def node_terms_problems(terms: tuple[NodeSelectorTerm, ...], field: str) -> Problems:
+    """Yield the errors in the required node affinity of a Pod or a volume."""
+    if not terms:
+        yield required(f"{field}.nodeSelectorTerms", "must have at least one node selector term")
+    for place, term in enumerate(terms):
+        yield from _node_term(term, f"{field}.nodeSelectorTerms[{place}]")
 
 
 def _node_term(term: NodeSelectorTerm, field: str) -> Problems:

@@ -4,11 +4,12 @@ Keys become the names of files and environment variables. A Secret of a built-in
 keys of that type, so that a Pod that needs a certificate finds it.
 
 Source: kubernetes 1.35, pkg/apis/core/validation/validation.go (ValidateSecret, ValidateConfigMap).
-Left out: whether the content of an image pull Secret is JSON.
 """
 
 from __future__ import annotations
 
+import base64
+import json
 import re
 from collections.abc import Iterable, Iterator
 from typing import Any, cast
@@ -53,6 +54,8 @@ def config_problems(found: ApiObject) -> Problems:
         yield from (
             invalid(f"{part}[{key}]", key, problem) for key in keys if (problem := key_problem(key))
         )
+    for key in sorted(config.data.keys() & config.binary_data.keys()):
+        yield invalid(f"data[{key}]", key, "duplicate of key present in binaryData")
     texts = sum(len(text.encode(errors="replace")) for text in config.data.values())
     yield from _size_problems("[]", texts + _decoded_bytes(config.binary_data.values()))
 
@@ -82,6 +85,19 @@ def secret_problems(found: ApiObject) -> Problems:
     missing = [key for key in needed if key not in {**secret.data, **secret.string_data}]
     if secret.type != "kubernetes.io/basic-auth" or len(missing) == len(needed):
         yield from (required(f"data[{key}]") for key in missing)
+    if secret.type.startswith("kubernetes.io/docker"):
+        for key in secret.data.keys() & needed:
+            yield from _json_problems(secret.data[key], f"data[{key}]")
+    is_token = secret.type == "kubernetes.io/service-account-token"
+    if is_token and not secret.metadata.annotations.get("kubernetes.io/service-account.name"):
+        yield required("metadata.annotations[kubernetes.io/service-account.name]")
+
+
+def _json_problems(packed: str, field: str) -> Problems:
+    try:
+        json.loads(base64.b64decode(packed))
+    except (ValueError, RecursionError):
+        yield invalid(field, "<secret contents redacted>", "must be valid JSON")
 
 
 def fixed_problems(found: ApiObject, old: ApiObject) -> Problems:
@@ -97,3 +113,5 @@ def fixed_problems(found: ApiObject, old: ApiObject) -> Problems:
         yield forbidden("immutable", FIXED)
     if new.data != before.data:
         yield forbidden("data", FIXED)
+    if isinstance(found, ConfigMap) and new.binary_data != before.binary_data:
+        yield forbidden("binaryData", FIXED)

@@ -1,7 +1,7 @@
 """Validation of Jobs and CronJobs.
 
 Source: kubernetes 1.35, pkg/apis/batch/validation/validation.go.
-Left out: rules about `successPolicy`.
+Left out: the syntax of `succeededIndexes`.
 """
 
 from __future__ import annotations
@@ -9,16 +9,20 @@ from __future__ import annotations
 from collections.abc import Iterator
 from typing import cast
 
-from k8sedu.kube.api.errors import IMMUTABLE, Problem, invalid, required, unsupported
-from k8sedu.kube.api.objects import ApiObject, CronJob, Job, JobSpec
+from k8sedu.kube.api.errors import IMMUTABLE, Problem, duplicate, invalid, required, unsupported
+from k8sedu.kube.api.fields import shallow
+from k8sedu.kube.api.objects import ApiObject, CronJob, Job, JobSpec, PodTemplateSpec
+from k8sedu.kube.api.objects.job_policies import OnExitCodes
 from k8sedu.kube.api.schema.go_json import template_as_quoted
 from k8sedu.kube.api.time_zones import time_zones
 from k8sedu.kube.validation.cron_schedule import ScheduleError, parse
 from k8sedu.kube.validation.pod_rules import not_negative, pod_template_problems
+from k8sedu.kube.validation.template_rules import selected_problems
 
 Problems = Iterator[Problem]
 ENDING = ("OnFailure", "Never")
 """The allowed restart policies of a Job's Pods."""
+FIXED = ("completionMode", "podFailurePolicy", "backoffLimitPerIndex", "managedBy", "successPolicy")
 
 
 LONGEST = 52
@@ -31,17 +35,45 @@ def job_problems(found: ApiObject) -> Problems:
     """Yield the errors in a Job."""
     spec = cast(Job, found).spec
     yield from _numbers(spec, "spec")
-    if (
-        spec.selector is not None
-        and not spec.manual_selector
-        and len(spec.selector.match_labels) > 1
-    ):
-        yield invalid("spec.selector", spec.selector.document(), "`selector` not auto-generated")
-    if spec.completion_mode == "Indexed" and spec.completions is None:
-        yield required("spec.completions", "when completion mode is Indexed")
+    yield from _selector(cast(Job, found))
     yield from _limits_of_parts(spec, "spec")
     yield from pod_template_problems(spec.template, restart=ENDING)
     yield from _failure_policy(spec, "spec")
+
+
+def _selector(job: Job) -> Problems:
+    """Check the selector and the labels. A copy of another Job still has those of the original."""
+    spec = job.spec
+    if spec.manual_selector:
+        yield from selected_problems(spec.selector, spec.template, kind="job")
+        return
+    if not job.metadata.uid:  # the server has not generated them yet
+        return
+    labels = dict(spec.template.metadata.labels)
+    own = generated_labels(job)
+    for key, value in own.items():
+        if labels.get(key, value) != value:
+            yield invalid(f"spec.template.metadata.labels[{key}]", labels, f"must be '{value}'")
+    if spec.selector is not None and spec.selector.match_labels.items() - own.items():
+        yield invalid("spec.selector", spec.selector.document(), "`selector` not auto-generated")
+
+
+def generated_labels(job: Job) -> dict[str, str]:
+    """Return the labels that the server adds to the template of a Job."""
+    names = {"controller-uid": job.metadata.uid, "job-name": job.name}
+    return {
+        f"{prefix}{name}": value
+        for prefix in ("batch.kubernetes.io/", "")
+        for name, value in names.items()
+    }
+
+
+def _placed_as(template: PodTemplateSpec, other: PodTemplateSpec) -> PodTemplateSpec:
+    """Return a template with the metadata and the scheduling constraints of another one."""
+    names = ("affinity", "node_selector", "scheduling_gates", "tolerations")
+    return other.evolve(
+        spec=template.spec.evolve(**{name: getattr(other.spec, name) for name in names})
+    )
 
 
 def job_update_problems(found: ApiObject, old: ApiObject) -> Problems:
@@ -49,7 +81,10 @@ def job_update_problems(found: ApiObject, old: ApiObject) -> Problems:
     together with `parallelism`.
     """
     new, before = cast(Job, found).spec, cast(Job, old).spec
-    if new.template != before.template:
+    is_queued = before.suspend and cast(Job, old).status.start_time is None
+    if before.template != (
+        _placed_as(new.template, before.template) if is_queued else new.template
+    ):
         yield invalid("spec.template", template_as_quoted(new.template.document()), IMMUTABLE)
     if new.completions != before.completions and new.completion_mode != "Indexed":
         yield invalid("spec.completions", new.completions, IMMUTABLE)
@@ -59,6 +94,10 @@ def job_update_problems(found: ApiObject, old: ApiObject) -> Problems:
             new.completions,
             "can only be modified in tandem with spec.parallelism",
         )
+    ours, theirs = shallow(new), shallow(before)
+    for name in FIXED:
+        if ours.get(name) != theirs.get(name):
+            yield invalid(f"spec.{name}", new.document().get(name), IMMUTABLE)
 
 
 def job_status_problems(found: ApiObject, old: ApiObject) -> Problems:
@@ -95,6 +134,13 @@ def cron_job_problems(found: ApiObject) -> Problems:
         spec.job_template.spec.template, restart=ENDING, field="spec.jobTemplate.spec.template"
     )
     yield from _failure_policy(spec.job_template.spec, "spec.jobTemplate.spec")
+    if (selector := spec.job_template.spec.selector) is not None:
+        why = "`selector` will be auto-generated"
+        yield invalid("spec.jobTemplate.spec.selector", selector.document(), why)
+    if spec.job_template.spec.manual_selector:
+        yield unsupported(
+            "spec.jobTemplate.spec.manualSelector", met=True, allowed=("nil", "false")
+        )
     if len(found.name) > LONGEST:
         yield invalid("metadata.name", found.name, f"must be no more than {LONGEST} characters")
 
@@ -135,10 +181,29 @@ def _limits_of_parts(spec: JobSpec, field: str) -> Problems:
         for name, value in (("backoffLimitPerIndex", per_index), ("maxFailedIndexes", most)):
             if value is not None:
                 yield invalid(f"{field}.{name}", value, "requires indexed completion mode")
+    elif spec.completions is None:
+        yield required(f"{field}.completions", "when completion mode is Indexed")
     elif most is not None and spec.completions is not None and most > spec.completions:
         yield invalid(
             f"{field}.maxFailedIndexes", most, "must be less than or equal to completions"
         )
+    yield from _success_policy(spec, f"{field}.successPolicy")
+
+
+def _success_policy(spec: JobSpec, field: str) -> Problems:
+    if spec.success_policy is None:
+        return
+    if spec.completion_mode != "Indexed":
+        yield invalid(field, spec.success_policy.document(), "requires indexed completion mode")
+        return
+    for place, rule in enumerate(spec.success_policy.rules):
+        if rule.succeeded_count is None and rule.succeeded_indexes is None:
+            why = "at least one of succeededCount or succeededIndexes must be specified"
+            yield required(f"{field}.rules[{place}]", why)
+        elif spec.completions is not None and (rule.succeeded_count or 0) > spec.completions:
+            most = f"{spec.completions} (the number of specified completions)"
+            why = f"must be less than or equal to {most}"
+            yield invalid(f"{field}.rules[{place}].succeededCount", rule.succeeded_count, why)
 
 
 def _failure_policy(spec: JobSpec, field: str) -> Problems:
@@ -156,10 +221,35 @@ def _failure_policy(spec: JobSpec, field: str) -> Problems:
     if spec.pod_replacement_policy == "TerminatingOrFailed":
         yield unsupported(f"{field}.podReplacementPolicy", spec.pod_replacement_policy, ("Failed",))
     for place, rule in enumerate(spec.pod_failure_policy.rules):
+        where = f"{field}.podFailurePolicy.rules[{place}]"
+        if rule.action == "FailIndex" and spec.backoff_limit_per_index is None:
+            yield invalid(
+                f"{where}.action", rule.action, "requires the backoffLimitPerIndex to be set"
+            )
+        if rule.on_exit_codes is not None:
+            yield from _exit_codes(rule.on_exit_codes, spec.template, f"{where}.onExitCodes")
         if (rule.on_exit_codes is None) == (not rule.on_pod_conditions):
             why = (
                 "specifying both OnExitCodes and OnPodConditions is not supported"
                 if rule.on_exit_codes is not None
                 else ("specifying one of OnExitCodes and OnPodConditions is required")
             )
-            yield invalid(f"{field}.podFailurePolicy.rules[{place}]", rule.document(), why)
+            yield invalid(where, rule.document(), why)
+
+
+def _exit_codes(codes: OnExitCodes, template: PodTemplateSpec, field: str) -> Problems:
+    names = {each.name for each in (*template.spec.containers, *template.spec.init_containers)}
+    if codes.container_name not in {None, *names}:
+        why = "must be one of the container or initContainer names in the pod template"
+        yield invalid(f"{field}.containerName", codes.container_name, why)
+    if not codes.values:
+        yield invalid(f"{field}.values", None, "at least one value is required")
+    seen: set[int] = set()
+    for place, code in enumerate(codes.values):
+        if code == 0 and codes.operator == "In":
+            yield invalid(f"{field}.values[{place}]", code, "must not be 0 for the In operator")
+        if code in seen:
+            yield duplicate(f"{field}.values[{place}]", code)
+        seen.add(code)
+    if list(codes.values) != sorted(codes.values):
+        yield invalid(f"{field}.values", codes.values, "must be ordered")

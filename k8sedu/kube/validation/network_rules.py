@@ -9,11 +9,12 @@ Left out: backends other than Services, and annotations of particular controller
 
 from __future__ import annotations
 
+import re
 from collections.abc import Iterator, Mapping
 from typing import Any, cast
 
 from k8sedu.kube.api import names
-from k8sedu.kube.api.errors import Problem, forbidden, invalid, required, unsupported
+from k8sedu.kube.api.errors import IMMUTABLE, Problem, forbidden, invalid, required, unsupported
 from k8sedu.kube.api.objects.meta import ApiObject
 from k8sedu.kube.api.objects.service import (
     Ingress,
@@ -27,6 +28,7 @@ from k8sedu.kube.validation.endpoint_rules import CIDR, network_of
 
 Problems = Iterator[Problem]
 
+CLASS_ANNOTATION = "kubernetes.io/ingress.class"
 PATH_TYPES = ("Exact", "ImplementationSpecific", "Prefix")
 WILDCARD = (
     "a wildcard DNS-1123 subdomain must start with '*.', followed by a valid DNS subdomain, which"
@@ -50,7 +52,10 @@ def ingress_problems(found: ApiObject) -> Problems:
     if spec.default_backend:
         yield from _backend(spec.default_backend, "spec.defaultBackend")
     for place, rule in enumerate(spec.rules):
-        if rule.get("host"):
+        if re.fullmatch(r"\d+(\.\d+){3}", rule.get("host") or ""):
+            why = "must be a DNS name, not an IP address"
+            yield invalid(f"spec.rules[{place}].host", rule["host"], why)
+        elif rule.get("host"):
             yield from _host(rule["host"], f"spec.rules[{place}].host")
         if rule.get("http") is not None:
             yield from _paths(rule["http"].get("paths") or (), f"spec.rules[{place}].http.paths")
@@ -58,6 +63,30 @@ def ingress_problems(found: ApiObject) -> Problems:
         problem := names.subdomain_problem(spec.ingress_class_name)
     ):
         yield invalid("spec.ingressClassName", spec.ingress_class_name, problem)
+    older = found.metadata.annotations.get(CLASS_ANNOTATION)
+    if older is not None and spec.ingress_class_name not in {None, older}:
+        why = "must match `ingressClassName` when both are specified"
+        yield invalid(f"annotations.{CLASS_ANNOTATION}", older, why)
+
+
+def ingress_class_problems(found: ApiObject) -> Problems:
+    """Yield the errors in an IngressClass."""
+    controller = _controller(found)
+    if not controller:
+        yield required("spec.controller")
+    elif "/" not in controller.strip("/"):
+        why = 'must be a domain-prefixed path (such as "acme.io/foo")'
+        yield invalid("spec.controller", controller, why)
+
+
+def ingress_class_update_problems(found: ApiObject, old: ApiObject) -> Problems:
+    """Yield an error if an update changes the controller of an IngressClass."""
+    if _controller(found) != _controller(old):
+        yield invalid("spec.controller", _controller(found), IMMUTABLE)
+
+
+def _controller(found: ApiObject) -> str:
+    return str((found.document().get("spec") or {}).get("controller") or "")
 
 
 def _name(name: str | None, field: str) -> Problems:
@@ -86,6 +115,10 @@ def _paths(paths: tuple[Mapping[str, Any], ...], field: str) -> Problems:
             yield unsupported(f"{where}.pathType", kind, PATH_TYPES)
         elif not path.startswith("/") and (path or kind != "ImplementationSpecific"):
             yield invalid(f"{where}.path", path, "must be an absolute path")
+        elif kind != "ImplementationSpecific":
+            for part in ("//", "/./", "/../", "%2f", "%2F"):
+                if part in path:
+                    yield invalid(f"{where}.path", path, f"must not contain '{part}'")
         yield from _backend(rule.get("backend") or {}, f"{where}.backend")
 
 

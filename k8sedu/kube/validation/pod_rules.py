@@ -6,7 +6,7 @@ change more, create a new Pod.
 
 Source: kubernetes 1.35, pkg/apis/core/validation/validation.go (ValidatePodSpec,
 ValidatePodUpdate).
-Left out: rules for fields that no model here uses (most of security contexts and DNS).
+Left out: rules for fields that no model here uses.
 """
 
 from __future__ import annotations
@@ -14,16 +14,19 @@ from __future__ import annotations
 import json
 import re
 from collections.abc import Iterator, Mapping
+from ipaddress import ip_address
 from typing import Any, cast
 
 from k8sedu.kube.api import names
 from k8sedu.kube.api.errors import Problem, duplicate, forbidden, invalid, required, unsupported
+from k8sedu.kube.api.fields import shallow
 from k8sedu.kube.api.memoize import memoized
 from k8sedu.kube.api.objects import ApiObject, Container, Pod, PodSpec, PodTemplateSpec
 from k8sedu.kube.api.schema.go_json import difference
 from k8sedu.kube.validation.affinity_rules import affinity_problems, selector_problems
 from k8sedu.kube.validation.probe_rules import health_problems
 from k8sedu.kube.validation.resource_rules import container_problems
+from k8sedu.kube.validation.security_rules import context_problems
 from k8sedu.kube.validation.volume_rules import mount_problems, variable_problems, volume_problems
 
 Problems = Iterator[Problem]
@@ -67,6 +70,9 @@ def pod_template_problems(
     yield from labels_problems(template.metadata.labels, f"{field}.labels")
     yield from annotations_problems(template.metadata.annotations, f"{field}.annotations")
     yield from pod_spec_problems(template.spec, f"{field}.spec")
+    if shallow(template.spec).get("ephemeralContainers"):
+        why = "ephemeral containers not allowed in pod template"
+        yield forbidden(f"{field}.spec.ephemeralContainers", why)
     if template.spec.restart_policy == "Always" and "Always" not in restart:
         yield required(
             f"{field}.spec.restartPolicy", f"valid values: {', '.join(map(json.dumps, restart))}"
@@ -109,7 +115,8 @@ def _pod_spec(spec: PodSpec, field: str) -> Problems:
     yield from labels_problems(spec.node_selector, f"{field}.nodeSelector")
     yield from _tolerations(spec, field)
     yield from _names(spec, field)
-    yield from _ids(spec.security_context or {}, f"{field}.securityContext")
+    yield from _dns(shallow(spec), field)
+    yield from context_problems(spec.security_context or {}, f"{field}.securityContext")
     for place, entry in enumerate((spec.security_context or {}).get("sysctls") or ()):
         name = str(entry.get("name", ""))
         if SYSCTL.fullmatch(name) is None or len(name) > LONGEST_SYSCTL:
@@ -142,16 +149,32 @@ def _names(spec: PodSpec, field: str) -> Problems:
         ("nodeName", spec.node_name, names.subdomain_problem),
         ("hostname", spec.hostname, names.label_problem),
         ("subdomain", spec.subdomain, names.label_problem),
+        ("priorityClassName", spec.priority_class_name, names.subdomain_problem),
+        ("runtimeClassName", spec.runtime_class_name, names.subdomain_problem),
     ):
         if name and (problem := problem_of(name)):
             yield invalid(f"{field}.{part}", name, problem)
 
 
-def _ids(context: Mapping[str, Any], field: str) -> Problems:
-    """Check the numbers of users and groups in a security context."""
-    for part in ("fsGroup", "runAsUser", "runAsGroup"):
-        if isinstance(number := context.get(part), int) and not 0 <= number < 2**31:
-            yield invalid(f"{field}.{part}", number, "must be between 0 and 2147483647, inclusive")
+def _dns(spec: Mapping[str, Any], field: str) -> Problems:
+    """Check the name servers and the host aliases."""
+    servers = (spec.get("dnsConfig") or {}).get("nameservers") or ()
+    if spec.get("dnsPolicy") == "None" and spec.get("dnsConfig") is None:
+        yield required(f"{field}.dnsConfig", "must provide `dnsConfig` when `dnsPolicy` is None")
+    elif spec.get("dnsPolicy") == "None" and not servers:
+        why = "must provide at least one DNS nameserver when `dnsPolicy` is None"
+        yield required(f"{field}.dnsConfig.nameservers", why)
+    for place, server in enumerate(servers):
+        yield from _address(server, f"{field}.dnsConfig.nameservers[{place}]")
+    for place, alias in enumerate(spec.get("hostAliases") or ()):
+        yield from _address(alias.get("ip", ""), f"{field}.hostAliases[{place}].ip")
+
+
+def _address(text: str, field: str) -> Problems:
+    try:
+        ip_address(text)
+    except ValueError:
+        yield invalid(field, text, "must be a valid IP address, (e.g. 10.9.8.7 or 2001:db8::ffff)")
 
 
 def _container(container: Container, field: str) -> Problems:
@@ -168,7 +191,7 @@ def _container(container: Container, field: str) -> Problems:
     if (policy := container.termination_message_policy) and policy not in MESSAGE_POLICIES:
         yield unsupported(f"{field}.terminationMessagePolicy", policy, MESSAGE_POLICIES)
     yield from _ports(container, f"{field}.ports")
-    yield from _ids(container.security_context or {}, f"{field}.securityContext")
+    yield from context_problems(container.security_context or {}, f"{field}.securityContext")
     yield from container_problems(container.resources, f"{field}.resources")
 
 

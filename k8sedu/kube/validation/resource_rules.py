@@ -17,7 +17,7 @@ from collections.abc import Collection, Iterable, Iterator, Mapping
 
 from k8sedu.kube.api import names
 from k8sedu.kube.api.errors import Problem, forbidden, invalid, required
-from k8sedu.kube.api.objects.limits import LimitRangeItem
+from k8sedu.kube.api.objects.limits import LimitRangeItem, ScopeSelector
 from k8sedu.kube.api.objects.pod import ResourceRequirements
 from k8sedu.kube.api.quantity import NANO, Quantity
 
@@ -191,6 +191,24 @@ def scope_problems(scopes: Collection[str], hard: Iterable[str], field: str) -> 
         yield invalid(field, list(scopes), "conflicting scopes")
 
 
+def scope_selector_problems(selector: ScopeSelector, hard: Iterable[str]) -> Problems:
+    """Yield the errors in the scope selector of a quota."""
+    field = "spec.scopeSelector.matchExpressions"
+    for term in selector.match_expressions:
+        if set(hard) & QUOTA_NAMES - SCOPES[term.scope_name]:
+            yield invalid(field, selector.document(), "unsupported scope applied to resource")
+        if not term.scope_name.endswith("Class") and term.operator != "Exists":
+            yield invalid(f"{field}.operator", term.operator, ONLY_EXISTS)
+        if term.operator in {"In", "NotIn"} and not term.values:
+            why = "must be at least one value when `operator` is 'In' or 'NotIn' for scope selector"
+            yield required(f"{field}.values", why)
+
+
+ONLY_EXISTS = (
+    "must be 'Exists' when scope is any of ResourceQuotaScopeTerminating,"
+    " ResourceQuotaScopeNotTerminating, ResourceQuotaScopeBestEffort,"
+    " ResourceQuotaScopeNotBestEffort or ResourceQuotaScopeCrossNamespacePodAffinity"
+)
 ORDER = (
     ("min", "max", "min", "min value {} is greater than max value {}"),
     (
@@ -226,11 +244,12 @@ def limit_problems(item: LimitRangeItem, field: str) -> Problems:
     """
     if not item.type:
         yield required(f"{field}.type")
+    yield from _limited(item, field)
     if item.type == "Pod":
         for part, given in (("default", item.default), ("defaultRequest", item.default_request)):
             if given:
                 yield forbidden(f"{field}.{part}", "may not be specified when `type` is 'Pod'")
-        return
+        item = item.without("default", "default_request")
     for name in dict.fromkeys([*item.max, *item.min, *item.default, *item.default_request]):
         for less, more, part, says in ORDER:
             small, large = getattr(item, less).get(name), getattr(item, more).get(name)
@@ -242,3 +261,18 @@ def limit_problems(item: LimitRangeItem, field: str) -> Problems:
                     str(value),
                     says.format(small, large),
                 )
+
+
+def _limited(item: LimitRangeItem, field: str) -> Problems:
+    """Check that an item of a LimitRange names resources of its type, with possible ratios."""
+    if item.type in {"Container", "Pod"}:
+        for part in ("max", "min", "default", "default_request"):
+            for name in getattr(item, part):
+                yield from _container_name(name, f"{field}.{ON_THE_WIRE.get(part, part)}[{name}]")
+    elif item.type == "PersistentVolumeClaim" and "storage" not in {*item.min, *item.max}:
+        why = "either minimum or maximum storage value is required, but neither was provided"
+        yield required(f"{field}.limits", why)
+    for name, ratio in item.max_limit_request_ratio.items():
+        if ratio.nano < NANO:
+            where = f"{field}.maxLimitRequestRatio[{name}]"
+            yield invalid(where, str(ratio), f"ratio {ratio} is less than 1")

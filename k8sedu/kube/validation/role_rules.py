@@ -33,6 +33,9 @@ def role_problems(found: ApiObject) -> Problems:
                     rule["nonResourceURLs"],
                     "namespaced rules cannot apply to non-resource URLs",
                 )
+            if rule.get("apiGroups") or rule.get("resources") or rule.get("resourceNames"):
+                why = "rules cannot apply to both regular resources and non-resource URLs"
+                yield invalid(f"{where}.nonResourceURLs", rule["nonResourceURLs"], why)
             continue
         if not rule.get("apiGroups"):
             yield required(
@@ -66,6 +69,9 @@ def _subject(found: Mapping[str, Any], field: str, *, is_global: bool) -> Proble
     elif kind == "ServiceAccount":
         if name and (problem := names.subdomain_problem(name)):
             yield invalid(f"{field}.name", name, problem)
+        if found.get("apiGroup"):
+            why = f'Unsupported value: "{found["apiGroup"]}": supported values: ""'
+            yield Problem(f"{field}.apiGroup", why, "FieldValueNotSupported")
         if is_global and not found.get("namespace"):
             yield required(f"{field}.namespace")
     elif found.get("apiGroup", RBAC) != RBAC:

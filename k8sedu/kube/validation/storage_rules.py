@@ -2,7 +2,7 @@
 
 Source: kubernetes 1.35, pkg/apis/core/validation/validation.go (ValidatePersistentVolumeClaimSpec,
 ValidatePersistentVolumeSpec), pkg/apis/storage/validation.
-Left out: rules for single volume types, and data sources of claims.
+Left out: rules for rare volume types, and data sources of claims.
 """
 
 from __future__ import annotations
@@ -10,12 +10,13 @@ from __future__ import annotations
 from typing import cast
 
 from k8sedu.kube.api import names
-from k8sedu.kube.api.errors import forbidden, invalid, required, unsupported
+from k8sedu.kube.api.errors import IMMUTABLE, forbidden, invalid, required, unsupported
 from k8sedu.kube.api.objects import ApiObject, PersistentVolume, PersistentVolumeClaim, StorageClass
-from k8sedu.kube.api.objects.storage import PersistentVolumeClaimSpec
+from k8sedu.kube.api.objects.storage import PersistentVolumeClaimSpec, PersistentVolumeSpec
 from k8sedu.kube.api.schema.go_json import difference
-from k8sedu.kube.validation.affinity_rules import selector_problems
+from k8sedu.kube.validation.affinity_rules import node_terms_problems, selector_problems
 from k8sedu.kube.validation.pod_rules import Problems
+from k8sedu.kube.validation.volume_rules import source_problems
 
 ABOUT = frozenset(
     (
@@ -97,40 +98,64 @@ def volume_problems(found: ApiObject) -> Problems:
     spec = cast(PersistentVolume, found).spec
     if not spec.access_modes:
         yield required("spec.accessModes")
+    if "ReadWriteOncePod" in spec.access_modes and len(set(spec.access_modes)) > 1:
+        yield forbidden("spec.accessModes", "may not use ReadWriteOncePod with other access modes")
     if not spec.capacity:
         yield required("spec.capacity")
-    if "storage" not in spec.capacity:
+    if list(spec.capacity) != ["storage"]:
         met = (
             {name: str(amount) for name, amount in spec.capacity.items()}
             if spec.gives("capacity")
             else None
         )
         yield unsupported("spec.capacity", met, ("storage",))
-    sources = [name for name in spec.document() if name not in ABOUT]
+    elif (size := spec.capacity["storage"]).nano <= 0:
+        yield invalid("spec.capacity[storage]", str(size), "must be greater than zero")
+    yield from _location(spec)
+    if spec.storage_class_name and (problem := names.subdomain_problem(spec.storage_class_name)):
+        yield invalid("spec.storageClassName", spec.storage_class_name, problem)
+
+
+def _location(spec: PersistentVolumeSpec) -> Problems:
+    """Check the source of a volume, and the nodes that can reach it."""
+    field = "spec.nodeAffinity.required"
+    if spec.node_affinity is None:
+        if "local" in spec.extra:
+            yield required("spec.nodeAffinity", "Local volume requires node affinity")
+    elif spec.node_affinity.required is None:
+        yield required(field, "must specify required node constraints")
+    else:
+        yield from node_terms_problems(spec.node_affinity.required.node_selector_terms, field)
+    sources = {name: value for name, value in spec.document().items() if name not in ABOUT}
     if not sources:
         yield required("spec", "must specify a volume type")
-    elif "hostPath" in sources and not spec.document()["hostPath"].get("path"):
-        yield required("spec.hostPath.path")
-    if "local" in spec.extra and (
-        spec.node_affinity is None or spec.node_affinity.required is None
-    ):
-        yield required("spec.nodeAffinity", "Local volume requires node affinity")
+    yield from source_problems(sources, "spec")
+    if spec.csi is not None and not spec.csi.get("volumeHandle"):
+        yield required("spec.csi.volumeHandle")
 
 
 def volume_update_problems(found: ApiObject, old: ApiObject) -> Problems:
-    """Yield the forbidden changes to a volume: its source is fixed."""
+    """Yield the forbidden changes to a volume: its source, mode and nodes are fixed."""
     new, before = (cast(PersistentVolume, volume).spec.document() for volume in (found, old))
     names = {name for name in (*new, *before) if name not in ABOUT}
     if any(new.get(name) != before.get(name) for name in names):
         changes = difference(before, new, "v1.PersistentVolumeSource")
         field = "spec.persistentvolumesource"
         yield forbidden(field, f"{field} is immutable after creation\n{changes}\n")
+    for name in ("volumeMode", "nodeAffinity"):
+        if name in before and new.get(name) != before[name]:
+            yield invalid(name, new.get(name), IMMUTABLE)
 
 
 def class_problems(found: ApiObject) -> Problems:
     """Yield the errors in a storage class."""
-    if not cast(StorageClass, found).provisioner:
+    storage = cast(StorageClass, found)
+    if not storage.provisioner:
         yield required("provisioner")
+    elif problem := names.qualified_name_problem(storage.provisioner.lower()):
+        yield invalid("provisioner", storage.provisioner, problem)
+    if storage.reclaim_policy == "Recycle":
+        yield unsupported("reclaimPolicy", "Recycle", ("Delete", "Retain"))
 
 
 def class_update_problems(found: ApiObject, old: ApiObject) -> Problems:

@@ -12,7 +12,7 @@ from __future__ import annotations
 from collections.abc import Iterator
 
 from k8sedu.kube.api import selectors
-from k8sedu.kube.api.errors import Problem, invalid, required
+from k8sedu.kube.api.errors import Problem, forbidden, invalid, required
 from k8sedu.kube.api.objects import LabelSelector, PodTemplateSpec
 from k8sedu.kube.validation.affinity_rules import selector_problems
 from k8sedu.kube.validation.pod_rules import pod_template_problems
@@ -32,6 +32,10 @@ def template_problems(
     """
     yield from selected_problems(selector, template, kind=kind)
     yield from pod_template_problems(template, restart=("Always",))
+    if template.spec.active_deadline_seconds is not None:
+        owner = {"statefulset": "StatefulSet", "daemonset": "DaemonSet"}.get(kind, "ReplicaSet")
+        why = f"activeDeadlineSeconds in {owner} is not Supported"
+        yield forbidden("spec.template.spec.activeDeadlineSeconds", why)
 
 
 def selected_problems(

@@ -5,7 +5,7 @@ collected and reported together with their fields, so that you can fix them all 
 
 Source: kubernetes 1.35, pkg/apis/core/validation/validation.go, pkg/apis/apps/validation,
 pkg/apis/batch/validation, pkg/apis/policy.
-Left out: rules for fields that no model here uses (most of security contexts and DNS).
+Left out: rules for fields that no model here uses.
 """
 
 from __future__ import annotations
@@ -16,7 +16,7 @@ from collections.abc import Callable
 from typing import cast
 
 from k8sedu.kube.api import names
-from k8sedu.kube.api.errors import IMMUTABLE, Problem, forbidden, invalid, required
+from k8sedu.kube.api.errors import IMMUTABLE, Problem, forbidden, invalid, required, unsupported
 from k8sedu.kube.api.fields import quoted
 from k8sedu.kube.api.objects import (
     ApiObject,
@@ -50,10 +50,11 @@ from k8sedu.kube.api.objects import (
 )
 from k8sedu.kube.api.objects.pod import Volume
 from k8sedu.kube.api.objects.service import Ingress, NetworkPolicy
-from k8sedu.kube.api.objects.workloads import RollingUpdate
+from k8sedu.kube.api.objects.workloads import RollingUpdate, StatefulSetSpec
 from k8sedu.kube.validation import custom_resources
 from k8sedu.kube.validation.affinity_rules import selector_problems
 from k8sedu.kube.validation.autoscaling_rules import autoscaler_problems
+from k8sedu.kube.validation.certificate_rules import request_problems
 from k8sedu.kube.validation.config_rules import config_problems, fixed_problems, secret_problems
 from k8sedu.kube.validation.definitions import definition_problems
 from k8sedu.kube.validation.endpoint_rules import (
@@ -67,7 +68,13 @@ from k8sedu.kube.validation.job_rules import (
     job_status_problems,
     job_update_problems,
 )
-from k8sedu.kube.validation.network_rules import ingress_problems, policy_problems
+from k8sedu.kube.validation.network_rules import (
+    CLASS_ANNOTATION,
+    ingress_class_problems,
+    ingress_class_update_problems,
+    ingress_problems,
+    policy_problems,
+)
 from k8sedu.kube.validation.order import FIELDS, in_order
 from k8sedu.kube.validation.pod_rules import (
     Problems,
@@ -77,7 +84,12 @@ from k8sedu.kube.validation.pod_rules import (
     pod_problems,
     pod_update_problems,
 )
-from k8sedu.kube.validation.resource_rules import limit_problems, quota_problems, scope_problems
+from k8sedu.kube.validation.resource_rules import (
+    limit_problems,
+    quota_problems,
+    scope_problems,
+    scope_selector_problems,
+)
 from k8sedu.kube.validation.role_rules import (
     binding_problems,
     binding_update_problems,
@@ -94,6 +106,13 @@ from k8sedu.kube.validation.storage_rules import (
     volume_update_problems,
 )
 from k8sedu.kube.validation.template_rules import template_problems
+
+ONLY_AT_CREATION = (
+    "spec.volumeClaimTemplates",
+    f"annotations.{CLASS_ANNOTATION}",
+    "spec.template.metadata.labels[",
+)
+"""The fields whose errors do not prevent an update."""
 
 
 def problems_of(found: ApiObject) -> list[Problem]:
@@ -116,12 +135,9 @@ def problems_of(found: ApiObject) -> list[Problem]:
 
 def problems_of_update(found: ApiObject, old: ApiObject) -> list[Problem]:
     """Return all errors in an update of an object."""
-    is_binding = BY_NAME.get(found.BUILT_IN) is binding_problems
-    check = binding_update_problems if is_binding else UPDATES.get(type(found))
+    check = UPDATES.get(type(found)) or UPDATES_BY_NAME.get(found.BUILT_IN)
     own = [
-        problem
-        for problem in problems_of(found)
-        if not problem.field.startswith("spec.volumeClaimTemplates")  # checked only at creation
+        problem for problem in problems_of(found) if not problem.field.startswith(ONLY_AT_CREATION)
     ]
     return [
         *own,
@@ -220,6 +236,7 @@ def _stateful_set(found: ApiObject) -> Problems:
     spec = cast(StatefulSet, found).spec
     yield from not_negative("spec.replicas", spec.replicas)
     yield from not_negative("spec.minReadySeconds", spec.min_ready_seconds)
+    yield from _stateful_policies(spec)
     if spec.service_name and (problem := names.label_problem(spec.service_name)):
         yield invalid("spec.serviceName", spec.service_name, problem)
     for place, claim in enumerate(spec.volume_claim_templates):
@@ -233,6 +250,23 @@ def _stateful_set(found: ApiObject) -> Problems:
     )
     template = spec.template.evolve(spec=pod.evolve(volumes=volumes)) if claims else spec.template
     yield from template_problems(spec.selector, template, kind="statefulset")
+
+
+def _stateful_policies(spec: StatefulSetSpec) -> Problems:
+    """Check how a StatefulSet numbers and updates its Pods, and when it deletes their claims."""
+    if (rolling := spec.update_strategy.rolling_update) is not None:
+        field = "spec.updateStrategy.rollingUpdate"
+        if spec.update_strategy.type == "OnDelete":
+            yield invalid(
+                field, rolling.document(), "only allowed for updateStrategy 'RollingUpdate'"
+            )
+        yield from not_negative(f"{field}.partition", rolling.partition)
+    for name, policy in (spec.persistent_volume_claim_retention_policy or {}).items():
+        if policy and policy not in {"Retain", "Delete"}:
+            field = f"spec.persistentVolumeClaimRetentionPolicy.{name}"
+            yield unsupported(field, policy, ("Retain", "Delete"))
+    if spec.ordinals is not None:
+        yield from not_negative("spec.ordinals.start", spec.ordinals.start)
 
 
 def _replication_controller(found: ApiObject) -> Problems:
@@ -386,16 +420,31 @@ def _priority_class(found: ApiObject) -> Problems:
     value = cast(PriorityClass, found).value
     if value > 1_000_000_000 and not found.name.startswith("system-"):
         yield forbidden("value", "maximum allowed value of a user defined priority is 1000000000")
+    if found.name.startswith("system-") and found.name not in SYSTEM_PRIORITIES:
+        why = (
+            "priority class names with 'system-' prefix are reserved for system use only. error:"
+            f" {found.name} is not a known system priority class"
+        )
+        yield forbidden("metadata.name", why)
+
+
+SYSTEM_PRIORITIES = ("system-cluster-critical", "system-node-critical")
 
 
 def _priority_class_update(found: ApiObject, old: ApiObject) -> Problems:
     if cast(PriorityClass, found).value != cast(PriorityClass, old).value:
         yield forbidden("value", "may not be changed in an update.")
+    policy = cast(PriorityClass, found).preemption_policy
+    if policy != cast(PriorityClass, old).preemption_policy:
+        yield invalid("preemptionPolicy", policy, IMMUTABLE)
 
 
 def _node(found: ApiObject) -> Problems:
     taints = cast(Node, found).spec.taints
     yield from distinct([f"{taint.key}:{taint.effect}" for taint in taints], "spec.taints[{}]")
+    for place, taint in enumerate(taints):
+        if problem := names.qualified_name_problem(taint.key):
+            yield invalid(f"metadata.taints[{place}].key", taint.key, problem)
 
 
 def _namespace(found: ApiObject) -> Problems:
@@ -412,7 +461,9 @@ def _namespace(found: ApiObject) -> Problems:
 
 
 def _limit_range(found: ApiObject) -> Problems:
-    for place, item in enumerate(cast(LimitRange, found).spec.limits):
+    limits = cast(LimitRange, found).spec.limits
+    yield from distinct([item.type for item in limits], "spec.limits[{}].type")
+    for place, item in enumerate(limits):
         yield from limit_problems(item, f"spec.limits[{place}]")
 
 
@@ -420,11 +471,28 @@ def _quota(found: ApiObject) -> Problems:
     spec = cast(ResourceQuota, found).spec
     yield from quota_problems(spec.hard, "spec.hard")
     yield from scope_problems(spec.scopes, spec.hard, "spec.scopes")
+    if spec.scope_selector is not None:
+        yield from scope_selector_problems(spec.scope_selector, spec.hard)
+
+
+def _quota_update(found: ApiObject, old: ApiObject) -> Problems:
+    scopes = cast(ResourceQuota, found).spec.scopes
+    if set(scopes) != set(cast(ResourceQuota, old).spec.scopes):
+        yield invalid("spec.scopes", scopes or None, IMMUTABLE)
 
 
 def _runtime_class(found: ApiObject) -> Problems:
-    if not cast(RuntimeClass, found).handler:
+    handler = cast(RuntimeClass, found).handler
+    if not handler:
         yield required("handler")
+    elif problem := names.label_problem(handler):
+        yield invalid("handler", handler, problem)
+
+
+def _runtime_class_update(found: ApiObject, old: ApiObject) -> Problems:
+    handler = cast(RuntimeClass, found).handler
+    if handler != cast(RuntimeClass, old).handler:
+        yield invalid("handler", handler, IMMUTABLE)
 
 
 CHECKS: dict[type[ApiObject], Callable[[ApiObject], Problems]] = {
@@ -457,6 +525,8 @@ CHECKS: dict[type[ApiObject], Callable[[ApiObject], Problems]] = {
 }
 """Kind → the checks of a new object."""
 BY_NAME: dict[str, Callable[[ApiObject], Problems]] = {
+    "CertificateSigningRequest": request_problems,
+    "IngressClass": ingress_class_problems,
     "Role": role_problems,
     "ClusterRole": role_problems,
     "RoleBinding": binding_problems,
@@ -472,6 +542,8 @@ UPDATES: dict[type[ApiObject], Callable[[ApiObject, ApiObject], Problems]] = {
     DaemonSet: _same_selector,
     StatefulSet: _stateful_set_update,
     Job: _job_update,
+    ResourceQuota: _quota_update,
+    RuntimeClass: _runtime_class_update,
     PriorityClass: _priority_class_update,
     PersistentVolumeClaim: claim_update_problems,
     PersistentVolume: volume_update_problems,
@@ -482,3 +554,11 @@ UPDATES: dict[type[ApiObject], Callable[[ApiObject, ApiObject], Problems]] = {
     Secret: fixed_problems,
 }
 """Kind → the checks of an update."""
+
+
+UPDATES_BY_NAME: dict[str, Callable[[ApiObject, ApiObject], Problems]] = {
+    "RoleBinding": binding_update_problems,
+    "ClusterRoleBinding": binding_update_problems,
+    "IngressClass": ingress_class_update_problems,
+}
+"""Name of a kind without its own class → the checks of an update."""

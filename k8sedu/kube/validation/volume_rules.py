@@ -5,7 +5,7 @@ references. An invalid volume counts as missing, so every mount that uses it is 
 
 Source: kubernetes 1.35, pkg/apis/core/validation/validation.go (validateVolumes,
 validateVolumeMounts, validateEnv, validateEnvFrom).
-Left out: rules for single volume types.
+Left out: rules for rare volume types.
 """
 
 from __future__ import annotations
@@ -15,18 +15,52 @@ from collections.abc import Collection, Iterator, Mapping
 from typing import Any
 
 from k8sedu.kube.api import names
-from k8sedu.kube.api.errors import Problem, duplicate, forbidden, invalid, not_found, required
+from k8sedu.kube.api.errors import (
+    Problem,
+    duplicate,
+    forbidden,
+    invalid,
+    not_found,
+    required,
+    unsupported,
+)
 from k8sedu.kube.api.objects import Container, PodSpec
 from k8sedu.kube.validation.config_rules import key_problem
 
 Problems = Iterator[Problem]
 NEEDED = {
-    "configMap": "name",
-    "secret": "secretName",
-    "hostPath": "path",
-    "persistentVolumeClaim": "claimName",
+    "configMap": ("name",),
+    "csi": ("driver",),
+    "ephemeral": ("volumeClaimTemplate",),
+    "hostPath": ("path",),
+    "local": ("path",),
+    "nfs": ("server", "path"),
+    "persistentVolumeClaim": ("claimName",),
+    "secret": ("secretName",),
 }
-"""Volume source → its required field."""
+"""Volume source → its required fields."""
+HOST_PATH_TYPES = (
+    "BlockDevice",
+    "CharDevice",
+    "Directory",
+    "DirectoryOrCreate",
+    "File",
+    "FileOrCreate",
+    "Socket",
+)
+FILE_FIELDS = tuple(
+    f"metadata.{name}" for name in ("annotations", "labels", "name", "namespace", "uid")
+)
+VARIABLE_FIELDS = (
+    "metadata.name", "metadata.namespace", "metadata.uid", "spec.nodeName",
+    "spec.serviceAccountName", "status.hostIP", "status.hostIPs", "status.podIP", "status.podIPs",
+)  # fmt: skip
+RESOURCES = tuple(
+    f"{part}.{name}"
+    for part in ("limits", "requests")
+    for name in ("cpu", "ephemeral-storage", "memory")
+)
+"""What the downward API offers, besides single labels, single annotations and huge pages."""
 ORDER = (
     "emptyDir",
     "hostPath",
@@ -50,7 +84,7 @@ def volume_problems(spec: PodSpec, field: str) -> tuple[list[Problem], set[str]]
     right: set[str] = set()
     for place, volume in enumerate(spec.volumes):
         own = [
-            *_source(volume.document(), f"{field}[{place}]"),
+            *source_problems(volume.document(), f"{field}[{place}]"),
             *_volume_name(volume.name, f"{field}[{place}].name", right),
         ]
         problems += own
@@ -67,22 +101,68 @@ def _volume_name(name: str, field: str, taken: Collection[str]) -> Problems:
         yield duplicate(field, name)
 
 
-def _source(volume: Mapping[str, Any], field: str) -> Problems:
+def source_problems(volume: Mapping[str, Any], field: str) -> Problems:
+    """Yield the errors in the source of a Pod's volume or of a PersistentVolume."""
     kinds = [kind for kind, source in volume.items() if kind != "name" and source is not None]
     kinds.sort(key=lambda kind: ORDER.index(kind) if kind in ORDER else len(ORDER))
     for kind in kinds[1:]:
         yield forbidden(f"{field}.{kind}", "may not specify more than 1 volume type")
     for kind in kinds[:1]:
-        if kind in NEEDED and not volume[kind].get(NEEDED[kind]):
-            yield required(f"{field}.{kind}.{NEEDED[kind]}")
-        for place, item in enumerate(
-            volume[kind].get("items") or () if kind in {"configMap", "secret"} else ()
-        ):
-            yield from (
-                required(f"{field}.{kind}.items[{place}].{name}")
-                for name in ("key", "path")
-                if not item.get(name)
-            )
+        yield from _settings(kind, volume[kind], f"{field}.{kind}")
+
+
+def _settings(kind: str, source: Mapping[str, Any], field: str) -> Problems:
+    yield from (
+        required(f"{field}.{name}") for name in NEEDED.get(kind, ()) if not source.get(name)
+    )
+    yield from _mode(source.get("defaultMode"), f"{field}.defaultMode")
+    if kind == "hostPath" and source.get("type") and source["type"] not in HOST_PATH_TYPES:
+        yield unsupported(f"{field}.type", source["type"], HOST_PATH_TYPES)
+    if kind == "nfs" and not str(source.get("path")).startswith("/"):
+        yield invalid(f"{field}.path", source.get("path", ""), "must be an absolute path")
+    for place, item in enumerate(source.get("items") or ()):
+        if kind == "downwardAPI":
+            yield from _downward_file(item, field)
+            continue
+        if not item.get("key"):
+            yield required(f"{field}.items[{place}].key")
+        yield from _file(item, f"{field}.items[{place}]")
+    for place, part in enumerate(source.get("sources") or ()):
+        if (token := part.get("serviceAccountToken")) is not None:
+            if isinstance(seconds := token.get("expirationSeconds"), int) and seconds < 600:
+                where = f"{field}.sources[{place}].serviceAccountToken.expirationSeconds"
+                yield invalid(where, seconds, "may not specify a duration less than 10 minutes")
+            yield from _file(token, field)
+
+
+def _file(item: Mapping[str, Any], field: str) -> Problems:
+    if not item.get("path"):
+        yield required(f"{field}.path")
+    yield from relative_path_problems(str(item.get("path")), f"{field}.path")
+    yield from _mode(item.get("mode"), f"{field}.mode")
+
+
+def _downward_file(item: Mapping[str, Any], field: str) -> Problems:
+    yield from _file(item, field)
+    if item.get("fieldRef"):
+        yield from _reference("fieldRef", item["fieldRef"], f"{field}.fieldRef", FILE_FIELDS)
+    elif reference := item.get("resourceFieldRef"):
+        if not reference.get("containerName"):
+            yield required(f"{field}.resourceFieldRef.containerName")
+        yield from _reference("resourceFieldRef", reference, f"{field}.resourceFieldRef")
+
+
+def _mode(mode: object, field: str) -> Problems:
+    if isinstance(mode, int) and not 0 <= mode <= 0o777:
+        yield invalid(field, mode, "must be a number between 0 and 0777 (octal), both inclusive")
+
+
+def relative_path_problems(path: str, field: str) -> Problems:
+    """Check that a path stays inside its folder."""
+    if path.startswith("/"):
+        yield invalid(field, path, "must be a relative path")
+    if ".." in path.split("/"):
+        yield invalid(field, path, "must not contain '..'")
 
 
 def mount_problems(container: Container, volumes: Collection[str], field: str) -> Problems:
@@ -98,6 +178,7 @@ def mount_problems(container: Container, volumes: Collection[str], field: str) -
         elif mount.mount_path in paths:
             yield invalid(f"{field}[{place}].mountPath", mount.mount_path, "must be unique")
         paths.add(mount.mount_path)
+        yield from relative_path_problems(mount.sub_path, f"{field}.subPath")
 
 
 def variable_problems(container: Container, field: str) -> Problems:
@@ -122,6 +203,10 @@ def variable_problems(container: Container, field: str) -> Problems:
         if not given:
             yield invalid(
                 f"{field}.envFrom", "", "must specify one of: `configMapRef` or `secretRef`"
+            )
+        elif len(given) > 1:
+            yield invalid(
+                f"{field}.envFrom", "", "may not have more than one field specified at a time"
             )
         for kind in given:
             name = group[kind].get("name")
@@ -149,7 +234,9 @@ def _value_from(found: Mapping[str, Any], field: str, *, has_value: bool) -> Pro
         yield invalid(field, "", "may not have more than one field specified at a time")
 
 
-def _reference(kind: str, found: Mapping[str, Any], field: str) -> Problems:
+def _reference(
+    kind: str, found: Mapping[str, Any], field: str, paths: tuple[str, ...] = VARIABLE_FIELDS
+) -> Problems:
     if kind == "fieldRef":
         path = found.get("fieldPath")
         if not path:
@@ -160,9 +247,13 @@ def _reference(kind: str, found: Mapping[str, Any], field: str) -> Problems:
                 path,
                 f"error converting fieldPath: field label not supported: {path}",
             )
+        elif "[" not in path and path not in {*paths, "spec.host"}:
+            yield unsupported(f"{field}.fieldPath", path, paths)
     elif kind == "resourceFieldRef":
         if not found.get("resource"):
             yield required(f"{field}.resource")
+        elif found["resource"] not in RESOURCES and ".hugepages-" not in found["resource"]:
+            yield unsupported(f"{field}.resource", found["resource"], RESOURCES)
     else:
         if problem := names.subdomain_problem(found.get("name", "")):
             yield invalid(f"{field}.name", found.get("name", ""), problem)

@@ -74,6 +74,7 @@ VOLUMES = frozenset(
         "secret",
     )
 )
+SELINUX_TYPES = ("", "container_t", "container_init_t", "container_kvm_t", "container_engine_t")
 SECCOMP = ("RuntimeDefault", "Localhost")
 Detail = Callable[[Spec], str]
 """Returns what is wrong with the spec of a Pod, or ""."""
@@ -175,8 +176,9 @@ def _volumes(spec: Spec, is_allowed: Callable[[str], bool], what: str) -> str:
         for volume in spec.get("volumes") or ()
     }
     wrong = {name: kind for name, kind in kinds.items() if not is_allowed(kind)}
-    types = ", ".join(f'"{kind}"' for kind in dict.fromkeys(wrong.values()))
-    return _said(list(wrong), what.format(types) if what else "", "volume")
+    types = _said(sorted(set(wrong.values())), "", what)
+    verb = "use" if len(wrong) > 1 else "uses"
+    return _said(list(wrong), f"{verb} {types}" if what else "", "volume")
 
 
 def _sysctls(spec: Spec) -> str:
@@ -184,21 +186,75 @@ def _sysctls(spec: Spec) -> str:
     return ", ".join(name for name in names if name not in SYSCTLS)
 
 
+def _setters(spec: Spec, is_wrong: Callable[[Spec], Any], what: str) -> str:
+    """Return a sentence about the Pod and the containers whose security context is wrong, or ""."""
+    pod = "pod" if is_wrong(_context(spec)) else ""
+    containers = _where(lambda found: is_wrong(_context(found)), "")(spec)
+    who = " and ".join(filter(None, (pod, containers)))
+    return f"{who} {what}" if who else ""
+
+
 def _root(spec: Spec) -> str:
-    is_root = _where(
-        lambda found: _context(found).get("runAsUser") == 0, "must not set runAsUser=0"
+    return _setters(spec, lambda context: context.get("runAsUser") == 0, "must not set runAsUser=0")
+
+
+def _non_root(spec: Spec) -> str:
+    what = "set securityContext.runAsNonRoot"
+    wrong = _setters(
+        spec, lambda context: context.get("runAsNonRoot") is False, f"must not {what}=false"
     )
-    pod = "pod must not set runAsUser=0" if _context(spec).get("runAsUser") == 0 else ""
-    return " and ".join(filter(None, (pod, is_root(spec))))
+    return wrong or _required("runAsNonRoot", bool, f"must {what}=true")(spec)
 
 
-def _unconfined(spec: Spec) -> str:
-    def is_off(part: Spec) -> bool:
-        return (_context(part).get("seccompProfile") or {}).get("type") == "Unconfined"
+def _unconfined(spec: Spec, profile: str, title: str) -> str:
+    return _setters(
+        spec,
+        lambda context: (context.get(profile) or {}).get("type") == "Unconfined",
+        f'must not set {title} to "Unconfined"',
+    )
 
-    what = 'must not set securityContext.seccompProfile.type to "Unconfined"'
-    pod = f"pod {what}" if is_off(spec) else ""
-    return " and ".join(filter(None, (pod, _where(is_off, what)(spec))))
+
+def _apparmor_off(spec: Spec) -> str:
+    return _unconfined(spec, "appArmorProfile", "AppArmor profile type")
+
+
+def _seccomp_off(spec: Spec) -> str:
+    return _unconfined(spec, "seccompProfile", "securityContext.seccompProfile.type")
+
+
+def _seccomp(spec: Spec) -> str:
+    missing = _required(
+        "seccompProfile",
+        lambda value: (value or {}).get("type") in SECCOMP,
+        'must set securityContext.seccompProfile.type to "RuntimeDefault" or "Localhost"',
+    )
+    return _seccomp_off(spec) or missing(spec)
+
+
+def _selinux(spec: Spec) -> str:
+    def wrong(context: Spec) -> list[str]:
+        options = context.get("seLinuxOptions") or {}
+        kind = options.get("type") or ""
+        names = [f"{name} may not be set" for name in ("user", "role") if options.get(name)]
+        return names if kind in SELINUX_TYPES else [f'type "{kind}"', *names]
+
+    reasons = dict.fromkeys(
+        why for part in (spec, *_containers(spec)) for why in wrong(_context(part))
+    )
+    return _setters(
+        spec, wrong, f"set forbidden securityContext.seLinuxOptions: {'; '.join(reasons)}"
+    )
+
+
+def _probe_hosts(spec: Spec) -> str:
+    def hosts(found: Spec) -> list[str]:
+        handlers = [found.get(f"{name}Probe") for name in ("liveness", "readiness", "startup")]
+        handlers += [(found.get("lifecycle") or {}).get(name) for name in ("postStart", "preStop")]
+        actions = [each.get("httpGet") or each.get("tcpSocket") or {} for each in handlers if each]
+        return [action["host"] for action in actions if action.get("host")]
+
+    used = sorted({host for found in _containers(spec) for host in hosts(found)})
+    return _where(hosts, _said(used, "", "uses probe or lifecycle host"))(spec)
 
 
 CHECKS = (
@@ -210,11 +266,13 @@ CHECKS = (
             "must set securityContext.allowPrivilegeEscalation=false",
         ),
     ),
+    Check("baseline", "forbidden AppArmor profile", _apparmor_off),
     Check("baseline", "non-default capabilities", lambda spec: _added(spec, CAPABILITIES)),
     Check("restricted", "unrestricted capabilities", _capabilities),
     Check("baseline", "host namespaces", _shared),
     Check("baseline", "hostPath volumes", lambda spec: _volumes(spec, "hostPath".__ne__, "")),
     Check("baseline", "hostPort", _ports),
+    Check("baseline", "probe or lifecycle host", _probe_hosts),
     Check(
         "baseline",
         "privileged",
@@ -234,32 +292,21 @@ CHECKS = (
     Check(
         "restricted",
         "restricted volume types",
-        lambda spec: _volumes(spec, VOLUMES.__contains__, "uses restricted volume type {}"),
+        lambda spec: _volumes(spec, VOLUMES.__contains__, "restricted volume type"),
     ),
-    Check(
-        "restricted",
-        "runAsNonRoot != true",
-        _required(
-            "runAsNonRoot",
-            lambda value: value is True,
-            "must set securityContext.runAsNonRoot=true",
-        ),
-    ),
+    Check("restricted", "runAsNonRoot != true", _non_root),
     Check("restricted", "runAsUser=0", _root),
-    Check("baseline", "seccompProfile", _unconfined),
-    Check(
-        "restricted",
-        "seccompProfile",
-        _required(
-            "seccompProfile",
-            lambda value: (value or {}).get("type") in SECCOMP,
-            'must set securityContext.seccompProfile.type to "RuntimeDefault" or "Localhost"',
-        ),
-    ),
+    Check("baseline", "seLinuxOptions", _selinux),
+    Check("baseline", "seccompProfile", _seccomp_off),
+    Check("restricted", "seccompProfile", _seccomp),
     Check("baseline", "forbidden sysctls", _sysctls),
 )
-"""All checks, in the order in which the real server reports them."""
-REPLACED = {"non-default capabilities": "unrestricted capabilities"}
+"""All checks, in the order in which the real server reports those of one level."""
+REPLACED = {
+    "non-default capabilities": "unrestricted capabilities",
+    "hostPath volumes": "restricted volume types",
+    "seccompProfile": "seccompProfile",
+}
 """Check of `baseline` → the stricter check that replaces it at the level `restricted`."""
 
 
@@ -270,9 +317,9 @@ def violations(spec: Spec, level: str) -> dict[str, str]:
     {'host namespaces': 'hostPID=true'}
     """
     found = {}
-    for check in CHECKS:
+    for check in sorted(CHECKS, key=lambda check: LEVELS.index(check.level)):
         is_meant = LEVELS.index(check.level) <= LEVELS.index(level)
-        is_replaced = level == "restricted" and check.reason in REPLACED
+        is_replaced = level != check.level and check.reason in REPLACED
         if is_meant and not is_replaced and (detail := check.detail(spec)):
             found[check.reason] = detail
     return found
@@ -308,6 +355,21 @@ def secure(known: Lookup, found: Pod) -> None:
     if broken:
         why = f'violates PodSecurity "{title}": {_text(broken)}'
         raise ForbiddenError.of(Pod, found.name, why)
+
+
+def secure_update(known: Lookup, new: Pod, old: Pod) -> None:
+    """Check a Pod again if it gets another image or an ephemeral container.
+
+    Raises:
+        ForbiddenError: the Pod violates the level that its namespace enforces.
+    """
+    if _asked(known.get(Namespace, "", new.namespace), "enforce")[0] == "privileged":
+        return
+    images, before = (
+        [found.get("image") for found in _containers(pod.spec.document())] for pod in (new, old)
+    )
+    if images != before:
+        secure(known, new)
 
 
 def security_warnings(known: Lookup, found: ApiObject) -> Iterator[str]:

@@ -40,6 +40,23 @@ def within_quotas(known: Lookup, found: ApiObject) -> None:
             raise ForbiddenError.of(type(found), found.name, why)
 
 
+def grows_within_quotas(known: Lookup, new: ApiObject, old: ApiObject) -> None:
+    """Check what an update adds to the usage, such as a node port or more storage.
+
+    Raises:
+        ForbiddenError: a quota is exceeded.
+    """
+    for quota, names in _quotas(known, new):
+        before = usage_of(old)
+        added = {
+            name: amount - before[name] if name in before else amount
+            for name, amount in usage_of(new).items()
+            if name in quota.status.used and (name not in before or amount > before[name])
+        }
+        if why := _exceeded(quota, added, names):
+            raise ForbiddenError.of(type(new), new.name, why)
+
+
 def charged(known: Lookup, found: ApiObject) -> Iterator[ResourceQuota]:
     """Yield the quotas whose usage a new object increases. Their status already contains the new
     usage.

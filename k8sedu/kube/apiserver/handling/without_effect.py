@@ -7,6 +7,7 @@ controller, have no effect in a new real cluster either, and cause no warning.
 
 from __future__ import annotations
 
+import re
 from collections.abc import Callable, Iterator, Mapping
 from typing import Any, TypeAlias
 
@@ -35,6 +36,7 @@ VOLUMES = {
 }  # fmt: skip
 """The types of volumes that containers can use here."""
 NO_LABELS = "the nodes do not use SELinux"
+NO_QUEUES = "requests are not queued"
 NO_OPTIONS = "volumes are mounted without options"
 
 
@@ -86,7 +88,24 @@ KINDS: Mapping[str, tuple[Rule, ...]] = {
             "this machine has no rules of the time zone, so the schedule is in UTC",
         ),
     ),
-    "PersistentVolume": (("spec.mountOptions", bool, NO_OPTIONS),),
+    "CSIDriver": (("spec", bool, "a driver's name alone determines how its volumes behave"),),
+    "CSIStorageCapacity": (("capacity", bool, "provisioners never run out of space"),),
+    "CustomResourceDefinition": (
+        ("spec.conversion.webhook", bool, "a conversion changes only the apiVersion"),
+    ),
+    "FlowSchema": (("spec", bool, NO_QUEUES),),
+    "PersistentVolume": (
+        ("spec.mountOptions", bool, NO_OPTIONS),
+        ("spec.nfs.server", bool, "the volume is mounted even if this server does not exist"),
+        (
+            "spec.persistentVolumeReclaimPolicy",
+            lambda policy: policy == "Recycle",
+            "a released volume keeps its files and does not become Available",
+        ),
+    ),
+    "PriorityLevelConfiguration": (("spec", bool, NO_QUEUES),),
+    "ResourceSlice": (("spec", bool, "no driver allocates devices"),),
+    "ServiceCIDR": (("spec.cidrs", bool, "all Services get addresses from the default range"),),
     "PersistentVolumeClaim": tuple((f"spec.{path}", test, why) for path, test, why in CLAIM),
     "RuntimeClass": (
         ("handler", lambda name: name != "runc", "all containers have the same runtime"),
@@ -120,6 +139,8 @@ def fields_without_effect(found: ApiObject) -> Iterator[str]:
     yield from _broken(found.document(), KINDS.get(found.BUILT_IN, ()), "")
     if _changes_corefile(found):
         yield _warning("data.Corefile", "names resolve as with the default Corefile")
+    if found.BUILT_IN == "Namespace":
+        yield from _older_standards(found.labels)
     try:
         spec = spec_of(found).document()
     except CommandError:
@@ -129,6 +150,14 @@ def fields_without_effect(found: ApiObject) -> Iterator[str]:
     for place, volume in enumerate(spec.get("volumes") or ()):
         for name in volume.keys() - VOLUMES:
             yield _warning(f"{path}.volumes[{place}].{name}", "the volume is an empty folder")
+
+
+def _older_standards(labels: Mapping[str, str]) -> Iterator[str]:
+    """Yield warnings about versions of the Pod Security Standards that lack common checks."""
+    for mode in ("enforce", "warn"):
+        key = f"pod-security.kubernetes.io/{mode}-version"
+        if re.fullmatch(r"v1\.(1?\d|2[0-2])", labels.get(key, "")):
+            yield _warning(f"metadata.labels[{key}]", "Pods are checked against the latest version")
 
 
 def _changes_corefile(found: ApiObject) -> bool:

@@ -17,6 +17,7 @@ Left out: the policy `Recycle`.
 
 from __future__ import annotations
 
+import re
 from collections.abc import Iterator
 
 from k8sedu.kube.api.errors import NotFoundError
@@ -44,6 +45,12 @@ VOLUME = "volume "
 LOST = ClaimEvent(
     "Warning", "ClaimLost", "Bound claim has lost its PersistentVolume. Data on the volume is lost!"
 )
+ASKED = (
+    "volume.beta.kubernetes.io/storage-provisioner",
+    "volume.kubernetes.io/storage-provisioner",
+)
+TEMPORARY = "/tmp/.+"
+"""The folders that the controller deletes itself."""
 NO_DELETER = (
     'error getting deleter volume plugin for volume "{}": no deletable volume plugin matched'
 )
@@ -190,6 +197,14 @@ class PersistentVolumeController:
             yield from self._bind(claim, volume, volume.volume, now_ms)
         elif volume.event is not None:
             self._record_event(claim, volume.event, now_ms)
+            if volume.asks is not None:
+                self._ask(volume.claim, volume.asks.provisioner)
+
+    def _ask(self, claim: PersistentVolumeClaim, provisioner: str) -> None:
+        """Name the provisioner in the annotations of a claim that has to wait for it."""
+        notes = {**claim.metadata.annotations, **dict.fromkeys(ASKED, provisioner)}
+        if notes != claim.metadata.annotations:
+            self.server.update(claim.evolve(metadata=claim.metadata.evolve(annotations=notes)))
 
     def _bind(
         self, claim: PersistentVolumeClaim, synced: Synced, volume: PersistentVolume, now_ms: int
@@ -240,8 +255,7 @@ class PersistentVolumeController:
 
     def _delete(self, volume: PersistentVolume, now_ms: int) -> Iterator[str]:
         """Delete a volume and its disk, as its provisioner would, once no node uses it."""
-        if PROVISIONED_BY not in volume.metadata.annotations:
-            message = NO_DELETER.format(volume.name)
+        if message := _why_not_deleted(volume):
             self.server.update_status(
                 volume.evolve(status=volume.status.evolve(phase="Failed", message=message))
             )
@@ -279,6 +293,18 @@ class PersistentVolumeController:
     ) -> None:
         if self.events is not None:
             self.events.write(about, event.reason, event.message, type=event.type, now_ms=now_ms)
+
+
+def _why_not_deleted(volume: PersistentVolume) -> str:
+    """Return why no program can delete the storage of a volume, or ""."""
+    if PROVISIONED_BY in volume.metadata.annotations:
+        return ""
+    path = (volume.spec.extra.get("hostPath") or {}).get("path")
+    if path is None:
+        return NO_DELETER.format(volume.name)
+    if re.search(TEMPORARY, path):
+        return ""
+    return f"host_path deleter only supports {TEMPORARY} but received provided {path}"
 
 
 def _is_reserved(volume: PersistentVolume, claim: PersistentVolumeClaim | None) -> bool:

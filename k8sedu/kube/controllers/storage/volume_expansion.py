@@ -28,11 +28,16 @@ from k8sedu.kube.controllers.runtime.events import EventRecorder
 from k8sedu.kube.controllers.runtime.informers import Change, Informer
 from k8sedu.kube.controllers.runtime.loop import Loop
 from k8sedu.kube.controllers.storage.persistent_volumes import claims_of
+from k8sedu.kube.controllers.storage.provisioners import PROVISIONED_BY
 
 PENDING = "FileSystemResizePending"
 WAITS = "Waiting for user to (re-)start a pod to finish file system resize of volume on node."
 MANAGER, RESIZER, KUBELET = "volume_expand", "external-resizer", "kubelet"
 """The names in events of the controller manager, the driver's resizer and the kubelet."""
+GUESS = (
+    "this simulation assumes that the volume's driver is installed and can expand it; otherwise, a"
+    " real claim keeps its capacity"
+)
 WITHOUT_DRIVER = ("fc", "hostPath", "iscsi", "local", "nfs")
 """The types of volumes that the kubelet mounts itself, and that no resizer enlarges."""
 
@@ -104,6 +109,9 @@ class VolumeExpansionController:
             )
             if any(source in volume.spec.document() for source in WITHOUT_DRIVER):
                 return
+            # The claim of a provisioned volume already has a notice about its driver.
+            if PROVISIONED_BY not in volume.metadata.annotations:
+                self._record_event(claim, RESIZER, "Simplified", GUESS, now_ms)
             self._record_event(
                 claim,
                 RESIZER,
