@@ -134,6 +134,7 @@ def read(cls: type[ObjectT], document: Mapping[str, Any]) -> ObjectT:
 
 ORDERS: Mapping[str, tuple[str, ...]] = {
     "restartPolicy": ("Always", "OnFailure", "Never"),
+    "preemptionPolicy": ("PreemptLowerPriority", "Never"),
     "policyTypes": ("Ingress", "Egress"),
     "completionMode": ("NonIndexed", "Indexed"),
     "effect": ("NoSchedule", "PreferNoSchedule", "NoExecute"),

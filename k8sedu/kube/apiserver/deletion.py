@@ -22,13 +22,14 @@ from collections.abc import Mapping
 from typing import Any, Literal, NamedTuple, TypeAlias, TypeVar
 
 from k8sedu.kube.api.errors import ConflictError, ForbiddenError, InvalidError, unsupported
-from k8sedu.kube.api.kinds import group
+from k8sedu.kube.api.kinds import group, qualified
 from k8sedu.kube.api.objects.cluster import Namespace
 from k8sedu.kube.api.objects.meta import ApiObject, ObjectMeta
 from k8sedu.kube.api.objects.pod import Pod
 from k8sedu.kube.api.times import to_ms, to_text
 from k8sedu.kube.apiserver.bodies import same_object
-from k8sedu.kube.validation.custom_resources import DEFINITION
+from k8sedu.kube.validation.custom_resources import CLEANUP, DEFINITION
+from k8sedu.kube.validation.validation import SYSTEM_PRIORITIES
 
 ObjectT = TypeVar("ObjectT", bound=ApiObject)
 Propagation: TypeAlias = Literal["Background", "Foreground", "Orphan"]
@@ -96,10 +97,13 @@ def marked(found: ObjectT, deletion: Deletion, *, now_ms: int) -> ObjectT | None
     """Return the object marked for deletion, or None if it can be removed at once.
 
     Raises:
-        ForbiddenError: the namespace is one that every cluster needs.
+        ForbiddenError: every cluster needs this namespace or priority class.
     """
     if isinstance(found, Namespace) and found.name in IMMORTAL:
         raise ForbiddenError.of(Namespace, found.name, "this namespace may not be deleted")
+    if found.BUILT_IN == "PriorityClass" and found.name in SYSTEM_PRIORITIES:
+        why = "this is a system priority class and cannot be deleted"
+        raise ForbiddenError.of(type(found), found.name, why)
     propagation = deletion.propagation or _default_propagation(found)
     finalizers = policy_finalizers(found.metadata, propagation)
     grace = grace_s(found, deletion.grace_period_s)
@@ -220,3 +224,43 @@ def delete_objects_of(
         check_preconditions(definition, uid=uid, resource_version=resource_version)
         for cls in server.kinds.defined_by(definition.metadata.uid):
             server.delete_collection(cls, namespace="", now_ms=now_ms)
+
+
+def with_cleanup(server: Any, found: ObjectT) -> ObjectT:
+    """Return a definition with a finalizer if some of its objects still wait for their own."""
+    meta = found.metadata
+    if found.BUILT_IN != DEFINITION or CLEANUP in meta.finalizers or not _must_wait(server, found):
+        return found
+    return found.evolve(metadata=meta.evolve(finalizers=(*meta.finalizers, CLEANUP)))
+
+
+def finish_cleanup(server: Any, cls: type[ApiObject]) -> None:
+    """Release the deleted definition of a kind once its last object is gone."""
+    definition = _deleted_definition(server, cls)
+    if definition is not None and not _must_wait(server, definition):
+        others = tuple(name for name in definition.metadata.finalizers if name != CLEANUP)
+        server.update(definition.evolve(metadata=definition.metadata.evolve(finalizers=others)))
+
+
+def check_defined(server: Any, new: ApiObject) -> None:
+    """Check that the kind of a new object is not about to disappear.
+
+    Raises:
+        ForbiddenError: its definition is being deleted.
+    """
+    if _deleted_definition(server, type(new)) is not None:
+        why = "create not allowed while custom resource definition is terminating"
+        raise ForbiddenError.of(type(new), new.name, why)
+
+
+def _must_wait(server: Any, definition: ApiObject) -> bool:
+    kinds = server.kinds.defined_by(definition.metadata.uid)
+    return any(
+        item.metadata.deletion_timestamp for cls in kinds for item in server.storage.all(cls)
+    )
+
+
+def _deleted_definition(server: Any, cls: type[ApiObject]) -> ApiObject | None:
+    kind = server.kinds.of("apiextensions.k8s.io/v1", DEFINITION) if cls.IS_CUSTOM else None
+    found: ApiObject | None = server.storage.get(kind, "", qualified(cls)) if kind else None
+    return found if found is not None and found.metadata.deletion_timestamp else None

@@ -42,7 +42,7 @@ from k8sedu.kube.api.objects.meta import ApiObject, ObjectMeta
 from k8sedu.kube.api.objects.pod import Pod
 from k8sedu.kube.api.objects.service import Service
 from k8sedu.kube.api.patches import PATCHES
-from k8sedu.kube.apiserver import admission
+from k8sedu.kube.apiserver import admission, deletion
 from k8sedu.kube.apiserver.bodies import read, refuse, same_object, taken
 from k8sedu.kube.apiserver.capacity import CapacityCheck
 from k8sedu.kube.apiserver.deletion import (
@@ -512,7 +512,8 @@ class ApiServer:
         check_preconditions(old, uid=uid, resource_version=resource_version)
         if self.policy is not None:
             self.policy(self, "DELETE", None, old)
-        new = marked(old, Deletion(propagation, grace_period_s), now_ms=now_ms)
+        held = deletion.with_cleanup(self, old)
+        new = marked(held, Deletion(propagation, grace_period_s), now_ms=now_ms)
         if new is None:
             return self._remove(old, old)
         stored = self.storage.replace(old, new) if new is not old else old
@@ -554,6 +555,7 @@ class ApiServer:
         if isinstance(old, Service):
             self.addresses.take_back(old)
         self._define_kinds(type(old))
+        deletion.finish_cleanup(self, type(old))
         return with_version(last, revision)
 
     # -- binding -----------------------------------------------------------------------------------

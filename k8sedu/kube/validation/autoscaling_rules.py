@@ -28,7 +28,7 @@ def autoscaler_problems(found: ApiObject) -> Problems:
     """Yield the errors in an autoscaler.
 
     >>> spec = {
-    ...     "scaleTargetRef": {"kind": "Deployment", "name": "web"},
+    ...     "scaleTargetRef": {"apiVersion": "apps/v1", "kind": "Deployment", "name": "web"},
     ...     "minReplicas": 10,
     ...     "maxReplicas": 2,
     ... }
@@ -49,6 +49,10 @@ def autoscaler_problems(found: ApiObject) -> Problems:
     for name, value in (("kind", spec.scale_target_ref.kind), ("name", spec.scale_target_ref.name)):
         if not value:
             yield required(f"spec.scaleTargetRef.{name}")
+    target = spec.scale_target_ref
+    if target.kind != "ReplicationController" and "/" not in target.api_version:
+        why = "apiVersion must specify API group"
+        yield invalid("spec.scaleTargetRef.apiVersion", target.api_version, why)
     for place, metric in enumerate(spec.metrics):
         yield from _metric(metric, f"spec.metrics[{place}]")
     if spec.behavior is not None:

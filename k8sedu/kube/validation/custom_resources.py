@@ -32,6 +32,8 @@ TYPES: Mapping[str, tuple[type, ...]] = {
     "object": (dict,),
 }
 DEFINITION = "CustomResourceDefinition"
+CLEANUP = "customresourcecleanup.apiextensions.k8s.io"
+"""The finalizer that keeps a definition until its last object is gone."""
 KNOWN = frozenset(("apiVersion", "kind", "metadata"))
 
 

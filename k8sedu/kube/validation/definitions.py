@@ -16,8 +16,9 @@ import re
 from collections.abc import Iterator, Mapping, Sequence
 from typing import Any
 
-from k8sedu.kube.api.errors import Problem, forbidden, invalid, required, unsupported
+from k8sedu.kube.api.errors import IMMUTABLE, Problem, forbidden, invalid, required, unsupported
 from k8sedu.kube.api.names import service_problem, subdomain_problem
+from k8sedu.kube.api.objects.meta import ApiObject
 from k8sedu.kube.validation.custom_resources import KNOWN, TYPES, problems
 from k8sedu.kube.validation.patterns import PatternError, compiled
 
@@ -314,3 +315,23 @@ def _refused(schema: Document, field: str) -> Iterator[Problem]:
         except PatternError as error:
             why = f"must be a valid regular expression, but isn't: {error}"
             yield invalid(f"{field}.pattern", pattern, why)
+
+
+def definition_update_problems(found: ApiObject, old: ApiObject) -> Iterator[Problem]:
+    """Yield the changes to a definition that would make its stored objects unreadable."""
+    new = found.document()
+    spec = new.get("spec") or {}
+    before = old.document()["spec"]
+    if spec.get("scope") != before["scope"]:
+        yield invalid("spec.scope", spec.get("scope"), IMMUTABLE)
+    if (kind := spec.get("names", {}).get("kind")) != before["names"]["kind"]:
+        yield invalid("spec.names.kind", kind, IMMUTABLE)
+    versions = {version.get("name") for version in spec.get("versions") or ()}
+    for place, name in enumerate((new.get("status") or {}).get("storedVersions") or ()):
+        if name not in versions:
+            why = (
+                f"missing from spec.versions; {name} was previously a storage version, and must"
+                " remain in spec.versions until a storage migration ensures no data remains"
+                f" persisted in {name} and removes {name} from status.storedVersions"
+            )
+            yield invalid(f"status.storedVersions[{place}]", name, why)

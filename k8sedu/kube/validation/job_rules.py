@@ -49,7 +49,7 @@ def _selector(job: Job) -> Problems:
         return
     if not job.metadata.uid:  # the server has not generated them yet
         return
-    labels = dict(spec.template.metadata.labels)
+    labels = dict(sorted(spec.template.metadata.labels.items()))
     own = generated_labels(job)
     for key, value in own.items():
         if labels.get(key, value) != value:

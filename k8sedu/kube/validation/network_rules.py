@@ -59,6 +59,11 @@ def ingress_problems(found: ApiObject) -> Problems:
             yield from _host(rule["host"], f"spec.rules[{place}].host")
         if rule.get("http") is not None:
             yield from _paths(rule["http"].get("paths") or (), f"spec.rules[{place}].http.paths")
+    yield from _class_name(cast(Ingress, found))
+
+
+def _class_name(found: Ingress) -> Problems:
+    spec = found.spec
     if spec.ingress_class_name is not None and (
         problem := names.subdomain_problem(spec.ingress_class_name)
     ):
@@ -77,6 +82,9 @@ def ingress_class_problems(found: ApiObject) -> Problems:
     elif "/" not in controller.strip("/"):
         why = 'must be a domain-prefixed path (such as "acme.io/foo")'
         yield invalid("spec.controller", controller, why)
+    parameters = (found.document().get("spec") or {}).get("parameters") or {}
+    if parameters.get("scope") == "Namespace" and not parameters.get("namespace"):
+        yield required("spec.parameters.namespace", "`parameters.scope` is set to 'Namespace'")
 
 
 def ingress_class_update_problems(found: ApiObject, old: ApiObject) -> Problems:
@@ -220,3 +228,20 @@ def _block(found: IpBlock, field: str) -> Problems:
             part.version != whole.version or part == whole or not part.subnet_of(whole)
         ):
             yield invalid(f"{field}.except[{place}]", text, "must be a strict subset of `cidr`")
+
+
+def policy_warnings(found: NetworkPolicy) -> Iterator[str]:
+    """Yield warnings about blocks such as `10.0.0.1/8`, which look like a single address."""
+    spec = found.spec
+    sides = {f"ingress[{place}].from": rule.from_ for place, rule in enumerate(spec.ingress)}
+    sides |= {f"egress[{place}].to": rule.to for place, rule in enumerate(spec.egress)}
+    for side, peers in sides.items():
+        for place, peer in enumerate(peers):
+            cidr = peer.ip_block.cidr if peer.ip_block else ""
+            block = network_of(cidr)
+            address = cidr.partition("/")[0]
+            if block is not None and block.version == 4 and address != str(block.network_address):
+                yield (
+                    f'spec.{side}[{place}].ipBlock.cidr: CIDR value "{cidr}" is ambiguous in this'
+                    f' context (should be "{block}" or "{address}/32"?)'
+                )

@@ -36,6 +36,8 @@ WHOLE_NUMBER = re.compile("0|[1-9][0-9]{0,9}|-[0-9]{1,20}")
 SYSCTL = re.compile(r"([a-z0-9]([-_a-z0-9]*[a-z0-9])?[\./])*[a-z0-9]([-_a-z0-9]*[a-z0-9])?")
 """The names of kernel parameters."""
 LONGEST_SYSCTL = 253
+RESIZE_POLICIES = ("NotRequired", "RestartContainer")
+SYSTEMS = ("linux", "windows")
 MESSAGE_POLICIES = ("File", "FallbackToLogsOnError")
 
 
@@ -109,6 +111,7 @@ def _pod_spec(spec: PodSpec, field: str) -> Problems:
             yield from variable_problems(container, where)
             yield from mount_problems(container, volumes, f"{where}.volumeMounts")
             yield from health_problems(container, where, is_init=part == "initContainers")
+            yield from _sleeps(container, spec.termination_grace_period_seconds, where)
             if container.name in taken:
                 yield duplicate(f"{where}.name", container.name)
             taken[container.name] = where
@@ -144,6 +147,8 @@ def _pod_spec(spec: PodSpec, field: str) -> Problems:
 
 def _names(spec: PodSpec, field: str) -> Problems:
     """Check the names of the Pod's host, and of the objects that the Pod refers to."""
+    if (system := (shallow(spec).get("os") or {}).get("name")) and system not in SYSTEMS:
+        yield unsupported(f"{field}.os", system, SYSTEMS)
     for part, name, problem_of in (
         ("serviceAccountName", spec.service_account_name, names.subdomain_problem),
         ("nodeName", spec.node_name, names.subdomain_problem),
@@ -190,9 +195,22 @@ def _container(container: Container, field: str) -> Problems:
         )
     if (policy := container.termination_message_policy) and policy not in MESSAGE_POLICIES:
         yield unsupported(f"{field}.terminationMessagePolicy", policy, MESSAGE_POLICIES)
+    for rule in shallow(container).get("resizePolicy") or ():
+        if rule.get("restartPolicy") not in (None, *RESIZE_POLICIES):
+            yield unsupported(f"{field}.resizePolicy", rule["restartPolicy"], RESIZE_POLICIES)
     yield from _ports(container, f"{field}.ports")
     yield from context_problems(container.security_context or {}, f"{field}.securityContext")
     yield from container_problems(container.resources, f"{field}.resources")
+
+
+def _sleeps(container: Container, grace_s: int, field: str) -> Problems:
+    """Check that no hook sleeps for longer than the grace period."""
+    for hook in ("postStart", "preStop"):
+        handler = (container.lifecycle or {}).get(hook) or {}
+        seconds = (handler.get("sleep") or {}).get("seconds")
+        if isinstance(seconds, int) and not 0 <= seconds <= grace_s:
+            why = f"must be non-negative and less than terminationGracePeriodSeconds ({grace_s})"
+            yield invalid(f"{field}.lifecycle.{hook}.sleep", seconds, why)
 
 
 def _ports(container: Container, field: str) -> Problems:
@@ -253,6 +271,8 @@ def _constraints(spec: PodSpec, field: str) -> Problems:
             yield invalid(f"{where}.maxSkew", constraint.max_skew, "must be greater than zero")
         if not constraint.topology_key:
             yield required(f"{where}.topologyKey", "can not be empty")
+        if not constraint.gives("when_unsatisfiable"):
+            yield unsupported(f"{where}.whenUnsatisfiable", "", ("DoNotSchedule", "ScheduleAnyway"))
         if constraint.min_domains is not None and constraint.min_domains <= 0:
             yield invalid(
                 f"{where}.minDomains", constraint.min_domains, "must be greater than zero"

@@ -1,4 +1,4 @@
-"""Warnings of the API server about a valid Pod or Service, such as a deprecated node label or a
+"""Warnings of the API server about a valid object, such as a deprecated node label or a
 fraction of a byte.
 
 `memory: 512m` is half a byte, a spread constraint without a selector counts no Pods, and nodes lost
@@ -12,20 +12,26 @@ secrets, seccomp).
 
 from __future__ import annotations
 
+import base64
 from collections.abc import Iterable, Iterator, Mapping
 
 from k8sedu.kube.api.kinds import WITH_TEMPLATE
 from k8sedu.kube.api.objects import (
     ApiObject,
     CronJob,
+    PersistentVolume,
+    PersistentVolumeClaim,
     Pod,
     PodSpec,
+    Secret,
     Service,
 )
 from k8sedu.kube.api.objects.affinity import Affinity, NodeSelectorTerm, PodAffinity
 from k8sedu.kube.api.objects.pod import EnvVar
+from k8sedu.kube.api.objects.service import Ingress, NetworkPolicy
 from k8sedu.kube.api.quantity import NANO, Quantity
 from k8sedu.kube.validation.affinity_rules import PREFERRED, REQUIRED
+from k8sedu.kube.validation.network_rules import CLASS_ANNOTATION, policy_warnings
 from k8sedu.kube.validation.service_rules import service_warnings
 
 DEPRECATED: Mapping[str, str] = {
@@ -47,12 +53,18 @@ DEPRECATED: Mapping[str, str] = {
     "node-role.kubernetes.io/master": 'use "node-role.kubernetes.io/control-plane" instead',
 }
 """Deprecated node label → the warning about it."""
+RECYCLE = (
+    "spec.persistentVolumeReclaimPolicy: The Recycle reclaim policy is deprecated. Instead, the"
+    " recommended approach is to use dynamic provisioning."
+)
+OLD_CLASS = (
+    f"annotation \"{CLASS_ANNOTATION}\" is deprecated, please use 'spec.ingressClassName' instead"
+)
 NO_SELECTOR = "a null labelSelector results in matching no pod"
 
 
 def warnings_of(found: ApiObject) -> list[str]:
-    """Return the warnings that kubectl prints when a Pod, or a workload with a Pod template, is
-    created.
+    """Return the warnings that kubectl prints when an object is written.
 
     >>> asked = {"containers": [{"name": "c", "resources": {"requests": {"memory": "512m"}}}]}
     >>> warnings_of(Pod.of({"metadata": {"name": "p"}, "spec": asked}))
@@ -70,7 +82,35 @@ def warnings_of(found: ApiObject) -> list[str]:
             )
         )
     template = found.spec.template if isinstance(found, WITH_TEMPLATE) else None
-    return list(_of_spec(template.spec, "spec.template.spec")) if template else []
+    return (
+        list(_of_spec(template.spec, "spec.template.spec")) if template else list(_of_other(found))
+    )
+
+
+def _of_other(found: ApiObject) -> Iterator[str]:
+    """Yield the warnings about an object without a Pod template."""
+    if isinstance(found, NetworkPolicy):
+        yield from policy_warnings(found)
+    elif isinstance(found, PersistentVolumeClaim):
+        yield from _of_amounts(found.spec.resources.requests, "spec.resources.requests")
+    elif isinstance(found, PersistentVolume):
+        if found.spec.persistent_volume_reclaim_policy == "Recycle":
+            yield RECYCLE
+    elif isinstance(found, Ingress):
+        if CLASS_ANNOTATION in found.metadata.annotations and found.spec.ingress_class_name is None:
+            yield OLD_CLASS
+    elif isinstance(found, Secret) and found.type == "kubernetes.io/tls" and not _has_pem(found):
+        yield "tls: failed to find any PEM data in certificate input"
+
+
+def _has_pem(secret: Secret) -> bool:
+    try:
+        text = secret.string_data.get("tls.crt") or base64.b64decode(
+            secret.data.get("tls.crt", "")
+        ).decode("latin-1")
+    except ValueError:
+        return False
+    return "-----BEGIN " in text
 
 
 def _of_spec(spec: PodSpec, field: str) -> Iterator[str]:
@@ -159,7 +199,7 @@ def _of_pod_terms(found: PodAffinity | None, field: str) -> Iterator[str]:
 
 
 def _of_amounts(amounts: Mapping[str, Quantity], field: str) -> Iterator[str]:
-    for name in ("memory", "ephemeral-storage"):
+    for name in ("memory", "ephemeral-storage", "storage"):
         if name in amounts and amounts[name].nano % NANO:
             yield (
                 f'{field}[{name}]: fractional byte value "{amounts[name]}" is invalid, must be an'

@@ -269,6 +269,10 @@ def _limited(item: LimitRangeItem, field: str) -> Problems:
         for part in ("max", "min", "default", "default_request"):
             for name in getattr(item, part):
                 yield from _container_name(name, f"{field}.{ON_THE_WIRE.get(part, part)}[{name}]")
+    elif item.type not in {"", "PersistentVolumeClaim"} and "/" not in item.type:
+        yield invalid(
+            f"{field}.type", item.type, "must be a standard limit type or fully qualified"
+        )
     elif item.type == "PersistentVolumeClaim" and "storage" not in {*item.min, *item.max}:
         why = "either minimum or maximum storage value is required, but neither was provided"
         yield required(f"{field}.limits", why)

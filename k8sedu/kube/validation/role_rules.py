@@ -22,6 +22,10 @@ SUBJECTS = ("ServiceAccount", "User", "Group")
 
 def role_problems(found: ApiObject) -> Problems:
     """Yield the errors in a Role or ClusterRole."""
+    aggregation = found.document().get("aggregationRule")
+    if aggregation is not None and not aggregation.get("clusterRoleSelectors"):
+        why = "at least one clusterRoleSelector required if aggregationRule is non-nil"
+        yield required("aggregationRule.clusterRoleSelectors", why)
     for place, rule in enumerate(found.document().get("rules") or ()):
         where = f"rules[{place}]"
         if not rule.get("verbs"):

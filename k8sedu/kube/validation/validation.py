@@ -56,7 +56,7 @@ from k8sedu.kube.validation.affinity_rules import selector_problems
 from k8sedu.kube.validation.autoscaling_rules import autoscaler_problems
 from k8sedu.kube.validation.certificate_rules import request_problems
 from k8sedu.kube.validation.config_rules import config_problems, fixed_problems, secret_problems
-from k8sedu.kube.validation.definitions import definition_problems
+from k8sedu.kube.validation.definitions import definition_problems, definition_update_problems
 from k8sedu.kube.validation.endpoint_rules import (
     endpoints_problems,
     slice_problems,
@@ -110,7 +110,6 @@ from k8sedu.kube.validation.template_rules import template_problems
 ONLY_AT_CREATION = (
     "spec.volumeClaimTemplates",
     f"annotations.{CLASS_ANNOTATION}",
-    "spec.template.metadata.labels[",
 )
 """The fields whose errors do not prevent an update."""
 
@@ -171,7 +170,7 @@ def _metadata(found: ApiObject) -> Problems:
             yield invalid(f"metadata.finalizers[{place}]", finalizer, NO_FINALIZER)
 
 
-FINALIZERS = frozenset(("kubernetes", "orphan", "foregroundDeletion"))
+FINALIZERS = frozenset(("kubernetes", "orphan", "foregroundDeletion", custom_resources.CLEANUP))
 """The finalizers without a domain."""
 NO_FINALIZER = "name is neither a standard finalizer name nor is it fully qualified"
 NAMES: dict[str, Callable[[str], str]] = {
@@ -560,5 +559,6 @@ UPDATES_BY_NAME: dict[str, Callable[[ApiObject, ApiObject], Problems]] = {
     "RoleBinding": binding_update_problems,
     "ClusterRoleBinding": binding_update_problems,
     "IngressClass": ingress_class_update_problems,
+    custom_resources.DEFINITION: definition_update_problems,
 }
 """Name of a kind without its own class → the checks of an update."""

@@ -145,7 +145,9 @@ def _file(item: Mapping[str, Any], field: str) -> Problems:
 def _downward_file(item: Mapping[str, Any], field: str) -> Problems:
     yield from _file(item, field)
     if item.get("fieldRef"):
-        yield from _reference("fieldRef", item["fieldRef"], f"{field}.fieldRef", FILE_FIELDS)
+        yield from _field_path(
+            item["fieldRef"].get("fieldPath"), f"{field}.fieldRef.fieldPath", FILE_FIELDS
+        )
     elif reference := item.get("resourceFieldRef"):
         if not reference.get("containerName"):
             yield required(f"{field}.resourceFieldRef.containerName")
@@ -234,21 +236,18 @@ def _value_from(found: Mapping[str, Any], field: str, *, has_value: bool) -> Pro
         yield invalid(field, "", "may not have more than one field specified at a time")
 
 
-def _reference(
-    kind: str, found: Mapping[str, Any], field: str, paths: tuple[str, ...] = VARIABLE_FIELDS
-) -> Problems:
+def _field_path(path: str | None, field: str, allowed: tuple[str, ...]) -> Problems:
+    if not path:
+        yield required(field)
+    elif not FIELDS.fullmatch(path):
+        yield invalid(field, path, f"error converting fieldPath: field label not supported: {path}")
+    elif "[" not in path and path not in {*allowed, "spec.host"}:
+        yield unsupported(field, path, allowed)
+
+
+def _reference(kind: str, found: Mapping[str, Any], field: str) -> Problems:
     if kind == "fieldRef":
-        path = found.get("fieldPath")
-        if not path:
-            yield required(f"{field}.fieldPath")
-        elif not FIELDS.fullmatch(path):
-            yield invalid(
-                f"{field}.fieldPath",
-                path,
-                f"error converting fieldPath: field label not supported: {path}",
-            )
-        elif "[" not in path and path not in {*paths, "spec.host"}:
-            yield unsupported(f"{field}.fieldPath", path, paths)
+        yield from _field_path(found.get("fieldPath"), f"{field}.fieldPath", VARIABLE_FIELDS)
     elif kind == "resourceFieldRef":
         if not found.get("resource"):
             yield required(f"{field}.resource")

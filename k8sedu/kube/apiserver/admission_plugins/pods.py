@@ -66,7 +66,8 @@ def with_account(known: Lookup, pod: Pod) -> Pod:
             f'error looking up service account {pod.namespace}/{name}: serviceaccount "{name}" not'
             " found"
         )
-        raise ForbiddenError.of(Pod, pod.name, why)
+        # A real server has not generated the name yet, so all attempts share one event.
+        raise ForbiddenError.of(Pod, pod.metadata.generate_name or pod.name, why)
     spec = spec.evolve(service_account_name=name, service_account=name)
     if account.image_pull_secrets and not spec.image_pull_secrets:
         spec = spec.evolve(image_pull_secrets=account.image_pull_secrets)

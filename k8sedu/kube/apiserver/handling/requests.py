@@ -5,6 +5,7 @@ Source: kubernetes, staging/src/k8s.io/apiserver/pkg/endpoints/request/requestin
 
 from __future__ import annotations
 
+import re
 from collections.abc import Mapping
 from typing import Any, NamedTuple
 
@@ -67,6 +68,12 @@ class ApiRequest(NamedTuple):
         path = f"{resource.name}/{subresource}" if subresource else resource.name
         if resource.kind == "Namespace":  # a role in a namespace applies to the namespace itself
             namespace = name
+        if not name and self.verb in {"list", "watch"} and resource.cls.IS_STORED:
+            # This is how `kubectl wait` follows an object that a role names in `resourceNames`.
+            only = re.fullmatch(
+                r"metadata\.name==?([\w.:-]+)", self.options.get("fieldSelector") or ""
+            )
+            name = only[1] if only else ""
         return Attributes(self.verb, resource.group, path, namespace, name)
 
     def has_flag(self, name: str) -> bool:

@@ -39,6 +39,7 @@ from k8sedu.kube.apiserver.cel import NoCelError
 from k8sedu.kube.apiserver.crd_rules import RULES, broken_rules, with_unchecked, wrong_rules
 from k8sedu.kube.apiserver.deletion import (
     GARBAGE_FINALIZERS,
+    check_defined,
     delete_objects_of,
     requested_propagation,
 )
@@ -205,6 +206,7 @@ class Write:
             refuse(object_of(document, self.place.resource), list(definition_problems(document)))
         new = object_of(document, self.place.resource)
         self.guard(document)
+        check_defined(self.server, new)
         self._check_policy(new, document)
         self._check_rules(new, document, None)
         self._warn(new)
@@ -323,6 +325,8 @@ class Write:
                 "status": new.get("status", {}),
             }
         rest = {name: value for name, value in new.items() if name != "status"}
+        if resource.cls.BUILT_IN == "CertificateSigningRequest" and "spec" in old:
+            rest["spec"] = old["spec"]  # the server ignores changes to what was requested
         return rest | ({"status": old["status"]} if "status" in old else {})
 
     @property

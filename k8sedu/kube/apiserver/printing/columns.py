@@ -272,7 +272,7 @@ COLUMNS: Mapping[str, tuple[Column, ...]] = {
         Column(
             "CAPACITY",
             lambda found, _: (
-                found.status.capacity.get("storage", "") if found.spec.volume_name else ""
+                found.status.capacity.get("storage", "0") if found.spec.volume_name else ""
             ),
         ),
         Column(

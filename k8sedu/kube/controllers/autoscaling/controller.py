@@ -151,7 +151,7 @@ class HorizontalPodAutoscalerController:
         cls = SPOKEN.get(target.kind.lower())
         if (
             cls is None
-            or target.kind != cls.KIND
+            or target.kind not in {cls.KIND, cls.KIND.lower()}
             or group(cls) != target.api_version.rpartition("/")[0]
         ):
             raise NotFoundError(_no_match(target))

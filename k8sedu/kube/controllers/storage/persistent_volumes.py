@@ -97,7 +97,7 @@ class PersistentVolumeController:
         self.server, self.events = server, events
         self.makers: dict[str, EventRecorder] = {}
         self.claims, self.volumes = (
-            Informer(server, PersistentVolumeClaim),
+            Informer(server, PersistentVolumeClaim, indexes={"volume": lambda claim: [claim.spec.volume_name]}),
             Informer(server, PersistentVolume),
         )
         self.classes, self.drivers = Informer(server, StorageClass), Informer(server, CSINode)
@@ -150,6 +150,8 @@ class PersistentVolumeController:
             self.loop.queue.add(VOLUME + item.name)
             if item.spec.claim_ref is not None:
                 self.loop.queue.add(f"{item.spec.claim_ref.namespace}/{item.spec.claim_ref.name}")
+                for claim in self.claims.cache.by("volume", item.name):
+                    self.loop.queue.add(claim.key)
 
     def sync(self, key: str, now_ms: int) -> Iterator[str]:
         """Sync one claim or one volume."""
