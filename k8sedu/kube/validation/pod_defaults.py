@@ -111,6 +111,9 @@ def _container(container: Document, *, host_network: bool) -> None:
     for name in ("livenessProbe", "readinessProbe", "startupProbe"):
         if name in container:
             _probe(container[name])
+    for hook in (container.get("lifecycle") or {}).values():
+        if isinstance(hook, Mapping) and hook.get("httpGet"):
+            fill_constants(hook["httpGet"], HttpGet)
 
 
 def _tag(image: str) -> str:

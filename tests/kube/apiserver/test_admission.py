@@ -24,7 +24,7 @@ def test_the_order_is_the_real_one() -> None:
     """
     names = [plugin.name for plugin in PLUGINS]
     assert names[:3] == ["NamespaceLifecycle", "LimitRanger", "ServiceAccount"]
-    assert names[-2:] == ["RuntimeClass", "ResourceQuota"]
+    assert names[-3:] == ["RuntimeClass", "DefaultIngressClass", "ResourceQuota"]
 
 
 KNOWN = Objects(

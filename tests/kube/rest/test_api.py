@@ -209,7 +209,7 @@ def test_an_old_version_is_the_same_object(ask: Client) -> None:
     """An autoscaler written in version 1 can be read in version 2, and vice versa."""
     spec = {
         "maxReplicas": 9,
-        "scaleTargetRef": {"kind": "Deployment", "name": "web"},
+        "scaleTargetRef": {"apiVersion": "apps/v1", "kind": "Deployment", "name": "web"},
         "targetCPUUtilizationPercentage": 80,
     }
     place = "namespaces/default/horizontalpodautoscalers"

@@ -18,7 +18,11 @@ CPU = {
 
 def problems(**spec: Any) -> list[str]:
     """Return the invalid fields."""
-    said = {"scaleTargetRef": {"kind": "Deployment", "name": "web"}, "maxReplicas": 10, **spec}
+    said = {
+        "scaleTargetRef": {"apiVersion": "apps/v1", "kind": "Deployment", "name": "web"},
+        "maxReplicas": 10,
+        **spec,
+    }
     found = with_defaults(HorizontalPodAutoscaler.of({"metadata": {"name": "web"}, "spec": said}))
     return [problem.field for problem in autoscaler_problems(found)]
 

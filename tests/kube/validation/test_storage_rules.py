@@ -50,7 +50,7 @@ CASES: dict[str, tuple[str, dict[str, Any], list[str]]] = {
     ),
     "a disk of no node": (
         "pv",
-        {"spec": VOLUME | {"local": {"path": "/mnt"}}},
+        {"spec": VOLUME | {"hostPath": None, "local": {"path": "/mnt"}}},
         ["spec.nodeAffinity: Required value: Local volume requires node affinity"],
     ),
     "a class": ("sc", {"provisioner": "rancher.io/local-path"}, []),

@@ -97,7 +97,11 @@ class PersistentVolumeController:
         self.server, self.events = server, events
         self.makers: dict[str, EventRecorder] = {}
         self.claims, self.volumes = (
-            Informer(server, PersistentVolumeClaim, indexes={"volume": lambda claim: [claim.spec.volume_name]}),
+            Informer(
+                server,
+                PersistentVolumeClaim,
+                indexes={"volume": lambda claim: [claim.spec.volume_name]},
+            ),
             Informer(server, PersistentVolume),
         )
         self.classes, self.drivers = Informer(server, StorageClass), Informer(server, CSINode)
