@@ -138,9 +138,14 @@ def qos_class(spec: PodSpec) -> Literal["Guaranteed", "Burstable", "BestEffort"]
     """Return the QoS class of a Pod, which affects the order of evictions when a node runs short of
     resources: Guaranteed if requests equal limits, BestEffort if there are none.
 
+    >>> qos_class(PodSpec.of({"resources": {"limits": {"cpu": "200m", "memory": "60Mi"}}}))
+    'Guaranteed'
+
     Source: kubernetes, pkg/apis/core/helper/qos/qos.go; only cpu and memory count.
     """
     containers = [container.resources for container in (*spec.containers, *spec.init_containers)]
+    if spec.resources is not None and (spec.resources.requests or spec.resources.limits):
+        containers = [spec.resources]
     asked = {
         (part, name)
         for container in containers

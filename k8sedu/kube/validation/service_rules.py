@@ -55,7 +55,7 @@ def service_problems(found: ApiObject) -> Problems:
 
 
 def _outside_addresses(spec: ServiceSpec) -> Problems:
-    """Yield the errors in external IPs, load balancer source ranges and the timeout of session
+    """Yield the errors in external IPs, load balancer settings and the timeout of session
     affinity.
     """
     for place, ip in enumerate(spec.external_ips):
@@ -64,6 +64,12 @@ def _outside_addresses(spec: ServiceSpec) -> Problems:
         yield forbidden(
             "spec.LoadBalancerSourceRanges", "may only be used when `type` is 'LoadBalancer'"
         )
+    for name, value in (
+        ("allocateLoadBalancerNodePorts", spec.allocate_load_balancer_node_ports),
+        ("loadBalancerClass", spec.load_balancer_class),
+    ):
+        if value is not None and spec.type != "LoadBalancer":
+            yield forbidden(f"spec.{name}", "may only be used when `type` is 'LoadBalancer'")
     for place, text in enumerate(map(str.strip, spec.load_balancer_source_ranges)):
         if network_of(text) is None:
             yield invalid(f"spec.LoadBalancerSourceRanges[{place}]", text, CIDR)

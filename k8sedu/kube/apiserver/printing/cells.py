@@ -138,7 +138,7 @@ def endpoints(found: Endpoints, _: int) -> str:
         for port in part.get("ports") or (None,)
         for address in part.get("addresses") or ()
     )
-    return listed(endpoint, NONE)
+    return listed(endpoint, "" if found.subsets else NONE)
 
 
 def slice_endpoints(found: EndpointSlice, _: int) -> str:
