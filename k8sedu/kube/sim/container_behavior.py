@@ -130,6 +130,8 @@ def _usual_of(pod: Pod, container: Container, settings: Settings) -> Behavior | 
     own = None if is_debugger else behavior_of(container)
     if not settings.system_objects:
         return own if is_debugger else own or greeting(container)
+    if own is not None and _waits_for_input(container, own):
+        return own._replace(command=("sleep", "infinity"))
     if error := entrypoint_error(container):
         return Behavior(runs=(Run(0, 127),), prints=((0, error),))
     if errors := failed_start(pod, container):
@@ -143,6 +145,11 @@ def _usual_of(pod: Pod, container: Container, settings: Settings) -> Behavior | 
     if own is not None and own.answers:
         own = own._replace(error_status=own.error_status if own.command or own.port else 404)
     return own
+
+
+def _waits_for_input(container: Container, behavior: Behavior) -> bool:
+    """Return whether a container is kept alive by a `cat` whose terminal never closes."""
+    return behavior.command in {("cat",), ("/bin/cat",)} and bool(container.document().get("tty"))
 
 
 def _hanging(container: Container, lines: tuple[str, ...]) -> Behavior:

@@ -27,7 +27,9 @@ from k8sedu.kube.kubelet.registry import (
 from k8sedu.kube.kubelet.shell.programs import PROGRAMS
 
 HOOK = "helm.sh/hook"
-ENDLESS = re.compile(r"\b(httpd|crond)\b[^;&|\n]* -v*f[^&]*$|^watch |^ping [^-]\S*$")
+ENDLESS = re.compile(
+    r"\b(httpd|crond)\b[^;&|\n]* -v*f[^&]*$|^(watch |nc -l|top( -b)?$|ping [^-]\S*$)"
+)
 """Matches the commands of BusyBox that never end by themselves."""
 PLAIN = {*SYSTEMS, *PROGRAMS, "coredns", "kube-proxy", "metrics-server", "pause"}
 """Images without a simulated server about which there is nothing to guess."""
@@ -93,8 +95,9 @@ def _program_guess(container: Container, behavior: Behavior) -> str:
     if behavior.command or is_plain:
         return ""
     about = f'the image "{container.image}"'
-    if container.command:
-        about = f'"{container.command[0]}" in {about}'
+    words = container.command or (container.args if knows_image(container.image) else ())
+    if words:
+        about = f'"{words[0]}" in {about}'
     ends_ms = behavior.runs[0].ends_after_ms
     if ends_ms is not None:
         return f"does not know {about}, and assumes that it succeeds after {ends_ms / 1000:g} s"

@@ -60,6 +60,7 @@ def doubts(pod: Pod, container: Container) -> Iterator[str]:
     yield from _about_input(container)
     yield from _about_usage(pod, container)
     yield from _about_hosts(container)
+    yield from _about_script_ports(container)
     is_server = software(container.image) in SERVERS - {"pause"} and not container.command
     is_server = is_server and not is_rebuilt(container.image)
     yield from _about_memory(container, is_server=is_server)
@@ -113,6 +114,16 @@ def _about_usage(pod: Pod, container: Container) -> Iterator[str]:
         yield "does not measure the memory of this command; above its limit, it would be OOMKilled"
     if has_size or "ephemeral-storage" in limits:
         yield "does not measure the files of this command; above a limit, the Pod would be evicted"
+
+
+def _about_script_ports(container: Container) -> Iterator[str]:
+    """Yield a guess if a probe connects to a port that a BusyBox server is not given."""
+    script = " ".join((*container.command, *container.args))
+    given = re.findall(r"\b(?:httpd|nc) [^;&|]*?-[a-z]*p ?(\d+)\b", script)
+    for probe in (container.startup_probe, container.readiness_probe, container.liveness_probe):
+        port = probe.tcp_socket.port if probe and probe.tcp_socket else None
+        if given and isinstance(port, int) and str(port) not in given:
+            yield f"may let a probe reach port {port}, although the command names port {given[0]}"
 
 
 def _about_hosts(container: Container) -> Iterator[str]:
