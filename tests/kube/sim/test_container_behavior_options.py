@@ -39,7 +39,7 @@ def test_every_program_reports_an_option_that_it_does_not_know(program: str) -> 
         ("echo a | awk -v n=1 '{print n}'", 'ignores -v in "awk"'),
         ("mkdir -v /tmp/a", 'ignores -v in "mkdir"'),
         ("tar -czf /tmp/a.tgz /data", 'ignores -z in "tar"'),
-        ("[ -w /etc/hosts ]", "does not check file permissions"),
+        ("[ -O /etc/hosts ]", "does not check file permissions"),
         ("ip neigh", 'does not have "ip neigh"'),
         ("dig +trace web", 'ignores +trace in "dig"'),
         ("dig @192.0.2.1 web", 'ignores @192.0.2.1 in "dig"'),

@@ -11,7 +11,7 @@ from __future__ import annotations
 
 import re
 from collections.abc import Iterator, Mapping, Sequence
-from itertools import dropwhile
+from itertools import dropwhile, pairwise
 
 from k8sedu.kube.api.objects.pod import Container
 from k8sedu.kube.kubelet.file_modes import may_run, mode_of
@@ -53,7 +53,7 @@ WITHOUT_PACKAGES = {"alpine", "busybox", "debian", "httpd", "nginx", "redis", "u
 NEW_NSLOOKUP = {"alpine": (3, 11), "busybox": (1, 29)}
 """Image → its first version whose `nslookup` applies the search domains in its own way."""
 UNCHECKED = "this simulation does not check file permissions"
-MODE_TESTS = {"-L", "-O", "-S", "-b", "-c", "-h", "-p", "-w", "-x"}
+MODE_TESTS = {"-O", "-S", "-b", "-c", "-p"}
 """The conditions of `test` that every existing file meets here."""
 EXECUTABLE = 0o111
 
@@ -236,8 +236,10 @@ def _about_node_folders(paths: list[str], inside: Inside) -> Iterator[str]:
 
 
 def _about_modes(words: list[str], inside: Inside) -> Iterator[str]:
-    if words[0] in {"[", "[[", "test"} and MODE_TESTS.intersection(words):
-        yield f'{UNCHECKED} or links in "{words[0]}", only whether the file exists'
+    for sign, word in pairwise(words) if words[0] in {"[", "[[", "test"} else ():
+        is_guess = sign in {"-L", "-h", "-x"} and inside.may_have(word)
+        if is_guess or sign in MODE_TESTS:
+            yield f'{UNCHECKED} or links in "{words[0]}", only whether the file exists'
     path = inside.path(words[0])
     is_script = "/" in words[0] and inside.read(path) is not None
     is_unchecked = is_script and may_run(inside.files, inside.site, path)

@@ -16,9 +16,11 @@ from collections.abc import Callable, Mapping
 from functools import partial
 from typing import TypeAlias
 
+from k8sedu.kube.kubelet.file_modes import READ, RUN, WRITE, may_run
 from k8sedu.kube.kubelet.known_images.systems import user_of
 from k8sedu.kube.kubelet.shell import redis
 from k8sedu.kube.kubelet.shell.archives import tar
+from k8sedu.kube.kubelet.shell.entries import entry_of, link_target
 from k8sedu.kube.kubelet.shell.file_tools import FILE_TOOLS, refusal
 from k8sedu.kube.kubelet.shell.listing_tools import LISTING_TOOLS
 from k8sedu.kube.kubelet.shell.script_dialects import Dialect
@@ -29,7 +31,7 @@ from k8sedu.kube.kubelet.shell.text_filters import FILTERS
 from k8sedu.kube.kubelet.shell.text_times import date, sleep
 from k8sedu.kube.kubelet.shell.text_tools import TEXT_TOOLS, options
 from k8sedu.kube.kubelet.shell.user_tools import USERS, name_of, show_id, whoami
-from k8sedu.kube.kubelet.volumes import ReadOnlyError
+from k8sedu.kube.kubelet.volumes import ReadOnlyError, check_mount
 
 Tool: TypeAlias = Callable[[Inside, list[str]], Output]
 RELOADED = {"httpd", "httpd-foreground", "nginx"}
@@ -56,14 +58,30 @@ def _is(inside: Inside, sign: str, word: str) -> bool:
     """Evaluate a test of one word, which is a string or a file name."""
     if sign in {"-n", "-z"}:
         return (word != "") is (sign == "-n")
-    if sign == "-r" and not inside.has_folder(word):
-        return inside.read(word) is not None
-    text = inside.content(word)
-    return {
-        "-d": inside.has_folder(word) and text is None,
-        "-f": text is not None,
-        "-s": bool(text),
-    }.get(sign, text is not None or inside.has_folder(word))
+    entry = entry_of(inside, word)
+    if entry is None:
+        return False
+    is_file = entry.kind == "-"
+    match sign:
+        case "-r":
+            return inside.may(word, READ)
+        case "-w":
+            return _is_writable(inside, word)
+        case "-x" if is_file:
+            return may_run(inside.files, inside.site, inside.path(word))
+        case "-x":
+            return inside.may(word, RUN)
+        case "-L" | "-h":
+            return bool(link_target(inside, word))
+    return {"-d": not is_file, "-f": is_file, "-s": entry.size_bytes > 0}.get(sign, True)
+
+
+def _is_writable(inside: Inside, word: str) -> bool:
+    try:
+        check_mount(inside.site, inside.path(word))
+    except ReadOnlyError:
+        return False
+    return inside.may(word, WRITE)
 
 
 # -- time, processes, names ------------------------------------------------------------------------

@@ -136,10 +136,12 @@ class PersistentVolumes:
                 raise KeyError(path.name)
             clock_ms = int(stored["clock_ms"])
             shift_ms = clock_ms - self.clock_ms
+            owners = stored.get("owners", {})  # earlier releases stored none
             return volume, Contents(
                 {name: self._redated(text, clock_ms) for name, text in stored["files"].items()},
                 {name: int(mode) for name, mode in stored["modes"].items()},
                 {name: int(time_ms) + shift_ms for name, time_ms in stored["times"].items()},
+                {name: (int(user), int(group)) for name, (user, group) in owners.items()},
             )
         except (ValueError, LookupError, TypeError, AttributeError, RecursionError):
             raise VolumeFileError(

@@ -48,7 +48,7 @@ spec:
 """
 WRITE = (
     "for d in data host scratch memory tmp; do echo kept in $d >/$d/note; done;"
-    " chmod 640 /data/note; date >/data/date"
+    " chmod 640 /data/note; chown 7:9 /data/note; date >/data/date"
 )
 
 
@@ -118,6 +118,7 @@ def test_what_was_on_a_disk_is_kept(crashed: tuple[Path, str, str], data: Path) 
         notes = run(served, "db", "for d in data host scratch memory tmp; do cat /$d/note; done")
         assert notes.splitlines() == ["kept in data", "kept in host", "kept in scratch"]
         assert run(served, "db", "ls -l /data/note").startswith("-rw-r-----")
+        assert run(served, "db", "stat -c %u:%g /data/note").strip() == "7:9"
         assert run(served, "db", "cat /data/date") == crashed[2]
 
 
