@@ -125,13 +125,17 @@ class Proxy:
             self.tracker.take()
             known, settings = self.tracker.backends, self.tracker.settings
             self.rules = {}
+            external = {}
             for name, port in self.tracker.ports.items():
                 backends = choose(known.get(name, ()), port, settings)
                 self.rules[port.cluster_ip, port.port, port.protocol] = _texts(backends.reachable)
+                for ip in port.external_ips:
+                    external[ip, port.port, port.protocol] = _texts(backends.cluster)
                 if port.node_port:
                     key = (settings.node_ip, port.node_port, port.protocol)
                     self.rules[key] = _texts(backends.cluster)
             self.table = {key[:2]: endpoints for key, endpoints in self.rules.items()}
+            self.rules = external | self.rules
             self.syncs += 1
             self.cluster.recording.synced(self)
 

@@ -200,11 +200,11 @@ def _all_ports(name: str, service: Service, slices: list[EndpointSlice]) -> list
     targets = [f"{port.port} {name}" for port in service.spec.ports if service.spec.cluster_ip]
     if service.spec.cluster_ip == "None":
         targets = [
-            f"{number} {record.name}"
+            f"{port.port} {record.name}"
             for piece in slices
             for record in _headless(service, name, [piece])
             if record.type != "SRV" and record.name != name
-            for number in [port.port for port in piece.ports] or [0]
+            for port in piece.ports
         ]
     return [Record(name, "SRV", f"0 {100 // len(targets) or 1} {target}") for target in targets]
 

@@ -68,7 +68,8 @@ def needs_root(pod: Pod, container: Container) -> bool:
     return (
         short_name(container.image) == "nginx"
         and not is_rebuilt(container.image)
-        and not container.command
+        and "".join(command_line(container)[:1]).endswith("nginx")
+        and not {"-c", "-v", "-V"}.intersection(command_line(container))
         and user_of(pod, container) != 0
         and not has_cache
     )

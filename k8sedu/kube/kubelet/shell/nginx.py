@@ -16,6 +16,7 @@ from posixpath import normpath
 from typing import NamedTuple, TypeAlias
 
 from k8sedu.kube.api.times import as_date_form
+from k8sedu.kube.kubelet.file_modes import READ, is_known, mode_of, owner_of
 from k8sedu.kube.kubelet.known_images.entrypoints import ENTRYPOINTS, command_line
 from k8sedu.kube.kubelet.known_images.files import NGINX_LOGS, image_files, log_files
 from k8sedu.kube.kubelet.known_images.http import (
@@ -26,7 +27,7 @@ from k8sedu.kube.kubelet.known_images.http import (
     HttpResponse,
     is_loopback,
 )
-from k8sedu.kube.kubelet.known_images.systems import nginx_version
+from k8sedu.kube.kubelet.known_images.systems import nginx_version, user_of
 from k8sedu.kube.kubelet.registry import is_rebuilt
 from k8sedu.kube.kubelet.shell.nginx_check import (
     MAIN,
@@ -56,6 +57,8 @@ UNDERSTOOD = re.compile(
 SITES = "/etc/nginx/conf.d"
 TEMPLATES = "/etc/nginx/templates"
 REDIRECTS = {301, 302, 303, 307, 308}
+WORKER = 101
+"""The user and group `nginx`."""
 CLOSE = 444
 """The code with which `return` closes the connection."""
 REASONS = {302: "Moved Temporarily", 405: "Not Allowed", 503: "Service Temporarily Unavailable"}
@@ -176,6 +179,8 @@ def simplifications(inside: Inside, port: int) -> Iterator[str]:
     for site in listening[:1]:
         if ignored := ", ".join(dict.fromkeys(_ignored(site.directives))):
             yield f"ignores {ignored} in the configuration of nginx"
+        if is_private(inside, port) and (("listen", f"[::]:{port}"), ()) in site.directives:
+            yield "treats 127.0.0.1 and ::1 alike, although nginx listens with IPv6"
         if has_tls(inside, port):
             yield f"ignores ssl on port {port}; a real nginx answers plain HTTP with status 400"
 
@@ -223,6 +228,23 @@ def answer(inside: Inside, request: HttpRequest, port: int) -> HttpResponse:
 
 def _version(inside: Inside) -> str:
     return nginx_version(inside.site.container.image)
+
+
+def _worker_may_read(inside: Inside, path: str) -> bool:
+    """Return whether nginx can serve a file. If it starts as root, its workers switch to their own
+    user, and lose the group that `fsGroup` has added.
+    """
+    site = inside.site
+    keeps_root = any(
+        words[:2] == ("user", "root") for words, _ in read_configuration(inside.read(MAIN) or "")
+    )
+    if keeps_root or user_of(site.pod, site.container) or not is_known(inside.files, site, path):
+        return inside.may(path, READ)
+    user, group = owner_of(site, path, inside.files)
+    shift = 3 if group == WORKER else 0
+    if user == WORKER:
+        shift = 6
+    return bool(mode_of(inside.files, site, path, is_folder=False) >> shift & READ)
 
 
 def _location(outer: tuple[Directive, ...], path: str) -> tuple[tuple[Directive, ...], str]:
@@ -317,18 +339,20 @@ class _Exchange:
     def _index(self, folder: str) -> HttpResponse:
         paths = [folder + name for name in self.known.get("index", ("index.html",))]
         for path in paths:
-            if self.inside.read(path) is not None:
+            if self.inside.content(path) is not None:
                 return self._file(path)
-        if self.inside.has_folder(folder) and self.inside.read(folder.rstrip("/")) is None:
+        if self.inside.has_folder(folder) and self.inside.content(folder.rstrip("/")) is None:
             return self._page(403, f'directory index of "{folder}" is forbidden')
         return self._page(404, f'"{paths[0]}" is not found (2: No such file or directory)')
 
     def _file(self, path: str) -> HttpResponse:
-        text = self.inside.read(path)
+        text = self.inside.content(path)
         if text is None and self.inside.has_folder(path):
             return self._redirect(301, f"{self.path}/")
         if text is None:
             return self._page(404, f'open() "{path}" failed (2: No such file or directory)')
+        if not _worker_may_read(self.inside, path):
+            return self._page(403, f'open() "{path}" failed (13: Permission denied)')
         if self.request.method == "POST":
             return self._page(405)
         return HttpResponse(text, 200, self._kind(path))
@@ -382,8 +406,8 @@ def rejected_configuration(inside: Inside) -> tuple[str, ...]:
     if not any(mount.mount_path.startswith("/etc/nginx") for mount in container.volume_mounts):
         return ()
     is_usual = command_line(container) == ENTRYPOINTS["nginx"].arguments
-    is_known = MAIN in image_files(container) and not is_rebuilt(container.image)
-    if not is_usual or not is_known or inside.names(TEMPLATES):
+    is_modeled = MAIN in image_files(container) and not is_rebuilt(container.image)
+    if not is_usual or not is_modeled or inside.names(TEMPLATES):
         return ()
     problem = Check(inside).problem
     return (f"%Y/%m/%d %T [emerg] 1#1: {problem}", f"nginx: [emerg] {problem}") if problem else ()
@@ -397,12 +421,12 @@ def command(inside: Inside, words: list[str]) -> Output | None:
     if not is_test and words != ["-s", "reload"]:
         return None
     check = Check(inside)
-    is_known = inside.read(MAIN) is not None and "-c" not in words
+    is_modeled = inside.read(MAIN) is not None and "-c" not in words
     verdict = f"nginx: configuration file {MAIN} test"
-    if check.problem and is_known:
+    if check.problem and is_modeled:
         error = f"nginx: [emerg] {check.problem}\n" + f"{verdict} failed\n" * is_test
         return Output(error=error, code=1)
-    unchecked = ", ".join(dict.fromkeys(check.unchecked)) if is_known else "anything"
+    unchecked = ", ".join(dict.fromkeys(check.unchecked)) if is_modeled else "anything"
     notice = f"this simulation does not check {unchecked} in the configuration of nginx"
     error = f"nginx: the configuration file {MAIN} syntax is ok\n{verdict} is successful\n"
     return Output(error=error * is_test, notices=(notice,) * bool(unchecked))

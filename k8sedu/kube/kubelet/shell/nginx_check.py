@@ -154,7 +154,7 @@ class Check:
         return " A " in self.inside.fetch(["dig", host, "A"], "").text
 
     def _file(self, path: str, context: str, includes: tuple[str, ...]) -> Iterator[str]:
-        text = self.inside.read(path)
+        text = self.inside.content(path)
         if text is not None and len(set(includes)) == len(includes) < MOST_LEVELS:
             yield from self._text(text, path, context, includes)
         elif text is None and spot_of(self.inside.site, path).volume is not None:
