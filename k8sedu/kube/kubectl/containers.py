@@ -23,7 +23,7 @@ from k8sedu.kube.kubectl.call import Call, Nodes, Note, OutputItem
 from k8sedu.kube.kubectl.targets import one, targets
 from k8sedu.kube.kubelet.ephemeral import all_containers, debuggers
 from k8sedu.kube.kubelet.guesses import as_notice
-from k8sedu.kube.kubelet.shell.installed import lacks
+from k8sedu.kube.kubelet.shell.installed import lacks, not_found
 
 OVER = {"Succeeded", "Failed"}
 WAITS = {
@@ -31,6 +31,10 @@ WAITS = {
     "ImagePullBackOff": "trying and failing to pull image",
 }
 """Reason why a container is waiting → its wording in the output of `logs`, if it differs."""
+NOT_STARTED = (
+    "Internal error occurred: error executing command in container: OCI runtime exec failed: exec"
+    " failed: unable to start container process"
+)
 DEFAULT_CONTAINER = "kubectl.kubernetes.io/default-container"
 """The annotation that names the default container."""
 
@@ -51,6 +55,11 @@ def execute(call: Call) -> Iterator[OutputItem]:
             f"cannot exec into a container in a completed pod; current phase is {pod.status.phase}"
         )
     container = yield from _container(call, pod)
+    yield from _run_in(call, pod, container, words)
+
+
+def _run_in(call: Call, pod: Pod, container: str, words: list[str]) -> Iterator[OutputItem]:
+    """Send a command to a container, and yield its output."""
     if container not in {container.name for container in all_containers(pod)}:
         raise BadRequestError(f"container {container} is not valid for pod {pod.name}")
     call.server.create_subresource(Pod, pod.name, "exec", {}, namespace=pod.namespace)
@@ -65,6 +74,9 @@ def execute(call: Call) -> Iterator[OutputItem]:
             f' ("{container}")'
         )
     yield from (Note(as_notice(notice)) for notice in output.notices)
+    # A leading `exec` is not a program: it marks what an attached client types.
+    if words[0] != "exec" and lacks(spec, words[0]):
+        raise CommandError(f"{NOT_STARTED}: {not_found(words[0])}")
     yield from output.text.splitlines()
     if output.error:
         yield Note(output.error)
@@ -164,6 +176,8 @@ def log_of(
         raise BadRequestError(
             f'previous terminated container "{name}" in pod "{pod.name}" not found'
         )
+    if status is None and known.phase == "Failed":  # the kubelet has rejected the Pod
+        raise BadRequestError(f'container "{name}" in pod "{pod.name}" is not available')
     if not is_previous and (
         status is None or (waiting is not None and status.last_state.terminated is None)
     ):

@@ -107,6 +107,8 @@ def split(line: str) -> list[str]:
 
     >>> split("annotate pod a note='my front pod' —overwrite")
     ['annotate', 'pod', 'a', 'note=my front pod', '--overwrite']
+    >>> split("exec a -- grep '#' '&&'  # a comment")
+    ['exec', 'a', '--', 'grep', '#', '&&']
 
     Raises:
         CommandError: a quotation mark is not closed.
@@ -126,11 +128,11 @@ def _words(line: str) -> tuple[str, ...]:
         if found["open"]:
             raise CommandError("the line ends inside a quotation, expected the closing quote")
         word = QUOTED.sub(_unquoted, found[0])
-        if word.startswith("#"):  # a comment
+        if found[0].startswith("#"):  # a comment
             break
+        if found[0] in SHELLS:  # between quotes, such a sign is an ordinary argument
+            raise CommandError(f"{word} needs a shell, expected a single kubectl command")
         words.append(DASHES.sub("--", word))
-    if strange := SHELLS.intersection(words):
-        raise CommandError(f"{min(strange)} needs a shell, expected a single kubectl command")
     return tuple(words[1:] if words and words[0] in PROMPTS else words)
 
 

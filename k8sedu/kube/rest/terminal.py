@@ -43,6 +43,8 @@ KEYS = re.compile(f"[^{ENTER}{BACKSPACE}{END}{INTERRUPT}]+|.", re.DOTALL)
 """Matches ordinary text, or one key that the terminal handles."""
 MESSAGE_BYTES = 32 * 1024
 """The most output in one message."""
+SETTINGS = {".", "alias", "cd", "eval", "set", "source", "trap", "umask"}
+"""The built-in commands whose effect outlasts their line in a real shell."""
 INTERRUPTED, KILLED = 130, 137
 READERS = re.compile(
     r"(^|[;&|(]\s*|\b(?:do|then|exec|env|xargs|sudo)\s+)(?:(?:tee|xargs|psql|mysql|mongosh?|read|dd|patch)\b"
@@ -100,6 +102,7 @@ class Terminal:
         self._folder, self._code = folder, 0
         """The current folder, and the exit code of the last command."""
         self.is_shell = is_interactive(words)
+        self.has_input = has_input
         self.collects = has_input and not is_keyboard and reads_input(words)
         """Whether the command starts only after its whole input has arrived."""
         self._line = self._settled = ""
@@ -124,6 +127,8 @@ class Terminal:
 
     def begin(self) -> bool:
         """Run the command, or start the shell. Return whether the session has ended."""
+        if self.is_shell and not (self.has_input or self.is_keyboard):
+            return self._end()  # without -i, the shell reads the end of its input at once
         if self.is_shell:
             self._prompt()
             return False
@@ -175,7 +180,7 @@ class Terminal:
             self.write(STATUS, status_of(self._carry_out(self.words, bytes(self._input))))
             return True
         if self._begun or self._line.strip():
-            self._code = self._carry_out(["sh", "-c", f"{self._settled}{self._begun}{self._line}"])
+            self._code = self._run_line(self._begun + self._line)
         return self._end()
 
     def _enter(self) -> bool:
@@ -195,16 +200,37 @@ class Terminal:
             self._begun += f"{line}\n"
             if is_complete(self._begun):
                 text, self._begun = self._begun.removesuffix("\n"), ""
-                self._code = self._carry_out(["sh", "-c", f"{self._settled}{text}"])
+                self._code = self._run_line(text)
                 if self._is_killed:
                     return True
                 if self._code == INTERRUPTED:
                     return False  # the terminal shows ^C and the prompt when it reads the key
-                for command in lasting(text, fails=bool(self._code)):
-                    self._settled += f"{command}\n"
-                    self._move(command)
+                self._remember(text)
         self._prompt()
         return False
+
+    def _run_line(self, text: str) -> int:
+        """Run a line in a new shell, which first repeats what the earlier lines have set up."""
+        shell = "bash" if program_of(self.words) == "bash" else "sh"
+        last_code = f"(exit {self._code})\n" if self._code and "$?" in text else ""
+        return self._carry_out([shell, "-c", f"{self._settled}{last_code}{text}"])
+
+    def _remember(self, text: str) -> None:
+        """Keep what a line has changed in the shell, or say that it is lost."""
+        kept = lasting(text, fails=bool(self._code))
+        for command in kept:
+            self._settled += f"{command}\n"
+            self._move(command)
+        changes = _changes(text)
+        # If a line with one command fails, as `cd /nowhere` does, nothing has changed.
+        is_unchanged = bool(self._code) and changes == [text]
+        if lost := [change for change in changes if change not in kept and not is_unchanged]:
+            self._notify(f'in this simulation, "{lost[0]}" has no effect on the following lines')
+
+    def _notify(self, notice: str) -> None:
+        if notice not in self._told:
+            self._told.add(notice)
+            self._say(f"{as_notice(notice)}\n", OUT if self.is_keyboard else ERR)
 
     def _return(self) -> bool:
         """Return to the program from which the current one was started. Return False if there is
@@ -238,9 +264,7 @@ class Terminal:
             words = ["redis-cli", "--no-raw", *words[1:]]
         output = self.run(words, given) or Output(error="the container does not run", code=1)
         for notice in output.notices:
-            if notice not in self._told:
-                self._told.add(notice)
-                self._say(f"{as_notice(notice)}\n", OUT if self.is_keyboard else ERR)
+            self._notify(notice)
         # A command that ends at once, such as `kill 1`, exits before its container does.
         is_running = self.is_shell or output.takes_ms != 0
         if is_running and output.killed and output.killed == self.container:
@@ -310,6 +334,24 @@ def lasting(line: str, *, fails: bool = False) -> list[str]:
         return []
     commands = [run.commands[0] for run in (runs[:-1] if fails else runs) if not run.is_behind]
     return [" ".join(command.words) for command in commands if _lasts(command)]
+
+
+def _changes(line: str) -> list[str]:
+    """Return all commands in a line that may change the state of a real shell.
+
+    >>> _changes("if true; then cd /data; fi; . ./settings; ls")
+    ['cd /data', '. ./settings']
+    """
+    try:
+        script = read_script(line)
+    except ScriptError:
+        return []
+    commands = [run.commands[0] for run in script if isinstance(run, Do) and len(run.commands) == 1]
+    return [
+        " ".join(command.words)
+        for command in commands
+        if _lasts(command) or (len(command.words) > 1 and command.words[0] in SETTINGS)
+    ]
 
 
 def _lasts(command: Command) -> bool:

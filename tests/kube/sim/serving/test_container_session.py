@@ -211,3 +211,32 @@ def test_a_database_that_a_script_starts_answers(served: ServedCluster) -> None:
     served.skip(20)
     events = served.do("get events --field-selector reason=Simplified").lines
     assert any("does not check Redis passwords" in line for line in events)
+
+
+def typed(served: ServedCluster, lines: str, *, stdin: str = "true") -> tuple[str, str]:
+    """Return the stdout and the stderr of a shell that gets these lines."""
+    received: dict[int, bytes] = defaultdict(bytes)
+    place = place_of("/api/v1/namespaces/default/pods/web/exec", Catalog())
+    session = Session(served, place, {"command": ["sh"], "stdin": [stdin], "stdout": ["true"]})
+    terminal = session.terminal(partial(_receive, received), lambda _: False)
+    if not terminal.begin():
+        terminal.type(lines.encode())
+    return received[OUT].decode(), received[ERR].decode()
+
+
+def test_a_shell_remembers_the_last_exit_code(served: ServedCluster) -> None:
+    """Candidates test a connection, and then type `echo $?`."""
+    assert typed(served, "curl -s localhost:81\necho $?\necho $?\n")[0] == "7\n0\n"
+
+
+def test_a_shell_without_input_ends_at_once(served: ServedCluster) -> None:
+    """`kubectl exec web -- sh` returns if you forget `-it`."""
+    assert typed(served, "echo hello\n", stdin="false") == ("", "")
+
+
+def test_a_shell_says_what_it_forgets(served: ServedCluster) -> None:
+    """A change to the shell either lasts or has a notice."""
+    assert typed(served, "cd /tmp\nA=1\nf() { B=2; }\necho $A; pwd\n") == ("1\n/tmp\n", "")
+    assert "following lines" not in typed(served, "cd /nowhere\n")[1]
+    _, notice = typed(served, "if true; then cd /tmp; fi\n")
+    assert '"cd /tmp" has no effect on the following lines' in notice
