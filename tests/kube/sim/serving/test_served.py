@@ -190,7 +190,7 @@ def test_the_real_kubectl_looks_into_containers(served: ServedCluster, tmp_path:
         " --timeout=300s"
     )
     assert shell.run("kubectl exec box -- hostname")[0] == "box\n"
-    assert shell.run("kubectl exec box -- ls /nowhere")[2] == 1
+    assert shell.run("kubectl exec box -- ls /nowhere")[2] == 2
     page = "/usr/share/nginx/html/index.html"
     copy = f"echo mine > new.html; kubectl cp new.html box:{page}; kubectl cp box:{page} old.html"
     assert shell.run(f"{copy}; cat old.html")[0] == "mine\n"

@@ -58,7 +58,8 @@ def job(name: str, *args: str) -> Document:
 
 def mounting(name: str, secret: str) -> Document:
     """Return a Pod that mounts a Secret."""
-    return pod(name, {"volumes": [{"name": "keys", "secret": {"secretName": secret}}]})
+    volumes = [{"name": "keys", "secret": {"secretName": secret}}]
+    return pod(name, {"volumes": volumes}, volumeMounts=[{"name": "keys", "mountPath": "/keys"}])
 
 
 def from_secret(secret: str, key: str) -> list[Document]:
