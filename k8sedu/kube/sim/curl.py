@@ -363,7 +363,7 @@ class Curl:
         if name not in kubelets.on or not kubelets.on[name].has_power:
             return None, Reached(problem=SILENT)
         client_ip = source.status.pod_ip if source is not None else OUTSIDE_IP
-        has_rule = (address, port, protocol) in self.cluster.proxies.proxy(name).rules
+        has_rule = (address, port, protocol) in self.cluster.proxies.proxy(name).targets
         endpoint = self._endpoint(name, client_ip, address, port, protocol) if has_rule else ""
         if (address, port) == (API_IP, 443):
             return API_SERVER, Reached(port=API_PORT)
@@ -422,7 +422,7 @@ class Curl:
         affinity `ClientIP`, a client stays with its endpoint.
         """
         proxy, key = self.cluster.proxies.proxy(node), (client_ip, address, port)
-        endpoints = proxy.rules[address, port, protocol]
+        endpoints = proxy.targets[address, port, protocol]
         if self._chosen.get(key) in endpoints and self._keeps_clients(address, port):
             return self._chosen[key]
         self._chosen[key] = endpoints[self._draws.randrange(len(endpoints))] if endpoints else ""

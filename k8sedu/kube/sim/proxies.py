@@ -69,7 +69,7 @@ class Proxy:
         for each connection. The address is a cluster IP, or the address of this node for a node
         port.
         """
-        self.rules: dict[tuple[str, int, str], tuple[str, ...]] = {}
+        self.targets: dict[tuple[str, int, str], tuple[str, ...]] = {}
         """The address, port and protocol of each rule → its endpoints."""
         self.because = NOTHING
         self.syncs = 0
@@ -124,18 +124,18 @@ class Proxy:
         if self.works and self.cluster.kubelets.on[self.name].has_power:
             self.tracker.take()
             known, settings = self.tracker.backends, self.tracker.settings
-            self.rules = {}
+            self.targets = {}
             external = {}
             for name, port in self.tracker.ports.items():
                 backends = choose(known.get(name, ()), port, settings)
-                self.rules[port.cluster_ip, port.port, port.protocol] = _texts(backends.reachable)
+                self.targets[port.cluster_ip, port.port, port.protocol] = _texts(backends.reachable)
                 for ip in port.external_ips:
                     external[ip, port.port, port.protocol] = _texts(backends.cluster)
                 if port.node_port:
                     key = (settings.node_ip, port.node_port, port.protocol)
-                    self.rules[key] = _texts(backends.cluster)
-            self.table = {key[:2]: endpoints for key, endpoints in self.rules.items()}
-            self.rules = external | self.rules
+                    self.targets[key] = _texts(backends.cluster)
+            self.table = {key[:2]: endpoints for key, endpoints in self.targets.items()}
+            self.targets = external | self.targets
             self.syncs += 1
             self.cluster.recording.synced(self)
 

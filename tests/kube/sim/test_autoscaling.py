@@ -44,8 +44,7 @@ def test_a_manifest_is_taken_as_it_stands() -> None:
     """The manifest can be text or a mapping, even in the old version; anything else is rejected."""
     old = (
         "apiVersion: autoscaling/v1\nkind: HorizontalPodAutoscaler\nmetadata: {name: web}\nspec:"
-        " {scaleTargetRef: {apiVersion: apps/v1, kind: Deployment, name: web},"
-        " minReplicas: 2, maxReplicas: 10,"
+        " {scaleTargetRef: {kind: Deployment, name: web}, minReplicas: 2, maxReplicas: 10,"
         " targetCPUUtilizationPercentage: 80}"
     )
     assert counts(autoscale(hpa=old)) == counts(autoscale(hpa=autoscaler())) == counts(autoscale())
