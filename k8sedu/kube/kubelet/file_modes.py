@@ -129,7 +129,9 @@ def permits(files: Files, site: Site, path: str, access: int, *, is_folder: bool
         return access != RUN or is_folder or bool(mode & 0o111)
     account = account_of(site.pod, site.container)
     user, group = owner_of(site, path, files)
-    shift = 6 if user == account.user else 3 if group in account.groups else 0
+    if user == account.user:
+        return bool(mode >> 6 & access)
+    shift = 3 if group in account.groups else 0
     return bool(mode >> shift & access)
 
 

@@ -204,7 +204,9 @@ def _read(found: str | Mapping[str, Any]) -> HorizontalPodAutoscaler:
     if chosen is None:
         raise ClusterError("got a manifest without a HorizontalPodAutoscaler, expected one")
     complete = with_defaults(chosen)
-    problems = problems_of(complete)
+    # This simulation never looks the target up, so it also accepts one without an API group.
+    unused = "spec.scaleTargetRef.apiVersion"
+    problems = [problem for problem in problems_of(complete) if problem.field != unused]
     if problems:
         raise ClusterError(
             f"the autoscaler is not valid: {'; '.join(problem.sentence for problem in problems)}"

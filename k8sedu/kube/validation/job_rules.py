@@ -183,7 +183,7 @@ def _limits_of_parts(spec: JobSpec, field: str) -> Problems:
                 yield invalid(f"{field}.{name}", value, "requires indexed completion mode")
     elif spec.completions is None:
         yield required(f"{field}.completions", "when completion mode is Indexed")
-    elif most is not None and spec.completions is not None and most > spec.completions:
+    elif most is not None and most > spec.completions:
         yield invalid(
             f"{field}.maxFailedIndexes", most, "must be less than or equal to completions"
         )

@@ -18,7 +18,7 @@ from k8sedu.etcd.disk.snapshot import SnapshotPolicy
 from k8sedu.kube.api.objects.job_policies import SuccessPolicyRule
 from k8sedu.kube.controllers.jobs.indexes import is_met
 from k8sedu.kube.kubelet import commands
-from k8sedu.kube.kubelet.shell import running, script_output
+from k8sedu.kube.kubelet.shell import running, script_output, script_words
 from k8sedu.kube.rest.messages import Answer, Request
 from k8sedu.kube.sim import pod_addresses
 from k8sedu.kube.sim.live import LiveCluster
@@ -269,7 +269,7 @@ def test_a_large_input_passes_through_a_pipe(monkeypatch: pytest.MonkeyPatch) ->
 
 def test_arguments_cannot_double_forever(monkeypatch: pytest.MonkeyPatch) -> None:
     """The shell ends with the error of a real one."""
-    monkeypatch.setattr(running, "MOST_WORDS", 1_000)
+    monkeypatch.setattr(script_words, "MOST_WORDS", 1_000)
     script = 'set -- a; while true; do set -- "$@" "$@"; done'
     assert "Argument list too long" in with_shell().type(f"exec x -- sh -c '{script}'").problem
 

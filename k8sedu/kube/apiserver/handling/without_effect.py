@@ -35,6 +35,12 @@ VOLUMES = {
     "persistentVolumeClaim", "projected", "secret",
 }  # fmt: skip
 """The types of volumes that containers can use here."""
+REMOTE = (
+    *("awsElasticBlockStore", "azureDisk", "azureFile", "cephfs", "cinder", "fc", "flexVolume"),
+    *("flocker", "gcePersistentDisk", "glusterfs", "iscsi", "photonPersistentDisk"),
+    *("portworxVolume", "quobyte", "rbd", "scaleIO", "storageos", "vsphereVolume"),
+)
+"""The types of PersistentVolumes that a real node cannot mount without a storage system."""
 NO_LABELS = "the nodes do not use SELinux"
 NO_QUEUES = "requests are not queued"
 NO_OPTIONS = "volumes are mounted without options"
@@ -96,6 +102,7 @@ KINDS: Mapping[str, tuple[Rule, ...]] = {
     "FlowSchema": (("spec", bool, NO_QUEUES),),
     "PersistentVolume": (
         ("spec.mountOptions", bool, NO_OPTIONS),
+        *((f"spec.{name}", bool, "the volume needs no storage system") for name in REMOTE),
         ("spec.nfs.server", bool, "the volume is mounted even if this server does not exist"),
         (
             "spec.persistentVolumeReclaimPolicy",
@@ -111,6 +118,7 @@ KINDS: Mapping[str, tuple[Rule, ...]] = {
         ("handler", lambda name: name != "runc", "all containers have the same runtime"),
     ),
     "StorageClass": (("mountOptions", bool, NO_OPTIONS),),
+    "ValidatingAdmissionPolicy": (("spec.auditAnnotations", bool, "there is no audit log"),),
     "StatefulSet": tuple(
         (f"spec.volumeClaimTemplates.*.spec.{path}", test, why) for path, test, why in CLAIM
     ),

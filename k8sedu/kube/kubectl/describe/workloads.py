@@ -240,16 +240,26 @@ def service(found: Service, slices: Sequence[EndpointSlice]) -> Lines:
         yield f"External Traffic Policy:\t{spec.external_traffic_policy}"
     if spec.gives("internal_traffic_policy"):
         yield f"Internal Traffic Policy:\t{spec.internal_traffic_policy}"
+    if distribution := spec.document().get("trafficDistribution"):
+        yield f"Traffic Distribution:\t{distribution}"
+
+
+def _port_suffixes(name: str, found: EndpointSlice) -> list[str]:
+    """Return what follows each address. If no Pod has the named `targetPort`, the slice has no
+    ports, and kubectl still lists the bare addresses.
+    """
+    if not found.ports:
+        return [""]
+    return [f":{port.port}" for port in found.ports if (port.name or "") == name]
 
 
 def behind(name: str, slices: Sequence[EndpointSlice]) -> str:
     """Return the addresses behind a port of a Service."""
     return cells.listed(
         (
-            f"{address}:{port.port}"
+            f"{address}{suffix}"
             for endpoint_slice in slices
-            for port in endpoint_slice.ports
-            if (port.name or "") == name
+            for suffix in _port_suffixes(name, endpoint_slice)
             for endpoint in endpoint_slice.endpoints
             if endpoint.conditions.ready is not False
             for address in endpoint.addresses

@@ -14,7 +14,7 @@ from tarfile import BLOCKSIZE, DIRTYPE, ReadError, TarError, TarFile, TarInfo
 
 from k8sedu.kube.kubelet.file_modes import mode_of
 from k8sedu.kube.kubelet.shell.entries import link_target
-from k8sedu.kube.kubelet.shell.shell import MISSING, Inside, Output, tell_missing_folder
+from k8sedu.kube.kubelet.shell.shell import MISSING, Inside, Output, check_write
 from k8sedu.kube.kubelet.volumes import ReadOnlyError, spot_of
 
 LINKS = (
@@ -92,7 +92,7 @@ def _create(inside: Inside, archive: str, paths: list[str]) -> Output:
     code = int(bool(errors))
     if archive == "-":
         return Output(text, "".join(errors), code)
-    tell_missing_folder(inside, archive)
+    check_write(inside, archive)
     inside.files.write(inside.site, inside.path(archive), text)
     return Output(error="".join(errors), code=code)
 
@@ -127,7 +127,7 @@ def _extract(inside: Inside, contents: list[tuple[TarInfo, bytes | None]]) -> Ou
             continue
         try:
             if data is not None and inside.has_folder(f"{path}/.."):
-                tell_missing_folder(inside, path)
+                check_write(inside, path)
             if data is not None:
                 inside.files.write(inside.site, path, data.decode(errors="surrogateescape"))
                 spot = spot_of(inside.site, path)

@@ -25,7 +25,7 @@ from k8sedu.kube.kubelet.file_modes import (
 from k8sedu.kube.kubelet.known_images.users import account_of
 from k8sedu.kube.kubelet.shell.entries import Entry, entry_of, link_target
 from k8sedu.kube.kubelet.shell.listing_tools import printed
-from k8sedu.kube.kubelet.shell.shell import MISSING, Inside, Output, tell_missing_folder
+from k8sedu.kube.kubelet.shell.shell import MISSING, Inside, Output, check_write
 from k8sedu.kube.kubelet.shell.text_tools import options
 from k8sedu.kube.kubelet.shell.user_tools import GROUPS, USERS, number_of
 from k8sedu.kube.kubelet.volumes import (
@@ -76,7 +76,7 @@ def _each(
 def _write(inside: Inside, word: str, text: str) -> None:
     if inside.content(word) is None and (word.endswith("/") or inside.has_folder(word)):
         raise FolderError(path=word)
-    tell_missing_folder(inside, word)
+    check_write(inside, word)
     inside.files.write(inside.site, inside.path(word), text)
 
 
@@ -84,7 +84,7 @@ def _make_folder(inside: Inside, word: str) -> None:
     if inside.content(word.rstrip("/")) is not None:
         raise ReadOnlyError(path=word, why="Not a directory")
     if not inside.has_folder(word):
-        tell_missing_folder(inside, word)
+        check_write(inside, word)
         inside.files.write(inside.site, f"{inside.path(word).rstrip('/')}/", "")
 
 
@@ -218,7 +218,8 @@ def _obstacle(name: str, inside: Inside, route: tuple[str, str], letters: str) -
     entry = entry_of(inside, source)
     start, end = (f"{inside.path(word).rstrip('/')}/" for word in route)
     if entry is None:
-        verb = "cannot stat" if inside.is_gnu else "can't stat" if name == "cp" else "can't rename"
+        verb = "can't stat" if name == "cp" else "can't rename"
+        verb = "cannot stat" if inside.is_gnu else verb
         return f"{verb} '{source}': {MISSING}"
     if entry.kind == "d" and not set("rRa") & set(letters):
         return f"{'-r not specified; ' * inside.is_gnu}omitting directory '{source}'"

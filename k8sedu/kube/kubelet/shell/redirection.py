@@ -14,7 +14,7 @@ from collections.abc import Iterable
 
 from k8sedu.kube.kubelet.known_images.systems import system_of
 from k8sedu.kube.kubelet.shell.nslookup import nslookup
-from k8sedu.kube.kubelet.shell.shell import Inside, Output, tell_missing_folder
+from k8sedu.kube.kubelet.shell.shell import Inside, Output, check_write
 from k8sedu.kube.kubelet.shell.web_clients import END_OF_PAGE, not_saved, read_call, wrong_authority
 from k8sedu.kube.kubelet.volumes import FolderError, ReadOnlyError, spot_of
 from k8sedu.limits import EXEC_INPUT, MIB
@@ -136,7 +136,7 @@ def write(inside: Inside, path: str, text: str, *, appends: bool) -> None:
         if not is_on_node and inside.read(path) is None and inside.has_folder(path):
             name = inside.site.container.name
             raise FolderError(f"{name} writes to the folder {path}", path=inside.path(path))
-        tell_missing_folder(inside, path)
+        check_write(inside, path)
         before = (inside.read(path) or "") if appends else ""
         # A file that a user sends in one piece stays whole, and so does what they add to it.
         is_sent = max(len(before), len(text)) > MOST_BYTES

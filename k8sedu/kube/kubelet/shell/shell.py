@@ -300,7 +300,7 @@ class Inside(NamedTuple):
                 yield from self.walk(f"{word.rstrip('/')}/{name}", depth - 1)
 
 
-def tell_missing_folder(inside: Inside, word: str) -> None:
+def check_write(inside: Inside, word: str) -> None:
     """Check that a container in a served cluster can write or create a file. A missing folder that
     a real container may have only causes a notice.
 

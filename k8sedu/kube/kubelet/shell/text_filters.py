@@ -142,7 +142,8 @@ def _awk(inside: Inside, words: list[str]) -> Output:
         added += sum(map(len, parts)) + 1
         check_growth(added)
         lines.append("".join(parts))
-    code = (2 if inside.is_gnu else 1) if errors else 0
+    failure = 2 if inside.is_gnu else 1
+    code = failure if errors else 0
     return Output("".join(f"{line}\n" for line in lines), errors, code)
 
 

@@ -125,7 +125,8 @@ def sed(inside: Inside, words: list[str]) -> Output:
         return _edited(text, _steps(program, is_extended=is_extended), is_quiet="n" in given)
 
     files, errors = read_files(inside, "sed", paths)
-    code = (2 if inside.is_gnu else 1) if errors else 0
+    failure = 2 if inside.is_gnu else 1
+    code = failure if errors else 0
     if "i" not in given or not paths:
         return Output(edit("".join(text for _, text in files)), errors, code)
     for path, text in files:

@@ -66,7 +66,7 @@ def proxied(request: Request, curl: Curl, check: Callable[[Request], None]) -> A
     )
     response = None if reached.pod is None else curl.respond(reached.pod, reached.port, asked)
     if response is None:
-        ip = reached.pod.status.pod_ip if reached.pod is not None else name
+        ip = reached.pod.status.pod_ip if reached.pod is not None else _name_and_port(name)[0]
         why = "i/o timeout" if reached.problem == SILENT else "connect: connection refused"
         message = f"error trying to reach service: dial tcp {ip}:{reached.port}: {why}"
         return refusal(UnreachableError(message))
@@ -77,6 +77,11 @@ def proxied(request: Request, curl: Curl, check: Callable[[Request], None]) -> A
     )
 
 
+def _name_and_port(name: str) -> tuple[str, str]:
+    parts = name.split(":")
+    return (parts[1], parts[2]) if len(parts) > 2 else (parts[0], "".join(parts[1:]))
+
+
 def _reached(curl: Curl, namespace: str, kind: str, name: str) -> Reached:
     """Return the Pod and port of a name such as `web`, `web:80` or `http:web:main`.
 
@@ -84,8 +89,7 @@ def _reached(curl: Curl, namespace: str, kind: str, name: str) -> Reached:
         ApiError: there is no such object, port or endpoint.
     """
     connection = curl.cluster.connect("kubectl")
-    parts = name.split(":")
-    object_name, port = (parts[1], parts[2]) if len(parts) > 2 else (parts[0], "".join(parts[1:]))
+    object_name, port = _name_and_port(name)
     if kind == "pods":
         pod = connection.get(Pod, object_name, namespace=namespace)
         declared = [place.container_port for place in pod.spec.containers[0].ports]
