@@ -4,12 +4,9 @@ from __future__ import annotations
 
 import json
 import re
-from random import Random
 
 import pytest
-
-from k8sedu.kube.apiserver import ApiServer
-from k8sedu.kube.kubectl import Kubectl
+from recorded.real_node import ModelTerminal
 
 VOLUME = "v1 PersistentVolume"
 RECLAIM = "persistentVolumeReclaimPolicy"
@@ -42,7 +39,6 @@ def test_the_warning_names_the_field(kind, spec, fields):
     version, name = kind.split()
     spec = REQUIRED.get(name, {}) | spec
     manifest = {"apiVersion": version, "kind": name, "metadata": {"name": "a"}, "spec": spec}
-    kubectl = Kubectl(ApiServer(Random(0)), files={"a.json": json.dumps(manifest)})
-    result = kubectl.run("create -f a.json", now_ms=0)
-    assert result.exit == 0, result.problem
-    assert re.findall(r"Warning: (\S+): has no effect here", result.problem) == fields
+    _, stderr, code = ModelTerminal().kubectl(["create", "-f", "-"], json.dumps(manifest))
+    assert code == 0, stderr
+    assert re.findall(r"Warning: (\S+): has no effect here", stderr) == fields
