@@ -31,6 +31,11 @@ if TYPE_CHECKING:
     from k8sedu.kube.sim.cluster import Cluster
     from k8sedu.kube.sim.kubelet import Kubelet
 
+OPEN_LINE = (
+    "this simulation logs a line before it ends; a real log shows it only after a"
+    " newline, or when the container exits"
+)
+
 
 class Containers:
     """The containers of a cluster, as `kubectl` accesses them."""
@@ -107,6 +112,12 @@ class Containers:
         for spec in all_containers(pod):
             if spec.name == container:
                 guesses += _log_gaps(spec, worker.runtime.behavior(container))
+        if (
+            record
+            and record.state == "running"
+            and worker.runtime.commands.has_open_line(record.id)
+        ):
+            guesses.append(OPEN_LINE)
         return guesses
 
     def printed(self, pod: Pod, container: str) -> tuple[str, int | None]:

@@ -72,9 +72,13 @@ def failed_start(pod: Pod, container: Container) -> tuple[str, ...]:
     >>> pod = Pod.of({"spec": {"containers": [web.document(), second.document()]}})
     >>> [len(failed_start(pod, each)) for each in (web, second, Container(image="mysql:8"))]
     [0, 2, 2]
+    >>> context = {"runAsUser": 1000, "readOnlyRootFilesystem": True}
+    >>> failed_start(pod, Container(image="nginx", security_context=context))[-1][-27:]
+    '(30: Read-only file system)'
     """
     if needs_root(pod, container):
-        return NO_ROOT
+        # Linux reports a read-only file system before it checks permissions.
+        return NO_ROOT[:1] + (_read_only(container) or NO_ROOT[1:])
     if _is_root_nginx(pod, container) and not has_capability(container, "CHOWN"):
         failure = f'chown("{CACHE}/client_temp", 101) {FORBIDDEN}'
         return _read_only(container) or (f"{NGINX} {failure}", f"nginx: [emerg] {failure}")

@@ -99,13 +99,18 @@ def _shell(script: Interpreter, inside: Inside, words: list[str]) -> Output:
     name, *arguments = left[is_inline:] or words[:1]
     pid = inside.pid if len(script.stack.frames) == 1 else inside.unused_pid
     variables = {**inside.environment, "0": name, "$": str(pid), "?": "0", "PWD": inside.folder}
-    frame = Frame(read_script(text, dialect.name), variables, set(inside.environment))
+    frame = Frame(read_script(text, dialect.name), variables, _exported(inside, dialect.name))
     if dialect.name:
         frame.dialect = dialect._replace(program=name, line=None if "\n" in text.strip() else 1)
     frame.input = script.input if left else Input()
     frame.set_arguments(arguments)
     script.stack.enter(frame)
     return _switch(frame, given, words[0])
+
+
+def _exported(inside: Inside, shell: str) -> set[str]:
+    """Return the variables that a shell passes on. dash drops names such as `db.url`."""
+    return {name for name in inside.environment if shell != "dash" or name.isidentifier()}
 
 
 def run_file(script: Interpreter, inside: Inside, words: list[str]) -> Output:

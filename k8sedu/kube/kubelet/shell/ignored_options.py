@@ -56,6 +56,7 @@ SUPPORTED: Mapping[str, str] = {
     "tee": "a",
     "tr": "ds",
     "uname": "amnorsv",
+    "uniq": "c",
     "wc": "clw",
     "wget": (
         "O:ST:qt: --header --no-check-certificate --output-document --post-data --quiet"

@@ -13,6 +13,7 @@ from __future__ import annotations
 import re
 from collections.abc import Callable, Mapping, Sequence
 from contextlib import suppress
+from itertools import groupby
 from posixpath import dirname
 
 from k8sedu.kube.kubelet.shell.shell import Inside, Output
@@ -332,8 +333,11 @@ def _seq(_: Inside, words: list[str]) -> Output:
     return Output("".join(f"{number}\n" for number in sequence[:MOST]))
 
 
-def _unlike(lines: list[str], _: str) -> list[str]:
-    return [line for place, line in enumerate(lines) if lines[place - 1 : place] != [line]]
+def _unlike(lines: list[str], letters: str) -> list[str]:
+    """Merge equal lines that follow each other, and with `-c` count them."""
+    return [
+        f"{len(list(run)):7} {line}" if "c" in letters else line for line, run in groupby(lines)
+    ]
 
 
 TEXT_TOOLS: Mapping[str, Callable[[Inside, list[str]], Output]] = {

@@ -24,6 +24,7 @@ from k8sedu.kube.kubelet.shell.installed import lacks
 from k8sedu.kube.kubelet.shell.programs import is_prompt
 from k8sedu.kube.kubelet.shell.shell import Output
 from k8sedu.kube.rest.terminal import ERR, OUT, STATUS, Terminal, status_of
+from k8sedu.kube.sim.containers import OPEN_LINE
 from k8sedu.kube.sim.serving.forwarding import PodConnection
 from k8sedu.kube.sim.serving.inbox import INTERRUPT
 from k8sedu.kube.sim.serving.supervisor import described
@@ -203,7 +204,8 @@ class Session:
         spec = self.spec
         may_prompt = self._has("stdin") and not (spec.command or spec.args)
         return [
-            *self.served.guesses(self.place, spec.name),
+            # Unlike a log, a real attached client gets an unfinished line at once.
+            *(each for each in self.served.guesses(self.place, spec.name) if each != OPEN_LINE),
             *[NO_INPUT.format(spec.image)] * may_prompt,
         ]
 
