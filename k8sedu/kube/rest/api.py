@@ -43,6 +43,7 @@ from k8sedu.kube.rest import discovery, metrics_api, openapi
 from k8sedu.kube.rest.attached_runs import run_warnings
 from k8sedu.kube.rest.authentication import impersonated, sender_of, user_of
 from k8sedu.kube.rest.credentials import Credentials
+from k8sedu.kube.rest.default_class import class_warnings
 from k8sedu.kube.rest.forms import (
     EventWriter,
     in_form,
@@ -199,6 +200,7 @@ class RestApi(Handler):
             *metrics_api.usage_warnings(reply.result),
             *result_warnings(asked, reply.result, self.access),
             *run_warnings(asked, reply.result),
+            *class_warnings(asked, reply.result, self.server),
             *update_warnings(old, reply.result, self.server),
         )
         return 201 if reply.is_created else 200, document, warnings

@@ -1,7 +1,7 @@
 """Exercises like those for the CKAD exam, solved with the real kubectl in a served cluster.
 
-The expected lines were written after the documentation of Kubernetes, not recorded: there was no
-real node to record them from. The exercises of a file build on each other.
+The expected lines were written after the documentation of Kubernetes, not recorded; recordings are
+in `tests/conformance/k8s/node`. The exercises of a file build on each other.
 """
 
 from __future__ import annotations

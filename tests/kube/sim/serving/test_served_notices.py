@@ -255,3 +255,22 @@ def test_an_attached_run_that_may_time_out_has_a_warning(
     assert isinstance(answer, Answer)
     assert answer.status == 201
     assert ("--restart=Never" in str(answer.headers)) == is_warned
+
+
+def test_a_claim_says_that_the_default_class_keeps_it_from_a_volume(api: Api) -> None:
+    """The warning needs both a claim that names no class and a volume without one."""
+    size = {"storage": "1Gi"}
+
+    def create(path: str, **spec: Any) -> str:
+        spec["accessModes"] = ["ReadWriteOnce"]
+        body = json.dumps({"metadata": {"generateName": "disk-"}, "spec": spec})
+        status, warnings = api.send(Request("POST", f"/api/v1/{path}", body=body.encode()))
+        assert status == 201
+        return "".join(warnings)
+
+    claims = "namespaces/default/persistentvolumeclaims"
+    assert not create(claims, resources={"requests": size})
+    create("persistentvolumes", capacity=size, hostPath={"path": "/data"})
+    assert "which has no class" in create(claims, resources={"requests": size})
+    for name in ("standard", ""):
+        assert not create(claims, resources={"requests": size}, storageClassName=name)

@@ -1,0 +1,33 @@
+"""The warning about a claim that gets the built-in default StorageClass.
+
+Many exercises create a PersistentVolume and a claim, both without a class. The two bind only in a
+cluster without a default class, such as one that kubeadm has set up.
+
+Source: Kubernetes documentation, "Persistent Volumes", "Class".
+"""
+
+from __future__ import annotations
+
+from collections.abc import Iterator
+from typing import Any
+
+from k8sedu.kube.api.objects import PersistentVolume, PersistentVolumeClaim
+from k8sedu.kube.apiserver.handling.requests import ApiRequest
+from k8sedu.kube.apiserver.server import ApiServer
+
+DEFAULTED = (
+    'this simulation has the default StorageClass "standard", as kind and minikube do, so the claim'
+    ' cannot bind to "{}", which has no class; set storageClassName: "" to allow that'
+)
+
+
+def class_warnings(asked: ApiRequest, result: Any, server: ApiServer) -> Iterator[str]:
+    """Yield a warning if the default class keeps a new claim from an available volume."""
+    if asked.verb != "create" or not isinstance(result, PersistentVolumeClaim):
+        return
+    if result.spec.storage_class_name != "standard" or asked.body["spec"].get("storageClassName"):
+        return
+    for volume in server.storage.all(PersistentVolume):
+        if not volume.spec.storage_class_name and volume.spec.claim_ref is None:
+            yield DEFAULTED.format(volume.name)
+            return
