@@ -339,7 +339,7 @@ def test_a_host_path_behind_a_claim_says_that_real_nodes_do_not_share_it() -> No
 
 def test_logs_repeat_the_guesses_about_their_container() -> None:
     """An empty log or a crash must not pass for that of the real image."""
-    copies = pod("copy", "nginx", command=["cp", "/etc/nginx/mime.types", "/tmp"])
+    copies = pod("copy", "nginx", command=["cp", "/etc/nginx/fastcgi_params", "/tmp"])
     served = Served(pod("api", "shop/api:1"), pod("web", "nginx"), copies)
     names = ("api", "copy", "web", "client")
     warnings = {name: served.live.type(f"logs {name}").problem for name in names}

@@ -110,9 +110,16 @@ http {
     include /etc/nginx/conf.d/*.conf;
 }
 """
+NGINX_TYPES = """\
+# Abridged in this simulation.
+types {
+    text/html  html htm shtml;
+}
+"""
 SERVERS: Mapping[str, Mapping[str, str]] = {
     "nginx": {
         PAGE: NGINX_PAGE,
+        "/etc/nginx/mime.types": NGINX_TYPES,
         "/etc/nginx/nginx.conf": NGINX_CONF,
         "/etc/nginx/conf.d/default.conf": NGINX_SITE,
     },

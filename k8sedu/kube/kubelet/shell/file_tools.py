@@ -242,12 +242,12 @@ def _copy(inside: Inside, route: tuple[str, str], letters: str) -> None:
             'this simulation copies the files of a ConfigMap or Secret; without -L, a real "cp -r"'
             " copies only the links to them, which then lead nowhere"
         )
-    keeps_mode = bool(set("ap") & set(letters))
-    keeps_owner = keeps_mode and is_allowed(inside.site, "CHOWN")
+    copies = []
     top = inside.path(source).rstrip("/")
     for path in list(inside.walk(top)):
         target = to + path[len(top) :]
-        entry, is_new = entry_of(inside, path), entry_of(inside, target) is None
+        if entry := entry_of(inside, path):
+            copies.append((target, entry, entry_of(inside, target) is None))
         if (text := inside.content(path)) is None:
             _make_folder(inside, target)
         else:
@@ -256,9 +256,25 @@ def _copy(inside: Inside, route: tuple[str, str], letters: str) -> None:
             if replaces and inside.content(target) is not None and not inside.may(target, WRITE):
                 _remove(inside, target)
             _write(inside, target, text)
-        if entry is not None and (is_new or keeps_mode):
-            mode = entry.mode if keeps_mode else entry.mode & OPEN & ~UMASK
-            _set(inside, target, mode, (entry.user, entry.group) if keeps_owner else None)
+    # Modes come last, because the mode of a folder may forbid writing to it.
+    for target, entry, is_new in copies:
+        if set("ap") & set(letters):
+            _preserve(inside, target, entry, is_new=is_new)
+        elif is_new:
+            _set(inside, target, entry.mode & OPEN & ~UMASK)
+
+
+def _preserve(inside: Inside, target: str, original: Entry, *, is_new: bool) -> None:
+    """Give a copy the mode and the owner of its original, as far as the user may."""
+    entry = entry_of(inside, target)
+    if is_new or inside.tell is None or entry is None or _owns(inside, entry):
+        owner = (original.user, original.group) if is_allowed(inside.site, "CHOWN") else None
+        _set(inside, target, original.mode, owner)
+    else:
+        inside.tell(
+            f'this simulation keeps the mode of "{inside.path(target)}", which belongs to another'
+            f' user; a real "cp" with -a or -p reports "{FORBIDDEN}", and may fail'
+        )
 
 
 # -- modes and owners ------------------------------------------------------------------------------

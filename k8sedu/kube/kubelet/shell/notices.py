@@ -56,6 +56,8 @@ UNCHECKED = "this simulation does not check file permissions"
 MODE_TESTS = {"-O", "-S", "-b", "-c", "-p"}
 """The conditions of `test` that every existing file meets here."""
 EXECUTABLE = 0o111
+WEB_ROOTS = ("/usr/local/apache2/htdocs/", "/usr/share/nginx/html/")
+"""The folders of images whose copies lack nothing that matters."""
 
 
 def tell_differences(
@@ -83,6 +85,7 @@ def tell_differences(
         *_about_lookup(command, output, inside),
         *_about_options(command),
         *_about_missing_files(command[0], paths, output, inside),
+        *_about_copies(command, inside),
         *_about_node_folders([*paths, *redirected], inside),
         *_about_claims([*paths, *redirected], inside),
         *_about_modes(command, inside),
@@ -195,6 +198,17 @@ def _about_missing_files(
             yield f'this simulation models few files; a real node may have more at "{path}"'
         elif spot.volume is None and knows_image(image) and f"{path}/".startswith(PARTLY_KNOWN):
             yield f'this simulation models few files; the real "{image}" may have more at "{path}"'
+
+
+def _about_copies(words: list[str], inside: Inside) -> Iterator[str]:
+    """Yield a notice if `cp` copies a folder that has more files in the real image."""
+    image = inside.site.container.image
+    for word in options(words[1:])[1][:-1] if words[0].rpartition("/")[2] == "cp" else ():
+        path = f"{inside.path(word).rstrip('/')}/"
+        is_partial = path.startswith(PARTLY_KNOWN) and not path.startswith(WEB_ROOTS)
+        if is_partial and inside.has_folder(word) and spot_of(inside.site, path).volume is None:
+            yield f'this simulation models few files; in the real "{image}", "cp" may copy more'
+            return
 
 
 def _about_writing(

@@ -166,3 +166,35 @@ def test_wget_does_not_replace_a_page_unless_it_is_asked_to(live: LiveCluster) -
     assert "can't open 'index.html': File exists" in typed(live, "exec a -- wget localhost -T 2")
     for option in ("-O index.html", "-O-", "--spider", "-c"):
         assert "File exists" not in typed(live, f"exec a -- wget {option} localhost")
+
+
+def test_a_copy_does_not_lock_out_its_user(live: LiveCluster) -> None:
+    """A folder gets its mode after its files, and only from its owner."""
+    prepare = "mkdir /tmp/a; echo copied > /tmp/a/f; chmod 500 /tmp/a"
+    script = f"{prepare}; cp -r /tmp/a /tmp/b; cp -a /tmp/b/. /tmp; cat /tmp/f; sleep 1d"
+    user = {"runAsUser": 1000}
+    start(live, "a", image="busybox", args=["sh", "-c", script], securityContext=user)
+    assert typed(live, "logs a").splitlines()[0] == "copied"
+    assert "belongs to another user" in typed(live, "describe pod a")
+
+
+def test_an_incomplete_copy_has_a_notice(live: LiveCluster) -> None:
+    """Only files of the image can be missing from a copy."""
+    for name, source in {"a": "/etc/nginx/*", "b": "/usr/share/nginx/html"}.items():
+        start(live, name, image="nginx", args=["sh", "-c", f"cp -r {source} /tmp; sleep 1d"])
+    assert "may copy more" in typed(live, "describe pod a")
+    assert "may copy more" not in typed(live, "describe pod b")
+
+
+def test_nginx_starts_with_a_copy_of_its_configuration(live: LiveCluster) -> None:
+    """The copy has every file that `nginx.conf` includes."""
+    copy = {"name": "copy", "image": "nginx", "command": ["cp", "-r", "/etc/nginx/.", "/copy"]}
+    web = {"name": "web", "image": "nginx"}
+    spec = {
+        "initContainers": [{**copy, "volumeMounts": [{"name": "v", "mountPath": "/copy"}]}],
+        "containers": [{**web, "volumeMounts": [{"name": "v", "mountPath": "/etc/nginx"}]}],
+        "volumes": [{"name": "v", "emptyDir": {}}],
+    }
+    overrides = json.dumps({"spec": spec})
+    typed(live, f"run web --image=nginx --overrides='{overrides}'", wait_s=20)
+    assert "Welcome to nginx" in typed(live, "exec web -c web -- curl -s localhost")
