@@ -181,8 +181,9 @@ class RestApi(Handler):
             usage = metrics_api.answer(request, place, self.server, self.nodes.metrics)
             return 200, usage, (metrics_api.MADE_UP,)
         old = before_change(asked, self.server)
+        parse = partial(self.with_body, request)
         try:
-            reply = self.handle(asked, now_ms=now_ms, parse=partial(self.with_body, request))
+            reply = self.handle(asked, now_ms=now_ms, parse=parse)
         except NotFoundError as error:
             missing = refusal(error, pretty=request.is_for_people)
             reasons = (*absence_warnings(place), *path_warnings(request.path))
@@ -200,7 +201,7 @@ class RestApi(Handler):
             *metrics_api.usage_warnings(reply.result),
             *result_warnings(asked, reply.result, self.access),
             *run_warnings(asked, reply.result),
-            *class_warnings(asked, reply.result, self.server),
+            *class_warnings(asked, reply.result, self.server, parse),
             *update_warnings(old, reply.result, self.server),
         )
         return 201 if reply.is_created else 200, document, warnings

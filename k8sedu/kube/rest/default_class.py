@@ -8,7 +8,7 @@ Source: Kubernetes documentation, "Persistent Volumes", "Class".
 
 from __future__ import annotations
 
-from collections.abc import Iterator
+from collections.abc import Callable, Iterator
 from typing import Any
 
 from k8sedu.kube.api.objects import PersistentVolume, PersistentVolumeClaim
@@ -21,11 +21,16 @@ DEFAULTED = (
 )
 
 
-def class_warnings(asked: ApiRequest, result: Any, server: ApiServer) -> Iterator[str]:
-    """Yield a warning if the default class keeps a new claim from an available volume."""
+def class_warnings(
+    asked: ApiRequest, result: Any, server: ApiServer, parse: Callable[[ApiRequest], ApiRequest]
+) -> Iterator[str]:
+    """Yield a warning if the default class keeps a new claim from an available volume. `parse` adds
+    the body to a request.
+    """
     if asked.verb != "create" or not isinstance(result, PersistentVolumeClaim):
         return
-    if result.spec.storage_class_name != "standard" or asked.body["spec"].get("storageClassName"):
+    is_named = bool(parse(asked).body["spec"].get("storageClassName"))
+    if is_named or result.spec.storage_class_name != "standard":
         return
     for volume in server.storage.all(PersistentVolume):
         if not volume.spec.storage_class_name and volume.spec.claim_ref is None:
