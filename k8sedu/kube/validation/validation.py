@@ -138,6 +138,9 @@ def problems_of_update(found: ApiObject, old: ApiObject) -> list[Problem]:
     own = [
         problem for problem in problems_of(found) if not problem.field.startswith(ONLY_AT_CREATION)
     ]
+    # An earlier release may have stored an object that breaks a newer rule. It must stay editable.
+    inherited = problems_of(old) if own else []
+    own = [problem for problem in own if problem not in inherited]
     return [
         *own,
         *_new_finalizers(found, old),

@@ -9,6 +9,7 @@ import pytest
 from k8sedu.kube.api.objects import HorizontalPodAutoscaler
 from k8sedu.kube.validation.autoscaling_rules import autoscaler_problems
 from k8sedu.kube.validation.defaults import with_defaults
+from k8sedu.kube.validation.validation import problems_of, problems_of_update
 
 CPU = {
     "type": "Resource",
@@ -58,3 +59,13 @@ def test_three_lines_are_enough() -> None:
 def test_a_mistake_is_found_at_its_field(spec: dict[str, Any], field: str) -> None:
     """The first problem contains the path of the field in the manifest."""
     assert problems(**spec)[0] == field
+
+
+def test_an_object_from_an_earlier_release_stays_editable() -> None:
+    """Release 0.3.0 stored targets without an API group. Only a new error prevents an update."""
+    spec = {"scaleTargetRef": {"kind": "Deployment", "name": "web"}, "maxReplicas": 10}
+    old = with_defaults(HorizontalPodAutoscaler.of({"metadata": {"name": "web"}, "spec": spec}))
+    assert problems_of(old)
+    assert not problems_of_update(old.evolve(spec=old.spec.evolve(max_replicas=5)), old)
+    wrong = problems_of_update(old.evolve(spec=old.spec.evolve(max_replicas=0)), old)
+    assert {problem.field for problem in wrong} == {"spec.maxReplicas"}
