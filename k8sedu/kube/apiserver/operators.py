@@ -3,7 +3,8 @@
 In a real cluster, such a Pod acts on a new Certificate or Ingress. Here its program does not run,
 so the object never gets a status, and a learner would look for a mistake in the manifest. The
 permissions of a Pod's service account show which kinds it is meant to handle. A second scheduler
-is known by the `schedulerName` of the Pods that wait for it.
+is known by the `schedulerName` of the Pods that wait for it. Likewise, no administrator has
+prepared the folder of a new PersistentVolume.
 """
 
 from __future__ import annotations
@@ -12,6 +13,7 @@ from collections.abc import Iterable, Iterator, Mapping
 from typing import Any
 
 from k8sedu.kube.api.errors import CommandError
+from k8sedu.kube.api.objects import PersistentVolume
 from k8sedu.kube.api.objects.meta import ApiObject
 from k8sedu.kube.api.objects.pod import Pod
 from k8sedu.kube.api.objects.service import Service
@@ -26,6 +28,10 @@ IDLE = (
 NO_SCHEDULER = (
     'this simulation cannot run a scheduler in a Pod, so a Pod that waits for "{}" stays Pending'
     " until a client binds it"
+)
+ASSUMED_PATH = (
+    'this simulation assumes that the node has "{}"; a real kubelet does not create this path, and'
+    " reports FailedMount without it"
 )
 
 
@@ -59,8 +65,11 @@ def _controls(rules: list[Mapping[str, Any]], resource: Resource) -> bool:
 
 
 def controller_warnings(found: ApiObject, resource: Resource, access: Access) -> Iterator[str]:
-    """Yield a warning if the controller of a new object is a Pod, whose program does not run."""
+    """Yield a warning if the controller of a new object is a Pod, whose program does not run, or
+    if the object needs a path on a node.
+    """
     yield from _about_scheduler(found)
+    yield from _about_path(found)
     if not (needs_controller(resource) and awaits_controller(found)):
         return
     by_account: dict[str, Pod] = {}
@@ -71,6 +80,17 @@ def controller_warnings(found: ApiObject, resource: Resource, access: Access) ->
         if handled_by(pod, [resource], access):
             yield IDLE.format(pod.key, found.KIND)
             return
+
+
+def _about_path(found: ApiObject) -> Iterator[str]:
+    if not isinstance(found, PersistentVolume):
+        return
+    spec = found.spec.document()
+    host_path = spec.get("hostPath") or {}
+    if spec.get("local"):
+        yield ASSUMED_PATH.format(spec["local"].get("path"))
+    elif host_path.get("type") and not host_path["type"].endswith("OrCreate"):
+        yield ASSUMED_PATH.format(host_path.get("path"))
 
 
 def _about_scheduler(found: ApiObject) -> Iterator[str]:

@@ -171,6 +171,8 @@ def log_of(
     status = next(
         (container_status for container_status in statuses if container_status.name == name), None
     )
+    if status is None:
+        nodes.logs(pod, "")  # only a kubelet can explain why; this fails if none answers
     waiting = status.state.waiting if status is not None else None
     if is_previous and (status is None or status.last_state.terminated is None):
         raise BadRequestError(

@@ -257,11 +257,10 @@ def _resource(pod: Pod, container: Container, source: Mapping[str, Any], known: 
     """
     name = source.get("containerName") or container.name
     which, _, resource = str(source["resource"]).partition(".")
-    container_spec = next(
-        candidate
-        for candidate in (*pod.spec.containers, *pod.spec.init_containers)
-        if candidate.name == name
-    ).resources
+    containers = {each.name: each for each in (*pod.spec.containers, *pod.spec.init_containers)}
+    if name not in containers:
+        raise MissingError(f"container {name} not found")
+    container_spec = containers[name].resources
     amount = (container_spec.limits if which == "limits" else container_spec.requests).get(resource)
     if amount is None:
         node = (known("Node", "", pod.spec.node_name) or {}) if which == "limits" else {}

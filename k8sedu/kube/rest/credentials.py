@@ -29,6 +29,7 @@ from k8sedu.kube.controllers.service_accounts import (
     account_of,
 )
 from k8sedu.kube.rest.certificates import Authority, CertificateError, Key, SigningRequest, Subject
+from k8sedu.kube.rest.signers import SIGNERS, check_request
 
 ISSUER = "https://kubernetes.default.svc.cluster.local"
 ALGORITHM = "ES256"
@@ -43,12 +44,6 @@ for a year, because old programs never read the file again.
 """
 LEEWAY_MS = 60_000
 """How long a token stays valid after the deletion timestamp of its object."""
-SIGNERS = {
-    "kubernetes.io/kube-apiserver-client": ("client auth",),
-    "kubernetes.io/kube-apiserver-client-kubelet": ("client auth",),
-    "kubernetes.io/kubelet-serving": ("server auth",),
-}
-"""The signers of the cluster, and the uses that they allow; other signers are external programs."""
 
 
 class Credentials:
@@ -218,6 +213,7 @@ class Credentials:
         try:
             wanted = SigningRequest.read(base64.b64decode(spec["request"]).decode())
             _refuse_masters(wanted)
+            check_request(spec["signerName"], wanted, spec.get("usages", ()))
             made = self.authority.issue(
                 wanted.subject,
                 wanted.public,

@@ -49,15 +49,16 @@ class Containers:
         """The data of metrics-server, or None if it is not running."""
         return self.cluster.metrics.server if self.cluster.metrics.works else None
 
-    def _kubelet(self, node: str) -> Kubelet:
-        """Return the kubelet of a node.
+    def _kubelet(self, node: str, asked: type[Node | Pod] = Pod) -> Kubelet:
+        """Return the kubelet of a node. Like a real API server, report a missing node under the
+        kind that the client has `asked` for: `pods "node-9" not found`.
 
         Raises:
             ApiError: the kubelet does not respond.
         """
         kubelet = self.cluster.kubelets.on.get(node)
         if kubelet is None:
-            raise NotFoundError.of(Node, node)
+            raise NotFoundError.of(asked, node)
         if not kubelet.can_speak:
             why = (
                 "connect: connection refused"
@@ -146,7 +147,7 @@ class Containers:
         Raises:
             NotFoundError: the kubelet does not serve this path.
         """
-        kubelet, now_ms = self._kubelet(node), self.cluster.now_ms
+        kubelet, now_ms = self._kubelet(node, Node), self.cluster.now_ms
         pods = kubelet.workers.eviction.runtimes
         if path == "stats/summary":
             return json.dumps(

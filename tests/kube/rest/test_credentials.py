@@ -93,12 +93,13 @@ def signing_request(key: Any) -> x509.CertificateSigningRequest:
     return x509.CertificateSigningRequestBuilder().subject_name(name).sign(key, digest)
 
 
-def approved(ask: Client, request: bytes) -> Any:
+def approved(ask: Client, request: bytes, **changes: Any) -> Any:
     """Send a request and approve it. Return its status."""
     spec = {
         "request": base64.b64encode(request).decode(),
         "signerName": "kubernetes.io/kube-apiserver-client",
         "usages": ["client auth"],
+        **changes,
     }
     made = ask("POST", REQUESTS, {"metadata": {"name": "jane"}, "spec": spec})
     condition = {"type": "Approved", "status": "True", "reason": "KubectlApprove"}
@@ -168,3 +169,20 @@ def test_a_bound_token_ends_with_its_object(ask: Client, kind: str) -> None:
     assert not ask.review(token)["authenticated"]
     assert "code" not in ask("POST", path, body)
     assert not ask.review(token)["authenticated"]
+
+
+@pytest.mark.parametrize(
+    ("signer", "usage", "why"),
+    [
+        ("kube-apiserver-client", "server auth", "invalid usage for client certificate"),
+        ("kube-apiserver-client", "digital signature", "missing required usage for client"),
+        ("kube-apiserver-client-kubelet", "client auth", "organization is not system:nodes"),
+        ("kubelet-serving", "server auth", "organization is not system:nodes"),
+    ],
+)
+def test_a_request_must_suit_its_signer(ask: Client, signer: str, usage: str, why: str) -> None:
+    """The request is approved, but fails with the message of a real signer."""
+    request = signing_request(ed25519.Ed25519PrivateKey.generate()).public_bytes(Encoding.PEM)
+    status = approved(ask, request, signerName=f"kubernetes.io/{signer}", usages=[usage])
+    assert "certificate" not in status
+    assert why in status["conditions"][-1]["message"]

@@ -75,8 +75,9 @@ class UnauthorizedError(ApiError, PermissionError):
 
     def __init__(self) -> None:
         super().__init__(
-            "Unauthorized: this server uses a different token; use the kubeconfig that it wrote"
-            " when it was started"
+            "Unauthorized: the token is missing or invalid; use the kubeconfig that this server"
+            " wrote when it was started. Unlike this simulation, a kubeadm cluster answers a"
+            " request without any credentials with 403, as the user system:anonymous"
         )
 
 

@@ -76,6 +76,7 @@ def test_a_body_that_is_too_large_gets_a_status(served: ServedCluster) -> None:
 def test_only_who_knows_the_token_is_answered(served: ServedCluster) -> None:
     """The token may be in a header or in the path, as in the kubeconfig."""
     assert ask(served.url, "/api")[0] == ask(served.url, "/version", token="other")[0] == 401
+    assert "403, as the user system:anonymous" in ask(served.url, "/api")[1]["message"]
     assert (
         ask(served.url, "/version", token="secret")[1]["minor"]
         == ask(f"{served.url}/secret", "/version")[1]["minor"]
