@@ -53,7 +53,12 @@ from k8sedu.kube.rest.forms import (
     whole_list,
 )
 from k8sedu.kube.rest.health import CHECKS, health
-from k8sedu.kube.rest.left_out import absence_warnings, path_warnings, result_warnings
+from k8sedu.kube.rest.left_out import (
+    absence_warnings,
+    dump_warnings,
+    path_warnings,
+    result_warnings,
+)
 from k8sedu.kube.rest.logs import FollowedLog, guesses_of, line_of, lines_of, runs
 from k8sedu.kube.rest.messages import (
     PEOPLE,
@@ -200,6 +205,7 @@ class RestApi(Handler):
             *reply.warnings,
             *metrics_api.usage_warnings(reply.result),
             *result_warnings(asked, reply.result, self.access),
+            *dump_warnings(request.header("kubectl-command")),
             *run_warnings(asked, reply.result),
             *class_warnings(asked, reply.result, self.server, parse),
             *update_warnings(old, reply.result, self.server),

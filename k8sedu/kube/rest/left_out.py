@@ -45,12 +45,13 @@ SYSTEM_ROLES = (
     "|persistent-volume-provisioner|volume-scheduler)"
 )
 NO_ROLES = _left_out("the roles of the control plane and the kubelets")
+NO_PODS = "this simulation has no Pods or logs for the control plane; a kubeadm cluster has them"
 LEFT_OUT = (
     LeftOut(
         "pods",
         "kube-system",
         f"({CONTROL_PLANE})(-.*)?",
-        "this simulation has no Pods or logs for the control plane; a kubeadm cluster has them",
+        NO_PODS,
         labels=rf".*\b(component\b.*\b({CONTROL_PLANE})|tier\b.*\bcontrol-plane)\b.*",
     ),
     LeftOut(
@@ -143,6 +144,16 @@ def result_warnings(asked: ApiRequest, result: Any, access: Access) -> Iterator[
             namespace = place.namespace if role["kind"] == "Role" else ""
             warnings = _about_name(f"{role['kind'].lower()}s", namespace, role["name"])
             yield from (f'"{role["name"]}" grants nothing here: {text}' for text in warnings)
+
+
+def dump_warnings(command: str) -> list[str]:
+    """Return a warning for the kubectl command in whose output exercises look for the flags of the
+    control plane.
+
+    >>> len(dump_warnings("kubectl cluster-info dump")), dump_warnings("kubectl get")
+    (1, [])
+    """
+    return [NO_PODS] if command.endswith("cluster-info dump") else []
 
 
 def _unlisted(asked: ApiRequest, listing: Listing[Any]) -> Iterator[str]:
