@@ -264,6 +264,14 @@ def test_exec_says_where_a_real_container_may_differ() -> None:
     assert not served.guesses("client")
 
 
+def test_ps_says_that_it_omits_the_programs_of_a_script() -> None:
+    """In a real BusyBox, `sleep` replaces the shell and becomes process 1."""
+    script = pod("script", "busybox", command=["sh", "-c", "sleep 3600"])
+    served = Served(script, pod("plain", "busybox", command=ASLEEP))
+    assert "may replace the shell" in served.notices("script", "ps | grep sleep")
+    assert not served.notices("plain", "ps")
+
+
 def test_a_client_learns_that_a_port_is_a_guess() -> None:
     """The events of the server are not what a user of `wget` reads."""
     ports = [{"containerPort": 3000}]

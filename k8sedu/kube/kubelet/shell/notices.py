@@ -113,6 +113,11 @@ def _about_processes(words: list[str], output: Output, inside: Inside) -> Iterat
     if words[0] == "ps" and "nginx: master" in output.text:
         yield "this simulation does not show the worker processes of nginx"
     if words[0] == "ps":
+        if "sh -c " in output.text:
+            yield (
+                'this simulation shows "sh -c" as one process; a real shell starts a process for'
+                " each program, and the last program may replace the shell"
+            )
         if not set("".join(words[1:])) <= set("-Aaefuwx"):
             yield 'this simulation ignores the options of "ps"'
         listed = (container, *(site.container for site in inside.neighbours.values()))
