@@ -9,18 +9,21 @@ Left out: the input of a container's own program, unless it is a shell.
 
 from __future__ import annotations
 
+import json
 import shlex
 from base64 import b64encode
 from collections.abc import Callable, Mapping, Sequence
+from functools import partial
 from typing import Protocol
 
 from k8sedu.kube.api.errors import ApiError
 from k8sedu.kube.api.objects.pod import Container, Pod
 from k8sedu.kube.apiserver.handling.requests import Place
+from k8sedu.kube.kubectl.containers import NOT_STARTED
 from k8sedu.kube.kubelet.guesses import as_notice
 from k8sedu.kube.kubelet.known_images.systems import prompt, user_of, working_folder
 from k8sedu.kube.kubelet.server import OWN_EXIT
-from k8sedu.kube.kubelet.shell.installed import lacks
+from k8sedu.kube.kubelet.shell.installed import lacks, not_found
 from k8sedu.kube.kubelet.shell.programs import is_prompt
 from k8sedu.kube.kubelet.shell.shell import Output
 from k8sedu.kube.rest.terminal import ERR, OUT, STATUS, Terminal, status_of
@@ -135,6 +138,8 @@ class Session:
         """
         if self.is_attached and not self.owns_shell:
             return AttachedOutput(self, write, wait, is_keyboard=self._has("tty"))
+        if self.words and lacks(self.spec, self.words[0]) and self._is_running():
+            write = partial(_report_failed_start, write, self.words[0])
         speed = self.served.speed
         terminal = Terminal(
             self.words,
@@ -156,11 +161,14 @@ class Session:
         """Return whether the container is running and has this shell. If not, the shell runs like
         any other command, so that the client gets the error instead of a prompt.
         """
+        return self._is_running() and not lacks(self.spec, self.words[0])
+
+    def _is_running(self) -> bool:
         try:
             _, age_ms = self.served.printed(self.place, self.container)
         except ApiError:  # the kubelet does not respond
             return False
-        return age_ms is not None and not lacks(self.spec, self.words[0])
+        return age_ms is not None
 
     def _prompt(self, folder: str) -> str:
         return prompt(
@@ -222,6 +230,22 @@ class Session:
         if connection.is_unanswered:
             return b"", UNANSWERED.format(port=port, pod=self.place.name)
         return response, ""
+
+
+def _report_failed_start(
+    write: Callable[[int, bytes], None], program: str, channel: int, data: bytes
+) -> None:
+    """Send the runtime's error and any notices. A program that does not start has no output and
+    no exit code.
+    """
+    if channel == STATUS:
+        message = f"{NOT_STARTED}: {not_found(program)}"
+        status = {"status": "Failure", "reason": "InternalError", "message": message}
+        write(STATUS, json.dumps(status).encode())
+        return
+    for line in data.splitlines(keepends=True):
+        if line.startswith(as_notice("").encode()):
+            write(channel, line)
 
 
 class AttachedOutput:

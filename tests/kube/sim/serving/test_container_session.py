@@ -12,7 +12,7 @@ import pytest
 from k8sedu.kube.apiserver.resources import Catalog
 from k8sedu.kube.rest.messages import Request, Upgrade
 from k8sedu.kube.rest.routes import place_of
-from k8sedu.kube.rest.terminal import ERR, OUT
+from k8sedu.kube.rest.terminal import ERR, OUT, STATUS
 from k8sedu.kube.sim.serving.container_session import Session
 from k8sedu.kube.sim.serving.served import ServedCluster
 from k8sedu.kube.sim.settings import Settings
@@ -45,6 +45,18 @@ def test_a_shell_opens_only_in_a_running_container(served: ServedCluster) -> Non
     has_ended, text = open_shell(served, "typo")
     assert has_ended
     assert 'container not found ("typo")' in text
+
+
+def test_a_missing_program_is_an_error_of_the_runtime(served: ServedCluster) -> None:
+    """As on a real node, kubectl gets an internal error instead of the exit code 127."""
+    served.do("run box --image=busybox -- sleep 3600")
+    served.skip(20)
+    received: dict[int, bytes] = defaultdict(bytes)
+    place = place_of("/api/v1/namespaces/default/pods/box/exec", Catalog())
+    session = Session(served, place, {**SHELL, "command": ["bash"]})
+    assert session.terminal(partial(_receive, received), lambda _: False).begin()
+    assert list(received) == [STATUS]
+    assert "OCI runtime exec failed" in json.loads(received[STATUS])["message"]
 
 
 def test_a_shell_on_a_crashed_node_ends_with_an_error(served: ServedCluster) -> None:
