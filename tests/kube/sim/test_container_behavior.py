@@ -389,7 +389,7 @@ def test_a_start_that_a_real_container_may_not_survive_is_a_guess() -> None:
     tls = {"httpGet": {"port": 80, "scheme": "HTTPS"}}
     node = {"/data": {"hostPath": {"path": "/srv/site", "type": "Directory"}}}
     doubtful = {
-        "POSTGRES_PASSWORD is not set": pod("a", "postgres:17"),
+        "envFrom sets POSTGRES_PASSWORD": pod("a", "postgres:17", envFrom=from_map),
         "envFrom sets MYSQL_ROOT_PASSWORD": pod("b", "mysql", envFrom=from_map),
         "works without root": pod("d", "httpd", securityContext={"runAsUser": 7}),
         "passes runAsNonRoot": pod("e", "shop/api:1", securityContext={"runAsNonRoot": True}),
@@ -473,6 +473,20 @@ def test_servers_end_if_they_detach_or_their_port_is_taken() -> None:
         assert "Address already in use" in served.ask(f"logs {name} -c second")
     assert served.state("nginx-redis") == "2/2 Running"
     assert served.state("daemon") == "0/1 Completed"
+
+
+def test_postgres_needs_a_password() -> None:
+    """A password file or the method `trust` also works, and another program needs none."""
+    served = Served(
+        pod("bare", "postgres:alpine"),
+        pod("a", "postgres", env=[{"name": "POSTGRES_PASSWORD", "value": "secret"}]),
+        pod("b", "postgres", env=[{"name": "POSTGRES_PASSWORD_FILE", "value": "/etc/hostname"}]),
+        pod("c", "postgres", env=[{"name": "POSTGRES_HOST_AUTH_METHOD", "value": "trust"}]),
+        pod("d", "postgres", args=ASLEEP),
+    )
+    assert served.state("bare") in {"0/1 Error", "0/1 CrashLoopBackOff"}
+    assert "superuser password is not specified" in served.ask("logs bare")
+    assert {served.state(name) for name in "abcd"} == {"1/1 Running"}
 
 
 def test_pulls_probes_and_limits_that_may_fail_are_guesses() -> None:

@@ -193,9 +193,7 @@ def _about_configuration(container: Container) -> Iterator[str]:
             " and assumes that the other directives are valid"
         )
     if lacks_password(container):
-        variable = PASSWORDS[name][0]
-        how = f"assumes that envFrom sets {variable}"
-        how = how if container.env_from else f"starts {name} although {variable} is not set"
+        how = f"assumes that envFrom sets {PASSWORDS[name][0]}"
         yield f"{how}; without it, the real image exits with an error on a new volume"
     if name == "nginx" and "/var/log" in folders and NGINX_LOGS not in folders:
         yield f"starts nginx although a volume hides {NGINX_LOGS}; the real one needs that folder"

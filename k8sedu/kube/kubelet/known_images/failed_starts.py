@@ -1,15 +1,13 @@
 """The mistakes in a manifest that make a well-known server exit at once, and what it prints then.
 
-    image: mysql        or mariadb, without a variable for the password
+    image: mysql        or mariadb or postgres, without a variable for the password
     image: nginx        without root or CHOWN, with a read-only root file system, or twice in a Pod
     any image           with a memory limit such as `256m`, does not even start
 
 A line can contain a time, in the format of `date`.
 
 Source: the entry points of the official images.
-Left out: a real MySQL whose volume is already initialized needs no password. A real `postgres`
-needs one, too, but examples about other topics often use that image without one, so it starts,
-and `doubts` says so.
+Left out: a real database whose volume is already initialized needs no password.
 """
 
 from __future__ import annotations
@@ -43,6 +41,10 @@ PASSWORDS = {
 NO_PASSWORD = (
     "[ERROR] [Entrypoint]: Database is uninitialized and password option is not specified",
     "    Set one of these variables: {}",
+)
+NO_POSTGRES_PASSWORD = (
+    "Error: Database is uninitialized and superuser password is not specified.",
+    "       Set one of these variables: {}",
 )
 IN_USE: Mapping[str, tuple[int, tuple[str, ...]]] = {
     "httpd": (
@@ -85,8 +87,9 @@ def failed_start(pod: Pod, container: Container) -> tuple[str, ...]:
     name = short_name(container.image)
     if container.command or not is_official(container.image):
         return ()
-    if name in {"mariadb", "mysql"} and lacks_password(container) and not container.env_from:
-        return tuple(line.format(", ".join(PASSWORDS[name])) for line in NO_PASSWORD)
+    if lacks_password(container) and not container.env_from:
+        lines = NO_POSTGRES_PASSWORD if name == "postgres" else NO_PASSWORD
+        return tuple(line.format(", ".join(PASSWORDS[name])) for line in lines)
     if name == "nginx" and not container.args:
         return _read_only(container) or _without_pid_file(pod, container) or _taken(pod, container)
     return _taken(pod, container)

@@ -341,10 +341,11 @@ def test_an_image_whose_tag_is_not_checked_says_so(served: Served) -> None:
 def test_an_unknown_client_ends_so_that_kubectl_run_returns(served: Served) -> None:
     """A server keeps running, although it has an input, too."""
     once = {"restartPolicy": "Never"}
+    password = [{"name": "POSTGRES_PASSWORD", "value": "secret"}]
     served.apply(
         pod("command", once, stdin=True, command=["psql", "--host", "db"]),
         pod("args", once, image="postgres:17", stdin=True, args=["psql", "--host", "db"]),
-        pod("flags", once, image="postgres:17", stdin=True, args=["-c", "fsync=off"]),
+        pod("flags", once, image="postgres:17", stdin=True, env=password, args=["-c", "fsync=off"]),
         pod("web", once, image="nginx", stdin=True, command=["nginx", "-g", "daemon off;"]),
         wait_s=30,
     )
