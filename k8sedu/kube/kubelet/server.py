@@ -129,7 +129,7 @@ def execute(
     seen = inside(worker, container, fetch)._replace(now_ms=now_ms)
     if words[:1] != ["exec"]:
         seen = seen._replace(pid=seen.unused_pid)
-    result = run(seen, words) if seen.tell is None else _run_with_notices(seen, words)
+    result = _run_with_notices(seen, words) if seen.is_served else run(seen, words)
     if tuple(words[:2]) == OWN_EXIT:
         reason = "Error" if result.code else "Completed"
         worker.runtime.plan(seen.site.container_id, End(now_ms, result.code, reason))

@@ -116,7 +116,7 @@ def _exported(inside: Inside, shell: str) -> set[str]:
 def run_file(script: Interpreter, inside: Inside, words: list[str]) -> Output:
     """Run a file with the interpreter that its first line names."""
     first = (inside.read(words[0]) or "").partition("\n")[0]
-    named = first[2:].split() if first.startswith("#!") and inside.tell is not None else []
+    named = first[2:].split() if first.startswith("#!") and inside.is_served else []
     output = script.run([*(named or [script.frame.dialect.name or "sh"]), *words], inside)
     # If the interpreter is missing, the error names the script.
     return script.frame.dialect.failure("path", words[0]) if output.code == 127 else output

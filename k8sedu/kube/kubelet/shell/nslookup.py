@@ -24,7 +24,7 @@ def nslookup(words: list[str], inside: Inside) -> Output | None:
     with the older format.
     """
     image = inside.site.container.image
-    if words[0] != "nslookup" or inside.fetch is None or inside.tell is None:
+    if words[0] != "nslookup" or inside.fetch is None or not inside.is_served:
         return None
     kind = next((found[1].upper() for word in words if (found := TYPE.fullmatch(word))), "A")
     names = [word for word in words[1:] if not TYPE.fullmatch(word)]

@@ -330,7 +330,7 @@ class Script:
             self._print(Output(error=output.preface + output.error), inside)
             self.input = Input(output.text)
             failed = output.code or failed
-            if inside.tell is not None:  # recorded runs of other clusters keep their timing
+            if inside.is_served:  # recorded runs of other clusters keep their timing
                 self.clock.inner_ms += output.takes_ms or 0
             follows = output.follows or ("" if stops_reading(command.words) else follows)
         last = self._command(commands[-1], inside._replace(is_terminal=is_terminal), "last")
@@ -578,7 +578,7 @@ def run(inside: Inside, words: list[str]) -> Output:
     """
     script = Script(words, now_ms=inside.now_ms, is_main=False)
     output = finish(script, inside)
-    if inside.tell is not None:
+    if inside.is_served:
         output = output._replace(notices=tuple(script.unknown.remarks))
     return output._replace(
         text=output.text.removesuffix("\n"), error=output.error.removesuffix("\n")

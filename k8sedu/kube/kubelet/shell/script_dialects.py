@@ -117,7 +117,7 @@ class Dialect(NamedTuple):
 
 def dialect_of(program: str, inside: Inside) -> Dialect:
     """Return the shell that a program such as `/bin/sh` is in a container."""
-    if inside.tell is None:
+    if not inside.is_served:
         return Dialect()
     name = program.rpartition("/")[2]
     name = SH.get(system_of(inside.site.container.image), "") if name == "sh" else name

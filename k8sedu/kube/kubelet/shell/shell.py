@@ -127,6 +127,13 @@ class Inside(NamedTuple):
     """The ID of the command's process."""
 
     @property
+    def is_served(self) -> bool:
+        """Whether the cluster is served. Other clusters keep a simpler shell without notices, so
+        that their stored runs stay the same.
+        """
+        return self.tell is not None
+
+    @property
     def unused_pid(self) -> int:
         """The ID of the next process that starts."""
         return 1 + max((self.pid, *(process.pid for process in self.processes)))
@@ -226,7 +233,7 @@ class Inside(NamedTuple):
         pod = self.site.pod
         name, namespace = self.environment.get("HOSTNAME", pod.name), pod.namespace or "default"
         # Once a served cluster has admitted a Pod, this file comes from the token's volume, if any.
-        is_admitted = self.tell is not None and bool(pod.spec.service_account_name)
+        is_admitted = self.is_served and bool(pod.spec.service_account_name)
         is_declined = pod.spec.document().get("automountServiceAccountToken") is False
         account = {} if is_admitted or is_declined else {NAMESPACE_FILE: namespace}
         return {

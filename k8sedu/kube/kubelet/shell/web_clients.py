@@ -186,7 +186,7 @@ def call_notices(call: Call) -> tuple[str, ...]:
 def wrong_authority(words: list[str], inside: Inside) -> Output | None:
     """Return the output of `curl` if the file after `--cacert` does not exist."""
     call = read_call(words) if words[0] == "curl" else None
-    if call is None or call.scheme != "https" or "insecure" in call.options or inside.tell is None:
+    if call is None or call.scheme != "https" or "insecure" in call.options or not inside.is_served:
         return None
     for path in call.options.get("cacert", ()):
         # The image's own certificates are not among the modeled files.
