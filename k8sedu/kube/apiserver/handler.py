@@ -39,6 +39,7 @@ from k8sedu.kube.apiserver.handling import subresources
 from k8sedu.kube.apiserver.handling.decoding import object_of
 from k8sedu.kube.apiserver.handling.requests import (
     ApiRequest,
+    Place,
     Reply,
     UnknownResourceError,
     deprecation,
@@ -48,6 +49,7 @@ from k8sedu.kube.apiserver.operators import controller_warnings
 from k8sedu.kube.apiserver.policies import ADMISSION, Policies
 from k8sedu.kube.apiserver.rbac import Access, User, authenticated, token_of
 from k8sedu.kube.apiserver.resources import Catalog
+from k8sedu.kube.apiserver.storage import Storage
 from k8sedu.kube.validation.role_rules import RBAC
 
 Document = dict[str, Any]
@@ -138,14 +140,22 @@ class Handler:
         write = Write(self.server, request, now_ms, guard=partial(self._check_content, request))
         write.is_served = self.policies.is_served
         self.policies.begin(request.user, is_trial=write.is_trial)
+        is_warned = write.is_served and request.verb in {"create", "patch", "update"}
         try:
+            old = self._stored(place) if is_warned else None
             result, is_created = self._write(write)
             if is_created and write.is_served and not place.subresource:
                 write.warnings += controller_warnings(result, place.resource, self.access)
+            if is_warned and isinstance(result, ApiObject):
+                write.warnings += self.policies.node_warnings(result, old)
             warnings = (*deprecation(place), *write.warnings, *self.policies.warnings)
         finally:
             self.policies.begin(User(), is_trial=False)  # the next write may be a controller's
         return Reply(result, tuple(dict.fromkeys(warnings)), is_created)
+
+    def _stored(self, place: Place) -> ApiObject | None:
+        storage: Storage = self.server.storage
+        return storage.get(place.resource.cls, place.namespace, place.name) if place.name else None
 
     # -- authorizing -------------------------------------------------------------------------------
 

@@ -130,10 +130,19 @@ class Policies:
         catalog: the resources of the API.
         is_served: whether the cluster runs in real time. A simulation calls no webhooks, because a
             run must be the same on every machine.
+        node_warnings: returns the nodes' warnings about an object that a client has written. Its
+            second argument is the previous version of the object.
     """
 
-    def __init__(self, catalog: Catalog, *, is_served: bool = True) -> None:
+    def __init__(
+        self,
+        catalog: Catalog,
+        *,
+        is_served: bool = True,
+        node_warnings: Callable[[ApiObject, ApiObject | None], list[str]] = lambda *_: [],
+    ) -> None:
         self.catalog = catalog
+        self.node_warnings = node_warnings
         self.is_served = is_served
         self._is_in_use = is_served
         """Whether a policy or a webhook may exist. Until then, a write costs nothing."""

@@ -1,7 +1,8 @@
 """What a served cluster assumes about programs that it does not know.
 
 Each assumption becomes one `Simplified` event of the Pod, at the moment when it first has an
-effect. `kubectl logs` and `attach` repeat the guesses about their container.
+effect. `kubectl logs` and `attach` repeat the guesses about their container, and
+`kube.sim.start_warnings` announces those that follow from the manifest.
 A small cluster, as in a notebook, reports only the unsupported parts of scripts.
 """
 
@@ -16,6 +17,11 @@ MOST_PER_TOPIC = 4
 """The maximum number of guesses on one topic that a container reports. A kubelet drops a Pod's
 events after 25 in a row, so more guesses would hide real events.
 """
+
+
+def as_sentence(guess: str) -> str:
+    """Return a guess with its subject."""
+    return f"this simulation {guess}"
 
 
 def as_notice(sentence: str) -> str:
@@ -45,7 +51,7 @@ class Guesses:
 
     def tell(self, container: str, topic: Topic, guess: str) -> None:
         """Report a guess, which is a sentence without its subject, "this simulation"."""
-        self.repeat(container, topic, f"this simulation {guess}")
+        self.repeat(container, topic, as_sentence(guess))
 
     def repeat(self, container: str, topic: Topic, sentence: str) -> None:
         """Report a whole sentence, unless it has been reported before."""

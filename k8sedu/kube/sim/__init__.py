@@ -22,7 +22,8 @@ Read in this order:
 9. `autoscaling`: an autoscaler and its load without the rest of the cluster, fast enough for
    sliders and simulated days
 10. `serving/`: the same cluster in real time, for the real kubectl; `unknown_images`,
-    `placeholder_secrets`, `idle_operators`, `assumed_provisioners`: its guesses about applications
+    `placeholder_secrets`, `idle_operators`, `assumed_provisioners`, `start_warnings`: its guesses
+    about applications
 
 Source: kubernetes 1.35; each file names its source.
 """

@@ -62,6 +62,7 @@ from k8sedu.kube.sim.proxies import Proxies
 from k8sedu.kube.sim.recording import Recording
 from k8sedu.kube.sim.scheduler import Scheduler
 from k8sedu.kube.sim.settings import Settings
+from k8sedu.kube.sim.start_warnings import start_warnings
 from k8sedu.kube.sim.traffic import Traffic
 from k8sedu.kube.validation.custom_resources import DEFINITION
 from k8sedu.sim.recorder import Recorder
@@ -174,7 +175,11 @@ class Cluster:
         """
         self.catalog = Catalog(self.CUSTOM_CLASSES)
         """The kinds of objects in this cluster, including custom resources."""
-        self.policies = Policies(self.catalog, is_served=clock_ms is not None)
+        self.policies = Policies(
+            self.catalog,
+            is_served=clock_ms is not None,
+            node_warnings=lambda new, old: start_warnings(new, old, self.scenario, settings),
+        )
         self.env = simpy.Environment(initial_time=0)
         self.without = without
         """The rules of `kube.sim.rules` that are switched off."""

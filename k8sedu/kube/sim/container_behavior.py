@@ -54,39 +54,64 @@ def set_behaviors(
     """Set the behavior of a Pod's containers in its runtime, and how long their images take to
     pull.
     """
-    containers, runtime.has_network = all_containers(pod), settings.system_objects
+    runtime.has_network = settings.system_objects
     guesses = runtime.commands.guesses
     guesses.is_on = settings.system_objects
-    for container in containers:
-        own = _usual_of(pod, container, settings)
-        said = scenario.behaviors.get(container.name) or scenario.behaviors.get(container.image)
-        behavior = usual(said or own, _ends(pod, container, own, settings), settings.stop_ms)
-        if settings.system_objects and said is None:
-            behavior = _with_sigterm(pod, container, behavior)
-        runtime.behaviors = {**runtime.behaviors, container.name: behavior}
-        is_given = said is not None or (own is not None and own.runs != (Run(),))
-        if guesses.is_on and not is_given and not is_prompt(container):
-            guesses.at_start[container.name] = first_guess(container, behavior)
-        else:
-            guesses.at_start.pop(container.name, None)
-        is_known = container.image in scenario.images
-        problem = MISSING * is_missing(container.image)
-        if settings.system_objects:
-            problem = name_problem(container.image) or image_problem(container.image) or problem
-        source = ImageSource(
-            settings.start_ms, failures=-1 if problem else 0, message=problem or MISSING
-        )
-        if settings.system_objects:
-            source = source._replace(size_bytes=size_of(container.image))
-        runtime.images = {
-            **runtime.images,
-            container.image: scenario.images.get(container.image, source),
-        }
-        if settings.system_objects and not is_known and not problem:
-            runtime.present.add(container.image)
-        if guesses.is_on and said is None and not problem and _starts(pod, container):
+    for container in all_containers(pod):
+        name, image = container.name, container.image
+        behavior, guesses.at_start[name] = _behavior(pod, container, scenario, settings)
+        runtime.behaviors = {**runtime.behaviors, name: behavior}
+        source = _source(image, scenario, settings)
+        runtime.images = {**runtime.images, image: source}
+        if not settings.system_objects:
+            continue
+        if image not in scenario.images and not source.failures:
+            runtime.present.add(image)
+        if _is_guessed(pod, container, scenario, settings):
             for doubt in doubts(pod, container):
-                guesses.tell(container.name, "manifest", doubt)
+                guesses.tell(name, "manifest", doubt)
+
+
+def start_guesses(
+    pod: Pod, container: Container, scenario: Scenario, settings: Settings
+) -> list[str]:
+    """Return what a served cluster will assume when it starts a container."""
+    if not _is_guessed(pod, container, scenario, settings):
+        return []
+    _, first = _behavior(pod, container, scenario, settings)
+    return [guess for guess in (*doubts(pod, container), first) if guess]
+
+
+def _said(container: Container, scenario: Scenario) -> Behavior | None:
+    """Return the behavior that a scenario specifies for a container or its image."""
+    return scenario.behaviors.get(container.name) or scenario.behaviors.get(container.image)
+
+
+def _behavior(
+    pod: Pod, container: Container, scenario: Scenario, settings: Settings
+) -> tuple[Behavior, str]:
+    """Return the behavior of a container, and the guess behind it or an empty string."""
+    own = _usual_of(pod, container, settings)
+    said = _said(container, scenario)
+    behavior = usual(said or own, _ends(pod, container, own, settings), settings.stop_ms)
+    if not settings.system_objects or said is not None:
+        return behavior, ""
+    behavior = _with_sigterm(pod, container, behavior)
+    is_known = is_prompt(container) or (own is not None and own.runs != (Run(),))
+    return behavior, "" if is_known else first_guess(container, behavior)
+
+
+def _source(image: str, scenario: Scenario, settings: Settings) -> ImageSource:
+    """Return how the registry responds to a pull."""
+    if image in scenario.images:
+        return scenario.images[image]
+    problem = MISSING * is_missing(image)
+    if settings.system_objects:
+        problem = name_problem(image) or image_problem(image) or problem
+    source = ImageSource(
+        settings.start_ms, failures=-1 if problem else 0, message=problem or MISSING
+    )
+    return source._replace(size_bytes=size_of(image)) if settings.system_objects else source
 
 
 def _with_sigterm(pod: Pod, container: Container, behavior: Behavior) -> Behavior:
@@ -103,9 +128,14 @@ def _with_sigterm(pod: Pod, container: Container, behavior: Behavior) -> Behavio
     return behavior._replace(stops_after_ms=None) if is_deaf else behavior
 
 
-def _starts(pod: Pod, container: Container) -> bool:
+def _is_guessed(pod: Pod, container: Container, scenario: Scenario, settings: Settings) -> bool:
+    """Return whether neither the scenario nor a known mistake decides how a container starts."""
     return not (
-        sandbox_problem(pod) or root_problem(pod, container) or failed_start(pod, container)
+        _said(container, scenario)
+        or _source(container.image, scenario, settings).failures < 0
+        or sandbox_problem(pod)
+        or root_problem(pod, container)
+        or failed_start(pod, container)
     )
 
 
@@ -184,7 +214,7 @@ def with_probes(pod: Pod, scenario: Scenario) -> Pod:
     """
 
     def probed(container: Container) -> Container:
-        behavior = scenario.behaviors.get(container.name) or scenario.behaviors.get(container.image)
+        behavior = _said(container, scenario)
         is_asked = (
             container.readiness_probe is not None
             or behavior is None

@@ -1,0 +1,97 @@
+"""Tests for the warnings that announce how a served cluster will start a manifest's containers."""
+
+from __future__ import annotations
+
+import json
+
+import pytest
+from recorded.real_node import ModelTerminal, Step
+
+from k8sedu.kube.rest.messages import Request
+from k8sedu.kube.sim.live import LiveCluster
+from k8sedu.kube.sim.settings import Settings
+
+NOT_ROOT = """--overrides='{"spec": {"securityContext": {"runAsUser": 7}}}'"""
+
+
+def warnings(terminal, command):
+    """Run a command that succeeds, and return its warnings."""
+    answer = terminal.answer(Step(command))
+    assert answer.code == 0, answer
+    return [line.removeprefix("Warning: ") for line in answer.stderr]
+
+
+@pytest.mark.parametrize(
+    ("command", "guess"),
+    [
+        ("run api --image=shop/api:1", "runs until it is stopped"),
+        ("run api --image=shop/api:1 --restart=Never", "runs until it is stopped"),
+        ("run api --image=shop/api:1 -- sleep 999", "a wrong name or tag goes unnoticed"),
+        ("run web --image=nginx --image-pull-policy=Never", "ErrImageNeverPull"),
+        (f"run web --image=httpd {NOT_ROOT}", "works without root"),
+        ("create deployment api --image=registry.example/api:1 --replicas=2", "imagePullSecrets"),
+        ("create job once --image=shop/api:1", "succeeds after 5 s"),
+        ("create cronjob often --image=shop/api:1 --schedule='* * * * *'", "succeeds after 5 s"),
+    ],
+)
+def test_the_warnings_are_the_events_that_follow(command, guess):
+    """A warning is a claim about the run."""
+    terminal = ModelTerminal()
+    warned = warnings(terminal, command)
+    terminal.sleep(70)
+    events = terminal.events(is_notice=True).splitlines()
+    assert guess in "\n".join(warned)
+    assert sorted(warned) == sorted({line.removeprefix("Simplified: ") for line in events})
+
+
+def test_known_results_need_no_warning():
+    """This includes the known failures, whose diagnosis is left to the learner."""
+    terminal = ModelTerminal()
+    for command in (
+        "run a --image=nginx:1.27",
+        "run b --image=busybox -- sleep 3600",
+        "run c --image=ngnix",
+        "run d --image=postgres",
+        "run e --image=shop/api:broken",
+        f"run f --image=nginx {NOT_ROOT}",
+        "create deployment g --image=redis",
+        "create job h --image=busybox -- date",
+        "create configmap i",
+    ):
+        assert warnings(terminal, command) == [], command
+
+
+def test_a_change_warns_only_about_what_it_adds():
+    """Otherwise, every command on a workload would repeat its warnings."""
+    terminal = ModelTerminal()
+    assert warnings(terminal, "create deployment api --image=shop/api:1")
+    for command in (
+        "label deployment api tier=back",
+        "scale deployment api --replicas=2",
+        "rollout restart deployment api",
+    ):
+        assert warnings(terminal, command) == [], command
+    (warning,) = warnings(terminal, "set image deployment api api=shop/api:2")
+    assert '"shop/api:2"' in warning
+    assert warnings(terminal, "delete deployment api") == []
+
+
+def test_real_clients_get_a_header_unless_the_scenario_describes_the_image():
+    """A practice task defines what its images do, so nothing is guessed about them."""
+    live = ModelTerminal().live
+    live.go_on(["at 20s image shop/known:1 crashes after 3s"], until_us=21_000_000)
+    for name, count in {"known": 0, "unknown": 1}.items():
+        spec = {"containers": [{"name": "app", "image": f"shop/{name}:1"}]}
+        pod = {"apiVersion": "v1", "kind": "Pod", "metadata": {"name": name}, "spec": spec}
+        path = "/api/v1/namespaces/default/pods"
+        answer = live.people.send(Request.of("POST", path, body=json.dumps(pod).encode()))
+        assert answer.status == 201
+        assert [header for header, _ in answer.headers].count("Warning") == count
+
+
+def test_a_notebook_cluster_does_not_warn():
+    """Its images stand for any program."""
+    live = LiveCluster(Settings(nodes=1, etcd_members=0), seed=0, frames=False)
+    live.go_on(until_us=1_000_000)
+    result = live.type("run api --image=shop/api:1")
+    assert (result.lines, result.problem) == (("pod/api created",), "")
