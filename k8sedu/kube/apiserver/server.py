@@ -67,7 +67,7 @@ from k8sedu.kube.apiserver.strategy import (
 )
 from k8sedu.kube.apiserver.subresources import Subresource, allowing
 from k8sedu.kube.apiserver.watching import Watch, WatchCache, WatchEvent, bookmark
-from k8sedu.kube.validation.custom_resources import DEFINITION, established
+from k8sedu.kube.validation.custom_resources import DEFINITION, established, redefined
 from k8sedu.kube.validation.defaults import with_defaults
 from k8sedu.kube.validation.validation import problems_of, problems_of_status, problems_of_update
 
@@ -467,6 +467,8 @@ class ApiServer:
             return self._remove(old, new)
         if isinstance(new, Service) and isinstance(old, Service):
             new = self.addresses.changed(new, old, rng=self.rng)
+        is_redefined = cls.BUILT_IN == DEFINITION and not status
+        new = cls.of(redefined(new.document())) if is_redefined else new
         stored = self.storage.replace(old, new)
         if stored is None:
             raise ConflictError.of(cls, old.name)

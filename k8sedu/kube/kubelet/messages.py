@@ -82,3 +82,9 @@ def lacks_object(message: str) -> bool:
         values_of(template, values["cause"]) is not None
         for template in (OBJECT_MISSING, KEY_MISSING)
     )
+
+
+def is_over_limit(message: str) -> bool:
+    """Return whether the message of an eviction blames a storage limit of the Pod itself."""
+    templates = (VOLUME_OVER_LIMIT, POD_OVER_LIMIT, CONTAINER_OVER_LIMIT)
+    return any(message.startswith(template.partition("{")[0]) for template in templates)

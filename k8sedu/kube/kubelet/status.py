@@ -39,6 +39,7 @@ from k8sedu.kube.kubelet.container_status import (
     ephemeral_statuses,
     unknown_end,
 )
+from k8sedu.kube.kubelet.messages import is_over_limit
 from k8sedu.kube.kubelet.observed import Observed
 from k8sedu.kube.kubelet.phase import FINISHED, phase_of
 from k8sedu.kube.kubelet.resizing import TYPES
@@ -99,7 +100,8 @@ def status_of(
     if verdict is not None:
         kept = {"reason": verdict.reason, "message": verdict.message}
     others = tuple(condition for condition in pod.status.conditions if condition.type not in OWN)
-    if verdict is not None and verdict.reason == "Evicted":
+    # A Pod that exceeds its own limit is at fault, so its eviction is no disruption.
+    if verdict is not None and verdict.reason == "Evicted" and not is_over_limit(verdict.message):
         others = (
             *(condition for condition in others if condition.type != DISRUPTED),
             _disrupted(verdict),

@@ -148,7 +148,12 @@ class Kubelet:
     def see(self, pod: Pod) -> None:
         """Handle a new or changed Pod of this node."""
         uid, is_new = pod.metadata.uid, pod.metadata.uid not in self.workers.workers
-        if not self.can_speak or (is_new and (pod.status.phase in FINISHED or uid in self.pods)):
+        if not self.can_speak:
+            return
+        if is_new and (pod.status.phase in FINISHED or uid in self.pods):
+            # A rejected Pod has no worker that would complete its deletion.
+            if pod.status.phase in FINISHED and pod.metadata.deletion_grace_period_seconds:
+                self.reporter.remove(pod)
             return
         if is_mirror(pod):
             self.static.see(pod)

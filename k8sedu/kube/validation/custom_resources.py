@@ -42,11 +42,7 @@ def established(definition: Document, *, now_ms: int) -> Document:
     kind.
     """
     spec, moment = definition["spec"], to_text(now_ms)
-    names = {
-        "singular": spec["names"]["kind"].lower(),
-        "listKind": f"{spec['names']['kind']}List",
-        **spec["names"],
-    }
+    names = _names(spec)
     conditions = [
         {
             "type": "NamesAccepted",
@@ -63,13 +59,32 @@ def established(definition: Document, *, now_ms: int) -> Document:
             "message": "the initial names have been accepted",
         },
     ]
-    stored = [version["name"] for version in spec["versions"] if version.get("storage")]
+    stored = _storage_versions(spec)
     status = {"conditions": conditions, "acceptedNames": names, "storedVersions": stored}
     return {
         **definition,
         "spec": {"conversion": {"strategy": "None"}, **spec, "names": names},
         "status": status,
     }
+
+
+def redefined(definition: Document) -> Document:
+    """Return a changed CustomResourceDefinition with its new status. Objects may still be stored in
+    an earlier version, so that version stays listed.
+    """
+    spec, status = definition["spec"], definition.get("status") or {}
+    stored = dict.fromkeys((*(status.get("storedVersions") or ()), *_storage_versions(spec)))
+    changed = {"acceptedNames": _names(spec), "storedVersions": list(stored)}
+    return {**definition, "status": {**status, **changed}}
+
+
+def _names(spec: Document) -> Document:
+    kind = spec["names"]["kind"]
+    return {"singular": kind.lower(), "listKind": f"{kind}List", **spec["names"]}
+
+
+def _storage_versions(spec: Document) -> list[str]:
+    return [version["name"] for version in spec["versions"] if version.get("storage")]
 
 
 def schema_of(spec: Mapping[str, Any], version: str) -> Document:

@@ -545,3 +545,30 @@ def test_a_hardened_container_shows_its_settings() -> None:
     status = "grep -E 'NoNewPrivs|Seccomp' /proc/1/status | cut -f2"
     assert [served.run(name, status) for name in ("safe", "client")] == ["1\n2", "0\n0"]
     assert served.run("safe", "stat -c %U:%G /etc/passwd") == "root:root"
+
+
+def test_a_probe_that_nginx_forwards_is_a_guess() -> None:
+    """Nothing listens behind this proxy, so the real Pod would not be ready."""
+    site = "server { listen 80; location / { proxy_pass http://127.0.0.1:9; } }"
+    meta, data = {"name": "site"}, {"default.conf": site}
+    served = Served(
+        json.dumps({"apiVersion": "v1", "kind": "ConfigMap", "metadata": meta, "data": data}),
+        pod(
+            "web",
+            "nginx",
+            {"volumes": [{"name": "site", "configMap": meta}]},
+            volumeMounts=[{"name": "site", "mountPath": "/etc/nginx/conf.d"}],
+            readinessProbe={"httpGet": {"port": 80}},
+        ),
+    )
+    assert '"http://127.0.0.1:9" answers a forwarded probe' in "\n".join(served.guesses("web"))
+
+
+def test_an_eviction_for_an_own_limit_is_no_disruption() -> None:
+    """A Job's failure policy that ignores disruptions must count this failure."""
+    limits = {"limits": {"ephemeral-storage": "1Mi"}}
+    lines = ("image shop/api:1 writes 1Mi/s to /data",)
+    served = Served(pod("full", "shop/api:1", resources=limits), lines=lines)
+    status = json.loads(served.ask("get pod full -o json"))["status"]
+    assert status["reason"] == "Evicted"
+    assert "DisruptionTarget" not in {condition["type"] for condition in status["conditions"]}

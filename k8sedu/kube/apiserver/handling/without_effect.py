@@ -12,7 +12,7 @@ from collections.abc import Callable, Iterator, Mapping
 from typing import Any, TypeAlias
 
 from k8sedu.kube.api.errors import CommandError
-from k8sedu.kube.api.objects import ApiObject
+from k8sedu.kube.api.objects import ApiObject, Node
 from k8sedu.kube.api.time_zones import rules_of
 from k8sedu.kube.apiserver.printing.pod_specs import path_of_spec, spec_of
 from k8sedu.kube.apiserver.services.corefile import COREFILE
@@ -42,6 +42,9 @@ REMOTE = (
 )
 """The types of PersistentVolumes that a real node cannot mount without a storage system."""
 NO_LABELS = "the nodes do not use SELinux"
+NO_TAINT_EFFECT = (
+    "this simulation takes a taint without an effect for NoSchedule; a real API server rejects it"
+)
 NO_QUEUES = "requests are not queued"
 NO_OPTIONS = "volumes are mounted without options"
 
@@ -149,6 +152,8 @@ def fields_without_effect(found: ApiObject) -> Iterator[str]:
         yield _warning("data.Corefile", "names resolve as with the default Corefile")
     if found.BUILT_IN == "Namespace":
         yield from _older_standards(found.labels)
+    if isinstance(found, Node) and not all(taint.gives("effect") for taint in found.spec.taints):
+        yield NO_TAINT_EFFECT
     try:
         spec = spec_of(found).document()
     except CommandError:

@@ -10,6 +10,7 @@ import re
 from collections.abc import Iterator, Mapping
 
 from k8sedu.kube.api.objects.pod import Container, Pod
+from k8sedu.kube.api.quantity import Quantity
 from k8sedu.kube.kubelet.known_images.failed_starts import PASSWORDS, lacks_password
 from k8sedu.kube.kubelet.known_images.files import NGINX_LOGS, image_files
 from k8sedu.kube.kubelet.known_images.protocols import LOOPBACK, has_default_protocol
@@ -40,8 +41,10 @@ PUBLIC = (
 LARGE = {"cassandra", "elasticsearch", "kafka", "mariadb", "mongo", "mysql", "tomcat"}
 LARGE_BYTES, SMALL_BYTES = 512 * 2**20, 16 * 2**20
 """The estimated memory limits below which these servers, and all others, may not start."""
-FILLING = re.compile(r"/dev/zero|\b(dd|fallocate|stress-ng) ")
+FILLING = re.compile(r"/dev/(zero|u?random)|\b(dd|fallocate|stress-ng) ")
 """Matches the commands with which tutorials fill the memory or the disk."""
+TEXT_BYTES = 2**20
+"""The storage limit up to which the ordinary output of a script may exceed it."""
 RUNTIME_BYTES = 6 * 2**20
 """The estimated memory that the runtime needs to start any process."""
 
@@ -106,13 +109,16 @@ def _about_input(container: Container) -> Iterator[str]:
 
 def _about_usage(pod: Pod, container: Container) -> Iterator[str]:
     """Yield a guess if a command seems to be written to exceed a limit."""
-    if not FILLING.search(" ".join((*container.command, *container.args))):
-        return
+    script = " ".join((*container.command, *container.args))
+    is_filling = FILLING.search(script) is not None
     limits = container.resources.limits
-    has_size = any((volume.empty_dir or {}).get("sizeLimit") for volume in pod.spec.volumes)
-    if "memory" in limits:
+    if is_filling and "memory" in limits:
         yield "does not measure the memory of this command; above its limit, it would be OOMKilled"
-    if has_size or "ephemeral-storage" in limits:
+    given = [(volume.empty_dir or {}).get("sizeLimit") for volume in pod.spec.volumes]
+    sizes = [
+        Quantity(str(size)).value for size in (*given, limits.get("ephemeral-storage")) if size
+    ]
+    if sizes and (is_filling or (">" in script and min(sizes) <= TEXT_BYTES)):
         yield "does not measure the files of this command; above a limit, the Pod would be evicted"
 
 

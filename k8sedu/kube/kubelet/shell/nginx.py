@@ -320,6 +320,8 @@ class _Exchange:
 
     def _proxy(self, url: str) -> HttpResponse:
         if self.inside.fetch is None:  # probes are evaluated without a network
+            if self.inside.tell is not None:
+                self.inside.tell(f'this simulation assumes that "{url}" answers a forwarded probe')
             return HttpResponse()
         request = self.request
         words = ["curl", "-sik", "-X", request.method, self._upstream(url)]

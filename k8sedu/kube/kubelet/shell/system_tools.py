@@ -174,11 +174,16 @@ def _ifconfig(inside: Inside, _: list[str]) -> Output:
     )
 
 
+def _host_rows(inside: Inside, name: str) -> list[list[str]]:
+    """Return the words of the IPv4 lines in `/etc/hosts` that have a name."""
+    rows = (line.split() for line in (inside.read("/etc/hosts") or "").splitlines())
+    return [row for row in rows if name in row[1:] and "." in row[0]]
+
+
 def _addresses(inside: Inside, name: str) -> list[str]:
     """Return the addresses that `/etc/hosts`, or else DNS, has for a name."""
-    rows = (line.split() for line in (inside.read("/etc/hosts") or "").splitlines())
-    if own := [row[0] for row in rows if name in row[1:] and "." in row[0]]:
-        return own
+    if rows := _host_rows(inside, name):
+        return [row[0] for row in rows]
     if inside.fetch is None:
         return []
     output = inside.fetch(["nslookup", name], "")
@@ -195,8 +200,21 @@ def _getent(inside: Inside, words: list[str]) -> Output:
         text = "".join(line for line in lines if line.startswith(f"{words[1]}:"))
         return Output(text, code=0 if text else 2)
     addresses = _addresses(inside, words[1])
-    lines = [f"{address:<15} {words[1]}\n" for address in addresses]
+    names = _host_names(inside, words[1])
+    lines = [f"{address:<15} {' '.join(names)}\n" for address in addresses]
     return Output("".join(lines), code=0 if lines else 2)
+
+
+def _host_names(inside: Inside, name: str) -> list[str]:
+    """Return the canonical name of a host, and then its aliases."""
+    if not inside.is_served or inside.fetch is None:
+        return [name]
+    if rows := _host_rows(inside, name):
+        return rows[0][1:]
+    records = inside.fetch(["dig", name, "A"], "").text.splitlines()
+    owners = dict.fromkeys(record.split()[0].rstrip(".") for record in records)
+    *aliases, canonical = owners or [name]
+    return [canonical, *aliases]
 
 
 def ping(inside: Inside, words: list[str]) -> Output:
