@@ -24,6 +24,9 @@ from k8sedu.kube.kubelet.shell import redis
 from k8sedu.kube.kubelet.shell.shell import Inside
 from k8sedu.kube.kubelet.worker import PodWorker
 
+MOST_REDIRECTS = 10
+"""A kubelet follows this many redirects of a probe, as long as they stay on the same host."""
+
 
 class Listener(NamedTuple):
     """The container that listens on a port."""
@@ -174,7 +177,17 @@ def page_status(worker: PodWorker, port: int, page: HttpGet, now_ms: int) -> int
         return None
     headers = {header["name"].lower(): header.get("value", "") for header in page.http_headers}
     request = HttpRequest(page.path, headers=headers)
-    return target.server.respond(target.inside, target.words, request, port).status
+    own = f"http://{target.inside.address}:{port}".removesuffix(":80")
+    for _ in range(MOST_REDIRECTS):
+        response = target.server.respond(target.inside, target.words, request, port)
+        location = dict(response.headers).get("Location", "").removeprefix(own)
+        if not location.startswith("/") or "$" in location:  # nginx's variables stay unexpanded
+            break
+        request = request._replace(target=location)
+    if location:
+        guess = f'does not follow the redirect of a probe to "{location}"; a real probe may fail'
+        worker.runtime.commands.guesses.tell(target.record.name, "probe", guess)
+    return response.status
 
 
 def converse(

@@ -29,8 +29,9 @@ from k8sedu.kube.kubelet.registry import (
 )
 from k8sedu.kube.kubelet.resizing import TYPES
 from k8sedu.kube.kubelet.runtime import ContainerRuntime
+from k8sedu.kube.kubelet.shell.installed import start_problem
 from k8sedu.kube.kubelet.shell.programs import behavior_of, is_prompt
-from k8sedu.kube.kubelet.start_errors import entrypoint_error, sandbox_problem
+from k8sedu.kube.kubelet.start_errors import entrypoint_error, path_problem, sandbox_problem
 from k8sedu.kube.kubelet.words import Scenario
 from k8sedu.kube.sim.settings import Settings
 from k8sedu.kube.sim.unknown_images import first_guess, is_task
@@ -135,6 +136,9 @@ def _is_guessed(pod: Pod, container: Container, scenario: Scenario, settings: Se
         or _source(container.image, scenario, settings).failures < 0
         or sandbox_problem(pod)
         or root_problem(pod, container)
+        or path_problem(container)
+        or start_problem(container)
+        or entrypoint_error(container)
         or failed_start(pod, container)
     )
 

@@ -21,6 +21,7 @@ from k8sedu.kube.kubelet import usage
 from k8sedu.kube.kubelet.behavior import Behavior
 from k8sedu.kube.kubelet.ephemeral import all_containers
 from k8sedu.kube.kubelet.image_servers.servers import server_in
+from k8sedu.kube.kubelet.known_images.first_lines import first_lines
 from k8sedu.kube.kubelet.metrics_server import MetricsServer
 from k8sedu.kube.kubelet.registry import is_placeholder
 from k8sedu.kube.kubelet.shell.programs import is_prompt
@@ -163,7 +164,7 @@ def _log_gaps(spec: Container, behavior: Behavior) -> list[str]:
     if is_prompt(spec):
         return ["this simulation leaves the session in an attached shell out of the log"]
     is_silent = not (behavior.command or behavior.prints)
-    if is_silent and not is_placeholder(spec.image):
+    if is_silent and first_lines(spec) is None and not is_placeholder(spec.image):
         return [f'this simulation does not know what "{spec.image}" writes to its log']
     probes = (spec.startup_probe, spec.readiness_probe, spec.liveness_probe)
     is_probed = any(probe is not None and probe.http_get is not None for probe in probes)

@@ -17,6 +17,7 @@ from k8sedu.kube.kubelet.image_servers.servers import server_in
 from k8sedu.kube.kubelet.known_images.entrypoints import command_line
 from k8sedu.kube.kubelet.known_images.tags import NEWEST
 from k8sedu.kube.kubelet.registry import (
+    LANGUAGES,
     SYSTEMS,
     is_placeholder,
     is_rebuilt,
@@ -33,6 +34,8 @@ ENDLESS = re.compile(
 """Matches the commands of BusyBox that never end by themselves."""
 PLAIN = {*SYSTEMS, *PROGRAMS, "coredns", "kube-proxy", "metrics-server", "pause"}
 """Images without a simulated server about which there is nothing to guess."""
+TOOLBOXES = {"curlimages/curl", "nicolaka/netshoot"}
+"""Images for testing connections, whose tag `latest` is known to exist."""
 
 
 def is_task(pod: Pod, container: Container, behavior: Behavior | None) -> bool:
@@ -81,6 +84,7 @@ def first_guess(container: Container, behavior: Behavior) -> str:
     image = container.image
     guess = _program_guess(container, behavior)
     is_checked = "/" not in image and short_name(image) in NEWEST
+    is_checked = is_checked or image.removesuffix(":latest") in TOOLBOXES
     is_stock = knows_image(image) or short_name(image) in PLAIN
     if is_checked or is_stock or is_placeholder(image):
         return guess
@@ -91,7 +95,9 @@ def first_guess(container: Container, behavior: Behavior) -> str:
 def _program_guess(container: Container, behavior: Behavior) -> str:
     """Return what is assumed about a container's program. Scripts report their own guesses."""
     is_modeled = bool(behavior.memory_bytes or behavior.cpu_milli)  # `stress`
-    is_plain = short_name(container.image) in PLAIN and (is_modeled or not container.command)
+    is_plain = short_name(container.image) in PLAIN - LANGUAGES and (
+        is_modeled or not container.command
+    )
     if behavior.command or is_plain:
         return ""
     about = f'the image "{container.image}"'

@@ -30,6 +30,11 @@ def warnings(terminal, command):
         ("run web --image=nginx --image-pull-policy=Never", "ErrImageNeverPull"),
         (f"run web --image=httpd {NOT_ROOT}", "works without root"),
         ("create deployment api --image=registry.example/api:1 --replicas=2", "imagePullSecrets"),
+        ("run web --image=shop/nginx:1.27", "behaves like the official image"),
+        ("run web --image=nginx -- sh -c 'date; nginx'", "the real one may exit"),
+        ("run web --image=nginx -- nginx -c /etc/nginx/own.conf", "check the configuration"),
+        (f"run web --image=nginx {NOT_ROOT} -- sh -c 'exec nginx'", "securityContext"),
+        ("run idle --image=perl", "runs until it is stopped"),
         ("create job once --image=shop/api:1", "succeeds after 5 s"),
         ("create cronjob often --image=shop/api:1 --schedule='* * * * *'", "succeeds after 5 s"),
     ],
@@ -57,8 +62,20 @@ def test_known_results_need_no_warning():
         "create deployment g --image=redis",
         "create job h --image=busybox -- date",
         "create configmap i",
+        "run j --image=busybox --command -- 'sleep 5'",
+        "run k --image=busybox --command -- /app/start",
+        "run l --image=curlimages/curl -- sleep 3600",
+        """run m --image=nginx -- sh -c 'echo starting nginx; nginx -g "daemon off;"'""",
     ):
         assert warnings(terminal, command) == [], command
+
+
+def test_a_database_that_is_named_in_args_still_needs_a_password():
+    """The entry point of the image runs in both cases."""
+    terminal = ModelTerminal()
+    assert warnings(terminal, "run db --image=postgres -- postgres -c fsync=off") == []
+    terminal.sleep(5)
+    assert "password is not specified" in terminal.answer(Step("logs db")).stdout[0]
 
 
 def test_a_change_warns_only_about_what_it_adds():

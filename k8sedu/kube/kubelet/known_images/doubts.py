@@ -11,7 +11,12 @@ from collections.abc import Iterator, Mapping
 
 from k8sedu.kube.api.objects.pod import Container, Pod
 from k8sedu.kube.api.quantity import Quantity
-from k8sedu.kube.kubelet.known_images.failed_starts import PASSWORDS, lacks_password
+from k8sedu.kube.kubelet.known_images.entrypoints import ENTRYPOINTS, command_line
+from k8sedu.kube.kubelet.known_images.failed_starts import (
+    PASSWORDS,
+    goes_to_background,
+    lacks_password,
+)
 from k8sedu.kube.kubelet.known_images.files import NGINX_LOGS, image_files
 from k8sedu.kube.kubelet.known_images.protocols import LOOPBACK, has_default_protocol
 from k8sedu.kube.kubelet.known_images.systems import security_of
@@ -47,6 +52,11 @@ TEXT_BYTES = 2**20
 """The storage limit up to which the ordinary output of a script may exceed it."""
 RUNTIME_BYTES = 6 * 2**20
 """The estimated memory that the runtime needs to start any process."""
+STARTS_NGINX = re.compile(
+    r"(?:^|[;&|]|-\w*c |exec |\.sh )\s*(?:/usr/sbin/)?nginx(?= -[cegp]| *$| *[;&|])", re.MULTILINE
+)
+"""Matches a command or a script up to the options with which it starts the server nginx."""
+FOREGROUND = re.compile(r""" -g (['"]?)daemon off;\1(?! -)""")
 
 
 def doubts(pod: Pod, container: Container) -> Iterator[str]:
@@ -64,7 +74,9 @@ def doubts(pod: Pod, container: Container) -> Iterator[str]:
     yield from _about_usage(pod, container)
     yield from _about_hosts(container)
     yield from _about_script_ports(container)
-    is_server = software(container.image) in SERVERS - {"pause"} and not container.command
+    yield from _about_nginx_command(pod, container)
+    is_usual = not container.command or command_line(container) == ENTRYPOINTS["nginx"].arguments
+    is_server = software(container.image) in SERVERS - {"pause"} and is_usual
     is_server = is_server and not is_rebuilt(container.image)
     yield from _about_memory(container, is_server=is_server)
     if is_server:
@@ -87,6 +99,30 @@ def _about_image(pod: Pod, container: Container) -> Iterator[str]:
         yield f'assumes that the node has "{image}"; otherwise, it would report ErrImageNeverPull'
     elif "." in host and not host.endswith(PUBLIC):
         yield f'assumes that {host} has "{image}", and checks no imagePullSecrets'
+    elif "." not in host and name in SERVERS and knows_image(image) and not is_official(image):
+        yield f'assumes that "{image}" exists and behaves like the official image "{name}"'
+
+
+def _about_nginx_command(pod: Pod, container: Container) -> Iterator[str]:
+    """Yield a guess for each possible cause of failure if a manifest starts nginx in its own way.
+    Only the image's usual command is checked for these.
+    """
+    words = command_line(container)
+    if software(container.image) != "nginx" or words == ENTRYPOINTS["nginx"].arguments:
+        return
+    script = " ".join(words)
+    start = STARTS_NGINX.search(script)
+    if start is None or goes_to_background(container):
+        return
+    if not FOREGROUND.match(script, start.end()):
+        yield 'runs nginx as if its only option were -g "daemon off;"; the real one may exit'
+    places = (script, *(mount.mount_path for mount in container.volume_mounts))
+    if any("/etc/nginx" in place for place in places):
+        yield "does not check the configuration of nginx with this command; a mistake would stop it"
+    asked = security_of(pod, container)
+    is_dropped = (asked.get("capabilities") or {}).get("drop")
+    if is_dropped or asked.get("runAsUser") or asked.get("readOnlyRootFilesystem"):
+        yield "assumes that the securityContext lets this command start nginx"
 
 
 def _about_mounts(pod: Pod, container: Container) -> Iterator[str]:

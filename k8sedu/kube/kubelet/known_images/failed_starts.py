@@ -15,7 +15,7 @@ from __future__ import annotations
 from collections.abc import Mapping
 
 from k8sedu.kube.api.objects.pod import Container, Pod
-from k8sedu.kube.kubelet.known_images.entrypoints import command_line
+from k8sedu.kube.kubelet.known_images.entrypoints import ENTRYPOINTS, command_line
 from k8sedu.kube.kubelet.known_images.first_lines import CACHE, NO_ROOT, needs_root
 from k8sedu.kube.kubelet.known_images.systems import has_capability, user_of
 from k8sedu.kube.kubelet.non_root import is_official
@@ -38,6 +38,7 @@ PASSWORDS = {
     "postgres": ("POSTGRES_PASSWORD", "POSTGRES_HOST_AUTH_METHOD"),
 }
 """Image → the variables of which it needs one."""
+DATABASE_PROGRAMS = {"mariadbd", "mysqld", "postgres"}
 NO_PASSWORD = (
     "[ERROR] [Entrypoint]: Database is uninitialized and password option is not specified",
     "    Set one of these variables: {}",
@@ -78,6 +79,9 @@ def failed_start(pod: Pod, container: Container) -> tuple[str, ...]:
     >>> failed_start(pod, Container(image="nginx", security_context=context))[-1][-27:]
     '(30: Read-only file system)'
     """
+    words = command_line(container)
+    if words == ("nginx", "-g", "daemon off"):
+        return (f'{NGINX} unexpected end of parameter, expecting ";" in command line',)
     if needs_root(pod, container):
         # Linux reports a read-only file system before it checks permissions.
         return NO_ROOT[:1] + (_read_only(container) or NO_ROOT[1:])
@@ -85,12 +89,12 @@ def failed_start(pod: Pod, container: Container) -> tuple[str, ...]:
         failure = f'chown("{CACHE}/client_temp", 101) {FORBIDDEN}'
         return _read_only(container) or (f"{NGINX} {failure}", f"nginx: [emerg] {failure}")
     name = short_name(container.image)
-    if container.command or not is_official(container.image):
+    if not is_official(container.image):
         return ()
     if lacks_password(container) and not container.env_from:
         lines = NO_POSTGRES_PASSWORD if name == "postgres" else NO_PASSWORD
         return tuple(line.format(", ".join(PASSWORDS[name])) for line in lines)
-    if name == "nginx" and not container.args:
+    if name == "nginx" and words == ENTRYPOINTS[name].arguments:
         return _read_only(container) or _without_pid_file(pod, container) or _taken(pod, container)
     return _taken(pod, container)
 
@@ -177,6 +181,7 @@ def lacks_password(container: Container) -> bool:
         if variable.value or variable.value_from is not None
     }
     runs_client = container.args and not container.args[0].startswith("-")
+    runs_client = runs_client and container.args[0] not in DATABASE_PROGRAMS
     return not (runs_client or given.intersection(names))
 
 

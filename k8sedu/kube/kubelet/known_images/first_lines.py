@@ -13,6 +13,7 @@ from collections.abc import Callable, Mapping
 
 from k8sedu.kube.api.objects.pod import Container, Pod
 from k8sedu.kube.kubelet.known_images.entrypoints import command_line
+from k8sedu.kube.kubelet.known_images.files import log_files
 from k8sedu.kube.kubelet.known_images.systems import KERNEL, nginx_version, user_of
 from k8sedu.kube.kubelet.registry import is_rebuilt, short_name, software
 
@@ -110,5 +111,9 @@ def first_lines(container: Container) -> tuple[str, ...] | None:
     lines = SERVERS.get(program)
     if lines is None or (program == "nginx" and is_rebuilt(container.image)):
         return None
-    is_own = bool(container.command)  # which replaces the script that starts the server
-    return tuple(line for line in lines(container.image) if not (is_own and ".sh: " in line))
+    shown = lines(container.image)
+    if container.command:  # which replaces the script that starts the server
+        shown = tuple(line for line in shown if ".sh: " not in line)
+    if log_files(container):  # a volume hides the link from error.log to stderr
+        shown = tuple(line for line in shown if "[notice]" not in line)
+    return shown
