@@ -19,7 +19,6 @@ from typing import Literal, NamedTuple, TypeVar
 from k8sedu.kube.api.fields import plain
 from k8sedu.kube.api.matching.volume_claims import (
     BY_CONTROLLER,
-    NO_PROVISIONER,
     SELECTED_NODE,
     bound_to,
     by_size,
@@ -38,10 +37,11 @@ from k8sedu.kube.api.objects.pod import Pod
 from k8sedu.kube.api.objects.storage import PersistentVolume, PersistentVolumeClaim, StorageClass
 from k8sedu.kube.apiserver.admission_plugins.storage import with_default_class
 from k8sedu.kube.apiserver.lookup import Lookup, Objects
-from k8sedu.kube.controllers.storage.provisioners import made_for, reach_of
+from k8sedu.kube.controllers.storage.provisioners import REACH, made_for, reach_of
 
 ObjectT = TypeVar("ObjectT", bound=ApiObject)
 Kind = type[ApiObject]
+PORTWORX = "kubernetes.io/portworx-volume"
 EXTERNAL = (
     "Waiting for a volume to be created either by the external provisioner '{}' or manually by the"
     " system administrator. If volume creation is delayed, please verify that the provisioner is"
@@ -200,18 +200,26 @@ def _provision(claim: PersistentVolumeClaim, storage: StorageClass | None) -> Sy
     if storage is None:
         why = f'storageclass.storage.k8s.io "{name}" not found'
         return Synced(claim, event=ClaimEvent("Warning", "ProvisioningFailed", why, StorageClass))
-    if storage.provisioner == NO_PROVISIONER:
-        return Synced(
-            claim,
-            event=ClaimEvent(
-                "Warning", "ProvisioningFailed", f"no volume plugin matched name: {NO_PROVISIONER}"
-            ),
-        )
+    if why := _plugin_problem(storage.provisioner):
+        return Synced(claim, event=ClaimEvent("Warning", "ProvisioningFailed", why))
     return Synced(
         claim,
         event=ClaimEvent("Normal", "ExternalProvisioning", EXTERNAL.format(storage.provisioner)),
         asks=storage,
     )
+
+
+def _plugin_problem(name: str) -> str:
+    """Return why a provisioner cannot create volumes, or "". The prefix `kubernetes.io/` is
+    reserved for built-in plugins, so the controller waits only for those that moved to CSI drivers.
+    """
+    if not name.startswith("kubernetes.io/") or name in REACH or name == PORTWORX:
+        return ""
+    if name == "kubernetes.io/host-path":
+        return f'Failed to create provisioner: provisioning in volume plugin "{name}" is disabled'
+    if name == "kubernetes.io/nfs":
+        return "no provisionable volume plugin matched"
+    return f"no volume plugin matched name: {name}"
 
 
 class VolumeController:
