@@ -8,7 +8,7 @@ order:
 2. `restarts`, `actions`: whether a container is restarted, and the next steps for a Pod
 3. `killing`, `syncing`, `image_manager`: how the kubelet carries out these steps, including waits
    and grace periods; `kuberuntime_manager` has the state that outlasts a sync
-4. `probing`, `prober_manager`: startup, liveness and readiness probes
+4. `probing`, `prober_manager`, `exec_probes`: startup, liveness and readiness probes
 5. `container_status`, `phase`, `conditions`, `status`, `status_generator`: the status of a Pod;
    `status_manager`: whether the API server has received it
 6. `pleg`: the changes that the runtime reports; `pod_sync_status`, `pod_updates`, `alarm`: the

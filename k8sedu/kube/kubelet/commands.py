@@ -56,6 +56,19 @@ class Ended(NamedTuple):
     exit_code: int
 
 
+def _recording(inside: Inside, responses: list[Output]) -> Inside:
+    """Return a view of a served container that appends each network response to `responses`."""
+    fetch = inside.fetch
+    if fetch is None or not inside.is_served:
+        return inside
+
+    def record(words: list[str], given: str) -> Output:
+        responses.append(fetch(words, given))
+        return responses[-1]
+
+    return inside._replace(fetch=record)
+
+
 class Commands:
     """Runs the commands of one Pod's containers.
 
@@ -97,6 +110,8 @@ class Commands:
         self.guesses = Guesses()
         self.has_disks = False
         """Whether the Pod has a volume in which other Pods can read its files."""
+        self._network_probed: set[str] = set()
+        """The IDs of the containers with a probe whose command has sent a request."""
         self._ended: list[Ended] = []
         self._is_acting = False
 
@@ -138,6 +153,7 @@ class Commands:
         self.scripts.pop(container_id, None)
         self.containers.pop(container_id, None)
         self.server_logs.pop(container_id, None)
+        self._network_probed.discard(container_id)
 
     @property
     def next_ms(self) -> int | None:
@@ -305,9 +321,21 @@ class Commands:
         if lacks(self.containers[container_id], words[0]):
             raise MissingError(f"{EXEC}: {not_found(words[0])}")
         script = Script(list(words), now_ms=now_ms, is_main=False)
-        result = finish(script, self._inside(container_id, now_ms))
-        is_doubtful = bool(result.code) and self._may_lack_effects(container_id, words)
-        return None if script.unknown.is_unsure or is_doubtful else result
+        responses: list[Output] = []
+        result = finish(script, _recording(self._inside(container_id, now_ms), responses))
+        if responses:
+            self._network_probed.add(container_id)
+        # A made-up page may lack the text that the probe looks for.
+        is_made_up = any(response.notices and not response.code for response in responses)
+        if result.code and (is_made_up or self._may_lack_effects(container_id, words)):
+            return None
+        return None if script.unknown.is_unsure else result
+
+    def next_check_ms(self, container_id: str, *, now_ms: int) -> int | None:
+        """Return the time when the result of a probe's command may next change. The response to a
+        request depends on the rest of the cluster, so it can change at any time.
+        """
+        return now_ms if container_id in self._network_probed else self.next_ms
 
     def _may_lack_effects(self, container_id: str, probe: tuple[str, ...]) -> bool:
         """Return whether a probe may fail only because a script has started a program of an unknown

@@ -31,6 +31,7 @@ from k8sedu.kube.api.objects.pod import (
 )
 from k8sedu.kube.kubelet.behavior import Answer, ProbeKind
 from k8sedu.kube.kubelet.configuration import MissingError, expanded
+from k8sedu.kube.kubelet.exec_probes import NOT_EVALUATED
 from k8sedu.kube.kubelet.known_images.http import FIRST_ERROR
 from k8sedu.kube.kubelet.known_images.protocols import LOOPBACK, protocol_error
 from k8sedu.kube.kubelet.restarts import restarts_after
@@ -320,7 +321,7 @@ class Prober:
         self.said = "" if succeeded is None else succeeded.text + succeeded.error
         if succeeded is None:
             if not runtime.behavior(self.container.name).answers:
-                guess = f"cannot evaluate the {self.kind} probe, and assumes that it succeeds"
+                guess = NOT_EVALUATED.format(self.kind)
                 runtime.commands.guesses.tell(self.container.name, "probe", guess)
             return True
         return (

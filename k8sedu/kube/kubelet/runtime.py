@@ -22,8 +22,9 @@ from k8sedu.kube.api.times import as_date_form, to_text
 from k8sedu.kube.kubelet.behavior import Answer, Behavior, Hook, ProbeKind, Run
 from k8sedu.kube.kubelet.commands import Commands
 from k8sedu.kube.kubelet.configuration import anything
+from k8sedu.kube.kubelet.exec_probes import can_run
 from k8sedu.kube.kubelet.observed import ContainerRecord, Observed, Sandbox
-from k8sedu.kube.kubelet.registry import ImageSource, digest_of, knows_files
+from k8sedu.kube.kubelet.registry import ImageSource, digest_of
 from k8sedu.kube.kubelet.shell.programs import behavior_of
 from k8sedu.kube.kubelet.shell.shell import Output
 from k8sedu.kube.kubelet.volumes import Files
@@ -416,9 +417,8 @@ class ContainerRuntime:
         """
         name = self.record(container_id).name
         does = self.behavior(name)
-        is_known = kind not in does.answers and (
-            bool(does.command) or knows_files(self._specs[name], command)
-        )
+        runs = bool(does.command) or can_run(self._specs[name], command, is_served=self.has_network)
+        is_known = runs and kind not in does.answers
         return self.commands.check(container_id, command, now_ms=now_ms) if is_known else None
 
     def delay_ms(self, container_id: str, *, port: int) -> int:
@@ -454,7 +454,7 @@ class ContainerRuntime:
         )
         due = (
             None if after_ms is None else record.started_ms + int(after_ms / pace),
-            None if port else self.commands.next_ms,
+            None if port else self.commands.next_check_ms(container_id, now_ms=now_ms),
         )
         return min((time_ms for time_ms in due if time_ms is not None), default=None)
 

@@ -8,6 +8,7 @@ from k8sedu.kube.api.objects.pod import Container, Exec, Pod, PodStatus, Probe
 from k8sedu.kube.api.pod_resources import is_sidecar
 from k8sedu.kube.kubelet.behavior import Answer, Behavior, Run
 from k8sedu.kube.kubelet.ephemeral import all_containers, debuggers
+from k8sedu.kube.kubelet.exec_probes import probe_guesses
 from k8sedu.kube.kubelet.known_images.doubts import doubts
 from k8sedu.kube.kubelet.known_images.failed_starts import (
     failed_start,
@@ -79,8 +80,9 @@ def start_guesses(
     """Return what a served cluster will assume when it starts a container."""
     if not _is_guessed(pod, container, scenario, settings):
         return []
-    _, first = _behavior(pod, container, scenario, settings)
-    return [guess for guess in (*doubts(pod, container), first) if guess]
+    behavior, first = _behavior(pod, container, scenario, settings)
+    about_probes = probe_guesses(container, has_script=bool(behavior.command))
+    return [guess for guess in (*doubts(pod, container), first, *about_probes) if guess]
 
 
 def _said(container: Container, scenario: Scenario) -> Behavior | None:

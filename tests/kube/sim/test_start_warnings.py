@@ -112,3 +112,25 @@ def test_a_notebook_cluster_does_not_warn():
     live.go_on(until_us=1_000_000)
     result = live.type("run api --image=shop/api:1")
     assert (result.lines, result.problem) == (("pod/api created",), "")
+
+
+@pytest.mark.parametrize(
+    ("command", "guess", "ready"),
+    [
+        ("cat /etc/ready", "cannot evaluate the readiness probe", "1/1"),
+        ("wget -O- localhost", 'the real image "nginx" lacks it', "1/1"),
+        ("curl localhost", "", "1/1"),
+        ("/bin/cat /usr/share/nginx/html/index.html", "", "1/1"),
+        ("/bin/cat /usr/share/nginx/html/ready", "", "0/1"),
+    ],
+)
+def test_a_guess_about_a_probe_is_announced(command, guess, ready):
+    """Nobody reads the events of a Pod that is ready."""
+    terminal = ModelTerminal()
+    probe = {"exec": {"command": command.split()}}
+    spec = {"containers": [{"name": "web", "image": "nginx", "readinessProbe": probe}]}
+    warned = warnings(terminal, f"run web --image=nginx --overrides='{json.dumps({'spec': spec})}'")
+    terminal.sleep(20)
+    assert len(warned) == bool(guess)
+    assert guess in "".join(warned)
+    assert ready in terminal.answer(Step("get pods")).stdout[1]

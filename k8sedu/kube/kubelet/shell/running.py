@@ -468,7 +468,7 @@ class Script:
             self.killed = result.killed or self.killed
             return result
         if name in CLIENTS and not (name == "nc" and "l" in options(words)[0]):
-            self.unknown.is_unsure = True
+            self.unknown.is_unsure |= not inside.is_served
             return fetched([name, *words[1:]], inside)
         if is_path(words[0], inside):
             return self._run_file(words, inside)
