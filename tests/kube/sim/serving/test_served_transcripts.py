@@ -38,7 +38,7 @@ DIFFERENT: dict[str, str] = {
 
 
 def without_guesses(stdout, stderr, code):
-    """Return an output without the warnings about unknown images, which a real server never needs."""
+    """Return an output without the warnings about unknown images, which only a model needs."""
     guess = "Warning: this simulation does not know "
     lines = [line for line in stderr.split("\n") if not line.startswith(guess)]
     return stdout, "\n".join(lines), code
