@@ -15,7 +15,8 @@ from k8sedu.kube.kubelet.shell.programs import is_prompt
 
 MAY_TIME_OUT = (
     "this simulation expects kubectl to time out after a minute if the command ends at once, as"
-    " with a real cluster: the Pod restarts and is never ready. For a single run, add --restart=Never"
+    " it often does with a real cluster: the Pod keeps restarting. For a single run, add"
+    " --restart=Never"
 )
 
 

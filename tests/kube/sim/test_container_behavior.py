@@ -264,6 +264,13 @@ def test_exec_says_where_a_real_container_may_differ() -> None:
     assert not served.guesses("client")
 
 
+def test_a_missing_token_is_no_guess() -> None:
+    """This command is the usual proof that `automountServiceAccountToken: false` works."""
+    served = Served(pod("bare", "busybox", {"automountServiceAccountToken": False}, args=ASLEEP))
+    assert not served.notices("bare", "ls /var/run/secrets/kubernetes.io/serviceaccount/")
+    assert "may have more" in served.notices("bare", "ls /var/run/other")
+
+
 def test_ps_says_that_it_omits_the_programs_of_a_script() -> None:
     """In a real BusyBox, `sleep` replaces the shell and becomes process 1."""
     script = pod("script", "busybox", command=["sh", "-c", "sleep 3600"])

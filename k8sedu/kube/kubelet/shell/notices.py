@@ -58,6 +58,8 @@ MODE_TESTS = {"-O", "-S", "-b", "-c", "-p"}
 EXECUTABLE = 0o111
 WEB_ROOTS = ("/usr/local/apache2/htdocs/", "/usr/share/nginx/html/")
 """The folders of images whose copies lack nothing that matters."""
+TOKEN_FOLDERS = ("/run/secrets/", "/var/run/secrets/")
+"""No known image has these folders, so a token that is missing here is really missing."""
 
 
 def tell_differences(
@@ -201,8 +203,12 @@ def _about_missing_files(
         image = inside.site.container.image
         if spot.place.scope == "node":
             yield f'this simulation models few files; a real node may have more at "{path}"'
-        elif spot.volume is None and knows_image(image) and f"{path}/".startswith(PARTLY_KNOWN):
+        elif spot.volume is None and knows_image(image) and _is_partly_known(f"{path}/"):
             yield f'this simulation models few files; the real "{image}" may have more at "{path}"'
+
+
+def _is_partly_known(folder: str) -> bool:
+    return folder.startswith(PARTLY_KNOWN) and not folder.startswith(TOKEN_FOLDERS)
 
 
 def _about_copies(words: list[str], inside: Inside) -> Iterator[str]:
