@@ -31,6 +31,7 @@ from k8sedu.kube.kubelet.registry import (
 from k8sedu.kube.kubelet.resizing import TYPES
 from k8sedu.kube.kubelet.runtime import ContainerRuntime
 from k8sedu.kube.kubelet.shell.installed import start_problem
+from k8sedu.kube.kubelet.shell.notices import script_guesses
 from k8sedu.kube.kubelet.shell.programs import behavior_of, is_prompt
 from k8sedu.kube.kubelet.start_errors import entrypoint_error, path_problem, sandbox_problem
 from k8sedu.kube.kubelet.words import Scenario
@@ -82,7 +83,10 @@ def start_guesses(
         return []
     behavior, first = _behavior(pod, container, scenario, settings)
     about_probes = probe_guesses(container, has_script=bool(behavior.command))
-    return [guess for guess in (*doubts(pod, container), first, *about_probes) if guess]
+    # An attached client gets these notices when the commands run.
+    about_script = () if container.document().get("stdin") else script_guesses(container)
+    guesses = (*doubts(pod, container), first, *about_probes, *about_script)
+    return [guess for guess in guesses if guess]
 
 
 def _said(container: Container, scenario: Scenario) -> Behavior | None:

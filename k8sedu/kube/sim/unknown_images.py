@@ -114,5 +114,5 @@ def _program_guess(container: Container, behavior: Behavior) -> str:
     is_known = server_in(container) is not None and not is_rebuilt(container.image)
     if is_known or (is_made_up and not is_probed):
         return ""
-    health = " and is healthy" * is_probed
+    health = " and passes the probes that reach it" * is_probed
     return f"does not know {about}, and assumes that it runs until it is stopped{health}"

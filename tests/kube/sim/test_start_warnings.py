@@ -78,6 +78,24 @@ def test_a_database_that_is_named_in_args_still_needs_a_password():
     assert "password is not specified" in terminal.answer(Step("logs db")).stdout[0]
 
 
+def test_a_script_that_waits_with_an_unfit_client_gets_a_warning():
+    """A real init container would wait forever, and nobody reads the log of one that finished."""
+    terminal = ModelTerminal()
+    scripts = (
+        ("busybox:1.36", "until nslookup kubernetes.default; do sleep 1; done", "a full name"),
+        ("busybox", "until curl -s web; do sleep 1; done", 'runs "curl"'),
+        ("nginx", "wget -q web", 'runs "wget"'),
+        ("busybox:1.28", "nslookup web", ""),
+        ("busybox", "nslookup web.default.svc.cluster.local", ""),
+        ("busybox", "nslookup web.$SPACE.svc.cluster.local", ""),
+        ("busybox", "echo try curl later; wget -q web", ""),
+        ("alpine", "apk add curl && curl web", ""),
+    )
+    for number, (image, script, guess) in enumerate(scripts):
+        warned = warnings(terminal, f"run p{number} --image={image} -- sh -c '{script}'")
+        assert [guess in warning for warning in warned] == [True] * bool(guess), script
+
+
 def test_a_change_warns_only_about_what_it_adds():
     """Otherwise, every command on a workload would repeat its warnings."""
     terminal = ModelTerminal()

@@ -52,6 +52,13 @@ WITHOUT_PACKAGES = {"alpine", "busybox", "debian", "httpd", "nginx", "redis", "u
 """The official images to which `ABSENT` applies."""
 NEW_NSLOOKUP = {"alpine": (3, 11), "busybox": (1, 29)}
 """Image → its first version whose `nslookup` applies the search domains in its own way."""
+CLIENT_CALL = re.compile(
+    r"(?:^|[;&|(!]|-\w*c |\b(?:do|if|then|until|while) )\s*(curl|dig|getent|nc|nslookup|ping|wget) ",
+    re.MULTILINE,
+)
+INSTALLS = re.compile(r"\b(apk|apt|apt-get) ")
+LOOKUP = re.compile(r"\bnslookup (?:-\S+ )*([a-z][\w.-]*)(?=$|[\s;&|>)])")
+"""Matches a lookup whose name is written out, without a variable."""
 UNCHECKED = "this simulation does not check file permissions"
 MODE_TESTS = {"-O", "-S", "-b", "-c", "-p"}
 """The conditions of `test` that every existing file meets here."""
@@ -95,6 +102,21 @@ def tell_differences(
     )
     for notice in notices:
         inside.tell(notice)
+
+
+def script_guesses(container: Container) -> Iterator[str]:
+    """Yield the guesses about a script's network clients that its text reveals before it runs."""
+    image, script = container.image, " ".join((*container.command, *container.args))
+    if not INSTALLS.search(script):
+        for name in dict.fromkeys(CLIENT_CALL.findall(script)):
+            if is_absent(container, name):
+                yield f'runs "{name}", although the real image "{image}" comes without it'
+    for name in LOOKUP.findall(script) if _has_new_nslookup(image) else ():
+        if not name.endswith((".", ".cluster.local")):
+            yield (
+                f'looks up "{name}" as busybox:1.28 does; nslookup in the real "{image}" can fail'
+                " unless that is a full name"
+            )
 
 
 def _about_program(words: list[str], output: Output, container: Container) -> Iterator[str]:

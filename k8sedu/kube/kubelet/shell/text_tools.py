@@ -40,7 +40,7 @@ MOST = 100_000
 """The maximum number of lines or characters that a command prints."""
 FIRST_ONLY = 'this simulation follows only the first file in "tail"'
 PIPED_ONCE = (
-    'this simulation passes only the present lines of "tail -f" through a pipe, no later ones'
+    'this simulation passes at most the present lines of "tail -f" through a pipe, no later ones'
 )
 TAIL = 10
 MOST_REPEATS = 3
