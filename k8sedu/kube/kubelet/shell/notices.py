@@ -56,7 +56,7 @@ CLIENT_CALL = re.compile(
     r"(?:^|[;&|(!]|-\w*c |\b(?:do|if|then|until|while) )\s*(curl|dig|getent|nc|nslookup|ping|wget) ",
     re.MULTILINE,
 )
-INSTALLS = re.compile(r"\b(apk|apt|apt-get) ")
+PACKAGE_MANAGER = re.compile(r"\b(apk|apt|apt-get) ")
 LOOKUP = re.compile(r"\bnslookup (?:-\S+ )*([a-z][\w.-]*)(?=$|[\s;&|>)])")
 """Matches a lookup whose name is written out, without a variable."""
 UNCHECKED = "this simulation does not check file permissions"
@@ -107,7 +107,7 @@ def tell_differences(
 def script_guesses(container: Container) -> Iterator[str]:
     """Yield the guesses about a script's network clients that its text reveals before it runs."""
     image, script = container.image, " ".join((*container.command, *container.args))
-    if not INSTALLS.search(script):
+    if not PACKAGE_MANAGER.search(script):
         for name in dict.fromkeys(CLIENT_CALL.findall(script)):
             if is_absent(container, name):
                 yield f'runs "{name}", although the real image "{image}" comes without it'
