@@ -100,7 +100,7 @@ def status_of(
     if verdict is not None:
         kept = {"reason": verdict.reason, "message": verdict.message}
     others = tuple(condition for condition in pod.status.conditions if condition.type not in OWN)
-    # A Pod that exceeds its own limit is at fault, so its eviction is no disruption.
+    # A Pod that exceeds its own limit is at fault, so it gets no DisruptionTarget condition.
     if verdict is not None and verdict.reason == "Evicted" and not is_over_limit(verdict.message):
         others = (
             *(condition for condition in others if condition.type != DISRUPTED),

@@ -62,9 +62,9 @@ def set_behaviors(
     guesses.is_on = settings.system_objects
     for container in all_containers(pod):
         name, image = container.name, container.image
-        behavior, guesses.at_start[name] = _behavior(pod, container, scenario, settings)
+        behavior, guesses.at_start[name] = _behavior_and_guess(pod, container, scenario, settings)
         runtime.behaviors = {**runtime.behaviors, name: behavior}
-        source = _source(image, scenario, settings)
+        source = _image_source(image, scenario, settings)
         runtime.images = {**runtime.images, image: source}
         if not settings.system_objects:
             continue
@@ -81,7 +81,7 @@ def start_guesses(
     """Return what a served cluster will assume when it starts a container."""
     if not _is_guessed(pod, container, scenario, settings):
         return []
-    behavior, first = _behavior(pod, container, scenario, settings)
+    behavior, first = _behavior_and_guess(pod, container, scenario, settings)
     about_probes = probe_guesses(container, has_script=bool(behavior.command))
     # An attached client gets these notices when the commands run.
     about_script = () if container.document().get("stdin") else script_guesses(container)
@@ -89,17 +89,17 @@ def start_guesses(
     return [guess for guess in guesses if guess]
 
 
-def _said(container: Container, scenario: Scenario) -> Behavior | None:
+def _scenario_behavior(container: Container, scenario: Scenario) -> Behavior | None:
     """Return the behavior that a scenario specifies for a container or its image."""
     return scenario.behaviors.get(container.name) or scenario.behaviors.get(container.image)
 
 
-def _behavior(
+def _behavior_and_guess(
     pod: Pod, container: Container, scenario: Scenario, settings: Settings
 ) -> tuple[Behavior, str]:
     """Return the behavior of a container, and the guess behind it or an empty string."""
     own = _usual_of(pod, container, settings)
-    said = _said(container, scenario)
+    said = _scenario_behavior(container, scenario)
     behavior = usual(said or own, _ends(pod, container, own, settings), settings.stop_ms)
     if not settings.system_objects or said is not None:
         return behavior, ""
@@ -108,7 +108,7 @@ def _behavior(
     return behavior, "" if is_known else first_guess(container, behavior)
 
 
-def _source(image: str, scenario: Scenario, settings: Settings) -> ImageSource:
+def _image_source(image: str, scenario: Scenario, settings: Settings) -> ImageSource:
     """Return how the registry responds to a pull."""
     if image in scenario.images:
         return scenario.images[image]
@@ -138,8 +138,8 @@ def _with_sigterm(pod: Pod, container: Container, behavior: Behavior) -> Behavio
 def _is_guessed(pod: Pod, container: Container, scenario: Scenario, settings: Settings) -> bool:
     """Return whether neither the scenario nor a known mistake decides how a container starts."""
     return not (
-        _said(container, scenario)
-        or _source(container.image, scenario, settings).failures < 0
+        _scenario_behavior(container, scenario)
+        or _image_source(container.image, scenario, settings).failures < 0
         or sandbox_problem(pod)
         or root_problem(pod, container)
         or path_problem(container)
@@ -224,7 +224,7 @@ def with_probes(pod: Pod, scenario: Scenario) -> Pod:
     """
 
     def probed(container: Container) -> Container:
-        behavior = _said(container, scenario)
+        behavior = _scenario_behavior(container, scenario)
         is_asked = (
             container.readiness_probe is not None
             or behavior is None

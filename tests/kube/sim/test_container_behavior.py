@@ -571,7 +571,7 @@ def test_a_probe_that_nginx_forwards_is_a_guess() -> None:
     assert '"http://127.0.0.1:9" answers a forwarded probe' in "\n".join(served.guesses("web"))
 
 
-def test_an_eviction_for_an_own_limit_is_no_disruption() -> None:
+def test_an_eviction_for_a_storage_limit_sets_no_disruption_target() -> None:
     """A Job's failure policy that ignores disruptions must count this failure."""
     limits = {"limits": {"ephemeral-storage": "1Mi"}}
     lines = ("image shop/api:1 writes 1Mi/s to /data",)
