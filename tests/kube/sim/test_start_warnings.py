@@ -49,6 +49,27 @@ def test_the_warnings_are_the_events_that_follow(command, guess):
     assert sorted(warned) == sorted({line.removeprefix("Simplified: ") for line in events})
 
 
+@pytest.mark.parametrize(
+    "kind", ["DaemonSet", "ReplicaSet", "ReplicationController", "StatefulSet"]
+)
+def test_other_workloads_announce_their_events(kind):
+    """`kubectl create` has no subcommand for these kinds."""
+    labels = {"app": "api"}
+    containers = [{"name": "api", "image": "shop/api:1"}]
+    template = {"metadata": {"labels": labels}, "spec": {"containers": containers}}
+    is_core = kind == "ReplicationController"
+    workload = {
+        "apiVersion": "v1" if is_core else "apps/v1",
+        "kind": kind,
+        "metadata": {"name": "api"},
+        "spec": {"selector": labels if is_core else {"matchLabels": labels}, "template": template},
+    }
+    terminal = ModelTerminal()
+    (warning,) = terminal.answer(Step("apply -f -", (json.dumps(workload),))).stderr
+    terminal.sleep(10)
+    assert terminal.events(is_notice=True) == warning.replace("Warning: ", "Simplified: ")
+
+
 def test_known_results_need_no_warning():
     """This includes the known failures, whose diagnosis is left to the learner."""
     terminal = ModelTerminal()

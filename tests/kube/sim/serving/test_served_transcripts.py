@@ -37,11 +37,13 @@ DIFFERENT: dict[str, str] = {
 """Reason for a difference → the affected lines. docs/kubectl-reference.md has them."""
 
 
-def without_guesses(stdout, stderr, code):
-    """Return an output without the warnings about unknown images, which only a model needs."""
-    guess = "Warning: this simulation does not know "
-    lines = [line for line in stderr.split("\n") if not line.startswith(guess)]
-    return stdout, "\n".join(lines), code
+def without_guess(stdout, stderr, code):
+    """Return an output without the expected warning about the unknown image of a DaemonSet."""
+    guess = (
+        'Warning: this simulation does not know the image "fluentd:1.16", and assumes that it runs'
+        " until it is stopped; a wrong name or tag goes unnoticed"
+    )
+    return stdout, stderr.removeprefix(guess), code
 
 
 @pytest.fixture(scope="module")
@@ -65,7 +67,7 @@ def test_real_clients_print_what_they_printed_before_a_real_cluster(
     )
     with ServedCluster(settings, token="") as served:
         steps = list(replay(conformance_path, served, tmp_path))
-    others = [step for step in steps if without_guesses(*step.here) != step.there]
+    others = [step for step in steps if without_guess(*step.here) != step.there]
     measured[name] = len(steps) - len(others), len(steps)
     unknown = [
         step
