@@ -11,6 +11,7 @@ import pytest
 from click.testing import CliRunner
 
 from k8sedu.cli import main
+from k8sedu.course.homework.answers.submission import reads_alike
 from k8sedu.course.homework.assignment import notebook as nb
 from k8sedu.course.homework.assignment.assignment import AssignmentError, load
 from k8sedu.course.homework.reports import trial
@@ -81,12 +82,9 @@ def test_a_class_is_marked_by_what_it_was_asked(tmp_path: Path, name: str) -> No
         handed_in.write_text(
             nb.to_text(released(load(edition), student="ada", seed=7)), encoding="utf-8"
         )
-        assert (
-            sources.of_owners(
-                [Owner("ada", 7, name, "one with other hidden checks")], notebooks=[handed_in]
-            )
-            == edition
-        )
+        owner = Owner("ada", 7, name, "one with other hidden checks")
+        chosen = sources.of_owners([owner], notebooks=[handed_in])
+        assert reads_alike(load(chosen), nb.read(handed_in))
 
 
 def test_an_own_assignment_is_found_beside_the_submissions(
