@@ -19,6 +19,7 @@ from pathlib import Path
 from typing import Any
 
 import pytest
+from house import needs
 from hypothesis import HealthCheck, settings
 
 CONFORMANCE = Path(os.environ.get("K8SEDU_CONFORMANCE") or Path(__file__).parent / "conformance")
@@ -50,9 +51,10 @@ settings.load_profile(os.environ.get("HYPOTHESIS_PROFILE", "ci" if os.environ.ge
 
 
 def pytest_configure(config: pytest.Config) -> None:
-    """Run the garbage collector less often, because it would take a tenth of the suite's time.
-    Benchmarks keep Python's setting, which users have.
+    """Turn on the marker `needs`. Run the garbage collector less often, because it would take a
+    tenth of the suite's time. Benchmarks keep Python's setting, which users have.
     """
+    config.pluginmanager.register(needs)
     if config.option.markexpr != "bench":
         gc.set_threshold(50_000, 10, 20)
 
@@ -116,9 +118,7 @@ def pytest_collection_modifyitems(items: list[pytest.Item]) -> None:
 
 def _is_long(item: pytest.Item) -> bool:
     """Return whether a test runs a lesson or controls a browser."""
-    return (
-        "ran" in getattr(item, "fixturenames", ()) or item.get_closest_marker("browser") is not None
-    )
+    return "ran" in getattr(item, "fixturenames", ()) or "chromium" in needs.needs_of(item)
 
 
 @pytest.fixture(scope="session", autouse=True)

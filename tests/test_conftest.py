@@ -9,6 +9,7 @@ import subprocess
 import sys
 from pathlib import Path
 
+import house
 import pytest
 
 SUITE = """
@@ -46,6 +47,7 @@ def outcome(tmp_path_factory: pytest.TempPathFactory) -> str:
     (tmp_path / "pytest.ini").write_text("[pytest]\nmarkers = conformance\n")
     call = [sys.executable, "-m", "pytest", "-v", "-rs", "-p", "no:cacheprovider", str(tmp_path)]
     environment = {**os.environ, "K8SEDU_CONFORMANCE": str(tmp_path / "data")}
+    environment["PYTHONPATH"] = str(Path(house.__file__).parents[1])
     return subprocess.run(
         call,
         capture_output=True,

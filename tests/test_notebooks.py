@@ -303,7 +303,7 @@ def test_the_stills_are_those_of_today(ran: Notebook, name: str, language: str) 
     assert is_same, STALE
 
 
-@pytest.mark.browser
+@pytest.mark.needs("chromium")
 @pytest.mark.parametrize(("name", "language"), in_turn(is_half=True), scope="module")
 def test_the_lesson_fits_on_slides(ran: Notebook, browser: Any, tmp_path: Path) -> None:
     """The lesson can be built as a deck: every slide fits, there are no network requests, and every

@@ -31,7 +31,7 @@ from k8sedu.course.pages.page import Surroundings, page_of
 from k8sedu.raft.lab import lab as raft_lab
 from k8sedu.stage.explore import Event, Explorer
 
-pytestmark = [pytest.mark.bench, pytest.mark.browser, pytest.mark.timeout(1_800)]
+pytestmark = [pytest.mark.bench, pytest.mark.needs("chromium"), pytest.mark.timeout(1_800)]
 
 IN_SMALL = None
 """Each test starts Python in a browser, which takes many seconds, so there is no small version."""

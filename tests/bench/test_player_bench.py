@@ -16,7 +16,7 @@ from timing.goals import Expect
 
 from k8sedu.stage import Player
 
-pytestmark = [pytest.mark.bench, pytest.mark.browser, pytest.mark.timeout(600)]
+pytestmark = [pytest.mark.bench, pytest.mark.needs("chromium"), pytest.mark.timeout(600)]
 
 NODES = 9
 IN_FLIGHT = 30

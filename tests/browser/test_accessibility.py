@@ -15,7 +15,7 @@ from k8sedu import borg, etcd, kube, raft
 from k8sedu.kube import proxy, scheduler
 from k8sedu.stage import Explorer
 
-pytestmark = pytest.mark.browser
+pytestmark = pytest.mark.needs("chromium")
 
 AUDIT = """async (selector) => {
     const { violations } = await axe.run(document.querySelector(selector), { resultTypes: ["violations"] });

@@ -8,7 +8,7 @@ from browser.lanes import CONTROLS, lanes
 from browser.players import CARD, Watch, answer, playing, sent, show_card
 from k8sedu.stage.document import Choice
 
-pytestmark = pytest.mark.browser
+pytestmark = pytest.mark.needs("chromium")
 
 SHOWN = "(all) => all.filter((each) => each.checkVisibility()).map((each) => each.dataset.control)"
 

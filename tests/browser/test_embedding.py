@@ -14,7 +14,7 @@ from browser.chromium import Watched
 from k8sedu.stage import Player
 from k8sedu.stage.export import Options, Pages
 
-pytestmark = pytest.mark.browser
+pytestmark = pytest.mark.needs("chromium")
 
 Watch = Callable[..., Watched]
 PLAYER = "document.querySelector('.k8sedu-film > div')?.k8sedu"

@@ -9,7 +9,7 @@ from browser.chromium import Watched
 from browser.players import IN_LAB as PLAYER
 from browser.players import click, until_said
 
-pytestmark = pytest.mark.browser
+pytestmark = pytest.mark.needs("chromium")
 
 InLab = Callable[..., Watched]
 

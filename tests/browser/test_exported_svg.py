@@ -15,7 +15,7 @@ from PIL import Image
 from k8sedu.stage.export import Options, Pages, svg
 from k8sedu.stage.export.playback import Playback
 
-pytestmark = pytest.mark.browser
+pytestmark = pytest.mark.needs("chromium")
 
 SEEK = """seconds => {
   const picture = document.querySelector("svg");

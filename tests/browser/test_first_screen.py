@@ -12,7 +12,7 @@ from k8sedu.course.first_screen.page import screen
 from k8sedu.course.lesson_list import named
 from k8sedu.course.steps.way import standing_of
 
-pytestmark = pytest.mark.browser
+pytestmark = pytest.mark.needs("chromium")
 
 
 @pytest.mark.parametrize("size", [(1300, 630), (390, 844)], ids=["jupyterlab", "phone"])

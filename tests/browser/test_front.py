@@ -11,7 +11,7 @@ from browser.chromium import Watched
 from k8sedu.course.website import build as site
 from k8sedu.course.website.hosting import NOWHERE
 
-pytestmark = pytest.mark.browser
+pytestmark = pytest.mark.needs("chromium")
 
 
 @pytest.mark.parametrize("size", [(1440, 757), (390, 844)], ids=["laptop", "telephone"])

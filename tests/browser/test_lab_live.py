@@ -11,7 +11,7 @@ from browser.players import IN_LAB as PLAYER
 from browser.players import choose_option
 from browser.test_accessibility import violations
 
-pytestmark = pytest.mark.browser
+pytestmark = pytest.mark.needs("chromium")
 
 InLab = Callable[..., Watched]
 

@@ -24,7 +24,7 @@ from k8sedu.raft.lab import lab
 from k8sedu.stage.encoding import Encoder
 from k8sedu.stage.explore import Event
 
-pytestmark = pytest.mark.browser
+pytestmark = pytest.mark.needs("chromium")
 
 PLAYER = "document.querySelector('.k8sedu-film > div').k8sedu"
 FILM = f"(({{ edition, ...film }}) => film)({PLAYER}.model.get('document'))"

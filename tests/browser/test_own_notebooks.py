@@ -16,7 +16,7 @@ from k8sedu.course.pages.page import page_of
 from k8sedu.course.slides.deck import html_of
 from k8sedu.course.slides.structure import deck_of
 
-pytestmark = pytest.mark.browser
+pytestmark = pytest.mark.needs("chromium")
 
 
 def text(name: str, source: str, slide: str = "-") -> Cell:

@@ -22,7 +22,7 @@ from k8sedu.stage.panels import Panel, moved
 from k8sedu.stage.scene import Scene
 from k8sedu.stage.shapes import Circle, Label, Line, Rect
 
-pytestmark = pytest.mark.browser
+pytestmark = pytest.mark.needs("chromium")
 
 PLAYER = "document.querySelector('.k8sedu-film > div').k8sedu"
 FAULTS = f"""() => {{

@@ -20,7 +20,7 @@ from k8sedu.course.slides.structure import deck_of
 from k8sedu.stage import Document, Player
 from k8sedu.stage.export import Options, Pages
 
-pytestmark = pytest.mark.browser
+pytestmark = pytest.mark.needs("chromium")
 
 QUESTION, ANSWER = "Who leads?", "n1 does"
 STILL = 40

@@ -18,7 +18,7 @@ from k8sedu.stage.encoding import encode
 from k8sedu.stage.scene import Scene
 from k8sedu.stage.shapes import Group, Label, Line, Rect, Shape
 
-pytestmark = pytest.mark.browser
+pytestmark = pytest.mark.needs("chromium")
 
 Watch = Callable[..., Watched]
 

@@ -8,7 +8,7 @@ from browser.chromium import Watched
 from browser.lanes import lanes
 from browser.players import HOME, PLAYER, Watch, answer, at_rest, box_of, go, index, playing, sent
 
-pytestmark = pytest.mark.browser
+pytestmark = pytest.mark.needs("chromium")
 
 FOCUSED = f"{HOME}.shadowRoot.activeElement?.ariaLabel"
 LIT = f"[...{HOME}.shadowRoot.querySelectorAll('.lit')].map((each) => each.sprite.id)"

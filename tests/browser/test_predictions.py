@@ -12,7 +12,7 @@ import pytest
 
 from browser.chromium import Lab, Watched
 
-pytestmark = pytest.mark.browser
+pytestmark = pytest.mark.needs("chromium")
 
 ASK = """from k8sedu.course import lessons
 guess = lessons.predict("How long is there no leader?", ["1 ms", "100 ms", "10 s"])"""

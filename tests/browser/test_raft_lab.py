@@ -10,7 +10,7 @@ from browser.chromium import Lab, Watched
 from browser.players import IN_LAB as PLAYER
 from browser.players import until_said
 
-pytestmark = pytest.mark.browser
+pytestmark = pytest.mark.needs("chromium")
 
 Watch = Callable[..., Watched]
 

@@ -18,7 +18,7 @@ from k8sedu.course import generate, source
 from k8sedu.course.reader import copies, launch, own_lessons
 from k8sedu.course.steps.progress import FILE, read
 
-pytestmark = pytest.mark.browser
+pytestmark = pytest.mark.needs("chromium")
 
 SOURCE = """<!-- text title -->
 # Votes

@@ -17,7 +17,7 @@ from house.specimen import specimen
 from browser.chromium import Lab, Watched
 from k8sedu.stage import Player
 
-pytestmark = pytest.mark.browser
+pytestmark = pytest.mark.needs("chromium")
 
 FILM = """from k8sedu import raft
 from k8sedu.stage import together

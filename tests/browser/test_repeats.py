@@ -12,7 +12,7 @@ from k8sedu import raft
 from k8sedu.course.pages.outputs import PLAYER
 from k8sedu.course.pages.page import whole
 
-pytestmark = pytest.mark.browser
+pytestmark = pytest.mark.needs("chromium")
 
 
 def test_each_repeat_plays_its_own_animation(watch: Callable[..., Watched], tmp_path: Path) -> None:

@@ -13,7 +13,7 @@ from browser.lanes import lanes, operations
 from browser.players import PLAYER, Watch, answer, at_rest, box_of, go, index, playing
 from k8sedu.stage.encoding import encode
 
-pytestmark = pytest.mark.browser
+pytestmark = pytest.mark.needs("chromium")
 
 ARRIVE = f"""(state) => {{
     for (const [name, value] of Object.entries(state)) {PLAYER}.model.set(name, value);

@@ -9,7 +9,7 @@ import pytest
 
 from browser.chromium import Lab, Watched
 
-pytestmark = pytest.mark.browser
+pytestmark = pytest.mark.needs("chromium")
 
 CELL = "from k8sedu import docker\ndocker.lab()"
 PLAYER = "[...document.querySelectorAll('*')].map((e) => e.k8sedu).find(Boolean)"

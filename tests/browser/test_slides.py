@@ -20,7 +20,7 @@ from k8sedu.course.slides.fit import SlideOverflowError
 from k8sedu.course.slides.structure import deck_of
 from k8sedu.stage import Player, charts
 
-pytestmark = pytest.mark.browser
+pytestmark = pytest.mark.needs("chromium")
 
 Watch = Callable[..., Watched]
 PLAYER = "document.querySelector('.frame .k8sedu-film > div').k8sedu"

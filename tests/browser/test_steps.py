@@ -15,7 +15,7 @@ from k8sedu.course.steps.card import Card, widget_script
 from k8sedu.course.steps.forms import form_of
 from k8sedu.course.steps.markup import parts
 
-pytestmark = pytest.mark.browser
+pytestmark = pytest.mark.needs("chromium")
 
 ASK = '''from k8sedu.course import lessons
 from k8sedu.stage import Document, Frame, Scene

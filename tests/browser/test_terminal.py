@@ -9,7 +9,7 @@ from browser.lanes import lanes
 from browser.players import PLAYER, Watch, answer, playing, sent
 from k8sedu.stage.document import Document, Prompt
 
-pytestmark = pytest.mark.browser
+pytestmark = pytest.mark.needs("chromium")
 
 TABLE = "\n".join(f"web-{number}   Running" for number in range(40))
 

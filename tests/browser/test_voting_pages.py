@@ -10,7 +10,7 @@ import pytest
 from browser.chromium import PATIENCE_MS
 from k8sedu.course.website.voting import MOST_CHOICES, Poll, Voting
 
-pytestmark = pytest.mark.browser
+pytestmark = pytest.mark.needs("chromium")
 
 QUESTION = "A node is cut off from the control plane for five minutes. What happens to its Pods?"
 SENTENCES = (

@@ -63,7 +63,7 @@ def test_an_unknown_name_is_told(tmp_path: Path) -> None:
     assert "neither a file nor a built-in deck" in answer.output
 
 
-@pytest.mark.browser
+@pytest.mark.needs("chromium")
 def test_a_deck_with_all_its_copies(tmp_path: Path) -> None:
     """One call writes HTML, PDF and PowerPoint, and prints the file names; if a slide overflows,
     the exit code is 1.

@@ -254,7 +254,7 @@ def test_hidden_checks_without_points_show_no_score(raft_class: Any, ada: Result
 
 
 @pytest.mark.slow
-@pytest.mark.browser
+@pytest.mark.needs("chromium")
 def test_on_a_phone_a_result_has_the_whole_width(
     raft_class: Any, ada: Result, browser: Any
 ) -> None:

@@ -183,7 +183,7 @@ def troubles_on_a_telephone(folder: Path) -> list[str]:
 
 
 @pytest.mark.nightly
-@pytest.mark.browser
+@pytest.mark.needs("chromium")
 @pytest.mark.timeout(7_200)
 def test_the_whole_course_is_a_site(tmp_path: Path) -> None:
     """All lessons and lectures run, their slides fit, all laboratories work, and the site has at
@@ -292,7 +292,7 @@ def test_all_pages_share_one_python(language: str, place: str) -> None:
     assert [task.around.python for task in tasks if not task.entry.is_lecture] == [place, place]
 
 
-@pytest.mark.browser
+@pytest.mark.needs("chromium")
 def test_former_addresses_lead_to_the_new_pages(tmp_path: Path, browser: Any) -> None:
     """A site from an earlier release is updated in place. Its old pages then redirect with their
     anchors, are recognized as our own files, and are not in the sitemap.
