@@ -25,6 +25,7 @@ from pathlib import Path
 from k8sedu.course.live.bytecode import archive, compiled, replaced, unpacked
 from k8sedu.course.live.pyodide import FILES, pyodide
 from k8sedu.host.files import write_whole
+from k8sedu.loading.library import LIBRARY
 
 NAME, KUBE = "python.js", "python-kube.js"
 ONLY_KUBE = re.compile(r"(numpy|yaml|k8sedu/borg|k8sedu/kube)/")
@@ -32,7 +33,6 @@ ONLY_KUBE = re.compile(r"(numpy|yaml|k8sedu/borg|k8sedu/kube)/")
 USES_KUBE = re.compile(r"\b(kube|borg|packing|np)\.\w")
 """Matches names in a page's recipes or code that require the second script."""
 PACKAGES = ("simpy", "traitlets", "yaml")
-LEFT_OUT = ("course", "cli", "notebooks")
 KEPT = (
     "course/__init__.py",
     *(
@@ -40,6 +40,7 @@ KEPT = (
         for name in ("__init__", "laboratories", "cells", "limits", "needed", "compile")
     ),
 )
+"""The files that a page needs in addition to the `LIBRARY`."""
 UNUSED = re.compile(r"/tests/|^numpy/(distutils|f2py|fft|ma|polynomial|random|testing)/")
 """Parts of NumPy that are left out, because NumPy loads them only on first use."""
 
@@ -178,4 +179,4 @@ def _folder(package: str) -> Path:
 def _is_kept(package: str, name: str) -> bool:
     if "tests/" in name:
         return False
-    return package != "k8sedu" or name in KEPT or name.partition("/")[0] not in LEFT_OUT
+    return package != "k8sedu" or name in KEPT or name.partition("/")[0] in LIBRARY

@@ -3,8 +3,8 @@ system's programs and the models.
 
 Bubblewrap builds a file system from read-only parts of the real one, and starts a process that sees
 only these files and its own processes. There is no network, and none of the parent's environment
-variables. `contents` lists the included files; nothing else exists inside. The course's own
-package is left out, so no answer, test or grader can be read.
+variables. `contents` lists the included files; nothing else exists inside. Of k8sedu, only the
+library is there, so no answer, test or grader can be read.
 
 An ordinary user gets a user namespace, in which the zygote can create further namespaces. With the
 options for a different user ID or for a complete /dev, bubblewrap would create a second user
@@ -26,7 +26,7 @@ from functools import lru_cache
 from pathlib import Path
 
 from k8sedu.course.sandbox import contents
-from k8sedu.course.sandbox.contents import DEVICES, HIDDEN, SYSTEM
+from k8sedu.course.sandbox.contents import DEVICES, SYSTEM
 from k8sedu.course.sandbox.inside import PYTHONS, SCRATCH
 from k8sedu.course.sandbox.job import SandboxError
 from k8sedu.host.installing import for_program
@@ -160,7 +160,6 @@ def _files() -> list[str]:
     read-only.
     """
     package = contents.PACKAGE
-    inside = Path(__file__).parent / "inside"
     parents = map(os.path.dirname, _system().values())
     words = [
         "--proc",
@@ -187,15 +186,7 @@ def _files() -> list[str]:
             for name in names
             for word in ("--ro-bind", f"{folder}/{name}", f"{_seen(folder)}/{name}")
         ]
-    words += ["--ro-bind", str(package), f"{LESSON}/k8sedu"]
-    for name in HIDDEN:
-        if (package / name).is_dir():
-            words += ["--tmpfs", f"{LESSON}/k8sedu/{name}"]
-    words += ["--perms", "0755", "--dir", f"{LESSON}/k8sedu/course/sandbox"]
-    words += ["--ro-bind", str(inside), f"{LESSON}/k8sedu/course/sandbox/inside"]
-    for name in HIDDEN:
-        if (package / name).is_dir():
-            words += ["--remount-ro", f"{LESSON}/k8sedu/{name}"]
+    words += _library()
     for place in (*_other_ways_to(package), *_other_environments()):
         words += ["--tmpfs", place, "--remount-ro", place]
     return [
@@ -206,6 +197,15 @@ def _files() -> list[str]:
         "--chdir",
         SCRATCH,
     ]
+
+
+def _library() -> list[str]:
+    """Return the options that build k8sedu inside from its readable parts."""
+    top = f"{LESSON}/k8sedu"
+    words = ["--tmpfs", top, *_folders([f"{top}/{contents.INSIDE}"])]
+    for part in contents.readable_parts():
+        words += ["--ro-bind", str(contents.PACKAGE / part), f"{top}/{part}"]
+    return [*words, "--remount-ro", top]
 
 
 def _other_ways_to(package: Path) -> list[str]:

@@ -11,8 +11,11 @@ from pathlib import Path
 
 import k8sedu
 from k8sedu.course.sandbox.inside import PYTHONS, SCRATCH
+from k8sedu.loading.library import LIBRARY
 
 PACKAGE = Path(k8sedu.__file__).parent
+INSIDE = "course/sandbox/inside"
+"""The only folder of the grader that exists in a sandbox."""
 HEAVY = (
     "random",
     "collections",
@@ -46,9 +49,6 @@ HEAVY = (
 """Packages that take longer to import than homework takes to run. They are imported once for all
 submissions that name the same ones.
 """
-
-HIDDEN = ("course", "notebooks", "cli")
-"""Folders of the package that cannot be read inside, except for the sandbox's own `inside`."""
 
 DEVICES = ("/dev/null", "/dev/zero", "/dev/random", "/dev/urandom")
 SYSTEM = (
@@ -85,6 +85,11 @@ KEPT = ("LD_LIBRARY_PATH",)
 """Environment variables that Python needs to start if it was built by hand, or loaded as a module
 on a cluster.
 """
+
+
+def readable_parts() -> list[str]:
+    """Return the files and folders of `PACKAGE` that a student's code may read."""
+    return [part for part in (*LIBRARY, "__pycache__", INSIDE) if (PACKAGE / part).exists()]
 
 
 def environment() -> dict[str, str]:

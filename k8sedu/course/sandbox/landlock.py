@@ -140,8 +140,7 @@ def without(root: Path, hidden: Sequence[Path]) -> Iterator[str]:
 
 def _of_package(package: Path) -> list[Path]:
     """Return the parts of k8sedu that a student's code may read."""
-    shown = (entry for entry in package.iterdir() if entry.name not in contents.HIDDEN)
-    return [*shown, package / "course" / "sandbox" / "inside"]
+    return [package / part for part in contents.readable_parts()]
 
 
 def _furnish(base: Path) -> tuple[list[str], list[str]]:

@@ -22,6 +22,7 @@ from pathlib import Path
 
 from k8sedu.course.live import bundle, pyodide
 from k8sedu.course.live.bytecode import archive, unpacked
+from k8sedu.course.sandbox.contents import INSIDE
 from k8sedu.course.sandbox.job import SandboxError
 from k8sedu.course.sandbox.webassembly import deno
 from k8sedu.course.sandbox.webassembly.deno import Runtime
@@ -181,9 +182,9 @@ def _models() -> dict[str, bytes]:
     library = {
         name: data
         for name, data in bundle.sources(packages=())
-        if not name.startswith("k8sedu/course/")
+        if name.removeprefix("k8sedu/") not in bundle.KEPT
     }
     for path in sorted((HERE.parent / "inside").glob("*.py")):
-        library[f"k8sedu/course/sandbox/inside/{path.name}"] = path.read_bytes()
+        library[f"k8sedu/{INSIDE}/{path.name}"] = path.read_bytes()
     scripts = {path.name: path.read_bytes() for path in sorted(HERE.glob("*.mjs"))}
     return scripts | {f"library/{name}": data for name, data in library.items()}

@@ -1,0 +1,14 @@
+"""The parts of the package that students' code may read, in a sandbox and on a live page.
+
+This is an allow-list, so a new or renamed folder stays hidden until it is added here.
+"""
+
+LIBRARY = (
+    *("borg", "docker", "etcd", "kube", "mesos", "protocol", "raft", "swarm", "workload"),
+    *("host", "loading", "sim", "stage", "text", "trace"),
+    *("__init__.py", "errors.py", "language.py", "limits.py", "versions.py"),
+)
+"""The models, their views, and what they import."""
+
+TEACHING_TOOLS = ("cli", "course", "homework", "notebooks", "quiz", "slides", "web")
+"""The other folders. They have the solutions, judges and answers, or import them."""
