@@ -37,7 +37,7 @@ def test_eslint_finds_nothing() -> None:
         "k8sedu/course/reader",
         "k8sedu/course/first_screen",
         "k8sedu/course/contents",
-        "k8sedu/course/sandbox/webassembly",
+        "k8sedu/homework/sandbox/webassembly",
         "tests/js",
     )
     result = run("eslint/bin/eslint.js", *settings, *folders)

@@ -18,7 +18,7 @@ import pytest
 from click.testing import CliRunner
 
 from k8sedu.cli import main
-from k8sedu.course.homework.marking.evidence import has_sandbox
+from k8sedu.homework.marking.evidence import has_sandbox
 
 DOCS = Path(__file__).parent.parent / "docs"
 BLOCK = re.compile(

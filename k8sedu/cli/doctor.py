@@ -226,7 +226,7 @@ def sandbox_trouble() -> str:
     """Return why the sandbox does not work and what to do about it, or an empty string if a trial
     run succeeds.
     """
-    from k8sedu.course import sandbox
+    from k8sedu.homework import sandbox
 
     try:
         sandbox.expect()
@@ -236,7 +236,7 @@ def sandbox_trouble() -> str:
 
 
 def _sandbox() -> str:
-    from k8sedu.course import sandbox
+    from k8sedu.homework import sandbox
 
     return f"{sandbox.chosen()} works"
 

@@ -14,7 +14,7 @@ from types import CodeType, FunctionType, ModuleType
 
 from k8sedu.loading.suggestions import did_you_mean, no_attribute, suggests_keywords
 
-NOT_WRAPPED = ("k8sedu.stage", "k8sedu.course.homework", "k8sedu.kube.validation")
+NOT_WRAPPED = ("k8sedu.stage", "k8sedu.homework", "k8sedu.kube.validation")
 """Packages whose functions run for each shape, check or object, where an extra call would count."""
 TAKES_ANY_KEYWORD = 0x08
 """The flag of a function with `**keywords`, which `inspect` calls CO_VARKEYWORDS."""

@@ -10,7 +10,7 @@ KEYWORDS = {
         "request_of": {"wish": "options"},
         "tables_of": {"wish": "options"},
     },
-    "k8sedu.course.homework.answers.given_cells": {"added": {"given": "released"}},
+    "k8sedu.homework.answers.given_cells": {"added": {"given": "released"}},
     "k8sedu.etcd.store.ranges": {"arrange": {"found": "kvs"}},
     "k8sedu.etcd.sim.clients": {"Client": {"habit": "behavior"}},
     "k8sedu.etcd.store.txn": {"holds": {"found": "kvs"}},

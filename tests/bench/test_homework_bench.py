@@ -25,13 +25,13 @@ from timing.clocks import timeout_s
 from timing.goals import Expect
 
 import k8sedu
-from k8sedu.course.homework.assignment import notebook as nb
-from k8sedu.course.homework.assignment.assignment import load
-from k8sedu.course.homework.assignment.seeds import seed
-from k8sedu.course.homework.marking.evidence import has_sandbox
-from k8sedu.course.homework.reports.release import released
-from k8sedu.course.homework.submissions.sources import find
-from tests.course.varied import of_student
+from k8sedu.homework.assignment import notebook as nb
+from k8sedu.homework.assignment.assignment import load
+from k8sedu.homework.assignment.seeds import seed
+from k8sedu.homework.marking.evidence import has_sandbox
+from k8sedu.homework.reports.release import released
+from k8sedu.homework.submissions.sources import find
+from tests.homework.varied import of_student
 
 STUDENTS, FEW, MANY = 300, 1, 11
 SECRET = b"a secret for the bench"
@@ -43,7 +43,7 @@ from nbclient import NotebookClient
 for path in sys.argv[1:]:
     NotebookClient(nbformat.read(path, 4)).execute()"""
 SMALL = {
-    "setup": "from k8sedu.course.homework import check, earned",
+    "setup": "from k8sedu.homework import check, earned",
     "q1": (
         "def majority(size):\n    ### BEGIN SOLUTION\n    return size // 2 + 1\n    ### END"
         " SOLUTION"
@@ -65,7 +65,7 @@ pytestmark = [
 
 
 IN_SMALL = None
-"""`tests/course/test_homework_grade.py` uses the same sandbox, so this is only measured."""
+"""`tests/homework/test_grade.py` uses the same sandbox, so this is only measured."""
 
 
 def small(folder: Path) -> Path:
@@ -165,6 +165,8 @@ def cost_of_grading(source: Path, folder: Path) -> float:
         (package, 0),
         (package / "cli", 1),
         (package / "course", 3),
+        (package / "homework", 3),
+        (package / "web", 2),
     ):
         compileall.compile_dir(part, maxlevels=levels, quiet=2)
     words = (
@@ -186,7 +188,7 @@ def cost_of_grading(source: Path, folder: Path) -> float:
 def test_a_class_is_graded_and_gets_feedback(expect: Expect, tmp_path: Path, name: str) -> None:
     """The benchmark grades 300 notebooks in the sandbox, and writes their feedback.
 
-    For homework with clusters, `tests.course.varied` writes the answers: most are right, some have
+    For homework with clusters, `tests.homework.varied` writes the answers: most are right, some have
     a typical mistake, and each student writes them in a different way, with a different application
     and different numbers.
     """

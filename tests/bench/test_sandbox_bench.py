@@ -15,8 +15,8 @@ import pytest
 from timing.clocks import wall_s
 from timing.goals import Expect
 
-from k8sedu.course.sandbox import Cage, Call, Cell, Job, Limits, SandboxError
-from k8sedu.course.sandbox.landlock import Landlock
+from k8sedu.homework.sandbox import Cage, Call, Cell, Job, Limits, SandboxError
+from k8sedu.homework.sandbox.landlock import Landlock
 
 pytestmark = [
     pytest.mark.bench,
@@ -40,7 +40,7 @@ JOB = Job(
 
 
 IN_SMALL = None
-"""`tests/course/test_sandbox.py` runs the same jobs, so there is no small version."""
+"""`tests/homework/sandbox/test_sandbox.py` runs the same jobs, so there is no small version."""
 
 
 def bare_fork_s() -> float:

@@ -7,15 +7,15 @@ from collections.abc import Callable
 import pytest
 from timing.goals import Expect
 
-from k8sedu.course.sandbox import Cell, Job, Limits, SandboxError
-from k8sedu.course.sandbox.inside.limits import spent_ms
-from k8sedu.course.sandbox.talks import run_in
-from k8sedu.course.sandbox.webassembly import WebAssembly, deno, runtime
+from k8sedu.homework.sandbox import Cell, Job, Limits, SandboxError
+from k8sedu.homework.sandbox.inside.limits import spent_ms
+from k8sedu.homework.sandbox.talks import run_in
+from k8sedu.homework.sandbox.webassembly import WebAssembly, deno, runtime
 
 pytestmark = [pytest.mark.bench, pytest.mark.timeout(600)]
 
 IN_SMALL = None
-"""`tests/course/test_sandbox_webassembly.py` runs such jobs, so there is no small version."""
+"""`tests/homework/sandbox/test_webassembly.py` runs such jobs, so there is no small version."""
 JOB = Job((Cell("q1", "from random import Random\nfrom k8sedu import language"),))
 
 

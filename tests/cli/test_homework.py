@@ -10,9 +10,9 @@ import pytest
 from click.testing import CliRunner, Result
 
 from k8sedu.cli import main
-from k8sedu.course.homework.marking.evidence import has_sandbox
-from k8sedu.course.homework.reports import trial
-from k8sedu.course.homework.submissions.sources import find
+from k8sedu.homework.marking.evidence import has_sandbox
+from k8sedu.homework.reports import trial
+from k8sedu.homework.submissions.sources import find
 from k8sedu.language import language
 
 WALLS = () if has_sandbox() else ("--unsandboxed",)

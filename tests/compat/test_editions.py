@@ -10,9 +10,9 @@ from pathlib import Path
 
 import pytest
 
-from k8sedu.course.homework.assignment.assignment import load
-from k8sedu.course.homework.submissions import sources
-from k8sedu.course.homework.submissions.owners import Owner
+from k8sedu.homework.assignment.assignment import load
+from k8sedu.homework.submissions import sources
+from k8sedu.homework.submissions.owners import Owner
 
 ROOT = Path(__file__).parents[2]
 RELEASES = sorted(folder.name for folder in Path(__file__).parent.glob("[0-9]*"))

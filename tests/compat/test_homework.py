@@ -11,7 +11,7 @@ from click.testing import CliRunner
 
 from compat.stored import Answers, name_of, stored
 from k8sedu.cli import main
-from k8sedu.course.homework.marking.evidence import has_sandbox
+from k8sedu.homework.marking.evidence import has_sandbox
 
 GRADE = (
     "grade",

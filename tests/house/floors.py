@@ -10,9 +10,10 @@ import sys
 from collections.abc import Mapping
 
 from house.source import SYSTEMS, Import, Module, resolve
+from k8sedu.loading.library import TEACHING_TOOLS
 from k8sedu.loading.renamed import current
 
-TOP = {"cli", "course", "__main__"}
+TOP = {*TEACHING_TOOLS, "__main__"}
 RESERVED = {"sim": "sim", "views": "views", "lab": "lab", "practice": "lab"}
 
 MAY_IMPORT = {

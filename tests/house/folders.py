@@ -53,7 +53,7 @@ ORDERS = {
 }
 """Other packages whose folders have an order. A folder imports only from those before it."""
 
-GRADER = "k8sedu.course.homework"
+GRADER = "k8sedu.homework"
 JUDGES = f"{GRADER}.judges"
 """The only folder of the grader that may import systems: a judge runs a student's answer in a
 model.

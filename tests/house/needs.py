@@ -101,7 +101,7 @@ def _find_webassembly() -> str | None:
 
 def _try_sandbox(kind: str) -> str | None:
     """Run a job, because a container may forbid a sandbox that is installed."""
-    from k8sedu.course import sandbox
+    from k8sedu.homework import sandbox
 
     try:
         with sandbox.only(kind):

@@ -13,8 +13,8 @@ from house.floors import floor
 from house.source import Module, dotted, walk
 
 SEEDERS = {
-    "k8sedu.course.homework.assignment.outline": "seeds the generator that an instructor's test uses",
-    "k8sedu.course.homework.live.surroundings": "passes a test's seed on to the student's code",
+    "k8sedu.homework.assignment.outline": "seeds the generator that an instructor's test uses",
+    "k8sedu.homework.proxies.surroundings": "passes a test's seed on to the student's code",
 }
 """Modules that set the global random generator for other people's code, and draw nothing for a
 result of their own.

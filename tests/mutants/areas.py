@@ -14,7 +14,7 @@ class Area(NamedTuple):
     """Arguments for pytest."""
 
 
-MARKING = "course/homework/marking"
+MARKING = "homework/marking"
 AREAS = {
     "raft": Area(("raft/algorithm/*.py::*",), ("tests/raft/algorithm", "k8sedu/raft/algorithm")),
     "etcd": Area(

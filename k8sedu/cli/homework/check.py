@@ -18,7 +18,7 @@ from k8sedu.language import Words, speaking
 from k8sedu.text.control_characters import escaped
 
 if TYPE_CHECKING:
-    from k8sedu.course.homework.marking.results import QuestionResult, Result
+    from k8sedu.homework.marking.results import QuestionResult, Result
 
 
 @click.command("check", short_help="Run the checks that a student can see.")
@@ -28,7 +28,7 @@ def command(file: Path, questions: tuple[str, ...]) -> None:
     """Check all questions, or only the named ones, in a student's notebook FILE. The exit code is 1
     if a check fails.
     """
-    from k8sedu.course.homework.reports import visible
+    from k8sedu.homework.reports import visible
 
     result = visible.check_file(file)
     known = [question.id for question in result.questions]
@@ -46,7 +46,7 @@ def command(file: Path, questions: tuple[str, ...]) -> None:
 
 def _lines(result: Result, chosen: list[QuestionResult]) -> Iterator[str]:
     """Yield the lines to print, in the chosen language."""
-    from k8sedu.course.homework.reports import visible
+    from k8sedu.homework.reports import visible
 
     for note in result.notes:
         yield Words(f"note: {note}", f"注意：{note}").in_()

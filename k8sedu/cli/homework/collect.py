@@ -50,10 +50,10 @@ def command(
     """Sort DOWNLOAD, the submissions from Canvas, Moodle, Blackboard, Brightspace, Gradescope or
     GitHub Classroom, by student. List students who are missing, unknown or duplicated.
     """
-    from k8sedu.course.homework.marking.groups import groups_in, read_groups
-    from k8sedu.course.homework.reports.collect import collect
-    from k8sedu.course.homework.submissions.class_list import ClassList, read_class
-    from k8sedu.course.homework.submissions.times import zone_of
+    from k8sedu.homework.marking.groups import groups_in, read_groups
+    from k8sedu.homework.reports.collect import collect
+    from k8sedu.homework.submissions.class_list import ClassList, read_class
+    from k8sedu.homework.submissions.times import zone_of
     from k8sedu.text.code_pages import NAMED_PAGE
 
     listed = read_class(students) if students else ClassList(())

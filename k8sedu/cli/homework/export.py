@@ -19,9 +19,9 @@ from k8sedu.cli.output import claim, outputs
 if TYPE_CHECKING:
     from collections.abc import Sequence
 
-    from k8sedu.course.homework.assignment.assignment import Assignment
-    from k8sedu.course.homework.marking.results import Result, Store
-    from k8sedu.course.homework.submissions.students import Student
+    from k8sedu.homework.assignment.assignment import Assignment
+    from k8sedu.homework.marking.results import Result, Store
+    from k8sedu.homework.submissions.students import Student
 
 
 @click.command("export", short_help="Export the marks for a platform.")
@@ -77,11 +77,11 @@ def command(
     gradescope-autograder creates the archive that lets Gradescope grade by itself. GRADES is then
     an assignment, such as raft, or a table of existing marks to include.
     """
-    from k8sedu.course.homework.assignment import assignment, beside
-    from k8sedu.course.homework.marking import grade
-    from k8sedu.course.homework.marking.results import Store
-    from k8sedu.course.homework.reports import export
-    from k8sedu.course.homework.submissions import sources
+    from k8sedu.homework.assignment import assignment, beside
+    from k8sedu.homework.marking import grade
+    from k8sedu.homework.marking.results import Store
+    from k8sedu.homework.reports import export
+    from k8sedu.homework.submissions import sources
 
     store = Store(grade.results_folder(grades))
     is_assignment = (
@@ -112,7 +112,7 @@ def command(
     elif form == "gradescope":
         _gradescope(output or Path("gradescope"), results)
     elif gradebook:
-        from k8sedu.course.homework.reports import gradebook as book
+        from k8sedu.homework.reports import gradebook as book
 
         count = book.write(results, gradebook, students=listed, name=export.name_in_nbgrader(store))
         click.echo(f"{gradebook}: {count} submissions")
@@ -126,7 +126,7 @@ def _print_skipped(
     """Print the students who are missing from the file, and those whose submission got 0 points
     because it could not be graded.
     """
-    from k8sedu.course.homework.submissions.students import with_name
+    from k8sedu.homework.submissions.students import with_name
 
     for name in strangers:
         click.echo(
@@ -152,8 +152,8 @@ def _autograder(
     results: Sequence[Result],
     listed: Sequence[Student] = (),
 ) -> None:
-    from k8sedu.course.homework.assignment import seeds
-    from k8sedu.course.homework.reports import autograder, own_files
+    from k8sedu.homework.assignment import seeds
+    from k8sedu.homework.reports import autograder, own_files
     from k8sedu.host.files import write_whole
 
     target = claim(output or Path("autograder.zip"), own_files.AUTOGRADER)
@@ -177,8 +177,8 @@ def _autograder(
 
 
 def _gradescope(folder: Path, results: Sequence[Result]) -> None:
-    from k8sedu.course.homework.reports import export, own_files
-    from k8sedu.course.homework.submissions.students import place_name
+    from k8sedu.homework.reports import export, own_files
+    from k8sedu.homework.submissions.students import place_name
     from k8sedu.host.files import write_whole
 
     paths = [
@@ -202,7 +202,7 @@ def _filled(
     """Fill in the platform's own table if the class list is such a table and contains the
     assignment. Return whether it was filled in.
     """
-    from k8sedu.course.homework.reports import sheets
+    from k8sedu.homework.reports import sheets
 
     sheet = sheets.read_sheet(path) if path else None
     if sheet is None or sheet.form != form:
@@ -245,7 +245,7 @@ def _filled(
 
 
 def _warn_of_name(form: str, column: str) -> None:
-    from k8sedu.course.homework.reports.sheets import ignored_by_canvas
+    from k8sedu.homework.reports.sheets import ignored_by_canvas
 
     if form == "canvas" and (warning := ignored_by_canvas(column)):
         click.echo(f"warning: {warning}", err=True)
@@ -255,7 +255,7 @@ def _claim_table(target: Path, rows: Sequence[Sequence[str]], store: Store) -> P
     """Claim the table for a platform. The class list counts as an input, although the command reads
     the copy that `grade` has made of it.
     """
-    from k8sedu.course.homework.reports import own_files
+    from k8sedu.homework.reports import own_files
     from k8sedu.host.files import is_stream
 
     listed = store.class_list
@@ -276,8 +276,8 @@ def _table(
     store: Store,
     column: str,
 ) -> None:
-    from k8sedu.course.homework.reports import export
-    from k8sedu.course.homework.tables.written_tables import write_table
+    from k8sedu.homework.reports import export
+    from k8sedu.homework.tables.written_tables import write_table
 
     forms = {
         "canvas": lambda: export.canvas(results, listed, column=column),

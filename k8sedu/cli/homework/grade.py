@@ -38,11 +38,11 @@ if TYPE_CHECKING:
     from collections.abc import Iterable, Iterator, Mapping, Sequence
     from datetime import datetime, tzinfo
 
-    from k8sedu.course.homework.assignment.assignment import Assignment
-    from k8sedu.course.homework.marking.grade import Again
-    from k8sedu.course.homework.marking.late import LatePolicy
-    from k8sedu.course.homework.marking.results import Store
-    from k8sedu.course.homework.submissions.roster import Entry, Student, Submission
+    from k8sedu.homework.assignment.assignment import Assignment
+    from k8sedu.homework.marking.grade import Again
+    from k8sedu.homework.marking.late import LatePolicy
+    from k8sedu.homework.marking.results import Store
+    from k8sedu.homework.submissions.roster import Entry, Student, Submission
 
 CONNECTING_S = 10
 ANOTHER = timezone(timedelta(hours=1))
@@ -172,12 +172,12 @@ def command(
     The class list, groups, instructor's notebook and late policy are saved with the results. Later
     calls use them again unless you pass new ones.
     """
-    from k8sedu.course.homework.assignment import seeds
-    from k8sedu.course.homework.marking import belongings, grade, unfinished
-    from k8sedu.course.homework.marking.marking import Settings
-    from k8sedu.course.homework.marking.results import Store
-    from k8sedu.course.homework.submissions import notes, owners, roster
-    from k8sedu.course.homework.tables.written_tables import write_table
+    from k8sedu.homework.assignment import seeds
+    from k8sedu.homework.marking import belongings, grade, unfinished
+    from k8sedu.homework.marking.marking import Settings
+    from k8sedu.homework.marking.results import Store
+    from k8sedu.homework.submissions import notes, owners, roster
+    from k8sedu.homework.tables.written_tables import write_table
 
     noted, store = notes.read(folder), Store(grade.results_folder(output))
     students = _reuse_options(store, output, students, options, noted.sent)
@@ -242,7 +242,7 @@ def _groups(
     """Return the groups that submit together: from the given table, or from the last call."""
     if table is None:
         return before
-    from k8sedu.course.homework.marking.groups import read_groups
+    from k8sedu.homework.marking.groups import read_groups
 
     return read_groups(table, listed, note=note)
 
@@ -258,7 +258,7 @@ def _reuse_options(
     `sent` maps each student to the platform's name for the submitted file. A submission time is
     reused only for the same file.
     """
-    from k8sedu.course.homework.submissions import sources
+    from k8sedu.homework.submissions import sources
 
     context = click.get_current_context()
     typed = {
@@ -306,7 +306,7 @@ def _rule(options: dict[str, Any], policy: LatePolicy) -> dict[str, Any]:
 
 def _all_students(listed: Sequence[Student], submissions: Sequence[Submission]) -> list[Student]:
     """Return the class list and all other students who submitted."""
-    from k8sedu.course.homework.submissions.students import Student
+    from k8sedu.homework.submissions.students import Student
 
     known = {student.id for student in listed}
     return [
@@ -317,7 +317,7 @@ def _all_students(listed: Sequence[Student], submissions: Sequence[Submission]) 
 
 def _student_id(name: str, people: Sequence[Student]) -> str:
     """Return the id of the student with this name or id."""
-    from k8sedu.course.homework.submissions.students import Directory, file_name
+    from k8sedu.homework.submissions.students import Directory, file_name
 
     matches = Directory(people).all_called(name)
     if len(matches) == 1:
@@ -334,7 +334,7 @@ def _to_regrade(
     options: dict[str, Any], loaded: Assignment, people: Sequence[Student]
 ) -> Again | None:
     """Return the students and questions to grade again, or None if the call does not name any."""
-    from k8sedu.course.homework.marking.grade import Again
+    from k8sedu.homework.marking.grade import Again
 
     if not options["again"] and not options["questions"]:
         return None
@@ -350,8 +350,8 @@ def _read_class(path: Path | None, found: Sequence[Entry]) -> tuple[Student, ...
     """Read the class list, and print which entries were skipped or guessed."""
     if path is None:
         return ()
-    from k8sedu.course.homework.submissions import class_list, roster
-    from k8sedu.course.homework.submissions.students import with_zeros
+    from k8sedu.homework.submissions import class_list, roster
+    from k8sedu.homework.submissions.students import with_zeros
 
     students, notes, _ = class_list.read_class(path)
     for guess in notes:
@@ -361,8 +361,8 @@ def _read_class(path: Path | None, found: Sequence[Entry]) -> tuple[Student, ...
 
 def _assignment(options: dict[str, Any], found: Sequence[Entry], store: Store) -> Assignment:
     """Return the assignment, and store its location in `options` for the next call."""
-    from k8sedu.course.homework.marking import editions
-    from k8sedu.course.homework.submissions import roster
+    from k8sedu.homework.marking import editions
+    from k8sedu.homework.submissions import roster
 
     source = options["source"]
     if not source and (gone := editions.gone(store)):
@@ -390,7 +390,7 @@ def _prepare(
     has changed, print how to use the previous version. `is_whole` is False if only some students or
     questions are graded again. Return the path of the table.
     """
-    from k8sedu.course.homework.marking import editions, unfinished
+    from k8sedu.homework.marking import editions, unfinished
 
     if store.assignment not in ("", loaded.name):
         advice = f"so use a separate table for {loaded.name!r}, such as -o {table_for(loaded.name)}"
@@ -414,7 +414,7 @@ def _prepare(
 
 def _use_sandbox(options: dict[str, Any]) -> None:
     """Choose one sandbox for the whole class, and name it."""
-    from k8sedu.course import sandbox
+    from k8sedu.homework import sandbox
 
     if options["unsandboxed"] and options["sandbox"]:
         raise click.UsageError("--sandbox and --unsandboxed cannot be used together")
@@ -425,7 +425,7 @@ def _use_sandbox(options: dict[str, Any]) -> None:
 
 def expect_sandbox(*, unsandboxed: bool) -> None:
     """Raise an error before grading starts if there is no sandbox, unless `unsandboxed` is set."""
-    from k8sedu.course import sandbox
+    from k8sedu.homework import sandbox
 
     if not unsandboxed:
         sandbox.expect()
@@ -433,7 +433,7 @@ def expect_sandbox(*, unsandboxed: bool) -> None:
 
 def _zone(options: dict[str, Any], collected: str) -> tzinfo | None:
     """Return the time zone of the options, or else that of `collect`."""
-    from k8sedu.course.homework.submissions.times import zone_of
+    from k8sedu.homework.submissions.times import zone_of
 
     if collected and not options["zone"]:
         options["zone"] = collected
@@ -443,7 +443,7 @@ def _zone(options: dict[str, Any], collected: str) -> tzinfo | None:
 
 def _policy(options: dict[str, Any], people: Sequence[Student], zone: tzinfo | None) -> LatePolicy:
     """Return the late policy. If the deadline has no time zone, print the one used."""
-    from k8sedu.course.homework.marking.late import LatePolicy, read_date
+    from k8sedu.homework.marking.late import LatePolicy, read_date
 
     options["due"] = _date_or_word(options["due"] or "") or None
     due = read_date(options["due"], zone) if options["due"] not in (None, NONE) else None
@@ -488,7 +488,7 @@ def _by_student(name: str, options: dict[str, Any], people: Sequence[Student]) -
 
 def _dates(typed: dict[str, str], zone: tzinfo | None) -> dict[str, datetime]:
     """Parse the dates of single students; leave out students without one."""
-    from k8sedu.course.homework.marking.late import LateError, read_date
+    from k8sedu.homework.marking.late import LateError, read_date
 
     dates: dict[str, datetime] = {}
     for student, date in typed.items():

@@ -12,8 +12,8 @@ from k8sedu.cli.output import claim, note, outputs
 from k8sedu.text.control_characters import one_line
 
 if TYPE_CHECKING:
-    from k8sedu.course.homework.marking.results import Store
-    from k8sedu.course.homework.submissions.students import Student
+    from k8sedu.homework.marking.results import Store
+    from k8sedu.homework.submissions.students import Student
 
 
 def open_results(
@@ -26,8 +26,8 @@ def open_results(
         must_be_finished: raise an error if a run of `grade` has not finished.
         with_answers: also mention failures of the grader, and answers that nobody has graded yet.
     """
-    from k8sedu.course.homework.marking import belongings, grade, unfinished
-    from k8sedu.course.homework.marking.results import Store
+    from k8sedu.homework.marking import belongings, grade, unfinished
+    from k8sedu.homework.marking.results import Store
 
     store = Store(grade.results_folder(grades))
     outputs().reads(*store.folder.glob("*"))
@@ -47,7 +47,7 @@ def students_of(class_list: Path | None, store: Store) -> tuple[Student, ...]:
     """Return the students of a class list, or else those of `grade`. Print what was guessed."""
     if class_list is None:
         return store.students()
-    from k8sedu.course.homework.submissions.class_list import read_class
+    from k8sedu.homework.submissions.class_list import read_class
 
     listed = read_class(class_list)
     for guess in listed.notes:
@@ -60,8 +60,8 @@ def expect_own_marks(grades: Path, store: Store) -> None:
     table differs from the results although nobody has touched it.
     """
     from k8sedu.course.claims import is_unchanged
-    from k8sedu.course.homework.reports.edited import expect_unedited
-    from k8sedu.course.homework.reports.own_files import GRADES
+    from k8sedu.homework.reports.edited import expect_unedited
+    from k8sedu.homework.reports.own_files import GRADES
 
     if not is_unchanged(grades, GRADES):
         expect_unedited(grades, store.latest(), store.history)
@@ -72,9 +72,9 @@ def claim_table(grades: Path, store: Store) -> Path:
     kept under another name.
     """
     from k8sedu.course.claims import is_edited, is_unchanged
-    from k8sedu.course.homework.reports import own_files
-    from k8sedu.course.homework.reports.edited import edited
-    from k8sedu.course.homework.tables.written_tables import set_aside
+    from k8sedu.homework.reports import own_files
+    from k8sedu.homework.reports.edited import edited
+    from k8sedu.homework.tables.written_tables import set_aside
     from k8sedu.host.files import is_stream
 
     if is_stream(grades):
@@ -97,9 +97,9 @@ def claim_table(grades: Path, store: Store) -> Path:
 
 def table_for(assignment: str) -> Path:
     """Return a name for the grades that no other file has, such as the assignment's data."""
-    from k8sedu.course.homework.marking.grade import results_folder
-    from k8sedu.course.homework.marking.results import Store
-    from k8sedu.course.homework.reports.own_files import GRADES
+    from k8sedu.homework.marking.grade import results_folder
+    from k8sedu.homework.marking.results import Store
+    from k8sedu.homework.reports.own_files import GRADES
 
     def is_free(table: Path) -> bool:
         graded = Store(results_folder(table)).assignment

@@ -20,10 +20,10 @@ def command(notebook: Path, output: Path | None) -> None:
 
     Keep the new notebook in the same folder, next to the files that it reads.
     """
-    from k8sedu.course.homework.assignment import assignment, beside
-    from k8sedu.course.homework.assignment import notebook as nb
-    from k8sedu.course.homework.reports import importing
-    from k8sedu.course.homework.reports.own_files import DRAFT
+    from k8sedu.homework.assignment import assignment, beside
+    from k8sedu.homework.assignment import notebook as nb
+    from k8sedu.homework.reports import importing
+    from k8sedu.homework.reports.own_files import DRAFT
     from k8sedu.host.files import write_whole
 
     outputs().reads(notebook)

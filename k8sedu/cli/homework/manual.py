@@ -23,8 +23,8 @@ from k8sedu.cli.output import claim, guarded, outputs
 if TYPE_CHECKING:
     from collections.abc import Sequence
 
-    from k8sedu.course.homework.marking.results import Store
-    from k8sedu.course.homework.submissions.students import Student
+    from k8sedu.homework.marking.results import Store
+    from k8sedu.homework.submissions.students import Student
 
 
 @click.group("manual", short_help="Grade written answers, or change any mark.")
@@ -41,8 +41,8 @@ def command() -> None:
 def out(grades: Path, output: Path, anonymous: bool) -> None:
     """Export the answers to grade by hand as a table, one row each, with the rubric."""
     from k8sedu.course.claims import is_edited
-    from k8sedu.course.homework.reports import manual, own_files
-    from k8sedu.course.homework.tables.written_tables import set_aside, write_table
+    from k8sedu.homework.reports import manual, own_files
+    from k8sedu.homework.tables.written_tables import set_aside, write_table
     from k8sedu.host.files import is_stream, write_whole
 
     results, folder = open_results(grades).latest(), output.with_suffix(".pictures")
@@ -100,8 +100,8 @@ def bring_in(grades: Path, filled: Path, students: Path | None, by: str) -> None
     To set the points of a whole question or a bonus, add a row with an empty mark; its comment
     gives the reason.
     """
-    from k8sedu.course.homework.reports import manual
-    from k8sedu.course.homework.tables.saved_tables import read_saved
+    from k8sedu.homework.reports import manual
+    from k8sedu.homework.tables.saved_tables import read_saved
 
     store, table = _unedited(grades, filled, students)
     saved = read_saved(filled, manual.READ)
@@ -139,8 +139,8 @@ def set_points(grades: Path, student: str, question: str, points: str, why: str,
 
     k8sedu homework manual set raft.csv ada q2 5 --why "the task was ambiguous"
     """
-    from k8sedu.course.homework.marking import hands
-    from k8sedu.course.homework.submissions.students import EVERYONE, Directory
+    from k8sedu.homework.marking import hands
+    from k8sedu.homework.submissions.students import EVERYONE, Directory
 
     store, table = _unedited(grades)
     results = {result.student: result for result in store.latest()}
@@ -179,7 +179,7 @@ def set_points(grades: Path, student: str, question: str, points: str, why: str,
 
 
 def _known(student: str) -> Student:
-    from k8sedu.course.homework.submissions.students import Student
+    from k8sedu.homework.submissions.students import Student
 
     return Student(student)
 
@@ -196,7 +196,7 @@ def _unedited(grades: Path, *inputs: Path | None) -> tuple[Store, Path]:
 
 
 def _write(grades: Path, store: Store, listed: Sequence[Student]) -> None:
-    from k8sedu.course.homework.marking import grade
-    from k8sedu.course.homework.tables.written_tables import write_table
+    from k8sedu.homework.marking import grade
+    from k8sedu.homework.tables.written_tables import write_table
 
     write_table(grades, grade.table(store.latest(), listed))

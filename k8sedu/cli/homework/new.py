@@ -11,7 +11,7 @@ from k8sedu.cli.output import claim, guarded, outputs
 
 
 def _is_edited(target: Path) -> bool:
-    from k8sedu.course.homework.reports.own_files import DRAFT
+    from k8sedu.homework.reports.own_files import DRAFT
 
     content = target.read_bytes() if target.is_file() else b""
     return b'"cells"' in content and not DRAFT.has_form(content)
@@ -27,8 +27,8 @@ def command(text: Path) -> None:
     Call it again after you have changed the text. A notebook that you have edited is replaced only
     with --force.
     """
-    from k8sedu.course.homework.assignment import drafts, notebook
-    from k8sedu.course.homework.reports.own_files import DRAFT
+    from k8sedu.homework.assignment import drafts, notebook
+    from k8sedu.homework.reports.own_files import DRAFT
     from k8sedu.host.files import write_whole
 
     target = text.with_suffix(".ipynb")

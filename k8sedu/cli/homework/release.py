@@ -21,8 +21,8 @@ from k8sedu.cli.output import claim, outputs
 from k8sedu.cli.progress import counted
 
 if TYPE_CHECKING:
-    from k8sedu.course.homework.assignment.assignment import Assignment
-    from k8sedu.course.homework.reports.trial import Tried
+    from k8sedu.homework.assignment.assignment import Assignment
+    from k8sedu.homework.reports.trial import Tried
 
 
 @click.command("release", short_help="Create the students' notebooks.")
@@ -71,10 +71,10 @@ def command(
     With --for moodle, upload the archive to the assignment with "Upload multiple feedback files in
     a zip".
     """
-    from k8sedu.course.homework.assignment import assignment, seeds
-    from k8sedu.course.homework.assignment.beside import files_of, paths_of
-    from k8sedu.course.homework.reports import own_files, release
-    from k8sedu.course.homework.submissions import class_list, owners, roster, sources
+    from k8sedu.homework.assignment import assignment, seeds
+    from k8sedu.homework.assignment.beside import files_of, paths_of
+    from k8sedu.homework.reports import own_files, release
+    from k8sedu.homework.submissions import class_list, owners, roster, sources
 
     if seed_count and not check:
         raise click.UsageError("--seeds needs --check")
@@ -108,7 +108,7 @@ def command(
         f" {loaded.edition}{_with_files(loaded)}"
     )
     if target:
-        from k8sedu.course.homework.reports import sending
+        from k8sedu.homework.reports import sending
 
         count = sending.hand_out(target, written, listed_class.students, files_of(loaded.notebook))
         click.echo(f"{target}: {count} notebooks for Moodle to distribute")
@@ -116,7 +116,7 @@ def command(
 
 def _claim_notebooks(loaded: Assignment, students: list[str], folder: Path) -> None:
     """Claim all files of a release, and say which notebooks of an earlier release it replaces."""
-    from k8sedu.course.homework.reports import handed_out
+    from k8sedu.homework.reports import handed_out
 
     places = handed_out.places(loaded, students, folder)
     for place in places:
@@ -128,7 +128,7 @@ def _claim_notebooks(loaded: Assignment, students: list[str], folder: Path) -> N
 
 def _with_files(loaded: Assignment) -> str:
     """Return the names of the files that students get with the notebook."""
-    from k8sedu.course.homework.assignment.beside import files_of
+    from k8sedu.homework.assignment.beside import files_of
 
     names = ", ".join(files_of(loaded.notebook))
     return f", each with {names}" if names else ""
@@ -138,7 +138,7 @@ def _all_faults(path: Path, count: int | None) -> list[str]:
     """Return everything that is wrong with an assignment. A test that is not valid does not prevent
     the other questions from being tried.
     """
-    from k8sedu.course.homework.assignment import assignment, beside, notebook
+    from k8sedu.homework.assignment import assignment, beside, notebook
 
     read = notebook.parse(beside.read(path, is_instructors=True), name=path.name)
     if wrong := list(assignment.faults(read)):
@@ -158,9 +158,9 @@ def _faults(loaded: Assignment, path: Path, count: int | None) -> list[str]:
     """Grade the submissions of simulated students, and return the assignment's faults that this
     reveals. This takes seconds, or minutes if the assignment simulates clusters.
     """
-    from k8sedu.course.homework.assignment.assignment import AssignmentError, rehearse
-    from k8sedu.course.homework.assignment.split import SplitError
-    from k8sedu.course.homework.reports import mistakes, trial
+    from k8sedu.homework.assignment.assignment import AssignmentError, rehearse
+    from k8sedu.homework.assignment.split import SplitError
+    from k8sedu.homework.reports import mistakes, trial
 
     click.echo(
         f"{loaded.name}: {len(loaded.questions)} questions, {loaded.points:g} points, edition"
@@ -201,7 +201,7 @@ def _faults(loaded: Assignment, path: Path, count: int | None) -> list[str]:
 
 def _told(tried: list[Tried]) -> list[str]:
     """Print the wrong answers whose partial credit depends on the seed, and return the faults."""
-    from k8sedu.course.homework.reports import trial
+    from k8sedu.homework.reports import trial
 
     for difference in trial.differences(tried):
         if not difference.changes_verdict:
@@ -211,9 +211,9 @@ def _told(tried: list[Tried]) -> list[str]:
 
 def _name_weak_tests(loaded: Assignment) -> None:
     """Print the tests that work, but cannot keep a student's code from cheating."""
-    from k8sedu.course.homework.marking.evidence import has_sandbox
-    from k8sedu.course.homework.marking.examined import trusted_sites
-    from k8sedu.course.homework.marking.weak_tests import weak_tests, without_partial_credit
+    from k8sedu.homework.marking.evidence import has_sandbox
+    from k8sedu.homework.marking.examined import trusted_sites
+    from k8sedu.homework.marking.weak_tests import weak_tests, without_partial_credit
 
     if loaded.is_live:
         for sentence in weak_tests(loaded, trusted_sites(loaded, unsandboxed=not has_sandbox())):
@@ -229,7 +229,7 @@ def _public_faults(loaded: Assignment) -> list[str]:
     """Print how many points the public solutions get in a variant, and return the questions that
     they still solve.
     """
-    from k8sedu.course.homework.reports import variants
+    from k8sedu.homework.reports import variants
 
     original, solved = variants.original_of(loaded), []
     for question, earned, most in variants.public_points(loaded, original) if original else ():

@@ -30,10 +30,10 @@ def command(grades: Path, output: Path | None, at_least: float) -> None:
     """Compare the code of all submissions in GRADES with each other and with the reference
     solutions. All findings are reasons to look, not proof.
     """
-    from k8sedu.course.homework.assignment import assignment
-    from k8sedu.course.homework.reports import signs, similarity
-    from k8sedu.course.homework.submissions import sources
     from k8sedu.course.output_kinds import PAGE
+    from k8sedu.homework.assignment import assignment
+    from k8sedu.homework.reports import signs, similarity
+    from k8sedu.homework.submissions import sources
     from k8sedu.host.files import write_whole
 
     store = open_results(grades)

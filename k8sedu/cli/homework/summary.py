@@ -12,10 +12,10 @@ import click
 from k8sedu.text.control_characters import one_line
 
 if TYPE_CHECKING:
-    from k8sedu.course.homework.marking.grade import Graded
-    from k8sedu.course.homework.marking.late import LatePolicy
-    from k8sedu.course.homework.marking.results import Result
-    from k8sedu.course.homework.submissions.roster import Student
+    from k8sedu.homework.marking.grade import Graded
+    from k8sedu.homework.marking.late import LatePolicy
+    from k8sedu.homework.marking.results import Result
+    from k8sedu.homework.submissions.roster import Student
 
 CHANGED_MOST = 30
 """Maximum number of students who are listed with their previous points. The table contains all of
@@ -36,7 +36,7 @@ def print_summary(
     call has changed. `now` is the time of this call, `continued` has the times of the interrupted
     calls that it continues, and `before` contains the students of the last one.
     """
-    from k8sedu.course.homework.submissions.students import with_name
+    from k8sedu.homework.submissions.students import with_name
 
     count = Counter(result.status for result in found.results)
     mean = sum(result.points for result in found.results) / max(len(found.results), 1)
@@ -67,7 +67,7 @@ def _print_changed(output: Path, results: Sequence[Result], runs: Collection[str
     """Print the students whose points this call has changed, with their previous points, and those
     whose notebook has different parameters than the assignment generates now.
     """
-    from k8sedu.course.homework.marking.marking import UNFIT
+    from k8sedu.homework.marking.marking import UNFIT
 
     changed = [
         f"{result.student} ({result.change.before:g} → {result.change.after:g})"
@@ -105,7 +105,7 @@ def check_times_and_failures(graded: Graded, policy: LatePolicy) -> None:
 
 def _print_unknown_times(graded: Graded, policy: LatePolicy) -> None:
     """If there is a late penalty, print the students whose submission time is unknown."""
-    from k8sedu.course.homework.submissions.platforms import sender
+    from k8sedu.homework.submissions.platforms import sender
 
     graded_only = [
         result for result in graded.results if not result.submitted and result.status == "graded"

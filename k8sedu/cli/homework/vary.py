@@ -26,8 +26,8 @@ def command(name: str, seed: str | None, output: Path | None, language: str) -> 
     import re
     import secrets
 
-    from k8sedu.course.homework.assignment import notebook
-    from k8sedu.course.homework.reports import own_files, variants
+    from k8sedu.homework.assignment import notebook
+    from k8sedu.homework.reports import own_files, variants
     from k8sedu.host.files import write_whole
 
     seed = seed or secrets.token_hex(2)

@@ -7,7 +7,7 @@ from typing import Any
 
 from k8sedu import kube, raft
 from k8sedu.course.figures import Draw, titled
-from k8sedu.course.homework.judges.controllers import DEFINITION
+from k8sedu.homework.judges.controllers import DEFINITION
 from k8sedu.sim.network import Network
 from k8sedu.stage import charts
 from k8sedu.stage.export.formats import FORMATS, exported

@@ -77,7 +77,7 @@ def test_a_first_click_draws_only_the_answer(tmp_path: Path) -> None:
 def test_students_get_no_solutions() -> None:
     """An installed package contains homework, but a page includes neither that nor the judges."""
     assert not _is_kept("k8sedu", "notebooks/homework.zip")
-    assert not _is_kept("k8sedu", "course/homework/judges/raft.py")
+    assert not _is_kept("k8sedu", "homework/judges/raft.py")
 
 
 def test_a_page_gets_the_files_that_it_asks_for(

@@ -1,0 +1,202 @@
+"""Return the code of a student's notebook as plain Python, in two forms.
+
+`own_code` is the notebook as *Restart and Run All* runs it: every code cell, in its place. Nothing
+is selected, so whatever holds in Jupyter holds here.
+
+`lenient` is for a notebook that loses points in this way. It repairs what students often do to
+cells: they write an answer into a text cell or above the untouched answer cell, move or change a
+locked cell, or use a name that a cell with checks binds, too.
+"""
+
+from __future__ import annotations
+
+import ast
+from collections.abc import Iterable, Iterator, Sequence
+from functools import lru_cache
+from typing import NamedTuple
+
+from k8sedu.homework.answers.as_python import fenced, runnable, written_module
+from k8sedu.homework.answers.given_cells import Copy, copy_of, own_part_of
+from k8sedu.homework.answers.names import asked, names_of
+from k8sedu.homework.answers.outputs import ran_without_error
+from k8sedu.homework.answers.places import Places, code_for_a_person, places
+from k8sedu.homework.assignment.assignment import Assignment, is_trusted
+from k8sedu.homework.assignment.notebook import Cell, Notebook
+from k8sedu.homework.assignment.split import tree_of
+
+
+class Piece(NamedTuple):
+    """A piece of code in a student's notebook."""
+
+    name: str
+    source: str
+    own: str = ""
+    """The part of the code that the student wrote."""
+    role: Cell | None = None
+    """The assignment's cell that contains the code; None if the student added the cell."""
+    is_text: bool = False
+    """True if Jupyter does not run the code, because it is in a text cell or written to a file."""
+    checks: str = ""
+    """The grade_id of the checks that run directly after this code."""
+    draws: str = ""
+    """If a person marks the output, the grade_id of the answer to which the code belongs."""
+    typed: tuple[int, str] = (0, "")
+    """The cell's number in `In` and its text, unless it is locked or has checks."""
+    ran_at_home: bool = False
+    """True if the saved notebook shows that the cell ran without an error."""
+
+    @property
+    def is_answer(self) -> bool:
+        """Return True if the code is in an answer cell."""
+        return self.role is not None and self.role.is_answer
+
+
+def own_code(assignment: Assignment, submitted: Notebook) -> list[Piece]:
+    """Return the code that Jupyter runs, from top to bottom."""
+    pieces = _pieces(places(assignment), submitted, is_live=assignment.is_live)
+    return _named(assignment, [piece for piece in pieces if not piece.is_text])
+
+
+def lenient(assignment: Assignment, submitted: Notebook) -> list[Piece]:
+    """Return the code with the original locked cells first, and with the text cells that contain a
+    missing answer. Nothing that the assignment has handed out replaces a name of the student's.
+    """
+    known, called = places(assignment), asked(assignment)
+    pieces = list(_pieces(known, submitted, is_live=assignment.is_live))
+    missing = frozenset().union(*called.values()) - _bound(
+        piece for piece in pieces if not piece.is_text or piece.is_answer
+    )
+    pieces = [
+        piece
+        for piece in pieces
+        if not piece.is_text or piece.is_answer or names_of(piece.source).gives & missing
+    ]
+    bound, code = _bound(pieces), list(_locked(known, submitted))
+    for piece in pieces:
+        source = piece.source
+        if piece.role and is_trusted(piece.role):
+            source = piece.own
+        elif piece.role and not piece.role.solution:
+            source = _without(source, bound - names_of(piece.own).gives)
+        elif piece.is_answer and not piece.own and called[piece.name] & bound:
+            source = ""
+        code.append(piece._replace(source=source))
+    return _named(assignment, code)
+
+
+def _bound(pieces: Iterable[Piece]) -> frozenset[str]:
+    """Return the names that the student's own code binds."""
+    return frozenset(name for piece in pieces for name in names_of(piece.own).gives)
+
+
+def _without(source: str, names: frozenset[str]) -> str:
+    """Return the code without the statements that bind one of these names."""
+    if not names_of(source).gives & names:
+        return source
+    texts = map(ast.unparse, getattr(tree_of(source), "body", []))
+    return "\n".join(text for text in texts if not names_of(text).gives & names)
+
+
+def _named(assignment: Assignment, pieces: Sequence[Piece]) -> list[Piece]:
+    """Return the pieces that are not empty. If an answer cell is missing or untouched, the pieces
+    that bind its names get its grade_id, so that feedback shows them with the question.
+    """
+    answered = {piece.name for piece in pieces if piece.own}
+    unanswered = {name: names for name, names in asked(assignment).items() if name not in answered}
+
+    def name_of(piece: Piece) -> str:
+        gives = frozenset() if piece.is_answer else names_of(piece.own).gives
+        return next((name for name, names in unanswered.items() if names & gives), piece.name)
+
+    return [piece._replace(name=name_of(piece)) for piece in pieces if piece.source or piece.checks]
+
+
+def _locked(known: Places, submitted: Notebook) -> Iterator[Piece]:
+    """Yield the assignment's locked cells as they were released, with the student's seed."""
+    seeds = (
+        cell.source
+        for cell, place in zip(submitted.cells, known.of_all(submitted), strict=True)
+        if place is not None and known.cells[place].purpose == "seed"
+    )
+    for cell, text in zip(known.cells, known.texts, strict=True):
+        if is_trusted(cell):
+            source = next(seeds, text) if cell.purpose == "seed" else text
+            yield from _of_given(cell, copy_of(source, source, cell))
+
+
+def _pieces(known: Places, submitted: Notebook, *, is_live: bool) -> Iterator[Piece]:
+    """Yield the locked cells that the student has deleted, then all cells from top to bottom."""
+    found, read = known.of_all(submitted), code_for_a_person(known, submitted)
+    kept = [
+        known.cells[place]
+        for cell, place in zip(submitted.cells, found, strict=True)
+        if place is not None and cell.kind == "code"
+    ]
+    yield from (piece for piece in _locked(known, submitted) if piece.role not in kept)
+    count = 0
+    for number, (cell, place) in enumerate(zip(submitted.cells, found, strict=True), 1):
+        count += cell.kind == "code" and bool(cell.source.strip())
+        role = None if place is None else known.cells[place]
+        is_untouched = place is not None and known.is_untouched(cell, place)
+        released = cell.source if place is None or is_untouched else known.texts[place]
+        name = role.grade_id if role and role.solution else f"#{number}"
+        if cell.kind != "code":
+            text = "" if is_untouched else fenced(cell.source)
+            is_answer = role is not None and role.is_answer
+            text = runnable(text) if is_answer else text
+            yield Piece(name, text, text, role if is_answer else None, is_text=True)
+        elif role and role.is_test and is_live:
+            yield from _of_given(role, own_part_of(cell.source, role), name)
+        elif role and (is_trusted(role) or role.is_test):
+            yield from _of_given(role, copy_of(cell.source, released, role), name)
+        else:
+            source, module = runnable(cell.source), written_module(cell.source)
+            is_stub = role is not None and (is_untouched or _is_same_code(source, released))
+            draws = known.cells[read[number]].grade_id if number in read else ""
+            if not (is_stub and role and role.is_manual):
+                own, typed = "" if is_stub else source, (count, cell.source)
+                ran = ran_without_error(submitted.data["cells"][number - 1])
+                yield Piece(name, source, own, role, draws=draws, typed=typed, ran_at_home=ran)
+                yield Piece(name, module, module, role, is_text=True, draws=draws)
+
+
+def _of_given(role: Cell, copy: Copy, name: str = "") -> Iterator[Piece]:
+    """Yield the code of a locked cell, or the code above and below the first check of a cell."""
+    if role.is_test:
+        yield Piece(name, *copy.above, role, checks=role.grade_id)
+        yield Piece(name, *copy.below, role)
+    else:
+        yield Piece(role.grade_id or role.purpose, *copy.above, role)
+
+
+@lru_cache(maxsize=256)  # many students give the same answer
+def _is_same_code(source: str, given: str) -> bool:
+    r"""Return True if a cell differs from the released one only in its comments and spaces.
+
+    >>> _is_same_code("x = 1", "# YOUR CODE HERE\nx = 1"), _is_same_code("x = (", "x = (")
+    (True, False)
+    """
+    if names_of(source) != names_of(given):  # most answers use other names, and parsing is slow
+        return False
+    trees = tree_of(source), tree_of(given)
+    return None not in trees and len({ast.dump(tree) for tree in trees if tree}) == 1
+
+
+def stops_early(source: str) -> bool:
+    r"""Return True if the template's last line, `raise NotImplementedError()`, is still above the
+    student's code.
+
+    >>> (
+    ...     stops_early("def f():\n    raise NotImplementedError()\n    return 1"),
+    ...     stops_early("def f():\n    raise NotImplementedError()"),
+    ... )
+    (True, False)
+    """
+    tree = tree_of(source) if "raise NotImplementedError" in source else None
+    bodies = (getattr(node, "body", ()) for node in (ast.walk(tree) if tree else ()))
+    return any(
+        isinstance(statement, ast.Raise)
+        for body in bodies
+        if isinstance(body, list)
+        for statement in body[:-1]
+    )

@@ -1,0 +1,200 @@
+"""Match a student's cells to the cells of the assignment, even if they have lost their metadata.
+
+Google Colab, copying and conversions remove the `grade_id`. So a cell is identified by anything
+that was released with it: its `grade_id`, its purpose, its id, or its text. If nothing matches, the
+student added the cell.
+
+Source: nbgrader's issues 424 and 1546 on cells without metadata; the notebook format 4.5, which
+gives cells their ids.
+"""
+
+from __future__ import annotations
+
+import re
+from collections.abc import Mapping
+from functools import lru_cache
+from typing import Any, NamedTuple
+
+from k8sedu.homework.assignment import notebook as nb
+from k8sedu.homework.assignment.assignment import Assignment
+from k8sedu.homework.assignment.notebook import (
+    REGIONS,
+    SOLUTION,
+    Cell,
+    Notebook,
+    without_region,
+)
+
+TELLING = 3
+"""Minimum number of letters in a line that identifies a cell. Shorter lines may occur in any
+notebook.
+"""
+PIECE = 20
+"""A text of at most this length may appear in a released cell by chance."""
+
+
+class Places(NamedTuple):
+    """The released cells, with the data that identifies each cell."""
+
+    cells: tuple[Cell, ...]
+    texts: tuple[str, ...]
+    """The text of each cell as released to students."""
+    names: Mapping[str, int]
+    ids: Mapping[str, int]
+    by_text: Mapping[str, int]
+    lines: frozenset[str]
+    """The lines of the released text cells, which are not part of a student's answer."""
+
+    def of(self, cell: Cell, raw: Mapping[str, Any]) -> int | None:
+        """Return the position in the assignment of a submitted cell, or None if the student added
+        the cell.
+        """
+        if cell.grade_id in self.names:
+            return self.names[cell.grade_id]
+        if cell.grade_id:
+            return None
+        place = (
+            self.names.get(cell.purpose) if cell.purpose else self.by_text.get(cell.source.strip())
+        )
+        return self.ids.get(str(raw.get("id"))) if place is None else place
+
+    def of_all(self, submitted: Notebook) -> list[int | None]:
+        """Return the position in the assignment of each cell of a notebook."""
+        return list(map(self.of, submitted.cells, submitted.data["cells"]))
+
+    def is_untouched(self, cell: Cell, place: int) -> bool:
+        """Return True if the cell still has the released text. The line with the seed is ignored,
+        because it differs for each student.
+        """
+        return cell.source.strip() == self.texts[place] or (
+            self.cells[place].purpose == "seed" and "\n" not in cell.source.strip()
+        )
+
+    def is_piece(self, text: str) -> bool:
+        """Return True if the text is part of a released cell. Splitting a cell creates such
+        parts.
+        """
+        return len(text) > PIECE and any(text.strip() in given for given in self.texts)
+
+    def answer_at(self, place: int) -> str:
+        """Return the written answer to which prose at this place belongs: the cell itself, or the
+        next or previous written answer of the same question.
+        """
+        question = next(
+            (cell.question for cell in self.cells[max(place, 0) :] if cell.grade or cell.is_answer),
+            "",
+        )
+        manual = [
+            (number, cell.grade_id)
+            for number, cell in enumerate(self.cells)
+            if cell.is_manual and cell.question == question
+        ]
+        after = [name for number, name in manual if number >= place]
+        return next(iter([*after, *(name for _, name in reversed(manual))]), "")
+
+    def own_lines(self, text: str) -> str:
+        r"""Return the text without lines from the questions and without the placeholders for
+        answers.
+        """
+        given = text.splitlines()
+        kept = [line for line in given if line.strip() not in self.lines and not is_stub(line)]
+        if not has_letters("".join(kept)):
+            return ""
+        return text if kept == given else "\n".join(kept).strip()
+
+
+def code_for_a_person(known: Places, submitted: Notebook) -> dict[int, int]:
+    """Map the number of each submitted code cell that a person marks, such as a plot, to the
+    position of its answer in the assignment.
+
+    A student may continue in new cells below the answer cell. If a program has removed the cells'
+    metadata, new code belongs to the answer that is missing at this position.
+    """
+    read = {at for at, cell in enumerate(known.cells) if cell.is_manual and cell.kind == "code"}
+    if not read:
+        return {}
+    found = known.of_all(submitted)
+    code: dict[int, int] = {}
+    above = -1
+    for number, (cell, place) in enumerate(zip(submitted.cells, found, strict=True), 1):
+        above = above if place is None else place
+        below = next((at for at in found[number:] if at is not None), len(known.cells))
+        between = range(above + 1, below if place is None else 0)
+        missing = (at for at in between if known.cells[at].kind == "code" and at not in found)
+        answers = [at for at in (above, next(missing, -1)) if at in read]
+        if answers and cell.kind == "code":
+            code[number] = answers[0]
+    return code
+
+
+def places(assignment: Assignment) -> Places:
+    """Return the released cells of an assignment, ready to be matched to a student's cells."""
+    return _places(assignment.notebook.content)
+
+
+@lru_cache(maxsize=4)  # the whole class shares one assignment
+def _places(content: bytes) -> Places:
+    notebook = nb.parse(content)
+    cells, ids = notebook.cells, [str(raw.get("id") or "") for raw in notebook.data["cells"]]
+    texts = tuple(_handed_out(cell) for cell in cells)
+    numbered = list(enumerate(cells))
+    names = {
+        name: number for number, cell in numbered for name in (cell.purpose, cell.grade_id) if name
+    }
+    by_text = {
+        text: number
+        for number, text in enumerate(texts)
+        if text and not is_stub(text) and texts.count(text) == 1
+    }
+    prose = (
+        text
+        for text, cell in zip(texts, cells, strict=True)
+        if cell.kind == "markdown" and not cell.solution
+    )
+    lines = frozenset(
+        line.strip()
+        for text in prose
+        for line in text.splitlines()
+        if sum(map(str.isalpha, line)) >= TELLING
+    )
+    return Places(
+        cells,
+        texts,
+        names,
+        {name: number for number, name in enumerate(ids) if name},
+        by_text,
+        lines,
+    )
+
+
+def _handed_out(cell: Cell) -> str:
+    """Return the text of a cell as released to students."""
+    source = cell.source
+    if cell.solution:
+        stub = nb.CODE_STUB if cell.kind == "code" else nb.TEXT_STUB
+        return (
+            without_region(source, SOLUTION, stub=stub) if SOLUTION.begin in source else stub
+        ).strip()
+    for region in REGIONS:
+        source = without_region(source, region)
+    return source.strip()
+
+
+def is_stub(line: str) -> bool:
+    """Return True if the line is a placeholder for an answer, with or without formatting.
+
+    >>> is_stub("**Your answer here.**"), is_stub("Your answer")
+    (True, False)
+    """
+    return re.sub(r"[\W_]+", "", line).casefold() == "youranswerhere"
+
+
+def has_letters(text: str) -> bool:
+    r"""Return True if a text has visible characters. Unicode has many kinds of spaces.
+
+    >>> has_letters("\u200b\xa0<br>"), has_letters("?")
+    (False, True)
+    """
+    return any(
+        sign.isprintable() and not sign.isspace() for sign in re.sub(r"<br\s*/?>|&nbsp;", "", text)
+    )

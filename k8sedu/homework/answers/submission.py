@@ -1,0 +1,392 @@
+"""Prepare a student's notebook for grading: the cells that run in the sandbox, and notes on
+anything unusual.
+
+Students move, copy and delete cells, edit tests, and leave experiments in the notebook that run for
+a minute. None of this may cost a student any points. So the checks always come from the
+instructor's notebook, and answers are found anywhere in the notebook: `own_code` has the code, and
+`written` finds written answers.
+"""
+
+from __future__ import annotations
+
+import re
+from collections.abc import Collection, Iterable, Mapping, Sequence
+from typing import Any, NamedTuple
+
+from k8sedu.homework.answers.as_python import (
+    needs_ipython,
+    runnable,
+    with_last_value,
+    without_checks,
+)
+from k8sedu.homework.answers.names import names_of
+from k8sedu.homework.answers.own_code import Piece, lenient, own_code, stops_early
+from k8sedu.homework.answers.plots import plots
+from k8sedu.homework.answers.written import Written, without_file, written
+from k8sedu.homework.assignment.assignment import Assignment, is_trusted
+from k8sedu.homework.assignment.beside import files_of, with_local_paths
+from k8sedu.homework.assignment.judging import told
+from k8sedu.homework.assignment.limits import limits_of
+from k8sedu.homework.assignment.notebook import (
+    HIDDEN,
+    Cell,
+    Notebook,
+    NotebookError,
+    without_region,
+)
+from k8sedu.homework.sandbox.inside import JUDGE
+
+WITHOUT_CHECKS = f"""
+def check(*_, **__): pass
+earned, judge = check, {JUDGE}
+"""
+"""Students also call `check`, `earned` and functions of `judge` in their own cells. In the sandbox,
+these functions do nothing.
+"""
+PRELUDE = f"""{WITHOUT_CHECKS}
+display = check
+get_ipython = lambda: {JUDGE}
+"""
+"""The first cell of a notebook that runs without IPython."""
+PRELUDE_ID = "prelude"
+"""Its name, which no message may show, because no user knows this cell."""
+
+OTHER_SHARE = 0.2
+"""Fraction of the time limit that a cell has at first, unless it is locked or contains an answer.
+Most of these cells are experiments, and some never end.
+"""
+
+USES_MODELS = re.compile(r"^[^#\n]*\bk8sedu\b", re.MULTILINE)
+
+
+class Prepared(NamedTuple):
+    """The code to run, the answers to grade by hand, and notes on anything unusual."""
+
+    cells: tuple[str, ...]
+    names: tuple[str, ...]
+    """The name of each cell in the feedback."""
+    manual: dict[str, Written]
+    """grade_id → an answer that is graded by hand. Answers that the student has not started are
+    absent.
+    """
+    notes: tuple[str, ...]
+    flags: tuple[str, ...]
+    code: tuple[tuple[str, str], ...]
+    """The student's own code, with the name of each cell or module."""
+    after: Mapping[tuple[str, str], int] = {}
+    """(grade_id of the checks, name that they call) → the cell after which the name is looked up.
+    """
+    shares: tuple[float, ...] = ()
+    """The time limit for each cell, as a fraction of the usual one."""
+    limits: Mapping[str, Any] = {}
+    """The limits that the assignment sets."""
+    files: Mapping[str, bytes] = {}
+    """The files beside the notebook: those of the assignment, and any others that the student
+    handed in.
+    """
+    plots: Mapping[str, tuple[int, int]] = {}
+    """grade_id of a plot whose picture is not in the notebook → the first and the last cell needed
+    to draw the plot.
+    """
+    restores_given: bool = False
+    """True if the parameters get their original values before each cell and each call."""
+    typed: tuple[tuple[int, str], ...] = ()
+    """For each cell, its number in `In` and its text as the student typed it; or 0 and no text."""
+    is_for_ipython: bool = False
+    ran_at_home: frozenset[str] = frozenset()
+    """The names of the cells that the saved notebook shows without an error."""
+    as_typed: tuple[tuple[str, str], ...] = ()
+    """The name and the original text of each answer that was converted to plain Python."""
+    solutions: Mapping[str, str] = {}
+    """grade_id of an answer → the instructor's code for it, which never enters the sandbox."""
+
+    def above(self, place: int) -> Prepared:
+        """Return the notebook without the cells below this position."""
+        return self._replace(
+            cells=self.cells[: place + 1],
+            names=self.names[: place + 1],
+            shares=self.shares[: place + 1],
+            typed=self.typed[: place + 1],
+            after={call: min(at, place) for call, at in self.after.items()},
+            plots={},
+        )
+
+    @property
+    def needs_ipython(self) -> bool:
+        """Return True if the student's code may do more in IPython than in plain Python."""
+        return any(needs_ipython(text) for _, text in (*self.typed, *self.code))
+
+    @property
+    def for_ipython(self) -> Prepared:
+        """Return the notebook as it was typed."""
+        pairs = zip(self.cells[1:], self.typed[1:], strict=True)
+        cells = (without_checks(text) or source for source, (_, text) in pairs)
+        return self._replace(cells=(WITHOUT_CHECKS, *cells), is_for_ipython=True)
+
+    @property
+    def patient(self) -> Prepared:
+        """Return the same notebook with the whole time limit for each cell."""
+        return self._replace(shares=(1.0,) * len(self.shares))
+
+
+def prepare(assignment: Assignment, submitted: Notebook, *, is_lenient: bool = False) -> Prepared:
+    """Prepare a submission for grading: as Jupyter runs it, or with `is_lenient`, with the repairs
+    of `own_code.lenient`, with paths to the files beside it, and with parameters that no cell can
+    change.
+    """
+    known = {cell.grade_id: cell for cell in assignment.notebook.cells if cell.grade_id}
+    code = [
+        Piece(PRELUDE_ID, PRELUDE),
+        *(lenient if is_lenient else own_code)(assignment, submitted),
+    ]
+    chosen = tuple((piece.name, piece.own) for piece in code if piece.own)
+    uses_last = any(
+        "_" in names.needs - names.gives for _, source in chosen for names in [names_of(source)]
+    )
+    cells = [
+        with_last_value(piece.source) if uses_last or piece.draws else piece.source
+        for piece in code
+    ]
+    manual = written(assignment, submitted)
+    is_same = submitted.homework.get("edition") in (None, "", assignment.edition)
+    answered = {*manual, *(name for name, _ in chosen)}
+    files = {**files_of(submitted), **files_of(assignment.notebook)}
+    return Prepared(
+        with_local_paths(cells, files) if is_lenient else tuple(cells),
+        tuple(piece.name for piece in code),
+        manual,
+        (*_notes(submitted, known, answered, is_same=is_same), *_notes_on_pictures(manual)),
+        tuple(_flags(assignment, submitted)),
+        (*chosen, *_modules(assignment, submitted)),
+        _places_of_calls(assignment, code, is_lenient=is_lenient),
+        tuple(_share(piece, assignment) for piece in code),
+        limits_of(assignment.notebook),
+        files,
+        {
+            name: span
+            for name, span in plots(code).items()
+            if name in manual and not manual[name].pictures
+        },
+        restores_given=is_lenient,
+        typed=tuple(piece.typed for piece in code),
+        ran_at_home=frozenset(piece.name for piece in code if piece.ran_at_home),
+        as_typed=tuple(_as_typed(assignment, code)),
+        solutions={name: cell.source for name, cell in known.items() if cell.is_answer},
+    )
+
+
+def _as_typed(assignment: Assignment, code: Sequence[Piece]) -> Iterable[tuple[str, str]]:
+    """Yield the answers that the student typed differently than they run here, such as those with a
+    magic. If an answer appears twice, the last one counts.
+    """
+    for name, piece in {piece.name: piece for piece in code if piece.own}.items():
+        _, text = piece.typed
+        if name in assignment.answers and text not in ("", piece.own):
+            yield name, text
+
+
+def _modules(assignment: Assignment, submitted: Notebook) -> Iterable[tuple[str, str]]:
+    """Return the modules that the student handed in beside the notebook, with their names."""
+    given = files_of(assignment.notebook)
+    for name, content in files_of(submitted).items():
+        if name.endswith(".py") and name not in given:
+            yield name, content.decode(errors="replace")
+
+
+def _share(piece: Piece, assignment: Assignment) -> float:
+    """Return the fraction of the time limit that a piece of code has at first."""
+    is_given = piece.role is not None and (piece.role.is_test or is_trusted(piece.role))
+    return 1.0 if is_given or piece.draws or piece.name in assignment.answers else OTHER_SHARE
+
+
+def _places_of_calls(
+    assignment: Assignment, code: Sequence[Piece], *, is_lenient: bool
+) -> dict[tuple[str, str], int]:
+    """Return the piece after which each cell with checks looks up each name: at its own place, or
+    at the end if the notebook does not have the cell. With `is_lenient`, all cells that check one
+    answer look it up where the first one does.
+    """
+    found = {piece.checks: at for at, piece in enumerate(code)}
+    after: dict[tuple[str, str], int] = {}
+    first: dict[str, int] = {}
+    for cell in assignment.notebook.cells:
+        for name in names_of(cell.source).gives if cell.is_answer else ():
+            first.pop(name, None)
+        for name in assignment.splits[cell.grade_id].answers if cell.is_test else ():
+            at = found.get(cell.grade_id, len(code) - 1)
+            after[cell.grade_id, name] = first.setdefault(name, at) if is_lenient else at
+    return after | dict(_places_of_tests(assignment, found, len(code) - 1))
+
+
+def _places_of_tests(
+    assignment: Assignment, found: Mapping[str, int], last: int
+) -> Iterable[tuple[tuple[str, str], int]]:
+    """Yield the piece after which each test runs that works on proxies. These tests share names, so
+    they keep the instructor's order. A test that the notebook lacks runs just before the next one.
+    """
+    names = list(assignment.splits) if assignment.is_live else []
+    place = 0
+    for number, name in enumerate(names):
+        place = max(place, next((found[one] for one in names[number:] if one in found), last))
+        yield (name, name), place
+
+
+def _notes(
+    submitted: Notebook, known: dict[str, Cell], answered: Collection[str], *, is_same: bool
+) -> Iterable[str]:
+    """Return notes on the notebook for the student. If `is_same` is False, the instructor may have
+    changed the assignment after its release, so cells that are missing or different are not
+    mentioned.
+    """
+    met = [cell.grade_id for cell in submitted.cells if cell.grade_id]
+    for name, cell in known.items() if met else ():  # without metadata, no cell counts as missing
+        if is_same and cell.is_answer and name not in met and name not in answered:
+            english = f"the cell {name} is missing, and no other cell contains its answer"
+            yield told(english, f"缺少单元 {name}，其他单元里也没有它的答案")
+        if is_same and cell.is_manual and name not in met and name not in answered:
+            yield told(f"the answer {name} is missing", f"缺少答案 {name}")
+        if cell.is_answer and met.count(name) > 1:
+            count = met.count(name)
+            yield told(
+                f"the cell {name} appears {count} times; the last one counts",
+                f"单元 {name} 出现了 {count} 次；以最后一个为准",
+            )
+    for cell in submitted.cells:
+        ours = known.get(cell.grade_id)
+        if ours is not None and ours.is_answer and cell.kind != "code":
+            name = cell.grade_id
+            yield told(
+                f"the cell {name} was changed to a text cell; it was run as code",
+                f"单元 {name} 变成了文本单元；仍按代码运行",
+            )
+        if (
+            ours is not None
+            and ours.is_answer
+            and stops_early(cell.source)
+            and not stops_early(ours.source)
+        ):
+            name = cell.grade_id
+            english = (
+                f"{name} still has the line raise NotImplementedError() above your code, so nothing"
+                " below it runs"
+            )
+            yield told(
+                english,
+                f"{name} 里你的代码上面还有 raise NotImplementedError() 这一行，它下面的代码不会运行",
+            )
+        if (
+            is_same
+            and ours is not None
+            and ours.is_test
+            and cell.source.strip() != without_region(ours.source, HIDDEN).strip()
+        ):
+            name = cell.grade_id
+            yield told(
+                f"the checks {name} were changed; the original ones were used",
+                f"检查 {name} 被改动；使用的是原来的检查",
+            )
+    strangers = sorted(
+        {cell.grade_id for cell in submitted.cells if cell.grade_id and cell.grade_id not in known}
+    )
+    if strangers and is_same:
+        name, more = strangers[0], len(strangers) - 1
+        several = told(
+            f"{name} and {more} more cells belong to another assignment",
+            f"{name} 和另外 {more} 个单元属于别的作业",
+        )
+        yield (
+            several
+            if more
+            else told(f"the cell {name} belongs to another assignment", f"单元 {name} 属于别的作业")
+        )
+
+
+def _notes_on_pictures(manual: Mapping[str, Written]) -> Iterable[str]:
+    for name, answer in manual.items():
+        for picture in without_file(answer):
+            english = (
+                f"{name} refers to the picture {picture[:60]!r}, which is not in the notebook: drag"
+                " the file into the cell"
+            )
+            yield told(
+                english, f"{name} 引用了图片 {picture[:60]!r}，但它不在笔记本里：请把文件拖进单元"
+            )
+
+
+def _flags(assignment: Assignment, submitted: Notebook) -> Iterable[str]:
+    """Return notes on the notebook for the grader."""
+    homework, answers = submitted.homework, assignment.answers
+    for cell in submitted.cells:
+        if cell.grade_id in answers and USES_MODELS.search(cell.source):
+            yield (
+                f"{cell.grade_id} uses k8sedu, which graded code should not: check whether the"
+                " model answered instead of the student"
+            )
+    name, edition = (str(homework.get(key, "")) for key in ("name", "edition"))
+    if name not in ("", assignment.name):
+        yield f"the notebook belongs to the assignment {name[:60]!r}, expected {assignment.name!r}"
+    elif edition not in ("", assignment.edition):
+        yield from _flags_on_edition(assignment, submitted, edition)
+
+
+def _flags_on_edition(assignment: Assignment, submitted: Notebook, edition: str) -> Iterable[str]:
+    """Return notes on a notebook that was released before the assignment changed. If only checks
+    were corrected, there is no note.
+    """
+    has = {cell.question for cell in submitted.cells if cell.grade_id}
+    texts = {cell.source.strip() for cell in submitted.cells}
+    known = [question for question in assignment.questions if question.prose.strip() in texts]
+    added = [question.id for question in assignment.questions if question.id not in has]
+    if not known and not reads_alike(assignment, submitted):
+        yield (
+            f"the notebook is from edition {edition[:20]!r}, but was graded with"
+            f" {assignment.edition!r}"
+        )
+    elif has and added:
+        yield (
+            f"the notebook has no cells for {', '.join(added)}; if you added this after the release,"
+            " its points are missing"
+        )
+
+
+def expect_some_of(assignment: Assignment, submitted: Notebook) -> None:
+    """Raise an error if a notebook contains nothing from the assignment, neither released text nor
+    a name that the checks call.
+
+    Raises:
+        NotebookError: the student handed in the wrong file.
+    """
+    named = str(submitted.homework.get("name") or "")
+    if named == assignment.name:
+        return
+    fixed = [
+        cell
+        for cell in assignment.notebook.cells
+        if cell.is_test or (cell.kind != "code" and not cell.solution)
+    ]
+    given = {without_region(cell.source, HIDDEN).strip() for cell in fixed}
+    wanted = (
+        set() if named else {name for split in assignment.splits.values() for name in split.answers}
+    )
+    if any(
+        cell.source.strip() in given or names_of(runnable(cell.source)).gives & wanted
+        for cell in submitted.cells
+    ):
+        return
+    met = (
+        f"belongs to the assignment {named[:60]!r}"
+        if named
+        else "contains nothing from the assignment"
+    )
+    raise NotebookError(
+        f"{submitted.name} {met}, expected the student's notebook for {assignment.name!r}"
+    )
+
+
+def reads_alike(assignment: Assignment, submitted: Notebook) -> bool:
+    """Return True if both editions have the same visible checks and generate the same parameters,
+    so that only hidden checks differ.
+    """
+    given = {cell.source.strip() for cell in submitted.cells}
+    fixed = [cell for cell in assignment.notebook.cells if cell.is_test or cell.purpose == "setup"]
+    return all(without_region(cell.source, HIDDEN).strip() in given for cell in fixed)

@@ -1,0 +1,102 @@
+r"""Detect written answers in code cells. New cells in JupyterLab are code cells, and few students
+change the type before they write.
+
+>>> is_said("It stays safe (a log is checked)."), is_said("x = 1\nprint(x)")
+(True, False)
+>>> says_something('print("No, since the follower refuses it.")')
+True
+
+Left out: judging the answer, which a person reads.
+"""
+
+from __future__ import annotations
+
+import ast
+import io
+import re
+import tokenize
+from collections.abc import Iterator
+from functools import lru_cache
+
+from k8sedu.homework.assignment.split import tree_of
+
+SENTENCE = 4
+"""Minimum number of words or Chinese characters in a sentence. A shorter text may be just a
+name.
+"""
+WORDY = 0.85
+"""Minimum share of letters, spaces and punctuation in a sentence. A program has more symbols of
+other kinds.
+"""
+_BESIDE = re.compile(r"^\s*[%!]|[=()]", re.MULTILINE)
+
+
+def is_said(source: str) -> bool:
+    """Return True if the source is only prose: text that is not Python, comments, or an unused
+    string.
+    """
+    tree = tree_of(source)
+    if tree and tree.body:
+        values = [
+            statement.value if isinstance(statement, ast.Expr) else None for statement in tree.body
+        ]
+        return all(
+            isinstance(value, ast.Constant) and isinstance(value.value, str) for value in values
+        )
+    return tree is not None or not _BESIDE.search(source) or is_sentence(source)
+
+
+def is_sentence(text: str) -> bool:
+    """Return True if the text is a sentence. Words in parentheses are ignored.
+
+    >>> (
+    ...     is_sentence("The history is gone (compacted), so list again."),
+    ...     is_sentence("deliver append_entries n1->n2"),
+    ... )
+    (True, False)
+    """
+    text = " ".join(text.split())
+    count = len(re.findall(r"[^\W\d_]{2,}", text)) + len(re.findall("[\u3400-\u9fff]", text))
+    return count >= SENTENCE and sum(
+        sign.isalpha() or sign in " ,.;'，。；：、" for sign in text
+    ) >= WORDY * len(text)
+
+
+def says_something(source: str) -> bool:
+    """Return True if a code cell contains a sentence, a single word, or text that is not code."""
+    tree = tree_of(source)
+    if tree is None:
+        return True
+    is_word = (
+        len(tree.body) == 1
+        and isinstance(tree.body[0], ast.Expr)
+        and isinstance(tree.body[0].value, ast.Name)
+    )
+    texts = list(_texts(source))
+    return is_word or any(map(is_sentence, [*texts, " ".join(texts)]))
+
+
+def _texts(source: str) -> Iterator[str]:
+    """Return the comments and strings in a piece of code."""
+    try:
+        for token in tokenize.generate_tokens(io.StringIO(source).readline):
+            if (
+                token.type in (tokenize.COMMENT, tokenize.STRING)
+                or tokenize.tok_name[token.type] == "FSTRING_MIDDLE"
+            ):
+                yield token.string.strip("#'\" \n")
+    except (tokenize.TokenError, SyntaxError, ValueError):
+        return
+
+
+@lru_cache(maxsize=512)  # most cells in a notebook are the same for the whole class
+def remarks(source: str, given: str) -> str:
+    r"""Return the sentences next to the code of a cell: comments and strings that are not in the
+    released cell.
+
+    >>> remarks("# Sum up\nx = 1  # It stays safe, since a majority knows.", "# Sum up\nx = 0")
+    'It stays safe, since a majority knows.'
+    """
+    if is_said(source):
+        return "\n".join(line for line in source.splitlines() if line not in given)
+    return "\n".join(text for text in _texts(source) if text not in given and is_sentence(text))

@@ -1,0 +1,566 @@
+"""An assignment: the instructor's notebook, checked before release so that grading brings no
+surprises.
+
+The notebook has nbgrader's format: answers with `### BEGIN SOLUTION`, tests with
+`### BEGIN HIDDEN TESTS`, points and `grade_id` in the cells' metadata. k8sedu adds two kinds of
+cells: `seed`, one line with the student's name and seed, and `setup`, which generates `given` from
+the seed. For nbgrader, they are ordinary cells.
+
+A question is a group of cells whose `grade_id` has the same beginning: `q2` is the answer,
+`q2-tests` judges it, `q2-why` is graded by hand. Its heading and prose are the Markdown before it,
+so feedback can repeat the question.
+
+Source: nbgrader 0.9, nbgraderformat/v3.py (validate_cell, validate_nb).
+"""
+
+from __future__ import annotations
+
+import ast
+import re
+from collections.abc import Iterator, Mapping
+from contextlib import suppress
+from functools import lru_cache
+from pathlib import Path
+from types import CodeType
+from typing import Any, NamedTuple
+
+from k8sedu.errors import K8sEduError
+from k8sedu.homework.assignment import beside, from_nbgrader, markers
+from k8sedu.homework.assignment import notebook as nb
+from k8sedu.homework.assignment.judging import AnswerError, plain
+from k8sedu.homework.assignment.limits import faults_of_limits
+from k8sedu.homework.assignment.notebook import (
+    HIDDEN,
+    REGIONS,
+    SOLUTION,
+    Cell,
+    Notebook,
+    NotebookError,
+    inside_region,
+    region_lines,
+)
+from k8sedu.homework.assignment.scopes import lives, prepared_cells
+from k8sedu.homework.assignment.sent_values import Packed, sent
+from k8sedu.homework.assignment.split import Split, SplitError, bound_names, checks, split
+from k8sedu.homework.assignment.statements import parsed
+from k8sedu.language import speaking
+
+REFERENCE = ("reference", 0)
+"""The student name and the seed in the instructor's notebook."""
+
+
+STAR_IMPORT = re.compile(r"^\s*(from\s+[\w.]+\s+import\s+\*)", re.MULTILINE)
+HANDED_OUT = "_handed_out"
+"""Name of the function that replaces newly generated parameters with the student's original ones.
+"""
+
+
+class AssignmentError(K8sEduError, ValueError):
+    """An instructor's notebook that cannot be released or graded."""
+
+
+class RubricItem(NamedTuple):
+    """One line of a rubric: a statement that the answer must contain, and the points for that
+    statement.
+    """
+
+    points: float
+    says: str
+
+
+class Question(NamedTuple):
+    """One question: its prose, and the cells that belong to it."""
+
+    id: str
+    title: str
+    prose: str
+    cells: tuple[Cell, ...]
+
+    @property
+    def points(self) -> float:
+        """Return the points for tests and for answers graded by hand."""
+        return sum(cell.points for cell in self.cells if cell.grade)
+
+    @property
+    def tests(self) -> tuple[Cell, ...]:
+        """Return the cells that test answers."""
+        return tuple(cell for cell in self.cells if cell.is_test)
+
+    @property
+    def manual(self) -> tuple[Cell, ...]:
+        """Return the answers that are graded by hand."""
+        return tuple(cell for cell in self.cells if cell.is_manual)
+
+
+class Assignment(NamedTuple):
+    """A whole assignment, ready to be released and graded."""
+
+    name: str
+    notebook: Notebook
+    questions: tuple[Question, ...]
+    splits: Mapping[str, Split]
+    """grade_id of a test cell → the test, split into calls and judges."""
+
+    @property
+    def points(self) -> float:
+        """Return the maximum number of points."""
+        return sum(question.points for question in self.questions)
+
+    @property
+    def answers(self) -> frozenset[str]:
+        """Return the grade_ids of the cells in which students write code."""
+        return frozenset(cell.grade_id for cell in self.notebook.cells if cell.is_answer)
+
+    @property
+    def is_live(self) -> bool:
+        """Return True if the tests run on proxies, because their calls are not known in advance."""
+        return any(found.live for found in self.splits.values())
+
+    @property
+    def is_seeded(self) -> bool:
+        """Return True if each student has their own parameters, which needs the course's secret."""
+        return any(cell.purpose for cell in self.notebook.cells)
+
+    @property
+    def language(self) -> str:
+        """Return the language of the prose, "zh" or "en". Labels, hints and error messages are in
+        the same language.
+        """
+        return (
+            "zh"
+            if any(
+                re.search("[\u4e00-\u9fff]", question.prose[:200]) for question in self.questions
+            )
+            else "en"
+        )
+
+    @property
+    def edition(self) -> str:
+        """Return a short hash of the assignment's text. Submissions and results record this hash to
+        identify the edition of the assignment.
+        """
+        return self.notebook.digest[:12]
+
+    def namespace(self, *, student: str, seed: int, given: Any = None) -> dict[str, Any]:
+        """Return the names that the locked cells bind for a student: `given`, and what the tests
+        use. This runs only the instructor's code.
+
+        Args:
+            student: the name in the cell `seed`.
+            seed: the number in the cell `seed`.
+            given: the parameters that the student was given, if the cells generate different ones
+                today.
+
+        Raises:
+            AssignmentError: a locked cell fails.
+        """
+        names: dict[str, Any] = {
+            "__name__": "__main__",
+            HANDED_OUT: lambda drawn: _handed_out(drawn, given),
+        }
+        cells = self.notebook.cells
+        for cell in prepared_cells(cells) if self.is_live or not self.splits else cells:
+            if is_trusted(cell):
+                source = (
+                    self.seed_line(student=student, seed=seed)
+                    if cell.purpose == "seed"
+                    else cell.source
+                )
+                try:
+                    with speaking(self.language), beside.reachable(self.notebook):
+                        exec(
+                            _compiled(
+                                source,
+                                cell.grade_id or cell.purpose,
+                                is_replaced=given is not None,
+                            ),
+                            names,
+                        )  # the instructor's own code
+                except Exception as error:
+                    met = (
+                        f"the locked cell {cell.grade_id or cell.purpose!r} fails with"
+                        f" {type(error).__name__}: {error}"
+                    )
+                    raise AssignmentError(f"{met}, expected it to run with every seed") from error
+        return names
+
+    def seed_line(self, *, student: str, seed: int) -> str:
+        """Return the text of the cell `seed` for a student. The line also sets the language if the
+        instructor's cell does.
+        """
+        names_language = any(
+            "LANGUAGE" in cell.source for cell in self.notebook.cells if cell.purpose == "seed"
+        )
+        return seed_line(
+            student=student, seed=seed, language=self.language if names_language else ""
+        )
+
+    def rubric(self, cell: Cell) -> tuple[RubricItem, ...]:
+        """Return the rubric of an answer graded by hand. The rubric is part of the reference
+        answer, in lines such as `- 2: says that …`, or `# - 2: labels both axes` in code; a Chinese
+        colon works, too.
+        """
+        items = re.findall(
+            r"^\s*(?:#\s*)?[-*] (\d+(?:\.\d+)?)(?:: |：)(.+)$",
+            inside_region(cell.source, SOLUTION),
+            re.MULTILINE,
+        )
+        return tuple(RubricItem(float(points), says.strip()) for points, says in items)
+
+
+@lru_cache(maxsize=64)
+def _compiled(source: str, name: str, *, is_replaced: bool = False) -> CodeType:
+    """Compile a locked cell. If `is_replaced` is set, `given` is replaced after every statement
+    that may change it, because later ones may use it.
+    """
+    tree = ast.parse(source, f"<{name}>")
+    if is_replaced:
+        again = ast.parse(f"given = {HANDED_OUT}(given)").body
+        tree.body = [
+            line
+            for statement in tree.body
+            for line in (statement, *(again if changes_given(statement) else ()))
+        ]
+    return compile(tree, f"<{name}>", "exec", dont_inherit=True)
+
+
+def changes_given(statement: ast.stmt) -> bool:
+    """Return True if the statement may bind or change `given`."""
+    return not isinstance(statement, ast.FunctionDef | ast.ClassDef) and any(
+        isinstance(node, ast.Name) and node.id == "given" for node in ast.walk(statement)
+    )
+
+
+def _handed_out(drawn: Any, given: Any) -> Any:
+    """Return the parameters that a student was given, with any that were added later."""
+    return drawn | given if isinstance(drawn, dict) and isinstance(given, dict) else given
+
+
+def seed_line(*, student: str, seed: int, language: str = "") -> str:
+    """Return the text of the cell `seed`.
+
+    >>> print(seed_line(student="ada", seed=7))
+    STUDENT, SEED = "ada", 7
+    >>> print(seed_line(student="ada", seed=7, language="zh"))
+    STUDENT, SEED, LANGUAGE = "ada", 7, "zh"
+    """
+    quoted = student.replace("\\", "\\\\").replace('"', '\\"').replace("\n", " ")
+    return (
+        f'STUDENT, SEED, LANGUAGE = "{quoted}", {seed}, "{language}"'
+        if language
+        else f'STUDENT, SEED = "{quoted}", {seed}'
+    )
+
+
+def is_trusted(cell: Cell) -> bool:
+    """Return True if the cell contains code from the instructor that is not a test. Such code also
+    runs in the trusted process.
+    """
+    return cell.is_trusted
+
+
+def sent_given(names: Mapping[str, Any]) -> Any:
+    """Return a student's parameters in the form that is sent to the sandbox.
+
+    Raises:
+        AssignmentError: the parameters cannot be sent.
+    """
+    try:
+        return sent(names.get("given", {}))
+    except AnswerError as error:
+        raise AssignmentError(f"'given' {error}") from None
+
+
+def given_of(names: Mapping[str, Any]) -> Any:
+    """Return a student's parameters as plain values, after conversion to JSON and back.
+
+    Raises:
+        AssignmentError: JSON cannot represent the parameters, or they contain tables or arrays,
+            which would become dicts and lists.
+    """
+    form = sent_given(names)
+    if isinstance(form, Packed) and form["needs"]:
+        raise AssignmentError("'given' has tables or arrays, expected plain values")
+    try:
+        return plain(names.get("given", {}))
+    except AnswerError as error:
+        raise AssignmentError(f"'given' {error}") from None
+
+
+def load(path: Path) -> Assignment:
+    """Read and check an instructor's notebook.
+
+    Raises:
+        NotebookError: the file is not a notebook.
+        AssignmentError: the notebook is not a valid assignment; the message has the first problem
+            and the number of others.
+    """
+    return assemble(nb.parse(beside.read(path, is_instructors=True), name=path.name))
+
+
+def assemble(notebook: Notebook) -> Assignment:
+    """Create an assignment from a notebook, either the instructor's or a released one.
+
+    Raises:
+        AssignmentError: the message has the first problem and the number of others.
+    """
+    name = str(notebook.homework.get("name") or notebook.name.removesuffix(".ipynb"))
+    notebook = from_nbgrader.adapted(notebook)
+    if problems := [*faults(notebook), *_not_python(notebook).values()]:
+        more = f" (and {len(problems) - 1} more)" if len(problems) > 1 else ""
+        raise AssignmentError(f"{notebook.name}: {problems[0]}{more}")
+    splits = _known_in_advance(name, notebook)
+    if splits is None:
+        notebook = from_nbgrader.grouped(notebook)
+        splits = _on_proxies(notebook)
+    return Assignment(name, notebook, tuple(_questions(notebook)), splits)
+
+
+def without_wrong_tests(notebook: Notebook) -> tuple[Notebook, dict[str, str]]:
+    """Leave out the test cells that are not valid Python, so that the other tests can still run.
+    Return the remaining notebook, and the grade_id and the problem of each cell that was left out.
+    """
+    wrong = _not_python(notebook)
+    if not wrong:
+        return notebook, {}
+    pairs = zip(notebook.data["cells"], notebook.cells, strict=True)
+    cells = [raw for raw, cell in pairs if cell.grade_id not in wrong]
+    rest = nb.to_text({**notebook.data, "cells": cells})
+    return nb.parse(rest.encode(), name=notebook.name), wrong
+
+
+def _not_python(notebook: Notebook) -> dict[str, str]:
+    """Return the test cells that are not valid Python, each with a sentence."""
+    wrong = {}
+    for cell in notebook.cells:
+        try:
+            if cell.is_test:
+                flags = ast.PyCF_ALLOW_TOP_LEVEL_AWAIT
+                compile(parsed(cell.source), "test", "exec", flags, dont_inherit=True)
+        except SyntaxError as error:
+            wrong[cell.grade_id] = (
+                f"{cell.grade_id}, line {error.lineno}: the test is not valid Python ({error.msg}),"
+                " expected code that Jupyter can run"
+            )
+    return wrong
+
+
+def _known_in_advance(name: str, notebook: Notebook) -> dict[str, Split] | None:
+    """Return the split tests if all their calls can be sent to the sandbox at once."""
+    trusted = trusted_names(notebook)
+    try:
+        splits = {
+            cell.grade_id: split(cell.source, name=cell.grade_id, trusted=trusted)._replace(
+                notebook=notebook
+            )
+            for cell in notebook.cells
+            if cell.is_test
+        }
+    except SplitError:
+        return None
+    code = [cell for cell in notebook.cells if cell.kind == "code" and not is_trusted(cell)]
+    answered, others = (
+        frozenset[str]().union(
+            *(bound_names(cell.source) for cell in code if cell.solution == is_so)
+        )
+        for is_so in (True, False)
+    )
+    has_star = any(STAR_IMPORT.search(cell.source) for cell in code)
+    for found in splits.values():
+        if any(one not in answered and (one in others or has_star) for one in found.answers):
+            return None
+    if notebook.homework.get("imported") or not splits:
+        return None if notebook.homework.get("imported") else splits
+    return splits if _can_record(Assignment(name, notebook, (), splits)) else None
+
+
+def _can_record(assignment: Assignment) -> bool:
+    """Return False if a plain test needs more than recorded calls, such as a function or bytes."""
+    plain_ones = [found for found in assignment.splits.values() if "check(" not in _text(found)]
+    if not plain_ones and not _passes_functions(assignment):
+        return True  # running `setup` may take seconds
+    try:
+        names = assignment.namespace(student=REFERENCE[0], seed=REFERENCE[1])
+        asked = {found.name: checks(found, names) for found in assignment.splits.values()}
+    except (AssignmentError, SplitError):
+        return False
+    return all(asked[found.name].is_strict for found in plain_ones)
+
+
+def _text(found: Split) -> str:
+    cells = found.notebook.cells if found.notebook else ()
+    return next(cell.source for cell in cells if cell.grade_id == found.name)
+
+
+def _passes_functions(assignment: Assignment) -> bool:
+    """Return True if a test may hand a function or a class of its own to a student's function."""
+    sources = [
+        cell.source for cell in assignment.notebook.cells if cell.is_test or is_trusted(cell)
+    ]
+    defined = frozenset(re.findall(r"^\s*(?:def|class) (\w+)", "\n".join(sources), re.MULTILINE))
+    return any(
+        getattr(argument, "id", "") in defined
+        for found in assignment.splits.values()
+        for node in ast.walk(parsed(_text(found)))
+        if isinstance(node, ast.Call) and getattr(node.func, "id", "") in found.answers
+        for argument in node.args
+    )
+
+
+def _on_proxies(notebook: Notebook) -> dict[str, Split]:
+    """Return the tests as they run on proxies."""
+    known = frozenset().union(
+        *(bound_names(cell.source) for cell in prepared_cells(notebook.cells))
+    )
+    return {
+        cell.grade_id: Split(
+            cell.grade_id,
+            live.whole,
+            live.answers,
+            tuple(region_lines(cell.source, HIDDEN)),
+            is_strict=not live.calls,
+            notebook=notebook,
+            live=live,
+        )
+        for cell, live in lives(notebook.cells, known)
+    }
+
+
+def trusted_names(notebook: Notebook) -> frozenset[str]:
+    """Return the names that locked cells bind, including those of `from math import *`."""
+    sources = [cell.source for cell in notebook.cells if is_trusted(cell)]
+    names: dict[str, Any] = {}
+    with beside.reachable(notebook):
+        for line in STAR_IMPORT.findall("\n".join(sources)):
+            with suppress(Exception):  # `rehearse` reports the error
+                exec(line, names)  # the instructor's own code
+    return frozenset(names).union(*map(bound_names, sources))
+
+
+def faults(notebook: Notebook) -> Iterator[str]:
+    """Yield the problems in the cells of an assignment, one sentence each."""
+    notebook = from_nbgrader.adapted(notebook)
+    if reason := from_nbgrader.needs_import(notebook):
+        yield f"{reason}; convert it once with k8sedu homework import {notebook.name}"
+        return
+    seen: set[str] = set()
+    for number, (cell, raw) in enumerate(
+        zip(notebook.cells, notebook.data["cells"], strict=True), 1
+    ):
+        where = f"cell {number}" + (f" ({cell.grade_id})" if cell.grade_id else "")
+        yield from (f"{where} {fault}" for fault in _faults_of(cell, nb.metadata_of(raw)))
+        if cell.grade_id in seen:
+            yield f"{where} has the same grade_id as another cell, expected a unique one"
+        seen |= {cell.grade_id} - {""}
+    for purpose in ("seed", "setup"):
+        count = sum(cell.purpose == purpose for cell in notebook.cells)
+        if count > 1:
+            yield f"{count} cells are marked as {purpose!r}, expected at most one"
+    yield from faults_of_limits(notebook)
+    if not any(cell.grade for cell in notebook.cells):
+        yield (
+            "no cell has points, expected tests or manually graded answers with nbgrader's metadata"
+        )
+
+
+def _faults_of(cell: Cell, nbgrader: Mapping[str, Any]) -> Iterator[str]:
+    try:
+        marked = [region for region in REGIONS if any(region_lines(cell.source, region))]
+    except NotebookError as error:
+        yield next(markers.in_text(cell), f"has misplaced markers: {error}")
+        return
+    if SOLUTION in marked and not cell.solution:
+        yield (
+            "contains BEGIN SOLUTION, expected it only in cells that nbgrader's metadata marks as a"
+            " solution"
+        )
+    if HIDDEN in marked and not cell.is_test:
+        yield "contains BEGIN HIDDEN TESTS, expected it only in test cells"
+    if nbgrader:
+        yield from _faults_of_metadata(cell, nbgrader)
+
+
+def _faults_of_metadata(cell: Cell, nbgrader: Mapping[str, Any]) -> Iterator[str]:
+    if nbgrader.get("schema_version") != nb.SCHEMA_VERSION:
+        yield (
+            f"has schema_version {nbgrader.get('schema_version')!r}, expected at most"
+            f" {nb.SCHEMA_VERSION}"
+        )
+    if not re.fullmatch(r"[\w-]+", cell.grade_id):
+        yield f"has the grade_id {cell.grade_id!r}, expected a name such as q1 or q1-tests"
+    if cell.grade and cell.points != nbgrader.get("points"):
+        yield f"is worth {nbgrader.get('points')!r} points, expected a number that is not negative"
+    if cell.kind == "markdown" and cell.grade != cell.solution:
+        yield (
+            "is Markdown with only one of grade and solution, expected both, for a manually graded"
+            " answer"
+        )
+
+
+def _questions(notebook: Notebook) -> Iterator[Question]:
+    """Return the questions in order. The prose before a question belongs to it."""
+    cells_by_question: dict[str, list[Cell]] = {}
+    prose: dict[str, list[str]] = {}
+    pending: list[str] = []
+    for cell in notebook.cells:
+        if cell.kind == "markdown" and not cell.solution:
+            pending = [cell.source] if cell.source.startswith("#") else [*pending, cell.source]
+        elif cell.grade or cell.is_answer:
+            prose.setdefault(cell.question, []).extend(pending)
+            cells_by_question.setdefault(cell.question, []).append(cell)
+            pending = []
+    for question, cells in cells_by_question.items():
+        text = "\n\n".join(prose[question])
+        titles = re.findall(r"^#+ +(.+)$", text, re.MULTILINE)
+        yield Question(question, titles[-1].strip() if titles else question, text, tuple(cells))
+
+
+def rehearse(
+    assignment: Assignment, *, student: str = REFERENCE[0], seed: int = REFERENCE[1]
+) -> list[str]:
+    """Run all tests as in grading, but without the sandbox. Return any problems with points,
+    answers and parameters, one sentence each.
+    """
+    names = assignment.namespace(student=student, seed=seed)
+    sent_given(names)
+    answered = frozenset(
+        name
+        for cell in assignment.notebook.cells
+        if cell.kind == "code" and cell.solution
+        for name in bound_names(cell.source)
+    )
+    # Only a release stops for these: a class that already has the notebook must still be graded.
+    wrong = list(markers.faults(assignment.notebook))
+    for question in assignment.questions:
+        for cell in question.tests:
+            split = assignment.splits[cell.grade_id]
+            wrong += [
+                f"{cell.grade_id} calls {name!r}, which no answer binds"
+                for name in split.answers
+                if name not in answered
+            ]
+            try:
+                asked = checks(split, names)
+            except SplitError as error:
+                wrong.append(str(error))
+                continue
+            if cell.points and not sum(claim.weight for claim in asked.claims):
+                wrong.append(
+                    f"{cell.grade_id} checks nothing, so every answer would earn its"
+                    f" {cell.points:g} points"
+                )
+            if not asked.is_strict and asked.earned != ((question.id, cell.points),):
+                end = f"earned({question.id!r}, {cell.points:g}) as its last line"
+                wrong.append(
+                    f"{cell.grade_id} earns {list(asked.earned)!r}, expected {end}; otherwise"
+                    " nbgrader gives full points to any answer"
+                )
+    for question in assignment.questions:
+        for cell in question.manual:
+            total = sum(item.points for item in assignment.rubric(cell))
+            if total and total != cell.points:
+                wrong.append(
+                    f"the rubric of {cell.grade_id} adds up to {total:g} points, expected"
+                    f" {cell.points:g}"
+                )
+    return wrong

@@ -1,0 +1,345 @@
+"""Find the files beside a notebook that belong to it: tables, pictures, and modules with helpers.
+
+A file belongs to the notebook if its text names it, such as `import helpers` or
+`pd.read_csv("rain.csv")`. A folder belongs to it with all its files, because a loop may create
+their names. Students get a file only if the text that they see names it. Files that are named only
+in solutions and hidden checks are available to the checks, but not to the answers. Modules and data
+that a student hands in with a notebook belong to it even if it does not name them. A
+hidden file such as `.env` belongs only to a student's notebook, and only if the notebook names it.
+
+The files are stored in the notebook's metadata. So every process and every copy has them, and a
+notebook with a changed file counts as changed.
+
+Left out: files that a notebook reads from other places, such as the student's downloads. If a file
+with the same name belongs to the notebook, it is used instead.
+"""
+
+from __future__ import annotations
+
+import os
+import re
+import shutil
+import sys
+import weakref
+from base64 import b64decode, b64encode
+from collections.abc import Collection, Iterator, Mapping, Sequence
+from contextlib import chdir, contextmanager, suppress
+from functools import lru_cache
+from itertools import islice
+from pathlib import Path, PurePosixPath
+from tempfile import mkdtemp
+from typing import Any
+from unicodedata import normalize
+
+from k8sedu.homework.assignment import notebook as nb
+from k8sedu.homework.assignment.notebook import Notebook, NotebookError, visible
+from k8sedu.host.files import write_whole
+
+BYTES_MAX, FILES_MAX = 10_000_000, 100
+KEY, HIDDEN_KEY = "beside", "beside_hidden"
+OTHERS = re.compile(
+    r"\._.*|\.DS_Store|\.git.*|\.ipynb_checkpoints|\.venv|__pycache__|__MACOSX"
+    r"|.*\.(?:ipynb(?:\..*)?|secret|pyc)|.*_misconceptions\.py|(?:timestamp|late)\.txt"
+)
+"""Files that never belong to a notebook: those that tools leave behind, notebooks (unless it runs
+them with `%run`), keys, an assignment's misconceptions, and notes on the submission time.
+"""
+DOCUMENTS = re.compile(
+    r".*\.(?:pdf|html?|docx?|odt|pptx?|png|jpe?g|heic|gif|mp4|zip)", re.IGNORECASE
+)
+"""Files that students hand in for a person. They belong to a notebook only if it names them."""
+PATHS = re.compile(
+    r"""(?P<quote>["'])(?P<path>(?:[^"'\n]*[/\\])?(?P<file>[^"'/\\\n]+))(?P=quote)"""
+)
+OPENS_FOLDER = (
+    r"(?:\b(?:chdir|listdir|scandir|walk|glob|Path|join)\(|sys\.path\.(?:append\(|insert\(\d+,))\s*"
+)
+ENTRIES_MAX = 5_000
+"""Maximum number of entries that are read in a folder."""
+IMPORTS = re.compile(r"^\s*(?:from|import)\s(.*)", re.MULTILINE)
+
+
+class FilesError(NotebookError):
+    """The files beside a notebook are too large."""
+
+
+def read(
+    path: Path, *, is_instructors: bool = False, others: Mapping[str, Path] | None = None
+) -> bytes:
+    """Return a notebook's bytes, with the files that belong to the notebook stored in its metadata.
+    These files are chosen from `others`, which a student handed in with it, or by default from the
+    files in the same folder.
+
+    Raises:
+        NotebookError: the notebook cannot be read.
+        FilesError: the files are too large.
+    """
+    content = nb.read_bytes(path)
+    is_handed_in = others is not None
+    others = in_folder(path.parent) if others is None else others
+    others = {name: other for name, other in others.items() if other != path}
+    if is_instructors:  # a hidden file may have passwords
+        others = {name: other for name, other in others.items() if not name.startswith(".")}
+    if not others:
+        return content
+    try:
+        notebook = nb.parse(content, name=path.name)
+        shown = "\n".join(map(visible, notebook.cells)) if is_instructors else ""
+    except NotebookError:
+        return content  # the caller reports the error
+    if _has_files(notebook) and _all_files(content):
+        return content  # a copy
+    files = _named(others, "\n".join(cell.source for cell in notebook.cells))
+    if is_handed_in:
+        with suppress(FilesError):  # the named files are enough
+            files = _contents(_for_code(others), besides=files)
+    given_out = _named(others, shown) if is_instructors and files else files
+    hidden = {name: file for name, file in files.items() if name not in given_out}
+    return _with_files(notebook, {KEY: given_out, HIDDEN_KEY: hidden}) if files else content
+
+
+def files_of(notebook: Notebook) -> Mapping[str, bytes]:
+    """Return the files that belong to a notebook, by their paths relative to its folder. Files that
+    students must not see are left out.
+    """
+    return _files(notebook.content, KEY) if _has_files(notebook) else {}
+
+
+def all_files_of(notebook: Notebook) -> Mapping[str, bytes]:
+    """Return the files that belong to a notebook, with those that students must not see."""
+    return _all_files(notebook.content) if _has_files(notebook) else {}
+
+
+def paths_of(notebook: Notebook, path: Path) -> list[Path]:
+    """Return the path of a notebook, and the paths of all files that were read with it."""
+    names = _all_files(notebook.content) if _has_files(notebook) else {}
+    return [path, *(path.parent / name for name in names)]
+
+
+def _has_files(notebook: Notebook) -> bool:
+    return f'"{KEY}'.encode() in notebook.content
+
+
+@lru_cache(maxsize=8)  # the whole class shares one assignment
+def _files(content: bytes, key: str) -> Mapping[str, bytes]:
+    metadata = nb.parse(content).data.get("metadata")
+    own = metadata.get("k8sedu") if isinstance(metadata, dict) else None
+    files = own.get(key) if isinstance(own, dict) else None
+    return {
+        name: b64decode(text)
+        for name, text in (files.items() if isinstance(files, dict) else ())
+        if isinstance(text, str) and _is_inside(name)
+    }
+
+
+def _all_files(content: bytes) -> Mapping[str, bytes]:
+    return {**_files(content, HIDDEN_KEY), **_files(content, KEY)}
+
+
+def write(files: Mapping[str, bytes], folder: Path) -> None:
+    """Write the files into a folder."""
+    for name, content in files.items():
+        path = folder / name
+        path.parent.mkdir(parents=True, exist_ok=True)
+        write_whole(path, content)
+
+
+@contextmanager
+def reachable(notebook: Notebook | None) -> Iterator[None]:
+    """Let the instructor's code open and import the files beside the notebook."""
+    if notebook is None or not (_has_files(notebook) and _all_files(notebook.content)):
+        yield
+        return
+    folder = _Folder(notebook.content).name
+    before, path = {*sys.modules}, [*sys.path]
+    sys.path.insert(0, folder)
+    try:
+        with chdir(folder):
+            yield
+    finally:
+        sys.path[:] = path
+        for name in sorted({*sys.modules} - before):
+            file = getattr(sys.modules[name], "__file__", None)
+            if file and file.startswith(folder):
+                del sys.modules[name]
+
+
+@lru_cache(maxsize=4)
+class _Folder:
+    """A folder with a notebook's files. It is deleted when it leaves the cache, or when this
+    process ends; `TemporaryDirectory` would warn about both.
+    """
+
+    def __init__(self, content: bytes) -> None:
+        self.name = mkdtemp(prefix="k8sedu-")
+        weakref.finalize(self, shutil.rmtree, self.name, ignore_errors=True)
+        write(_all_files(content), Path(self.name))
+
+
+def with_local_paths(cells: Sequence[str], names: Mapping[str, bytes]) -> tuple[str, ...]:
+    r"""Return code in which each path to a file with one of these names, such as
+    `C:\Users\ada\rain.csv`, is replaced by the path from the notebook.
+
+    A file name without a folder is not replaced if the code also names the folder, because the code
+    may join the two.
+
+    >>> with_local_paths(["read('/content/drive/Rain.csv')"], {"data/rain.csv": b""})
+    ("read('data/rain.csv')",)
+    >>> with_local_paths(["read(join('data', 'rain.csv'))"], {"data/rain.csv": b""})
+    ("read(join('data', 'rain.csv'))",)
+    """
+    known = {PurePosixPath(name).name.casefold(): name for name in names}
+    code = "\n".join(cells) if names else ""
+    joined = {
+        name
+        for name in names
+        if "/" in name
+        and re.search(rf"""["'/\\]{re.escape(PurePosixPath(name).parent.name)}[/\\]*["']""", code)
+    }
+
+    def local(match: re.Match[str]) -> str:
+        name = known.get(match["file"].casefold())
+        is_kept = name is None or match["path"] in names
+        if is_kept or (name in joined and match["path"] == match["file"]):
+            return match[0]
+        return f"{match['quote']}{name}{match['quote']}"
+
+    return tuple(PATHS.sub(local, cell) for cell in cells) if names else tuple(cells)
+
+
+# -- which files belong to a notebook --------------------------------------------------------------
+
+
+def in_folder(folder: Path) -> dict[str, Path]:
+    """Return the files and folders that may belong to a notebook in this folder, by name."""
+    with os.scandir(folder) as entries:
+        return {
+            normalize("NFC", entry.name): Path(entry.path)
+            for entry in entries
+            if (entry.name.endswith(".ipynb") or not OTHERS.fullmatch(entry.name))
+            and not entry.is_symlink()
+        }
+
+
+def added(folder: Path, given: Collection[str]) -> dict[str, Path]:
+    """Return the files and folders that a student has added to the `given` files, also inside the
+    folders of these files.
+    """
+    tops = {name.partition("/")[0] for name in given}
+    found: dict[str, Path] = {}
+    for name, path in in_folder(folder).items():
+        found |= _paths({name: path}) if name in tops else {name: path}
+    return {name: path for name, path in found.items() if name not in given}
+
+
+def _named(others: Mapping[str, Path], text: str) -> dict[str, bytes]:
+    """Return the contents of the files that a text names. If one of them is a module or a package,
+    include the files that it names.
+    """
+    text = normalize("NFC", text)
+    found: dict[str, Path] = {}
+    while more := {
+        name: path
+        for name, path in others.items()
+        if name not in found and _names(text, path, name)
+    }:
+        found |= more
+        text += "".join(
+            path.read_text(encoding="utf-8", errors="replace")
+            for path in _paths(more).values()
+            if path.suffix in (".py", ".ipynb")
+        )
+    return _contents(found)
+
+
+def _for_code(others: Mapping[str, Path]) -> dict[str, Path]:
+    """Return the files and folders that code may read: all but documents and hidden ones."""
+    return {
+        name: path
+        for name, path in others.items()
+        if not DOCUMENTS.fullmatch(name) and not OTHERS.fullmatch(name) and name[0] != "."
+    }
+
+
+def _paths(found: Mapping[str, Path]) -> dict[str, Path]:
+    """Return these files, and the files in these folders, by their paths from the notebook."""
+    return {
+        normalize("NFC", (name / inner.relative_to(path)).as_posix()): inner
+        for name, path in found.items()
+        for inner in _inside(path)
+    }
+
+
+def _contents(found: Mapping[str, Path], *, besides: Mapping[str, bytes] = {}) -> dict[str, bytes]:
+    """Return the contents of these files and of the files in these folders, with those `besides`.
+
+    Raises:
+        FilesError: the files are too large.
+    """
+    paths = {name: path for name, path in _paths(found).items() if name not in besides}
+    size = sum(path.stat().st_size for path in paths.values()) + sum(map(len, besides.values()))
+    if size > BYTES_MAX or len(paths) + len(besides) > FILES_MAX:
+        raise FilesError(
+            f"the notebook uses {', '.join(sorted(found))}: {len(paths)} files with"
+            f" {size / 1e6:.0f} MB, expected at most {FILES_MAX} files with {BYTES_MAX / 1e6:.0f} MB"
+        )
+    contents = {name: path.read_bytes() for name, path in paths.items()}
+    return dict(sorted({**besides, **contents}.items()))
+
+
+def _names(text: str, path: Path, name: str) -> bool:
+    """Return True if a text names a file or a folder, or imports it."""
+    stem, is_folder = name.removesuffix(".py"), path.is_dir()
+    if stem not in text:
+        return False
+    if name.endswith(".ipynb"):
+        return bool(re.search(rf"""%run\s+(?:-\w+\s+)*["']?(?:\./)?{re.escape(name)}""", text))
+    if is_folder or path.suffix == ".py":
+        words = (word for line in IMPORTS.findall(text) for word in re.findall(r"\w+", line))
+        if stem in words:
+            return True
+    word, quoted = re.escape(name), rf"""(["'`]){re.escape(name)}\1"""
+    if is_folder:
+        return bool(re.search(rf"(?<![\w.-]){word}/|{OPENS_FOLDER}{quoted}", text))
+    return bool(re.search(rf"(?<![\w.-]){word}(?![\w-])" if "." in name else quoted, text))
+
+
+def _inside(path: Path) -> list[Path]:
+    """Return the file, or all files in a folder. If the folder contains notebooks, return none of
+    them, because it does not belong to this notebook.
+    """
+    if path.is_file():
+        return [path]
+    files = [
+        inner
+        for inner in islice(path.rglob("*"), ENTRIES_MAX)
+        if inner.is_file()
+        and not inner.is_symlink()
+        and not any(map(_is_left_out, inner.relative_to(path).parent.parts))
+    ]
+    is_own = not any(inner.suffix in (".ipynb", ".secret") for inner in files)
+    return [inner for inner in files if is_own and not _is_left_out(inner.name)]
+
+
+def _is_left_out(name: str) -> bool:
+    return name.startswith(".") or bool(OTHERS.fullmatch(name))
+
+
+def _with_files(notebook: Notebook, groups: Mapping[str, Mapping[str, bytes]]) -> bytes:
+    """Return the notebook's bytes with these files in its metadata."""
+    data: dict[str, Any] = dict(notebook.data)
+    metadata = dict(data.get("metadata") or {})
+    own = metadata.get("k8sedu")
+    texts = {
+        key: {name: b64encode(content).decode() for name, content in files.items()}
+        for key, files in groups.items()
+        if files
+    }
+    metadata["k8sedu"] = {**(own if isinstance(own, dict) else {}), **texts}
+    return nb.to_text({**data, "metadata": metadata}).encode()
+
+
+def _is_inside(name: str) -> bool:
+    """Return True if a path leads to a file below the notebook's folder."""
+    parts = PurePosixPath(name).parts
+    return bool(parts) and not name.startswith("/") and ".." not in parts and "\\" not in name

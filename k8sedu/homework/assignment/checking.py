@@ -1,0 +1,528 @@
+"""`check` and `earned`: the two functions with which you write the tests of an assignment.
+
+    check("a log may skip terms", lambda: is_legal([[1, 1], [2, 3]]), True, hint="no entry")
+    earned("q1", 4)
+
+In a student's notebook, and in nbgrader, both take effect immediately: `check` makes the call and
+compares the value, and `earned` returns the points as a number, which nbgrader uses as partial
+credit. Because of the `lambda`, a call that fails costs one check, not the whole cell.
+
+The grader's own process does not contain any student code. There, `check` only records the call
+and the judge, and the sandbox makes the call (`split`). Both processes run the same test code, so
+they cannot differ.
+
+`check("q1")` alone runs the checks of a question again and shows which ones fail, with hints.
+
+A label or a hint may be a pair, `("an empty log", "空日志")`: English and Chinese, because an
+assignment has the same code in both languages. The notebook's language decides which one is shown.
+
+Left out: counting attempts. Hints help students learn, and hidden checks make guessing useless.
+"""
+
+from __future__ import annotations
+
+import sys
+from contextlib import contextmanager
+from contextvars import ContextVar
+from copy import deepcopy
+from dataclasses import dataclass, field
+from html import escape
+from textwrap import indent
+from types import FunctionType
+from typing import TYPE_CHECKING, Any, NamedTuple, TypeAlias
+
+from k8sedu.errors import K8sEduError
+from k8sedu.homework.assignment.check_data import Data
+from k8sedu.homework.assignment.constants import Given, as_text, question_in, unearned
+from k8sedu.homework.assignment.judging import (
+    AnswerError,
+    Judge,
+    Verdict,
+    judge_of,
+    plain,
+    verdict,
+)
+from k8sedu.homework.assignment.notebook import HIDDEN, region_lines
+from k8sedu.homework.assignment.sent_values import sent
+from k8sedu.homework.assignment.unanswered import go_on
+from k8sedu.homework.sandbox.inside.labelled_values import BYTES_MAX
+from k8sedu.language import Words
+
+if TYPE_CHECKING:
+    from collections.abc import Callable, Iterable, Iterator
+
+NOT_GIVEN: Any = object()
+
+Text: TypeAlias = str | tuple[str, str]
+"""A string, or a pair of strings in English and in Chinese."""
+
+
+class CheckError(K8sEduError, ValueError):
+    """An invalid check in a test cell."""
+
+
+UNANSWERED = Words("is not answered yet", "尚未作答")
+TOO_LARGE = Words("gave a value that is too large to be compared", "给出的值太大，无法比较")
+
+
+class Answer:
+    """A value to get from the sandbox: a name that the student defines, optionally called with
+    arguments, and optionally one item from the result.
+
+    >>> votes = Answer("votes")
+    >>> votes(3, "n1")["granted"]
+    votes(3, 'n1')['granted']
+    """
+
+    __slots__ = ("arguments", "is_labelled", "name", "path", "test")
+
+    def __init__(
+        self,
+        name: str,
+        arguments: tuple[Any, ...] | None = None,
+        path: tuple[str | int, ...] = (),
+        *,
+        test: str = "",
+    ) -> None:
+        self.name, self.arguments, self.path = name, arguments, path
+        self.test = test
+        """The grade_id of the cell with the check. The name is looked up at the place of this cell.
+        """
+        self.is_labelled = bool(path)
+        """True if the value must keep its labels, because an item is taken from it, or because the
+        judge reads them.
+        """
+
+    def __call__(self, *arguments: Any) -> Answer:
+        """Return a call to this function with these arguments.
+
+        Raises:
+            CheckError: the result of a call is called, or an argument cannot be sent to the
+                sandbox.
+        """
+        if self.arguments is not None or self.path:
+            raise CheckError(f"{self!r} is called again, expected one call to a student's function")
+        try:
+            return Answer(self.name, tuple(map(sent, arguments)), test=self.test)
+        except AnswerError as error:
+            raise CheckError(f"an argument of {self.name}(…) {error}") from None
+
+    def __getitem__(self, key: Any) -> Answer:
+        if type(key) not in (str, int):
+            raise CheckError(f"{self!r} is indexed with {key!r}, expected a string or an integer")
+        return Answer(self.name, self.arguments, (*self.path, key), test=self.test)
+
+    def __repr__(self) -> str:
+        call = "" if self.arguments is None else f"({', '.join(map(repr, self.arguments))})"
+        return f"{self.name}{call}{''.join(f'[{key!r}]' for key in self.path)}"
+
+    def _refuse(self, *_: object) -> bool:
+        raise CheckError(
+            f"{self!r} is used in a computation, but its value is not known until the sandbox has"
+            " run; use a judge to say what it must be"
+        )
+
+    __bool__ = __eq__ = __ne__ = __lt__ = __gt__ = __le__ = __ge__ = _refuse
+    __len__ = __iter__ = __contains__ = (
+        _refuse  # all other operations that need a value are rejected, too
+    )
+    __hash__ = None  # type: ignore[assignment]  # it must not be a key of a dict
+
+
+class Spoken(Answer):
+    """A call of a test that runs on proxies. It is known by its text."""
+
+    __slots__ = ("text",)
+
+    def __init__(
+        self, text: str, name: str, arguments: tuple[Any, ...] | None, *, test: str = ""
+    ) -> None:
+        super().__init__(name, arguments, test=test)
+        self.text = text
+
+    def __repr__(self) -> str:
+        return self.text
+
+
+class Claim(NamedTuple):
+    """A check recorded in the trusted process: the call, and the judge for the returned value."""
+
+    label: str
+    call: Any
+    judge: Judge
+    hint: str = ""
+    weight: float = 1
+    line: int = 0
+    """The line of the check in the cell, which distinguishes hidden checks from visible ones."""
+
+
+class Finding(NamedTuple):
+    """The result of one check."""
+
+    label: str
+    fault: str
+    """The reason why the check fails; empty if the check passes."""
+    hint: str = ""
+    weight: float = 1
+    given: Given = Given("", "", "", is_right=True)
+    data: tuple[Data, ...] = ()
+    """Data shown next to the fault."""
+
+
+class Asked(NamedTuple):
+    """The last run of a question's checks: the results, and the source of the test cell, so that
+    the checks can run again.
+    """
+
+    findings: tuple[Finding, ...]
+    source: str
+
+
+@dataclass
+class Ledger:
+    """The checks recorded so far in the running cell."""
+
+    records_only: bool = False
+    claims: list[Claim] = field(default_factory=list)
+    findings: list[Finding] = field(default_factory=list)
+    earned: list[tuple[str, float]] = field(default_factory=list)
+    """(question, points) of each call to `earned` so far."""
+    asked: dict[str, Asked] = field(default_factory=dict)
+    on_check: Callable[[Claim], None] | None = None
+    """If set, this function gets each check, with the lambda as its call."""
+
+
+_ledger: ContextVar[Ledger] = ContextVar("k8sedu_homework_ledger", default=Ledger())  # noqa: B039 (one per kernel is what is meant)
+
+
+@contextmanager
+def recording() -> Iterator[Ledger]:
+    """Make `check` only record the checks, as the trusted process does."""
+    ledger = Ledger(records_only=True)
+    token = _ledger.set(ledger)
+    try:
+        yield ledger
+    finally:
+        _ledger.reset(token)
+
+
+@contextmanager
+def asking(on_check: Callable[[Claim], None]) -> Iterator[Ledger]:
+    """Hand each `check` to a function, which decides whether and where its call is made."""
+    with recording() as ledger:
+        ledger.on_check = on_check
+        yield ledger
+
+
+def check(
+    label: Text,
+    call: Any = NOT_GIVEN,
+    expected: Any = NOT_GIVEN,
+    *,
+    hint: Text = "",
+    weight: float = 1,
+    tolerance: float | None = None,
+    line: int = 0,
+) -> Any:
+    """Check one call to a student's code. With only a question as argument, run the question's
+    checks again.
+
+    >>> check("a majority of five", lambda: 5 // 2 + 1, 3)
+    >>> check(
+    ...     "a majority of four",
+    ...     lambda: 4 // 2,
+    ...     3,
+    ...     hint="two halves of four need not share anybody",
+    ... )
+    >>> earned("q0", 2)
+    1.0
+    >>> check("q0")
+    q0: 1 of 2 checks pass
+      ✗ a majority of four: gave 2, expected 3. Hint: two halves of four need not share anybody
+
+    Args:
+        label: what the check is about, for the feedback; a string, or a pair (English, Chinese). To
+            run checks again, the name of a question.
+        call: a function without arguments that makes the call; a call or a name works, too.
+        expected: the value, or a judge.
+        hint: what a student sees if the check fails; a string or a pair.
+        weight: its share of the question's points, relative to the other checks; 0 if it checks
+            only the form.
+        tolerance: the relative difference up to which two floats are equal, 1e-9 by default; with
+            0 they must be equal in every digit.
+        line: its line in the cell; the grader sets it.
+
+    Raises:
+        CheckError: a check has no expected value, or the checks of the question have not run yet.
+    """
+    ledger, label, hint = _ledger.get(), spoken(label), spoken(hint)
+    if call is NOT_GIVEN:
+        return ask_again(label)
+    if expected is NOT_GIVEN:
+        raise CheckError(
+            f"the check {label!r} has no expected value: write check(label, call, expected)"
+        )
+    if weight < 0:
+        raise CheckError(f"the check {label!r} has the weight {weight}, expected 0 or more")
+    judge = judge_of(expected, tolerance)
+    if ledger.on_check is not None:
+        ledger.on_check(Claim(label, call, judge, hint, weight, line))
+    elif ledger.records_only:
+        answer = call if isinstance(call, Answer) else call()
+        answer.is_labelled = answer.is_labelled or judge.reads_labels
+        ledger.claims.append(Claim(label, answer, judge, hint, weight, line))
+    else:
+        ledger.findings.append(ask(label, call, judge, hint=hint, weight=weight))
+    return None
+
+
+def spoken(text: Text) -> str:
+    """Return a string unchanged, or the half of a pair that is in the current language.
+
+    >>> spoken("a majority"), spoken(("a majority", "多数派"))
+    ('a majority', 'a majority')
+
+    Raises:
+        CheckError: it is neither.
+    """
+    if isinstance(text, str):
+        return text
+    if type(text) is not tuple or [type(half) for half in text] != [str, str]:
+        raise CheckError(
+            f"got {text!r}, expected a string, or a pair of strings in English and in Chinese"
+        )
+    return Words(*text).in_()
+
+
+def earned(question: str, points: float) -> Earned:
+    """Return the points for the checks since the last question. Call this in the last line of each
+    test cell.
+
+    Raises:
+        CheckError: there was no check since the last question.
+    """
+    ledger = _ledger.get()
+    if ledger.on_check is not None:
+        ledger.earned.append((question, points))
+        return Earned.of(question, points, ())
+    if not (ledger.claims or ledger.findings):
+        raise CheckError(
+            f"{question} earns {points:g} points but has no check, expected check(…) above it"
+        )
+    ledger.earned.append((question, points))
+    findings, ledger.findings = without_constants(ledger.findings), []
+    if not ledger.records_only:
+        ledger.asked[question] = Asked(findings, _source_of_this_cell())
+    return Earned.of(question, points, findings)
+
+
+def without_constants(findings: Iterable[Finding]) -> tuple[Finding, ...]:
+    """Return the same findings, but with every check of a function that ignores its arguments
+    marked as failed.
+    """
+    results = tuple(findings)
+    why = unearned(finding.given for finding in results)
+    return tuple(
+        (
+            finding._replace(fault=why[finding.given.function].in_())
+            if not finding.fault and finding.given.function in why
+            else finding
+        )
+        for finding in results
+    )
+
+
+def ask(label: str, call: Any, judge: Judge, *, hint: str = "", weight: float = 1) -> Finding:
+    """Make the call in this process and judge its value."""
+    function, arguments = question_in(call) if isinstance(call, FunctionType) else ("", "")
+    answer, result = "", Verdict()
+    try:
+        value = plain(_apart(call)() if callable(call) else call, is_labelled=judge.reads_labels)
+    except AnswerError as error:
+        result = Verdict(Words(f"the value {error}", f"返回值 {error}").in_())
+    except (NotImplementedError, NameError) as error:
+        more = Words(f": {error}", f"：{error}").in_() if isinstance(error, NameError) else ""
+        result = Verdict(UNANSWERED.in_() + more)
+    except Exception as error:
+        says = f"{type(error).__name__}: {error}"
+        lacks, raised = (
+            Words(
+                f"does not contain the requested item ({says})", f"不包含所要求的那一项（{says}）"
+            ),
+            Words(f"raised {says}", f"出错：{says}"),
+        )
+        is_missing = isinstance(error, LookupError) and not function
+        result = Verdict((lacks if is_missing else raised).in_())
+    else:
+        answer = as_text(value)
+        result = verdict(judge, value) if len(answer) <= BYTES_MAX else Verdict(TOO_LARGE.in_())
+    is_hidden = isinstance(call, FunctionType) and _is_hidden(call)
+    return Finding(
+        label,
+        result.fault,
+        hint,
+        weight,
+        Given(function, arguments, answer or result.fault, not result.fault, is_hidden, weight),
+        result.data,
+    )
+
+
+def _apart(call: Any) -> Any:
+    """Copy the lists, dicts, arrays and tables that a call uses, because an answer may modify its
+    arguments, and the next check needs the original values.
+    """
+    if not isinstance(call, FunctionType):
+        return call
+    names = call.__globals__
+    own = {
+        name: deepcopy(names[name])
+        for name in call.__code__.co_names
+        if _may_change(type(names.get(name)))
+    }
+    return FunctionType(
+        call.__code__, names | own, call.__name__, call.__defaults__, call.__closure__
+    )
+
+
+def _may_change(kind: type) -> bool:
+    return kind in (list, dict, set) or kind.__module__.partition(".")[0] in ("numpy", "pandas")
+
+
+def _is_hidden(call: FunctionType) -> bool:
+    """Return True if a check is between the markers of hidden tests, as in nbgrader's own copy of a
+    notebook.
+    """
+    return any(
+        call.__code__.co_firstlineno in lines
+        for lines in region_lines(_source_of_this_cell(), HIDDEN)
+    )
+
+
+def ask_again(question: str) -> Report:
+    """Run the checks of a question again with the current answers. Outside a notebook, return their
+    last results.
+
+    Raises:
+        CheckError: the checks have not run in this notebook yet.
+    """
+    ledger = _ledger.get()
+    if question not in ledger.asked:
+        known = f"; so far, those of {', '.join(ledger.asked)} have" if ledger.asked else ""
+        raise CheckError(
+            f"the checks of {question!r} have not run yet; run the cell below the question"
+            f" first{known}"
+        )
+    source, shell = ledger.asked[question].source, _shell()
+    if source and shell is not None:
+        exec(compile(source, f"<checks of {question}>", "exec"), shell.user_ns)
+        ledger.asked[question] = ledger.asked[question]._replace(source=source)
+    return Report(question, ledger.asked[question].findings)
+
+
+def _shell() -> Any:
+    """Return the IPython shell, if this runs in a notebook."""
+    module = sys.modules.get("IPython")
+    return module.get_ipython() if module is not None else None
+
+
+def _source_of_this_cell() -> str:
+    """Return the text of the running cell, which IPython stores before it runs it."""
+    shell = _shell()
+    history = getattr(getattr(shell, "history_manager", None), "input_hist_raw", [])
+    return str(history[-1]) if history else ""
+
+
+def points_for(findings: tuple[Finding, ...], points: float) -> float:
+    """Return the points for the checks that pass, in proportion to their weights.
+
+    >>> points_for((Finding("a", ""), Finding("b", "wrong", weight=2)), 6)
+    2.0
+    """
+    total = sum(finding.weight for finding in findings)
+    return (
+        round(points * sum(finding.weight for finding in findings if not finding.fault) / total, 2)
+        if total
+        else 0.0
+    )
+
+
+class Report(NamedTuple):
+    """The current results of a question's visible checks."""
+
+    question: str
+    findings: tuple[Finding, ...]
+
+    def __repr__(self) -> str:
+        return "\n".join([f"{self.question}: {self.summary}", *map(_line, self.wrong)])
+
+    @property
+    def wrong(self) -> tuple[Finding, ...]:
+        """Return the checks that fail."""
+        return tuple(finding for finding in self.findings if finding.fault)
+
+    @property
+    def summary(self) -> str:
+        """Return a sentence with the number of checks that pass."""
+        return holding(len(self.findings) - len(self.wrong), len(self.findings))
+
+    def _repr_html_(self) -> str:
+        rows = "".join(_row(finding) for finding in self.findings)
+        more = Words(". More checks run when it is graded.", "。批改时还会运行更多检查。").in_()
+        return f"<p><b>{escape(self.question)}</b>: {self.summary}{more}</p><table>{rows}</table>"
+
+
+class Earned(float):
+    """A number of points that also shows in a notebook how they were earned."""
+
+    report: Report
+    points: float
+
+    @classmethod
+    def of(cls, question: str, points: float, findings: tuple[Finding, ...]) -> Earned:
+        """Return the points for these findings."""
+        earned_points = cls(points_for(findings, points))
+        earned_points.report, earned_points.points = Report(question, findings), points
+        return earned_points
+
+    def _repr_html_(self) -> str:
+        return self.report._repr_html_()
+
+
+def shows_only_passes(markup: str) -> bool:
+    """Return True if this HTML is a report in which no check fails."""
+    return ">✓</td>" in markup and ">✗</td>" not in markup
+
+
+def holding(good: int, count: int) -> str:
+    """Return a sentence with the number of checks that pass.
+
+    >>> holding(1, 2)
+    '1 of 2 checks pass'
+    """
+    return Words(f"{good} of {count} checks pass", f"{count} 项检查中 {good} 项通过").in_()
+
+
+def said(fault: str, hint: str) -> str:
+    """Return why a check fails, followed by the hint.
+
+    >>> said("gave 2, expected 1", "one less")
+    'gave 2, expected 1. Hint: one less'
+    """
+    return fault + (Words(f". Hint: {hint}", f"。提示：{hint}").in_() if fault and hint else "")
+
+
+def _line(finding: Finding) -> str:
+    line = f"  ✗ {finding.label}: {said(finding.fault, finding.hint)}"
+    return "\n".join([line, *(indent(item.text(), "    ") for item in finding.data)])
+
+
+def _row(finding: Finding) -> str:
+    sign = "✓" if not finding.fault else "✗"
+    texts = (sign, finding.label, said(finding.fault, finding.hint))
+    data = "".join(item.html() for item in finding.data)
+    cells = "".join(f"<td style='text-align:left'>{escape(text)}</td>" for text in texts)
+    cells = cells.removesuffix("</td>") + f"{data}</td>"
+    return f"<tr>{cells}</tr>"
+
+
+go_on(_shell())

@@ -1,0 +1,121 @@
+"""Read an nbgrader notebook as it is, also an older one.
+
+nbgrader allows more than this package's own notebooks use: older schema versions, tests that are
+not locked, task cells, and cell names that say nothing about their question. `adapted` and
+`grouped` fill in what is missing. Applying them again changes nothing.
+
+Source: nbgrader 0.9, nbgraderformat/v1.py to v3.py.
+"""
+
+from __future__ import annotations
+
+import re
+from collections.abc import Iterator, Mapping, Sequence
+from contextlib import suppress
+from typing import Any
+
+from k8sedu.homework.assignment import notebook as nb
+from k8sedu.homework.assignment.notebook import SCHEMA_VERSION, SCHEME, SOLUTION, Notebook
+
+AUTOTEST = re.compile(r"^([^\S\n]*)#[# ]*(HASHED )?AUTOTEST[^\S\n]+(.*)$", re.MULTILINE)
+QUESTION = re.compile(r"^(?:# |```\s*\n\s*)BEGIN QUESTION\s*$", re.MULTILINE | re.IGNORECASE)
+"""Matches the beginning of a question for Otter-Grader, in its current and its first format."""
+FLAGS = ("grade", "solution", "locked", "task")
+
+
+def needs_import(notebook: Notebook) -> str:
+    """Return why the expected values of a notebook's tests are not in its code, if they are not."""
+    cells = notebook.cells
+    if not any(cell.grade for cell in cells):
+        is_otters = any(cell.kind != "code" and QUESTION.search(cell.source) for cell in cells)
+        return "it is written for Otter-Grader" if is_otters else ""
+    names = (cell.grade_id for cell in cells if cell.is_test and AUTOTEST.search(cell.source))
+    return next((f"{name} has nbgrader's AUTOTEST lines" for name in names), "")
+
+
+def adapted(notebook: Notebook) -> Notebook:
+    """Return the notebook with current metadata, and with an answer cell below each task."""
+    pairs = zip(notebook.data["cells"], notebook.cells, strict=True)
+    cells = [new for raw, cell in pairs for new in _adapted(raw, cell)]
+    return notebook if cells == notebook.data["cells"] else grouped(_with(notebook, cells))
+
+
+def _adapted(raw: dict[str, Any], cell: nb.Cell) -> Iterator[dict[str, Any]]:
+    old = nb.metadata_of(raw)
+    version = old.get("schema_version", 0)
+    if not old or version not in range(SCHEMA_VERSION + 1):
+        yield raw
+        return
+    if not any(old.get(flag) for flag in FLAGS) and not cell.grade_id:  # the toolbar leaves these
+        yield _with_metadata(raw, None)
+        return
+    new = {**old, "schema_version": SCHEMA_VERSION}
+    if cell.is_test:
+        new["locked"] = True
+    if isinstance(old.get("points"), str):
+        with suppress(ValueError):
+            new["points"] = float(old["points"] or 0)
+    if old.get("task") is True:
+        yield from _task(raw, cell, new)
+    else:
+        yield raw if new == old else _with_metadata(raw, new)
+
+
+def _task(raw: dict[str, Any], cell: nb.Cell, nbgrader: dict[str, Any]) -> Iterator[dict[str, Any]]:
+    """Yield a task as a fixed text, and an answer that a person grades."""
+    text = {key: value for key, value in nbgrader.items() if key != "points"}
+    yield _with_metadata(raw, text | {"task": False, "grade": False, "locked": True})
+    name = f"{cell.grade_id}-answer"
+    answer = {"grade_id": name, "grade": True, "solution": True, "locked": False, "task": False}
+    scheme = ""
+    with suppress(nb.NotebookError):  # `faults` reports misplaced markers
+        scheme = "".join(
+            f"# {line}\n" for line in nb.inside_region(cell.source, SCHEME).split("\n")
+        )
+    yield {
+        "cell_type": "code",
+        "execution_count": None,
+        "metadata": {"nbgrader": nbgrader | answer},
+        "outputs": [],
+        "source": f"### {SOLUTION.begin}\n{scheme}### {SOLUTION.end}",
+        **({"id": re.sub(r"[^A-Za-z0-9_-]", "_", name)[-64:]} if "id" in raw else {}),
+    }
+
+
+def _with_metadata(raw: Mapping[str, Any], nbgrader: Mapping[str, Any] | None) -> dict[str, Any]:
+    others = {key: value for key, value in raw["metadata"].items() if key != "nbgrader"}
+    return {**raw, "metadata": others | ({"nbgrader": nbgrader} if nbgrader else {})}
+
+
+def grouped(notebook: Notebook) -> Notebook:
+    """Return the notebook with a question for each cell, if the grade_ids do not name them. A
+    question is then a run of answers with the tests below them, and is named after its first cell.
+    """
+    graded = [cell for cell in notebook.cells if cell.grade or cell.is_answer]
+    if any(cell.group for cell in graded) or _is_named(graded):
+        return notebook
+    cells = []
+    question = ""
+    has_points = True
+    for raw, cell in zip(notebook.data["cells"], notebook.cells, strict=True):
+        if cell.grade or cell.is_answer:
+            if not question or (cell.solution and has_points):
+                question = cell.grade_id
+                has_points = False
+            has_points = has_points or cell.grade
+            own = {**raw["metadata"].get("k8sedu", {}), "question": question}
+            cells.append({**raw, "metadata": {**raw["metadata"], "k8sedu": own}})
+        else:
+            cells.append(raw)
+    return _with(notebook, cells)
+
+
+def _is_named(graded: Sequence[nb.Cell]) -> bool:
+    """Return True if the cells have names such as q1 and q1-tests."""
+    answered = {cell.question for cell in graded if cell.solution}
+    return "cell" not in answered and all(cell.question in answered for cell in graded)
+
+
+def _with(notebook: Notebook, cells: list[dict[str, Any]]) -> Notebook:
+    content = nb.to_text({**notebook.data, "cells": cells}).encode()
+    return nb.parse(content, name=notebook.name)

@@ -1,0 +1,361 @@
+r"""Convert a notebook for Otter Assign to an assignment.
+
+Otter marks questions, solutions and tests with raw cells, and takes the saved output of a test as
+its expected result. Here each test becomes an assertion in a cell with its own points.
+
+>>> print(solution("x = 2  # SOLUTION"))
+# x = ...
+### BEGIN SOLUTION
+x = 2
+### END SOLUTION
+
+Source: Otter-Grader 6, "Notebook Format" of Otter Assign, and "Test Files" for the points.
+Left out: notebooks for R, Otter's plugins, and its exports to PDF.
+"""
+
+from __future__ import annotations
+
+import ast
+import re
+from collections.abc import Iterator, Mapping, Sequence
+from contextlib import suppress
+from itertools import pairwise
+from typing import Any, NamedTuple
+
+import yaml
+
+from k8sedu.homework.assignment.assignment import AssignmentError
+from k8sedu.homework.assignment.notebook import (
+    HIDDEN,
+    SCHEMA_VERSION,
+    SOLUTION,
+    Cell,
+    Notebook,
+    digest_of,
+)
+from k8sedu.homework.assignment.statements import name_of, parsed
+
+BOUNDARY = re.compile(
+    r"\s*(?:```otter\s*)?#\s*(?:(BEGIN|END) (QUESTION|SOLUTION|TESTS|PROMPT)|(ASSIGNMENT CONFIG))"
+    r"[^\S\n]*(?:\n(.*?))?(?:```)?\s*",
+    re.DOTALL | re.IGNORECASE,
+)
+FIRST_FORMAT = re.compile(r"```\s*\n\s*BEGIN (QUESTION|ASSIGNMENT)[^\S\n]*\n(.*?)```", re.DOTALL)
+FIRST_TEST = re.compile(r"\s*#+\s*(hidden\s+)?test\b[# ]*(?:\n|$)", re.IGNORECASE)
+CONFIG = re.compile(r"(?s)[^\n]*# BEGIN TEST CONFIG[^\n]*\n(.*?)[^\n]*# END TEST CONFIG[^\n]*")
+IS_HIDDEN = re.compile(r"\A\s*#+\s*hidden[# ]*(?:\n|$)", re.IGNORECASE)
+IGNORED_CELL = re.compile(r"\s*##\s*ignore\s*##", re.IGNORECASE)
+IGNORED = re.compile(r"^[^\n]*# BEGIN IGNORE.*?# END IGNORE[^\n]*\n?", re.DOTALL | re.MULTILINE)
+SOLVED = re.compile(r"(\s*)(.*?)\s*# ?SOLUTION( NO PROMPT)?\b.*")
+TARGET = re.compile(r"[\w.,\s]+(?:\[.*?\])*\s*=(?!=)")
+WRITTEN = re.compile(r"(?:\*\*|<strong>)SOLUTION:?(?:\*\*|</strong>):?\s*", re.IGNORECASE)
+CONDITIONS = ("isinstance", "isclose", "allclose", "array_equal", "all", "any")
+OWN_CALLS = re.compile(
+    r"^(?:import otter\b|grader = otter\.|grader\.(?:check|export)).*\n?", re.MULTILINE
+)
+
+
+class _Part(NamedTuple):
+    """A cell, and the block of a question that contains it: solution, tests, prompt or none."""
+
+    block: str
+    cell: Cell
+    raw: Mapping[str, Any]
+
+
+class _Test(NamedTuple):
+    source: str
+    points: float | None
+
+
+def cells_of(notebook: Notebook) -> list[dict[str, Any]]:
+    """Return the cells of the assignment.
+
+    Raises:
+        AssignmentError: a question is not complete, or its settings are not valid.
+    """
+    cells: list[dict[str, Any]] = []
+    for settings, parts in _sections(notebook):
+        if settings is None:
+            cells += [new for part in parts for new in _given(part)]
+        else:
+            cells += _question(settings, [_seeded(part, notebook) for part in parts])
+    if not any(cell["metadata"].get("nbgrader", {}).get("grade") for cell in cells):
+        raise AssignmentError(
+            f"{notebook.name} has no question with tests or with manual: true, expected raw cells"
+            " such as # BEGIN QUESTION"
+        )
+    return cells
+
+
+def _seeded(part: _Part, notebook: Notebook) -> _Part:
+    """Return an answer with the seed that Otter sets before each cell, if it draws numbers."""
+    text = "\n".join(cell.source for cell in notebook.cells if "ASSIGNMENT" in cell.source)
+    seed = re.search(r"^\s*seed: *(\d+)", text, re.MULTILINE)
+    source = part.cell.source
+    draws = part.cell.kind == "code" and re.search(r"random|\.sample\(", source)
+    if not (seed and draws and part.block == "solution") or "seed(" in _without_ignored(source):
+        return part
+    module = (
+        "numpy.random"
+        if re.search(r"(?:np|numpy)\.random|(?<!random)\.sample\(", source)
+        else "random"
+    )
+    line = f"import {module}\n{module}.seed({seed[1]})  # the tests expect these random numbers"
+    return part._replace(cell=part.cell._replace(source=f"{line}\n{source}"))
+
+
+def _settings(text: str) -> dict[str, Any]:
+    try:
+        found = yaml.safe_load(text) or {}
+    except yaml.YAMLError:
+        found = None
+    if not isinstance(found, dict):
+        raise AssignmentError(f"{text.strip()[:60]!r} is not valid, expected settings in YAML")
+    return found
+
+
+def _sections(notebook: Notebook) -> Iterator[tuple[dict[str, Any] | None, list[_Part]]]:
+    """Yield each question with its settings, and the cells between questions without any."""
+    settings: dict[str, Any] | None = None
+    parts: list[_Part] = []
+    block = ""
+    for cell, raw in _in_todays_format(notebook):
+        match = BOUNDARY.fullmatch(cell.source) if cell.kind != "code" else None
+        if cell.kind == "markdown" and not cell.source.lstrip().startswith("```"):
+            match = None
+        side, kind = (str(match[1]).upper(), str(match[2]).lower()) if match else ("", "")
+        if kind == "question":
+            yield settings, parts
+            settings = _settings((match and match[4]) or "") if side == "BEGIN" else None
+            parts = []
+            block = ""
+        elif match:
+            block = kind if side == "BEGIN" else ""
+        elif not IGNORED_CELL.match(cell.source):
+            parts.append(_Part(block, cell, raw))
+    yield settings, parts
+
+
+def _in_todays_format(notebook: Notebook) -> Iterator[tuple[Cell, Mapping[str, Any]]]:
+    """Yield the cells. In Otter's first format, a question is a text, an answer and its tests."""
+    place = ""
+    for cell, raw in zip(notebook.cells, notebook.data["cells"], strict=True):
+        head = FIRST_FORMAT.search(cell.source) if cell.kind == "markdown" else None
+        is_test = cell.kind == "code" and (
+            FIRST_TEST.match(cell.source) or CONFIG.search(cell.source)
+        )
+        is_solution = place == "question" or (place and WRITTEN.search(cell.source))
+        if place and not head and (is_test or is_solution):
+            place = "tests" if is_test else "solution"
+            yield Cell("raw", f"# BEGIN {place}"), {}
+        elif place:
+            place = ""
+            yield Cell("raw", "# END QUESTION"), {}
+        if head and head[1] == "QUESTION":
+            place = "question"
+            yield Cell("raw", f"# BEGIN QUESTION\n{head[2]}"), {}
+        yield cell._replace(source=cell.source.replace(head[0], "")) if head else cell, raw
+
+
+def _question(settings: Mapping[str, Any], parts: Sequence[_Part]) -> Iterator[dict[str, Any]]:
+    name = re.sub(r"[^\w]", "_", str(settings.get("name", "")))
+    if not name:
+        raise AssignmentError("a question has no name, expected a line such as name: q1")
+    tests = [_test(part) for part in parts if part.block == "tests" and part.cell.kind == "code"]
+    is_manual = bool(settings.get("manual"))
+    answers = [part for part in parts if _is_answer(part)]
+    points = iter(_points(settings, tests, name))
+    worth = settings.get("points") if type(settings.get("points")) in (int, float) else 1
+    graded = worth if is_manual and not tests else None
+    for part in parts:
+        if any(part is answer for answer in answers):
+            number = next(at for at, answer in enumerate(answers, 1) if answer is part)
+            is_last = number == len(answers)
+            yield _answer(
+                part, name if number == 1 else f"{name}-{number}", graded, is_last=is_last
+            )
+        elif part.block != "tests" and not (part.block == "prompt" and not answers):
+            yield from _given(part)
+    if is_manual and not answers:
+        yield _answer(_Part("", Cell("markdown", ""), {}), name, graded or 0, is_last=True)
+    if settings.get("all_or_nothing") and tests:
+        whole = _Test("\n".join(test.source for test in tests), None)
+        tests = [whole]
+        points = iter([sum(points)])
+    for number, test in enumerate(tests, 1):
+        grade_id = f"{name}-tests" + (f"-{number}" if tests[1:] else "")
+        yield _cell("code", test.source, grade_id, grade=True, locked=True, points=next(points))
+
+
+def _is_answer(part: _Part) -> bool:
+    is_marked = part.cell.kind == "code" and re.search(r"# ?(?:BEGIN )?SOLUTION", part.cell.source)
+    return part.cell.kind != "raw" and (part.block == "solution" or bool(is_marked))
+
+
+def _points(settings: Mapping[str, Any], tests: Sequence[_Test], name: str) -> list[float]:
+    """Return the points of each test. Those without their own share what is left."""
+    total = settings.get("points")
+    if isinstance(total, dict):
+        total = total.get("each", 1) * len(tests)
+    if isinstance(total, list) and len(total) == len(tests):
+        return [float(points) for points in total]
+    fixed = sum(test.points or 0 for test in tests)
+    if total is None:
+        total = fixed or 1
+    if type(total) not in (int, float) or total < fixed:
+        raise AssignmentError(
+            f"the question {name} has the points {total!r}, expected at least those of its tests"
+        )
+    each = (total - fixed) / max(sum(test.points is None for test in tests), 1)
+    exact = [each if test.points is None else test.points for test in tests]
+    # Each result is rounded to hundredths, and three thirds must still make a whole.
+    sums = [round(sum(exact[:at]), 2) for at in range(len(exact) + 1)]
+    return [round(after - before, 2) for before, after in pairwise(sums)]
+
+
+def _cell(kind: str, source: str, grade_id: str = "", **roles: Any) -> dict[str, Any]:
+    flags = dict.fromkeys(("grade", "solution", "locked", "task"), False)
+    nbgrader = flags | {"grade_id": grade_id, "schema_version": SCHEMA_VERSION, **roles}
+    code: dict[str, Any] = {"execution_count": None, "outputs": []} if kind == "code" else {}
+    metadata = {"nbgrader": nbgrader} if grade_id else {}
+    return {
+        "cell_type": kind,
+        "metadata": metadata,
+        "source": source.splitlines(keepends=True),
+        **code,
+    }
+
+
+def _kept(raw: Mapping[str, Any]) -> dict[str, Any]:
+    return {key: raw[key] for key in ("id", "attachments") if key in raw}
+
+
+def _without_ignored(source: str) -> str:
+    lines = IGNORED.sub("", source).split("\n")
+    return "\n".join(line for line in lines if not re.search(r"# ?IGNORE\s*$", line))
+
+
+def _given(part: _Part) -> Iterator[dict[str, Any]]:
+    """Yield a cell that is neither an answer nor a test, without any solution in it."""
+    source = _without_ignored(part.cell.source)
+    kind = part.cell.kind
+    if _is_answer(part):
+        name = f"example_{digest_of(source.encode())[:6]}"
+        yield _answer(part, name, None, is_last=True)
+    elif kind == "code":
+        yield _cell(kind, OWN_CALLS.sub("", source)) | _kept(part.raw)
+    elif source.strip() and not WRITTEN.search(source):
+        yield _cell(kind, source) | _kept(part.raw)
+
+
+def _answer(part: _Part, name: str, points: float | None, *, is_last: bool) -> dict[str, Any]:
+    """Return an answer. If a person grades the question, its last answer has the points."""
+    kind = part.cell.kind
+    source = _without_ignored(part.cell.source)
+    roles: dict[str, Any] = {"solution": True}
+    if kind != "code" or (points is not None and is_last):
+        roles |= {"grade": True, "points": (points or 0) if is_last else 0}
+    if kind != "code":
+        source = f"### {SOLUTION.begin}\n{WRITTEN.sub('', source).strip()}\n### {SOLUTION.end}"
+    elif SOLUTION.begin not in (source := solution(source)):
+        # Students get such a cell as it is. Without a marker, they would get an empty one.
+        source = f"{source}\n### {SOLUTION.begin}\n### {SOLUTION.end}"
+    return _cell(kind, source, name, **roles) | _kept(part.raw)
+
+
+def solution(source: str) -> str:
+    """Return the code of an answer with nbgrader's markers. Otter's prompts become comments."""
+    lines: list[str] = []
+    block = ""
+    for line in source.split("\n"):
+        indent = line[: len(line) - len(line.lstrip())]
+        marker = re.search(r"# (BEGIN|END) (SOLUTION|PROMPT)", line)
+        solved = SOLVED.fullmatch(line)
+        if marker:
+            block = marker[2] if marker[1] == "BEGIN" else ""
+            lines += [f"{indent}### {marker[1]} SOLUTION"] * (marker[2] == "SOLUTION")
+        elif block == "PROMPT":
+            lines.append(f"{indent}# {line.strip()}".rstrip())
+        elif solved and not block:
+            target = None if solved[3] else TARGET.match(solved[2])
+            lines += [f"{indent}# {target[0]} ..."] if target else []
+            lines += [f"{indent}### {SOLUTION.begin}", indent + solved[2]]
+            lines.append(f"{indent}### {SOLUTION.end}")
+        elif not re.fullmatch(r"\s*##\s*solution\s*##\s*", line, re.IGNORECASE):
+            lines.append(re.sub(r"\s*# SEED\s*$", "", line))
+    twice = rf"^( *)### {SOLUTION.end}\n\1### {SOLUTION.begin}\n"
+    return re.sub(twice, "", "\n".join(lines), flags=re.MULTILINE)
+
+
+def _test(part: _Part) -> _Test:
+    source = part.cell.source
+    first = FIRST_TEST.match(source)
+    is_hidden = bool(IS_HIDDEN.match(source) or (first and first[1]))
+    source = IS_HIDDEN.sub("", source[first.end() :] if first else source)
+    config = CONFIG.search(source)
+    settings = _settings(config[1]) if config else {}
+    source = _without_ignored(CONFIG.sub("", source)).strip("\n")
+    with suppress(SyntaxError):  # the release reports it
+        source = _asserted(source, part.raw, str(settings.get("failure_message") or ""))
+    if settings.get("hidden", is_hidden):
+        source = f"### {HIDDEN.begin}\n{source}\n### {HIDDEN.end}"
+    points = settings.get("points")
+    return _Test(source, points if type(points) in (int, float) else None)
+
+
+def _asserted(source: str, raw: Mapping[str, Any], message: str) -> str:
+    """Return a test with an assertion for its saved output, or with a call of its function."""
+    body = parsed(source).body
+    last = body[-1] if body else None
+    if isinstance(last, ast.FunctionDef):
+        names = ("globals()" if one.arg == "env" else one.arg for one in last.args.args)
+        return f"{source}\n\n{last.name}({', '.join(names)})"
+    outputs = raw.get("outputs", [])
+    printed = "".join("".join(one["text"]) for one in outputs if one.get("name") == "stdout")
+    results = (one["data"] for one in outputs if one.get("output_type") == "execute_result")
+    shown = "".join("".join(data.get("text/plain", "")) for data in results).strip()
+    more = f", {message!r}" if message else ""
+    if isinstance(last, ast.Expr) and (
+        shown or (not outputs and raw.get("execution_count") is None)
+    ):
+        above = source.split("\n")[: last.lineno - 1]
+        above += [ast.unparse(one) for one in body[:-1] if one.lineno == last.lineno]
+        test = comparison(last.value, shown) if shown else _unsaved(last.value)
+        source = "\n".join((*above, f"assert {test}{more}")) if test else source
+    if printed.strip():
+        inner = "\n".join(f"    {line}" for line in ast.unparse(parsed(source)).split("\n"))
+        return (
+            "import contextlib, io\nwith contextlib.redirect_stdout(io.StringIO()) as printed:\n"
+            f"{inner}\nassert printed.getvalue().split() == {printed.split()!r}{more}"
+        )
+    return source if body and any(not _is_constant(one) for one in body) else "assert True"
+
+
+def _is_constant(node: ast.stmt) -> bool:
+    return isinstance(node, ast.Expr) and isinstance(node.value, ast.Constant)
+
+
+def _unsaved(value: ast.expr) -> str:
+    """Return the test for an expression whose output was not saved, if it is a condition."""
+    is_condition = isinstance(value, ast.Compare | ast.BoolOp) or re.search(
+        r"close|isinstance|\ball\(|\bany\(|equal", ast.unparse(value)
+    )
+    return comparison(value, "True") if is_condition and "assert" not in ast.unparse(value) else ""
+
+
+def comparison(value: ast.expr, shown: str) -> str:
+    """Return the condition that an expression has the value that Python has shown for it.
+
+    >>> comparison(ast.parse("f(2)").body[0].value, "np.int64(4)")
+    'f(2) == 4'
+    """
+    text = re.sub(r"\bnp\.\w+\(([^()]*)\)", r"\1", re.sub(r"\bnp\.(True|False)_", r"\1", shown))
+    if text == "True" and (isinstance(value, ast.Compare) or name_of(value) in CONDITIONS):
+        return ast.unparse(value)
+    try:
+        ast.literal_eval(text)
+        expected = ast.parse(text, mode="eval").body
+    except (ValueError, SyntaxError, TypeError):
+        return f"repr({ast.unparse(value)}).split() == {shown.split()!r}"
+    return ast.unparse(ast.Compare(value, [ast.Eq()], [expected]))

@@ -1,0 +1,367 @@
+"""Judges: values that define a correct answer, so that it can be checked later, in a different
+process.
+
+A student's code and the answers never share a process. So a check is written as two halves: a
+*call* of the student's code, and a *judge* of the plain value that comes back. A plain expected
+value is the simplest judge. Other judges check a property, or run the student's answer in a model.
+
+Numbers are compared by value, so 3.0 equals 3, but `True` does not equal 1; `equality` has the
+rules. Objects that claim to be equal to everything do not pass, because only their data is
+compared.
+
+>>> judge_of([1, 2]).fault([1, 2]), judge_of(1).fault(True)
+('', 'gave True, expected 1')
+>>> any_order([[1, 1], [2, 1]]).fault([[2, 1], [1, 1]])
+''
+"""
+
+from __future__ import annotations
+
+import math
+from collections.abc import Sequence
+from typing import Any, NamedTuple
+
+from k8sedu.errors import K8sEduError
+from k8sedu.homework.assignment import shown_values
+from k8sedu.homework.assignment.check_data import Data, Table
+from k8sedu.homework.assignment.equality import (
+    TOLERANCE,
+    difference,
+    has_same_items,
+    has_same_rows,
+    is_same,
+)
+from k8sedu.homework.assignment.shown_values import SHOWN_MAX, in_full
+from k8sedu.homework.sandbox.inside.labelled_values import (
+    TooManyCellsError,
+    has_labels,
+    kind_of,
+    labelled,
+    unlabelled,
+)
+from k8sedu.homework.sandbox.inside.plain_values import usual, whole
+from k8sedu.host.endless_loops import at_most
+from k8sedu.language import Words
+
+shown = shown_values.shown
+"""Return the text that represents a value in a message, shortened if it is long."""
+
+DEPTH_MAX = 50
+ITEMS_MAX = 5
+"""Maximum number of different items in the table of a long answer."""
+JUDGING_S = 10.0
+"""Time limit of a judge for one value; the judges of this course take about 50 ms."""
+
+
+class AnswerError(K8sEduError, ValueError):
+    """An answer that is not a plain value; the message describes it."""
+
+
+class JudgeError(K8sEduError, ValueError):
+    """An invalid judge, which is an error in the assignment."""
+
+
+class Judge:
+    """Base class for judges, which find out what is wrong with a plain value."""
+
+    reads_labels = False
+    """True if the judge compares tables, dates and other values of
+    `k8sedu.homework.sandbox.inside.labelled_values`.
+    """
+    draws_right_answers = True
+    """False if drawing takes as long as simulating a cluster. Only wrong answers are drawn then."""
+
+    def fault(self, value: Any) -> str:
+        """Return what is wrong with the answer, as the second half of a sentence. Return an empty
+        string if the answer is right.
+        """
+        raise NotImplementedError
+
+    def data(self, value: Any) -> tuple[Data, ...]:  # noqa: ARG002  # subclasses look at it
+        """Return data to show to the student next to the fault."""
+        return ()
+
+    def picture(self, value: Any) -> str:  # noqa: ARG002  # subclasses look at it
+        """Return an HTML fragment that shows what the answer did; empty if there is nothing to
+        show.
+        """
+        return ""
+
+
+class Equals(Judge):
+    """Accepts only this value, with the same type in every item; floats have a tolerance."""
+
+    def __init__(self, expected: Any, tolerance: float = TOLERANCE) -> None:
+        self.expected, self.tolerance = plain(expected, is_labelled=True), tolerance
+        self.reads_labels = type(self.expected) is dict or has_labels(self.expected)
+
+    def fault(self, value: Any) -> str:
+        """For tables, return the first difference; for other values, return the answer and the
+        expected value.
+        """
+        if {kind_of(value), kind_of(self.expected)} & {"series", "table"}:
+            words = difference(value, self.expected, self.tolerance)
+            return words.in_() if words else ""
+        is_right = is_same(value, self.expected, self.tolerance)
+        return "" if is_right else gave(value, shown(self.expected))
+
+    def data(self, value: Any) -> tuple[Data, ...]:
+        """Return the items that differ if the whole value is too long for the message."""
+        if type(value) is not type(self.expected) or not isinstance(value, list | dict):
+            return ()
+        if kind_of(value) or kind_of(self.expected):
+            return ()
+        if max(len(in_full(value)), len(in_full(self.expected))) <= SHOWN_MAX:
+            return ()
+        met, expected = _items(value), _items(self.expected)
+        rows = [
+            (str(key), *(shown(side[key]) if key in side else "–" for side in (met, expected)))
+            for key in met | expected
+            if key not in met
+            or key not in expected
+            or not is_same(met[key], expected[key], self.tolerance)
+        ]
+        columns = Words("item", "项"), Words("yours", "你的"), Words("expected", "应为")
+        return (Table(tuple(word.in_() for word in columns), tuple(rows[:ITEMS_MAX])),)
+
+
+class AnyOrder(Judge):
+    """Accepts a list with exactly these items, or a DataFrame with these rows, in any order."""
+
+    def __init__(self, expected: Any) -> None:
+        form = plain(expected, is_labelled=True)
+        self.is_table = kind_of(form) == "table"
+        self.expected = (
+            form if self.is_table else [plain(item, is_labelled=True) for item in expected]
+        )
+        self.reads_labels = has_labels(self.expected)
+
+    def fault(self, value: Any) -> str:
+        """Compare the items or rows, regardless of their order."""
+        if self.is_table:
+            is_right = has_same_rows(value, self.expected)
+        else:
+            items = value["$series"]["values"] if kind_of(value) == "series" else value
+            if type(items) is not list:
+                return gave(value, Words("a list", "一个列表"))
+            is_right = has_same_items(items, self.expected)
+        expected = shown(self.expected)
+        return (
+            ""
+            if is_right
+            else gave(value, Words(f"{expected} in any order", f"{expected}（顺序不限）"))
+        )
+
+
+class CloseTo(Judge):
+    """Accepts a number close to the expected one."""
+
+    def __init__(self, expected: float, within: float) -> None:
+        self.expected, self.within = expected, within
+
+    def fault(self, value: Any) -> str:
+        """Compare the two numbers with a tolerance."""
+        if type(value) not in (int, float) or not math.isfinite(value):
+            return gave(value, Words("a number", "一个数"))
+        return (
+            ""
+            if abs(value - self.expected) <= self.within
+            else gave(value, f"{self.expected:g} ± {self.within:g}")
+        )
+
+
+class OneOf(Judge):
+    """Accepts any of several values."""
+
+    def __init__(self, expected: Sequence[Any]) -> None:
+        self.expected = [plain(item, is_labelled=True) for item in expected]
+        self.reads_labels = has_labels(self.expected)
+
+    def fault(self, value: Any) -> str:
+        """Compare the answer with each accepted value."""
+        if any(is_same(value, item) for item in self.expected):
+            return ""
+        possible = ", ".join(map(shown, self.expected))
+        return gave(value, Words(f"one of {possible}", f"其中之一：{possible}"))
+
+
+class AllOf(Judge):
+    """Accepts a value if all of several judges accept it. The first judge that rejects it gives the
+    reason.
+    """
+
+    def __init__(self, judges: Sequence[Judge]) -> None:
+        self.judges = judges
+        self.reads_labels = any(judge.reads_labels for judge in judges)
+        self.draws_right_answers = judges[-1].draws_right_answers
+
+    def fault(self, value: Any) -> str:
+        """Run the judges in order."""
+        return next(filter(None, (judge.fault(_for(judge, value)) for judge in self.judges)), "")
+
+    def data(self, value: Any) -> tuple[Data, ...]:
+        """Return the data of the judge that found the fault."""
+        pairs = ((judge, _for(judge, value)) for judge in self.judges)
+        return next((judge.data(form) for judge, form in pairs if judge.fault(form)), ())
+
+    def picture(self, value: Any) -> str:
+        """Return the picture of the last judge."""
+        return self.judges[-1].picture(_for(self.judges[-1], value))
+
+
+def _for(judge: Judge, value: Any) -> Any:
+    """Convert the value to the form that a judge reads."""
+    return value if judge.reads_labels else unlabelled(value)
+
+
+class Verdict(NamedTuple):
+    """A judge's result for a value."""
+
+    fault: str = ""
+    data: tuple[Data, ...] = ()
+
+
+def verdict(judge: Judge, value: Any) -> Verdict:
+    """Judge a value, in the same way in a notebook and in the grader. If the judge raises an error
+    or exceeds its time limit, the value counts as wrong.
+
+    >>> verdict(judge_of(3), 2)
+    Verdict(fault='gave 2, expected 3', data=())
+    """
+    try:
+        with at_most(JUDGING_S):
+            value = _for(judge, value)
+            fault = judge.fault(value)[:1_000]
+            return Verdict(fault, judge.data(value) if fault else ())
+    except Exception as error:
+        kind = type(error).__name__
+        text = Words(f"gave a value that cannot be judged ({kind})", f"给出的值无法判定（{kind}）")
+        return Verdict(text.in_())
+
+
+def all_of(*expected: Any) -> Judge:
+    """Return a judge that accepts a value if all of these judges accept it.
+
+    >>> both = all_of(one_of(1, 2), close_to(2, within=0.5))
+    >>> both.fault(2), both.fault(1)
+    ('', 'gave 1, expected 2 ± 0.5')
+    """
+    return AllOf(tuple(judge_of(item) for item in expected))
+
+
+def any_order(expected: Any) -> Judge:
+    """Return a judge that accepts a list with exactly these items, or a DataFrame with exactly
+    these rows, in any order.
+    """
+    return AnyOrder(expected)
+
+
+def close_to(expected: float, *, within: float = 1e-6) -> Judge:
+    """Return a judge that accepts a number within this distance of the expected one."""
+    return CloseTo(expected, within)
+
+
+def one_of(*expected: Any) -> Judge:
+    """Return a judge that accepts any of these values."""
+    return OneOf(expected)
+
+
+def letter(letters: Sequence[str]) -> Judge:
+    """Return a judge that accepts any of these letters. The judge checks only the form of an
+    answer.
+    """
+    return OneOf(tuple(letters))
+
+
+def judge_of(expected: Any, tolerance: float | None = None) -> Judge:
+    """Return the judge for an expected value: a judge itself, or a value that the answer must
+    equal, with this tolerance for floats.
+
+    Raises:
+        JudgeError: the expected value cannot be compared, so no answer could ever equal it; or the
+            tolerance is not valid.
+    """
+    if isinstance(expected, Judge):
+        if tolerance is not None:
+            raise JudgeError(
+                "a tolerance applies only to a value, not to a judge; for one number, write"
+                " close_to(value, within=…)"
+            )
+        return expected
+    if tolerance is None:
+        tolerance = TOLERANCE
+    elif type(tolerance) not in (int, float) or not 0 <= tolerance < 1:
+        raise JudgeError(
+            f"the tolerance must be at least 0 (exact) and less than 1, got {tolerance!r}; use a"
+            " value such as 1e-6 for one part in a million"
+        )
+    try:
+        return Equals(expected, tolerance)
+    except AnswerError as error:
+        raise JudgeError(f"the expected value {error}") from None
+
+
+def plain(value: Any, *, depth: int = 0, is_labelled: bool = False) -> Any:
+    """Return the value in the form in which JSON stores it: tuples become lists, and 3.0 becomes 3.
+    With `is_labelled`, tables, dates and other values of
+    `k8sedu.homework.sandbox.inside.labelled_values` are possible.
+
+    >>> plain((1, {"a": 6 / 2}))
+    [1, {'a': 3}]
+
+    Raises:
+        AnswerError: the value is not plain.
+    """
+    if is_labelled:
+        try:
+            value = labelled(value)
+        except TooManyCellsError as error:
+            raise AnswerError(str(error)) from None
+    kind = type(value)
+    if value is None or kind in (bool, int, str):
+        return value
+    if kind is float and math.isfinite(value):
+        return whole(value)
+    if depth >= DEPTH_MAX:
+        raise AnswerError(f"is nested more than {DEPTH_MAX} deep")
+    if kind in (list, tuple):
+        return [plain(item, depth=depth + 1, is_labelled=is_labelled) for item in value]
+    if kind is dict and all(type(key) is str for key in value):
+        return {
+            key: plain(item, depth=depth + 1, is_labelled=is_labelled)
+            for key, item in value.items()
+        }
+    simpler = usual(value) if kind not in (dict, float) else value
+    if simpler is not value:
+        return plain(simpler, depth=depth + 1, is_labelled=is_labelled)
+    described = "a dict whose keys are not strings" if kind is dict else f"{kind.__name__!r}"
+    raise AnswerError(
+        f"is {described}, expected numbers, strings, True, False, None, lists, or dicts with"
+        " strings as keys"
+    )
+
+
+def gave(value: Any, expected: str | Words) -> str:
+    """Return the usual message for a wrong answer, with the returned value and the expected one.
+
+    >>> gave(2, "1")
+    'gave 2, expected 1'
+    """
+    wanted = Words(expected, expected) if isinstance(expected, str) else expected
+    return Words(
+        f"gave {shown(value)}, expected {wanted.en}", f"给出 {shown(value)}，应为 {wanted.zh}"
+    ).in_()
+
+
+def told(english: str, chinese: str) -> str:
+    """Return a message in the current language.
+
+    >>> told("breaks no promise", "没有违反任何承诺")
+    'breaks no promise'
+    """
+    return Words(english, chinese).in_()
+
+
+def _items(value: list[Any] | dict[str, Any]) -> dict[Any, Any]:
+    """Return the items of a dict by key, or those of a list by position."""
+    return value if isinstance(value, dict) else dict(enumerate(value))

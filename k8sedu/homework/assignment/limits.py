@@ -1,0 +1,63 @@
+"""Time, memory and file limits that an assignment sets for student notebooks, in the metadata of
+the cell `setup`:
+
+    {"k8sedu": {"homework": "setup", "limits": {"cell_s": 60, "memory_mb": 4000}}}
+
+A notebook without that cell sets them in its own metadata: `{"k8sedu": {"limits": …}}`.
+
+Left out: a memory limit for each cell, because all cells share one process.
+"""
+
+from __future__ import annotations
+
+from collections.abc import Iterator, Mapping
+from typing import Any
+
+from k8sedu.homework.assignment.notebook import Notebook
+
+LIMITS: dict[str, dict[str, float]] = {
+    "cell_s": {"cell_s": 1},
+    "call_s": {"call_s": 1},
+    "notebook_s": {"cpu_s": 1, "wall_s": 2},
+    "memory_mb": {"memory_bytes": 1024**2},
+    "files_mb": {"files_bytes": 1024**2},
+}
+"""Limit in the notebook → the corresponding sandbox limits, each with the factor that converts the
+unit.
+"""
+MOST = 100_000
+
+
+def limits_of(notebook: Notebook) -> dict[str, float]:
+    """Return the sandbox limits that an assignment sets. All other limits keep their defaults."""
+    limits = {
+        name: round(number * factor, 3)
+        for key, number in _set_in(notebook).items()
+        if _is_valid(key, number)
+        for name, factor in LIMITS[key].items()
+    }
+    return {name: int(most) if name.endswith("bytes") else most for name, most in limits.items()}
+
+
+def faults_of_limits(notebook: Notebook) -> Iterator[str]:
+    """Yield the limits that are not valid, one sentence each."""
+    for key, number in _set_in(notebook).items():
+        if not _is_valid(key, number):
+            yield (
+                f"the assignment sets the limit {key!r} to {number!r}, expected a positive"
+                f" number for one of {', '.join(LIMITS)}"
+            )
+
+
+def _set_in(notebook: Notebook) -> Mapping[str, Any]:
+    for cell, raw in zip(notebook.cells, notebook.data["cells"], strict=True):
+        if cell.purpose == "setup":
+            limits = raw["metadata"]["k8sedu"].get("limits", {})
+            return limits if isinstance(limits, dict) else {"limits": limits}
+    own = notebook.data.get("metadata", {}).get("k8sedu", {})
+    limits = own.get("limits", {}) if isinstance(own, dict) else {}
+    return limits if isinstance(limits, dict) else {"limits": limits}
+
+
+def _is_valid(key: str, number: object) -> bool:
+    return key in LIMITS and type(number) in (int, float) and 0 < float(str(number)) <= MOST

@@ -1,0 +1,160 @@
+"""List the checks of a test that runs on proxies, without any student's code.
+
+Every student must get the same list, or an answer could remove the checks that it would fail. A
+cell with `check` is run once with `Unknown` in place of the student's names. If that is not
+possible, or if the cell has no `check`, it earns all points or none, as in nbgrader. Its visible
+and its hidden part are then one check each.
+"""
+
+from __future__ import annotations
+
+import builtins
+import io
+import random
+import re
+import sys
+from collections import Counter
+from collections.abc import Iterator, Mapping
+from contextlib import ExitStack, chdir, contextmanager, redirect_stdout, suppress
+from copy import deepcopy
+from tempfile import TemporaryDirectory
+from types import CodeType
+from typing import Any, TypeAlias
+
+from k8sedu.homework.assignment.checking import Claim, Spoken, asking
+from k8sedu.homework.assignment.judging import Judge
+from k8sedu.homework.assignment.rewriting import COMPARED
+from k8sedu.homework.assignment.scopes import Live
+from k8sedu.language import Words
+
+Key: TypeAlias = tuple[int, str, int]
+"""The line of a check, its label, and the number of times that both have occurred."""
+
+LABELS = {
+    False: Words("the tests in {}", "{} 中的测试"),
+    True: Words("the hidden tests in {}", "{} 中的隐藏测试"),
+}
+WRITES = re.compile(r"""\b(?:write\w*|to_csv|save\w*|mkdir|makedirs|unlink)\(|["'][wa]b?["']\)""")
+OPERATORS = "add sub mul truediv floordiv mod pow matmul and or"
+
+
+class Passes(Judge):
+    """Accepts a test that has reached its end. The value of any other is the reason."""
+
+    def fault(self, value: Any) -> str:
+        """Return the reason."""
+        return "" if value is True else str(value)
+
+
+class Unknown:
+    """A student's value that is not there. Using it gives another one; deciding by it fails."""
+
+    def _another(self, *_: Any, **__: Any) -> Unknown:
+        return self
+
+    def _refuse(self, *_: Any) -> Any:
+        raise TypeError("the checks depend on a student's value")
+
+    def __getattr__(self, name: str) -> Unknown:
+        return self._refuse() if name.startswith("_") else self
+
+    __call__ = __getitem__ = __setitem__ = __neg__ = _another
+    __bool__ = __len__ = __iter__ = __repr__ = __format__ = __eq__ = _refuse
+    __hash__ = None  # type: ignore[assignment]  # it must not be a key of a dict
+
+
+for _name in OPERATORS.split():
+    setattr(Unknown, f"__{_name}__", Unknown._another)
+    setattr(Unknown, f"__r{_name}__", Unknown._another)
+
+
+class _Builtins(dict[str, Any]):
+    def __missing__(self, _: str) -> Unknown:
+        return Unknown()
+
+
+def outline(
+    name: str, live: Live, namespace: Mapping[str, Any]
+) -> tuple[tuple[Claim, ...], tuple[bool, ...], tuple[tuple[str, float], ...], bool]:
+    """Return the checks of a test, whether each is hidden, its calls of `earned`, and whether it
+    earns all points or none.
+    """
+    if live.calls and not live.patched:
+        with (
+            suppress(Exception),
+            _elsewhere(live),
+        ):  # grading the instructor's solution reports real errors
+            shown, _ = _listed(live, live.drafts[-2], namespace)
+            claims, earned = _listed(live, live.drafts[-1], namespace)
+            found = (
+                _named(claim, live, f"{name} {at}") for at, claim in enumerate(claims.values())
+            )
+            return tuple(found), tuple(key not in shown for key in claims), earned, False
+    parts = (
+        Claim(
+            LABELS[is_hidden].in_().format(name),
+            Spoken(name, name, (), test=f"{name} {at}"),
+            Passes(),
+        )
+        for at, is_hidden in enumerate(live.parts)
+    )
+    return tuple(parts), live.parts, (), True
+
+
+def key_of(claim: Claim, counts: Counter[tuple[int, str]]) -> Key:
+    """Return the key of the next check in a run of a cell, and count it."""
+    counts[claim.line, claim.label] += 1
+    return claim.line, claim.label, counts[claim.line, claim.label]
+
+
+def with_own_given(namespace: Mapping[str, Any]) -> dict[str, Any]:
+    """Return the names with a copy of the student's parameters, which a test may change."""
+    return {name: deepcopy(one) if name == "given" else one for name, one in namespace.items()}
+
+
+@contextmanager
+def seeded(live: Live) -> Iterator[None]:
+    """Give a test the same random numbers for every student."""
+    state = random.getstate()
+    random.seed(live.whole.co_filename)
+    if live.uses_numpy:
+        with suppress(ImportError):
+            __import__("numpy.random")
+            sys.modules["numpy.random"].seed(random.getrandbits(32))
+    try:
+        yield
+    finally:
+        random.setstate(state)
+
+
+@contextmanager
+def _elsewhere(live: Live) -> Iterator[None]:
+    """Keep the files that a test may write out of the instructor's folder."""
+    with ExitStack() as stack:
+        if WRITES.search(live.source):
+            stack.enter_context(chdir(stack.enter_context(TemporaryDirectory(prefix="k8sedu-"))))
+        yield
+
+
+def _named(claim: Claim, live: Live, test: str) -> Claim:
+    text, name = live.calls.get(claim.line, ("", ""))
+    return claim._replace(call=Spoken(text, name or text, None if text == name else (), test=test))
+
+
+def _listed(
+    live: Live, code: CodeType, namespace: Mapping[str, Any]
+) -> tuple[dict[Key, Claim], tuple[tuple[str, float], ...]]:
+    """Run a test without making its calls, and return its checks and its calls of `earned`."""
+    idle = dict.fromkeys(("__forget__", "__seeded__", COMPARED, "eval", "exec"), Unknown())
+    names = with_own_given(namespace) | {"__builtins__": _Builtins(vars(builtins) | idle)}
+    claims: list[Claim] = []
+    with redirect_stdout(io.StringIO()), seeded(live):
+        for above in live.drafts[:-2]:
+            with suppress(Exception):
+                exec(above, names)  # the instructor's own code
+        for name in live.owned:
+            names.pop(name, None)
+        with asking(claims.append) as ledger:
+            exec(code, names)  # the instructor's own test
+    counts: Counter[tuple[int, str]] = Counter()
+    return {key_of(claim, counts): claim for claim in claims}, tuple(ledger.earned)

@@ -1,0 +1,116 @@
+"""Prepare a test cell for the grader's process. Its lines keep their numbers and their meaning."""
+
+from __future__ import annotations
+
+import ast
+import re
+from collections.abc import Collection
+from contextlib import suppress
+
+from k8sedu.homework.assignment.notebook import HIDDEN, region_lines
+from k8sedu.homework.assignment.statements import name_of, parsed, root_of
+
+RESULT = "__result__"
+COMPARED = "__compared__"
+"""The name of the value in a cell's last line, and of the function that remembers the two sides of
+an assertion.
+"""
+
+
+def visible_tree(source: str) -> ast.Module:
+    """Return the syntax tree of a test without its hidden lines."""
+    hidden = {number for lines in region_lines(source, HIDDEN) for number in lines}
+    numbered = list(enumerate(source.split("\n"), 1))
+    blank = ["" if number in hidden else line for number, line in numbered]
+    with suppress(SyntaxError):
+        return parsed("\n".join(blank))
+    # A block may consist of hidden lines only.
+    marker = re.compile(rf"#.*{HIDDEN.begin}.*")
+    passes = {number: marker.sub("pass", line) for number, line in numbered if marker.search(line)}
+    with suppress(SyntaxError):
+        return parsed("\n".join(passes.get(at, line) for at, line in enumerate(blank, 1)))
+    return ast.Module([], [])
+
+
+def is_check(node: ast.AST) -> bool:
+    """Return True for `check(label, call, …)` and `homework.check(label, call, …)`."""
+    return isinstance(node, ast.Call) and name_of(node) == "check" and len(node.args) > 1
+
+
+def rewritten(
+    tree: ast.Module, *, shared: Collection[str], owned: Collection[str], has_checks: bool
+) -> ast.Module:
+    """Return the test as it runs. `shared` are the names that it patches in the notebook, and
+    `owned` are the student's.
+    """
+    tree = _Rewriter(shared, owned, has_checks=has_checks).visit(tree)
+    last = tree.body[-1] if tree.body else None
+    # A last line such as `mean(rows)` only shows an answer, and is not meant as points.
+    if isinstance(last, ast.Expr) and not any(root_of(one) in owned for one in ast.walk(last)):
+        result = ast.Assign([ast.Name(RESULT, ast.Store())], last.value)
+        tree.body[-1] = ast.copy_location(result, last)
+    return ast.fix_missing_locations(tree)
+
+
+def _call(name: str, place: ast.AST, *arguments: ast.expr | str | int) -> ast.expr:
+    values = [one if isinstance(one, ast.expr) else ast.Constant(one) for one in arguments]
+    return ast.copy_location(ast.Call(ast.Name(name, ast.Load()), values, []), place)
+
+
+def _line(name: str, place: ast.AST, *arguments: str) -> ast.stmt:
+    return ast.copy_location(ast.Expr(_call(name, place, *arguments)), place)
+
+
+class _Rewriter(ast.NodeTransformer):
+    """Rewrites the statements that must report to the grader."""
+
+    def __init__(self, shared: Collection[str], owned: Collection[str], *, has_checks: bool):
+        self.shared = shared
+        self.owned = owned
+        self.has_checks = has_checks
+
+    def visit_Await(self, node: ast.Await) -> ast.AST:
+        """Remove `await`. The sandbox awaits a student's coroutines itself."""
+        found: ast.AST = self.visit(node.value)
+        return found
+
+    def visit_Assert(self, node: ast.Assert) -> ast.AST:
+        """Remember both sides of `==`, so that the feedback can show them."""
+        self.generic_visit(node)
+        test = node.test
+        if isinstance(test, ast.Compare) and [type(sign) for sign in test.ops] == [ast.Eq]:
+            test.left = _call(COMPARED, test, test.left, 0)
+            test.comparators = [_call(COMPARED, test, test.comparators[0], 1)]
+        return node
+
+    def visit_Delete(self, node: ast.Delete) -> list[ast.stmt]:
+        """Delete the student's names in the sandbox."""
+        return [
+            _line("__forget__", node, target.id)
+            if isinstance(target, ast.Name) and target.id in self.shared
+            else ast.copy_location(ast.Delete([target]), node)
+            for target in node.targets
+        ]
+
+    def visit_Expr(self, node: ast.Expr) -> list[ast.AST]:
+        """Let `random.seed(1)` apply to the student's code, too."""
+        is_seed = name_of(node.value) == "seed"
+        return [self.generic_visit(node), *[_line("__seeded__", node)] * is_seed]
+
+    def visit_ClassDef(self, node: ast.ClassDef) -> ast.AST | list[ast.stmt]:
+        """Define a subclass of a student's class in the sandbox, where its parent is."""
+        if not any(root_of(parent) in self.owned for parent in node.bases):
+            return self.generic_visit(node)
+        fetch = ast.Assign([ast.Name(node.name, ast.Store())], _call("eval", node, node.name))
+        return [_line("exec", node, ast.unparse(node)), ast.copy_location(fetch, node)]
+
+    def visit_Call(self, node: ast.Call) -> ast.AST:
+        """Give `check` its line, and a lambda, so that a call that fails costs only this check."""
+        self.generic_visit(node)
+        if self.has_checks and is_check(node):
+            if not isinstance(node.args[1], ast.Lambda):
+                nothing = ast.arguments([], [], None, [], [], None, [])
+                node.args[1] = ast.copy_location(ast.Lambda(nothing, node.args[1]), node)
+            others = [keyword for keyword in node.keywords if keyword.arg != "line"]
+            node.keywords = [*others, ast.keyword("line", ast.Constant(node.lineno))]
+        return node

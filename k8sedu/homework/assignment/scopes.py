@@ -1,0 +1,358 @@
+"""Decide which names of a test are the instructor's, and which are the student's.
+
+In Jupyter, tests and answers share all names. Here a test runs in the grader, so that a student
+cannot replace `assert_equal`, a helper function or a tolerance. The instructor's notebook decides:
+
+- Imports, functions and data from cells that are not answers are the grader's own. It runs these
+  statements itself, as far as the tests need them.
+- Everything that an answer binds or changes is the student's, and so is all that is computed from
+  it. Classes, plots and random data are the student's, too, because both sides need the same ones.
+- A name that a test binds stays in the grader, unless it patches something that the answers use.
+"""
+
+from __future__ import annotations
+
+import ast
+import builtins
+import re
+from collections.abc import Iterable, Iterator, Mapping, Sequence
+from types import CodeType
+from typing import NamedTuple
+
+from k8sedu.homework.answers.as_python import IMPORTS_CHECKS
+from k8sedu.homework.assignment.notebook import HIDDEN, Cell, inside_region
+from k8sedu.homework.assignment.rewriting import is_check, rewritten, visible_tree
+from k8sedu.homework.assignment.statements import (
+    Statement,
+    name_of,
+    parsed,
+    root_of,
+    statement,
+    statements,
+)
+
+FILE = re.compile(r"(?:\w[\w. -]*/)*\w[\w. -]*\.[A-Za-z]\w{0,7}")
+"""Matches the path of a file below the notebook's folder."""
+PLOTTING = frozenset({"matplotlib", "pylab", "seaborn", "mpl_toolkits"})
+VARYING = re.compile(
+    r"\bawait\b|\brandom\.(?!(?:Random|RandomState|default_rng)\([^)])|\b(?:rand[nia-z]*|sample|shuffle"
+    r"|choices?|rvs|input|now|today|time|perf_counter|train_test_split|make_[a-z]+s)\("
+)
+"""Matches code whose result may differ between the grader and the sandbox."""
+LOADS_CODE = re.compile(r"\b(?:pickle|joblib|dill|shelve|marshal|runpy|torch\.load|\w+_pickle)\b")
+USES_FILES = re.compile(r"\b(?:open|load\w*|read\w*|exists|is_?file|Path|genfromtxt|imread|stat)\(")
+WRITTEN = re.compile(r"\s*%%(?:write)?file\s+(?:-\w\s+)?(\w+)\.py")
+BUILTIN = frozenset(dir(builtins))
+
+
+class Step(NamedTuple):
+    """A statement of the instructor's between two tests. Without code, its names become the
+    student's.
+    """
+
+    code: CodeType | None
+    names: frozenset[str]
+    source: str = ""
+    is_import: bool = False
+
+
+class Live(NamedTuple):
+    """A test cell that runs on proxies of the student's objects."""
+
+    source: str
+    visible: CodeType
+    whole: CodeType
+    parts: tuple[bool, ...]
+    """False if the cell has visible tests, and True if it has hidden ones."""
+    steps: tuple[Step, ...]
+    answers: tuple[str, ...]
+    """The names in the test that an answer binds, or that no cell binds."""
+    owned: frozenset[str]
+    """The student's names at this place of the notebook."""
+    shared: frozenset[str]
+    """The names that the test binds or deletes for the student's code."""
+    hiding: frozenset[str]
+    """The builtins that the notebook hides with names of its own."""
+    lent: frozenset[str]
+    """The names from the visible part that later cells may use."""
+    definitions: tuple[tuple[str, str], ...]
+    """The name and the source of each import and function in the visible part."""
+    patched: tuple[tuple[str, str], ...]
+    """The module and the name of each attribute that the test may replace."""
+    modules: frozenset[str]
+    """The modules that the test imports from the sandbox."""
+    files: frozenset[str]
+    inputs: frozenset[str]
+    """The files that both the test and the answers name."""
+    calls: Mapping[int, tuple[str, str]]
+    """Line of a `check` → the text of its call, and the student's name with which it begins."""
+    uses_numpy: bool
+    loads_code: bool
+    varying: frozenset[str]
+    """The data and helpers that come from the sandbox, although no answer binds them."""
+    drafts: tuple[CodeType, ...]
+    """What lists the cell's checks without a student: the code above, the visible part, and all."""
+
+
+def lives(cells: Sequence[Cell], known: frozenset[str]) -> Iterator[tuple[Cell, Live]]:
+    """Yield each test of a notebook. `known` are the names that the cell `setup` provides.
+
+    Raises:
+        SyntaxError: a test is not valid Python.
+    """
+    walk = _Walk([cell for cell in cells if cell.kind == "code"], known)
+    for cell, lines in walk.cells:
+        if cell.is_test:
+            yield cell, walk.test(cell, lines)
+        elif not walk.is_prepared(cell):
+            for line in lines:
+                walk.visit(line, is_answer=cell.solution)
+
+
+def _union(sets: Iterable[Iterable[str]]) -> frozenset[str]:
+    return frozenset[str]().union(*sets)
+
+
+def _compiled(node: ast.stmt | ast.Module, name: str, *, optimize: int = 0) -> CodeType:
+    tree = node if isinstance(node, ast.Module) else ast.Module([node], [])
+    return compile(tree, f"<test {name}>", "exec", dont_inherit=True, optimize=optimize)
+
+
+class _Walk:
+    """Walks through the instructor's notebook from top to bottom."""
+
+    def __init__(self, cells: Sequence[Cell], known: frozenset[str]) -> None:
+        self.cells = [(cell, statements(cell.source)) for cell in cells]
+        self._order = list(cells)
+        self._known = known
+        self._code = [line for cell, lines in self.cells if not cell.is_test for line in lines]
+        self._tests = [line for cell, lines in self.cells if cell.is_test for line in lines]
+        self._text = "\n".join(cell.source for cell in cells)
+        self._modules = dict(_modules(line.node for line in (*self._code, *self._tests)))
+        written = (WRITTEN.match(cell.source) for cell in cells)
+        self._remote = PLOTTING | {match[1] for match in written if match}
+        self._answered = _union(
+            line.binds for cell, lines in self.cells if cell.solution for line in lines
+        )
+        self._mutable = _union(line.changes for line in self._code if line.is_definition)
+        self._fixed = _fixed((*self._code, *self._tests)) | {*self._modules, *known, "given"}
+        self._mutable -= self._fixed
+        self._needed = self._closure(_union(line.reads for line in self._tests))
+        self._owned: set[str] = set()
+        self._tested: set[str] = set()
+        self._varying: set[str] = set()
+        self._uses: dict[str, frozenset[str]] = {}
+        """Name of a function of the grader's → the names that it reads."""
+        self._steps: list[Step] = []
+        self._above: list[CodeType] = []
+
+    def is_prepared(self, cell: Cell) -> bool:
+        """Return True if `Assignment.namespace` has run this cell."""
+        return cell in prepared_cells(self._order)
+
+    def _closure(self, names: frozenset[str]) -> frozenset[str]:
+        """Return these names, and those that their statements need."""
+        while True:
+            own = (line for line in self._code if (line.binds | self._changes(line)) & names)
+            more = names | _union(line.reads for line in own)
+            if more == names:
+                return names
+            names = more
+
+    def _changes(self, line: Statement) -> frozenset[str]:
+        return frozenset() if line.is_definition else line.changes - self._fixed
+
+    def _reads(self, line: Statement) -> frozenset[str]:
+        """Return the names that a statement reads, with those of the functions that it calls."""
+        names = line.reads
+        while (more := names | _union(self._uses.get(name, ()) for name in sorted(names))) != names:
+            names = more
+        return names
+
+    def visit(self, line: Statement, *, is_answer: bool) -> None:
+        """Give the names of a statement outside the tests to the grader or to the student."""
+        names = line.binds | self._changes(line)
+        source = ast.unparse(line.node)
+        varies = not line.is_definition and VARYING.search(source) is not None
+        if line.is_import:
+            is_own = self._remote.isdisjoint(re.findall(r"^\w+ (\w+)", source))
+        elif isinstance(line.node, ast.ClassDef):
+            is_own = not is_answer and "TestCase" in source
+        elif line.is_definition:
+            is_own = not is_answer and not line.changes & self._mutable
+        else:
+            is_free = self._reads(line).isdisjoint(self._owned | self._tested)
+            is_own = is_free and not (is_answer or varies or names & self._mutable)
+        is_helper = isinstance(line.node, ast.FunctionDef) or bool(line.reads & self._varying)
+        self._tested -= names
+        self._varying -= names
+        if not is_own:
+            self._owned |= names
+            self._varying |= names if (varies or is_helper) and not is_answer else set()
+            self._steps.append(Step(None, names))
+            return
+        self._owned -= line.binds
+        self._uses |= dict.fromkeys(sorted(line.binds), line.inner)
+        if line.is_definition and VARYING.search(source):
+            self._uses[min(line.binds)] |= {""}
+            self._owned.add("")  # so that what it returns counts as the student's
+        if names & self._needed or source.endswith("import *"):
+            code = _compiled(line.node, "helpers")
+            self._steps.append(Step(code, names, source, line.is_import))
+            self._above.append(code)
+
+    def test(self, cell: Cell, lines: Sequence[Statement]) -> Live:
+        """Return a test cell, with the steps since the last one."""
+        source = cell.source
+        name = cell.grade_id
+        shown = [statement(node) for node in visible_tree(source).body]
+        binds = _union(line.binds | (line.changes & line.inner) for line in lines)
+        reads = _union(self._reads(line) for line in lines)
+        owned = frozenset(self._owned) - {""}
+        shared = self._shared(binds)
+        has_checks = IMPORTS_CHECKS.search(self._text) is not None
+        trees = [
+            rewritten(tree, shared=shared | owned, owned=owned, has_checks=has_checks)
+            for tree in (visible_tree(source), parsed(source))
+        ]
+        is_hidden = len(shown) < len(lines) or ast.dump(trees[0]) != ast.dump(trees[1])
+        hidden_words = frozenset(re.findall(r"\w+", inside_region(source, HIDDEN)))
+        needed = _union(line.reads for line in self._code)
+        data = _union(line.binds for line in shown if not (line.is_definition or line.is_import))
+        files = frozenset(_files(lines)) if USES_FILES.search(source) or "to_" in source else ()
+        live = Live(
+            source=source,
+            visible=_compiled(trees[0], name),
+            whole=_compiled(trees[1], name),
+            parts=(False,) * any(map(_may_test, shown)) + (True,) * is_hidden,
+            steps=tuple(self._steps),
+            answers=tuple(sorted(self._answers(reads, binds))),
+            owned=owned,
+            shared=shared,
+            hiding=BUILTIN & owned,
+            lent=data - shared - (hidden_words - needed),
+            definitions=tuple(_definitions(shown, owned)),
+            patched=tuple(dict.fromkeys(_patched(lines, self._modules))),
+            modules=self._remote,
+            files=frozenset(files),
+            inputs=frozenset(files) & frozenset(_files(self._code)),
+            calls=dict(_calls(lines, owned)) if has_checks else {},
+            uses_numpy="numpy" in self._text and "random" in self._text,
+            loads_code=LOADS_CODE.search(source) is not None,
+            varying=reads & self._varying - binds,
+            drafts=(*self._above, *(_compiled(tree, name, optimize=1) for tree in trees)),
+        )
+        # The next test may need an import from a hidden part, also in the run without these parts.
+        self._steps = [
+            Step(_compiled(line.node, name), frozenset(), is_import=True)
+            for line in lines[: len(lines) * is_hidden]
+            if line.is_import and line.binds.isdisjoint(shared)
+        ]
+        self._tested |= binds - shared - self._modules.keys()
+        self._owned -= binds - shared
+        self._above += [
+            _compiled(line.node, name) for line in lines if line.is_definition or line.is_import
+        ]
+        return live
+
+    def _shared(self, binds: frozenset[str]) -> frozenset[str]:
+        """Return the names with which a test patches the notebook: globals that the functions of
+        the notebook use, these functions themselves, and builtins.
+        """
+        used = _union(line.inner for line in self._code)
+        defined = _union(line.binds for line in self._code if line.is_definition)
+        imported = _union(line.binds for line in self._tests if line.is_import)
+        return binds & (used | defined | BUILTIN) - (imported & BUILTIN)
+
+    def _answers(self, reads: frozenset[str], binds: frozenset[str]) -> frozenset[str]:
+        bound = _union(line.binds | line.changes for line in (*self._code, *self._tests))
+        is_open = "import *" in self._text or "%pylab" in self._text or "%run" in self._text
+        unbound = frozenset() if is_open else reads - bound - BUILTIN - self._known
+        answered = (reads & self._answered) - self._tested - self._modules.keys()
+        return (answered - (binds - self._owned)) | unbound - {"", "display", "get_ipython"}
+
+
+def prepared_cells(cells: Sequence[Cell]) -> list[Cell]:
+    """Return the cells that generate a student's parameters: `setup`, and the fixed ones above."""
+    last = max(
+        (at for at, cell in enumerate(cells) if cell.purpose in ("seed", "setup")), default=-1
+    )
+    return [cell for cell in cells[: last + 1] if cell.is_trusted]
+
+
+def _fixed(lines: Sequence[Statement]) -> frozenset[str]:
+    """Return the names of imports, functions and constants, which no call can change."""
+
+    def is_fixed(line: Statement) -> bool:
+        is_constant = isinstance(getattr(line.node, "value", None), ast.Constant)
+        return line.is_import or isinstance(line.node, ast.FunctionDef) or is_constant
+
+    declared = (node.names for node in _nodes(lines) if isinstance(node, ast.Global))
+    others = _union(line.binds for line in lines if not is_fixed(line)) | _union(declared)
+    return _union(line.binds for line in lines if is_fixed(line)) - others
+
+
+def _may_test(line: Statement) -> bool:
+    """Return False for a statement that only prepares tests, or describes them."""
+    node = line.node
+    value = node.value if isinstance(node, ast.Expr) else None
+    is_idle = isinstance(value, ast.Constant) or isinstance(node, ast.Pass)
+    is_idle = is_idle or (isinstance(node, ast.Assign) and not line.reads)
+    is_remark = value is not None and name_of(value) in ("print", "earned") and len(line.reads) < 2
+    return not (is_idle or is_remark or line.is_import or line.is_definition)
+
+
+def _nodes(lines: Iterable[Statement]) -> Iterator[ast.AST]:
+    return (node for line in lines for node in ast.walk(line.node))
+
+
+def _modules(nodes: Iterable[ast.stmt]) -> Iterator[tuple[str, str]]:
+    """Yield each name that `import` binds, with its module."""
+    for node in (inner for outer in nodes for inner in ast.walk(outer)):
+        for alias in node.names if isinstance(node, ast.Import) else ():
+            top = alias.name.partition(".")[0]
+            yield (alias.asname, alias.name) if alias.asname else (top, top)
+
+
+def _files(lines: Iterable[Statement]) -> Iterator[str]:
+    texts = (node.value for node in _nodes(lines) if isinstance(node, ast.Constant))
+    paths = (text.removeprefix("./") for text in texts if isinstance(text, str) and len(text) < 200)
+    return filter(FILE.fullmatch, paths)
+
+
+def _definitions(lines: Iterable[Statement], owned: frozenset[str]) -> Iterator[tuple[str, str]]:
+    for line in lines:
+        for name in sorted(line.binds - owned) if line.is_definition or line.is_import else ():
+            yield name, ast.unparse(line.node)
+
+
+def _patched(lines: Iterable[Statement], modules: Mapping[str, str]) -> Iterator[tuple[str, str]]:
+    """Yield the attributes of modules in `np.sum = None`, `patch(…)` and `patch.object(…)`."""
+    for node in _nodes(lines):
+        arguments = node.args if isinstance(node, ast.Call) else []
+        texts = [one.value for one in arguments if isinstance(one, ast.Constant)]
+        path = ""
+        if isinstance(node, ast.Attribute) and not isinstance(node.ctx, ast.Load):
+            path = ast.unparse(node)
+        elif isinstance(node, ast.Call) and texts and name_of(node) in ("object", "setattr"):
+            path = f"{ast.unparse(node.args[0])}.{texts[0]!s}"
+        first, _, rest = path.partition(".")
+        path = f"{modules[first]}.{rest}" if first in modules else ""
+        if texts and name_of(node) == "patch":
+            path = str(texts[0])
+        module, _, name = path.rpartition(".")
+        is_local = module == "__main__" or path in ("sys.stdout", "sys.stderr")
+        if module and not is_local and module.partition(".")[0] not in PLOTTING:
+            yield module, name
+
+
+def _calls(
+    lines: Iterable[Statement], owned: frozenset[str]
+) -> Iterator[tuple[int, tuple[str, str]]]:
+    for node in _nodes(lines):
+        if isinstance(node, ast.Call) and is_check(node):
+            call = first = getattr(node.args[1], "body", node.args[1])
+            while isinstance(first, ast.Call | ast.Attribute | ast.Subscript):
+                first = first.func if isinstance(first, ast.Call) else first.value
+            name = root_of(first)
+            yield node.lineno, (ast.unparse(call), name if name in owned else "")

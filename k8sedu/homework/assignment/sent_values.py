@@ -1,0 +1,72 @@
+"""Send arguments and parameters to the sandbox, so that a function receives the same types there as
+in a student's notebook: a DataFrame, an array, a date or a tuple.
+
+These values are the instructor's own, and only the sandbox unpacks them. So a pickle is safe in
+this direction. The values that the sandbox returns are never pickles
+(`k8sedu.homework.sandbox.inside.labelled_values`).
+
+>>> sent([1, 2.0, "a"]), sent((1, 2))
+([1, 2.0, 'a'], (1, 2))
+>>> type(sent((1, 2))) is Packed
+True
+"""
+
+from __future__ import annotations
+
+import math
+import pickle
+from binascii import b2a_base64
+from typing import Any
+
+from k8sedu.homework.assignment.judging import plain
+from k8sedu.homework.assignment.shown_values import SHOWN_MAX
+
+OWN = (b"k8sedu", b"__main__")
+"""Classes from these modules do not exist in the sandbox. Their objects are sent as plain
+values.
+"""
+HEAVY = ("numpy", "pandas")
+
+
+class Packed(dict[str, Any]):
+    """A value that JSON cannot represent, as a pickle in base64. `repr` shows the value itself."""
+
+    def __init__(self, value: Any, data: bytes) -> None:
+        needs = [name for name in HEAVY if name.encode() in data]
+        super().__init__({"$pickle": b2a_base64(data, newline=False).decode(), "needs": needs})
+        self.text = repr(value)
+        if "\n" in self.text or len(self.text) > SHOWN_MAX:
+            self.text = f"{type(value).__name__}(…)"
+
+    def __repr__(self) -> str:
+        return self.text
+
+
+def sent(value: Any) -> Any:
+    """Return a value in a form that JSON can represent, from which the sandbox can restore an equal
+    one.
+
+    Raises:
+        AnswerError: the value cannot be sent.
+    """
+    if _is_json(value):
+        return value
+    try:
+        packed = Packed(value, data := pickle.dumps(value))
+    except (pickle.PicklingError, TypeError, AttributeError, RecursionError):
+        return plain(value)  # a class that only the assignment defines, or a function
+    if any(name in data for name in OWN):
+        return plain(value)
+    if not packed["needs"]:
+        plain(value, is_labelled=True)  # rejects values such as object()
+    return packed
+
+
+def _is_json(value: Any) -> bool:
+    """Return True if JSON keeps the value and all its types."""
+    kind = type(value)
+    if kind is list:
+        return all(map(_is_json, value))
+    if kind is dict:
+        return all(type(key) is str for key in value) and all(map(_is_json, value.values()))
+    return value is None or kind in (bool, int, str) or (kind is float and math.isfinite(value))

@@ -1,0 +1,104 @@
+"""Show values in messages: as in Python, shortened, and tables by their size and columns.
+
+>>> shown([1, "a", None]), shown({"$float": "nan"}), shown({"$ratio": [1, 3]})
+('[1, "a", None]', 'nan', '1/3')
+"""
+
+from __future__ import annotations
+
+import json
+import re
+from collections.abc import Callable
+from typing import Any
+
+from k8sedu.homework.sandbox.inside.labelled_values import kind_of
+from k8sedu.language import Words
+
+SHOWN_MAX = 120
+
+_MARK = "\ue000"
+"""Prefix for a dict key that is not a string, so that {1: "a"} is not shown as {"1": "a"}. JSON
+itself has only string keys.
+"""
+_OTHER_KEY = re.compile(rf'"{_MARK}(?:[^"\\]|\\.)*"')
+_CONSTANTS = {"true": "True", "false": "False", "null": "None", "NaN": "nan", "Infinity": "inf"}
+_STRING_OR_CONSTANT = re.compile(rf'"(?:[^"\\]|\\.)*"|{"|".join(_CONSTANTS)}')
+
+
+class _Bare(str):
+    """A text that is shown without quotation marks if it is the whole value."""
+
+    __slots__ = ()
+
+
+def shown(value: Any) -> str:
+    """Return the text that represents a value in a message, shortened if it is long."""
+    text = in_full(value)
+    return text if len(text) <= SHOWN_MAX else f"{text[: SHOWN_MAX - 1]}…"
+
+
+def in_full(value: Any) -> str:
+    """Return the whole value as text. If that fails, for example because a student has forged a
+    labeled value, name only its type.
+    """
+    try:
+        readable = _readable(value)
+        if isinstance(readable, _Bare):
+            return str(readable)
+        text = json.dumps(readable, ensure_ascii=False, sort_keys=True)
+        text = _STRING_OR_CONSTANT.sub(lambda found: _CONSTANTS.get(found[0], found[0]), text)
+        return _OTHER_KEY.sub(lambda key: json.loads(key[0])[1:], text) if _MARK in text else text
+    except Exception:
+        return f"a {type(value).__name__}"
+
+
+as_json = in_full
+"""The name of `in_full` in earlier releases."""
+
+
+def _readable(value: Any) -> Any:
+    if type(value) is list:
+        return [_readable(item) for item in value]
+    if type(value) is not dict:
+        return value
+    kind = kind_of(value)
+    return (
+        _READABLE[kind](value[f"${kind}"])
+        if kind
+        else {key: _readable(item) for key, item in value.items()}
+    )
+
+
+def _series(content: dict[str, Any]) -> Any:
+    values = [_readable(item) for item in content["values"]]
+    labels = content["labels"]
+    if labels is None:
+        return values
+    return {in_full(label).strip('"'): item for label, item in zip(labels, values, strict=True)}
+
+
+def _table(content: dict[str, Any]) -> str:
+    count = len(content["values"][0]) if content["values"] else 0
+    columns = ", ".join(in_full(column).strip('"') for column in content["columns"])
+    return _Bare(
+        Words(
+            f"a table with {count} rows and the columns {columns}",
+            f"{count} 行、列为 {columns} 的表格",
+        ).in_()
+    )
+
+
+_READABLE: dict[str, Callable[[Any], Any]] = {
+    "float": float,
+    "ratio": lambda pair: _Bare(f"{pair[0]}/{pair[1]}"),
+    "complex": lambda pair: _Bare(str(complex(*pair)).strip("()")),
+    "time": lambda text: _Bare(str(text).removesuffix("T00:00:00").replace("T", " ")),
+    "duration": lambda seconds: _Bare(f"{seconds:g} s"),
+    "text": _Bare,
+    "dict": lambda pairs: {
+        key if type(key) is str else f"{_MARK}{in_full(key)}": _readable(item)
+        for key, item in pairs
+    },
+    "series": _series,
+    "table": _table,
+}

@@ -1,0 +1,383 @@
+"""Judges for controllers that a student has written: short stories and a search look for a run in
+which the cluster ends with the wrong objects.
+
+The student's code never runs here. The sandbox calls the student's function in every situation that
+can occur, and returns a table of the resulting actions
+(`k8sedu.kube.controllers.custom.every_call`). The judges run a controller that follows this table.
+
+>>> idle = {"calls": {}, "asks": [], "steps": []}
+>>> pods(shops("tea", "book", size=2), "new").fault(idle)
+'ends with no Pods after `kubectl apply -f tea.yaml`, expected the Pods tea-0, tea-1'
+
+Source: `k8sedu.kube.sim.custom`.
+"""
+
+from __future__ import annotations
+
+import json
+import re
+from collections.abc import Callable, Mapping, Sequence
+from typing import Any, NamedTuple
+
+from k8sedu.errors import K8sEduError
+from k8sedu.homework.assignment.judging import Judge, shown, told
+from k8sedu.homework.judges.remembered import remembered
+from k8sedu.kube import views
+from k8sedu.kube.api.yaml.form import to_text
+from k8sedu.kube.controllers.custom.controller import Controller, Reconcile
+from k8sedu.kube.controllers.custom.known_calls import KnownCalls
+from k8sedu.kube.sim import LiveCluster, find_violation
+from k8sedu.kube.sim.custom.search.runs import Outcome, parsed, run
+from k8sedu.kube.sim.custom.search.users import HABITS
+from k8sedu.kube.sim.settings import Settings
+from k8sedu.language import Words
+from k8sedu.trace import Trace
+
+Document = dict[str, Any]
+SIZES = (2, 3)
+"""The possible sizes of a shop."""
+GAP_S, FILM_S = 4, 6
+"""Seconds between two commands, and after the last one in a film."""
+WRITES = 4
+"""In the story `deleted early`, a person deletes a new shop immediately before one of the
+controller's writes: before the first one, the second one, and so on up to this number.
+"""
+DEFINITION = """\
+apiVersion: apiextensions.k8s.io/v1
+kind: CustomResourceDefinition
+metadata:
+  name: shops.example.com
+spec:
+  group: example.com
+  names:
+    kind: Shop
+    plural: shops
+  scope: Namespaced
+  versions:
+  - name: v1
+    served: true
+    storage: true
+    schema:
+      openAPIV3Schema:
+        type: object
+        properties:
+          spec:
+            type: object
+            properties:
+              size:
+                type: integer
+                minimum: 2
+                maximum: 3
+---
+apiVersion: apiextensions.k8s.io/v1
+kind: CustomResourceDefinition
+metadata:
+  name: buckets.example.com
+spec:
+  group: example.com
+  names:
+    kind: Bucket
+    plural: buckets
+  scope: Cluster
+  versions:
+  - name: v1
+    served: true
+    storage: true
+    schema:
+      openAPIV3Schema:
+        type: object
+"""
+"""The CustomResourceDefinitions for Shop, and for Bucket, which stores a shop's data."""
+NAME = "shop-controller"
+NAMES = {"Pod": "{shop}-{number}", "Bucket": "{shop}"}
+"""Kind → the names of the objects that a shop needs. If the name contains `{number}`, the number of
+objects is the shop's size.
+"""
+
+
+def names_of(names: str, shop: Document) -> list[str]:
+    """Return the names of the objects that a shop needs.
+
+    >>> names_of("{shop}-{number}", {"metadata": {"name": "tea"}, "spec": {"size": 2}})
+    ['tea-0', 'tea-1']
+    """
+    numbers = range(shop["spec"]["size"] if "{number}" in names else 1)
+    return [names.format(shop=shop["metadata"]["name"], number=number) for number in numbers]
+
+
+def _promise(kind: str, names: str) -> Callable[[Document, Any], bool]:
+    """Return a function that checks whether a shop has exactly its own objects. The function's
+    docstring states this promise in words.
+    """
+
+    def has_its_objects(shop: Document, api: Any) -> bool:
+        expected = names_of(names, shop)
+        owned = [found["metadata"]["name"] for found in api.list(kind, owner=shop)]
+        return set(owned) <= set(expected) and all(api.get(kind, name) for name in expected)
+
+    has_its_objects.__doc__ = told(
+        f"Each shop owns the expected {kind}s and no others.", f"每个商店恰好拥有应有的 {kind}。"
+    )
+    return has_its_objects
+
+
+def shops(first: str, second: str, *, size: int) -> list[Document]:
+    """Return both shops in every possible size, beginning with `size`."""
+    return [
+        _shop(name, each) for each in sorted(SIZES, key=size.__ne__) for name in (first, second)
+    ]
+
+
+def _shop(name: str, size: int) -> Document:
+    named = {"apiVersion": "example.com/v1", "kind": "Shop", "metadata": {"name": name}}
+    return {**named, "spec": {"size": size}}
+
+
+def pods(given: Sequence[Document], story: str, *, names: str = "") -> Judge:
+    """Return a judge that checks whether all shops have their Pods at the end of a story, and no
+    other Pods exist.
+    """
+    return Story(_case("Pod", given, names), given, story)
+
+
+def data(given: Sequence[Document], story: str, *, finalizer: str = "", names: str = "") -> Judge:
+    """Return a judge that checks whether all shops have their buckets at the end of a story, and no
+    other buckets exist. If `finalizer` is given, the judge also checks that each shop has this
+    finalizer.
+    """
+    return Story(_case("Bucket", given, names, finalizer), given, story)
+
+
+def never_breaks(kind: str, given: Sequence[Document], *, names: str = "") -> Judge:
+    """Return a judge that searches for a run in which a controller for this kind of object fails,
+    as `kube.find_violation` does.
+    """
+    return Search(_case(kind, given, names))
+
+
+def search(reconcile: Reconcile, kind: str, *, names: str = "") -> Any:
+    """Search for runs in which a student's own function fails, as `never_breaks` does, and return
+    the shortest one as a film. Call this in a student's notebook; in the sandbox, it does nothing.
+    """
+    case = _case(kind, shops("web", "blog", size=SIZES[0]), names)
+    return views.play(case.mistake_of(reconcile))
+
+
+class Case(NamedTuple):
+    """A task for a controller: two shops, and the objects that each shop needs."""
+
+    kind: str
+    """The kind of object that the controller creates for a shop."""
+    names: str
+    files: tuple[tuple[str, str], ...]
+    """The manifests of two shops."""
+    finalizer: str = ""
+    """The finalizer that each shop should have; "" if finalizers do not matter."""
+
+    def controller(self, reconcile: Reconcile) -> Controller:
+        """Return a controller that calls this function to reconcile each shop."""
+        return Controller(reconcile, DEFINITION, watches=(self.kind,), name=NAME)
+
+    def mistake_of(self, reconcile: Reconcile) -> Trace | None:
+        """Return the shortest run in which this function fails, or None if no such run is found."""
+        return find_violation(
+            controller=self.controller(reconcile),
+            promises=[_promise(self.kind, self.names)],
+            without=HABITS,  # a table of calls knows only the given shops and their own objects
+            manifest="---\n".join(text for _, text in self.files),
+        )
+
+
+def _case(kind: str, given: Sequence[Document], names: str, finalizer: str = "") -> Case:
+    files = tuple((f"{shop['metadata']['name']}.yaml", to_text(shop)) for shop in given[:2])
+    return Case(kind, names or NAMES[kind], files, finalizer)
+
+
+# -- stories ---------------------------------------------------------------------------------------
+
+
+def _lines(*commands: str, fault: str = "") -> tuple[str, ...]:
+    planned = (f"at {1 + GAP_S * place}s {command}" for place, command in enumerate(commands))
+    return (*((f"at 0s {fault}",) if fault else ()), *planned)
+
+
+def _resized(name: str, given: Sequence[Document]) -> list[str]:
+    """Return the commands that change the size of a shop, and then restore the original size."""
+    sizes = [shop["spec"]["size"] for shop in given if shop["metadata"]["name"] == name]
+    return [
+        f"patch shop {name} --type=merge -p '{json.dumps({'spec': {'size': size}})}'"
+        for size in reversed(sizes)
+    ]
+
+
+STORIES: Mapping[str, Any] = {
+    "new": lambda one, _two, _given: [_lines(f"apply {one}.yaml")],
+    "resized": lambda one, _two, given: [
+        _lines(f"apply {one}.yaml", *_resized(one, given)[:number]) for number in (1, 2)
+    ],
+    "two shops": lambda one, two, _given: [
+        _lines(f"apply {one}.yaml", f"apply {two}.yaml", *more)
+        for more in ((), (f"delete shop {one}",))
+    ],
+    "deleted": lambda one, _two, _given: [
+        _lines(f"apply {one}.yaml", *more) for more in ((), (f"delete shop {one}",))
+    ],
+    "deleted early": lambda one, _two, _given: [
+        _lines(f"apply {one}.yaml"),
+        *(
+            _lines(f"apply {one}.yaml", fault=f"before write {count} of {NAME}: delete shop {one}")
+            for count in range(1, WRITES + 1)
+        ),
+    ],
+}
+"""Name of a story → function that returns its runs, given the names of two shops and their
+manifests.
+"""
+
+
+class Story(Judge):
+    """Runs a controller while people create, change and delete shops, and checks which objects
+    exist at the end.
+    """
+
+    draws_right_answers = False
+
+    def __init__(self, case: Case, given: Sequence[Document], story: str) -> None:
+        one, two = (shop["metadata"]["name"] for shop in given[:2])
+        self.case, self.runs = case, tuple(STORIES[story](one, two, given))
+
+    def fault(self, value: Any) -> str:
+        """Name the first run that ends with the wrong objects."""
+        table = table_in(value)
+        return _no_table(value) if table is None else _first_mistake(table, self.case, self.runs)[0]
+
+    def picture(self, value: Any) -> str:
+        """Return the run that `fault` describes as a film."""
+        table = table_in(value)
+        number = -1 if table is None else _first_mistake(table, self.case, self.runs)[1]
+        return "" if table is None or number < 0 else _filmed(table, self.case, self.runs[number])
+
+
+def table_in(value: Any) -> str | None:
+    """Return a controller's table of actions as a string, or None if the value is not such a
+    table.
+    """
+    is_table = type(value) is dict and set(value) == {"calls", "asks", "steps"}
+    return json.dumps(value, sort_keys=True) if is_table else None
+
+
+def _no_table(value: Any) -> str:
+    english = f"is {shown(value)}, expected what every_call returns"
+    return told(english, f"是 {shown(value)}，应为 every_call 返回的内容")
+
+
+@remembered(tuple)
+def _first_mistake(table: str, case: Case, runs: tuple[tuple[str, ...], ...]) -> tuple[str, int]:
+    """Return the first mistake, and the number of the run that shows it; an empty string and -1 if
+    there is none.
+    """
+    for number, lines in enumerate(runs):
+        outcome = run(case.controller(KnownCalls(json.loads(table))), lines, dict(case.files))
+        if text := _mistake_in(outcome, case):
+            return text, number
+    return "", -1
+
+
+def _mistake_in(outcome: Outcome, case: Case) -> str:
+    """Return a message about objects that are missing or left over at the end of a run."""
+    when = _last_event(outcome)
+    own = [found.document() for found in outcome.objects if found.KIND == "Shop"]
+    for shop in own:
+        name, metadata = shop["metadata"]["name"], shop["metadata"]
+        if metadata.get("deletionTimestamp"):
+            english = f"never lets the shop {name} go away {when.en}: its finalizer remains"
+            return told(english, f"{when.zh}，商店 {name} 一直不消失：它的终结器还在")
+        if case.finalizer and case.finalizer not in (metadata.get("finalizers") or ()):
+            english = f"leaves the shop {name} without the finalizer {case.finalizer}"
+            return told(english, f"没有给商店 {name} 加上终结器 {case.finalizer}")
+    expected = sorted(name for shop in own for name in names_of(case.names, shop))
+    names = sorted(found.name for found in outcome.objects if case.kind == found.KIND)
+    if names == expected:
+        return ""
+    has, wanted = (_listed(case.kind, group) for group in (names, expected))
+    return told(
+        f"ends with {has.en} {when.en}, expected {wanted.en}",
+        f"{when.zh}，最后{has.zh}，应为{wanted.zh}",
+    )
+
+
+def _listed(kind: str, names: Sequence[str]) -> Words:
+    """Return the names of some objects as part of a sentence.
+
+    >>> _listed("Pod", ["tea-0", "tea-1"]).en, _listed("Pod", []).en
+    ('the Pods tea-0, tea-1', 'no Pods')
+    """
+    if not names:
+        return Words(f"no {kind}s", f"没有 {kind}")
+    plural = "s" * (len(names) > 1)
+    return Words(f"the {kind}{plural} {', '.join(names)}", f"有 {kind} {'、'.join(names)}")
+
+
+def _last_event(outcome: Outcome) -> Words:
+    """Return the last action that a person took in a run."""
+    number = re.search(r"before write (\d+)", " ".join(outcome.lines))
+    if number:
+        return Words(
+            f"if a user deletes the shop just before the controller's write {number[1]}",
+            f"如果有人恰好在控制器第 {number[1]} 次写入之前删除商店",
+        )
+    commands = [step.detail.text for step in outcome.steps if step.kind == "command"]
+    last = f"kubectl {commands[-1]}".replace("apply ", "apply -f ")
+    return Words(f"after `{last}`", f"执行 `{last}` 之后")
+
+
+@remembered(str)
+def _filmed(table: str, case: Case, lines: tuple[str, ...]) -> str:
+    """Repeat a run in a complete simulated cluster, and return it as a film."""
+    controllers = [case.controller(KnownCalls(json.loads(table)))]
+    settings = Settings(requests_per_s=0)
+    live = LiveCluster(settings, seed=0, files=dict(case.files), controllers=controllers)
+    planned = [parsed(line) for line in lines]
+    live.go_on(planned, until_us=planned[-1].at_us + FILM_S * 1_000_000)
+    return film(live.trace())
+
+
+def film(trace: Trace) -> str:
+    """Return a run as an HTML player."""
+    return views.play(trace).page_part()
+
+
+# -- the search ------------------------------------------------------------------------------------
+
+
+class Search(Judge):
+    """Searches for a run in which a controller fails."""
+
+    draws_right_answers = False
+
+    def __init__(self, case: Case) -> None:
+        self.case = case
+
+    def fault(self, value: Any) -> str:
+        """Name the mistake in the shortest run that shows it."""
+        table = table_in(value)
+        return _no_table(value) if table is None else _shortest_failure(table, self.case)[0]
+
+    def picture(self, value: Any) -> str:
+        """Return the run that `fault` describes as a film."""
+        table = table_in(value)
+        return "" if table is None else _shortest_failure(table, self.case)[1]
+
+
+@remembered(tuple)
+def _shortest_failure(table: str, case: Case) -> tuple[str, str]:
+    """Return the mistake that the search finds, and a film of the run that shows the mistake."""
+    try:
+        found = case.mistake_of(KnownCalls(json.loads(table)))
+    except K8sEduError as error:
+        return told(f"cannot be tested: {error}", f"无法测试：{error}"), ""
+    if found is None:
+        return "", ""
+    detail = found[-1].detail
+    why = told(detail.message, detail.zh).replace("**", "").rstrip(".。")
+    return told(f"breaks in this run: {why}", f"在这次运行中出错：{why}"), film(found)

@@ -1,0 +1,340 @@
+"""Replay a session in the same broken shop, and judge the resulting state.
+
+Deleting and recreating everything also gives a working shop. But its objects are new, which
+clients, controllers and auditors notice, and all data that was deleted with the old objects is
+lost.
+
+Source: `k8sedu.kube.sim`.
+"""
+
+from __future__ import annotations
+
+from collections.abc import Callable, Mapping, Sequence
+from functools import lru_cache
+from typing import Any, NamedTuple
+
+from k8sedu.homework.assignment.checking import UNANSWERED
+from k8sedu.homework.assignment.judging import Judge, shown, told
+from k8sedu.homework.judges.kubectl.sessions import read
+from k8sedu.homework.judges.kubectl.shops import NEIGHBOUR, NODES, App, Shop, shop_of
+from k8sedu.homework.judges.lines import text_of
+from k8sedu.homework.judges.workloads.clusters import (
+    ANY_SIZE,
+    SECOND_US,
+    TooMuchError,
+    film,
+    go_on,
+    planned,
+)
+from k8sedu.kube.api import quantity
+from k8sedu.kube.api.fields import plain
+from k8sedu.kube.rest.sessions import request_of
+from k8sedu.kube.sim import LiveCluster
+from k8sedu.kube.sim.settings import Settings
+from k8sedu.language import language
+from k8sedu.sim.faults import Fault
+from k8sedu.trace import Frozen, Trace
+
+BEGIN_S, PAUSE_S, WATCHED_S = 10, 3, 5
+"""Time at which the repair begins, maximum length of a pause, and time for which customers are
+observed, in seconds.
+"""
+PATIENCE_S = (30, 60, 120)
+"""Seconds to wait before each check of the shop, until the shop works. A controller whose request
+was rejected retries at growing intervals.
+"""
+CHANGES_MAX = 12
+KEPT = ("deployments", "services", "resourcequotas", "persistentvolumeclaims")
+
+
+class Repair(NamedTuple):
+    """The result of a session. Each string describes a problem; an empty string means that there is
+    no problem.
+    """
+
+    silent: tuple[str, ...]
+    """For each application, the reason why its customers are not served."""
+    full: str
+    """The reason why there is no room for another Pod."""
+    replaced: str
+    """An object from the shop that was deleted or recreated."""
+    harmed: str
+    """Data, or an object that belongs to the neighbors, that has changed."""
+    changes: int
+    trace: Trace
+
+
+def _objects(live: LiveCluster) -> dict[str, Any]:
+    """Return the objects that exist before the repair, by kind and name."""
+    server = live.cluster.connect("judge")
+    return {f"{item.KIND} {item.name}": item for kind in KEPT for item in server.list(kind).items}
+
+
+def _send(live: LiveCluster, line: Fault) -> bool:
+    """Run a line from the session in the cluster. Return True if it changed anything."""
+    before = live.cluster.recording.written
+    if line.kind == "command":
+        live.type(line.arguments.text)
+    else:
+        live.send(request_of(line))
+    return live.cluster.recording.written > before
+
+
+@lru_cache(maxsize=16)  # several judges check the same session
+def repaired(
+    text: str,
+    seed: int,
+    apps: tuple[App, ...],
+    spoken: str,  # noqa: ARG001  # the sentences are in that language
+    more: int = 0,
+) -> Repair | str:
+    """Replay a session and return the result, or a message if the session cannot be replayed. In a
+    variant of the homework, each application needs more Pods than the handbook says.
+    """
+    lines = read(text)
+    if isinstance(lines, str):
+        return lines
+    shop = _shop(seed, apps)
+    live = LiveCluster(
+        Settings(nodes=NODES, etcd_members=0, system_objects=True, requests_per_s=1),
+        seed=seed,
+        files=shop.files,
+        capacity=ANY_SIZE,
+    )
+    live.go_on(planned(shop.lines), until_us=BEGIN_S * SECOND_US)
+    before, changes, last_us = _objects(live), 0, lines[0].at_us if lines else 0
+    try:
+        for line in lines:
+            go_on(
+                live,
+                live.now_us / SECOND_US + min(PAUSE_S, max(0, line.at_us - last_us) / SECOND_US),
+            )
+            changes, last_us = changes + _send(live, line), line.at_us
+        wanted = [app._replace(replicas=app.replicas + more) for app in shop.apps]
+        silent = _silent_apps(live, wanted)
+    except TooMuchError as error:
+        return str(error)
+    return _judged(live, before, silent, changes)
+
+
+def _shop(seed: int, apps: tuple[App, ...]) -> Shop:
+    return shop_of({"seed": seed, "apps": {app.name: app._asdict() for app in apps}})
+
+
+def _silent_apps(live: LiveCluster, apps: Sequence[App]) -> tuple[str, ...]:
+    """Return, for each application, why its customers are not served, after the cluster has had
+    time to settle.
+    """
+    silent: tuple[str, ...] = ()
+    for wait_s in PATIENCE_S:
+        go_on(live, live.now_us / SECOND_US + wait_s)
+        then = live.cluster.recording.frame()
+        go_on(live, live.now_us / SECOND_US + WATCHED_S)
+        after, now = _objects(live), live.cluster.recording.frame()
+        silent = tuple(_silent(app, after.get(f"Deployment {app.name}"), then, now) for app in apps)
+        if not any(silent):
+            break
+    return silent
+
+
+def _judged(
+    live: LiveCluster, before: dict[str, Any], silent: tuple[str, ...], changes: int
+) -> Repair:
+    after = _objects(live)
+    others = [
+        name
+        for name, item in before.items()
+        if name not in after or after[name].metadata.uid != item.metadata.uid
+    ]
+    foreign = [
+        name
+        for name in before
+        if name.endswith(f" {NEIGHBOUR}") or name.startswith("PersistentVolumeClaim ")
+    ]
+    harmed = [
+        name
+        for name in foreign
+        if name in others or plain(after[name])["spec"] != plain(before[name])["spec"]
+    ]
+    replaced = [name for name in others if name not in foreign]
+    return Repair(
+        silent,
+        _full(live, after),
+        next(iter(replaced), ""),
+        next(iter(harmed), ""),
+        changes,
+        live.trace(),
+    )
+
+
+def _silent(app: App, deployment: Any, then: Frozen, now: Frozen) -> str:
+    """Return why the customers of an application are not served as the handbook says."""
+    key = f"default/{app.name}"
+    if deployment is None or key not in then.services or key not in now.services:
+        return told(
+            f"ends without a Deployment and a Service {app.name}",
+            f"结束时缺少 Deployment 或 Service {app.name}",
+        )
+    pods = [
+        now.pods[endpoint].images
+        for endpoint in now.services[key].endpoints
+        if endpoint in now.pods
+    ]
+    if pods.count((app.image,)) < app.replicas or len(set(pods)) > 1:
+        ready = pods.count((app.image,))
+        english = (
+            f"ends with {ready} ready Pods of {app.image} behind the Service {app.name}, expected"
+            f" {app.replicas}"
+        )
+        return told(
+            english,
+            f"结束时 Service {app.name} 后面有 {ready} 个就绪的 {app.image} Pod，应为"
+            f" {app.replicas} 个",
+        )
+    if (
+        now.services[key].lost > then.services[key].lost
+        or now.services[key].answered == then.services[key].answered
+    ):
+        return told(
+            f"ends with customers of {app.name} who get no response",
+            f"结束时 {app.name} 的客户得不到回答",
+        )
+    spec = deployment.spec.template.spec
+    claims = [
+        volume.persistent_volume_claim.claim_name
+        for volume in spec.volumes
+        if volume.persistent_volume_claim is not None
+    ]
+    if f"{app.name}-data" not in claims or spec.containers[0].readiness_probe is None:
+        return told(
+            f"ends with {app.name} missing its data or its readiness probe",
+            f"结束时 {app.name} 没有了数据或就绪探针",
+        )
+    return ""
+
+
+def _full(live: LiveCluster, after: dict[str, Any]) -> str:
+    """Return what prevents the cluster from running another Pod."""
+    nodes = {node.name: node.spec for node in live.cluster.connect("judge").list("nodes").items}
+    closed = [
+        name
+        for name, spec in nodes.items()
+        if spec.unschedulable or any(taint.effect != "PreferNoSchedule" for taint in spec.taints)
+    ]
+    if closed:
+        return told(
+            f"ends with a node that does not accept Pods: {closed[0]}",
+            f"结束时还有节点不接收 Pod：{closed[0]}",
+        )
+    wanted = sum(
+        item.spec.replicas for name, item in after.items() if name.startswith("Deployment ")
+    )
+    quotas = [
+        plain(item)["spec"].get("hard", {}).get("pods")
+        for name, item in after.items()
+        if name.startswith("ResourceQuota ")
+    ]
+    if any(
+        hard is not None and quantity.parse(str(hard)) < quantity.parse(str(wanted))
+        for hard in quotas
+    ):
+        return told(
+            f"ends with a quota that does not allow {wanted} Pods",
+            f"结束时配额不允许 {wanted} 个 Pod",
+        )
+    return ""
+
+
+class Session(Judge):
+    """Replays a session, then checks one property."""
+
+    draws_right_answers = False
+
+    def __init__(self, given: Mapping[str, Any], question: Callable[[Repair], str]) -> None:
+        self.seed, self.apps, self.question = given["seed"], shop_of(given).apps, question
+        self.more = given.get("more", 0)
+
+    def fault(self, value: Any) -> str:
+        """Read the session, replay it, check the property."""
+        value = text_of(value)
+        if type(value) is not str:
+            return told(
+                f"is {shown(value)}, expected the lines of a session as a string",
+                f"是 {shown(value)}，应为文本形式的操作记录",
+            )
+        if not value.strip():
+            return UNANSWERED.in_()
+        repair = repaired(value, self.seed, self.apps, language(), self.more)
+        return repair if isinstance(repair, str) else self.question(repair)
+
+    def picture(self, value: Any) -> str:
+        """Return the repair as a film."""
+        value = text_of(value)
+        repair = (
+            repaired(value, self.seed, self.apps, language(), self.more)
+            if type(value) is str and value.strip()
+            else ""
+        )
+        return "" if isinstance(repair, str) else film(repair.trace, BEGIN_S)
+
+
+def serves(given: Mapping[str, Any], place: int) -> Judge:
+    """Return a judge that checks whether the customers of one application are served as the
+    handbook says.
+    """
+    return Session(given, lambda repair: repair.silent[place])
+
+
+def has_room(given: Mapping[str, Any]) -> Judge:
+    """Return a judge that checks whether nodes and quota have room for more Pods."""
+    return Session(given, lambda repair: repair.full)
+
+
+def _if_open(repair: Repair, fault: str) -> str:
+    """Return the fault only if at least one application works. A session that repairs nothing also
+    changes nothing, and earns no points.
+    """
+    return (
+        told("has not repaired anything yet", "还什么都没有修好") if all(repair.silent) else fault
+    )
+
+
+def keeps_objects(given: Mapping[str, Any]) -> Judge:
+    """Return a judge that checks whether the shop's objects were repaired, not deleted."""
+
+    def question(repair: Repair) -> str:
+        met = repair.replaced
+        return _if_open(
+            repair, met and told(f"has deleted the original {met}", f"删除了原来的 {met}")
+        )
+
+    return Session(given, question)
+
+
+def harms_nobody(given: Mapping[str, Any]) -> Judge:
+    """Return a judge that checks whether all data still exists, and the neighbors' Deployment is
+    unchanged.
+    """
+
+    def question(repair: Repair) -> str:
+        met = repair.harmed
+        return _if_open(
+            repair, met and told(f"has changed or deleted the {met}", f"改动或删除了 {met}")
+        )
+
+    return Session(given, question)
+
+
+def changes_little(given: Mapping[str, Any]) -> Judge:
+    """Return a judge that checks whether the whole shop works after only a few changes."""
+
+    def question(repair: Repair) -> str:
+        english = f"needs {repair.changes} changes, expected at most {CHANGES_MAX}"
+        many = (
+            told(english, f"做了 {repair.changes} 次改动，最多 {CHANGES_MAX} 次")
+            if repair.changes > CHANGES_MAX
+            else ""
+        )
+        return next(filter(None, repair.silent), "") or many
+
+    return Session(given, question)

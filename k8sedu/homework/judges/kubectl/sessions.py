@@ -1,0 +1,137 @@
+r"""Record sessions in which students repair a cluster with the real kubectl, as text that can be
+replayed.
+
+Only the order of the commands matters, so long pauses are reduced to a few seconds. Objects in a
+replay have different versions, so the versions that a program read and sent back are left out.
+
+>>> read("at 9s uncordon node-1\nat 600s delete pod web")[1]
+Fault(kind='command', at_us=600000000, arguments=Frozen(text='delete pod web'))
+>>> read("at 9s crash node-1")
+'has a line 1 that is neither a kubectl command nor one of its requests: at 9s crash node-1'
+"""
+
+from __future__ import annotations
+
+import json
+import time
+from collections.abc import Mapping
+from typing import TYPE_CHECKING, Any
+
+from k8sedu import kube
+from k8sedu.errors import K8sEduError
+from k8sedu.homework.assignment.judging import shown, told
+from k8sedu.homework.judges.kubectl.shops import shop_of
+from k8sedu.kube.rest.messages import Request
+from k8sedu.kube.sim.lines import SYSTEM
+from k8sedu.sim.faults import Fault
+
+if TYPE_CHECKING:
+    from k8sedu.kube.sim.serving.served import ServedCluster
+
+LINES_MAX, CHARACTERS_MAX = 80, 200_000
+TYPING_S = 5
+
+
+def begin(given: Mapping[str, Any]) -> ServedCluster:
+    """Serve a student's broken shop to the real kubectl. The cluster takes a few seconds to reach
+    its broken state.
+    """
+    shop, served = shop_of(given), kube.serve()
+    served.answer(Request("GET", "/api/v1/nodes"))  # wait until etcd has elected a leader
+    served.live.files.update(shop.files)
+    start_us = served.now_us
+    for fault in (Fault.parse(line, SYSTEM) for line in shop.lines):
+        while served.now_us < start_us + fault.at_us:
+            time.sleep(0.05)
+        served.do(fault.format(SYSTEM).split(maxsplit=2)[2])
+    return served
+
+
+def lines_of(served: ServedCluster, given: Mapping[str, Any]) -> str:
+    """Return the commands and requests that a student sent to the shop, one per line."""
+    lines, _, _ = served.session()
+    return "\n".join(line.format(SYSTEM) for line in lines[len(shop_of(given).lines) :])
+
+
+def hand_in(served: ServedCluster, given: Mapping[str, Any]) -> None:
+    """Write the session to its answer cell, replacing the current content. If the cell cannot be
+    changed, print the session.
+    """
+    text = lines_of(served, given)
+    answer = f"session = {text!r}" if "'''" in text else f"session = r'''\n{text}\n'''"
+    try:
+        from IPython import get_ipython  # graders need no notebook
+    except ImportError:
+        get_ipython = None
+    shell = get_ipython() if get_ipython is not None else None
+    if shell is not None:
+        shell.set_next_input(answer, replace=True)
+    print(answer)  # noqa: T201  # a notebook shows it
+
+
+def read(text: str) -> list[Fault] | str:
+    """Return the commands and requests of a session, or a message if the text is not a session."""
+    lines = [line.strip() for line in text.splitlines() if line.strip()]
+    if len(lines) > LINES_MAX or len(text) > CHARACTERS_MAX:
+        english = (
+            f"has more than {LINES_MAX} lines or {CHARACTERS_MAX} characters; keep it short enough"
+            " to type"
+        )
+        return told(
+            english, f"超过 {LINES_MAX} 行或 {CHARACTERS_MAX} 个字符，应为人能手工输入的修复"
+        )
+    requests: list[Fault] = []
+    for number, line in enumerate(lines, 1):
+        fault = _change(
+            line if line.startswith("at ") else _at(requests[-1].at_us if requests else 0, line)
+        )
+        if fault is None:
+            met = shown(line)[1:-1]
+            english = (
+                f"has a line {number} that is neither a kubectl command nor one of its requests:"
+                f" {met}"
+            )
+            return told(english, f"第 {number} 行既不是 kubectl 命令，也不是它发出的请求：{met}")
+        requests.append(fault)
+    return requests
+
+
+def _at(last_us: int, line: str) -> str:
+    """Return a line with a time a few seconds after the previous one."""
+    return (
+        f"at {last_us // 1_000_000 + TYPING_S}s"
+        f" {line.removeprefix('$').strip().removeprefix('kubectl ')}"
+    )
+
+
+def _change(line: str) -> Fault | None:
+    """Return the command or request in a line, or None if the line contains neither."""
+    try:
+        fault = Fault.parse(line, SYSTEM)
+        if fault.kind not in {"command", "request"}:
+            return None
+        return (
+            fault
+            if fault.kind == "command"
+            else fault._replace(arguments=fault.arguments.evolve(body=_timeless(fault)))
+        )
+    except (K8sEduError, ValueError, RecursionError):
+        return None
+
+
+def _timeless(fault: Fault) -> str:
+    """Return the body of a request that changes an object, without the version and uid from its
+    original run.
+    """
+    body: str = fault.arguments.body
+    if fault.arguments.method not in {"PUT", "PATCH"} or not body:
+        return body
+    document = json.loads(body)
+    metadata = document.get("metadata") if isinstance(document, dict) else None
+    if isinstance(metadata, dict):
+        document["metadata"] = {
+            name: value
+            for name, value in metadata.items()
+            if name not in {"resourceVersion", "uid"}
+        }
+    return json.dumps(document, separators=(",", ":"), ensure_ascii=False)

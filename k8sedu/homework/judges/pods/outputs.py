@@ -1,0 +1,260 @@
+"""Test a student's explanations for the output of `kubectl get pods`: the model runs Pods with
+these causes and prints the output again.
+
+kubectl can print the same line for different causes. So each cause is tested twice: in the given
+Pods, and in the same Pods with different settings, which give different lines for different causes.
+
+Source: `k8sedu.kube.kubelet`.
+Left out: Pods that have been running for days.
+"""
+
+from __future__ import annotations
+
+import re
+from collections.abc import Iterator, Mapping
+from functools import lru_cache
+from typing import Any, NamedTuple
+from unicodedata import normalize
+
+from k8sedu.errors import K8sEduError
+from k8sedu.homework.assignment.checking import UNANSWERED
+from k8sedu.homework.assignment.judging import Judge, shown, told
+from k8sedu.homework.judges.lines import text_of
+from k8sedu.homework.judges.manifests import as_json
+from k8sedu.homework.judges.pods.scenes import troubled
+from k8sedu.homework.judges.remembered import remembered
+from k8sedu.homework.judges.usual_names import USUAL, renamed
+from k8sedu.homework.judges.workloads.clusters import film
+from k8sedu.kube.api import manifest, times
+from k8sedu.kube.api.fields import plain
+from k8sedu.kube.api.objects import Pod, PodStatus
+from k8sedu.kube.api.quantity import Quantity
+from k8sedu.kube.apiserver.printing.columns import COLUMNS
+from k8sedu.kube.kubectl.tables import table
+from k8sedu.kube.kubelet.sim import simulate
+from k8sedu.kube.kubelet.sim.manifest import check_names
+from k8sedu.kube.kubelet.words import Scenario, read_scenario
+
+SEEN_S, LONGER_S = 60, 90
+NEAR_S = 3
+"""Maximum difference in seconds between the times of two matching lines."""
+CUT = 2
+"""Maximum number of lines that may be missing at the end of a run, because a Pod that starts
+slightly later does not get as far.
+"""
+CHARACTERS_MAX, LINES_MAX = 2_000, 20
+COLUMNS_SHOWN = [column for column in COLUMNS["Pod"] if not column.is_wide]
+
+
+class Line(NamedTuple):
+    """One line that kubectl prints, and the time at which it appears."""
+
+    at_s: float
+    cells: tuple[str, ...]
+    """NAME, READY, STATUS, RESTARTS and AGE."""
+
+    @property
+    def words(self) -> tuple[str, ...]:
+        """Return the cells that do not depend on the time: ready containers, status, and number of
+        restarts.
+        """
+        return (*self.cells[1:3], self.cells[3].partition(" ")[0])
+
+
+def _restored(printed: Mapping[str, Any]) -> Mapping[str, tuple[Line, ...]]:
+    return {
+        name: tuple(Line(at_s, tuple(cells)) for at_s, cells in lines)
+        for name, lines in printed.items()
+    }
+
+
+@remembered(_restored)
+def printed(pods: str, behavior: str, duration_s: int) -> Mapping[str, tuple[Line, ...]]:
+    """Return the lines that `kubectl get pods --watch` prints for each Pod: a new line whenever the
+    Pod changes.
+    """
+    begun = {"creationTimestamp": times.to_text(0)}
+    known = {
+        name: Pod.of({**plain(pod), "metadata": {"name": name, **begun}})
+        for name, pod in _pods_in(pods).items()
+    }
+    lines_by_pod: dict[str, list[Line]] = {name: [] for name in known}
+    trace = simulate(pods, behavior, duration_s=duration_s, frames=False, all_probes=False)
+    for step in trace.where("status"):
+        pod = known[step.actor].evolve(status=PodStatus.of(step.detail.status))
+        cells = (str(column.cell(pod, step.time_us // 1_000)) for column in COLUMNS_SHOWN)
+        line = Line(step.time_us / 1_000_000, tuple(cells))
+        if not lines_by_pod[step.actor] or lines_by_pod[step.actor][-1].words != line.words:
+            lines_by_pod[step.actor].append(line)
+    return {name: tuple(lines) for name, lines in lines_by_pod.items()}
+
+
+def tell(scene: Mapping[str, Any], causes: str = "") -> str:
+    """Return the given output, or what kubectl would print if the containers behaved as
+    described.
+    """
+    pods = scene["manifest"]
+    return "\n\n".join(
+        _tables(printed(pods, causes, SEEN_S)).values() if causes else scene["seen"].values()
+    )
+
+
+def _tables(lines: Mapping[str, tuple[Line, ...]]) -> dict[str, str]:
+    titles = [column.title for column in COLUMNS_SHOWN]
+    return {
+        name: "\n".join(table([titles, *(line.cells for line in row)]))
+        for name, row in lines.items()
+    }
+
+
+def watched(*, seed: int) -> dict[str, Any]:
+    """Return five Pods, and what kubectl printed for each in its first minute."""
+    pods, behavior = troubled(seed=seed)
+    return {"manifest": pods, "seen": _tables(printed(pods, behavior, SEEN_S)), "seed": seed}
+
+
+@lru_cache(maxsize=16)
+def changed(pods: str) -> str:
+    """Return the same Pods with 50 % more memory, without probes, and restarted only after a
+    failure.
+    """
+    return "\n---\n".join(map(_changed, manifest.load(pods)))
+
+
+def _changed(pod: Any) -> str:
+    document = plain(pod)
+    document["spec"]["restartPolicy"] = "OnFailure"
+    for container in document["spec"]["containers"]:
+        for name in ("livenessProbe", "readinessProbe"):
+            container.pop(name, None)
+        limits = container.get("resources", {}).get("limits", {})
+        limits |= {
+            name: str(Quantity(str(amount)).value * 3 // 2) for name, amount in limits.items()
+        }
+    return as_json(document)
+
+
+def difference(met: tuple[Line, ...], expected: tuple[Line, ...]) -> str:
+    """Return the first line with different words or a different time, or an empty string if the
+    output is the same.
+    """
+    is_first = True  # the backoff before a restart is random
+    for row, other in zip(met, expected, strict=False):
+        if row.words != other.words or (is_first and abs(row.at_s - other.at_s) > NEAR_S):
+            return _told(row, other)
+        is_first = other.words[2] == "0"
+    if abs(len(met) - len(expected)) <= CUT:
+        return ""
+    shorter = min(len(met), len(expected))
+    return _told(met[min(shorter, len(met) - 1)], expected[min(shorter, len(expected) - 1)])
+
+
+def _told(one: Line, other: Line) -> str:
+    met, expected = (f"{' '.join(line.words)} ({line.at_s:.0f} s)" for line in (one, other))
+    return told(
+        f"makes kubectl print {met}, expected {expected}",
+        f"会让 kubectl 打印 {met}，应为 {expected}",
+    )
+
+
+def unread(value: Any) -> str:
+    """Return why an answer cannot be tested, or an empty string if it can."""
+    if type(value) is not str:
+        return told(f"is {shown(value)}, expected a string", f"是 {shown(value)}，应为文本")
+    if not value.strip():
+        return UNANSWERED.in_()
+    is_long = len(value) > CHARACTERS_MAX or len(value.splitlines()) > LINES_MAX
+    return (
+        told(
+            f"has more than {LINES_MAX} lines, expected one for each Pod",
+            f"超过 {LINES_MAX} 行，应为每个 Pod 一行",
+        )
+        if is_long
+        else ""
+    )
+
+
+class Explains(Judge):
+    """Runs the Pods with the causes in an answer, and compares what kubectl prints for each Pod."""
+
+    draws_right_answers = False
+
+    def __init__(self, scene: Mapping[str, Any], place: int, *, is_changed: bool) -> None:
+        self.scene, self.place, self.is_changed = scene, place, is_changed
+
+    def fault(self, value: Any) -> str:
+        """Read the causes, run the Pods, and compare the output for one Pod."""
+        value = text_of(value)
+        try:
+            return unread(value) or next(filter(None, self._faults(value)), "")
+        except K8sEduError as error:
+            return str(error)
+
+    def picture(self, value: Any) -> str:
+        """Draw the node's Pods, which run with the causes in the answer."""
+        value = text_of(value)
+        try:
+            return (
+                ""
+                if unread(value)
+                else film(simulate(self.scene["manifest"], value, duration_s=SEEN_S), 0)
+            )
+        except K8sEduError:
+            return ""
+
+    def _faults(self, value: str) -> Iterator[str]:
+        pods, true = troubled(seed=self.scene["seed"])
+        check_names(_meaning(value), _pods_in(pods))
+        name = list(self.scene["seen"])[self.place]
+        own, expected = _about(name, value), _about(name, true)
+        if _meaning(own) == _meaning(expected):
+            return
+        yield _difference(name, _pods_in(pods)[name], own, expected, SEEN_S)
+        if self.is_changed:
+            pod = _pods_in(changed(pods))[name]
+            yield _difference(name, pod, own, expected, LONGER_S)
+
+
+@lru_cache(maxsize=64)  # several judges check the same answer
+def _meaning(causes: str) -> Scenario:
+    return read_scenario(causes)
+
+
+@lru_cache(maxsize=16)
+def _pods_in(text: str) -> dict[str, Pod]:
+    return {pod.name: pod for pod in manifest.load(text) if isinstance(pod, Pod)}
+
+
+def _about(name: str, causes: str) -> str:
+    r"""Return the lines about a Pod and its image.
+
+    >>> _about("web", "db: hangs at 3s\nimage web:1: fails 2 times")
+    'image web:1: fails 2 times'
+    """
+    lines = normalize("NFKC", causes).splitlines()
+    return "\n".join(
+        line for line in lines if re.match(rf"\s*(?:image\s+)?{name}\b", line, re.IGNORECASE)
+    )
+
+
+def _difference(name: str, pod: Pod, own: str, expected: str, duration_s: int) -> str:
+    """Run a Pod with both causes, and return the first difference. The Pod runs alone and has the
+    usual name, so that Pods of several students share a run.
+    """
+    names = {name: USUAL}
+    texts = (as_json(plain(pod)), own, expected)
+    manifest_text, *causes = renamed(texts, names) or texts
+    runs = (printed(manifest_text, cause, duration_s) for cause in causes)
+    return difference(*(next(iter(run.values())) for run in runs))
+
+
+def explains(scene: Mapping[str, Any], place: int) -> Judge:
+    """Return a judge that checks whether kubectl prints the same output with this cause."""
+    return Explains(scene, place, is_changed=False)
+
+
+def is_the_cause(scene: Mapping[str, Any], place: int) -> Judge:
+    """Return a judge that checks whether the cause also gives the same output if the Pod has
+    different settings.
+    """
+    return Explains(scene, place, is_changed=True)

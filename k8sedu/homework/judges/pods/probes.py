@@ -1,0 +1,295 @@
+"""Test a student's probes in a rollout, and on single Pods that start slowly, are busy, or hang.
+
+A probe can be too lenient or too strict. If it is too lenient, a program that hangs keeps running;
+if it is too strict, a program that only needs more time is killed repeatedly. So each check tests
+both.
+
+Source: `k8sedu.kube.kubelet`, and `k8sedu.kube.sim` for the rollout.
+"""
+
+from __future__ import annotations
+
+import json
+import math
+from collections.abc import Callable, Mapping
+from random import Random
+from typing import Any, NamedTuple
+
+from k8sedu.homework.assignment.judging import Judge, told
+from k8sedu.homework.judges.manifests import Simulated, as_json
+from k8sedu.homework.judges.pods.scenes import SERVICE_FILE
+from k8sedu.homework.judges.remembered import remembered
+from k8sedu.homework.judges.workloads.clusters import Given
+from k8sedu.homework.judges.workloads.strategies import (
+    BEGIN_S,
+    Plan,
+    cost_of,
+    film_of,
+)
+from k8sedu.kube.api.fields import plain
+from k8sedu.kube.api.objects.meta import ApiObject
+from k8sedu.kube.kubelet.sim import simulate
+
+PROBES = ("startupProbe", "livenessProbe", "readinessProbe")
+MAY_CHANGE = tuple(f"spec.template.spec.containers[].{name}" for name in PROBES)
+REST_S = 25
+"""Time for which a Pod serves requests before the first disruption, in seconds."""
+UNREADY_S = 3
+"""Time within which a busy Pod must stop receiving requests."""
+SPARE_S = 12
+"""Time that a rollout may take in addition to the program's startup time, in seconds."""
+
+SETTLED_S, SOON_S = 5, 4
+"""A Pod is certainly replaced in time if the old one has been ready for `SETTLED_S` seconds when
+the rollout begins, and the new one becomes ready within `SOON_S` seconds of its first response.
+"""
+
+
+class Life(NamedTuple):
+    """The restarts of a Pod, and the times at which it was ready."""
+
+    restarts: tuple[float, ...]
+    """The times at which the Pod's container was restarted, in seconds."""
+    ready: tuple[tuple[float, bool], ...]
+    """The times at which the Pod became ready (True) or unready (False), in seconds."""
+
+    @property
+    def ready_at(self) -> float:
+        """Return the time at which the Pod first became ready."""
+        return next((since for since, is_ready in self.ready if is_ready), math.inf)
+
+    def is_ready(self, second: float) -> bool:
+        """Return True if the Pod was ready, and so received requests, at this time."""
+        return next((ready for since, ready in reversed(self.ready) if since <= second), False)
+
+
+def pod_of(found: ApiObject) -> str:
+    """Create a Pod from the Deployment's template, and return its manifest."""
+    template = plain(found)["spec"]["template"]
+    return as_json(
+        {"apiVersion": "v1", "kind": "Pod", "metadata": {"name": "pod"}, "spec": template["spec"]}
+    )
+
+
+@remembered(lambda life: Life(tuple(life[0]), tuple(map(tuple, life[1]))))
+def lived(pod: str, behavior: str, duration_s: int, seed: int) -> Life:
+    """Run a Pod on its own node."""
+    trace = simulate(
+        pod, behavior, duration_s=duration_s, seed=seed, frames=False, all_probes=False
+    )
+    starts = [step.time_us / 1_000_000 for step in trace.where("call", call="StartContainer")]
+    told_ready = (
+        (step.time_us / 1_000_000, condition["status"] == "True")
+        for step in trace.where("status")
+        for condition in step.detail.status.get("conditions", ())
+        if condition["type"] == "Ready"
+    )
+    return Life(tuple(starts[1:]), tuple(told_ready))
+
+
+def does(scene: Mapping[str, Any], *phrases: str) -> str:
+    """Return what the container does, in the syntax of a scenario."""
+    return ", ".join([f"{scene['app']}: listens on {scene['port']}", *phrases])
+
+
+# -- checks ----------------------------------------------------------------------------------------
+
+
+def _probes_of(
+    scene: Mapping[str, Any],
+    question: Callable[[ApiObject], str] = lambda _: "",
+    draw: Callable[[ApiObject], str] = lambda _: "",
+) -> Judge:
+    """Return a judge for the manifest. In a variant of the homework, a probe may check only every
+    `period` seconds.
+    """
+    period = scene.get("period", 1)
+
+    def asked(found: ApiObject) -> str:
+        (container,) = plain(found)["spec"]["template"]["spec"]["containers"]
+        often = [
+            name for name in PROBES if container.get(name, {}).get("periodSeconds", 10) < period
+        ]
+        return (
+            told(
+                f"has a {often[0]} that checks more often than every {period} s",
+                f"{often[0]} 的检查间隔不到 {period} 秒",
+            )
+            if often
+            else question(found)
+        )
+
+    return Simulated(scene["manifest"], MAY_CHANGE, asked, draw)
+
+
+def sets_probes(scene: Mapping[str, Any]) -> Judge:
+    """Return a judge that checks whether the manifest differs from the given one only in the three
+    probes.
+    """
+    return _probes_of(scene)
+
+
+def _rollout(scene: Mapping[str, Any], seed: int) -> Plan:
+    """Return a rollout in which the new version starts as slowly as the task allows."""
+    slowest = scene["starts"][1]
+    lines = (
+        f"at 0s apply -f {SERVICE_FILE}",
+        f"at 0s image {scene['image']} listens on {scene['port']}, serves after {slowest}s",
+        f"at 0s image {scene['before']} listens on {scene['port']}, serves after 1s",
+    )
+    given = Given(tuple(scene["files"].items()), lines, nodes=1)
+    return Plan(given, scene["app"], scene["image"], slowest + SPARE_S, seed)
+
+
+def _waits_for_responses(pod: str, scene: Mapping[str, Any], seed: int) -> bool:
+    """Return True if each Pod becomes ready as soon as it responds, and not earlier. Old Pods,
+    which respond until they terminate, are then replaced in time, so there is no need to simulate a
+    whole cluster, which takes much longer.
+    """
+    slowest, quick = scene["starts"][1], "serves after 1s"
+    before = lived(pod, does(scene, quick), BEGIN_S, seed)
+    if before.restarts or not before.is_ready(BEGIN_S - SETTLED_S):
+        return False
+    after = lived(pod, does(scene, f"serves after {slowest}s"), slowest + SPARE_S, seed)
+    return not after.restarts and slowest <= after.ready_at < slowest + SOON_S
+
+
+def loses_no_request(scene: Mapping[str, Any], *, seed: int) -> Judge:
+    """Return a judge that checks whether the new version replaces the old one, and every request is
+    answered.
+    """
+    plan = _rollout(scene, seed)
+
+    def question(found: ApiObject) -> str:
+        if _waits_for_responses(pod_of(found), scene, seed):
+            return ""
+        cost = cost_of(found, plan)
+        if isinstance(cost, str):
+            return cost
+        if cost.seconds is None:
+            return told(
+                f"has not replaced the Pods after {plan.seconds} s",
+                f"{plan.seconds} 秒后还没有换完 Pod",
+            )
+        return told(f"loses {cost.lost} requests", f"丢了 {cost.lost} 个请求") if cost.lost else ""
+
+    return _probes_of(scene, question, lambda found: film_of(found, plan, BEGIN_S - 1))
+
+
+def _asked(scene: Mapping[str, Any], question: Callable[[str], str]) -> Judge:
+    return _probes_of(scene, lambda found: question(pod_of(found)))
+
+
+def waits_for_a_start(scene: Mapping[str, Any], *, seed: int) -> Judge:
+    """Return a judge that checks whether a program that starts slowly survives, and one that never
+    starts is restarted.
+    """
+    slowest, patience, day = scene["starts"][1], scene["patience"], Day.of(scene, seed)
+
+    def question(pod: str) -> str:
+        restarts = day.live(pod, scene, seed).restarts
+        # a program that starts faster fails fewer probes, so it also survives
+        if restarts and restarts[0] < day.busy:
+            return told(
+                f"kills a program that needs {slowest} s to start",
+                f"杀死了一个需要 {slowest} 秒才能启动的程序",
+            )
+        again = lived(pod, does(scene, "hangs at 0s"), patience + 5, seed).restarts
+        late = told(
+            f"still waits after {patience} s for a program that never starts",
+            f"{patience} 秒后还在等一个永远起不来的程序",
+        )
+        if not again or again[0] > patience:
+            return late
+        # if `busy` is very short, a delayed liveness probe is in time, but only for this student
+        missing = told("has no startupProbe", "没有 startupProbe")
+        return "" if json.loads(pod)["spec"]["containers"][0].get("startupProbe") else missing
+
+    return _asked(scene, question)
+
+
+class Day(NamedTuple):
+    """A program's day, in seconds since its start: it is busy for a while, and later it hangs
+    forever.
+    """
+
+    starts: int
+    busy: int
+    free: int
+    hangs: int
+    end: int
+
+    @classmethod
+    def of(cls, scene: Mapping[str, Any], seed: int) -> Day:
+        """Generate a day; each seed gives a different one."""
+        random, starts = Random(seed), scene["starts"][1]
+        busy = starts + random.randrange(15, 25)
+        free = busy + scene["busy"]
+        hangs = free + random.randrange(15, 25)
+        return cls(starts, busy, free, hangs, hangs + scene["notices"])
+
+    def live(self, pod: str, scene: Mapping[str, Any], seed: int) -> Life:
+        """Run a Pod through this day."""
+        phrases = (
+            f"serves after {self.starts}s",
+            f"hangs from {self.busy}s to {self.free}s",
+            f"hangs at {self.hangs}s",
+        )
+        return lived(pod, does(scene, *phrases), self.end + 5, seed)
+
+    def fault(self, life: Life) -> str:
+        """Check that the container was restarted in time, and only when necessary."""
+        first = life.restarts[0] if life.restarts else self.end + 1
+        if first < self.busy:
+            return told("kills a program that starts", "杀死了一个正在启动的程序")
+        if first < self.hangs:
+            return told(
+                f"kills a program that is busy for {self.free - self.busy} s",
+                f"杀死了一个忙了 {self.free - self.busy} 秒的程序",
+            )
+        english = f"does not restart a program that has hung for {self.end - self.hangs} s"
+        return (
+            told(english, f"程序已经卡死 {self.end - self.hangs} 秒，还没有重启")
+            if first > self.end
+            else ""
+        )
+
+
+def restarts_the_hung(scene: Mapping[str, Any], *, seed: int) -> Judge:
+    """Return a judge that checks whether a busy program survives, and a program that hangs is
+    restarted soon.
+    """
+    day = Day.of(scene, seed)
+    return _asked(scene, lambda pod: day.fault(day.live(pod, scene, seed)))
+
+
+def _longest_wait_s(pod: str) -> int:
+    """Return how long the readiness probe needs if the program becomes busy just after a check."""
+    probe = json.loads(pod)["spec"]["containers"][0].get("readinessProbe", {})
+    return int(probe.get("periodSeconds") or 10) * int(probe.get("failureThreshold") or 3)
+
+
+def spares_the_busy(scene: Mapping[str, Any], *, seed: int) -> Judge:
+    """Return a judge that checks whether a program receives no requests while it is busy, and
+    receives them again afterwards.
+    """
+    day = Day.of(scene, seed)
+
+    def question(pod: str) -> str:
+        life = day.live(pod, scene, seed)
+        if fault := day.fault(life):
+            return fault
+        # in a single run, a slow probe may check at the right moment by luck
+        if life.is_ready(day.busy + UNREADY_S) or _longest_wait_s(pod) > UNREADY_S:
+            return told(
+                f"can send requests to a program that has been busy for {UNREADY_S} s",
+                f"程序已经忙了 {UNREADY_S} 秒，请求还可能发给它",
+            )
+        is_back = life.is_ready(day.busy - 1) and life.is_ready(day.hangs - 1)
+        return (
+            ""
+            if is_back
+            else told("sends no requests to a program that responds", "程序能回答，却没有收到请求")
+        )
+
+    return _asked(scene, question)

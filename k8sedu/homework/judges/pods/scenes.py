@@ -1,0 +1,128 @@
+"""Generate Pods for each student: different names and numbers, but questions of the same
+difficulty.
+
+>>> {name: slow(seed=3)[name] for name in ("app", "starts", "busy")}
+{'app': 'feed', 'starts': [24, 36], 'busy': 29}
+>>> print(troubled(seed=3)[1])
+feed: exits 1 at 16s
+image mail:1: fails 1 times
+news: is unready from 10s to 24s
+shop: leaks 20Mi/s
+wiki: hangs at 21s
+"""
+
+from __future__ import annotations
+
+from random import Random
+from typing import Any
+
+from k8sedu.homework.judges.workloads.scenes import APPS, SERVICE, WORKLOAD
+
+REPLICAS, SERVICE_FILE = 3, "service.yaml"
+PROBE_S = 2
+"""The period of the given probes, which have the default failure threshold."""
+
+
+# -- probes ----------------------------------------------------------------------------------------
+
+
+def slow(*, seed: int) -> dict[str, Any]:
+    """Return a Deployment without probes, whose programs start slowly and are busy from time to
+    time.
+
+    `starts` is the shortest and the longest time in seconds until a program responds. A busy
+    program stops responding for up to `busy` seconds, and then continues. A program that does not
+    respond must be restarted: after `patience` seconds if it has never responded, after `notices`
+    seconds if it has.
+    """
+    random = Random(seed)
+    app, version, port = random.choice(APPS), random.randrange(2, 90), random.randrange(8000, 9000)
+    starts, busy = random.randrange(20, 111), random.randrange(6, 61)
+    text = WORKLOAD.format(
+        app=app, replicas=REPLICAS, image=f"{app}:{version}", surge="100%", unavailable=0
+    )
+    service = SERVICE.format(app=app)[4:] + f"    targetPort: {port}\n"
+    return {
+        "app": app,
+        "before": f"{app}:{version}",
+        "image": f"{app}:{version + 1}",
+        "files": {SERVICE_FILE: service},
+        "port": port,
+        "manifest": text.replace("  strategy:", "  minReadySeconds: 3\n  strategy:"),
+        "starts": [starts - 12, starts],
+        "busy": busy,
+        "patience": starts + 8,
+        "notices": busy + 7,
+    }
+
+
+# -- kubectl outputs -------------------------------------------------------------------------------
+
+POD = """\
+apiVersion: v1
+kind: Pod
+metadata:
+  name: {app}
+spec:
+  containers:
+  - name: {app}
+    image: {app}:1
+"""
+PROBE = """\
+    {name}Probe:
+      httpGet:
+        port: 80
+      periodSeconds: {period}
+"""
+LIMIT = """\
+    resources:
+      limits:
+        memory: {limit}Mi
+"""
+
+
+def troubled(*, seed: int) -> tuple[str, str]:
+    """Return five Pods as a manifest, and what their containers do: `kubectl get pods` shows a
+    different problem for each.
+    """
+    random = Random(seed)
+    apps = random.sample(APPS, 5)
+    ends_s, full_s, hangs_s, away_s = (
+        random.randrange(6, 17),
+        random.randrange(8, 17),
+        random.randrange(12, 25),
+        random.randrange(10, 21),
+    )
+    growth, back_s = random.randrange(5, 31), away_s + random.randrange(10, 21)
+    does = (
+        (f"{{}}: {random.choice(('exits 1 at', 'completes after'))} {ends_s}s", ""),
+        (f"{{}}: leaks {growth}Mi/s", LIMIT.format(limit=growth * full_s)),
+        (f"{{}}: hangs at {hangs_s}s", PROBE.format(name="liveness", period=PROBE_S)),
+        (
+            f"{{}}: is unready from {away_s}s to {back_s}s",
+            PROBE.format(name="readiness", period=PROBE_S),
+        ),
+        (f"image {{}}:1: fails {random.randrange(1, 3)} times", ""),
+    )
+    pods = dict(zip(apps, does, strict=True))
+    return (
+        "---\n".join(POD.format(app=app) + pods[app][1] for app in sorted(apps)),
+        "\n".join(pods[app][0].format(app) for app in sorted(apps)),
+    )
+
+
+# -- a measured run --------------------------------------------------------------------------------
+
+
+def program(*, seed: int) -> dict[str, Any]:
+    """Return a program: its initial memory, the growth of its memory, the CPU that it needs, and
+    the age at which its Pods are replaced.
+    """
+    random = Random(seed)
+    return {
+        "memory_mi": random.randrange(40, 400),
+        "grows_ki_per_s": random.randrange(100, 900),
+        "cpu_milli": 10 * random.randrange(10, 90),
+        "lasts_s": 60 * random.randrange(4, 11),
+        "copies": random.randrange(3, 6),
+    }

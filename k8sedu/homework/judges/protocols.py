@@ -1,0 +1,105 @@
+"""The judge for a protocol that a student has written with `k8sedu.protocol`.
+
+The student's code never runs here. The sandbox searches it and returns a report
+(`k8sedu.protocol.sim.report`). The judge does not believe a report that found nothing: it repeats
+the search on the report's transcript, with its own rules (`k8sedu.protocol.transcript`).
+
+The seed is fixed and the budget is in steps, so the same code gets the same verdict.
+
+>>> from k8sedu.protocol.examples import paxos
+>>> from k8sedu.protocol.sim.report import report
+>>> task = Task(lambda cls: [paxos.system(server=cls)], lambda node, _: vars(node), steps=500)
+>>> passes(task).fault(report(task, paxos.Server))
+''
+>>> passes(task).fault(True)
+'gave True, expected what report returns'
+"""
+
+from __future__ import annotations
+
+from typing import Any
+
+from k8sedu.homework.assignment.check_data import Data, Table
+from k8sedu.homework.assignment.judging import Judge, gave, told
+from k8sedu.host.endless_loops import at_most
+from k8sedu.language import Words, say
+from k8sedu.protocol import views
+from k8sedu.protocol.counterexample import Result
+from k8sedu.protocol.errors import CodeError
+from k8sedu.protocol.node import Node
+from k8sedu.protocol.sim.report import EVENTS_MAX, trace_in
+from k8sedu.protocol.transcript import Task, verify
+
+VERIFYING_S = 300.0
+"""This replaces the usual time limit of a judge, which a slow machine could reach. The task's steps
+limit the work.
+"""
+
+
+def passes(task: Task) -> Judge:
+    """Return a judge that accepts `report(task, …)` if the task's search finds no violation."""
+    return Passes(task)
+
+
+def search(task: Task, *classes: type[Node]) -> Result:
+    """Run the search of a check, and return a result that shows its animation. Call this in a
+    student's notebook; in the sandbox, it does nothing.
+    """
+    return task.search(*classes)
+
+
+class Passes(Judge):
+    """Accepts the transcript of a search that finds no violation."""
+
+    draws_right_answers = False
+
+    def __init__(self, task: Task) -> None:
+        self.task = task
+
+    def fault(self, value: Any) -> str:
+        """Name the violated rule, and say why it matters."""
+        if isinstance(transcript := _part(value, "transcript"), str):
+            return self._fault_of(transcript)
+        sentence = _texts(_part(value, "sentence"))
+        if len(sentence) != len(Words._fields):
+            return gave(value, Words("what report returns", "report 返回的内容"))
+        rule = _part(value, "rule")
+        if not isinstance(rule, str):
+            return _said("cannot be checked: {what}", "无法检查：{what}", Words(*sentence))
+        return self._broken(Words(*sentence), rule)
+
+    def data(self, value: Any) -> tuple[Data, ...]:
+        """Return the events of the counterexample."""
+        rows = tuple((line,) for line in _texts(_part(value, "events"))[:EVENTS_MAX])
+        return (Table((told("the run", "这次运行"),), rows),) if rows else ()
+
+    def picture(self, value: Any) -> str:
+        """Return the animation of the counterexample."""
+        text = _part(value, "trace")
+        return views.play(trace_in(text)).page_part() if text else ""
+
+    def _fault_of(self, transcript: str) -> str:
+        try:
+            with at_most(VERIFYING_S):
+                found = verify(self.task, transcript)
+        except CodeError as error:
+            return _said("cannot be checked: {what}", "无法检查：{what}", error.words)
+        return "" if found is None else self._broken(found.sentence, found.violation.name)
+
+    def _broken(self, sentence: Words, rule: str) -> str:
+        reason = self.task.reasons.get(rule, Words("", ""))
+        what = say("{sentence} {reason}", "{sentence}{reason}", sentence=sentence, reason=reason)
+        return _said("fails in one run. {what}", "在一次运行中出错。{what}", what)
+
+
+def _part(report: Any, name: str) -> Any:
+    return report.get(name) if isinstance(report, dict) else None
+
+
+def _texts(part: Any) -> list[str]:
+    return [text for text in part if isinstance(text, str)] if isinstance(part, list) else []
+
+
+def _said(english: str, chinese: str, what: Words) -> str:
+    """Return a fault without its period, because a hint may follow."""
+    return say(english, chinese, what=what).in_().rstrip(".。")

@@ -1,0 +1,489 @@
+"""Judges for Raft. The model runs a student's schedule, and the judges check its trace and named
+invariants.
+
+A student's answer is a *schedule*, the lines of `k8sedu.raft.drivers.schedule`, or a pair of
+election timeouts. Each judge checks one property, so that each can earn its own points. For
+example: every action can happen, the run breaks an invariant, a log diverges, or a log recovers.
+
+>>> breaks("election_safety", size=3, without="vote_persistence").fault("timeout n1")
+'breaks no invariant, but must break election_safety'
+
+Source: `k8sedu.raft.drivers.group`, `story`, `invariants`; names follow MIT 6.5840's tests for the
+same checks.
+Left out: partial credit for a schedule that is nearly right. To give partial credit, use several
+checks with weights.
+"""
+
+from __future__ import annotations
+
+from collections.abc import Callable, Sequence
+from functools import lru_cache
+from itertools import zip_longest
+from typing import Any, NamedTuple
+
+from k8sedu import raft
+from k8sedu.errors import K8sEduError
+from k8sedu.homework.assignment.judging import Judge, letter, shown, told
+from k8sedu.homework.judges.lines import text_of
+from k8sedu.homework.judges.raft_elections import (
+    CRASH_AFTER_TICKS,
+    RUN_SEEDS,
+    Elections,
+    elections,
+    first_run,
+    tick_length,
+)
+from k8sedu.homework.judges.remembered import remembered
+from k8sedu.language import Words
+from k8sedu.raft.algorithm.rules import Rules
+from k8sedu.raft.counterexamples.schedule_trace import retell
+from k8sedu.raft.drivers.group import Group
+from k8sedu.raft.drivers.schedule import Action, parse_schedule
+from k8sedu.raft.safety.invariants import known_names
+from k8sedu.trace import Frozen, Step, Trace
+
+__all__ = [
+    "acts",
+    "breaks",
+    "commits_after_losing",
+    "diverges",
+    "elects",
+    "heals",
+    "keeps_promises",
+    "leads",
+    "letter",
+    "one_leader_per_term",
+    "recovers",
+    "two_leaders",
+    "writes",
+]
+
+LINES_MAX = 200
+CHARACTERS_MAX = 20_000
+
+
+class Table(NamedTuple):
+    """The settings for the group of servers that runs a schedule."""
+
+    size: int
+    without: tuple[str, ...] = ()
+    """Raft rules that are disabled in this group."""
+    invariants: tuple[str, ...] | None = None
+
+    def group(self) -> Group:
+        """Return a new group of servers with these settings."""
+        return Group(self.size, rules=Rules(self.without), invariants=self.invariants)
+
+
+class Played(NamedTuple):
+    """The result of running a schedule."""
+
+    actions: tuple[Action, ...]
+    idle: Words
+    """A sentence about the first action that could not happen; empty if all of them could."""
+    trace: Trace
+    """The steps of the run; none if they were not asked for."""
+    broken: str = ""
+    """The invariant that the run has broken, if any."""
+
+
+class Unreadable(NamedTuple):
+    """The reason why an answer is not a schedule."""
+
+    reason: Words
+
+
+@lru_cache(maxsize=256)  # several judges check the same schedule
+def play(text: str, table: Table, *, has_steps: bool = True) -> Played | Unreadable:
+    """Run a schedule, or return why it cannot run. Recording the steps takes half of the time."""
+    if len(text) > CHARACTERS_MAX or text.count("\n") > LINES_MAX:
+        english = f"is longer than {LINES_MAX} lines; keep it short enough to follow"
+        return Unreadable(Words(english, f"超过 {LINES_MAX} 行，应为人能看懂的日程"))
+    try:
+        actions = parse_schedule(text)
+        group = table.group()
+        trace = retell(actions, lambda: group) if has_steps else _without_steps(actions, group)
+        broken = group.violation.name if group.violation else ""
+        return Played(actions, _idle(actions, group), trace, broken)
+    except (K8sEduError, ValueError, RecursionError) as error:
+        return Unreadable(Words(f"cannot be run: {error}", f"无法执行：{error}"))
+
+
+def _without_steps(actions: Sequence[Action], group: Group) -> Trace:
+    """Run a schedule up to the first violation, and return an empty trace."""
+    for action in actions:
+        group.do(action)
+        if group.violation is not None:
+            break
+    return Trace("raft", 0, Frozen(), ())
+
+
+def _idle(actions: Sequence[Action], group: Group) -> Words:
+    """Return the first action that the group did not perform, unless the run stopped earlier at a
+    broken invariant.
+    """
+    for number, (action, done) in enumerate(zip_longest(actions, group.actions), 1):
+        if done is None and group.violation is not None:
+            break
+        if action != done:
+            english = f"has {str(action)!r} as action {number}, which cannot happen at that moment"
+            return Words(english, f"第 {number} 个动作 {str(action)!r} 在那一刻不可能发生")
+    return Words("", "")
+
+
+class Schedule(Judge):
+    """Checks one property of a schedule's run; with `has_steps`, a property of its steps."""
+
+    def __init__(
+        self, table: Table, question: Callable[[Played], str], *, has_steps: bool = True
+    ) -> None:
+        self.table, self.question, self.has_steps = table, question, has_steps
+
+    def fault(self, value: Any) -> str:
+        """Run the schedule, then check the property."""
+        value = text_of(value)
+        if type(value) is not str:
+            english = f"is {shown(value)}, expected a schedule as a string, one action per line"
+            return told(english, f"是 {shown(value)}，应为文本形式的日程，每行一个动作")
+        played = play(value, self.table, has_steps=self.has_steps)
+        if isinstance(played, Unreadable):
+            return played.reason.in_()
+        return (
+            self.question(played)
+            if played.actions
+            else told("is empty, expected a schedule", "是空的，应为一个日程")
+        )
+
+    def picture(self, value: Any) -> str:
+        """Return the run as a film."""
+        text = text_of(value)
+        played = play(text, self.table) if type(text) is str else None
+        return film(played.trace) if isinstance(played, Played) and played.actions else ""
+
+
+def film(trace: Trace) -> str:
+    """Return a run as an HTML player. It has no short version, which would skip actions that the
+    student has written.
+    """
+    from k8sedu.stage.player import page_part  # slow to load, and only feedback needs it
+
+    # A class has over a thousand of these; level 4 takes half the time, for a tenth more bytes.
+    return page_part(raft.views.film(trace, has_short=False), compression=4)
+
+
+def acts(
+    *, size: int, without: str | Sequence[str] = (), lines_max: int = LINES_MAX, crashes: str = ""
+) -> Judge:
+    """Return a judge that checks whether every action can happen in its turn, and with `crashes`,
+    whether only this server crashes.
+    """
+
+    def question(played: Played) -> str:
+        others = [
+            action.node
+            for action in played.actions
+            if action.kind == "crash" and crashes and action.node != crashes
+        ]
+        if others:
+            english = f"crashes {others[0]}, but only {crashes} may crash"
+            return told(english, f"让 {others[0]} 崩溃，除 {crashes} 外不应有别的服务器崩溃")
+        count = len(played.actions)
+        too_many = told(
+            f"has {count} actions, expected at most {lines_max}",
+            f"有 {count} 个动作，最多 {lines_max} 个",
+        )
+        return played.idle.in_() or (too_many if count > lines_max else "")
+
+    return Schedule(Table(size, _names(without)), question, has_steps=False)
+
+
+def writes(command: str, *, size: int) -> Judge:
+    """Return a judge that checks whether a client sends this command. The command differs for each
+    student, so a copied run fails.
+    """
+
+    def question(played: Played) -> str:
+        if any(action.kind == "propose" and action.text == command for action in played.actions):
+            return ""
+        return told(
+            f"does not send your own command, {command}, to a leader",
+            f"没有让任何领导者收到你自己的命令 {command}",
+        )
+
+    return Schedule(Table(size), question, has_steps=False)
+
+
+def breaks(invariant: str, *, size: int, without: str | Sequence[str]) -> Judge:
+    """Return a judge that checks whether the run breaks this invariant if these rules are
+    disabled.
+    """
+    known_names([invariant])
+
+    def question(played: Played) -> str:
+        none = told(
+            f"breaks no invariant, but must break {invariant}",
+            f"没有违反任何承诺，应当违反 {invariant}",
+        )
+        return "" if played.broken == invariant else none
+
+    return Schedule(Table(size, _names(without), (invariant,)), question, has_steps=False)
+
+
+def keeps_promises(*, size: int) -> Judge:
+    """Return a judge that checks whether all invariants hold with all rules enabled."""
+
+    def question(played: Played) -> str:
+        return played.broken and told(f"breaks {played.broken}", f"违反了 {played.broken}")
+
+    return Schedule(Table(size), question, has_steps=False)
+
+
+def leads(node: str, *, size: int, term: int | None = None) -> Judge:
+    """Return a judge that checks whether this server becomes leader, in this term if one is
+    given.
+    """
+
+    def question(played: Played) -> str:
+        terms = [step.detail.term for step in played.trace.where("become_leader", actor=node)]
+        if terms and (term is None or term in terms):
+            return ""
+        of_term = Words("", "") if term is None else Words(f" in term {term}", f"任期 {term} 的")
+        return told(
+            f"never makes {node} leader{of_term.en}",
+            f"没有让 {node} 成为{of_term.zh}领导者",
+        )
+
+    return Schedule(Table(size), question)
+
+
+def diverges(node: str, *, size: int) -> Judge:
+    """Return a judge that checks whether this server's log ever has an entry that differs from
+    another log's entry at the same index.
+    """
+    return Schedule(
+        Table(size),
+        lambda played: "" if _diverged_at(played.trace, node) is not None else _never(node),
+    )
+
+
+def heals(node: str, *, size: int) -> Judge:
+    """Return a judge that checks whether this server's log diverges, is repaired, and equals all
+    other logs at the end.
+    """
+
+    def question(played: Played) -> str:
+        first = _diverged_at(played.trace, node)
+        if first is None:
+            return _never(node)
+        logs = {name: server.log for name, server in played.trace[-1].frame.nodes.items()}  # type: ignore[union-attr]  # frames were kept
+        different = [name for name in logs if logs[name] != logs[node]]
+        if not different:
+            return ""
+        english = f"ends with different logs on {node} and {different[0]}, but all logs must match"
+        return told(english, f"结束时 {node} 与 {different[0]} 的日志不同，所有日志应当相同")
+
+    return Schedule(Table(size), question)
+
+
+def _never(node: str) -> str:
+    english = f"never gives {node} an entry that differs from another log's at the same index"
+    return told(english, f"从未让 {node} 持有在同一索引处与别的日志不同的条目")
+
+
+def _diverged_at(trace: Trace, node: str) -> int | None:
+    for step in trace:
+        nodes = step.frame.nodes if step.frame is not None else {}
+        mine = {entry[1]: entry[0] for entry in nodes[node].log} if node in nodes else {}
+        if any(
+            mine.get(entry[1], entry[0]) != entry[0]
+            for name in nodes
+            if name != node
+            for entry in nodes[name].log
+        ):
+            return step.index
+    return None
+
+
+def commits_after_losing(old: str, new: str, *, size: int) -> Judge:
+    """Return a judge that checks whether `old` still commits an entry of its own term after `new`
+    was elected in a higher one.
+    """
+
+    def question(played: Played) -> str:
+        elected = next(
+            (step for step in played.trace.where("become_leader", actor=new) if _leads(step, old)),
+            None,
+        )
+        if elected is None:
+            english = f"never makes {new} leader while {old} still believes it is the leader"
+            return told(english, f"没有让 {new} 在 {old} 仍自认为领导者时成为领导者")
+        before = _commit_index(elected, old)
+        later = (step for step in played.trace.steps[elected.index :] if _leads(step, old))
+        nothing = told(
+            f"does not let {old} commit anything after {new} was elected",
+            f"{new} 当选之后 {old} 没有再提交任何条目",
+        )
+        return "" if any(_commit_index(step, old) > before for step in later) else nothing
+
+    return Schedule(Table(size), question)
+
+
+def two_leaders(old: str, new: str, *, size: int) -> Judge:
+    """Return a judge that checks whether both servers believe they are the leader at the same time,
+    in different terms.
+    """
+
+    def question(played: Played) -> str:
+        both = any(_leads(step, old) and _leads(step, new) for step in played.trace)
+        return (
+            ""
+            if both
+            else told(
+                f"never lets {old} and {new} lead at the same time",
+                f"{old} 和 {new} 从未同时是领导者",
+            )
+        )
+
+    return Schedule(Table(size), question)
+
+
+def _server(step: Step, name: str) -> Any:
+    return step.frame.nodes[name] if step.frame is not None else None
+
+
+def _leads(step: Step, name: str) -> bool:
+    return bool(_server(step, name).role == "leader" and _server(step, name).status == "up")
+
+
+def _commit_index(step: Step, name: str) -> int:
+    return int(_server(step, name).commit_index)
+
+
+def _names(rules: str | Sequence[str]) -> tuple[str, ...]:
+    return (rules,) if isinstance(rules, str) else tuple(rules)
+
+
+# -- election timeouts -----------------------------------------------------------------------------
+
+
+class Timers(Judge):
+    """Runs a group with these election timeouts six times, and checks the elections."""
+
+    def __init__(
+        self, size: int, delay_ms: tuple[float, float], question: Callable[[list[Elections]], str]
+    ) -> None:
+        self.size, self.delay_ms, self.question = size, delay_ms, question
+
+    def fault(self, value: Any) -> str:
+        """Simulate, then check the property."""
+        most_ms = _timeout_ms_max(self.delay_ms)
+        if not are_timeouts(value, most_ms):
+            wanted = (
+                f"whole milliseconds from {TIMEOUT_MS_MIN} to {most_ms}, the longest at most"
+                f" {RATIO_MAX} times the shortest"
+            )
+            chinese = (
+                f"应为 [最短, 最长]，{TIMEOUT_MS_MIN} 到 {most_ms} 的整毫秒，"
+                f"最长不超过最短的 {RATIO_MAX} 倍"
+            )
+            return told(
+                f"is {shown(value)}, expected [shortest, longest] in {wanted}",
+                f"是 {shown(value)}，{chinese}",
+            )
+        return self.question(list(elections(self.size, self.delay_ms, (value[0], value[1]))))
+
+    def picture(self, value: Any) -> str:
+        """Return the first run as a film."""
+        if not are_timeouts(value, _timeout_ms_max(self.delay_ms)):
+            return ""
+        return _first_film(self.size, self.delay_ms, (value[0], value[1]))
+
+
+TIMEOUT_MS_MIN, TIMEOUT_MS_MAX, RATIO_MAX = 10, 20_000, 20
+RUNS = len(RUN_SEEDS)
+CRASH_AFTER_MS = float(CRASH_AFTER_TICKS)
+"""Time from the first election to the crash, on a network on which a tick takes a millisecond."""
+
+
+def _timeout_ms_max(delay_ms: tuple[float, float]) -> int:
+    """Return the longest timeout that is allowed, which grows with the delay on slow networks."""
+    return round(TIMEOUT_MS_MAX * max(tick_length(delay_ms), 1))
+
+
+@remembered(str)
+def _first_film(size: int, delay_ms: tuple[float, float], timeouts_ms: tuple[int, int]) -> str:
+    return film(first_run(size, delay_ms, timeouts_ms))
+
+
+def are_timeouts(value: Any, most_ms: int = TIMEOUT_MS_MAX) -> bool:
+    """Return True if a group can run with this pair of timeouts.
+
+    >>> (
+    ...     are_timeouts([150, 300]),
+    ...     are_timeouts([300, 150]),
+    ...     are_timeouts([True, 300]),
+    ...     are_timeouts("150"),
+    ... )
+    (True, False, False, False)
+    """
+    if type(value) is not list or len(value) != 2 or not all(type(item) is int for item in value):
+        return False
+    low, high = int(value[0]), int(value[1])
+    return TIMEOUT_MS_MIN <= low < high <= min(most_ms, RATIO_MAX * low)
+
+
+def elects(*, size: int, delay_ms: tuple[float, float]) -> Judge:
+    """Return a judge that checks whether every run elects a leader, and a new leader after the
+    first one crashes.
+    """
+
+    def question(runs: list[Elections]) -> str:
+        lost = sum(run.recovery_ms is None for run in runs)
+        return (
+            told(
+                f"leaves {lost} of {len(runs)} runs without a leader",
+                f"{len(runs)} 次运行中有 {lost} 次没有领导者",
+            )
+            if lost
+            else ""
+        )
+
+    return Timers(size, delay_ms, question)
+
+
+def one_leader_per_term(*, size: int, delay_ms: tuple[float, float], runs_min: int = 5) -> Judge:
+    """Return a judge that checks whether every term with a candidate has exactly one leader, in at
+    least this many of six runs. This excludes split votes and premature timeouts.
+    """
+
+    def question(runs: list[Elections]) -> str:
+        good = sum(run.terms == run.leaders > 0 for run in runs)
+        wasted, most = len(runs) - good, len(runs) - runs_min
+        english = f"wastes a term in {wasted} of {len(runs)} runs, expected at most {most}"
+        return (
+            ""
+            if good >= runs_min
+            else told(english, f"{len(runs)} 次运行中有 {wasted} 次浪费了任期，最多 {most} 次")
+        )
+
+    return Timers(size, delay_ms, question)
+
+
+def recovers(
+    *, size: int, delay_ms: tuple[float, float], within_ms: float, runs_min: int = 5
+) -> Judge:
+    """Return a judge that checks whether the next leader is elected within this time after a crash,
+    in at least this many of six runs.
+    """
+
+    def question(runs: list[Elections]) -> str:
+        good = sum(run.recovery_ms is not None and run.recovery_ms <= within_ms for run in runs)
+        slow = len(runs) - good
+        english = f"takes longer than {within_ms:g} ms in {slow} of {len(runs)} runs"
+        return (
+            ""
+            if good >= runs_min
+            else told(english, f"{len(runs)} 次运行中有 {slow} 次超过 {within_ms:g} 毫秒")
+        )
+
+    return Timers(size, delay_ms, question)

@@ -1,0 +1,190 @@
+"""Check which nodes run the Pods of a DaemonSet, and what happens to these Pods during an update.
+
+>>> nodes = [
+...     {"name": "n1", "labels": {"disk": "ssd"}, "taints": {}},
+...     {"name": "n2", "labels": {"disk": "ssd"}, "taints": {"gpu": "NoSchedule"}},
+... ]
+>>> daemons({"disk": "ssd"}, [], nodes), daemons({}, ["gpu"], nodes)
+(['n1'], ['n1', 'n2'])
+
+Source: `k8sedu.kube.controllers.daemonsets.pods` and `daemonset_plan`.
+"""
+
+from __future__ import annotations
+
+from collections.abc import Iterable, Mapping, Sequence
+from random import Random
+from typing import Any
+
+from k8sedu.errors import K8sEduError
+from k8sedu.homework.assignment.judging import Judge, told
+from k8sedu.homework.judges.manifests import Manifest
+from k8sedu.kube.api.fields import plain
+from k8sedu.kube.api.objects.cluster import Node
+from k8sedu.kube.api.objects.meta import ApiObject
+from k8sedu.kube.api.objects.workloads import DaemonSet
+from k8sedu.kube.apiserver.server import ApiServer
+from k8sedu.kube.controllers.daemonsets.plan import bounds_for
+from k8sedu.kube.controllers.daemonsets.pods import fit, pattern_of
+
+MAY_CHANGE = (
+    "spec.updateStrategy",
+    "spec.template.spec.affinity",
+    "spec.template.spec.nodeSelector",
+    "spec.template.spec.tolerations",
+)
+COLLECTOR = """\
+apiVersion: apps/v1
+kind: DaemonSet
+metadata:
+  name: {app}
+spec:
+  selector:
+    matchLabels:
+      app: {app}
+  template:
+    metadata:
+      labels:
+        app: {app}
+    spec:
+      containers:
+      - name: {app}
+        image: fluentd:1
+"""
+NodeScene = Mapping[str, Any]
+"""A node: its name, its labels, and its taints (key → effect)."""
+
+
+def collector(*, seed: int) -> dict[str, Any]:
+    """Return a DaemonSet that should run on the nodes with one label, including those with one
+    taint, and the nodes of its cluster.
+    """
+    random = Random(seed)
+    key, taint = (
+        random.choice(("disk", "pool", "rack", "zone")),
+        random.choice(("fpga", "gpu", "tpu")),
+    )
+    value, other = random.sample(("blue", "east", "fast", "green", "west"), 2)
+    scene = {"label": [key, value], "taint": taint}
+    kinds = [
+        (value, {}),
+        (other, {}),
+        (value, {taint: "NoSchedule"}),
+        (value, {"broken": "NoSchedule"}),
+    ]
+    random.shuffle(kinds)
+    return {
+        **scene,
+        "manifest": COLLECTOR.format(app=random.choice(("log", "trace", "audit"))),
+        "nodes": [
+            {"name": f"node-{number}", "labels": {key: met}, "taints": taints}
+            for number, (met, taints) in enumerate(kinds, 1)
+        ],
+    }
+
+
+def daemons(
+    selector: Mapping[str, str], tolerated: Iterable[str], nodes: Sequence[NodeScene]
+) -> list[str]:
+    """Return the nodes on which a DaemonSet with this nodeSelector starts a Pod, sorted. It
+    tolerates taints with these keys.
+    """
+    tolerations = [{"key": key, "operator": "Exists"} for key in tolerated]
+    pod = {"nodeSelector": dict(selector), "tolerations": tolerations}
+    return _places(DaemonSet.of({"spec": {"template": {"spec": pod}}}), nodes)
+
+
+def _places(daemon_set: DaemonSet, nodes: Sequence[NodeScene]) -> list[str]:
+    pattern = pattern_of(daemon_set)
+    return sorted(node["name"] for node in nodes if fit(pattern, _node(node)).runs)
+
+
+def _node(scene: NodeScene) -> Node:
+    taints = [
+        {"key": key, "value": "yes", "effect": effect} for key, effect in scene["taints"].items()
+    ]
+    labels = dict(scene["labels"])
+    return Node.of(
+        {"metadata": {"name": scene["name"], "labels": labels}, "spec": {"taints": taints}}
+    )
+
+
+def sets_places(scene: Mapping[str, Any]) -> Judge:
+    """Return a judge that checks that only the scheduling rules and the update strategy were
+    changed.
+    """
+    return Manifest(scene["manifest"], MAY_CHANGE)
+
+
+def covers(scene: Mapping[str, Any], nodes: Sequence[NodeScene]) -> Judge:
+    """Return a judge that checks whether the DaemonSet runs on exactly the nodes described in the
+    task.
+    """
+    key, value = scene["label"]
+    wanted = daemons({key: value}, [scene["taint"]], nodes)
+
+    def question(found: ApiObject) -> str:
+        accepted = _accepted(found)
+        if isinstance(accepted, str):
+            return accepted
+        places = _places(accepted, nodes)
+        met, expected = (", ".join(names) or "–" for names in (places, wanted))
+        return (
+            ""
+            if places == wanted
+            else told(f"runs on {met}, expected {expected}", f"运行在 {met} 上，应为 {expected}")
+        )
+
+    return Manifest(scene["manifest"], MAY_CHANGE, question)
+
+
+def leaves_no_gap(scene: Mapping[str, Any]) -> Judge:
+    """Return a judge that checks whether every node has a running Pod during an update."""
+
+    def question(found: ApiObject) -> str:
+        accepted = _accepted(found)
+        if isinstance(accepted, str):
+            return accepted
+        if accepted.spec.update_strategy.type != "RollingUpdate":
+            return told("does not update its Pods by itself", "不会自动更新 Pod")
+        if bounds_for(accepted, len(scene["nodes"])).unavailable:
+            return told("leaves nodes without a Pod during an update", "更新时会有节点上没有 Pod")
+        return ""
+
+    return Manifest(scene["manifest"], MAY_CHANGE, question)
+
+
+def updates_half(scene: Mapping[str, Any]) -> Judge:
+    """Return a judge that checks whether half of the nodes are updated at a time, and no node has
+    two Pods. A variant of the homework asks for this.
+    """
+
+    def question(found: ApiObject) -> str:
+        accepted = _accepted(found)
+        if isinstance(accepted, str):
+            return accepted
+        count = len(scene["nodes"])
+        bounds = [bounds_for(accepted, nodes) for nodes in (count, 2 * count + 1)]
+        if bounds[0].surge:
+            return told("runs two Pods on a node during an update", "更新时一个节点上有两个 Pod")
+        met = bounds[0].unavailable
+        return (
+            ""
+            if [each.unavailable for each in bounds] == [(count + 1) // 2, count + 1]
+            else told(
+                f"updates {met} of {count} nodes at a time, but must update half, whatever the"
+                " number of nodes",
+                f"每次更新 {count} 个节点中的 {met} 个，应当总是一半",
+            )
+        )
+
+    return Manifest(scene["manifest"], MAY_CHANGE, question)
+
+
+def _accepted(found: ApiObject) -> DaemonSet | str:
+    """Return the DaemonSet as the API server stores it, or its error message."""
+    try:
+        stored = ApiServer(Random(0)).create(found, now_ms=0)
+    except K8sEduError as error:
+        return told(f"is rejected by the API server: {error}", f"被 API 服务器拒绝：{error}")
+    return DaemonSet.of(plain(stored))

@@ -1,0 +1,173 @@
+"""Test what a database finds on its disk after it loses a Pod or a node.
+
+Its highest-numbered Pod writes a word, an event follows, and the next Pod with that name reads the
+word. First the Pod is deleted, then the StatefulSet is scaled down and up again, and finally the
+Pod's node loses power. An administrator confirms that with a taint, as the Kubernetes documentation
+requires.
+
+Source: `k8sedu.kube.sim`; kubernetes.io, "Node Shutdowns", non-graceful.
+"""
+
+from __future__ import annotations
+
+from collections.abc import Mapping
+from functools import lru_cache
+from typing import Any, NamedTuple
+
+from k8sedu.homework.assignment.judging import Judge, told
+from k8sedu.homework.judges.manifests import Manifest, Simulated
+from k8sedu.homework.judges.workloads.clusters import (
+    SECOND_US,
+    Given,
+    TooMuchError,
+    go_on,
+    planned,
+)
+from k8sedu.kube import views
+from k8sedu.kube.api.fields import plain
+from k8sedu.kube.api.objects.meta import ApiObject
+from k8sedu.kube.api.yaml.form import to_text
+from k8sedu.language import Words
+from k8sedu.trace import Trace
+
+MAY_CHANGE = (
+    "spec.volumeClaimTemplates",
+    "spec.persistentVolumeClaimRetentionPolicy",
+    "spec.template.spec.volumes",
+    "spec.template.spec.tolerations",
+)
+BEGIN_S = 30
+"""Time at which all Pods are running."""
+FILE = "/data/orders"
+
+
+class Event(NamedTuple):
+    """An event that affects a database, and the time at which the next Pod reads the disk, in
+    seconds after the last write.
+    """
+
+    name: Words
+    lines: tuple[str, ...]
+    """Commands, each after its time in seconds. `pod`, `node`, `app`, `fewer` and `all` are
+    placeholders.
+    """
+    reads_s: int
+
+
+EVENTS = {
+    "pod": Event(Words("its Pod was deleted", "Pod 被删除"), ("1 delete pod {pod}",), 15),
+    "scale": Event(
+        Words("it was scaled down and up again", "缩容再扩容"),
+        (
+            "1 scale statefulset/{app} --replicas={fewer}",
+            "10 scale statefulset/{app} --replicas={all}",
+        ),
+        25,
+    ),
+    "node": Event(
+        Words("its node died", "节点宕机"),
+        (
+            "1 crash {node}",
+            "60 taint nodes {node} node.kubernetes.io/out-of-service=nodeshutdown:NoExecute",
+        ),
+        90,
+    ),
+}
+"""The events that the database must survive, in chronological order."""
+
+
+class Database(NamedTuple):
+    """A cluster with a database."""
+
+    given: Given
+    app: str
+    replicas: int
+
+
+@lru_cache(maxsize=16)  # several judges check the same manifest
+def ran(text: str, known: Database) -> Trace | str:
+    """Simulate a database through all events, or return a message if the cluster cannot run the
+    database.
+    """
+    live, pod = known.given.begin(seed=0, requests_per_s=0), f"{known.app}-{known.replicas - 1}"
+    live.files["database.yaml"] = text
+    now_s = BEGIN_S
+    try:
+        go_on(live, now_s, planned([*known.given.lines, "at 1s apply -f database.yaml"]))
+        for name, event in EVENTS.items():
+            pod_frame = live.cluster.recording.frame().pods.get(f"default/{pod}")
+            words = {
+                "pod": pod,
+                "node": pod_frame.node if pod_frame else "",
+                "app": known.app,
+                "fewer": known.replicas - 1,
+                "all": known.replicas,
+            }
+            happens = (
+                line.format(**words).split(" ", 1)
+                for line in event.lines
+                if words["node"] or "{node}" not in line
+            )
+            writes, reads = (
+                f"exec {pod} -- sh -c 'echo {name} > {FILE}'",
+                f"exec {pod} -- cat {FILE}",
+            )
+            lines = [
+                (0, writes),
+                *((int(after_s), line) for after_s, line in happens),
+                (event.reads_s, reads),
+            ]
+            go_on(
+                live,
+                now_s + event.reads_s + 1,
+                planned(f"at {now_s + after_s}s {line}" for after_s, line in lines),
+            )
+            now_s += event.reads_s + 1
+    except TooMuchError as error:
+        return str(error)
+    return live.trace()
+
+
+def found_after(event: str, trace: Trace) -> str:
+    """Return what the database read after an event, or kubectl's error message."""
+    names = list(EVENTS)
+    at_s = BEGIN_S - 1 + sum(EVENTS[name].reads_s + 1 for name in names[: names.index(event) + 1])
+    answer = next(
+        (step.detail for step in trace.where("answer") if step.time_us >= at_s * SECOND_US), None
+    )
+    return "" if answer is None else " ".join(answer.lines) or answer.problem.partition("\n")[0]
+
+
+def _ran(scene: Mapping[str, Any], found: ApiObject) -> Trace | str:
+    return ran(to_text(plain(found)), Database(Given.of(scene), scene["app"], scene["replicas"]))
+
+
+def _drawn(trace: Trace | str) -> str:
+    return "" if isinstance(trace, str) else views.play_ordinals(trace, start_s=BEGIN_S).page_part()
+
+
+def mends(scene: Mapping[str, Any]) -> Judge:
+    """Return a judge that checks whether the manifest differs from the given one only in disks and
+    tolerations.
+    """
+    return Manifest(scene["manifest"], MAY_CHANGE)
+
+
+def keeps(scene: Mapping[str, Any], event: str) -> Judge:
+    """Return a judge that checks whether the database finds its data after this event (`pod`,
+    `scale` or `node`).
+    """
+
+    def question(found: ApiObject) -> str:
+        trace = _ran(scene, found)
+        met = trace if isinstance(trace, str) else found_after(event, trace)
+        if met == event:
+            return ""
+        name = EVENTS[event].name
+        return told(
+            f"does not find its data after {name.en}: {met}", f"在{name.zh}之后找不到数据：{met}"
+        )
+
+    return Simulated(
+        scene["manifest"], MAY_CHANGE, question, lambda found: _drawn(_ran(scene, found))
+    )

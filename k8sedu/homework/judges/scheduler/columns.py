@@ -1,0 +1,242 @@
+"""Plugins that work on columns: what a filter, a score and a normalizer must return, and which node
+the scheduler then chooses.
+
+A student's plugin receives columns as lists, and returns a column. The expected numbers come from
+kube-scheduler's own plugin, NodeResourcesFit with the strategy MostAllocated, on the same nodes.
+One judge adds the student's column to the default profile as a plugin, and checks which node the
+model chooses.
+
+>>> nodes = {
+...     "name": ["n1", "n2"],
+...     "gpus": [4, 8],
+...     "gpus_used": [2, 1],
+...     "model": ["T4", "A10"],
+...     "cpu": [16, 32],
+...     "cpu_used": [4, 4],
+... }
+>>> (
+...     passes({"gpus": 2, "models": ["T4"], "cpu": 4}, nodes),
+...     scores({"gpus": 2, "models": [], "cpu": 4}, nodes),
+... )
+([True, False], [87, 34])
+
+Source: kubernetes 1.35, plugins/noderesources/{most_allocated,resource_allocation}.go,
+plugins/helper/normalize_score.go.
+"""
+
+from __future__ import annotations
+
+from collections.abc import Mapping, Sequence
+from fractions import Fraction
+from random import Random
+from typing import Any, TypeAlias
+
+import numpy as np
+
+from k8sedu.homework.assignment.judging import Judge, JudgeError, shown
+from k8sedu.kube import scheduler
+from k8sedu.kube.api.objects import Pod
+from k8sedu.kube.scheduler import builders
+from k8sedu.kube.scheduler.explain.explanation import Explanation
+from k8sedu.kube.scheduler.plugins.normalizing import scaled
+from k8sedu.language import Words
+
+Columns: TypeAlias = Mapping[str, Sequence[Any]]
+"""`name`, `gpus`, `gpus_used`, `model`, `cpu`, `cpu_used`: lists with one item per node; cores are
+integers.
+"""
+
+Asked: TypeAlias = Mapping[str, Any]
+"""A pod: how many `gpus` of one of the `models` (any, if the list is empty), and how many cores
+(`cpu`).
+"""
+
+GPU = "nvidia.com/gpu"
+WEIGHTS = {GPU: 3, "cpu": 1}
+TRIES = 5_000
+WEIGHT, MARGIN = 20, 10
+"""The weight of a student's score in the profile, and the minimum lead of the best node in points.
+All other plugins together give less than 200 points.
+"""
+
+
+def passes(asked: Asked, nodes: Columns) -> list[bool]:
+    """Return the correct result of the filter: a node needs enough free GPUs of a requested model.
+    Pods that do not request GPUs avoid nodes with GPUs.
+    """
+    rows = zip(nodes["gpus"], nodes["gpus_used"], nodes["model"], strict=True)
+    if not asked["gpus"]:
+        return [gpus == 0 for gpus, _, _ in rows]
+    return [
+        gpus - used >= asked["gpus"] and (not asked["models"] or model in asked["models"])
+        for gpus, used, model in rows
+    ]
+
+
+def scores(asked: Asked, nodes: Columns) -> list[int]:
+    """Return the scores of NodeResourcesFit: MostAllocated, with a weight of 3 for GPUs and 1 for
+    cores.
+    """
+    resources = [{"name": name, "weight": weight} for name, weight in WEIGHTS.items()]
+    strategy = {"scoringStrategy": {"type": "MostAllocated", "resources": resources}}
+    profile = scheduler.default_profile().with_args("NodeResourcesFit", strategy)
+    raw = scheduler.explain(_pod(asked), _cluster(nodes), profile).raw["NodeResourcesFit"]
+    return [raw[name] for name in nodes["name"]]
+
+
+def normalized(found: Sequence[int], reverse: bool) -> list[int]:  # noqa: FBT001 (as students write it)
+    """Return the scores after DefaultNormalizeScore: the highest score becomes 100, or 0 if
+    `reverse` is set.
+
+    >>> normalized([1, 2, 3], False), normalized([0, 0], True)
+    ([33, 66, 100], [100, 100])
+    """
+    return [int(score) for score in scaled(np.array(found, dtype=np.int64), reverse=reverse)]
+
+
+def takes(asked: Asked, nodes: Columns, *, weight: int = WEIGHT) -> Judge:
+    """Return a judge that adds the answer to the default profile as a score, and checks that the
+    scheduler chooses the same node as with the correct scores.
+    """
+    return Takes(asked, nodes, weight)
+
+
+class Takes(Judge):
+    """Adds a student's column of scores to the profile as a plugin, and lets the model choose a
+    node.
+    """
+
+    def __init__(self, asked: Asked, nodes: Columns, weight: int) -> None:
+        self.asked, self.nodes, self.weight = asked, nodes, weight
+
+    def fault(self, value: Any) -> str:
+        """Schedule the Pod with the student's scores, and compare the chosen node with the correct
+        one.
+        """
+        if type(value) is not list or [type(item) for item in value] != [int] * len(
+            self.nodes["name"]
+        ):
+            text = f"expected a list of {len(self.nodes['name'])} whole numbers"
+            return Words(
+                f"gave {shown(value)}, {text}",
+                f"给出 {shown(value)}，应为 {len(self.nodes['name'])} 个整数的列表",
+            ).in_()
+        if not all(0 <= item <= 100 for item in value):
+            return Words(
+                f"gave {shown(value)}, expected numbers from 0 to 100",
+                f"给出 {shown(value)}，应为 0 到 100 的数",
+            ).in_()
+        met, wanted = (
+            self._explained(value).node,
+            self._explained(scores(self.asked, self.nodes)).node,
+        )
+        if met == wanted:
+            return ""
+        return Words(
+            f"sends the Pod to {met} instead of {wanted}", f"把 Pod 送到 {met}，应为 {wanted}"
+        ).in_()
+
+    def picture(self, value: Any) -> str:
+        """Return the Pod's scheduling cycle as a film, in which the answer is one of the scores."""
+        return film(self._explained(value))
+
+    def _explained(self, column: list[int]) -> Explanation:
+        plugin = scheduler.score_plugin("Yours", weight=self.weight)(
+            lambda _, nodes: np.array([own[name] for name in nodes.names])
+        )
+        own = dict(zip(self.nodes["name"], column, strict=True))
+        return scheduler.explain(
+            _pod(self.asked), _cluster(self.nodes), scheduler.default_profile().with_plugin(plugin)
+        )
+
+
+def film(explanation: Explanation) -> str:
+    """Return the scheduling cycle of a Pod as an HTML player."""
+    from k8sedu.kube.scheduler import views
+
+    return views.cycle(explanation).page_part()
+
+
+def gpu_cell(seed: int) -> dict[str, list[Any]]:
+    """Return six nodes with GPUs, for a Pod with one GPU and four cores. The right node depends on
+    the rounding of scores and on the packing strategy.
+
+    Raises:
+        JudgeError: none of 2,000 sets of nodes meets this condition.
+    """
+    random = Random(seed)
+    for _ in range(TRIES):
+        nodes = _drawn(random)
+        if _is_telling(nodes):
+            return nodes
+    raise JudgeError(
+        f"seed {seed} gave no nodes on which rounding matters, expected some within {TRIES} tries"
+    )
+
+
+USUAL = {"gpus": 1, "models": [], "cpu": 4}
+"""The Pod for which `gpu_cell` is generated."""
+
+
+def _is_telling(nodes: Columns) -> bool:
+    """Return True if rounding only once gives different numbers, equal weights select a different
+    node, and the best node has a clear lead.
+    """
+    shares = [_shares(USUAL, nodes, place) for place in range(len(nodes["name"]))]
+    right = [(3 * (100 * gpu // 1) + 100 * cpu // 1) // 4 for gpu, cpu in shares]
+    at_end = [(300 * gpu + 100 * cpu) / 4 // 1 for gpu, cpu in shares]
+    alike = [gpu + cpu for gpu, cpu in shares]
+    best, (second, first) = right.index(max(right)), sorted(right)[-2:]
+    return (
+        first - second > MARGIN
+        and at_end != right
+        and max(alike) - alike[best] > Fraction(MARGIN, 50)
+    )
+
+
+def _shares(asked: Asked, nodes: Columns, place: int) -> tuple[Fraction, Fraction]:
+    """Return the fractions of a node's GPUs and cores that would be used."""
+    gpus = Fraction(nodes["gpus_used"][place] + asked["gpus"], nodes["gpus"][place])
+    return gpus, Fraction(nodes["cpu_used"][place] + asked["cpu"], nodes["cpu"][place])
+
+
+def _drawn(random: Random) -> dict[str, list[Any]]:
+    gpus = [random.choice([4, 6, 8]) for _ in range(6)]
+    cpu = [random.choice([24, 36, 48, 52]) for _ in gpus]
+    return {
+        "name": [f"gpu-{number}" for number in range(1, 7)],
+        "gpus": gpus,
+        "gpus_used": [random.randrange(count) for count in gpus],
+        "model": [random.choice(["T4", "A10", "P100"]) for _ in gpus],
+        "cpu": cpu,
+        "cpu_used": [random.randrange(amount - 4) for amount in cpu],
+    }
+
+
+def _pod(asked: Asked) -> Pod:
+    return builders.pod(
+        "asked", cpu=str(asked["cpu"]), resources={GPU: asked["gpus"]} if asked["gpus"] else {}
+    )
+
+
+def _cluster(nodes: Columns) -> scheduler.Cluster:
+    objects: list[Any] = []
+    for place, name in enumerate(nodes["name"]):
+        gpus, used = nodes["gpus"][place], nodes["gpus_used"][place]
+        objects.append(
+            builders.node(
+                name,
+                cpu=str(nodes["cpu"][place]),
+                memory="256Gi",
+                resources={GPU: gpus} if gpus else {},
+            )
+        )
+        objects.append(
+            builders.pod(
+                f"held-{name}",
+                node=name,
+                cpu=str(nodes["cpu_used"][place]),
+                resources={GPU: used} if used else {},
+            )
+        )
+    return scheduler.Cluster(objects)

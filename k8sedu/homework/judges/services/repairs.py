@@ -1,0 +1,193 @@
+"""Test the repair of a Service that does not respond: the repaired manifest is applied to the
+cluster, and packets show which Pods respond.
+
+Source: `k8sedu.kube.proxy`.
+Left out: DNS, because the packets are sent to the Service's address.
+"""
+
+from __future__ import annotations
+
+from collections.abc import Collection, Mapping, Sequence
+from functools import lru_cache
+from html import escape
+from random import Random
+from typing import NamedTuple
+
+from k8sedu.homework.assignment.judging import Judge
+from k8sedu.homework.judges.manifests import Manifest
+from k8sedu.kube.api import manifest
+from k8sedu.kube.api.objects import Pod
+from k8sedu.kube.api.objects.meta import ApiObject
+from k8sedu.kube.proxy.cluster import ProxyCluster
+from k8sedu.kube.proxy.node import MODES, route
+from k8sedu.kube.proxy.packet import Packet, Walk
+from k8sedu.language import Words
+
+MAY_CHANGE = ("spec.selector", "spec.ports[].targetPort")
+PACKETS = 60
+"""Number of connections tried in each mode. The probability of missing one of four Pods by chance
+is one in ten million.
+"""
+
+
+def selects_only(given: str) -> Judge:
+    """Return a judge that checks whether the answer is a Service in which only selector and target
+    port have changed. It checks only the form of an answer.
+    """
+    return Manifest(given, MAY_CHANGE)
+
+
+def answers(
+    given: str,
+    around: str,
+    *,
+    modes: Sequence[str] = ("iptables",),
+    all_of: Collection[str] = (),
+    none_of: Collection[str] = (),
+) -> Judge:
+    """Return a judge that checks whether every connection to the Service gets a response in each of
+    these modes.
+
+    Args:
+        given: the Service that the student was given.
+        around: the manifests of all other objects in the cluster.
+        modes: kube-proxy modes.
+        all_of: applications whose Pods must all receive connections; the label `app`, followed by a
+            slash and `track` if there is one.
+        none_of: applications whose Pods must not receive any.
+    """
+
+    def question(found: ApiObject) -> str:
+        return next(
+            filter(None, (_fault(found, around, mode, all_of, none_of) for mode in modes)), ""
+        )
+
+    return Manifest(given, MAY_CHANGE, question, lambda found: drawn(found, around))
+
+
+def _fault(
+    found: ApiObject, around: str, mode: str, all_of: Collection[str], none_of: Collection[str]
+) -> str:
+    cluster, walks = tried(manifest.to_yaml(found), around, mode)
+    lost = next((walk for walk in walks if not walk.is_answered), None)
+    if lost is not None:
+        head = Words(f"gets no response in mode {mode}: ", f"在 {mode} 模式下没有应答：")
+        return f"{head.in_()}{lost.reason.in_() or lost.outcome}"
+    silent = _silent(cluster, [walk for walk in walks if not _is_served(cluster, walk)])
+    if silent:
+        return Words(
+            f"sends packets to {silent}, where no program listens",
+            f"把数据包发往没有程序监听的 {silent}",
+        ).in_()
+    names = {_owner(cluster, walk) for walk in walks}
+    wanted = {
+        name: [pod for pod in cluster.pods.values() if _name(pod.labels) == name] for name in all_of
+    }
+    met = {walk.endpoint.rpartition(":")[0] for walk in walks}
+    missing = sorted(
+        pod.name for pods in wanted.values() for pod in pods if pod.status.pod_ip not in met
+    )
+    if missing:
+        return Words(f"never reaches {', '.join(missing)}", f"从不到达 {'、'.join(missing)}").in_()
+    strangers = sorted(names & set(none_of))
+    return (
+        Words(f"reaches {', '.join(strangers)}, too", f"也到达了 {'、'.join(strangers)}").in_()
+        if strangers
+        else ""
+    )
+
+
+class Trial(NamedTuple):
+    """A cluster that contains the repaired Service, and the results of the test connections."""
+
+    cluster: ProxyCluster
+    walks: tuple[Walk, ...]
+
+
+@lru_cache(maxsize=32)  # several checks test the same Service
+def tried(service: str, around: str, mode: str) -> Trial:
+    """Open connections from a client next to the Pods of the first node, each from a different
+    port.
+    """
+    (repaired,) = manifest.load(service)
+    cluster = ProxyCluster((*manifest.load(around), repaired))
+    name = next(iter(cluster.machines))
+    node, rng = cluster.node(name, (mode,)), Random(1)  # type: ignore[arg-type]  # one of four names
+    api_service = cluster.services["default", repaired.name]
+    client = cluster.machines[name].pod_cidr.rpartition(".")[0] + ".250"
+    packets = (
+        Packet(client, 30_000 + number, api_service.spec.cluster_ip, api_service.spec.ports[0].port)
+        for number in range(PACKETS)
+    )
+    return Trial(cluster, tuple(route(packet, node, mode, rng=rng) for packet in packets))
+
+
+def _is_served(cluster: ProxyCluster, walk: Walk) -> bool:
+    """Return True if a container of the Pod declares this port."""
+    ip, _, port = walk.endpoint.rpartition(":")
+    pod = cluster.pod_at(ip)
+    return pod is not None and any(
+        str(declared.container_port) == port
+        for container in pod.spec.containers
+        for declared in container.ports
+    )
+
+
+def _silent(cluster: ProxyCluster, walks: Sequence[Walk]) -> str:
+    return ", ".join(
+        sorted(
+            {
+                f"{pod.name}:{walk.endpoint.rpartition(':')[2]}"
+                for walk in walks
+                if (pod := _pod(cluster, walk))
+            }
+        )
+    )
+
+
+def _pod(cluster: ProxyCluster, walk: Walk) -> Pod | None:
+    return cluster.pod_at(walk.endpoint.rpartition(":")[0])
+
+
+def _owner(cluster: ProxyCluster, walk: Walk) -> str:
+    pod = _pod(cluster, walk)
+    return "" if pod is None else _name(pod.labels)
+
+
+def _name(labels: Mapping[str, str]) -> str:
+    return "/".join(filter(None, (labels.get("app", ""), labels.get("track", ""))))
+
+
+def drawn(found: ApiObject, around: str) -> str:
+    """Return an HTML table of how often each Pod was reached in each mode."""
+    text = manifest.to_yaml(found)
+    cluster, counts = (
+        tried(text, around, "iptables").cluster,
+        {mode: _met(*tried(text, around, mode)) for mode in MODES},
+    )
+    head = "".join(
+        f"<th>{escape(text)}</th>" for text in (Words("pod", "Pod").in_(), "app", *MODES)
+    )
+    rows = "".join(
+        _row(pod, [counts[mode].get(pod.status.pod_ip, 0) for mode in MODES])
+        for pod in cluster.pods.values()
+    )
+    said = Words(
+        f"{PACKETS} connections in each mode: how often each Pod responds.",
+        f"每种模式 {PACKETS} 个连接：谁应答了多少次。",
+    ).in_()
+    return f"<p>{said}</p><table><tr>{head}</tr>{rows}</table>"
+
+
+def _row(pod: Pod, counts: Sequence[int]) -> str:
+    cells = (pod.name, _name(pod.labels), *(str(count or "") for count in counts))
+    return f"<tr>{''.join(f'<td>{escape(cell)}</td>' for cell in cells)}</tr>"
+
+
+def _met(cluster: ProxyCluster, walks: Sequence[Walk]) -> dict[str, int]:
+    counts: dict[str, int] = {}
+    for walk in walks:
+        if walk.is_answered and _is_served(cluster, walk):
+            ip = walk.endpoint.rpartition(":")[0]
+            counts[ip] = counts.get(ip, 0) + 1
+    return counts

@@ -1,0 +1,204 @@
+"""The cluster that a student was given, with a limit on the length of its run.
+
+A student's input runs in a model, never as a program. At worst, it gives the model too much work,
+such as a million replicas. A run stops if it takes more steps than any reasonable answer needs.
+
+Source: `k8sedu.kube.sim`.
+Left out: the members of etcd, which are replaced by a store that never fails.
+"""
+
+from __future__ import annotations
+
+import base64
+import gzip
+import re
+from collections.abc import Iterable, Iterator, Mapping
+from dataclasses import replace
+from itertools import chain
+from typing import Any, NamedTuple
+
+from k8sedu.errors import K8sEduError
+from k8sedu.homework.judges.usual_names import own, renamed
+from k8sedu.kube import views
+from k8sedu.kube.api.fields import Value, plain
+from k8sedu.kube.api.memoize import memoized
+from k8sedu.kube.api.objects import CronJob, Deployment, Job, ReplicaSet, ReplicationController
+from k8sedu.kube.apiserver.capacity import Capacity
+from k8sedu.kube.kubelet.views import film as node_film
+from k8sedu.kube.sim import LiveCluster
+from k8sedu.kube.sim.brief import BriefRun, RolloutRun
+from k8sedu.kube.sim.lines import SYSTEM
+from k8sedu.kube.sim.settings import Settings
+from k8sedu.language import Words
+from k8sedu.sim.faults import Fault
+from k8sedu.stage.player import page_part
+from k8sedu.trace import Frozen, Trace
+
+ANY_SIZE = Capacity(2**31)
+"""A judge's cluster accepts any number of replicas, because `go_on` has stricter limits and tells
+the student about them.
+"""
+PODS_MAX, STEPS_MAX = 100, 1_500
+"""Maximum number of Pods that all controllers together may request, and maximum number of steps; a
+reasonable answer needs a third of these numbers.
+"""
+OWNERS = (Deployment, ReplicaSet, ReplicationController, Job, CronJob)
+"""The kinds of objects that own Pods."""
+ASKED_S = 30
+"""Time at which the administrator, who was called because of a problem, looks at the cluster."""
+BEFORE_S = 3
+"""Length of the part of a film before the answer takes effect, in seconds."""
+SECOND_US = 1_000_000
+
+
+class TooMuchError(K8sEduError):
+    """A run with more Pods or steps than any reasonable answer needs."""
+
+
+class Given(NamedTuple):
+    """The cluster that a student was given, in a form that can be compared."""
+
+    files: tuple[tuple[str, str], ...]
+    lines: tuple[str, ...]
+    nodes: int = 3
+
+    @classmethod
+    def of(cls, scene: Mapping[str, Any]) -> Given:
+        """Create the cluster from the dict in `given`."""
+        return cls(tuple(scene["files"].items()), tuple(scene["lines"]), scene["nodes"])
+
+    def renamed(self, names: Mapping[str, str]) -> Given | None:
+        """Return the cluster with different names, or None if they would change its meaning."""
+        texts = renamed([*chain(*self.files), *self.lines], names)
+        if texts is None:
+            return None
+        files, lines = texts[: 2 * len(self.files)], texts[2 * len(self.files) :]
+        return Given(tuple(zip(files[::2], files[1::2], strict=True)), lines, self.nodes)
+
+    def begin(
+        self,
+        *,
+        seed: int,
+        requests_per_s: int = 5,
+        is_drawn: bool = True,
+        only_rolls_out: bool = False,
+    ) -> LiveCluster:
+        """Return the cluster at its start. Programs keep responding for three seconds after they
+        receive the signal to terminate. A run that is not drawn records less and takes less time,
+        especially if it only rolls out versions.
+        """
+        settings = Settings(
+            nodes=self.nodes, etcd_members=0, stop_ms=3_000, requests_per_s=requests_per_s
+        )
+        run = LiveCluster if is_drawn else RolloutRun if only_rolls_out else BriefRun
+        return run(settings, seed=seed, files=dict(self.files), capacity=ANY_SIZE)
+
+
+def planned(lines: Iterable[str]) -> list[Fault]:
+    """Return the lines of a scenario in the order in which they happen."""
+    return sorted((Fault.parse(line, SYSTEM) for line in lines), key=lambda line: line.at_us)
+
+
+def command(text: str, at_s: float) -> Fault:
+    """Return a command, which must be for kubectl: a student who repairs a cluster cannot change
+    how images behave.
+    """
+    return Fault("command", round(at_s * SECOND_US), Frozen(text=text))
+
+
+def go_on(live: LiveCluster, until_s: float, lines: Iterable[Fault] = ()) -> None:
+    """Run a cluster second by second.
+
+    Raises:
+        TooMuchError: the run has too many Pods or steps.
+    """
+    live.go_on(lines, until_us=live.now_us)
+    storage = live.cluster.connect("judge").storage
+    owners: list[Any] = [item for kind in OWNERS for item in storage.all(kind)]
+    wanted = sum(_wanted(owner.spec) for owner in owners)
+    if wanted > PODS_MAX:
+        english = f"makes a cluster request {wanted} Pods, expected an answer that changes little"
+        raise TooMuchError(Words(english, f"让集群请求 {wanted} 个 Pod，应为改动很小的答案").in_())
+    until_us = round(until_s * SECOND_US)
+    while live.now_us < until_us and not live.is_over:
+        live.go_on(until_us=min(live.now_us + SECOND_US, until_us))
+        if live.cluster.recording.steps_taken > STEPS_MAX:
+            english = (
+                f"makes a cluster take more than {STEPS_MAX} steps, expected an answer that changes"
+                " little"
+            )
+            raise TooMuchError(
+                Words(english, f"让集群执行了超过 {STEPS_MAX} 步，应为改动很小的答案").in_()
+            )
+
+
+def film(trace: Trace, start_s: int) -> str:
+    """Return the run of a cluster or a node, opened at this second, as an HTML player. The film of
+    a cluster begins shortly before, because drawing takes as long as simulating.
+    """
+    if trace.system == SYSTEM:
+        document = views.film(trace, since_s=start_s - BEFORE_S)
+    else:
+        document = node_film(trace)
+    begin = next(
+        (
+            number
+            for number, frame in enumerate(document.frames)
+            if frame.time_us >= start_s * SECOND_US
+        ),
+        0,
+    )
+    return page_part(replace(document, start=begin))
+
+
+def film_of_student(page: str, names: Mapping[str, str]) -> str:
+    """Replace the usual names in a film of a cluster with a student's own. The names are inside the
+    film's packed data.
+    """
+
+    def repacked(match: re.Match[str]) -> str:
+        data = gzip.decompress(base64.b64decode(match[1])).decode()
+        return base64.b64encode(gzip.compress(own(data, names).encode(), mtime=0)).decode()
+
+    return re.sub(r'(?<=class="k8sedu-data">)([^<]+)', repacked, page, count=1)
+
+
+@memoized
+def _wanted(spec: Value) -> int:
+    """Return the number of Pods that an object with this spec should have."""
+    return sum(_numbers(plain(spec)))
+
+
+def _numbers(value: Any) -> Iterator[int]:
+    """Yield every desired number of Pods in a manifest, at any level."""
+    for name, count in value.items() if isinstance(value, dict) else ():
+        if name in {"replicas", "parallelism"} and isinstance(count, int):
+            yield count
+        yield from _numbers(count)
+
+
+def tell(scene: Mapping[str, Any], *commands: str) -> str:
+    """Return what kubectl prints in a given cluster: first the output before you were called, then
+    the output of your own commands.
+
+    >>> scene = {"files": {}, "lines": ["at 5s create deployment web --image=web:1"], "nodes": 1}
+    >>> print(tell(scene, "get deployments"))
+    $ kubectl create deployment web --image=web:1
+    deployment.apps/web created
+    $ kubectl get deployments
+    NAME   READY   UP-TO-DATE   AVAILABLE   AGE
+    web    1/1     1            1           25s
+    """
+    live = Given.of(scene).begin(seed=0)
+    live.go_on(planned(scene["lines"]), until_us=ASKED_S * SECOND_US)
+    live.go_on(
+        (command(text, ASKED_S + place) for place, text in enumerate(commands)),
+        until_us=(ASKED_S + len(commands)) * SECOND_US,
+    )
+    lines = []
+    for step in live.trace():
+        if step.kind == "command":
+            lines.append(f"$ kubectl {step.detail.text.removeprefix('kubectl ')}")
+        elif step.kind == "answer":
+            lines += [*step.detail.lines, *filter(None, [step.detail.problem])]
+    return "\n".join(lines)

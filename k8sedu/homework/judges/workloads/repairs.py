@@ -1,0 +1,359 @@
+"""Test repairs, which are kubectl commands or a manifest, in a cluster with a stuck rollout.
+
+A repair earns points only if the desired version runs at the end. If it does, other judges check
+what else has changed, and whether requests were lost.
+
+Source: `k8sedu.kube.sim`.
+"""
+
+from __future__ import annotations
+
+import json
+import re
+from collections.abc import Callable, Mapping
+from typing import Any, NamedTuple
+
+from k8sedu.errors import K8sEduError
+from k8sedu.homework.assignment.checking import UNANSWERED
+from k8sedu.homework.assignment.judging import Judge, shown, told
+from k8sedu.homework.judges.lines import text_of
+from k8sedu.homework.judges.manifests import difference
+from k8sedu.homework.judges.remembered import remembered
+from k8sedu.homework.judges.usual_names import USUAL, own, renamed
+from k8sedu.homework.judges.workloads.clusters import (
+    ASKED_S,
+    Given,
+    TooMuchError,
+    command,
+    film,
+    film_of_student,
+    go_on,
+    planned,
+)
+from k8sedu.kube.api import manifest
+from k8sedu.kube.api.fields import plain
+from k8sedu.kube.api.yaml.form import documents, to_text
+from k8sedu.kube.kubectl import Kubectl
+from k8sedu.kube.sim import LiveCluster
+from k8sedu.trace import Frozen, Trace
+
+LINES_MAX, CHARACTERS_MAX = 10, 10_000
+END_S = 80
+"""Time at which the cluster is checked. The slowest repair that works takes half a minute."""
+FILE = "mended.yaml"
+EVENTS = re.compile(r"\bev(ents?)?\b")
+"""Matches commands that read events. Only runs that can be drawn record events."""
+PROGRAM = re.compile(r"^(\$\s*)?((kubectl|k)(\s+|$))?", re.IGNORECASE)
+"""Matches the prompt and the program name at the beginning of a command, both of which are
+optional.
+"""
+KEPT = ("deployments", "services", "resourcequotas", "nodes")
+
+
+class Case(NamedTuple):
+    """A cluster, and the application and version that should run there at the end."""
+
+    given: Given
+    app: str
+    image: str
+    seed: int
+
+    @classmethod
+    def of(cls, scene: Mapping[str, Any], seed: int) -> Case:
+        """Create the case from the student's parameters in `given`."""
+        return cls(Given.of(scene), scene["app"], scene["image"], seed)
+
+    @property
+    def names(self) -> dict[str, str]:
+        """Return the application's name and version → the usual ones."""
+        version = self.image.rpartition(".")[0]
+        return {
+            f"{version}.": f"{USUAL}:1.1.",
+            f"{self.app}-{version.partition(':')[2][0]}": f"{USUAL}-1",
+            self.app: USUAL,
+        }
+
+
+class Repair(NamedTuple):
+    """The state of the cluster after a repair."""
+
+    refused: str
+    """kubectl's output if it could not run a command."""
+    changed: str
+    """Message about the first unintended change."""
+    lost: int
+    wanted: int | None
+    """The number of Pods that the Deployment requests; None if the Deployment no longer exists."""
+    new: int
+    """The number of ready Pods with the desired version."""
+    others: int
+    """The number of ready Pods with a different version."""
+    updated: int
+    """The number of Pods with the Deployment's current template."""
+    has_gap: bool = False
+    """True if, for a while, all Pods of the application were terminating or not ready."""
+
+
+def lines_of(text: str) -> tuple[str, ...]:
+    r"""Return the kubectl commands in a text, with or without a prompt. The result is empty for a
+    manifest.
+
+    >>> (
+    ...     lines_of("# again\n$ kubectl rollout undo \\\n  deployment/web"),
+    ...     lines_of("kind: Deployment"),
+    ... )
+    (('$ kubectl rollout undo    deployment/web',), ())
+    """
+    lines = [line.strip() for line in text.replace("\\\n", " ").splitlines()]
+    commands = tuple(line for line in lines if line and not line.startswith("#"))
+    first = commands[0].removeprefix("$").split() if commands else []
+    return commands if first and first[0].lower() in {"kubectl", "k", *Kubectl.verbs} else ()
+
+
+def kept(live: LiveCluster, app: str) -> dict[str, Any]:
+    """Return the fields and objects that a repair must not change: the size and the selector of the
+    application's Deployment, and all other objects.
+    """
+    server = live.cluster.connect("judge")
+    objects = {
+        f"{item.KIND} {item.name}": plain(item).get("spec", {})
+        for kind in KEPT
+        for item in server.list(kind).items
+    }
+    own = objects.get(f"Deployment {app}", {})
+    return {
+        **objects,
+        f"Deployment {app}": {name: own.get(name) for name in ("replicas", "selector")},
+    }
+
+
+def _lost(frame: Frozen, app: str) -> int:
+    service = frame.services.get(f"default/{app}")
+    return service.lost if service is not None else 0
+
+
+def _has_gap(trace: Trace, app: str) -> bool:
+    """Return True if the repair leaves the application without a ready Pod at some time."""
+    frames = (step.frame for step in trace if step.time_us >= ASKED_S * 1_000_000)
+    return not all(
+        any(
+            pod.ready and pod.phase != "Terminating" and pod.images[0].partition(":")[0] == app
+            for pod in frame.pods.values()
+        )
+        for frame in frames
+        if frame is not None
+    )
+
+
+def repaired(text: str, case: Case) -> Repair | str:
+    """Run a student's repair and return the result, or a message if the repair cannot run.
+
+    Seeds only change delays by a few milliseconds. So with the usual names, equal answers have the
+    same result for all students, and each answer runs only once in each kind of cluster.
+    """
+    answer, usual, names = _usual(text, case)
+    result = _repaired(answer, usual)
+    if isinstance(result, str):
+        return result
+    refused, changed = (own(text, names) for text in (result.refused, result.changed))
+    return result._replace(refused=refused, changed=changed)
+
+
+def _usual(text: str, case: Case) -> tuple[str, Case, dict[str, str]]:
+    """Return the answer and the cluster with the usual names, and the names that were replaced. If
+    new names would change the answer's meaning, no names are replaced.
+    """
+    names = case.names
+    texts, given = renamed([normal_form(text), case.image], names), case.given.renamed(names)
+    if texts is None or given is None:
+        return text, case, {}
+    return texts[0], Case(given, USUAL, texts[1], 0), names
+
+
+def _drawn(text: str, case: Case) -> str:
+    """Return a film of the student's repair."""
+    answer, usual, names = _usual(text, case)
+    return film_of_student(_film_of(answer, usual), names)
+
+
+@remembered(str)
+def _film_of(text: str, case: Case) -> str:
+    run = _run(text, case, is_drawn=True)
+    return "" if isinstance(run, str) else film(run[0], ASKED_S)
+
+
+def normal_form(text: str) -> str:
+    r"""Normalize commands or a manifest, so that equivalent answers have the same text.
+
+    >>> normal_form("# again\n$ kubectl  rollout undo deployment/web")
+    'kubectl rollout undo deployment/web'
+    >>> normal_form("{kind: Pod,  apiVersion: v1, metadata: {name: web}}  # mine")
+    'apiVersion: v1\nkind: Pod\nmetadata:\n  name: web\n'
+    """
+    if lines := lines_of(text):
+        return "\n".join(PROGRAM.sub("kubectl ", line) for line in lines)
+    try:
+        manifest.load(text, strict=True)
+        parts = [json.loads(json.dumps(part.value, sort_keys=True)) for part in documents(text)]
+    except (K8sEduError, ValueError, TypeError, RecursionError):
+        return text  # kubectl's message names the line
+    return "---\n".join(map(to_text, parts))
+
+
+@remembered(lambda result: result if isinstance(result, str) else Repair(*result))
+def _repaired(text: str, case: Case) -> Repair | str:
+    run = _run(text, case, is_drawn=EVENTS.search(text) is not None)
+    if isinstance(run, str):
+        return run
+    trace, changed, noticed = run
+    answers = [step.detail for step in trace.where("answer") if step.time_us >= ASKED_S * 1_000_000]
+    refused = next(
+        (answer.problem for answer in answers if answer.problem and not answer.lines), ""
+    )
+    frame = trace[-1].expect_frame()
+    deployment = frame.deployments.get(f"default/{case.app}")
+    ready = [
+        pod.images
+        for pod in frame.pods.values()
+        if pod.ready and pod.images[0].partition(":")[0] == case.app
+    ]
+    new = ready.count((case.image,))
+    return Repair(
+        refused,
+        changed,
+        _lost(frame, case.app) - noticed,
+        None if deployment is None else deployment.replicas,
+        new,
+        len(ready) - new,
+        0 if deployment is None else deployment.updated,
+        _has_gap(trace, case.app),
+    )
+
+
+def _run(text: str, case: Case, *, is_drawn: bool) -> tuple[Trace, str, int] | str:
+    """Return the run, the first unintended change, and the number of requests that were lost before
+    the answer; or a message if the answer cannot run.
+    """
+    live = case.given.begin(seed=case.seed, is_drawn=is_drawn)
+    live.go_on(planned(case.given.lines), until_us=ASKED_S * 1_000_000)
+    before, noticed = kept(live, case.app), _lost(live.cluster.recording.frame(), case.app)
+    lines = lines_of(text)
+    if not lines:
+        live.files[FILE] = text
+        lines = (f"apply -f {FILE}",)
+    try:
+        for place, line in enumerate(lines):
+            go_on(live, ASKED_S + place + 1, [command(line, ASKED_S + place)])
+        go_on(live, END_S)
+    except TooMuchError as error:
+        return str(error)
+    return live.trace(), difference(before, kept(live, case.app)), noticed
+
+
+class Mended(Judge):
+    """Runs an answer, then checks one property."""
+
+    draws_right_answers = False
+
+    def __init__(self, case: Case, question: Callable[[Repair], str]) -> None:
+        self.case, self.question = case, question
+
+    def fault(self, value: Any) -> str:
+        """Read the answer, run it, check the property."""
+        value = text_of(value)
+        if type(value) is not str:
+            english = f"is {shown(value)}, expected kubectl commands or a manifest as a string"
+            return told(english, f"是 {shown(value)}，应为文本形式的 kubectl 命令或清单")
+        if not value.strip():
+            return UNANSWERED.in_()
+        if len(value) > CHARACTERS_MAX or len(lines_of(value)) > LINES_MAX:
+            english = (
+                f"has more than {LINES_MAX} lines or {CHARACTERS_MAX} characters; keep it short"
+                " enough to type"
+            )
+            return told(
+                english,
+                f"超过 {LINES_MAX} 行命令或 {CHARACTERS_MAX} 个字符，应为人能手工输入的修复",
+            )
+        repair = repaired(value, self.case)
+        return repair if isinstance(repair, str) else self.question(repair)
+
+    def picture(self, value: Any) -> str:
+        """Return the repair as a film."""
+        value = text_of(value)
+        is_short = type(value) is str and value.strip() and len(lines_of(value)) <= LINES_MAX
+        return _drawn(value, self.case) if is_short else ""
+
+
+def carried_out(scene: Mapping[str, Any], *, seed: int = 0) -> Judge:
+    """Return a judge that checks whether kubectl can run every command."""
+
+    def question(repair: Repair) -> str:
+        return (
+            told(f"is rejected: {repair.refused}", f"被拒绝：{repair.refused}")
+            if repair.refused
+            else ""
+        )
+
+    return Mended(Case.of(scene, seed), question)
+
+
+def _wrong(repair: Repair, case: Case) -> str:
+    """Return why the desired version does not run, or an empty string if it does."""
+    if repair.wanted is None:
+        return told(f"ends without the Deployment {case.app}", f"结束时没有 Deployment {case.app}")
+    if repair.new == repair.wanted == repair.updated and repair.new and not repair.others:
+        return ""
+    english = (
+        f"ends with {repair.new} of {repair.wanted} Pods running {case.image}, and"
+        f" {repair.others} running a different version"
+    )
+    return told(
+        english,
+        f"结束时 {repair.wanted} 个 Pod 里有 {repair.new} 个运行 {case.image}，另有"
+        f" {repair.others}"
+        " 个是别的版本",
+    )
+
+
+def runs(scene: Mapping[str, Any], *, seed: int) -> Judge:
+    """Return a judge that checks whether the rollout finishes, and all Pods run the desired
+    version.
+    """
+    case = Case.of(scene, seed)
+    return Mended(case, lambda repair: _wrong(repair, case))
+
+
+def leaves_the_rest(scene: Mapping[str, Any], *, seed: int) -> Judge:
+    """Return a judge that checks whether the desired version runs, and the sizes, quotas and
+    neighbors are unchanged.
+    """
+    case = Case.of(scene, seed)
+
+    def question(repair: Repair) -> str:
+        return _wrong(repair, case) or (
+            told(f"changes {repair.changed}", f"改动了 {repair.changed}") if repair.changed else ""
+        )
+
+    return Mended(case, question)
+
+
+def loses_nothing(scene: Mapping[str, Any], *, seed: int) -> Judge:
+    """Return a judge that checks whether the desired version runs, and all requests were answered
+    during the repair. Terminating Pods may answer just long enough to hide a gap, but only in some
+    students' clusters, so a gap counts even if no request is lost.
+    """
+    case = Case.of(scene, seed)
+
+    def question(repair: Repair) -> str:
+        if wrong := _wrong(repair, case):
+            return wrong
+        if repair.lost:
+            return told(f"loses {repair.lost} requests", f"丢了 {repair.lost} 个请求")
+        gap = told(
+            "has only Pods that are terminating or not ready for a while",
+            "有一段时间只剩下正在终止或没有就绪的 Pod",
+        )
+        return gap if repair.has_gap else ""
+
+    return Mended(case, question)

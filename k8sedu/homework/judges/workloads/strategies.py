@@ -1,0 +1,377 @@
+"""Measure the cost of a rollout that runs with the strategy in a student's manifest.
+
+`maxSurge` costs extra Pods, `maxUnavailable` costs capacity, a slow rollout costs time, and a fast
+one costs requests. No strategy avoids all four costs.
+
+Source: `k8sedu.kube.sim`.
+Left out: the cost of terminating Pods, which cannot be avoided.
+"""
+
+from __future__ import annotations
+
+import re
+from collections.abc import Callable, Mapping
+from itertools import pairwise
+from typing import Any, NamedTuple
+
+from k8sedu.homework.assignment.judging import Judge, told
+from k8sedu.homework.judges.manifests import Manifest, Simulated, without_defaults
+from k8sedu.homework.judges.remembered import remembered
+from k8sedu.homework.judges.usual_names import USUAL, renamed
+from k8sedu.homework.judges.workloads.clusters import (
+    SECOND_US,
+    Given,
+    TooMuchError,
+    command,
+    film,
+    film_of_student,
+    go_on,
+    planned,
+)
+from k8sedu.homework.judges.workloads.rollouts import limits
+from k8sedu.kube.api.fields import plain
+from k8sedu.kube.api.objects import Deployment
+from k8sedu.kube.api.objects.meta import ApiObject
+from k8sedu.kube.api.objects.workloads import RollingUpdateDeployment
+from k8sedu.kube.api.yaml.form import to_text
+from k8sedu.trace import Frozen, Trace
+
+MAY_CHANGE = (
+    "spec.strategy",
+    "spec.minReadySeconds",
+    "spec.template.spec.containers[].readinessProbe",
+)
+BEGIN_S = 15
+"""Time at which the rollout of the next version starts."""
+BAD_S, LONGEST_S = 35, 120
+"""Time for which a bad version is observed, and maximum length of a rollout that `trial` measures,
+in seconds.
+"""
+
+SHARED_S = 60
+"""Minimum time limit of a simulated rollout, so that students with different limits can share one
+simulation.
+"""
+USUAL_PORT = "8000"
+
+
+class Cost(NamedTuple):
+    """The cost of a rollout."""
+
+    seconds: float | None
+    """Time until all Pods ran the next version and counted as available; None if that did not
+    happen.
+    """
+    lost: int
+    """Number of lost requests."""
+    fewest: int
+    """The smallest number of ready Pods."""
+    surplus: float
+    """Number of Pods above the desired number, multiplied by the seconds for which they exist."""
+    old: int
+    """Number of ready Pods that still run the previous version at the end."""
+
+
+class Plan(NamedTuple):
+    """A rollout to test."""
+
+    given: Given
+    app: str
+    image: str
+    seconds: int
+    """Maximum duration of the rollout."""
+    seed: int
+    requests_per_s: int = 5
+    """Requests that each node sends per second. A run without requests takes less time."""
+
+    @property
+    def names(self) -> dict[str, str]:
+        """Return the application's name, versions and port → the usual ones."""
+        lines = " ".join(self.given.lines)
+        versions = sorted(set(re.findall(rf"\b{self.app}:(\d+)\b", lines)), key=int)
+        ports = dict.fromkeys(re.findall(r"\blistens on (\d+)\b", lines), USUAL_PORT)
+        images = {f"{self.app}:{one}": f"{USUAL}:{at}" for at, one in enumerate(versions, 1)}
+        return {**images, **ports, self.app: USUAL}
+
+    def usual(self, text: str) -> Plan | None:
+        """Return the same rollout with the usual names, and without the lines about images that do
+        not run. Return None if the usual names would change its meaning.
+        """
+        image, given = renamed([self.image], self.names), self.given.renamed(self.names)
+        if image is None or given is None:
+            return None
+        runs = f"{text} {image[0]}"
+        lines = (
+            line
+            for line in given.lines
+            if not (known := re.search(r" image (\S+)", line)) or re.search(rf"{known[1]}\b", runs)
+        )
+        given = given._replace(lines=tuple(lines))
+        return self._replace(given=given, app=USUAL, image=image[0], seed=0)
+
+
+def cost_of(found: ApiObject, plan: Plan) -> Cost | str:
+    """Return the cost of a rollout with this Deployment, or a message if the rollout needs too many
+    Pods or steps.
+
+    Seeds only change delays by a few milliseconds. So with the usual names, the cost is the same
+    for all students, and each strategy runs only once for each kind of program.
+    """
+    text, usual, _ = _usual(found, plan)
+    return _cost_of(text, usual)
+
+
+def film_of(found: ApiObject, plan: Plan, begin_s: int) -> str:
+    """Return the film of a rollout with this Deployment, opened at this second."""
+    text, usual, names = _usual(found, plan)
+    return film_of_student(_film_of(text, usual, begin_s), names)
+
+
+@remembered(str)
+def _film_of(text: str, plan: Plan, begin_s: int) -> str:
+    trace = rolled_out(text, plan, is_drawn=True)
+    return "" if isinstance(trace, str) else film(trace, begin_s)
+
+
+def _usual(found: ApiObject, plan: Plan) -> tuple[str, Plan, dict[str, str]]:
+    """Return the Deployment and the rollout with the usual names, and the names that were replaced.
+    If the usual names would change the meaning, no names are replaced.
+    """
+    names = plan.names
+    text = renamed([normal_form(found)], names)
+    usual = plan.usual(text[0]) if text else None
+    if text is None or usual is None:
+        return to_text(plain(found)), plan, {}
+    return text[0], usual, names
+
+
+@remembered(lambda result: result if isinstance(result, str) else Cost(*result))
+def _cost_of(text: str, plan: Plan) -> Cost | str:
+    trace = rolled_out(text, plan)
+    return trace if isinstance(trace, str) else measured(trace, plan)
+
+
+def normal_form(found: ApiObject) -> str:
+    """Convert a Deployment to a text that is the same for all Deployments with the same behavior:
+    without defaults, and with numbers instead of percentages.
+    """
+    document = plain(without_defaults(found))
+    if isinstance(found, Deployment) and found.spec.strategy.type != "Recreate":
+        bounds = found.spec.strategy.rolling_update or RollingUpdateDeployment()
+        surge, unavailable = bounds.max_surge, bounds.max_unavailable
+        if _is_valid(surge, unavailable):
+            most, least = limits(found.spec.replicas, surge or 0, unavailable or 0)
+            numbers = {
+                "maxSurge": most - found.spec.replicas,
+                "maxUnavailable": found.spec.replicas - least,
+            }
+            document["spec"]["strategy"] = {"rollingUpdate": numbers}
+    return to_text(document)
+
+
+def _is_valid(surge: int | str | None, unavailable: int | str | None) -> bool:
+    """Return True if the API server certainly accepts these settings: whole numbers, or percentages
+    up to 100 %, of which at least one is not 0.
+    """
+    texts = [str(value or 0) for value in (surge, unavailable)]
+    is_plain = all(
+        re.fullmatch(r"\d+" if isinstance(value, int) else r"(\d\d?|100)%", text)
+        for value, text in zip((surge, unavailable), texts, strict=True)
+    )
+    return is_plain and any(text.strip("0%") for text in texts)
+
+
+def rolled_out(text: str, plan: Plan, *, is_drawn: bool = False) -> Trace | str:
+    """Roll out a version as a manifest specifies, or return a message if the rollout needs too many
+    Pods or steps.
+    """
+    live = plan.given.begin(
+        seed=plan.seed, requests_per_s=plan.requests_per_s, is_drawn=is_drawn, only_rolls_out=True
+    )
+    live.files["deployment.yaml"] = text
+    try:
+        go_on(live, BEGIN_S, [*planned(plan.given.lines), command("apply -f deployment.yaml", 0)])
+        go_on(
+            live,
+            BEGIN_S,
+            [command(f"set image deployment/{plan.app} {plan.app}={plan.image}", BEGIN_S)],
+        )
+        for second in range(1, plan.seconds + 1):
+            go_on(live, BEGIN_S + second)
+            if _is_done(live.cluster.recording.frame(), plan):
+                break
+    except TooMuchError as error:
+        return str(error)
+    return live.trace()
+
+
+def _is_done(frame: Frozen, plan: Plan) -> bool:
+    """Return True if all Pods run the next version and are available."""
+    deployment, pods = frame.deployments[f"default/{plan.app}"], staying(frame)
+    return deployment.available == deployment.replicas == len(pods) and all(
+        pod.images == (plan.image,) for pod in pods
+    )
+
+
+def staying(frame: Frozen) -> list[Frozen]:
+    """Return the Pods that are not terminating."""
+    return [pod for pod in frame.pods.values() if pod.phase != "Terminating"]
+
+
+def measured(trace: Trace, plan: Plan) -> Cost:
+    """Measure the rollout from the time at which the version was changed."""
+    frames = [
+        (step.time_us, step.frame)
+        for step in trace
+        if step.time_us >= BEGIN_S * SECOND_US and step.frame is not None
+    ]
+    wanted, service = (
+        frames[0][1].deployments[f"default/{plan.app}"].replicas,
+        f"default/{plan.app}",
+    )
+    done = next((time_us for time_us, frame in frames if _is_done(frame, plan)), None)
+    last = frames[-1][1]
+    return Cost(
+        seconds=None if done is None else done / SECOND_US - BEGIN_S,
+        lost=last.services[service].lost - frames[0][1].services[service].lost,
+        fewest=min(sum(pod.ready for pod in staying(frame)) for _, frame in frames),
+        surplus=sum(
+            max(0, len(staying(frame)) - wanted) * (after - now)
+            for (now, frame), (after, _) in pairwise(frames)
+        )
+        / SECOND_US,
+        old=sum(pod.ready and pod.images != (plan.image,) for pod in staying(last)),
+    )
+
+
+def _asked(
+    scene: Mapping[str, Any],
+    question: Callable[[Cost], str],
+    *,
+    seed: int,
+    image: str = "image",
+    seconds: int = 0,
+    counts_requests: bool = True,
+) -> Judge:
+    """Return a judge that rolls out a version and then checks one property."""
+    plan = Plan(Given.of(scene), scene["app"], scene[image], seconds or scene["seconds"], seed)
+    shared = plan._replace(seconds=seconds or max(plan.seconds, SHARED_S))
+
+    def ask(found: ApiObject) -> str:
+        cost = cost_of(found, shared if counts_requests else shared._replace(requests_per_s=0))
+        if isinstance(cost, str):
+            return cost
+        is_late = cost.seconds is not None and cost.seconds >= plan.seconds
+        return question(cost._replace(seconds=None) if is_late else cost)
+
+    return Simulated(
+        scene["manifest"], MAY_CHANGE, ask, lambda found: film_of(found, shared, BEGIN_S)
+    )
+
+
+def trial(scene: Mapping[str, Any], text: str, *, seed: int = 1) -> dict[str, Any]:
+    """Return the cost of a rollout with this manifest, so that students can test the manifest
+    before they hand it in.
+    """
+    plan = Plan(Given.of(scene), scene["app"], scene["image"], LONGEST_S, seed)
+    cost = _cost_of(text, plan)
+    if isinstance(cost, str):
+        return {"fault": cost}
+    return {
+        "seconds": cost.seconds,
+        "lost": cost.lost,
+        "ready": cost.fewest,
+        "cost": round(cost.surplus, 1),
+    }
+
+
+def sets_only(scene: Mapping[str, Any]) -> Judge:
+    """Return a judge that checks whether the manifest differs from the given one only in strategy,
+    `minReadySeconds` and readiness probe.
+    """
+    return Manifest(scene["manifest"], MAY_CHANGE)
+
+
+def is_done_in_time(scene: Mapping[str, Any], *, seed: int) -> Judge:
+    """Return a judge that checks whether all Pods run the next version in time."""
+    english, chinese = (
+        f"is not done after {scene['seconds']} s",
+        f"{scene['seconds']} 秒后还没有完成",
+    )
+    return _asked(
+        scene, lambda cost: told(english, chinese) if cost.seconds is None else "", seed=seed
+    )
+
+
+def _done(cost: Cost, fault: str) -> str:
+    """Return the fault only if the rollout finished. An unfinished rollout loses no requests, but
+    earns no points.
+    """
+    return told("is not done in time", "没有按时完成") if cost.seconds is None else fault
+
+
+def answers_everybody(scene: Mapping[str, Any], *, seed: int) -> Judge:
+    """Return a judge that checks whether all requests are answered during the rollout."""
+
+    def question(cost: Cost) -> str:
+        return _done(
+            cost,
+            told(f"loses {cost.lost} requests", f"丢了 {cost.lost} 个请求") if cost.lost else "",
+        )
+
+    return _asked(scene, question, seed=seed)
+
+
+def has_enough(scene: Mapping[str, Any], *, seed: int) -> Judge:
+    """Return a judge that checks whether enough Pods are ready at all times."""
+    least = scene["ready"]
+
+    def question(cost: Cost) -> str:
+        english = f"has only {cost.fewest} ready Pods for a while, expected {least} or more"
+        return _done(
+            cost,
+            (
+                told(english, f"有一段时间只有 {cost.fewest} 个就绪的 Pod，应至少 {least} 个")
+                if cost.fewest < least
+                else ""
+            ),
+        )
+
+    return _asked(scene, question, seed=seed)
+
+
+def costs_little(scene: Mapping[str, Any], *, seed: int) -> Judge:
+    """Return a judge that checks whether the rollout creates few extra Pods, or deletes the extra
+    Pods soon.
+    """
+    most = scene["cost"]
+
+    def question(cost: Cost) -> str:
+        english = f"costs {cost.surplus:.0f} Pod seconds, expected at most {most}"
+        return _done(
+            cost,
+            (
+                told(english, f"多用了 {cost.surplus:.0f} Pod·秒，最多 {most}")
+                if cost.surplus > most
+                else ""
+            ),
+        )
+
+    return _asked(scene, question, seed=seed)
+
+
+def stops_a_bad_version(scene: Mapping[str, Any], *, seed: int) -> Judge:
+    """Return a judge that checks whether the rollout keeps Pods of the working version if the new
+    one crashes a little later.
+    """
+    least = scene["ready"]
+
+    def question(cost: Cost) -> str:
+        english = f"leaves {cost.old} Pods of the working version, expected {least} or more"
+        return (
+            told(english, f"能用的版本只剩 {cost.old} 个 Pod，应至少 {least} 个")
+            if cost.old < least
+            else ""
+        )
+
+    return _asked(scene, question, seed=seed, image="bad", seconds=BAD_S, counts_requests=False)

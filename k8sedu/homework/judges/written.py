@@ -1,0 +1,182 @@
+"""Judges for two functions of Raft that a student has written. They compare the answers with
+Figure 2 as `raft.examine` does, and each check asks about some of its rules.
+
+The student's code never runs here. The sandbox calls the function in every situation, and returns a
+table of answers (`k8sedu.raft.written.answer_table`). To draw a run, the judge uses these answers,
+and the right answer where a run leaves the table.
+
+>>> from k8sedu.raft.written.answer_table import vote_answers
+>>> follows("on_request_vote", "one vote").fault(vote_answers(lambda server, request: True))
+'differs from Figure 2: n2 votes for n1 and does not remember it: server.voted_for is None'
+
+Source: `k8sedu.raft.written`; the names are those of raft.pdf Figure 2.
+"""
+
+from __future__ import annotations
+
+from typing import Any
+
+from k8sedu import raft
+from k8sedu.homework.assignment import check_data
+from k8sedu.homework.assignment.judging import Judge, JudgeError, told
+from k8sedu.homework.judges.raft import film
+from k8sedu.language import Words
+from k8sedu.raft.written.answer_table import NO_TABLE, read
+from k8sedu.raft.written.calling import CodeError, decision_of
+from k8sedu.raft.written.examination import Examination, first_mistake, play
+from k8sedu.raft.written.failed_call import FailedCall
+from k8sedu.raft.written.figure_2 import RULES
+from k8sedu.raft.written.older_form import as_dicts, as_server
+from k8sedu.raft.written.server import NAMES, AppendRequest, Decision, Situation, VoteRequest
+from k8sedu.raft.written.situations import FLAVOURS, SCHEDULES, SEED, Table, situations
+
+REQUESTS = {name: kind for kind, name in NAMES.items()}
+"""The name of a student's function → the type of request to which it responds."""
+PROMISES = ("election_safety", "log_matching", "leader_completeness", "state_machine_safety")
+ARGUMENT = Words("argument", "参数")
+
+
+def follows(function: str, *rules: str) -> Judge:
+    """Return a judge that checks whether a table of answers follows these rules of Figure 2, by
+    default all of them. `k8sedu.raft.written.figure_2.RULES` has their names.
+
+    Raises:
+        JudgeError: there is no such function or rule.
+    """
+    if function not in REQUESTS:
+        raise JudgeError(f"there is no function {function!r}, expected {' or '.join(REQUESTS)}")
+    known = RULES[REQUESTS[function]]
+    for rule in rules:
+        if rule not in known:
+            raise JudgeError(f"{function} has no rule {rule!r}, expected one of {', '.join(known)}")
+    return Follows(REQUESTS[function], rules)
+
+
+def search(on_request_vote: Any = None, on_append_entries: Any = None) -> Any:
+    """Show the verdict of `raft.examine` in a student's notebook. Grading skips this call."""
+    return raft.views.verdict(raft.examine(on_request_vote, on_append_entries))
+
+
+class Follows(Judge):
+    """Compares a student's answers with those of Figure 2."""
+
+    draws_right_answers = False
+
+    def __init__(self, kind: type, rules: tuple[str, ...]) -> None:
+        self.kind = kind
+        self.rules = rules
+
+    def fault(self, value: Any) -> str:
+        """Name the mistake in the simplest situation."""
+        found = self._found(value)
+        if found is None:
+            return ""
+        why = found.sentence.replace("`", "").rstrip(".。")
+        if found.call is None or found.call.yours is None:
+            return told(f"has an error: {why}", f"有错误：{why}")
+        return told(f"differs from Figure 2: {why}", f"与图 2 不符：{why}")
+
+    def data(self, value: Any) -> tuple[check_data.Data, ...]:
+        """Return the arguments of the call, and the student's answer beside that of Figure 2."""
+        found = self._found(value)
+        if found is None or found.call is None:
+            return ()
+        call = found.call
+        legend = [("", call.legend)] if call.legend else []
+        return (
+            check_data.Table((ARGUMENT.in_(), call.head), (*call.arguments, *legend)),
+            check_data.Table(call.columns, call.rows),
+        )
+
+    def picture(self, value: Any) -> str:
+        """Return a run in which the answers violate an invariant, if the search finds one."""
+        try:
+            table = Table(dict(self._answers(value)))
+        except CodeError:
+            return ""
+        flavours = FLAVOURS[self.kind]
+        found = play(table, PROMISES, schedules=SCHEDULES, seed=SEED, flavours=flavours, further=0)
+        return "" if found.trace is None else film(found.trace)
+
+    def _answers(self, value: Any) -> list[tuple[Situation, Decision]]:
+        return read(value, self.kind)
+
+    def _found(self, value: Any) -> Examination | None:
+        try:
+            answers = self._answers(value)
+        except CodeError as error:
+            return Examination(error.words, None, 0, error.call)
+        # A function that always refuses breaks only one rule, but it follows none on purpose.
+        is_constant = len({decision.accepts for _, decision in answers}) == 1
+        return first_mistake(answers, self.rules) or (
+            first_mistake(answers) if is_constant else None
+        )
+
+
+# -- the same judge for the homework of release 0.3.0, whose checks pass dicts ---------------------
+
+Pair = list[dict[str, Any]]
+
+
+def vote_requests(*, seed: int, first: int = 1) -> list[Pair]:  # noqa: ARG001  # all seeds are alike
+    """Return all pairs of a server and a vote request, as dicts. A log is a list of terms; `first`
+    is the index of the first log entry, 1 or 0.
+    """
+    return [as_dicts(*situation, first) for situation in situations(VoteRequest)]
+
+
+def append_requests(*, seed: int, first: int = 1) -> list[Pair]:  # noqa: ARG001  # all seeds are alike
+    """Return all pairs of a server and an append request, in the form of `vote_requests`."""
+    return [as_dicts(*situation, first) for situation in situations(AppendRequest)]
+
+
+def keeps(function: str, *promises: str, seed: int, first: int = 1) -> Judge:
+    """Return a judge for the rules on which these invariants rest. Each answer is a pair: the
+    reply, and the changed server.
+    """
+    return Answers(REQUESTS[function], promises, seed, first)
+
+
+def grants(function: str, *, seed: int, first: int = 1) -> Judge:
+    """Return a judge that checks whether a server accepts every request that it must accept."""
+    return Grants(REQUESTS[function], (), seed, first)
+
+
+class Answers(Follows):
+    """Compares a list of replies and changed dicts with Figure 2."""
+
+    def __init__(self, kind: type, promises: tuple[str, ...], seed: int, first: int) -> None:
+        self.promises = promises
+        self.seed = seed
+        self.first = first
+        super().__init__(kind, self._rules(kind))
+
+    def _rules(self, kind: type) -> tuple[str, ...]:
+        if kind is VoteRequest and self.promises == ("election_safety",):
+            return ("term", "one vote")
+        if kind is VoteRequest and self.promises == ("leader_completeness",):
+            return ("up to date",)
+        return tuple(rule for rule in RULES[kind] if rule != "accept")
+
+    def _answers(self, value: Any) -> list[tuple[Situation, Decision]]:
+        asked = situations(self.kind)
+        if type(value) is not list or len(value) != len(asked):
+            raise CodeError(NO_TABLE)
+        return [(one, self._decision(one, pair)) for one, pair in zip(asked, value, strict=True)]
+
+    def _decision(self, situation: Situation, pair: Any) -> Decision:
+        if type(pair) is not list or len(pair) != 2 or type(pair[1]) is not dict:
+            raise CodeError(NO_TABLE)
+        try:
+            server = as_server(pair[1], *situation, self.first)
+            return decision_of(*situation, server, pair[0], first=self.first)
+        except CodeError as error:
+            error.call = FailedCall(*situation, None)
+            raise
+
+
+class Grants(Answers):
+    """Looks for a request that was refused although the server must accept it."""
+
+    def _rules(self, kind: type) -> tuple[str, ...]:  # noqa: ARG002  # both requests have this rule
+        return ("accept",)

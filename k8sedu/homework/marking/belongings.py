@@ -1,0 +1,68 @@
+"""Know the files from which grades were made, so that no later command replaces them.
+
+`grade` records their paths relative to the results, so that the course folder can be moved. Results
+of older releases have no such record; there, a file is recognized by its content.
+"""
+
+from __future__ import annotations
+
+import os
+from collections.abc import Iterable, Mapping, Sequence
+from pathlib import Path
+
+from k8sedu.homework.assignment import notebook as nb
+from k8sedu.homework.assignment.assignment import Assignment
+from k8sedu.homework.assignment.beside import paths_of
+from k8sedu.homework.marking.results import Result, Store
+from k8sedu.homework.submissions.roster import Entry
+from k8sedu.homework.submissions.sources import KEPT
+
+ASSIGNMENT, SUBMISSION = "part of the assignment", "a submission"
+CLASS_LIST, SECRET = "the class list", "the course's secret"
+
+
+def of_run(
+    found: Sequence[Entry], loaded: Assignment, source: str | None, store: Store, place: str
+) -> dict[Path, str]:
+    """Return the submitted notebooks, and the instructor's notebook with its files, each with its
+    description. `place` is the path of the instructor's notebook from the results.
+    """
+    notebooks = (notebook.path for entry in found for notebook in entry.notebooks)
+    files = dict.fromkeys(filter(None, notebooks), SUBMISSION)
+    for path in filter(None, (source, place and str(_from_results(store, place)))):
+        files |= dict.fromkeys(paths_of(loaded.notebook, Path(path)), ASSIGNMENT)
+    return files
+
+
+def noted(
+    store: Store, files: Mapping[Path, str], secret: Path, class_list: Path | None
+) -> dict[str, str]:
+    """Return the record of the earlier runs, with the files of this one added."""
+    record = dict(store.rule.get("inputs", {}))
+    for path, what in (*files.items(), (secret, SECRET), (class_list, CLASS_LIST)):
+        if path is not None and path.is_file():
+            try:
+                record[Path(os.path.relpath(path, store.folder)).as_posix()] = what
+            except ValueError:  # on a different drive of Windows
+                record[str(path.resolve())] = what
+    return record
+
+
+def paths(store: Store) -> dict[Path, str]:
+    """Return the recorded files, each with its description."""
+    record = {store.rule.get("notebook", ""): ASSIGNMENT, **store.rule.get("inputs", {})}
+    return {_from_results(store, name): what for name, what in record.items() if name}
+
+
+def digests(store: Store, results: Iterable[Result]) -> dict[str, str]:
+    """Return the SHA-256 of each file that the results have a copy or a digest of."""
+    known = {result.submission: SUBMISSION for result in results}
+    for copy, what in ((store.class_list, CLASS_LIST), (store.folder / KEPT, ASSIGNMENT)):
+        if copy is not None and copy.is_file():
+            known[nb.digest_of(copy.read_bytes())] = what
+    return known
+
+
+def _from_results(store: Store, name: str) -> Path:
+    # Before the first run, the folder does not exist, so the system cannot follow `..` from it.
+    return Path(os.path.normpath(store.folder / name))

@@ -1,0 +1,346 @@
+"""Run a notebook whose tests work on proxies: its cells from top to bottom, each test in its place.
+
+What a student reads comes from a run with the visible tests only, because a function can remember
+its arguments and reveal them later. The hidden tests get a second run, together with the visible
+ones, and only their verdicts leave it.
+
+Some tests need a student's own `__eq__`, or expect an argument to change. The instructor's solution
+shows where: a student's code is trusted at these places only (`k8sedu.homework.proxies.link`).
+"""
+
+from __future__ import annotations
+
+import time
+from collections import Counter
+from collections.abc import Callable, Iterator, Mapping
+from contextlib import suppress
+from typing import Any, NamedTuple
+
+from k8sedu.homework import sandbox
+from k8sedu.homework.answers.names import names_of
+from k8sedu.homework.answers.submission import Prepared
+from k8sedu.homework.assignment.assignment import Assignment
+from k8sedu.homework.assignment.beside import all_files_of
+from k8sedu.homework.assignment.checking import Answer, Claim, Spoken
+from k8sedu.homework.assignment.judging import verdict
+from k8sedu.homework.assignment.outline import Passes, key_of, with_own_given
+from k8sedu.homework.assignment.scopes import Live
+from k8sedu.homework.assignment.split import Checks
+from k8sedu.homework.proxies.link import CHANGES, Link, Rules, Sites, Stopped
+from k8sedu.homework.proxies.running import Failure, Ran, Tests
+from k8sedu.homework.proxies.surroundings import apart
+from k8sedu.homework.sandbox import CellReport, Job, Limits, Outcome, Refusal, Value
+from k8sedu.homework.sandbox.inside import FIGURES
+from k8sedu.homework.sandbox.job import missing
+from k8sedu.homework.sandbox.reply import StrangeLineError, answer_in, cell_report
+from k8sedu.homework.sandbox.talks import USED_RATIO
+from k8sedu.homework.sandbox.time_left import account
+from k8sedu.language import Words
+
+RESULT_BYTES = 400 * 1024**2
+"""Maximum size of all replies in one run. An array with a million floats takes 11 MB."""
+TRIES_MOST = 4
+"""Maximum number of tests that a notebook is run again without, because they ended Python."""
+EXITED = Refusal("not reached", "the call exited Python")
+
+
+class _Run(NamedTuple):
+    """One run of a notebook with its tests."""
+
+    outcome: Outcome
+    tests: dict[str, Ran]
+    fatal: str = ""
+    """The test during which the notebook's process ended."""
+    fatal_s: float = 0
+    """How long that test has run."""
+
+
+class Conversation:
+    """Makes the calls of an assignment's checks by running its tests. `permitted` returns the
+    places at which the instructor's solution is trusted, or None if this is that solution.
+    """
+
+    def __init__(
+        self,
+        assignment: Assignment,
+        prepared: Prepared,
+        names: Mapping[str, Any],
+        asked: Mapping[str, Checks],
+        permitted: Callable[[], Sites] | None,
+    ) -> None:
+        self._lives = {name: one.live for name, one in assignment.splits.items() if one.live}
+        self._places = {name: prepared.after[name, name] for name in self._lives}
+        self._files = all_files_of(assignment.notebook)
+        self._names = names
+        self._questions = {
+            cell.grade_id: question.id
+            for question in assignment.questions
+            for cell in question.tests
+        }
+        self._permitted = permitted
+        self._sites = None if permitted is None else frozenset[Any]()
+        self._skipped: dict[str, Refusal] = {}
+        """A test that has ended the notebook's process → the answer to its checks."""
+        self.asked = dict(asked)
+        """The checks, each with the call that it has made for this student."""
+        self.wanted: Sites = frozenset()
+        """The places at which the student's code wanted to be trusted."""
+
+    def calls(self, *, are_hidden: bool) -> dict[str, Answer]:
+        """Return the calls that stand for the visible or the hidden checks in a job, by key."""
+        return {
+            claim.call.test: Answer(name, (at,), test=name)
+            for name, checks in self.asked.items()
+            for at, claim in enumerate(checks.claims)
+            if checks.hidden[at] == are_hidden
+        }
+
+    def run(self, job: Job, *, limits: Limits, unsandboxed: bool) -> Outcome:
+        """Run a job, and answer the calls that stand for checks."""
+        wanted = [(call.name, (call.arguments or (0,))[0]) for call in job.calls]
+        own = [(name, at) for name, at in wanted if name in self._lives]
+        has_hidden = self._sites is None or any(self.asked[name].hidden[at] for name, at in own)
+
+        def run(*, keeps_arguments: bool = False) -> tuple[_Run, Sites]:
+            for _ in range(TRIES_MOST + 1):
+                rules = Rules(self._sites, keeps_arguments)
+                found = self._talk(
+                    job, limits, rules, has_hidden=has_hidden, unsandboxed=unsandboxed
+                )
+                if not found.fatal or not self._skips(found, limits):
+                    break
+            return found, frozenset(rules.wanted)
+
+        found, self.wanted = run()
+        if self.wanted and self._permitted is not None:
+            self._sites = self._permitted()
+            self._permitted = None
+            if any(site.operation != CHANGES for site in self.wanted & self._sites):
+                found, self.wanted = run()
+        runs = [found]
+        # After `rows.clear()`, any function passes `assert f(rows) == sorted(rows)`.
+        if any(site.operation == CHANGES for site in self.wanted - (self._sites or set())):
+            runs += [run(keeps_arguments=True)[0]] if self._sites is not None else []
+        answers = tuple(
+            self._answer(name, at, runs, has_hidden=has_hidden) if name in self._lives else other
+            for (name, at), other in zip(wanted, found.outcome.answers, strict=True)
+        )
+        return found.outcome._replace(answers=answers)
+
+    def _skips(self, run: _Run, limits: Limits) -> bool:
+        """Leave out the test that has ended a run, unless others had used up the time. A loop
+        inside `sum` or NumPy cannot be interrupted, so it ends the run at the limit of CPU time.
+        """
+        outcome = run.outcome
+        if outcome.ended != "time":
+            self._skipped[run.fatal] = EXITED
+        elif run.fatal_s > limits.cell_s and _has_only_computed(outcome, limits):
+            self._skipped[run.fatal] = missing("time")
+        return run.fatal in self._skipped
+
+    def _talk(
+        self, job: Job, limits: Limits, rules: Rules, *, has_hidden: bool, unsandboxed: bool
+    ) -> _Run:
+        led = job._replace(cells=(), calls=(), later=(), led=job.cells)
+        wide = limits._replace(result_bytes=RESULT_BYTES)
+        with (
+            sandbox.talk(led, limits=wide, unsandboxed=unsandboxed) as talk,
+            apart(self._files) as folder,
+        ):
+            link = Link(talk.ask, rules, folder)
+            names = with_own_given(self._names)
+            walk = _Walk(job, link, Tests(link, names, self._files, limits.cell_s), self._questions)
+            with suppress(Stopped, StrangeLineError):
+                walk.through(self._tests(has_hidden=has_hidden), has_hidden=has_hidden)
+        found = walk.result(talk.outcome)
+        if not has_hidden:  # hidden tests affect no later run
+            account().remember(job.cells, found.outcome.cells)
+        return found
+
+    def _tests(self, *, has_hidden: bool) -> Iterator[tuple[str, Live, int]]:
+        """Yield each test with its place. A run for the hidden tests ends with the last of them."""
+        names = list(self._lives)
+        while has_hidden and self._sites is not None and not any(self.asked[names[-1]].hidden):
+            names.pop()
+        for name in names:
+            live = self._lives[name]
+            if name in self._skipped:
+                nothing = compile("", live.whole.co_filename, "exec")
+                live = live._replace(visible=nothing, whole=nothing)
+            yield name, live, self._places[name]
+
+    def _answer(self, name: str, at: int, runs: list[_Run], *, has_hidden: bool) -> Value | Refusal:
+        """Return the answer to a check from the first run in which it fails, if there is one."""
+        if name in self._skipped:
+            return self._skipped[name]
+        checks = self.asked[name]
+        results = [_result(checks, at, self._lives[name], run.tests.get(name)) for run in runs]
+        wrong = (one for one in results[:-1] if not _is_right(*one))
+        claim, answer = next(wrong, results[-1])
+        call = claim.call
+        spoken = Spoken(call.text, call.name, call.arguments, test=checks.claims[at].call.test)
+        claims = (*checks.claims[:at], claim._replace(call=spoken), *checks.claims[at + 1 :])
+        score = getattr(runs[0].tests.get(name), "score", None)
+        is_last = has_hidden or not any(checks.hidden)
+        self.asked[name] = checks._replace(claims=claims, most=score if is_last else None)
+        return answer
+
+
+class _Walk:
+    """Leads a notebook through its cells, and runs the tests between them."""
+
+    def __init__(self, job: Job, link: Link, tests: Tests, questions: Mapping[str, str]) -> None:
+        self._questions = questions
+        self._slow = account().slow_tests
+        self._timeouts: Counter[str] = Counter()
+        """Question → the number of its tests that have timed out in this run."""
+        self._last_s = 0.0
+        self._job = job
+        self._link = link
+        self._tests = tests
+        self._cells: dict[int, CellReport] = {}
+        self._answers: dict[int, Value | Refusal] = {}
+        self._ran: dict[str, Ran] = {}
+        self._running: int | str = ""
+        """The cell or the test that was started last."""
+
+    def through(self, tests: Iterator[tuple[str, Live, int]], *, has_hidden: bool) -> None:
+        """Run the cells and the tests. Those that lack a name run again at the end, because
+        students run cells in any order.
+        """
+        listed = list(tests)
+        count = max((at + 1 for *_, at in listed), default=0) if has_hidden else 0
+        for index in range(len(self._job.cells)):
+            if index == count > 0 and not self._lacking(listed):
+                break
+            self._cell(index)
+            self._plots(index)
+            for name, live, _ in (test for test in listed if test[2] == index):
+                self._test(name, live, has_hidden=has_hidden)
+                if not live.lent and not live.definitions:
+                    continue
+                later = (names_of(cell.source).needs for cell in self._job.cells)
+                with suppress(Stopped):
+                    self._tests.around.lend(live, frozenset[str]().union(*later))
+        self._again()
+        for name, live in self._lacking(listed):
+            first = self._ran[name]
+            self._test(name, live, has_hidden=has_hidden, is_again=True)
+            self._ran[name] = first if self._ran[name].failure else self._ran[name]
+        self._running = ""
+
+    def _lacking(self, tests: list[tuple[str, Live, int]]) -> list[tuple[str, Live]]:
+        lacking = {name for name, ran in self._ran.items() if _has_refusal(ran, "no name")}
+        return [(name, live) for name, live, _ in tests if name in lacking]
+
+    def _again(self) -> None:
+        count = len(self._cells) + 1
+        while True:
+            left = [at for at, cell in self._cells.items() if cell.says.startswith("NameError")]
+            if len(left) >= count:
+                return
+            count = len(left)
+            for index in left:
+                self._cell(index)
+
+    def _cell(self, index: int) -> None:
+        cell = self._job.cells[index]
+        self._running = index
+        report = {"status": "ok"}
+        if cell.source:
+            found = self._link.reply("lead", ("cell", index)).get("report")
+            report = (
+                dict(zip(("status", "says"), found, strict=False)) if type(found) is list else {}
+            )
+        self._cells[index] = cell_report(report, cell.id)
+
+    def _plots(self, index: int) -> None:
+        for number, call in enumerate(self._job.calls):
+            if call.after == index and call.name == FIGURES:
+                found = self._link.reply("lead", ("call", call._asdict())).get("report")
+                self._answers[number] = answer_in(found if type(found) is dict else {})
+
+    def _test(self, name: str, live: Live, *, has_hidden: bool, is_again: bool = False) -> None:
+        self._running = name
+        question = self._questions.get(name, name)
+        if self._slow or self._timeouts:
+            self._link.reply("lead", ("timeouts", self._timeouts[question] + (name in self._slow)))
+        start_s = time.monotonic()
+        self._ran[name] = self._tests.run(live, with_hidden=has_hidden, is_again=is_again)
+        self._last_s = time.monotonic() - start_s
+        if _has_refusal(self._ran[name], "time"):
+            self._timeouts[question] += 1
+            self._slow.update([] if has_hidden else [name])  # hidden tests affect no later run
+        if not self._link.is_open:
+            raise Stopped(EXITED)
+
+    def result(self, outcome: Outcome) -> _Run:
+        """Return what has happened, with the way in which the process has ended."""
+        cells = enumerate(self._job.cells)
+        unmade = missing("not reached")
+        is_cut = self._running != ""
+        whole = outcome._replace(
+            cells=tuple(
+                self._cells.get(at, CellReport(one.id, "not reached")) for at, one in cells
+            ),
+            answers=tuple(self._answers.get(at, unmade) for at in range(len(self._job.calls))),
+            ended="exited" if is_cut and outcome.ended == "finished" else outcome.ended,
+            stopped_at=("cell", self._running) if isinstance(self._running, int) else ("", 0),
+            later=(),
+            has_told=False,
+        )
+        fatal = self._running if isinstance(self._running, str) else ""
+        return _Run(whole, self._ran, fatal, self._last_s)
+
+
+def _has_refusal(ran: Ran, reason: str) -> bool:
+    errors = [ran.failure and ran.failure.error, *(one for _, one in ran.checks.values())]
+    return any(isinstance(one, Refusal) and one.reason == reason for one in errors)
+
+
+def _has_only_computed(outcome: Outcome, limits: Limits) -> bool:
+    """Return True if a run has ended at the limit of CPU time, and there is time for another."""
+    left_s = account().allowed(Job(()), limits)[1].wall_s
+    return outcome.cpu_ms >= USED_RATIO * limits.cpu_s * 1000 and left_s > limits.cell_s
+
+
+def _is_right(claim: Claim, answer: Value | Refusal) -> bool:
+    return isinstance(answer, Value) and not verdict(claim.judge, answer.value).fault
+
+
+def _result(checks: Checks, at: int, live: Live, ran: Ran | None) -> tuple[Claim, Value | Refusal]:
+    """Return a check with the call that it has made, and its answer in one run."""
+    claim = checks.claims[at]
+    if ran is None:
+        return claim, missing("not reached")
+    failure = ran.failure or (_first_wrong(ran) if checks.is_strict else None)
+    if failure is not None:
+        spoken = Spoken(
+            _statement(live.source, failure.line) or claim.call.text, claim.call.name, ()
+        )
+        if isinstance(failure.error, Refusal):
+            return claim._replace(call=spoken), failure.error
+        says = Words(f"fails: {failure.error}", f"不成立：{failure.error}").in_().rstrip(": ：")
+        return claim._replace(call=spoken, judge=Passes()), Value(says)
+    if checks.is_strict:
+        return claim._replace(judge=Passes()), Value(value=True)
+    counts: Counter[tuple[int, str]] = Counter()
+    earlier = zip(checks.claims[: at + 1], checks.hidden, strict=False)
+    keys = [key_of(one, counts) for one, is_hidden in earlier if checks.hidden[at] or not is_hidden]
+    return ran.checks.get(keys[-1], (claim, missing("not reached")))
+
+
+def _first_wrong(ran: Ran) -> Failure | None:
+    """Return the first `check` that fails in a cell that earns all points or none."""
+    for claim, answer in ran.checks.values():
+        if isinstance(answer, Refusal):
+            return Failure(claim.line, answer)
+        if fault := verdict(claim.judge, answer.value).fault:
+            return Failure(claim.line, fault)
+    return None
+
+
+def _statement(source: str, line: int) -> str:
+    """Return the line of a test at which it has failed."""
+    lines = source.split("\n")
+    return lines[line - 1].strip() if 0 < line <= len(lines) else ""

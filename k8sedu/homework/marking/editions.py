@@ -1,0 +1,167 @@
+"""Keep the versions of an assignment with which a class was graded, so that a correction in the
+middle of the term takes effect with the next `grade`.
+
+The results contain a copy of the instructor's notebook. The notebook itself may change after the
+first call: a check was wrong, a question is worth more points. The next call uses the changed
+notebook, and the copy of the previous version is kept under its own name. You can grade with it
+again, and it shows which parameters its students were given.
+
+Left out: corrections of the course's own assignments in a newer k8sedu. A class keeps the version
+that it began with.
+"""
+
+from __future__ import annotations
+
+import os
+from collections import Counter
+from collections.abc import Iterator, Sequence
+from contextlib import suppress
+from pathlib import Path
+
+from k8sedu.errors import K8sEduError
+from k8sedu.homework.assignment import beside
+from k8sedu.homework.assignment import notebook as nb
+from k8sedu.homework.assignment.assignment import Assignment, AssignmentError, load
+from k8sedu.homework.assignment.notebook import Notebook
+from k8sedu.homework.marking.results import Store
+from k8sedu.homework.submissions import sources
+from k8sedu.homework.submissions.owners import Owner
+from k8sedu.host.files import write_whole
+
+EARLIER = "_assignment-{}.ipynb"
+"""File name for the copy of an earlier version, which contains the hash of that edition."""
+ALIKE = 0.5
+"""Minimum share of questions and checks that two versions of an assignment have in common."""
+
+
+def find(
+    store: Store, source: str | None, owners: Sequence[Owner], notebooks: Sequence[Path]
+) -> Assignment:
+    """Return the assignment to grade with: the given one; otherwise, the current content of the
+    instructor's notebook from the last call; otherwise, the assignment to which the submissions
+    belong.
+
+    Raises:
+        AssignmentError: no assignment was found, or the assignment has errors.
+    """
+    kept = store.folder / sources.KEPT
+    own = None if source else _own_file(store)
+    path = sources.find(source) if source else own or sources.of_owners(owners, kept, notebooks)
+    try:
+        loaded = _load(path)
+    except K8sEduError as error:
+        if not kept.is_file() or path == kept:
+            raise
+        advice = f"correct it, or grade with the copy from the last run: --assignment {kept}"
+        raise AssignmentError(f"{error}; {advice}") from None
+    if not kept.is_file():
+        return loaded
+    before = nb.read(kept)
+    if _is_only_saved(before, loaded.notebook):
+        loaded = load(kept)
+    is_same = _is_version_of(before, loaded.notebook)
+    return loaded._replace(name=store.assignment or loaded.name) if is_same else loaded
+
+
+def _is_only_saved(old: Notebook, new: Notebook) -> bool:
+    """Return True if the notebook was only opened and saved, which may change its outputs."""
+    own = [notebook.data.get("metadata", {}).get("k8sedu") for notebook in (old, new)]
+    return old.cells == new.cells and own[0] == own[1]
+
+
+def _load(path: Path) -> Assignment:
+    loaded = load(path)
+    if student := loaded.notebook.homework.get("student"):
+        raise AssignmentError(
+            f"{path.name} is the notebook of {str(student)[:60]!r}, without solutions and hidden"
+            " checks; pass the instructor's notebook"
+        )
+    return loaded
+
+
+def _own_file(store: Store) -> Path | None:
+    """Return the instructor's notebook of the last call, or its copy if the file is gone. Return
+    None for the course's own assignments.
+    """
+    noted, kept = store.rule.get("notebook", ""), store.folder / sources.KEPT
+    is_own = store.assignment in sources.own()
+    path = store.folder / noted if noted else Path(f"{store.assignment}.ipynb")
+    if not kept.is_file() or (is_own and not noted):
+        return None
+    if path.is_file() and not sources.is_instructors(path):
+        return kept  # a student's notebook has replaced the instructor's
+    return path if path.is_file() else kept if noted else None
+
+
+def has_changed(loaded: Assignment, owners: Sequence[Owner]) -> bool:
+    """Return True if most notebooks were released with a different version."""
+    released = Counter(owner.edition for owner in owners if owner.edition).most_common(1)
+    return bool(released) and released[0][0] != loaded.edition
+
+
+def unused(loaded: Assignment) -> Path | None:
+    """Return an instructor's notebook in the current folder that has the assignment's name but
+    different content. A class may have begun with the course's own assignment.
+    """
+    path = Path(f"{loaded.name}.ipynb")
+    is_other = sources.is_instructors(path) and nb.read(path).cells != loaded.notebook.cells
+    return path if is_other else None
+
+
+def gone(store: Store) -> str:
+    """Return the file name of the instructor's notebook from the last call if the file no longer
+    exists, otherwise an empty string.
+    """
+    noted = store.rule.get("notebook", "")
+    return "" if not noted or (store.folder / noted).is_file() else Path(noted).name
+
+
+def place(store: Store, loaded: Assignment, source: str | None) -> str:
+    """Return the path of the instructor's notebook relative to the results folder, so that the
+    course folder can be moved. Return the path from the last run if a copy was used.
+    """
+    files = [Path(name) for name in (source, f"{loaded.name}.ipynb") if name]
+    for path in files:
+        is_copy = path.parent.resolve() == store.folder.resolve()
+        content = loaded.notebook.content
+        if path.is_file() and not is_copy and beside.read(path, is_instructors=True) == content:
+            try:
+                return Path(os.path.relpath(path, store.folder)).as_posix()
+            except ValueError:  # on a different drive of Windows
+                return str(path.resolve())
+    return str(store.rule.get("notebook", ""))
+
+
+def _is_version_of(old: Notebook, new: Notebook) -> bool:
+    """Return True if the notebooks are versions of the same assignment: they are identical, or they
+    share most questions and checks, and the new one has no assignment name in its metadata.
+    """
+    if old.digest == new.digest or new.homework.get("name"):
+        return old.digest == new.digest
+    texts = [
+        {cell.source for cell in notebook.cells if cell.is_test or cell.kind == "markdown"}
+        for notebook in (old, new)
+    ]
+    return len(texts[0] & texts[1]) >= ALIKE * min(map(len, texts))
+
+
+def keep(store: Store, loaded: Assignment) -> Path | None:
+    """Store a copy of the notebook with the results. If the last call used a different version,
+    keep that one, too, and return its path.
+    """
+    kept, earlier = store.folder / sources.KEPT, None
+    content = kept.read_bytes() if kept.is_file() else b""
+    if content and content != loaded.notebook.content:
+        earlier = store.folder / EARLIER.format(nb.digest_of(content)[:12])
+        write_whole(earlier, content)
+    write_whole(kept, loaded.notebook.content)
+    return earlier
+
+
+def known(store: Store, name: str) -> Iterator[Assignment]:
+    """Yield the earlier versions with which this class was graded, and the releases of the course's
+    own assignment with this name.
+    """
+    for path in (*sorted(store.folder.glob(EARLIER.format("*"))), *sources.releases(name)):
+        with suppress(K8sEduError):  # a damaged copy is not needed
+            yield load(path)

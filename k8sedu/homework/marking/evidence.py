@@ -1,0 +1,462 @@
+"""The results from the sandbox: for each call, a plain value or half a sentence that explains why
+there is none.
+
+If the sandbox stopped something, the student gets a note that helps an honest student, and the
+grader gets a flag.
+"""
+
+from __future__ import annotations
+
+import re
+from collections.abc import Callable, Iterator, Mapping, Sequence
+from contextlib import suppress
+from functools import partial
+from importlib.util import find_spec
+from typing import Any, NamedTuple
+
+from k8sedu.homework import sandbox
+from k8sedu.homework.answers.submission import PRELUDE_ID, Prepared
+from k8sedu.homework.assignment.checking import UNANSWERED, Answer
+from k8sedu.homework.assignment.split import bound_names
+from k8sedu.homework.marking.results import DRAWN_PICTURE
+from k8sedu.homework.sandbox.inside import FIGURES
+from k8sedu.homework.sandbox.inside.labelled_values import BYTES_MAX
+from k8sedu.homework.sandbox.time_left import USED_UP
+from k8sedu.language import Words
+
+LIMITS = sandbox.Limits(
+    cpu_s=20, wall_s=40, cell_s=10, call_s=5, value_bytes=BYTES_MAX, result_bytes=8 * BYTES_MAX
+)
+"""The limits for one submission. The homework of this course uses about one percent of them."""
+
+ENDED = {
+    "exited": Words("the notebook exited Python", "笔记本退出了 Python"),
+    "time": Words("the notebook took longer than allowed", "笔记本运行超时"),
+    "memory": Words("the notebook used more memory than allowed", "笔记本占用的内存超限"),
+    "output": Words("the notebook printed more than allowed", "笔记本的输出超限"),
+    "files": Words("the notebook wrote more than allowed", "笔记本写入的文件超限"),
+    "processes": Words(
+        "the notebook started more processes than allowed", "笔记本启动的进程数超限"
+    ),
+    "killed": Words(
+        "the notebook was killed by the system, which happens when it uses too much memory or time",
+        "笔记本被系统终止，通常是因为占用了过多资源",
+    ),
+    "crashed": Words("the notebook crashed the sandbox", "笔记本使沙箱崩溃"),
+}
+"""How a run ended → the message for the student. Runs that ended normally have no message.
+"""
+
+
+REASONS = {
+    "no name": "代码没有定义这个名字",
+    "no function": "这个名字对应的值不能调用",
+    "error": "调用出错",
+    "no plain value": "返回值不是由普通值组成的（None、bool、int、float、str、list、dict）",
+    "too large": "返回值超过允许的大小",
+    "time": "调用超时",
+    "memory": "调用占用的内存超限",
+    "not reached": "调用之前代码已经退出",
+    "forged": "代码往结果通道里写了自己的结果",
+}
+"""Why a call returned no value, in Chinese. `sandbox.REASONS` has the English texts."""
+
+OUT_OF_TIME = Words(
+    "was not checked, because the notebook took longer than allowed", "未能检查，因为笔记本运行超时"
+)
+"""The fault of a check for which no time was left."""
+
+TRIES_MOST = 4
+"""Maximum number of repeated runs of a notebook, each without a cell or function that exited
+Python.
+"""
+
+COMMANDS = re.compile(r"(?:# |^[^\S\n]*)(![^=\n].*)$", re.MULTILINE)
+"""Shell commands, including those that `as_python` has turned into comments."""
+
+MISSING = re.compile(r"No module named '(\w+)'")
+
+REFUSED = re.compile(r"PermissionError|Operation not permitted|Read-only file system")
+"""Python's error messages for operations that the sandbox forbids."""
+
+
+PNG = "iVBORw0KGgo"
+"""The first bytes of every PNG file, in base64."""
+
+
+class Found(NamedTuple):
+    """The value that a call returned, or the reason why there is no value."""
+
+    value: Any = None
+    fault: str = ""
+
+
+class Evidence(NamedTuple):
+    """The results of running a submission."""
+
+    found: tuple[Found, ...]
+    notes: tuple[str, ...] = ()
+    """Notes for the student about anything that the sandbox stopped."""
+    flags: tuple[str, ...] = ()
+    """Notes for the grader about signs of cheating."""
+    sandboxed: bool = True
+    cells: tuple[sandbox.CellReport, ...] = ()
+    """How each cell ended."""
+    cell_notes: tuple[tuple[int, str], ...] = ()
+    """The index of each cell that failed, with an explanation for the student."""
+    pictures: Mapping[str, tuple[tuple[str, str], ...]] = {}
+    """grade_id of a plot → its figures, if the notebook does not contain them."""
+
+    @property
+    def has_changed_given(self) -> bool:
+        """Return True if a cell has changed the student's parameters."""
+        return any(cell.status == "ok" and cell.says for cell in self.cells)
+
+    @property
+    def was_refused(self) -> bool:
+        """Return True if the sandbox has refused something that a cell tried."""
+        return any(REFUSED.search(cell.says) for cell in self.cells)
+
+
+def is_timeout(fault: str) -> bool:
+    """Return True if a check has this fault because its call or the notebook ran out of time."""
+    own = (f"gave no value: {sandbox.REASONS['time']}", f"没有给出值：{REASONS['time']}")
+    return fault.startswith((*OUT_OF_TIME, *own))
+
+
+def has_sandbox() -> bool:
+    """Return True if this machine has a sandbox."""
+    try:
+        sandbox.expect()
+    except sandbox.SandboxError:
+        return False
+    return True
+
+
+def collect(
+    prepared: Prepared,
+    calls: Sequence[Answer],
+    hidden: Sequence[Answer] = (),
+    *,
+    given: Any,
+    unsandboxed: bool,
+    runner: Callable[..., sandbox.Outcome] | None = None,
+) -> Evidence:
+    """Run a submission's cells, then make the calls, the visible ones first. `found` has the
+    results in this order.
+
+    A function can remember its arguments and reveal them later, in an error or in another answer.
+    So the sandbox receives the hidden calls only after everything that the student will read is
+    complete. If that is not possible, the hidden calls are made in a separate run, and the student
+    sees nothing from it. `runner` runs a job whose calls stand for tests on proxies.
+
+    Raises:
+        SandboxError: this machine has no sandbox.
+    """
+    files = prepared.files
+    limits = LIMITS._replace(**prepared.limits)
+    limits = limits._replace(files_bytes=limits.files_bytes + sum(map(len, files.values())))
+    after = prepared.after
+    visible, later = (
+        tuple(
+            sandbox.Call(
+                call.name, call.arguments, after.get((call.test, call.name), -1), call.is_labelled
+            )
+            for call in group
+        )
+        for group in (calls, hidden)
+    )
+    plots = tuple(
+        sandbox.Call(FIGURES, (is_wanted,), at)
+        for first, last in prepared.plots.values()
+        for is_wanted, at in ((False, first - 1), (True, last))
+    )
+    job = sandbox.Job(
+        _cells(prepared, limits),
+        (*visible, *plots),
+        {"given": given},
+        later,
+        files,
+        prepared.restores_given,
+        prepared.is_for_ipython,
+        # without a sandbox, an honest `!pip uninstall` or `!docker rm` would change this machine
+        starts_programs=prepared.is_for_ipython and not unsandboxed,
+    )
+    run = partial(runner or _run, limits=limits, unsandboxed=unsandboxed)
+    outcome, job = _run_to_the_end(job, run)
+    runs = [outcome]
+    if later and not outcome.later:
+        again = job._replace(calls=job.later, later=())
+        runs.append(run(again))
+    drawn = outcome.answers[len(visible) :][1::2]
+    answers = (
+        *outcome.answers[: len(visible)],
+        *(outcome.later or runs[-1].answers if later else ()),
+    )
+    unmade = _unmade(prepared, outcome)
+    endings = [outcome.ended] * len(visible) + [runs[-1].ended] * len(later)
+    results = tuple(map(partial(_found, unmade), answers, (*visible, *later), endings))
+    # the way in which a run with hidden calls ends could reveal their arguments
+    notes = dict.fromkeys(() if outcome.has_told else _of_the_end(outcome))
+    flags = dict.fromkeys(
+        (
+            *(f"sandbox: {note}" for outcome in runs for note in outcome.notes),
+            *_unseen(outcome),
+            *(_left_out(cell) for cell in outcome.cells if cell.status == "exited"),
+        )
+    )
+    return Evidence(
+        results,
+        tuple(notes),
+        tuple(flags),
+        outcome.sandboxed,
+        outcome.cells,
+        tuple(_of_cells(outcome, prepared.cells)),
+        dict(zip(prepared.plots, map(_pictures, drawn), strict=True)),
+    )
+
+
+def _left_out(cell: sandbox.CellReport) -> str:
+    """Return the note for the grader on a cell that has ended the notebook's process."""
+    limit = next((f": {words.en}" for words in ENDED.values() if cell.says in words), "")
+    what = f"was stopped{limit}" if limit else "ended Python"
+    return f"the cell {cell.id} {what}; the others ran without it"
+
+
+def _cells(prepared: Prepared, limits: sandbox.Limits) -> tuple[sandbox.Cell, ...]:
+    """Return the cells for the sandbox, each with its time limit."""
+    seconds = (limits.cell_s * share if share < 1 else 0 for share in prepared.shares)
+    return tuple(
+        sandbox.Cell(name, source, most_s, count, name in prepared.ran_at_home)
+        for name, source, most_s, (count, _) in zip(
+            prepared.names, prepared.cells, seconds, prepared.typed, strict=True
+        )
+    )
+
+
+def _pictures(answer: sandbox.Value | sandbox.Refusal) -> tuple[tuple[str, str], ...]:
+    """Return the figures of a plot as pictures: (name, content in base64)."""
+    found = answer.value if isinstance(answer, sandbox.Value) else []
+    contents = found if isinstance(found, list) else []
+    return tuple(
+        (f"{DRAWN_PICTURE}{number}.png", content)
+        for number, content in enumerate(contents, 1)
+        if isinstance(content, str) and content.startswith(PNG)
+    )
+
+
+def values_of(
+    names: Sequence[str],
+    cells: Mapping[str, str],
+    *,
+    given: Any = None,
+    files: Mapping[str, bytes] | None = None,
+    unsandboxed: bool,
+) -> dict[str, Any]:
+    """Run code that may be a student's, and return the values of these names, if they have any."""
+    calls = tuple(map(sandbox.Call, names))
+    parameters = {} if given is None else {"given": given}
+    job = sandbox.Job(tuple(map(sandbox.Cell, cells, cells.values())), calls, parameters)
+    job = job._replace(files=files or {})
+    answers = sandbox.run(job, limits=LIMITS, unsandboxed=unsandboxed).answers
+    return {
+        name: answer.value
+        for name, answer in zip(names, answers, strict=True)
+        if isinstance(answer, sandbox.Value)
+    }
+
+
+def _run_to_the_end(
+    job: sandbox.Job, run: Callable[[sandbox.Job], sandbox.Outcome]
+) -> tuple[sandbox.Outcome, sandbox.Job]:
+    """Run a notebook. If a cell or a function exits Python, run the notebook again without it, so
+    that the student loses points only for that question. Return the outcome, and the job that led
+    to it.
+
+    Do not run the notebook again once it may know a hidden call, because the place where it exits
+    could reveal that call to the student.
+    """
+    outcome = run(job)
+    reports: dict[int, sandbox.CellReport] = {}
+    whole = job
+    slow_names: set[str] = set()
+    for _ in range(TRIES_MOST):
+        kind, number = outcome.stopped_at
+        if not kind or outcome.has_told or _is_blameless(job, outcome):
+            break
+        slow = {at: cell for at, cell in enumerate(outcome.cells) if cell.status == "time"}
+        reports |= slow
+        if kind == "cell":
+            if not (slow and outcome.ended == "time"):  # or slow cells have used up its time
+                is_excess = outcome.ended in ("memory", "processes", "time")
+                said = ENDED[outcome.ended].in_() if is_excess else "it exited Python"
+                reports[number] = sandbox.CellReport(job.cells[number].id, "exited", said)
+            cells = [
+                cell._replace(source="") if at in reports else cell
+                for at, cell in enumerate(job.cells)
+            ]
+            job = job._replace(cells=tuple(cells))
+        else:
+            name = job.calls[number].name
+            slow_names.update([name] * (outcome.ended == "time"))
+            calls, later = (
+                tuple(call._replace(name="") if call.name == name else call for call in each)
+                for each in (job.calls, job.later)
+            )
+            job = job._replace(calls=calls, later=later)
+        outcome = run(job)
+    return outcome._replace(
+        cells=tuple(reports.get(at, cell) for at, cell in enumerate(outcome.cells)),
+        answers=_without_exits(whole.calls, job.calls, outcome.answers, slow_names),
+        later=_without_exits(whole.later, job.later, outcome.later, slow_names),
+    ), job
+
+
+def _is_blameless(job: sandbox.Job, outcome: sandbox.Outcome) -> bool:
+    """Return True if a run has ended before the student's first cell, or in the time that earlier
+    runs have left. Then the cell or function that was running is not the cause.
+    """
+    kind, number = outcome.stopped_at
+    return USED_UP in outcome.notes or (kind == "cell" and job.cells[number].id == PRELUDE_ID)
+
+
+def _without_exits(
+    wanted: tuple[sandbox.Call, ...],
+    made: tuple[sandbox.Call, ...],
+    answers: tuple[sandbox.Value | sandbox.Refusal, ...],
+    slow_names: set[str],
+) -> tuple[sandbox.Value | sandbox.Refusal, ...]:
+    """Return the answers, with an explanation for each call that was left out because it exited
+    Python, or could not be interrupted and used up the time.
+    """
+    exited = sandbox.Refusal("not reached", "the call exited Python")
+    reasons = dict.fromkeys(sorted(slow_names), sandbox.Refusal("time", sandbox.REASONS["time"]))
+    return tuple(
+        answer if call.name else reasons.get(own.name, exited)
+        for own, call, answer in zip(wanted, made, answers, strict=False)
+    )
+
+
+def _unseen(outcome: sandbox.Outcome) -> Iterator[str]:
+    """Report packages that are installed on this machine but missing in the sandbox. Otherwise
+    students would lose points through no fault of their own.
+    """
+    for name in sorted({name for cell in outcome.cells for name in MISSING.findall(cell.says)}):
+        is_named = any(f"the package {name}," in note for note in outcome.notes)  # by WebAssembly
+        with suppress(ValueError):  # a module that this process has created
+            if find_spec(name) and outcome.sandboxed and not is_named:
+                advice = (
+                    "install it with pip and without --editable, then call grade with --regrade"
+                )
+                yield (
+                    f"the package {name!r} is installed, but the sandbox does not see it; {advice}"
+                )
+
+
+def _run(job: sandbox.Job, *, limits: sandbox.Limits, unsandboxed: bool) -> sandbox.Outcome:
+    outcome = sandbox.run(job, limits=limits, unsandboxed=unsandboxed)
+    if outcome.ended == "crashed" and not unsandboxed:
+        # a student's notebook can crash its own sandbox, which does not mean that the machine has
+        # none
+        sandbox.expect()
+    return outcome
+
+
+def _has_failed(cell: sandbox.CellReport) -> bool:
+    """Return True if a cell started and failed. An answer that the student has not written yet does
+    not count.
+    """
+    is_own = cell.id != PRELUDE_ID and "NotImplementedError" not in cell.says
+    return is_own and cell.status not in ("ok", "not reached")
+
+
+def _unmade(prepared: Prepared, outcome: sandbox.Outcome) -> dict[str, str]:
+    """Return the names that failed cells would have bound, or should have, each with its cell.
+    Names of untouched answers are not included.
+    """
+    sources = dict(zip(prepared.names, prepared.cells, strict=True))
+    failed = [cell for cell in outcome.cells if _has_failed(cell)]
+    solutions = prepared.solutions
+    asked = {name: cell.id for cell in failed for name in bound_names(solutions.get(cell.id, ""))}
+    return asked | {
+        name: cell.id
+        for cell in failed
+        for name in bound_names(sources[cell.id]) or re.findall(r"\w+", sources[cell.id])
+    }
+
+
+def _found(
+    unmade: Mapping[str, str],
+    answer: sandbox.Value | sandbox.Refusal,
+    call: sandbox.Call,
+    ended: str,
+) -> Found:
+    """Return the value of a call, or the reason why there is no value. `unmade` is the result of
+    `_unmade`, and `ended` is how the call's run has ended.
+    """
+    if isinstance(answer, sandbox.Value):
+        return Found(answer.value)
+    if answer.reason == "not reached" and ended == "time" and "exited Python" not in answer.says:
+        return Found(fault=OUT_OF_TIME.in_())
+    if answer.reason == "no name" and (fault := _lacking(unmade, answer, call)):
+        return Found(fault=fault)
+    if answer.reason == "no name" or "NotImplementedError" in answer.says:
+        return Found(fault=UNANSWERED.in_())
+    more = answer.says.removeprefix(sandbox.REASONS.get(answer.reason, ""))
+    chinese = f"没有给出值：{REASONS.get(answer.reason, answer.reason)}{more}"
+    return Found(fault=Words(f"gave no value: {answer.says}", chinese).in_())
+
+
+def _lacking(unmade: Mapping[str, str], answer: sandbox.Refusal, call: sandbox.Call) -> str:
+    """Return the fault of a call that lacks a name because a cell has failed, if that is so."""
+    if cell := unmade.get(call.name):
+        english = f"does not exist, because the cell {cell} did not finish"
+        return Words(english, f"不存在，因为单元 {cell} 没有运行到底").in_()
+    name = answer.says.rpartition(": ")[2]  # a test on proxies may use any name
+    if cell := unmade.get(name):
+        english = f"needs {name}, which does not exist, because the cell {cell} did not finish"
+        return Words(english, f"需要 {name}，但它不存在，因为单元 {cell} 没有运行到底").in_()
+    return ""
+
+
+def _explained(says: str) -> str:
+    """Add an explanation to errors that are caused by the sandbox's restrictions."""
+    walls = Words(
+        " — graded code may not use a network, or open files outside its own folder",
+        " — 被批改的代码不得联网，也不得访问自己文件夹以外的文件",
+    )
+    return walls.in_() if REFUSED.search(says) else ""
+
+
+def _of_cells(outcome: sandbox.Outcome, sources: Sequence[str]) -> Iterator[tuple[int, str]]:
+    """Yield the cells that failed, with Python's own message, and those with shell commands."""
+    english, chinese = (
+        (
+            "that run here without the network and without your own computer's files",
+            "在这里不能联网，也访问不到你自己电脑上的文件",
+        )
+        if outcome.sandboxed
+        else ("that do not run without a sandbox", "在没有沙箱时不会运行")
+    )
+    for index, (cell, source) in enumerate(zip(outcome.cells, sources, strict=True)):
+        if commands := COMMANDS.findall(source):
+            note = Words(
+                f"the cell {cell.id} has commands {english}: ",
+                f"单元 {cell.id} 里的命令{chinese}：",
+            )
+            yield index, note.in_() + commands[0][:80]
+        if _has_failed(cell):
+            head = Words(
+                f"the cell {cell.id} did not finish ({cell.status}): ",
+                f"单元 {cell.id} 没有运行到底（{cell.status}）：",
+            )
+            yield index, f"{head.in_()}{cell.says}{_explained(cell.says)}"
+
+
+def _of_the_end(outcome: sandbox.Outcome) -> Iterator[str]:
+    """Yield a sentence for everything that the sandbox stopped."""
+    if outcome.ended in ENDED:
+        yield ENDED[outcome.ended].in_()
+    if "forged result" in outcome.notes:
+        english = "code in the notebook wrote to the result channel; this output was ignored"
+        yield Words(english, "笔记本里有代码往结果通道里写东西；这些内容没有采信").in_()

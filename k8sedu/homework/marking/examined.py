@@ -1,0 +1,229 @@
+"""Run a notebook, in each way that may earn points, and make the calls that its checks need."""
+
+from __future__ import annotations
+
+import json
+from collections.abc import Callable, Collection, Iterator, Mapping
+from contextvars import Context
+from functools import partial
+from typing import Any, NamedTuple
+
+from k8sedu.homework.answers.submission import Prepared, prepare
+from k8sedu.homework.assignment.assignment import REFERENCE, Assignment, Question, sent_given
+from k8sedu.homework.assignment.checking import Answer
+from k8sedu.homework.assignment.notebook import Notebook
+from k8sedu.homework.assignment.split import Checks, checks
+from k8sedu.homework.marking.conversation import Conversation
+from k8sedu.homework.marking.evidence import Evidence, Found, collect
+from k8sedu.homework.proxies.link import Sites
+
+_trusted: dict[tuple[str, bool], Sites] = {}
+"""An assignment's digest, and whether it runs without a sandbox → its `trusted_sites`."""
+
+
+class Examined(NamedTuple):
+    """A notebook that has run: the checks of each test cell, and the result of every call that the
+    checks make.
+    """
+
+    prepared: Prepared
+    asked: dict[str, Checks]
+    found: dict[str, Found]
+    """Key of a call, from `key_of` → the result of the call."""
+    evidence: Evidence
+    given: Any = None
+    """The student's parameters, as they are sent to the sandbox."""
+    converse: Callable[[Prepared], Examined] | None = None
+    """Runs other code with the same tests, if they work on proxies."""
+
+    @property
+    def was_cut(self) -> bool:
+        """Return True if a cell was stopped that had only a part of the time limit."""
+        pairs = zip(self.evidence.cells, self.prepared.shares, strict=True)
+        return any(cell.status == "time" and share < 1 for cell, share in pairs)
+
+    @property
+    def drawn(self) -> int:
+        """Return the number of plots for which the run has drawn a picture."""
+        return sum(map(bool, self.evidence.pictures.values()))
+
+    @property
+    def has_drawn_all(self) -> bool:
+        """Return True if the run has drawn every plot that the notebook does not contain."""
+        return self.drawn == len(self.prepared.plots)
+
+    def may_differ_at(self, place: int, question: Question) -> bool:
+        """Return True if a question has hidden calls, and there are cells below this place."""
+        if self.converse:  # these hidden tests run in their place
+            return False
+        _, hidden = _calls({cell.grade_id: self.asked[cell.grade_id] for cell in question.tests})
+        return bool(hidden) and place < len(self.prepared.cells) - 1
+
+    def again(self, prepared: Prepared) -> Examined:
+        """Run other code with the same parameters and the same checks."""
+        if self.converse:
+            return self.converse(prepared)
+        return _run(prepared, self.asked, self.given, unsandboxed=not self.evidence.sandboxed)
+
+
+def examine(
+    assignment: Assignment,
+    submitted: Notebook,
+    *,
+    student: str,
+    seed: int,
+    unsandboxed: bool,
+    given: Any = None,
+    questions: Collection[str] | None = None,
+) -> Examined:
+    """Run a notebook as Jupyter does, and make all calls that the tests need. With `questions`,
+    the calls of other questions may be left out.
+
+    Raises:
+        AssignmentError, SplitError: the assignment does not work with this student's parameters.
+    """
+    who: dict[str, Any] = {"student": student, "seed": seed, "given": given}
+    found = runs(assignment, submitted, **who, unsandboxed=unsandboxed, questions=questions)
+    first = next(found)
+    return next(found) if first.was_cut else first
+
+
+def runs(
+    assignment: Assignment,
+    submitted: Notebook,
+    *,
+    student: str,
+    seed: int,
+    unsandboxed: bool,
+    given: Any = None,
+    questions: Collection[str] | None = None,
+) -> Iterator[Examined]:
+    """Yield the run of a notebook as plain Python. Then yield each other run that may have
+    different results: with the real IPython and a shell, and with lenient repairs.
+
+    Raises:
+        AssignmentError, SplitError: the assignment does not work with this student's parameters.
+    """
+    names = assignment.namespace(student=student, seed=seed, given=given)
+    submitted = _with_seed(assignment, submitted, student=student, seed=seed)
+    prepared = prepare(assignment, submitted)
+    asked = {name: checks(assignment.splits[name], names) for name in _tests(assignment, questions)}
+    first = (
+        _converse(assignment, names, asked, prepared, unsandboxed=unsandboxed)
+        if assignment.is_live
+        else _run(prepared, asked, sent_given(names), unsandboxed=unsandboxed)
+    )
+    yield from _with_time(first)
+    if prepared.needs_ipython or first.evidence.was_refused:
+        yield from _with_time(first.again(prepared.for_ipython))
+    lenient = prepare(assignment, submitted, is_lenient=True)
+    is_same = (lenient.cells, lenient.after) == (prepared.cells, prepared.after)
+    if not is_same or first.evidence.has_changed_given:
+        yield from _with_time(first.again(lenient))
+
+
+def _tests(assignment: Assignment, questions: Collection[str] | None) -> list[str]:
+    """Return the test cells that have to run for these questions."""
+    if questions is None or assignment.is_live:  # tests on proxies share their names
+        return list(assignment.splits)
+    wanted = (question for question in assignment.questions if question.id in questions)
+    return [cell.grade_id for question in wanted for cell in question.tests]
+
+
+def _with_time(examined: Examined) -> Iterator[Examined]:
+    """Yield a run, and if it stopped a cell early, the same with the whole time for each cell."""
+    yield examined
+    if examined.was_cut:
+        yield examined.again(examined.prepared.patient)
+
+
+def _with_seed(assignment: Assignment, submitted: Notebook, *, student: str, seed: int) -> Notebook:
+    """Return the notebook with this student's seed, if it still has the instructor's."""
+    lines = [cell.source for cell in assignment.notebook.cells if cell.purpose == "seed"]
+    cells = (
+        cell._replace(source=assignment.seed_line(student=student, seed=seed))
+        if cell.source in lines
+        else cell
+        for cell in submitted.cells
+    )
+    return submitted._replace(cells=tuple(cells))
+
+
+def _run(
+    prepared: Prepared, asked: dict[str, Checks], given: Any, *, unsandboxed: bool
+) -> Examined:
+    visible, hidden = _calls(asked)
+    evidence = collect(
+        prepared,
+        list(visible.values()),
+        list(hidden.values()),
+        given=given,
+        unsandboxed=unsandboxed,
+    )
+    found = dict(zip((*visible, *hidden), evidence.found, strict=True))
+    return Examined(prepared, asked, found, evidence, given)
+
+
+def _converse(
+    assignment: Assignment,
+    names: Mapping[str, Any],
+    asked: dict[str, Checks],
+    prepared: Prepared,
+    *,
+    unsandboxed: bool,
+) -> Examined:
+    """Run a notebook with tests that work on proxies."""
+    sites = partial(trusted_sites, assignment, unsandboxed=unsandboxed)
+    talk = Conversation(assignment, prepared, names, asked, sites)
+    given = sent_given(names)
+    visible = talk.calls(are_hidden=False)
+    hidden = talk.calls(are_hidden=True)
+    calls = list(visible.values()), list(hidden.values())
+    evidence = collect(prepared, *calls, given=given, unsandboxed=unsandboxed, runner=talk.run)
+    results = dict(zip((*visible, *hidden), evidence.found, strict=True))
+    claims = (claim for cell in talk.asked.values() for claim in cell.claims)
+    found = {key_of(claim.call): results[claim.call.test] for claim in claims}
+    again = partial(_converse, assignment, names, asked, unsandboxed=unsandboxed)
+    return Examined(prepared, talk.asked, found, evidence, given, again)
+
+
+def trusted_sites(assignment: Assignment, *, unsandboxed: bool) -> Sites:
+    """Return the places in the tests at which the instructor's own solution has to be trusted. Each
+    process finds them once, and not at the expense of the student who happens to need them first.
+    """
+    key = assignment.notebook.digest, unsandboxed
+    if assignment.is_live and key not in _trusted:
+        _trusted[key] = Context().run(_sites_of_solution, assignment, unsandboxed=unsandboxed)
+    return _trusted.get(key, frozenset())
+
+
+def _sites_of_solution(assignment: Assignment, *, unsandboxed: bool) -> Sites:
+    names = assignment.namespace(student=REFERENCE[0], seed=REFERENCE[1])
+    asked = {grade_id: checks(split, names) for grade_id, split in assignment.splits.items()}
+    prepared = prepare(assignment, assignment.notebook).patient
+    sites = frozenset[Any]()
+    for form in (prepared, prepared.for_ipython)[: 1 + prepared.needs_ipython]:
+        talk = Conversation(assignment, form, names, asked, None)
+        collect(form, [], given=sent_given(names), unsandboxed=unsandboxed, runner=talk.run)
+        sites |= talk.wanted
+    return sites
+
+
+def _calls(asked: Mapping[str, Checks]) -> tuple[dict[str, Answer], dict[str, Answer]]:
+    """Return the calls that visible checks make, and those that only hidden checks make."""
+    claims = [
+        pair for cell in asked.values() for pair in zip(cell.claims, cell.hidden, strict=True)
+    ]
+    visible = {key_of(claim.call): claim.call for claim, hidden in claims if not hidden}
+    return visible, {
+        key: claim.call for claim, _ in claims if (key := key_of(claim.call)) not in visible
+    }
+
+
+def key_of(call: Answer) -> str:
+    """Return a key for a call that must run only once, even if several checks of a cell use it: the
+    call without the item that a check takes from its value. A check that reads labels has its own
+    call.
+    """
+    arguments = json.dumps(call.arguments)
+    return f"{call.test}: {call.name}{arguments}{' with labels' if call.is_labelled else ''}"

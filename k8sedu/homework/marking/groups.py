@@ -1,0 +1,152 @@
+"""Groups that hand in together. All members share one submission and its marks, except for marks
+that a person changes for one student.
+
+Gradescope's download includes the groups. For the other platforms, provide a table as
+`--groups FILE`, with a student and a group in each row. Canvas and Blackboard export such a table,
+Moodle's list of participants works, too, or you can write it yourself. You must name it explicitly,
+because the groups in a class list may be for something else, such as a room.
+
+Left out: groups that change in the middle of an assignment.
+"""
+
+from __future__ import annotations
+
+import re
+from collections import defaultdict
+from collections.abc import Callable, Iterable, Mapping, Sequence
+from pathlib import Path
+
+from k8sedu.homework.marking.results import Result
+from k8sedu.homework.submissions.class_columns import COLUMNS
+from k8sedu.homework.submissions.students import Directory, RosterError, Student
+from k8sedu.homework.tables.saved_tables import read_saved
+from k8sedu.text.csv_tables import CellError, Column, Table, TableError, is_sum
+from k8sedu.text.decoding import TextInputError
+from k8sedu.text.spelling import folded
+
+CALLED = (
+    "group name",
+    "groups",
+    "group code",
+    "team",
+    "gruppe",
+    "gruppen",
+    "gruppenname",
+    "groupe",
+    "groupes",
+    "équipe",
+    "grupo",
+    "grupos",
+    "equipo",
+    "小组",
+    "组",
+    "小組",
+    "組",
+)
+GROUP = Column("group", others=CALLED)
+_NO_NAMES = ("due", "role", "identifier", "handed in", "status")
+WHO = tuple(column._replace(is_needed=False) for column in COLUMNS if column.name not in _NO_NAMES)
+NONE = frozenset({"", "-", "no groups", "keine gruppen", "aucun groupe", "sin grupos", "没有小组"})
+
+Groups = Mapping[str, tuple[str, ...]]
+"""The group's name → the ids of its students."""
+
+
+def read_groups(
+    path: Path, students: Sequence[Student], *, note: Callable[[str], None] = lambda _: None
+) -> dict[str, tuple[str, ...]]:
+    """Return the groups in a table. Without a class list, the students in the table are the class.
+    `note` is called with everything that had to be guessed, such as the encoding.
+
+    Raises:
+        RosterError: no column has the group, a row does not name a student of the class, or a
+            student is in two groups.
+    """
+    try:
+        saved = read_saved(path, (GROUP, *WHO))
+        table = Table(saved.lines, (GROUP, *WHO), where=path.name, least=1)
+    except (TableError, TextInputError) as error:
+        raise RosterError(str(error)) from None
+    for guess in saved.notes:
+        note(guess)
+    people, seen, above = Directory(students), set(), ""
+    groups: dict[str, list[str]] = defaultdict(list)
+    is_first = folded(next(filter(None, table.header))) in map(
+        folded, (GROUP.name, *CALLED)
+    )  # in such a table, only the first row of a group may contain its name
+    for line, row in table:
+        if isinstance(row, CellError):
+            raise RosterError(f"{path.name}, line {line}: {row}")
+        names = [name for key, name in row.items() if key != GROUP.name and name] + [
+            f"{row['first name']} {row['last name']}".strip()
+        ]
+        above = group = _called(row["group"]) or (above if is_first else "")
+        if group.casefold() in NONE or is_sum(next(filter(None, names), "")):
+            continue
+        student = (
+            next(filter(None, map(people.find, names)), None) if students else Student(names[0])
+        )
+        if student is None or student.id in seen:
+            met = (
+                f"{names[0]!r} is in two groups"
+                if student
+                else f"no student of the class is called {names[0]!r}"
+            )
+            raise RosterError(
+                f"{path.name}, line {line}: {met}; list only students of the class, each in one"
+                " group"
+            )
+        seen.add(student.id)
+        groups[
+            next((name for name in groups if name.casefold() == group.casefold()), group)
+        ].append(student.id)
+    _expect_one_each(path, groups)
+    return {name: tuple(members) for name, members in groups.items()}
+
+
+def groups_in(class_list: Path, students: Sequence[Student]) -> dict[str, tuple[str, ...]]:
+    """Return the groups in a class list. The result is empty if the list has no groups, or several
+    groups for one student.
+    """
+    try:
+        return read_groups(class_list, students)
+    except RosterError:
+        return {}
+
+
+def _called(group: str) -> str:
+    """Return a group's name without a spreadsheet's changes, such as 1.0 instead of 1."""
+    return re.sub(r"^(\d+)[.,]0$", r"\1", " ".join(group.split()))
+
+
+def _expect_one_each(path: Path, groups: Iterable[str]) -> None:
+    """Check that each row has one group, because Moodle writes all of a student's groups into one
+    field.
+
+    Raises:
+        RosterError: there is no group, or two groups share a part of their names.
+    """
+    seen: dict[str, str] = {}
+    for name in groups:
+        for part in map(str.strip, name.split(",")):
+            if other := seen.get(part):
+                raise RosterError(
+                    f"{path.name} lists the group {part!r} in {other!r} and in {name!r}; list one"
+                    " group per row"
+                )
+            seen[part] = name
+    if not seen:
+        raise RosterError(
+            f"{path.name} assigns no student to a group; each row needs a student and a group"
+        )
+
+
+def once(results: Iterable[Result]) -> list[Result]:
+    """Return one result per group, so that the same answer is read and compared only once."""
+    seen: set[str] = set()
+    unique = []
+    for result in results:
+        if result.student not in seen:
+            unique.append(result)
+        seen.update(result.group)
+    return unique

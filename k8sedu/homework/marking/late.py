@@ -1,0 +1,131 @@
+"""Penalties for late work, by a rule that is announced before the term begins.
+
+>>> policy = LatePolicy(due=datetime(2026, 12, 1, 18, tzinfo=UTC), per_day=10, at_least=50)
+>>> (
+...     policy.of(datetime(2026, 12, 1, 18, tzinfo=UTC)),
+...     policy.of(datetime(2026, 12, 3, 9, tzinfo=UTC)),
+... )
+(Late(seconds=0, factor=1.0), Late(seconds=140400, factor=0.8))
+
+Every day that has begun costs the same number of points. Submissions within the grace period are
+not late.
+"""
+
+from __future__ import annotations
+
+import re
+from collections.abc import Mapping
+from datetime import UTC, datetime, timedelta, tzinfo
+from math import ceil
+from typing import NamedTuple
+
+from k8sedu.errors import K8sEduError
+from k8sedu.homework.marking.results import Late
+from k8sedu.homework.submissions.times import iso, placed, read_written
+
+
+class LateError(K8sEduError, ValueError):
+    """A rule for late work that is not valid."""
+
+
+class LatePolicy(NamedTuple):
+    """The deadline, and the penalty for late work."""
+
+    due: datetime | None = None
+    per_day: float = 0
+    """Percentage of the points that is deducted for each day that has begun."""
+    at_least: float = 0
+    """Minimum percentage of the points that remains."""
+    grace_minutes: int = 0
+    extensions: Mapping[str, datetime | None] = {}
+    """Students with their own deadline; None for a student without one."""
+
+    def checked(self) -> LatePolicy:
+        """Return the policy unchanged if it is valid.
+
+        Raises:
+            LateError: a percentage is out of range, or a date has no time zone.
+        """
+        if not (0 <= self.per_day <= 100 and 0 <= self.at_least <= 100 and self.grace_minutes >= 0):
+            met = (
+                f"{self.per_day:g}% per day, at least {self.at_least:g}%, {self.grace_minutes}"
+                " minutes of grace"
+            )
+            raise LateError(
+                f"the rule for late work is {met}, expected percentages from 0 to 100 and 0 or more"
+                " minutes"
+            )
+        if self.due is not None and self.due.tzinfo is None:
+            raise LateError(
+                f"the date {self.due.isoformat()} needs a time zone, as in 2026-12-01T18:00+01:00"
+            )
+        return self
+
+    def due_for(self, student: str) -> datetime | None:
+        """Return the class's deadline, or the student's own one if it is later. So a student with
+        an extension never has less time than the others, even if the class's deadline is postponed.
+        """
+        own = self.extensions.get(student, self.due)
+        return max(own, self.due) if own and self.due else own
+
+    def of(self, submitted: datetime | None, *, student: str = "") -> Late:
+        """Return how late a submission is, and its penalty."""
+        due = self.due_for(student)
+        if (
+            due is None
+            or submitted is None
+            or submitted <= due + timedelta(minutes=self.grace_minutes)
+        ):
+            return Late(0, 1.0)
+        left = 100 - self.per_day * days_begun(due, submitted)
+        return Late(
+            ceil((submitted - due).total_seconds()), round(max(left, self.at_least, 0) / 100, 4)
+        )
+
+
+def days_begun(due: datetime, submitted: datetime) -> int:
+    """Return how many days have begun since the deadline, in its own time zone. The day on which
+    clocks are set back has 25 hours.
+
+    >>> from zoneinfo import ZoneInfo
+    >>> due = datetime(2026, 10, 24, 18, tzinfo=ZoneInfo("Europe/Berlin"))
+    >>> [days_begun(due, datetime(2026, 10, 25, hour, 59, tzinfo=due.tzinfo)) for hour in (17, 18)]
+    [1, 2]
+    """
+    passed = submitted.astimezone(due.tzinfo).replace(tzinfo=None) - due.replace(tzinfo=None)
+    return max(1, ceil(passed / timedelta(days=1)))
+
+
+def read_date(text: str, zone: tzinfo | None = UTC) -> datetime:
+    """Return a date with its time zone, from ISO 8601 format. Without a time, or with the time
+    23:59, it is the end of that day.
+
+    A date without a time zone is in the time zone `zone`; if that is None, in the time zone of this
+    machine.
+
+    >>> [
+    ...     read_date(text).isoformat()
+    ...     for text in ("2026-12-01T18:00+01:00", "2026-12-01", "1.12.2026 24:00")
+    ... ]
+    ['2026-12-01T18:00:00+01:00', '2026-12-01T23:59:59+00:00', '2026-12-02T00:00:00+00:00']
+    >>> read_date("2026-12-01 23:59").isoformat()
+    '2026-12-01T23:59:59+00:00'
+
+    Raises:
+        LateError: it is not a date.
+    """
+    try:
+        written = iso(text).strip()
+        is_midnight = bool(re.search(r"[ T]24:00(?::00)?(?![:\d])", written))  # the end of that day
+        date = datetime.fromisoformat(
+            written.replace("24:00", "00:00") if is_midnight else written
+        ) + timedelta(days=is_midnight)
+    except ValueError:
+        parsed = read_written(text, zone)
+        if parsed is None:
+            raise LateError(
+                f"the date is {text!r}, expected a form such as 2026-12-01T18:00+01:00"
+            ) from None
+        date = parsed
+    is_day = len(written) == len("2026-12-01") or (date.hour, date.minute) == (23, 59)
+    return placed(date.replace(hour=23, minute=59, second=59) if is_day else date, zone)

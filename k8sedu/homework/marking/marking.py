@@ -1,0 +1,558 @@
+"""Mark one submission: run it in the sandbox, judge the results here, and record the points of
+every check.
+
+The trusted process has the tests, answers and models, and never runs a line of the student's code.
+The sandbox has the student's code and the calls for the tests, and never sees an expected value.
+The two exchange only plain JSON values.
+
+Every submission gets a `Result`. Rejected files, cells that fail, calls that never return and
+judges that give up are all recorded in it. Only an error in the assignment itself (a test that
+fails on its own) is marked as `failed`, for a person to check.
+
+Source: the grader of PrairieLearn (values between processes); `k8sedu.homework.sandbox`.
+"""
+
+from __future__ import annotations
+
+import json
+import threading
+import time
+from collections.abc import Iterable, Iterator, Sequence
+from contextlib import suppress
+from datetime import UTC, datetime
+from functools import lru_cache, partial
+from pathlib import Path
+from typing import Any, NamedTuple
+
+from k8sedu.homework.answers.given_cells import added
+from k8sedu.homework.answers.submission import Prepared, expect_some_of
+from k8sedu.homework.answers.written import Written
+from k8sedu.homework.assignment import notebook as nb
+from k8sedu.homework.assignment.assignment import (
+    REFERENCE,
+    Assignment,
+    AssignmentError,
+    Question,
+    assemble,
+)
+from k8sedu.homework.assignment.checking import Claim
+from k8sedu.homework.assignment.constants import Given, as_text, unearned
+from k8sedu.homework.assignment.judging import Judge, Verdict, verdict
+from k8sedu.homework.assignment.notebook import Notebook, NotebookError
+from k8sedu.homework.assignment.seeds import seed as seed_of
+from k8sedu.homework.assignment.split import Checks, SplitError
+from k8sedu.homework.judges.remembered import keep_in
+from k8sedu.homework.marking.at_home import passed_at_home
+from k8sedu.homework.marking.evidence import Evidence, Found
+from k8sedu.homework.marking.examined import Examined, examine, key_of, runs
+from k8sedu.homework.marking.late import LatePolicy
+from k8sedu.homework.marking.pace import spent
+from k8sedu.homework.marking.results import (
+    CheckResult,
+    ManualResult,
+    QuestionResult,
+    Result,
+    as_json,
+    from_json,
+)
+from k8sedu.homework.marking.steady import steady
+from k8sedu.homework.marking.tries import Try, counted, is_alike, passed, rank, wavers
+from k8sedu.homework.sandbox import time_for_all
+from k8sedu.homework.sandbox.inside.labelled_values import item_of
+from k8sedu.homework.submissions.owners import Owner, is_genuine
+from k8sedu.homework.submissions.roster import EVERYONE
+from k8sedu.language import Words, speaking
+from k8sedu.text.control_characters import escaped_in
+
+VALUE_MAX = 20_000
+"""Maximum length of a stored value. Larger values are judged, but not stored with the result."""
+CODE_MAX, CALL_MAX = 50_000, 160
+ESCAPES = ("\\u00", "\\r", "\\b", "\\f")
+"""The beginnings of JSON's escape sequences for control characters."""
+
+
+UNFIT = (
+    "the checks do not work with the parameters in the notebook, so it was graded with those that"
+    " the assignment generates now"
+)
+"""Note for the grader if the assignment does not work with a student's parameters."""
+WAVERS = "the answer to {} is right in one run of the notebook and wrong in another; the right one counts"
+"""Note for the grader; see `tries.wavers`."""
+
+_one_at_a_time = threading.Lock()
+"""The threads of a Dask worker take turns, because they share one sandbox, and because creating
+syntax trees is not thread-safe in CPython 3.11. More processes make grading faster; more threads do
+not.
+"""
+
+
+class Settings(NamedTuple):
+    """How a class is graded."""
+
+    secret: bytes = b""
+    one_for_all: bool = False
+    """True if all students have the same parameters, which are generated for the name
+    `everyone`.
+    """
+    policy: LatePolicy = LatePolicy()
+    unsandboxed: bool = False
+    simulated: Path | None = None
+    """Folder of the marks. It also stores the results of simulations, so that equal answers are
+    simulated only once.
+    """
+
+    def seed(self, assignment: str, student: str) -> int:
+        """Return a student's seed."""
+        return seed_of(self.secret, assignment, EVERYONE if self.one_for_all else student)
+
+
+class Task(NamedTuple):
+    """One submission with everything needed to mark it, so that any process on any machine can do
+    so.
+    """
+
+    assignment_name: str
+    assignment: bytes
+    student: str
+    content: bytes | None
+    fault: str = ""
+    """The reason why the notebook's content is missing."""
+    file: str = "notebook"
+    submitted: datetime | None = None
+    settings: Settings = Settings()
+    owner: Owner = Owner()
+    """The owner named in the notebook, for whom its questions were generated."""
+    remarks: tuple[str, ...] = ()
+    """Other things that the grader should check."""
+    given: Any = None
+    """The parameters that the student was given, if the assignment generates different ones now."""
+    setup: str = ""
+    """The released cell that generated the student's parameters."""
+
+    @property
+    def seed(self) -> int:
+        """Return the seed of the notebook's parameters. If it is not genuine, because the cell was
+        changed, return the seed that belongs to the student.
+        """
+        assignment = self.assignment_name.removesuffix(".ipynb")
+        names = dict.fromkeys(
+            (assignment, self.owner.assignment)
+        )  # the instructor may have renamed the file
+        if self.owner.seed and any(
+            is_genuine(self.owner, name, self.settings.secret) for name in names
+        ):
+            return self.owner.seed
+        return self.settings.seed(assignment, self.owner.named or self.student)
+
+
+def mark_task(task: Task) -> Result:
+    """Mark one submission. Each process marks one at a time. No submission can make this function
+    raise an error.
+    """
+    with _one_at_a_time:
+        return _mark_task(task)
+
+
+def _mark_task(task: Task) -> Result:
+    assignment = assembled(task.assignment, task.assignment_name)
+    keep_in(None if task.settings.unsandboxed else task.settings.simulated)
+    start = time.perf_counter()
+    try:
+        result = _marked(assignment, task)
+    except (AssignmentError, SplitError) as error:
+        result = _blank(
+            assignment, task, "failed", flags=(f"the assignment has an error: {error}",)
+        )
+    except Exception as error:
+        result = _blank(
+            assignment,
+            task,
+            "failed",
+            flags=(f"the grader failed with {type(error).__name__}: {error}"[:300],),
+        )
+    return whole(result)._replace(
+        flags=(*task.remarks, *map(steady, result.flags)),
+        submitted=task.submitted.isoformat() if task.submitted else "",
+        graded=datetime.now(UTC).isoformat(timespec="seconds"),
+        late=task.settings.policy.of(task.submitted, student=task.student),
+        duration_ms=round((time.perf_counter() - start) * 1000),
+    )
+
+
+def whole(result: Result) -> Result:
+    """Return the result without lone surrogates, so that any file can store it, and without control
+    characters, so that a student's text cannot act as commands in terminals, tables and pages.
+    """
+    text = json.dumps(as_json(result), ensure_ascii=False)
+    if text.isprintable() and not any(code in text for code in ESCAPES):
+        return result
+    plain = json.dumps(escaped_in(json.loads(text)), ensure_ascii=False)
+    return from_json(json.loads(nb.whole_text(plain)), result.student)
+
+
+@lru_cache(maxsize=4)
+def assembled(content: bytes, name: str) -> Assignment:
+    """Return the assignment in a notebook's bytes. Each process reads it only once."""
+    return assemble(nb.parse(content, name=name))
+
+
+def import_models(content: bytes, name: str) -> None:
+    """Import the packages that the assignment's own cells use. Call this function before a pool
+    forks this process. Otherwise, each copy would spend a second or more on these imports.
+    """
+    with suppress(AssignmentError):  # the error is reported for each submission
+        assembled(content, name).namespace(student=REFERENCE[0], seed=REFERENCE[1])
+
+
+def _marked(assignment: Assignment, task: Task) -> Result:
+    if task.content is None:
+        status = "missing" if task.fault.startswith("nothing") else "refused"
+        return _blank(assignment, task, status, notes=(task.fault,))
+    try:
+        submitted = nb.parse(task.content, name=task.file)
+        expect_some_of(assignment, submitted)
+    except NotebookError as error:
+        return _blank(assignment, task, "refused", notes=(str(error),))
+    mark_it = partial(
+        mark,
+        assignment,
+        student=task.student,
+        seed=task.seed,
+        unsandboxed=task.settings.unsandboxed,
+    )
+    flags = _seed_flags(task)
+    if task.setup:
+        submitted = _with_setup(assignment, submitted, task.setup)
+    if task.given is not None:
+        try:
+            result = mark_it(submitted, given=task.given)
+            return result._replace(flags=(*result.flags, *flags), given=task.given)
+        except (AssignmentError, SplitError) as error:
+            flags = (*flags, f"{UNFIT}: {error}"[:300])
+    result = mark_it(submitted)
+    return result._replace(flags=(*result.flags, *flags), given=task.given)
+
+
+def _with_setup(assignment: Assignment, submitted: Notebook, released: str) -> Notebook:
+    """Replace the released cell `setup` with the current one, because the released one would count
+    as the student's code. Lines that the student added to the cell are kept.
+    """
+    today = next((cell.source for cell in assignment.notebook.cells if cell.purpose == "setup"), "")
+    lines = set(released.splitlines())
+    cells = (
+        cell._replace(source="\n".join((today, added(cell.source, released))).strip())
+        if cell.kind == "code" and lines <= set(cell.source.splitlines())
+        else cell
+        for cell in submitted.cells
+    )
+    return submitted._replace(cells=tuple(cells))
+
+
+def _seed_flags(task: Task) -> tuple[str, ...]:
+    """Warn if the student answered different questions, because the notebook is last term's or the
+    line with the seed was changed.
+    """
+    if task.owner.seed in (0, task.seed):
+        return ()
+    name = (task.owner.named or task.student)[:60]
+    met = (
+        "the notebook is from a different release, such as last term's, or its first cell was"
+        " changed"
+    )
+    return (f"{met}; it was graded with the parameters of {name!r}",)
+
+
+def _blank(
+    assignment: Assignment,
+    task: Task,
+    status: Any,
+    *,
+    notes: tuple[str, ...] = (),
+    flags: tuple[str, ...] = (),
+) -> Result:
+    """Return a result without answers, in which all points are zero."""
+    questions = tuple(
+        QuestionResult(question.id, question.title, question.points)
+        for question in assignment.questions
+    )
+    return Result(
+        task.student,
+        assignment.name,
+        assignment.edition,
+        status,
+        questions,
+        notes,
+        flags,
+        max=assignment.points,
+        submission=nb.digest_of(task.content or b""),
+        sandboxed=not task.settings.unsandboxed,
+    )
+
+
+def mark(
+    assignment: Assignment,
+    submitted: Notebook,
+    *,
+    student: str,
+    seed: int,
+    unsandboxed: bool = False,
+    given: Any = None,
+) -> Result:
+    """Mark one notebook. Labels, hints and messages are in the assignment's language. `given`
+    contains the student's original parameters if the assignment now generates different ones.
+
+    The notebook runs as in Jupyter. If it loses points, it may run again in other ways (`runs`),
+    and each question gets all its points from one of these runs (`_tries`). Hidden checks have no
+    effect on which run a student sees, because that would reveal their result.
+
+    Raises:
+        AssignmentError, SplitError: the assignment does not work with this student's parameters.
+    """
+    with speaking(assignment.language), time_for_all():
+        who: dict[str, Any] = {"student": student, "seed": seed, "given": given}
+        marked: list[tuple[Result, Examined]] = []
+        for examined in runs(assignment, submitted, **who, unsandboxed=unsandboxed):
+            marked.append((_marked_questions(assignment, submitted, examined), examined))
+            is_full = not any(map(_lost, marked[-1][0].questions))
+            if is_full and examined.has_drawn_all:
+                break
+        result = _shown(marked)
+        questions, flags = [], list(result.flags)
+        for at, question in enumerate(assignment.questions):
+            own = [Try(one.questions[at], run) for one, run in marked]
+            visible = max((result.questions[at], *(one.result for one in own)), key=passed)
+            tries = _tries(assignment, question, own, visible)
+            best = max(tries, key=lambda one: (one.result.auto, rank([one.result], hidden=True)))
+            questions.append(counted(result.questions[at], visible, best.result))
+            flags += [WAVERS.format(question.id)] * wavers(question, best, tries)
+        flags += passed_at_home(assignment, submitted, questions)
+        return result._replace(
+            student=student, seed=seed, questions=tuple(questions), flags=tuple(flags)
+        )
+
+
+def _shown(marked: Sequence[tuple[Result, Examined]]) -> Result:
+    """Return the run that the student reads about: the first one that leaves nothing visible to
+    improve, or else the best. Later runs may exist only because a hidden check failed.
+    """
+    for result, examined in marked:
+        if not any(one.shows_fault for one in result.questions) and examined.has_drawn_all:
+            return result
+    return max(
+        marked,
+        key=lambda run: (
+            rank(run[0].questions),
+            run[1].drawn,
+            not run[1].was_cut,
+            run[1].prepared.is_for_ipython,
+        ),
+    )[0]
+
+
+def _lost(question: QuestionResult) -> list[CheckResult]:
+    return [check for check in question.checks if check.points < check.max]
+
+
+def _tries(
+    assignment: Assignment, question: Question, marked: Sequence[Try], visible: QuestionResult
+) -> list[Try]:
+    """Return the runs that may count for a question: those that pass the same visible checks as the
+    best one. A run that fails more of them cannot be used for another guess at the hidden ones.
+
+    In Jupyter, checks run before the cells below them. Hidden checks run after the last cell, so
+    that no cell can know their arguments. So if only they fail, the notebook runs again without the
+    cells below them, which may have changed what the answer reads.
+    """
+    tries = [one for one in marked if is_alike(one.result, visible)]
+    best, examined = max(tries, key=lambda one: one.result.auto)
+    lost, place = _lost(best), _last_place(examined.prepared, question)
+    if lost and all(check.hidden for check in lost) and examined.may_differ_at(place, question):
+        above = examined.again(examined.prepared.above(place))
+        tries.append(Try(_question(question, assignment, above), above))
+    return [one for one in tries if is_alike(one.result, visible)]
+
+
+def _last_place(prepared: Prepared, *questions: Question) -> int:
+    """Return the last cell after which the checks of these questions run, or -1."""
+    tests = {cell.grade_id for question in questions for cell in question.tests}
+    return max((at for (test, _), at in prepared.after.items() if test in tests), default=-1)
+
+
+def _marked_questions(assignment: Assignment, submitted: Notebook, examined: Examined) -> Result:
+    prepared, evidence = examined.prepared, examined.evidence
+    took = spent(
+        submitted.data,
+        {
+            cell.grade_id: question.id
+            for question in assignment.questions
+            for cell in question.cells
+        },
+    )
+    questions = tuple(
+        _question(question, assignment, examined)._replace(spent_s=took.get(question.id, 0))
+        for question in assignment.questions
+    )
+    return Result(
+        "",
+        assignment.name,
+        assignment.edition,
+        "graded",
+        questions,
+        (
+            *prepared.notes,
+            *map(steady, _on_cells(assignment, examined, questions)),
+            *evidence.notes,
+        ),
+        (*prepared.flags, *evidence.flags),
+        submission=submitted.digest,
+        sandboxed=evidence.sandboxed,
+        max=assignment.points,
+        code=tuple((name, source[:CODE_MAX]) for name, source in prepared.code),
+        language=assignment.language,
+        as_typed=tuple((name, text[:CODE_MAX]) for name, text in prepared.as_typed),
+    )
+
+
+def _on_cells(
+    assignment: Assignment, examined: Examined, questions: Iterable[QuestionResult]
+) -> Iterator[str]:
+    """Yield the notes on cells that failed, if a visible check below them fails, if a question
+    below them has only hidden checks, or if they should have drawn a plot. The results of hidden
+    checks have no effect, because a note would reveal them.
+    """
+    lost = {
+        question.id
+        for question in questions
+        if question.shows_fault or all(check.hidden for check in question.checks)
+    }
+    last = _last_place(examined.prepared, *(one for one in assignment.questions if one.id in lost))
+    plots = examined.prepared.plots.values()
+    yield from (
+        note
+        for index, note in examined.evidence.cell_notes
+        if index <= last or any(start <= index <= end for start, end in plots)
+    )
+
+
+def _question(question: Question, assignment: Assignment, examined: Examined) -> QuestionResult:
+    judged_cells = {
+        cell.grade_id: judged_cell(examined.asked[cell.grade_id], cell.points, examined.found)
+        for cell in question.tests
+    }
+    results = tuple(check for judged in judged_cells.values() for check in judged)
+    manual = tuple(_manual(assignment, cell, examined) for cell in question.manual)
+    tests = tuple(
+        (name, round(sum(check.points for check in judged), 2))
+        for name, judged in judged_cells.items()
+    )
+    return QuestionResult(question.id, question.title, question.points, results, manual, tests)
+
+
+def judged_cell(asked: Checks, points: float, found: dict[str, Found]) -> list[CheckResult]:
+    """Return the checks of one test cell. Checks that are written with assert earn all points or
+    none.
+    """
+    verdicts = _verdicts(asked, found)
+    total = sum(claim.weight for claim in asked.claims)
+    spoiled = asked.is_strict and any(verdict.fault for verdict in verdicts)
+    share = 1.0 if asked.most is None or not points else min(max(asked.most / points, 0), 1)
+    results = []
+    for claim, hidden, (fault, data) in zip(asked.claims, asked.hidden, verdicts, strict=True):
+        worth = (
+            points * claim.weight / total if total else 0.0
+        )  # the visible checks of a released notebook may all have weight 0
+        value = found[key_of(claim.call)].value
+        kept = value if len(json.dumps(value)) <= VALUE_MAX else None
+        key = (fault and steady(fault), claim.hint if fault else "", _cut(repr(claim.call)))
+        results.append(
+            CheckResult(
+                claim.label,
+                hidden,
+                0.0 if fault or spoiled else worth * share,
+                worth,
+                *key,
+                kept,
+                data,
+            )
+        )
+    return results
+
+
+def _verdicts(asked: Checks, found: dict[str, Found]) -> list[Verdict]:
+    """Return a verdict on each answer. All answers of a function that ignores its arguments are
+    wrong.
+    """
+    verdicts = [_verdict(claim, found[key_of(claim.call)]) for claim in asked.claims]
+    judged = list(zip(asked.claims, verdicts, asked.hidden, strict=True))
+    why = unearned(
+        _given(claim, found[key_of(claim.call)], verdict.fault, is_hidden=hidden)
+        for claim, verdict, hidden in judged
+    )
+    return [
+        verdict
+        if verdict.fault or claim.call.name not in why
+        else Verdict(why[claim.call.name].in_())
+        for claim, verdict, _ in judged
+    ]
+
+
+def _given(claim: Claim, found: Found, fault: str, *, is_hidden: bool) -> Given:
+    name = "" if claim.call.arguments is None else claim.call.name
+    answer = found.fault or as_text(found.value)
+    return Given(name, json.dumps(claim.call.arguments), answer, not fault, is_hidden, claim.weight)
+
+
+def _cut(call: str) -> str:
+    """Return the text of a call, shortened to fit in a sentence."""
+    return call if len(call) <= CALL_MAX else f"{call[:CALL_MAX]} …)"
+
+
+def _verdict(claim: Claim, found: Found) -> Verdict:
+    """Return the judge's verdict on the value from the sandbox."""
+    if found.fault:
+        return Verdict(found.fault)
+    value = found.value
+    for key in claim.call.path:
+        try:
+            value = item_of(value, key)
+        except (LookupError, ValueError, TypeError, AttributeError):
+            text = Words(f"gave a value without the item {key!r}", f"给出的值没有 {key!r} 这一项")
+            return Verdict(text.in_())
+    return verdict(claim.judge, value)
+
+
+def judged(judge: Judge, value: Any) -> str:
+    """Return what a judge finds wrong with a value, or an empty string if it accepts the value."""
+    return verdict(judge, value).fault
+
+
+def _manual(assignment: Assignment, cell: nb.Cell, examined: Examined) -> ManualResult:
+    """Return an answer for a person to grade. If the student has not written anything, the answer
+    already has zero points.
+    """
+    answer = examined.prepared.manual.get(cell.grade_id, Written(""))
+    rubric = tuple((item.points, item.says) for item in assignment.rubric(cell))
+    points = None if answer.text else 0.0
+    return ManualResult(
+        cell.grade_id,
+        cell.points,
+        answer.text[:CODE_MAX],
+        points,
+        rubric=rubric,
+        pictures=answer.pictures or examined.evidence.pictures.get(cell.grade_id, ()),
+        is_code=cell.kind == "code",
+    )
+
+
+__all__ = [
+    "Evidence",
+    "Examined",
+    "Settings",
+    "Task",
+    "assembled",
+    "examine",
+    "judged",
+    "key_of",
+    "mark",
+    "mark_task",
+]

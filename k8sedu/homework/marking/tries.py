@@ -1,0 +1,71 @@
+"""Compare the runs of a notebook, so that each question gets all its points from one of them.
+
+A notebook can tell its runs apart, and give another answer in each. So the visible checks decide
+which runs may count, and the grader gets a note if these runs disagree about a hidden check.
+"""
+
+from __future__ import annotations
+
+from collections.abc import Iterable, Sequence
+from typing import NamedTuple
+
+from k8sedu.homework.assignment.assignment import Question
+from k8sedu.homework.assignment.checking import UNANSWERED
+from k8sedu.homework.marking.examined import Examined, key_of
+from k8sedu.homework.marking.results import QuestionResult
+
+
+class Try(NamedTuple):
+    """The result of a question in one run of a notebook."""
+
+    result: QuestionResult
+    examined: Examined
+
+
+def rank(questions: Iterable[QuestionResult], *, hidden: bool = False) -> tuple[float, int]:
+    """Return the key by which runs are compared: the points of the visible or the hidden checks,
+    then the number of answers.
+    """
+    checks = [check for one in questions for check in one.checks if check.hidden == hidden]
+    points = round(sum(check.points for check in checks), 6)
+    return points, sum(check.fault not in UNANSWERED for check in checks)
+
+
+def passed(question: QuestionResult) -> tuple[float, int]:
+    """Return how well a question does in its visible checks. Their points would not tell, because a
+    hidden assert that fails takes the points of its whole cell.
+    """
+    worth = sum(check.max for check in question.checks if check.holds and not check.hidden)
+    return round(worth, 6), rank([question])[1]
+
+
+def is_alike(one: QuestionResult, other: QuestionResult) -> bool:
+    """Return True if two runs agree in all visible checks that have points."""
+    pairs = zip(one.checks, other.checks, strict=True)
+    return all(a.holds == b.holds for a, b in pairs if a.max and not a.hidden)
+
+
+def counted(shown: QuestionResult, visible: QuestionResult, best: QuestionResult) -> QuestionResult:
+    """Return a question with the points of the run that counts. The texts of its visible checks are
+    from a run that no hidden check has chosen.
+    """
+    checks = tuple(
+        check if check.hidden else told._replace(points=check.points)
+        for told, check in zip(visible.checks, best.checks, strict=True)
+    )
+    return shown._replace(checks=checks, tests=best.tests)
+
+
+def wavers(question: Question, best: Try, tries: Sequence[Try]) -> bool:
+    """Return True if a hidden check passes in the run that counts, but gets a wrong answer in
+    another that might have counted. A student may try to hand in several guesses in this way.
+    """
+    for result, examined in tries:
+        claims = (
+            claim for cell in question.tests for claim in examined.asked[cell.grade_id].claims
+        )
+        for claim, check, counted in zip(claims, result.checks, best.result.checks, strict=True):
+            has_answer = not examined.found[key_of(claim.call)].fault
+            if check.hidden and has_answer and counted.holds and not check.holds:
+                return True
+    return False

@@ -1,0 +1,115 @@
+"""Send a test's values into the sandbox.
+
+Data goes in as a pickle, which is safe in this direction. The test's own functions and objects,
+such as a lambda or a mock, stay here, because they may refer to expected values. The student's code
+can call them and use their public attributes, and each use is a message.
+"""
+
+from __future__ import annotations
+
+import io
+import operator
+import pickle
+import sys
+import types
+from collections.abc import Callable, Generator, Iterator
+from typing import Any
+
+from k8sedu.homework.proxies.proxies import NUMBER, is_proxy, own
+from k8sedu.homework.sandbox.inside.serving import BORROWED
+
+PLAIN = frozenset({type(None), bool, int, float, str, bytes, tuple})
+OF_THE_TEST = frozenset({"__main__", "k8sedu", "unittest", "mock", "_io", "io", "tempfile"})
+"""Packages whose objects stay here."""
+INSIDES = (types.FrameType, types.CodeType, types.TracebackType, types.ModuleType, types.CellType)
+"""Objects through which all names of the test can be reached."""
+PRIVATE = ("_", "gi_", "cr_", "ag_")
+
+
+class Lender:
+    """The objects that a test has handed to the student's code, by number."""
+
+    def __init__(self, copied: Callable[[Any], int | None], folder: str) -> None:
+        self._copied = copied
+        self._folder = folder
+        self.objects: list[Any] = []
+        self._numbers: dict[int, int] = {}
+
+    def packed(self, value: Any, *, by_value: Any = None) -> bytes:
+        """Return a value as a pickle. `by_value` is sent even if the sandbox has its original."""
+        file = io.BytesIO()
+        _Writer(file, lambda one: None if one is by_value else self._key(one)).dump(value)
+        return file.getvalue()
+
+    def has_proxies(self, value: Any) -> bool:
+        """Return True if a value is a proxy, or contains one."""
+        found: list[bool] = []
+
+        def key(one: Any) -> Any:
+            found.append(is_proxy(one))
+            return self._key(one) if found[-1] or self._stays(one) else None
+
+        _Writer(io.BytesIO(), key).dump(value)
+        return any(found)
+
+    def _key(self, value: Any) -> tuple[str, Any] | None:
+        """Return how the sandbox finds an object that is not sent as data."""
+        kind = type(value)
+        if kind in PLAIN:
+            return None
+        if is_proxy(value):
+            return "object", own(value, NUMBER)
+        if (number := self._copied(value)) is not None:
+            return "object", number
+        if kind is types.ModuleType:
+            return "module", value.__name__
+        if not self._stays(value):
+            return None
+        if id(value) not in self._numbers:
+            self._numbers[id(value)] = len(self.objects)
+            self.objects.append(value)
+        return "borrowed", self._numbers[id(value)]
+
+    def _stays(self, value: Any) -> bool:
+        if isinstance(value, types.MethodType | Generator | Iterator):
+            return True
+        if isinstance(value, types.BuiltinMethodType):  # such as `calls.append`
+            return not isinstance(value.__self__, types.ModuleType | type | None)
+        named = value if isinstance(value, types.FunctionType | type) else type(value)
+        module = str(named.__module__)
+        file = getattr(sys.modules.get(module), "__file__", None) or ""
+        is_local = "<" in named.__qualname__ or module not in sys.modules
+        return is_local or module.partition(".")[0] in OF_THE_TEST or file.startswith(self._folder)
+
+    def used(self, number: int, verb: str, arguments: Any, options: Any) -> Any:
+        """Do with an object what the student's code has asked for, if that is allowed."""
+        target = self.objects[number]
+        if verb in ("getattr", "setattr"):
+            if type(arguments[0]) is not str or arguments[0].startswith(PRIVATE):
+                raise AttributeError("the objects of a test have only public attributes")
+            value = (getattr if verb == "getattr" else setattr)(target, *arguments)
+        elif verb == "__call__":
+            value = target(*arguments, **options)
+        elif verb == "__bool__":
+            value = bool(target)
+        elif verb in BORROWED:
+            method = getattr(operator, verb, None) or getattr(type(target), verb, None)
+            if method is None:
+                raise TypeError(f"{type(target).__name__!r} object does not support {verb}")
+            value = method(target, *arguments)
+        else:
+            raise TypeError(f"the objects of a test do not support {verb}")
+        if issubclass(type(value), INSIDES):
+            raise AttributeError("the objects of a test have only public attributes")
+        return value
+
+
+class _Writer(pickle.Pickler):
+    """Writes a pickle in which some objects are only numbers."""
+
+    def __init__(self, file: io.BytesIO, key: Callable[[Any], Any]) -> None:
+        super().__init__(file, 4)
+        self._key = key
+
+    def persistent_id(self, obj: Any) -> Any:
+        return self._key(obj)

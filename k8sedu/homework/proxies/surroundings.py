@@ -1,0 +1,337 @@
+"""What a test expects to share with the notebook: global names, patched modules, files, and the
+seed of random numbers. Each exists on both sides, and only what the test means as an input goes in.
+"""
+
+from __future__ import annotations
+
+import builtins
+import inspect
+import io
+import os
+import random
+import re
+import sys
+import tempfile
+from collections.abc import Iterable, Iterator, Mapping
+from contextlib import ExitStack, chdir, contextmanager, redirect_stderr, redirect_stdout, suppress
+from pathlib import Path, PurePath
+from types import ModuleType
+from typing import Any
+from warnings import catch_warnings, simplefilter
+
+from k8sedu.homework.assignment import beside
+from k8sedu.homework.assignment.scopes import FILE, Live
+from k8sedu.homework.proxies import nose_tools
+from k8sedu.homework.proxies.link import Link
+from k8sedu.homework.proxies.proxies import is_proxy
+
+ABSENT: Any = object()
+RUNNABLE = re.compile(r".*\.(?:py[cdw]?|so|dll|dylib|pth|pkl|pickle|joblib|pt|sh)", re.IGNORECASE)
+"""A student's file with such a name never leaves the sandbox, because loading it runs code."""
+PATCHED = (("builtins", "input"), ("builtins", "print"), ("builtins", "open"))
+
+
+class _Fallback(dict[str, Any]):
+    """The builtins of a test. A name that Python finds nowhere else is the student's."""
+
+    link: Link
+
+    def __missing__(self, name: str) -> Any:
+        if name.startswith("__"):
+            raise KeyError(name)
+        return self.link.ask("name", name)
+
+
+class _Globals(dict[str, Any]):
+    """The names of the tests. `"f" in globals()` also finds those of the notebook."""
+
+    link: Link
+
+    def __contains__(self, name: object) -> bool:
+        is_own = super().__contains__(name)
+        return is_own or (not str(name).startswith("__") and name in self.link.ask("names"))
+
+    def __missing__(self, name: str) -> Any:
+        fallback = super().__getitem__("__builtins__")
+        if name in fallback:
+            raise KeyError(name)
+        return fallback[name]
+
+    def get(self, name: str, default: Any = None) -> Any:
+        return self[name] if name in self else default  # noqa: SIM401  # this is `get`
+
+
+class _Main(ModuleType):
+    """The module `__main__` of a test, for `mock.patch("__main__.f")`."""
+
+    def __init__(self, around: Surroundings) -> None:
+        super().__init__("__main__")
+        vars(self)["_around"] = around
+
+    def __getattr__(self, name: str) -> Any:
+        try:
+            return self._around.names[name]
+        except (KeyError, NameError):
+            raise AttributeError(name) from None
+
+    def __setattr__(self, name: str, value: Any) -> None:
+        self._around.names[name] = value
+        self._around.bind(name)
+
+    def __delattr__(self, name: str) -> None:
+        self._around.forget(name)
+
+    def __dir__(self) -> list[str]:
+        return list(self._around.names)
+
+
+class Surroundings:
+    """The names and files of the tests of one run, kept in step with the notebook's."""
+
+    def __init__(self, link: Link, names: Mapping[str, Any], given: Iterable[str]) -> None:
+        self.link = link
+        self._given = frozenset(given)
+        self.names = _Globals(names)
+        self._fallback = _Fallback(vars(builtins))
+        self.names.link = self._fallback.link = link
+        self._fallback.update(self._builtins())
+        self.names.update(__name__="__main__", __builtins__=self._fallback)
+        self._live: Live | None = None
+        self._bound: dict[str, Any] = {}
+        self._patches: dict[tuple[str, str], tuple[Any, Any]] = {}
+        """(module, name) → its original value, and the value that the notebook has."""
+        self._files: dict[str, bytes | None] = {}
+        self._is_seeded = False
+        link.before = self._send
+        link.after = self._fetch
+
+    def _builtins(self) -> dict[str, Any]:
+        def evaluate(mode: str) -> Any:  # the text may be the student's
+            return lambda source, *scopes: self.link.ask("evaluate", source, mode, *scopes)
+
+        def listed(*value: Any) -> list[str]:
+            return dir(*value) if value else sorted({*self.names, *self.link.ask("names")})
+
+        return {
+            "__import__": self._import,
+            "__forget__": self.forget,
+            "__seeded__": lambda: setattr(self, "_is_seeded", True),
+            "eval": evaluate("eval"),
+            "exec": evaluate("exec"),
+            "dir": listed,
+            "display": lambda *_, **__: None,
+        }
+
+    def _import(self, name: str, *scopes: Any, **options: Any) -> Any:
+        """Import a module. Plots, and modules that the notebook writes, are in the sandbox."""
+        if self._live and name.partition(".")[0] in self._live.modules:
+            wanted = scopes[2] if len(scopes) > 2 else options.get("fromlist")
+            return self.link.ask("import", name, tuple(wanted or ()))
+        if name.partition(".")[0] == "nose":
+            sys.modules.update(nose_tools.modules())
+        return builtins.__import__(name, *scopes, **options)
+
+    def prepare(self, live: Live) -> None:
+        """Run the instructor's code between the last test and this one. A name that it cannot bind
+        here is the student's.
+        """
+        self._live = live
+        for name in live.hiding:
+            self._fallback.pop(name, None)
+        for step in live.steps:
+            try:
+                if step.code is not None:
+                    exec(step.code, self.names)  # the instructor's own code
+                    continue
+            except Exception:
+                if step.is_import:  # or a student could supply the test's assertions
+                    self.names.update(dict.fromkeys(step.names, Lacking(step.source)))
+                    continue
+            for name in step.names:
+                self.names.pop(name, None)
+
+    @contextmanager
+    def shared(self, live: Live) -> Iterator[None]:
+        """Keep both sides in step while a test runs, and afterwards undo its patches of modules."""
+        self._bound = {name: dict.get(self.names, name, ABSENT) for name in live.shared}
+        self._patches = {key: (_found(key), _found(key)) for key in (*PATCHED, *live.patched)}
+        self._files = dict.fromkeys(live.files) | self._files
+        try:
+            self._fetch()
+            yield
+        finally:
+            for (module, name), (original, _) in self._patches.items():
+                _put(module, name, original)
+            self.link.forget()
+            self._bound = {}
+            self._patches = {}
+
+    def lend(self, live: Live, wanted: frozenset[str]) -> None:
+        """Give the notebook what later cells need from a test's visible part."""
+        for name, source in live.definitions:
+            if name in wanted:
+                self.link.reply("evaluate", (source, "exec"))
+        for name in sorted(live.lent & wanted):
+            if dict.__contains__(self.names, name):
+                with suppress(Exception):  # not every value can be sent
+                    self.link.reply("bind", (name, self.names[name]))
+
+    def bind(self, name: str) -> None:
+        """Give a name in the notebook the value that it has in the test."""
+        value = self._bound[name] = self.names[name]
+        self.link.reply("bind", (name, value))
+        if self._live and name in self._live.owned:  # the notebook may change it again
+            del self.names[name]
+            self._bound[name] = ABSENT
+
+    def forget(self, name: str) -> None:
+        """Delete a name on both sides."""
+        is_local = self.names.pop(name, ABSENT) is not ABSENT
+        self._bound[name] = ABSENT
+        with suppress(*[NameError] * is_local):
+            self.link.ask("bind", name)
+
+    def _send(self, arguments: tuple[Any, ...]) -> None:
+        for name, last in list(self._bound.items()):
+            value = dict.get(self.names, name, ABSENT)
+            is_input = not hasattr(builtins, name) or value is None or callable(value)
+            if value is not last and value is not ABSENT and is_input:
+                self.bind(name)
+        for key, (original, last) in self._patches.items():
+            value = _found(key)
+            if value is not last:
+                self._patches[key] = original, value
+                state = {id(ABSENT): "deleted", id(original): "restored"}.get(id(value), "replaced")
+                self.link.reply("patch", (*key, state, value if state == "replaced" else None))
+        if self._is_seeded:
+            self._is_seeded = False
+            numpy = sys.modules.get("numpy.random")
+            self.link.reply("seed", (random.getstate(), numpy and numpy.get_state()))
+        self._send_files(arguments)
+
+    def _send_files(self, arguments: tuple[Any, ...]) -> None:
+        """Send the files that the test has written, if a call or the notebook names them."""
+        paths = (one for one in arguments if type(one) is str or issubclass(type(one), PurePath))
+        named = {name for name in map(str, paths) if _is_file_name(name)}
+        for name in sorted(named.union(self._live.inputs if self._live else ())):
+            content = _content(name)
+            if content != self._files.setdefault(name, None):
+                self._files[name] = content
+                self.link.reply("write", (name, content))
+
+    def _fetch(self) -> None:
+        """Copy the files that the student's code has written, if the test names them."""
+        names = sorted(name for name in self._files.keys() - self._given)
+        names = [name for name in names if not RUNNABLE.fullmatch(name)]
+        if not names or not self._live or self._live.loads_code:
+            return
+        changed = self.link.ask("read", names)
+        for name in names if type(changed) is dict else ():
+            content = changed.get(name, ABSENT)
+            # A file that only the test has written may contain the expected result.
+            is_free = content is not ABSENT and _content(name) == self._files[name]
+            if is_free and (content is None or type(content) is bytes):
+                self._files[name] = content
+                Path(name).unlink(missing_ok=True)
+                beside.write({} if content is None else {name: content}, Path())
+
+
+class Lacking:
+    """Stands for something that the grader could not import. Any use of it fails the test."""
+
+    def __init__(self, source: str) -> None:
+        vars(self)["_source"] = source
+
+    def __getattr__(self, _: str) -> Any:
+        return self()
+
+    def __call__(self, *_: Any, **__: Any) -> Any:
+        """Fail with the import that is missing."""
+        raise ImportError(f"{vars(self)['_source']!r} fails in the grader")
+
+
+def _is_file_name(text: str) -> bool:
+    return len(text) < 200 and FILE.fullmatch(text) is not None
+
+
+def _content(name: str) -> bytes | None:
+    """Return a file's content. The test may have replaced `open`."""
+    if not Path(name).is_file():
+        return None
+    with io.FileIO(name) as file:
+        return file.readall()
+
+
+def _found(key: tuple[str, str]) -> Any:
+    module, name = key
+    if module not in sys.modules:
+        with suppress(ImportError):
+            __import__(module)
+    return getattr(sys.modules.get(module), "__dict__", {}).get(name, ABSENT)
+
+
+def _put(module: str, name: str, value: Any) -> None:
+    names = getattr(sys.modules.get(module), "__dict__", {})
+    if value is ABSENT:
+        names.pop(name, None)
+    else:
+        names[name] = value
+
+
+class _Nowhere(io.TextIOBase):
+    """Drops what tests print."""
+
+    def write(self, text: str) -> int:
+        return len(text)
+
+
+@contextmanager
+def apart(files: Mapping[str, bytes]) -> Iterator[str]:
+    """Give the tests of one run a folder of their own, and yield the folder.
+    Nothing of them remains for the next student.
+    """
+    path = [*sys.path]
+    modules = {*sys.modules}
+    variables = dict(os.environ)
+    with ExitStack() as stack:
+        temporary = tempfile.TemporaryDirectory(prefix="k8sedu-", ignore_cleanup_errors=True)
+        folder = stack.enter_context(temporary)
+        beside.write(files, Path(folder))
+        for manager in (chdir(folder), redirect_stdout(_Nowhere()), redirect_stderr(_Nowhere())):
+            stack.enter_context(manager)
+        stack.enter_context(catch_warnings())
+        simplefilter("ignore")
+        sys.path.insert(0, folder)
+        os.environ["NBGRADER_EXECUTION"] = "autograde"
+        try:
+            yield folder
+        finally:
+            sys.path[:] = path
+            for name in os.environ.keys() - variables.keys():
+                del os.environ[name]
+            os.environ.update(variables)
+            for name in sorted({*sys.modules} - modules):
+                file = getattr(sys.modules[name], "__dict__", {}).get("__file__") or ""
+                if file.startswith(folder) or name in nose_tools.NAMES:
+                    del sys.modules[name]
+
+
+@contextmanager
+def as_notebook(around: Surroundings) -> Iterator[None]:
+    """Let `__main__` and `inspect` refer to the student's notebook."""
+    main = sys.modules["__main__"]
+    read = inspect.getsourcelines
+
+    def lines(value: Any) -> tuple[list[str], int]:
+        if not is_proxy(value):
+            return read(value)
+        # Python would open the file that the student's object names.
+        return str(around.link.ask("source", value)).splitlines(keepends=True), 1
+
+    sys.modules["__main__"] = _Main(around)
+    inspect.getsourcelines = lines  # type: ignore[assignment]  # the same signature
+    try:
+        yield
+    finally:
+        sys.modules["__main__"] = main
+        inspect.getsourcelines = read

@@ -1,0 +1,246 @@
+"""Gradescope's autograder: an archive that marks every notebook when it is submitted, or returns
+the marks that a person has reviewed.
+
+    setup.sh           Gradescope runs it once, when it builds the machine: Python, bubblewrap, and
+                       what k8sedu needs
+    run_autograder     ... and this for each submission: /autograder/submission →
+                       /autograder/results/results.json
+    k8sedu/            this version of k8sedu
+    homework/          the assignment, the course's secret, and the existing marks
+
+A notebook that `grade` has marked gets the same marks, including those set by hand. It is
+identified by its digest, and also by the student if several submitted the same file. So you can
+grade on your own machine, read the written answers, upload the archive again, and let Gradescope
+regrade. Its gradebook then has the final marks.
+
+Containers rarely allow bubblewrap, so a student's code usually runs in Landlock.
+
+Source: Gradescope, "Autograder specifications" and "Submission metadata".
+Left out: marks without a sandbox, unless you ask for them in `run_autograder`. The answers are then
+removed from the folder, but not from the memory of this process.
+"""
+
+from __future__ import annotations
+
+import importlib.metadata
+import io
+import json
+import sys
+import zipfile
+from collections.abc import Iterable, Iterator, Mapping, Sequence
+from contextlib import ExitStack, contextmanager
+from pathlib import Path
+from typing import Any
+
+import k8sedu
+from k8sedu.homework import sandbox
+from k8sedu.homework.assignment import notebook as nb
+from k8sedu.homework.assignment.assignment import Assignment
+from k8sedu.homework.marking import grade
+from k8sedu.homework.marking.marking import Settings, Task, assembled, mark_task
+from k8sedu.homework.marking.results import Result
+from k8sedu.homework.reports.export import as_text, gradescope
+from k8sedu.homework.reports.feedback import WORDS
+from k8sedu.homework.submissions.roster import in_folder
+from k8sedu.homework.submissions.students import Directory, Student
+from k8sedu.host.files import write_whole
+from k8sedu.text.spelling import folded
+
+ROOT = "/autograder"
+PRIVATE = "homework"
+"""The folder that a student's code must not be able to read."""
+LEFT_OUT = ("notebooks", "__pycache__")
+"""Folders in the package that the autograder does not need, such as lessons, which contain
+solutions.
+"""
+NO_SANDBOX = (
+    "this notebook gets no marks, because {}. Grade on your own machine and upload the autograder"
+    " again with the marks, or set unsandboxed=True in run_autograder, which lets students forge"
+    " their marks"
+)
+EXECUTABLE = 0o100755 << 16
+
+SETUP = f"""#!/usr/bin/env bash
+# Gradescope runs this once, as root, when it builds the machine.
+set -euo pipefail
+export DEBIAN_FRONTEND=noninteractive  # otherwise tzdata asks for a location and waits
+apt-get update
+for python in python3.14 python3.13 python3.12 python3.11 none; do "$python" -c "" 2> /dev/null && break; done
+if [ "$python" = none ]; then apt-get install -y python3.11; python=python3.11; fi
+apt-get install -y bubblewrap "$python-venv"
+"$python" -m venv {ROOT}/python
+{ROOT}/python/bin/python -m pip install -r {ROOT}/source/requirements.txt
+"""
+RUN = f"""#!/usr/bin/env bash
+# Gradescope runs this for each submission.
+export PYTHONPATH={ROOT}/source PYTHONDONTWRITEBYTECODE=1
+exec {ROOT}/python/bin/python -c "from k8sedu.homework.reports import autograder; autograder.run('{ROOT}', unsandboxed=False)"
+"""
+
+
+def package(
+    assignment: Assignment,
+    secret: bytes,
+    results: Iterable[Result] = (),
+    students: Sequence[Student] = (),
+) -> bytes:
+    """Create the archive to upload, with both scripts at its root, as Gradescope requires."""
+    people = Directory(students)
+    marks = [
+        {
+            "notebook": result.submission,
+            "names": [
+                name
+                for student in result.group or (result.student,)
+                for name in _names(student, people)
+            ],
+            "result": gradescope(result),
+        }
+        for result in shared(results)
+        if result.status != "missing"
+    ]
+    files: dict[str, str | bytes] = {
+        "requirements.txt": "\n".join(needed()) + "\n",
+        f"{PRIVATE}/{assignment.name}.ipynb": assignment.notebook.content,
+        f"{PRIVATE}/course.secret": secret,
+        f"{PRIVATE}/marks.json": as_text(marks),
+        **dict(_own_files()),
+    }
+    packed = io.BytesIO()
+    with zipfile.ZipFile(packed, "w", zipfile.ZIP_DEFLATED) as archive:
+        for name, text in (("setup.sh", SETUP), ("run_autograder", RUN)):
+            script = zipfile.ZipInfo(name, (2020, 1, 1, 0, 0, 0))
+            script.external_attr = EXECUTABLE
+            archive.writestr(script, text)
+        for name, content in files.items():
+            archive.writestr(name, content)
+    return packed.getvalue()
+
+
+def shared(results: Iterable[Result]) -> list[Result]:
+    """Return one result for each submission, because Gradescope gives all members of a group the
+    same marks. It is the result of a member whose marks were not changed by hand.
+    """
+    by_group: dict[tuple[str, ...], Result] = {}
+    for result in sorted(results, key=lambda one: len(one.changes)):
+        by_group.setdefault(result.group or (result.student,), result)
+    return list(by_group.values())
+
+
+def _names(called: str, people: Directory) -> list[str]:
+    """Return the names that Gradescope may use for a student."""
+    student = people.find(called) or Student(called)
+    return [
+        folded(name)
+        for name in (student.id, student.email, student.others.get("number", ""), student.name)
+        if name
+    ]
+
+
+def needed() -> list[str]:
+    """Return the packages that k8sedu declares, without its extras."""
+    return [name for name in importlib.metadata.requires("k8sedu") or () if "extra ==" not in name]
+
+
+def _own_files() -> Iterator[tuple[str, bytes]]:
+    home = Path(k8sedu.__file__).parent
+    for path in sorted(home.rglob("*")):
+        inside = path.relative_to(home)
+        if path.is_file() and not set(inside.parts) & set(LEFT_OUT):
+            yield f"k8sedu/{inside.as_posix()}", path.read_bytes()
+
+
+# -- on Gradescope's machine -----------------------------------------------------------------------
+
+
+def run(root: str, *, unsandboxed: bool = False) -> None:
+    """Mark the submission in this folder, and write the results file for Gradescope. Without a
+    sandbox, no code runs unless `unsandboxed` is set.
+    """
+    folder = Path(root)
+    with _out_of_reach(folder / "source" / PRIVATE) as private:
+        response = _marked(folder, private, unsandboxed=unsandboxed)
+    (folder / "results").mkdir(exist_ok=True)
+    write_whole(folder / "results" / "results.json", as_text(response))
+
+
+@contextmanager
+def _out_of_reach(folder: Path) -> Iterator[Mapping[str, bytes]]:
+    """Keep the private files in memory, not on the disk, while a student's code runs."""
+    files = {path.name: path.read_bytes() for path in folder.iterdir()}
+    for name in files:
+        (folder / name).unlink()
+    try:
+        yield files
+    finally:
+        for name, content in files.items():
+            write_whole(folder / name, content, private=True)
+
+
+def _marked(folder: Path, private: Mapping[str, bytes], *, unsandboxed: bool) -> Any:
+    name = next(name for name in private if name.endswith(".ipynb"))
+    assignment = assembled(private[name], name)
+    senders = _senders(folder / "submission_metadata.json")
+    submission = in_folder(
+        folder / "submission", assignment=assignment.name, student=next(iter(senders), "student")
+    )
+    settings = Settings(private["course.secret"].strip(), unsandboxed=unsandboxed)
+    task = grade.task_of(assignment, submission, settings)
+    return known(
+        json.loads(private["marks.json"]), nb.digest_of(task.content or b""), senders
+    ) or _fresh(task)
+
+
+def _fresh(task: Task) -> Any:
+    """Grade a notebook that has no stored result, and return the marks. If grading fails, there are
+    no marks; Gradescope reports the error and can run the autograder again.
+    """
+    with ExitStack() as opened:
+        try:
+            name = "none" if task.settings.unsandboxed else opened.enter_context(sandbox.only(None))
+        except sandbox.SandboxError as error:
+            sys.exit(NO_SANDBOX.format(str(error).removesuffix(sandbox.choice.WAY_OUT)))
+        result = mark_task(task)
+    # Gradescope shows the printed output to the staff only.
+    sys.stdout.write("".join(f"{line}\n" for line in (f"sandbox: {name}", *result.flags)))
+    if result.status == "failed":
+        sys.exit(
+            f"this notebook could not be graded, so it gets no marks: {'; '.join(result.flags)}."
+            " Let Gradescope run it again"
+        )
+    marks = gradescope(result)
+    marks["extra_data"]["sandbox"] = name
+    if task.settings.unsandboxed:
+        marks["output"] = f"{WORDS['unsandboxed'].in_(result.language)}\n{marks['output']}".strip()
+    return marks
+
+
+def known(marks: Iterable[Mapping[str, Any]], notebook: str, senders: Iterable[str]) -> Any:
+    """Return the existing marks for this notebook. If several students have the same notebook,
+    return the marks of the student who submitted it.
+
+    >>> marks = [
+    ...     {"notebook": "a1", "names": ["ada"], "result": 38},
+    ...     {"notebook": "a1", "names": ["bob"], "result": 36},
+    ... ]
+    >>> known(marks, "a1", ["Bob"]), known(marks, "a1", ["Eve"]), known(marks[:1], "a1", ["Eve"])
+    (36, None, 38)
+    """
+    same = [mark for mark in marks if mark["notebook"] == notebook]
+    own = [[mark for mark in same if folded(name) in mark["names"]] for name in senders]
+    if notebook != nb.digest_of(
+        b""
+    ):  # a submission without a notebook must not get the marks of another student
+        own.append(same)
+    return next((matches[0]["result"] for matches in own if len(matches) == 1), None)
+
+
+def _senders(metadata: Path) -> list[str]:
+    """Return Gradescope's names for the submitters, the most reliable first."""
+    try:
+        users = json.loads(metadata.read_text(encoding="utf-8"))["users"]
+        return [
+            str(user[key]) for key in ("email", "sid", "name") for user in users if user.get(key)
+        ]
+    except (OSError, ValueError, LookupError, AttributeError, TypeError):
+        return []

@@ -1,0 +1,253 @@
+"""Sort a platform's download into a folder per student: `ada/raft/raft.ipynb`, with `timestamp.txt`
+if the platform provides the submission time.
+
+This is the layout of nbgrader's `submitted`, so both programs can grade it. If a submission is not
+a single notebook, its files are stored unchanged, for a person to sort.
+
+Left out: fetching the download, which needs different credentials for every platform.
+"""
+
+from __future__ import annotations
+
+import re
+import shutil
+from collections import Counter
+from collections.abc import Iterator, Mapping, Sequence
+from contextlib import contextmanager, suppress
+from datetime import tzinfo
+from itertools import count
+from pathlib import Path
+from tempfile import TemporaryDirectory
+from typing import NamedTuple
+
+from k8sedu.homework.assignment import beside
+from k8sedu.homework.assignment import notebook as nb
+from k8sedu.homework.assignment.notebook import NotebookError
+from k8sedu.homework.submissions import notes
+from k8sedu.homework.submissions.archives import unpack, unpack_inner
+from k8sedu.homework.submissions.notes import Notes
+from k8sedu.homework.submissions.owners import read_owner
+from k8sedu.homework.submissions.platforms import sender
+from k8sedu.homework.submissions.roster import (
+    DOUBT,
+    LATE,
+    LATE_NOTE,
+    UNLISTED,
+    Submission,
+    entries,
+    matched,
+    owners,
+    sent_by,
+    with_times,
+)
+from k8sedu.homework.submissions.students import (
+    RosterError,
+    Student,
+    place_name,
+    with_name,
+    with_zeros,
+)
+from k8sedu.homework.submissions.times import UNPLACED, stamp
+from k8sedu.host.files import write_whole
+from k8sedu.text.spelling import folded
+
+NOTHING = "nothing was handed in"
+
+
+class Collected(NamedTuple):
+    """The submissions found in a platform's download."""
+
+    assignment: str
+    submissions: tuple[Submission, ...]
+
+    def told(self, students: Sequence[Student] = ()) -> Iterator[str]:
+        """Return a summary: the number of students who handed in, and those who are missing,
+        unknown or duplicate, or who handed in another student's notebook.
+        """
+        missing = [
+            with_name(submission.student, students)
+            for submission in self.submissions
+            if submission.fault == NOTHING
+        ]
+        unknown = [submission for submission in self.submissions if UNLISTED in submission.fault]
+        unknown += [one for one in self.submissions if DOUBT in one.fault]
+        yield (
+            f"{len(self.submissions) - len(missing) - len(unknown)} students have handed in"
+            f" {self.assignment}"
+        )
+        if missing:
+            yield f"{len(missing)} are missing: {', '.join(missing)}"
+        for submission in self.submissions:
+            for sentence in (
+                *([submission.fault] if submission.fault not in ("", NOTHING) else []),
+                *submission.remarks,
+            ):
+                yield f"look at {with_name(submission.student, students)}: {sentence}"
+
+
+def collect(
+    download: Path,
+    output: Path,
+    *,
+    assignment: str = "",
+    students: Sequence[Student] = (),
+    zone: tzinfo | None = None,
+    groups: Mapping[str, tuple[str, ...]] | None = None,
+    listed_groups: Mapping[str, tuple[str, ...]] | None = None,
+) -> Collected:
+    """Create one folder per student from a platform's ZIP archive, or from a folder with its
+    unpacked files.
+
+    The output folder appears only when it is complete. If you interrupt the command, it leaves no
+    folder behind, and you can run it again. Without a zone, `grade` decides the time zone of each
+    time. The groups of the class list are used if the download contains their names.
+
+    Raises:
+        ArchiveError: the download cannot be unpacked.
+        RosterError: the output folder is not empty.
+    """
+    if output.is_dir() and any(output.iterdir()):
+        raise RosterError(
+            f"{output} already contains files; choose an empty folder, such as -o"
+            f" {_another(output)}"
+        )
+    with TemporaryDirectory(prefix="k8sedu-") as place:
+        submitted = entries(_opened(download, Path(place)), zone=zone or UNPLACED)
+        senders = {folded(entry.sender.called) for entry in submitted}
+        groups = groups or {
+            name: members
+            for name, members in (listed_groups or {}).items()
+            if folded(name) in senders
+        }
+        names = Counter(owner.assignment for owner in owners(submitted) if owner.assignment)
+        name = assignment or next((known for known, _ in names.most_common(1)), "homework")
+        listed = with_zeros(students, (owner.student for owner in owners(submitted)))
+        sent = sent_by(submitted, assignment=name, students=listed, groups=groups)
+        submissions = with_times(
+            matched(submitted, assignment=name, students=listed, groups=groups),
+            listed,
+            zone or UNPLACED,
+        )
+        with _whole(output) as laid:
+            for submission in submissions:
+                _lay(
+                    submission,
+                    sent[submission.student],
+                    laid / place_name(submission.student) / name,
+                )
+            notes.write(laid, _notes(submissions, zone))
+    return Collected(name, tuple(submissions))
+
+
+def _another(output: Path) -> Path:
+    """Return a path that does not exist yet."""
+    return next(
+        place
+        for number in count(2)
+        if not (place := output.with_name(f"{output.name}-{number}")).exists()
+    )
+
+
+@contextmanager
+def _whole(output: Path) -> Iterator[Path]:
+    """Yield a temporary folder to fill, and rename it when it is complete."""
+    output.parent.mkdir(parents=True, exist_ok=True)
+    with TemporaryDirectory(prefix=f".{output.name}.", dir=output.parent) as place:
+        laid = Path(place, output.name)
+        laid.mkdir()
+        yield laid
+        if output.is_dir():  # an existing, empty folder
+            output.rmdir()
+        laid.rename(output)
+
+
+def _notes(submissions: Sequence[Submission], zone: tzinfo | None) -> Notes:
+    together = dict.fromkeys(submission.group for submission in submissions if submission.group)
+    groups = {f"group {number}": members for number, members in enumerate(together, 1)}
+    return Notes(
+        {submission.student: _sent(submission) for submission in submissions if submission.sent},
+        groups,
+        str(zone or ""),
+    )
+
+
+def _sent(one: Submission) -> str:
+    """Return the platform's name for a submission. Canvas does not send folders, so a folder was
+    originally an archive.
+    """
+    is_archive = (
+        one.source is not None and one.source.is_dir() and sender(one.sent).platform == "Canvas"
+    )
+    return f"{one.sent}.zip" if is_archive and not one.sent.endswith(" (unpacked)") else one.sent
+
+
+def _opened(download: Path, place: Path) -> Path:
+    """Return the folder that contains the submissions. Some archives wrap everything in an extra
+    folder.
+    """
+    folder = place
+    if download.is_dir():
+        shutil.copytree(download, place, symlinks=True, dirs_exist_ok=True)
+        unpack_inner(place)
+    else:
+        unpack(download, place)
+    while len(inner := _seen(folder)) == 1 and inner[0].is_dir() and _holds_a_class(inner[0]):
+        folder = inner[0]
+    return folder
+
+
+def _seen(folder: Path) -> list[Path]:
+    return [path for path in folder.iterdir() if not path.name.startswith((".", "_"))]
+
+
+def _holds_a_class(folder: Path) -> bool:
+    """Return True if a folder contains files from several students, not just one."""
+    lying = _seen(folder)
+    is_students = sender(folder.name).platform
+    return not is_students and (
+        any(path.is_dir() or sender(path.stem).platform for path in lying)
+        or len(set(map(_made_for, lying))) > 1
+    )
+
+
+def _made_for(path: Path) -> str:
+    return read_owner(path).student
+
+
+def _lay(one: Submission, sent: Sequence[Submission], folder: Path) -> None:
+    """Store a student's notebook, and the files that it uses. If there is not exactly one notebook,
+    store all files for a person to sort.
+    """
+    if one.path is None:
+        for source in dict.fromkeys(file.source for file in sent if file.source):
+            folder.mkdir(parents=True, exist_ok=True)
+            _copy(source, folder / source.name)
+        return
+    folder.mkdir(parents=True, exist_ok=True)
+    shutil.copyfile(one.path, folder / f"{folder.name}.ipynb", follow_symlinks=False)
+    with suppress(NotebookError):  # `grade` reports the problem
+        files = beside.read(one.path, others=_others(one, sent))
+        beside.write(beside.files_of(nb.parse(files)), folder)
+    if LATE in one.remarks:
+        write_whole(folder / LATE_NOTE, f"{LATE}\n")
+    if one.submitted:
+        write_whole(folder / "timestamp.txt", f"{stamp(one.submitted)}\n")
+
+
+def _others(one: Submission, sent: Sequence[Submission]) -> dict[str, Path]:
+    """Return the other files that a student handed in, by the student's own names. Canvas adds a
+    number to the name if it is not the first attempt.
+    """
+    if one.path and one.source != one.path:
+        return beside.in_folder(one.path.parent)
+    paths = [file.source for file in sent if file.source and file.source.is_file()]
+    paths.sort(key=lambda path: str(sender(path.stem).submitted or ""))  # the latest attempt counts
+    files = {f"{sender(path.stem).file or path.stem}{path.suffix}": path for path in paths}
+    return {re.sub(r"-\d+(?=\.\w+$)", "", name): path for name, path in files.items()} | files
+
+
+def _copy(source: Path, target: Path) -> None:
+    if source.is_dir() and not source.is_symlink():
+        shutil.copytree(source, target, symlinks=True, dirs_exist_ok=True)
+    else:
+        shutil.copyfile(source, target, follow_symlinks=False)

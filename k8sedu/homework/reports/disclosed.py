@@ -1,0 +1,96 @@
+"""Decide which results a student may read in the feedback.
+
+Students who can hand in again could use their feedback to find out what hidden checks test, one
+answer at a time. So there are three steps:
+
+1. Until the last deadline of the class, feedback shows only visible checks and their points.
+2. Then it also shows the points for hidden checks, as one sum for each question.
+3. With `reveal`, it shows everything, including the rubrics of written answers.
+
+A visible check may lose its points because a function fails all hidden checks. In the first step,
+the check keeps its points, because losing them would reveal something about hidden checks.
+
+Left out: late submissions, and students without a deadline. Use `reveal` after the last
+submission.
+"""
+
+from __future__ import annotations
+
+from collections.abc import Iterable
+from datetime import datetime
+
+from k8sedu.homework.assignment.constants import Given, as_text, unearned
+from k8sedu.homework.marking.results import (
+    CheckResult,
+    ManualResult,
+    QuestionResult,
+    Result,
+)
+
+
+def until_the_deadline(results: Iterable[Result], now: datetime) -> list[Result]:
+    """Add the last deadline of the class to the results if that deadline has not passed."""
+    known = list(results)
+    last = max((result.deadline or now for result in known), default=now)
+    return [result._replace(until=last.isoformat()) for result in known] if last > now else known
+
+
+def revealed(result: Result) -> Result:
+    """Return the same result with every hidden check marked as visible."""
+    questions = (
+        question._replace(checks=tuple(check._replace(hidden=False) for check in question.checks))
+        for question in result.questions
+    )
+    return result._replace(questions=tuple(questions), until="")
+
+
+def concealed(result: Result) -> Result:
+    """Return the result without rubrics, and until the last deadline, without the results of hidden
+    checks.
+    """
+    questions = tuple(
+        question._replace(manual=tuple(map(_without_rubric, question.manual)))
+        for question in result.questions
+    )
+    if result.until:
+        questions = tuple(map(visible_part, questions))
+        result = result._replace(max=sum(question.max for question in questions))
+    return result._replace(questions=questions)
+
+
+def _without_rubric(answer: ManualResult) -> ManualResult:
+    """Return a written answer without its rubric. The page does not repeat lines that the student
+    copied from the rubric, because students show their pages to each other.
+    """
+    items = [says for _, says in answer.rubric]
+    lines = (
+        "[…]" if any(says in line for says in items) else line for line in answer.answer.split("\n")
+    )
+    return answer._replace(rubric=(), answer="\n".join(lines))
+
+
+def visible_part(question: QuestionResult) -> QuestionResult:
+    """Return a question's result as if the question had only visible checks."""
+    if question.hand:
+        return question
+    known = [check for check in question.checks if not check.hidden]
+    ignores = unearned(
+        Given(_function(check), check.answer, as_text(check.value), check.is_right)
+        for check in known
+    )
+    checks = (
+        check._replace(points=0.0, fault="", hint="")
+        if check.hidden
+        else check._replace(points=check.max, fault="", hint="")
+        if check.is_right and _function(check) not in ignores
+        else check
+        for check in question.checks
+    )
+    most = question.max - sum(check.max for check in question.checks if check.hidden)
+    return question._replace(checks=tuple(checks), max=round(most, 2))
+
+
+def _function(check: CheckResult) -> str:
+    """Return the name of the function that a check calls; empty if the check only reads a name."""
+    name, bracket, _ = check.answer.partition("(")
+    return name if bracket else ""

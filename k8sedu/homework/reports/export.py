@@ -1,0 +1,319 @@
+"""Export marks to the platforms that courses use: Gradescope, Canvas, Moodle, Blackboard, nbgrader.
+
+Each platform accepts only its own format, and the tests check the exported files against these
+formats. Written answers that are not graded yet stop an export, unless you choose to count them as
+zero, because students lose trust in marks that change later.
+
+Source: Gradescope, "Autograder specifications" (results.json); Canvas, "How do I import grades in
+the Gradebook?"; Moodle docs, "Grade import" (CSV); Blackboard Help, "Work offline with grade data";
+nbgrader 0.9, plugins/export.py (columns) and api.py (Gradebook).
+Left out: uploading. It needs credentials for each platform, which do not belong in this program.
+"""
+
+from __future__ import annotations
+
+import csv
+import io
+import json
+import os
+from collections.abc import Iterable, Sequence
+from datetime import datetime
+from pathlib import Path
+from typing import Any
+
+from k8sedu.errors import K8sEduError
+from k8sedu.homework.marking.hands import reasons
+from k8sedu.homework.marking.results import (
+    NO_DEADLINE,
+    CheckResult,
+    QuestionResult,
+    Result,
+    Store,
+)
+from k8sedu.homework.reports.disclosed import visible_part
+from k8sedu.homework.submissions.students import Directory, Student
+from k8sedu.homework.tables.written_tables import harmless
+
+ALL_OR_NONE = "counts only if all checks of the question pass"
+
+
+class ExportError(K8sEduError, ValueError):
+    """Results that cannot be exported to a platform."""
+
+
+def finished(results: Iterable[Result], *, open_as_zero: bool) -> list[Result]:
+    """Return the results if every answer has been graded.
+
+    Raises:
+        ExportError: an answer has no points yet, and `open_as_zero` is not set.
+    """
+    complete = list(results)
+    waiting = [result.student for result in complete if result.open]
+    if waiting and not open_as_zero:
+        more = f" and {len(waiting) - 1} more" if len(waiting) > 1 else ""
+        raise ExportError(
+            f"answers of {waiting[0]}{more} are not graded yet; grade them first, or use"
+            " --open-as-zero"
+        )
+    failed = [result.student for result in complete if result.status == "failed"]
+    if failed:
+        raise ExportError(
+            f"the grader failed for {', '.join(failed[:3])}; run grade again, or grade them by hand"
+        )
+    return complete
+
+
+def of_class(
+    results: Iterable[Result], students: Sequence[Student], before: Iterable[Student] = ()
+) -> tuple[list[Result], list[str]]:
+    """Return the results of the students on the class list, with the ids used there, and the other
+    students with results. Without a list, return all results.
+
+    `before` is the class list used for grading. A later export of the list may have different
+    columns, and therefore different ids.
+    """
+    people, own, strangers = Directory(students), [], []
+    earlier = {student.id: student for student in before}
+    for result in results:
+        student = people.find(result.student) or people.same(earlier.get(result.student))
+        if student or not students:
+            own.append(result._replace(student=student.id) if student else result)
+        else:
+            strangers.append(result.student)
+    return own, strangers
+
+
+def without_time(results: Iterable[Result], now: datetime) -> list[Result]:
+    """Return the students who have not handed in but still can. They should not get a zero before
+    the deadline.
+    """
+    return [
+        result
+        for result in results
+        if result.status == "missing"
+        and not result.changes
+        and (result.due == NO_DEADLINE or (result.deadline or now) > now)
+    ]
+
+
+def gradescope(result: Result) -> dict[str, Any]:
+    """Return one student's `results.json`, with every check as a test. Hidden checks have no names.
+    They become visible only when the marks are published, and so do the deductions that they cause,
+    because students can submit again until then.
+    """
+    tests = [test for question in result.questions for test in _tests(question)]
+    notes = "\n".join((*reasons(result, result.language), *result.notes))
+    return {
+        "score": result.points,
+        "execution_time": round(result.duration_ms / 1000, 3),
+        "output": notes,
+        "visibility": "visible",
+        "stdout_visibility": "hidden",
+        "tests": tests,
+        "extra_data": (
+            {name: getattr(result, name) for name in ("assignment", "edition", "sandboxed")}
+            | {"late": result.late.factor}
+        ),
+    }
+
+
+def _tests(question: QuestionResult) -> Iterable[dict[str, Any]]:
+    hidden, lost = 0, []
+    now = visible_part(question._replace(hand=None)).checks
+    for number, (check, shown) in enumerate(zip(question.checks, now, strict=True), 1):
+        hidden += check.hidden
+        name = f"hidden check {hidden}" if check.hidden else check.label
+        yield _test(question, check if check.hidden else shown, number, name)
+        lost += [check] if not check.hidden and check.points < shown.points else []
+    if lost:
+        faults = dict.fromkeys(f"{check.label}: {check.fault or ALL_OR_NONE}" for check in lost)
+        deduction = CheckResult("", hidden=True, points=0, max=0, fault="x")
+        number = 1 + len(question.checks) + len(question.manual)
+        test = _test(question, deduction, number, "points that do not count")
+        yield test | {"output": ". ".join(faults)}
+    for number, manual in enumerate(question.manual, 1 + len(question.checks)):
+        yield {
+            "name": f"{question.id}: {manual.id}",
+            "number": f"{question.id}.{number}",
+            "score": round(manual.points or 0, 4),
+            "max_score": manual.max,
+            "output": manual.comment,
+            "visibility": "visible",
+            "tags": ["manual"],
+            **(
+                {} if manual.points is None else {"status": "passed" if manual.points else "failed"}
+            ),
+        }
+
+
+def _test(question: QuestionResult, check: CheckResult, number: int, name: str) -> dict[str, Any]:
+    lines = () if check.hidden else (check.fault, f"Hint: {check.hint}" if check.hint else "")
+    return {
+        "name": f"{question.id}: {name}",
+        "number": f"{question.id}.{number}",
+        "score": round(check.points, 4),
+        "max_score": round(check.max, 4),
+        "status": "passed" if check.holds else "failed",
+        "output": ". ".join(part for part in lines if part),
+        "visibility": "after_published" if check.hidden else "visible",
+        "tags": ["hidden"] if check.hidden else [],
+    }
+
+
+def canvas(results: Iterable[Result], students: Sequence[Student] = (), *, column: str = "") -> str:
+    """Return the table that Canvas's gradebook imports: its five columns, a row with the possible
+    points, then a row per student.
+
+    `column` is the assignment's name in Canvas, with its number: "Raft (1234)". Without the number,
+    Canvas creates a new assignment. If the class list is Canvas's own gradebook, the table has the
+    ids that Canvas uses.
+    """
+    rows, people = list(results), Directory(students)
+    name = column or (rows[0].assignment if rows else "homework")
+    out = [
+        ["Student", "ID", "SIS User ID", "SIS Login ID", "Section", name],
+        ["    Points Possible", "", "", "", "", _number(_most(rows))],
+    ]
+    for result in rows:
+        student = people.find(result.student) or Student(result.student)
+        ids = [student.others.get(key, "") for key in ("Canvas", "SIS User ID", "SIS Login ID")]
+        known = ids if any(ids) else ["", student.id, student.id]
+        out.append([student.name or student.id, *known, "", _number(result.points)])
+    return as_csv(out)
+
+
+def moodle(results: Iterable[Result], students: Sequence[Student] = ()) -> str:
+    """Return a table for Moodle's grade import: user name, email, ID number, grade and a comment.
+    During the import, Moodle asks you to map the columns.
+    """
+    rows, people = list(results), Directory(students)
+    head = f"{rows[0].assignment} (max {_number(_most(rows))})" if rows else "grade"
+    has_numbers = any(student.others.get("number") for student in students)
+    out = [["username", "email", *(["idnumber"] if has_numbers else []), head, "feedback"]]
+    for result in rows:
+        student = people.find(result.student) or Student(result.student)
+        number = student.others.get("number", "")
+        account = student.others.get("account") or (
+            "" if student.id in (student.email, number) else student.id
+        )
+        out.append(
+            [
+                account,
+                student.email,
+                *([number] if has_numbers else []),
+                _number(result.points),
+                comment(result),
+            ]
+        )
+    return as_csv(out)
+
+
+def comment(result: Result) -> str:
+    """Return the marks for each question, the graders' comments and other notes for the student, in
+    one line.
+    """
+    parts = ", ".join(
+        f"{question.id}: {question.points:g}/{question.max:g}" for question in result.questions
+    )
+    comments = (
+        f"{answer.id}: {' '.join(answer.comment.split())}"
+        for question in result.questions
+        for answer in question.manual
+        if answer.comment
+    )
+    return "; ".join([parts, *comments, *reasons(result, result.language), *result.notes])
+
+
+def blackboard(
+    results: Iterable[Result], students: Sequence[Student] = (), *, column: str = ""
+) -> str:
+    """Return the table that Blackboard's Grade Center imports: user names, and one column.
+
+    `column` is its header as downloaded from Blackboard, with its number: "Raft [Total Pts: 60
+    Score] |12345".
+    """
+    rows, people = list(results), Directory(students)
+    out = [["Username", column or (rows[0].assignment if rows else "homework")]]
+    for result in rows:
+        student = people.find(result.student) or Student(result.student)
+        out.append([student.others.get("account") or student.id, _number(result.points)])
+    return as_csv(out)
+
+
+NBGRADER = (
+    "assignment",
+    "duedate",
+    "timestamp",
+    "student_id",
+    "last_name",
+    "first_name",
+    "email",
+    "raw_score",
+    "late_submission_penalty",
+    "score",
+    "max_score",
+)
+"""The columns in the table that `nbgrader export` writes."""
+
+
+def name_in_nbgrader(store: Store) -> str:
+    """Return nbgrader's name for the assignment, which is `ps1` for source/ps1/problem1.ipynb. It
+    is empty if the graded notebook is not in such a folder.
+    """
+    inputs = (
+        os.path.normpath(store.folder.resolve() / name) for name in store.rule.get("inputs", ())
+    )
+    for path in map(Path, (store.rule.get("source") or "", *inputs)):
+        if path.name == f"{store.assignment}.ipynb" and path.parent.parent.name == "source":
+            return path.parent.name
+    return ""
+
+
+def nbgrader(
+    results: Iterable[Result], students: Sequence[Student] = (), *, due: str = "", name: str = ""
+) -> str:
+    """Return the table that `nbgrader export` writes, so that scripts that read it keep working.
+    `name` is the assignment's name in nbgrader; by default, that of the notebook.
+    """
+    names = {student.id: student for student in students}
+    out: list[list[Any]] = [list(NBGRADER)]
+    for result in results:
+        student = names.get(result.student, Student(result.student))
+        first, _, last = student.name.rpartition(" ")
+        raw = round(result.raw + result.extra, 2)
+        scores = [raw, round(raw - result.points, 2), result.points, result.max]
+        out.append(
+            [
+                name or result.assignment,
+                due,
+                result.submitted,
+                result.student,
+                last,
+                first,
+                student.email,
+                *scores,
+            ]
+        )
+    return as_csv(out)
+
+
+def as_text(data: Any) -> str:
+    """Convert data to JSON text for a file."""
+    return json.dumps(data, ensure_ascii=False, indent=1) + "\n"
+
+
+def _most(results: Sequence[Result]) -> float:
+    return max((result.max for result in results), default=0)
+
+
+def _number(value: float) -> str:
+    return f"{value:g}"
+
+
+def as_csv(rows: Iterable[Iterable[Any]], separator: str = ",") -> str:
+    """Return the rows as CSV, without any cell that a spreadsheet would run as a formula."""
+    text = io.StringIO()
+    csv.writer(text, delimiter=separator, lineterminator="\n").writerows(
+        [harmless(cell) for cell in row] for row in rows
+    )
+    return text.getvalue()

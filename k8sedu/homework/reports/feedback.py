@@ -1,0 +1,569 @@
+"""Write one feedback page per student, which shows each question, what the answer did, and the
+points that it earned.
+
+If a model can draw an answer, the page contains the picture, such as the run of a student's
+schedule in a player that the student can step through. The page never contains the text of a test
+or of a reference answer. It is a single file, needs no network, and follows the reader's light or
+dark theme.
+
+`disclosed` decides which results the student may read now.
+
+Left out: a page for the whole class. Open `grades.csv` in a spreadsheet instead.
+"""
+
+from __future__ import annotations
+
+import json
+import re
+from collections.abc import Iterable, Iterator, Mapping, Sequence
+from functools import lru_cache, partial
+from html import escape
+from itertools import pairwise
+from pathlib import Path
+from typing import Any
+
+from k8sedu.errors import K8sEduError
+from k8sedu.homework.assignment.assignment import (
+    Assignment,
+    AssignmentError,
+    Question,
+)
+from k8sedu.homework.assignment.checking import UNANSWERED, Claim
+from k8sedu.homework.assignment.judging import Judge, shown
+from k8sedu.homework.assignment.notebook import to_text
+from k8sedu.homework.assignment.split import SplitError, checks
+from k8sedu.homework.marking.evidence import is_timeout
+from k8sedu.homework.marking.hands import reason
+from k8sedu.homework.marking.marking import assembled, import_models
+from k8sedu.homework.marking.results import (
+    CheckResult,
+    Late,
+    ManualResult,
+    QuestionResult,
+    Result,
+)
+from k8sedu.homework.reports.disclosed import concealed, revealed
+from k8sedu.homework.reports.report import without_points
+from k8sedu.homework.submissions.students import place_name
+from k8sedu.host.endless_loops import at_most
+from k8sedu.host.files import write_whole
+from k8sedu.host.gc_pauses import short_lived
+from k8sedu.host.processes import pool, processors
+from k8sedu.language import Words, speaking
+from k8sedu.stage.sentence import with_code
+
+DRAWN_MAX, DRAWING_S = 200_000, 5.0
+"""Maximum length of an answer that is drawn, in characters of JSON, and maximum drawing time in
+seconds. A slower answer may be slow on purpose.
+"""
+
+PICTURE_MAX = 1_500_000
+A_CLASS = 8
+"""Minimum number of pages for which starting more processes saves time."""
+
+WORDS = {
+    "points": Words("{} of {} points", "{} / {} 分"),
+    "open": Words(
+        "Answers still to be graded: {}. The points are not final.",
+        "还有 {} 个回答等待人工批阅，分数尚未最终确定。",
+    ),
+    "other": Words(
+        "They test different cases from the checks in your notebook.",
+        "它们检查的情况与笔记本里的检查不同。",
+    ),
+    "time": Words("Time ran out before they finished.", "这些检查还没完成，时间就用完了。"),
+    "all": Words(
+        "No points, because another check of this test cell fails: the cell is all or nothing.",
+        "此测试单元的检查须全部通过才得分；另有检查未通过，因此不得分。",
+    ),
+    "later": Words(
+        "They test different cases from the checks in your notebook, and a function that is right"
+        " only for these earns nothing. Their points follow after the last deadline ({}).",
+        "它们检查的情况与笔记本里的检查不同；只对笔记本里的情况正确的函数不得分。"
+        "得分在最后的截止时间（{}）之后公布。",
+    ),
+    "not final": Words(
+        "Hidden checks for up to {} more points follow after the last deadline ({}).",
+        "隐藏检查最多还有 {} 分，在最后的截止时间（{}）之后公布。",
+    ),
+    "late": Words("Handed in {} hours late: {} of the points count.", "迟交 {} 小时：按 {} 计分。"),
+    "times": Words(" Submitted: {}, due: {}.", "提交于 {}，截止时间为 {}。"),
+    "unsandboxed": Words("Graded without a sandbox.", "批改时未使用沙箱。"),
+    "hidden": Words("hidden checks: {}", "隐藏检查：{} 项"),
+    "holds": Words("passes", "通过"),
+    "fails": Words("fails", "未通过"),
+    "yours": Words("Your answer", "你的回答"),
+    "asked": Words("What was asked", "题目"),
+    "did": Words("What your answer did", "你的回答做了什么"),
+    "waits": Words("not graded yet", "等待批阅"),
+    "empty": Words("No answer.", "未作答。"),
+    "missing": Words("Nothing was handed in.", "没有提交作业。"),
+    "refused": Words("Nothing was graded.", "没有可批改的内容。"),
+    "failed": Words(
+        "The automatic grading failed; a person will grade it.", "自动批改未能完成，将由人工处理。"
+    ),
+    "hint": Words("Hint: ", "提示："),
+    "check": Words("check", "检查项"),
+    "result": Words("result", "结果"),
+    "rubric": Words("A complete answer", "完整回答应包含"),
+}
+
+STYLE = Path(__file__).with_suffix(".css").read_text(encoding="utf-8")
+
+
+def page(
+    assignment: Assignment, result: Result, *, language: str | None = None, reveal: bool = False
+) -> str:
+    """Return the feedback for one student as an HTML page. If `reveal` is set, hidden checks are
+    shown like visible ones, and written answers with their rubrics.
+    """
+    result = revealed(result) if reveal else result
+    lang = language or assignment.language
+    title = f"{title_of(assignment)} · {result.student}"
+    questions = {question.id: question for question in assignment.questions}
+    with speaking(lang):
+        pictures, player = _with_one_player(_pictures(assignment, result))
+    result = result if reveal else concealed(result)
+    known = [question for question in result.questions if question.id in questions]
+    sections = "".join(
+        _section(assignment, result, question, pictures.get(question.id, ()), lang)
+        for question in known
+    )
+    nothing = WORDS["refused" if result.status == "graded" else result.status].in_(lang)
+    body = (
+        _overview(questions, known, lang) + sections
+        if result.status == "graded"
+        else f"<p>{escape(nothing)}</p>"
+    )
+    return (
+        f'<!doctype html>\n<html lang="{lang}"><head><meta charset="utf-8"><meta name="viewport"'
+        ' content="width=device-width">'
+        f"<title>{escape(title)}</title><style>{STYLE}</style></head>\n"
+        f"<body><header>{_head(title, assignment, result, lang)}</header>\n{body}{player}"
+        "</body></html>\n"
+    )
+
+
+def _with_one_player(
+    pictures: dict[str, tuple[str, ...]],
+) -> tuple[dict[str, tuple[str, ...]], str]:
+    """Return the pictures without their copies of the player, and one copy for the whole page."""
+    if not any('class="k8sedu-film"' in each for some in pictures.values() for each in some):
+        return pictures, ""
+    # These are slow to load, and only a page with animations needs them.
+    from k8sedu.course.pages.outputs import PLAYER
+    from k8sedu.course.pages.page import players
+
+    bare = {
+        question: tuple(each.replace(PLAYER, "") for each in some)
+        for question, some in pictures.items()
+    }
+    return bare, players()
+
+
+def notebook(
+    assignment: Assignment, result: Result, *, language: str | None = None, reveal: bool = False
+) -> str:
+    """Return the feedback as a notebook with text but without films, for a platform that returns
+    feedback under the notebook's own name.
+    """
+    result = revealed(result) if reveal else concealed(result)
+    lang = language or assignment.language
+    answered = (
+        {question.id: question for question in result.questions}
+        if result.status == "graded"
+        else {}
+    )
+    parts = [_head(f"{title_of(assignment)} · {result.student}", assignment, result, lang)]
+    known = [answered[question.id] for question in assignment.questions if question.id in answered]
+    # Jupyter may remove MathML's tags, which would turn a fraction into two digits.
+    parts += [_section(assignment, result, one, (), lang, has_mathml=False) for one in known]
+    metadata = {
+        "kernelspec": {"name": "python3", "display_name": "Python 3", "language": "python"}
+    }  # otherwise Jupyter asks for a kernel
+    return to_text(
+        {
+            "cells": [_text_cell(part) for part in parts],
+            "metadata": metadata,
+            "nbformat": 4,
+            "nbformat_minor": 4,
+        }
+    )
+
+
+def _text_cell(html: str) -> dict[str, Any]:
+    """Return a Markdown cell with the HTML in one line, without dollar signs. An empty line would
+    end the HTML, and a dollar sign would start a formula.
+    """
+    return {
+        "cell_type": "markdown",
+        "metadata": {},
+        "source": html.strip().replace("\n", "&#10;").replace("$", "&#36;"),
+    }
+
+
+def title_of(assignment: Assignment) -> str:
+    """Return the title of an assignment, from the first heading in its notebook."""
+    first = next((cell.source for cell in assignment.notebook.cells if cell.kind == "markdown"), "")
+    heading = re.search(r"^#\s+(.+)$", first, re.MULTILINE)
+    return heading[1].strip() if heading else assignment.name
+
+
+def _head(title: str, assignment: Assignment, result: Result, lang: str) -> str:
+    points = WORDS["points"].in_(lang).format(f"{result.points:g}", f"{result.max:g}")
+    head = f'<div class="head"><h1>{escape(title)}</h1><span class="points">{points}</span></div>'
+    is_told_below = (
+        {question.id for question in result.questions} if result.status == "graded" else set()
+    )
+    by_hand = [
+        reason(name, mark, lang)
+        for name, mark in result.changes.items()
+        if name not in is_told_below
+    ]
+    below = [question for question in assignment.questions if question.id in is_told_below]
+    general = [
+        note
+        for note in result.notes
+        if result.status != "missing" and not any(_concerns(note, question) for question in below)
+    ]
+    notes = [*_state(result, lang), *by_hand, *general]
+    return head + "".join(f'<p class="note">{escape(note)}</p>' for note in notes)
+
+
+def _concerns(note: str, question: Question) -> bool:
+    """Return True if a note is about a cell that belongs to this question."""
+    return any(
+        re.search(rf"(?<![\w-]){re.escape(cell.grade_id)}(?![\w-])", note)
+        for cell in question.cells
+    )
+
+
+def _state(result: Result, lang: str) -> Iterator[str]:
+    if result.open:
+        yield WORDS["open"].in_(lang).format(len(result.open))
+    later = sum(
+        check.max
+        for question in result.questions
+        for check in question.checks
+        if check.hidden and result.until and not question.hand
+    )
+    if later:
+        yield WORDS["not final"].in_(lang).format(f"{round(later, 2):g}", minute(result.until))
+    if result.late != Late() and result.late.seconds:
+        delay = (
+            WORDS["late"]
+            .in_(lang)
+            .format(f"{result.late.seconds / 3600:.1f}", f"{result.late.factor:.0%}")
+        )
+        times = map(minute, (result.submitted, result.due))
+        yield delay + (WORDS["times"].in_(lang).format(*times) if result.deadline else "")
+    if not result.sandboxed:
+        yield WORDS["unsandboxed"].in_(lang)
+
+
+def _overview(
+    questions: Mapping[str, Question], results: Iterable[QuestionResult], lang: str
+) -> str:
+    """Return an overview of the points for each question, with links to the questions."""
+    waits = f" <small>{WORDS['waits'].in_(lang)}</small>"
+    rows = (
+        "<span><a"
+        f' href="#{escape(result.id)}">{with_code(without_points(questions[result.id].title))}</a>'
+        f"{waits if _is_open(result) else ''}</span><i"
+        f' style="background-size:{100 * result.points / (result.max or 1):.0f}%'
+        f' 100%"></i><b>{result.points:g} / {result.max:g}</b>'
+        for result in results
+    )
+    return f'<nav class="over">{"".join(rows)}</nav>\n'
+
+
+def _is_open(result: QuestionResult) -> bool:
+    return result.hand is None and any(manual.points is None for manual in result.manual)
+
+
+def _section(
+    assignment: Assignment,
+    whole: Result,
+    result: QuestionResult,
+    pictures: Iterable[str],
+    lang: str,
+    *,
+    has_mathml: bool = True,
+) -> str:
+    """Return the section of one question: its text, the answer, what the answer did, and the points
+    that it earned.
+    """
+    question, code = (
+        next(question for question in assignment.questions if question.id == result.id),
+        dict((*whole.code, *whole.as_typed)),
+    )
+    notes = [
+        *([reason(result.id, result.hand, lang)] if result.hand else []),
+        *(note for note in whole.notes if _concerns(note, question)),
+    ]
+    points = WORDS["points"].in_(lang).format(f"{result.points:g}", f"{result.max:g}")
+    answers = [
+        code[cell.grade_id] for cell in question.cells if cell.is_answer and cell.grade_id in code
+    ]
+    parts = [
+        (
+            f'<div class="head"><h2>{with_code(without_points(question.title))}</h2><span'
+            f' class="points">{points}</span></div>'
+        ),
+        *(f'<p class="note">{escape(note)}</p>' for note in notes),
+        f"<details><summary>{WORDS['asked'].in_(lang)}</summary>{_html(question.prose)}</details>",
+        *(
+            "<details"
+            f" open><summary>{WORDS['yours'].in_(lang)}</summary><pre>{escape(answer)}</pre></details>"
+            for answer in answers
+        ),
+        _table(whole, result, lang) if result.checks else "",
+        *(
+            f'<p><b>{WORDS["did"].in_(lang)}</b></p><div class="film">{picture}</div>'
+            for picture in pictures
+        ),
+        *(
+            _html(_prompt(assignment, answer.id)) + _manual(answer, lang, has_mathml=has_mathml)
+            for answer in result.manual
+        ),
+    ]
+    return f'<section id="{escape(result.id)}">{"".join(parts)}</section>\n'
+
+
+def _prompt(assignment: Assignment, grade_id: str) -> str:
+    """Return the text directly above a written answer."""
+    cells = assignment.notebook.cells
+    above = next((before for before, cell in pairwise(cells) if cell.grade_id == grade_id), None)
+    return above.source if above and above.kind == "markdown" and not above.solution else ""
+
+
+@lru_cache(maxsize=256)  # the questions are the same on all pages
+def _html(text: str) -> str:
+    """Return prose without its heading, as HTML if the packages for slides are installed, otherwise
+    as plain text.
+    """
+    text = re.sub(r"^#+ .+\n+", "", text, count=1).strip()
+    try:
+        from k8sedu.course.pages.prose import html_of
+
+        return html_of(text)[0]
+    except (ImportError, K8sEduError):
+        return f"<pre>{escape(text)}</pre>"
+
+
+def _table(whole: Result, result: QuestionResult, lang: str) -> str:
+    hidden = [check for check in result.checks if check.hidden]
+    rows = [_row(check, result, lang) for check in result.checks if not check.hidden]
+    if hidden:
+        rows.append(_row_of_hidden(hidden, whole, result, lang))
+    head = f"<th>{WORDS['check'].in_(lang)}</th><th>{WORDS['result'].in_(lang)}</th><th></th>"
+    return f'<table class="checks"><tr>{head}</tr>{"".join(rows)}</table>'
+
+
+def _row(check: CheckResult, result: QuestionResult, lang: str) -> str:
+    """Return the table row for one check."""
+    fault = f"{check.answer} {check.fault}" if check.fault else ""
+    hint = f"{WORDS['hint'].in_(lang)}{check.hint}" if check.hint else ""
+    text = Words(". ", "。").in_(lang).join(part for part in (fault, hint) if part)
+    text = text or _all_or_nothing([check], result, lang)
+    data = "".join(item.html() for item in check.data)
+    points = _of_most(check.points, check.max) if check.max else ""
+    return _cells(check.label, f"{_sign(lang, holds=check.holds)}{_said(text, data)}", points)
+
+
+def _row_of_hidden(
+    hidden: Sequence[CheckResult], whole: Result, result: QuestionResult, lang: str
+) -> str:
+    """Return one row for all hidden checks of a question. It shows neither a name nor a value,
+    because they would reveal the test. A fault that does not depend on the test is shown.
+    """
+    label = WORDS["hidden"].in_(lang).format(len(hidden))
+    if whole.until:
+        return _cells(label, _said(WORDS["later"].in_(lang).format(minute(whole.until))), "")
+    open_faults = {
+        *UNANSWERED,
+        *(check.fault for check in result.checks if not check.hidden and check.value is None),
+    }
+    faults = [check.fault for check in hidden if check.fault]
+    told = dict.fromkeys(one for one in faults if one in open_faults and not is_timeout(one))
+    why = WORDS["time" if any(map(is_timeout, faults)) else "other"].in_(lang)
+    text = " ".join(told) or (why if faults else _all_or_nothing(hidden, result, lang))
+    most = sum(check.max for check in hidden)
+    points = _of_most(sum(check.points for check in hidden), most) if most else ""
+    sign = "" if faults and any(check.points for check in hidden) else _sign(lang, holds=not faults)
+    return _cells(label, f"{sign}{_said(text)}", points)
+
+
+def _all_or_nothing(passed: Sequence[CheckResult], result: QuestionResult, lang: str) -> str:
+    """Return the explanation if one of these checks passes, but another has taken its points."""
+    is_lost = any(check.max and not check.points for check in passed)
+    return WORDS["all"].in_(lang) if is_lost and not all(one.holds for one in result.checks) else ""
+
+
+def _cells(label: str, state: str, points: str) -> str:
+    return f'<tr><td>{escape(label)}</td><td>{state}</td><td class="n">{points}</td></tr>'
+
+
+def _of_most(points: float, most: float) -> str:
+    return f"{round(points, 2):g} / {round(most, 2):g}"
+
+
+def _sign(lang: str, *, holds: bool) -> str:
+    sign, word, kind = ("✓", "holds", "good") if holds else ("✗", "fails", "bad")
+    return f'<span class="sign {kind}">{sign} {WORDS[word].in_(lang)}</span>'
+
+
+def _said(text: str, data: str = "") -> str:
+    return f'<div class="said">{escape(text)}{data}</div>'
+
+
+def minute(date: str) -> str:
+    """Convert a date from ISO format to a form that is easy to read."""
+    return f"{date[:10]} {date[11:16]}"
+
+
+def _manual(manual: ManualResult, lang: str, *, has_mathml: bool) -> str:
+    points = (
+        WORDS["waits"].in_(lang) if manual.points is None else f"{manual.points:g} / {manual.max:g}"
+    )
+    text = _answer(manual, has_mathml=has_mathml) or f"<p>{WORDS['empty'].in_(lang)}</p>"
+    comment = f'<p class="note">{escape(manual.comment)}</p>' if manual.comment else ""
+    head = (
+        f'<div class="head"><b>{WORDS["yours"].in_(lang)}</b><span'
+        f' class="points">{escape(points)}</span></div>'
+    )
+    items = "".join(f"<li>{worth:g}: {escape(says)}</li>" for worth, says in manual.rubric)
+    is_read = manual.points is not None and bool(items)
+    opened = " open" if is_read and manual.points != manual.max else ""
+    rubric = (
+        f"<details{opened}><summary>{WORDS['rubric'].in_(lang)}</summary><ul>{items}</ul></details>"
+        if is_read
+        else ""
+    )
+    return f"{head}{text}{''.join(_drawings(manual))}{comment}{rubric}"
+
+
+def _answer(manual: ManualResult, *, has_mathml: bool) -> str:
+    if manual.is_code or not manual.answer:
+        return manual.answer and f"<pre>{escape(manual.answer)}</pre>"
+    from k8sedu.homework.reports.written_html import as_html  # mistune is slow to load
+
+    return as_html(manual.answer, has_mathml=has_mathml)
+
+
+def _drawings(manual: ManualResult) -> Iterator[str]:
+    """Return the pictures in an answer, without photos of several megabytes, which stay in the
+    notebook.
+    """
+    for name, content in manual.pictures:
+        kind = name.rpartition(".")[2].replace("jpg", "jpeg")
+        if (
+            kind.isalnum()
+            and kind != "html"
+            and len(content) < PICTURE_MAX
+            and re.fullmatch(r"[A-Za-z0-9+/=]+", content)
+        ):
+            yield f'<img alt="{escape(name)}" src="data:image/{kind};base64,{content}">'
+
+
+def _pictures(assignment: Assignment, result: Result) -> dict[str, tuple[str, ...]]:
+    """Return one picture for each question and value: from the first judge that rejected the value,
+    otherwise from the last one.
+
+    Films of simulations take long to draw, so only wrong values have one. The picture of a hidden
+    check would reveal the test, so it is not drawn.
+    """
+    if result.status != "graded":
+        return {}
+    try:
+        names = assignment.namespace(student=result.student, seed=result.seed, given=result.given)
+    except AssignmentError:  # the checks also failed with the student's parameters during grading
+        return {}
+    values = {question.id: iter(question.checks) for question in result.questions}
+    pictures: dict[str, tuple[str, ...]] = {}
+    for question in assignment.questions:
+        chosen: dict[str, tuple[Judge, CheckResult]] = {}
+        for claim, check in _pairs(question, assignment, names, values.get(question.id, iter(()))):
+            key = shown(check.value) + claim.call.name
+            if (
+                check.value is not None
+                and not check.hidden
+                and (key not in chosen or chosen[key][1].holds)
+            ):
+                chosen[key] = (claim.judge, check)
+        pictures[question.id] = tuple(
+            picture
+            for judge, check in chosen.values()
+            if judge.draws_right_answers or not check.holds
+            for picture in [_drawn(judge, check.value)]
+            if picture
+        )
+    return pictures
+
+
+def _pairs(
+    question: Question,
+    assignment: Assignment,
+    names: dict[str, Any],
+    results: Iterator[CheckResult],
+) -> Iterator[tuple[Claim, CheckResult]]:
+    """Return the checks of a question as the tests write them, each with its result."""
+    for cell in question.tests:
+        try:
+            claims = checks(assignment.splits[cell.grade_id], names).claims
+        except SplitError:
+            return
+        yield from zip(claims, results, strict=False)
+
+
+def _drawn(judge: Judge, value: object) -> str:
+    """Return a judge's picture. A picture that fails or takes too long is left out, because the
+    text has the same information.
+    """
+    if len(json.dumps(value)) > DRAWN_MAX:
+        return ""
+    try:
+        with at_most(DRAWING_S):
+            return judge.picture(value)
+    except Exception:
+        return ""
+
+
+def write(
+    assignment: Assignment,
+    results: Iterable[Result],
+    folder: Path,
+    *,
+    language: str | None = None,
+    reveal: bool = False,
+) -> Iterator[Path]:
+    """Write the pages to `FOLDER/STUDENT.html`, and yield each one. The pages of a class are
+    written on all processors.
+    """
+    folder.mkdir(parents=True, exist_ok=True)
+    all_results = list(results)
+    task = partial(
+        _written,
+        assignment.notebook.content,
+        f"{assignment.name}.ipynb",
+        folder,
+        language=language,
+        reveal=reveal,
+    )
+    if len(all_results) < A_CLASS:
+        yield from map(task, all_results)
+        return
+    import_models(assignment.notebook.content, f"{assignment.name}.ipynb")
+    with pool(min(processors(), len(all_results)), fork=True) as processes:
+        yield from processes.map(task, all_results)
+
+
+def _written(
+    content: bytes, name: str, folder: Path, result: Result, *, language: str | None, reveal: bool
+) -> Path:
+    """Write one page. This can run in any process."""
+    path = folder / f"{place_name(result.student)}.html"
+    with short_lived():
+        text = page(assembled(content, name), result, language=language, reveal=reveal)
+    write_whole(path, text)
+    return path

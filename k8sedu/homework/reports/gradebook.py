@@ -1,0 +1,89 @@
+"""Write marks into nbgrader's own gradebook, for a course that uses its forms and other tools.
+
+Left out: the points of single checks, because nbgrader stores points per cell.
+"""
+
+from __future__ import annotations
+
+from collections.abc import Iterable, Sequence
+from typing import Any
+
+from k8sedu.homework.marking.results import QuestionResult, Result
+from k8sedu.homework.reports.export import ExportError
+from k8sedu.homework.submissions.roster import Student
+from k8sedu.host.installing import for_extra
+
+
+def write(
+    results: Iterable[Result], url: str, *, students: Sequence[Student] = (), name: str = ""
+) -> int:
+    """Write the points and comments for each cell into the nbgrader gradebook at a database URL.
+    Return the number of students. Names and addresses that the gradebook already has stay as they
+    are.
+
+    The assignment must already exist there: `nbgrader generate_assignment` creates it from the same
+    notebook. `name` is its name there; by default, that of the notebook.
+
+    Raises:
+        ExportError: nbgrader is not installed, or does not know the assignment or a cell.
+    """
+    try:
+        from nbgrader.api import Gradebook, MissingEntry
+    except ImportError:
+        raise ExportError(
+            f"nbgrader is not installed; install it with: {for_extra('nbgrader')}"
+        ) from None
+    names = {student.id: student for student in students}
+    count = 0
+    with Gradebook(url) as book:
+        for result in results:
+            student = names.get(result.student, Student(result.student))
+            try:
+                _write(book, result, student, name or result.assignment)
+            except MissingEntry as error:
+                met = (
+                    f"nbgrader's gradebook lacks a part of {name or result.assignment!r}"
+                    f" ({str(error)[:80]})"
+                )
+                raise ExportError(
+                    f"{met}; run nbgrader generate_assignment on the same notebook"
+                ) from None
+            count += 1
+    return count
+
+
+def _write(book: Any, result: Result, student: Student, name: str) -> None:
+    known = book.update_or_create_student(result.student)
+    if not (known.first_name or known.last_name):
+        first, _, last = student.name.rpartition(" ")
+        known.first_name, known.last_name = first or None, last or None
+    known.email = known.email or student.email or None
+    book.update_or_create_submission(name, result.student)
+    extra = result.extra
+    for question in result.questions:
+        extra += (
+            question.points - question._replace(hand=None).points
+        )  # nbgrader cannot store points for a whole question, so the first cell gets these points
+        for cell, auto, manual in _cells(question):
+            grade = book.find_grade(cell, result.assignment, name, result.student)
+            grade.auto_score, grade.manual_score, grade.needs_manual_grade = (
+                auto,
+                manual,
+                auto is None and manual is None,
+            )
+            grade.extra_credit, extra = extra, 0.0
+        for answer in question.manual:
+            if answer.comment:
+                note = book.find_comment(answer.id, result.assignment, name, result.student)
+                note.manual_comment = answer.comment
+    notebook = book.find_submission_notebook(result.assignment, name, result.student)
+    notebook.late_submission_penalty = round(result.raw + result.extra - result.points, 2)
+    book.db.commit()
+
+
+def _cells(question: QuestionResult) -> Iterable[tuple[str, float | None, float | None]]:
+    """Return (grade_id, points from tests, points set by hand) for each cell of a question."""
+    for name, points in question.tests:
+        yield name, points, None
+    for manual in question.manual:
+        yield manual.id, None, manual.points

@@ -1,0 +1,79 @@
+"""Compare a release with the notebooks that are already in its folder.
+
+Students may have received those. Releasing a corrected assignment to the same students replaces
+them, with a note. Adding a student does not: the others would seem to have a notebook that they
+never got.
+"""
+
+from __future__ import annotations
+
+from collections.abc import Iterable, Sequence
+from pathlib import Path
+from typing import NamedTuple
+
+from k8sedu.course.claims import OutputError
+from k8sedu.course.output_kinds import Kind
+from k8sedu.errors import K8sEduError
+from k8sedu.homework.assignment import beside
+from k8sedu.homework.assignment import notebook as nb
+from k8sedu.homework.assignment.assignment import Assignment
+from k8sedu.homework.marking.unfinished import listed
+from k8sedu.homework.reports.own_files import is_untouched
+from k8sedu.homework.submissions.students import place_name
+
+NOTEBOOK = Kind("an unanswered notebook", is_untouched)
+
+
+class Place(NamedTuple):
+    """One student's part of a release."""
+
+    student: str
+    files: list[tuple[Path, Kind, bytes | None]]
+    """Each file, with its kind and, if it is known, its new content."""
+    edition: str | None
+    """The edition of the notebook that is already there; None if there is none."""
+
+
+def places(assignment: Assignment, students: Iterable[str], folder: Path) -> list[Place]:
+    """Return what a release would write for each student, and what is there now."""
+    by_folder = {place_name(student): student for student in students}
+    return [_place(assignment, student, folder / name) for name, student in by_folder.items()]
+
+
+def _place(assignment: Assignment, student: str, folder: Path) -> Place:
+    path = folder / f"{assignment.name}.ipynb"
+    try:
+        old = nb.read(path)
+    except K8sEduError:
+        old = None
+    edition = str(old.homework.get("edition", "")) if old else None
+    # The files of another edition may differ; those of this one were changed by a person.
+    given = Kind("a file of this assignment", lambda _: edition not in (None, assignment.edition))
+    files: list[tuple[Path, Kind, bytes | None]] = [(path, NOTEBOOK, None)]
+    for name, content in beside.files_of(assignment.notebook).items():
+        files.append((folder / name, given, content))
+    return Place(student, files, edition)
+
+
+def replacing(assignment: Assignment, planned: Sequence[Place], *, force: bool) -> str:
+    """Return a note if a release replaces notebooks with different ones.
+
+    Raises:
+        OutputError: without `force`, it would do so while adding a student.
+    """
+    changed = [
+        place.student for place in planned if place.edition not in (None, assignment.edition)
+    ]
+    late = [place.student for place in planned if place.edition is None]
+    if changed and late and not force:
+        raise OutputError(
+            f"{assignment.name} has changed, so this would replace the notebooks handed out to"
+            f" {listed(changed)}; add only {listed(late)} with --student instead of the class list,"
+            " or replace all with --force"
+        )
+    if changed:
+        return (
+            f"replacing the notebooks of {listed(changed)} with different ones; if they were"
+            " already handed out, hand them out again"
+        )
+    return ""

@@ -1,0 +1,110 @@
+"""Convert a notebook for Otter-Grader, or one with nbgrader's `AUTOTEST` lines, to an assignment.
+
+Both leave the expected values out of the test's code. Otter takes them from saved outputs. For
+`AUTOTEST`, the instructor's solution runs once, and each line becomes an assertion of its value.
+
+Source: nbgrader 0.9, "Autograder tests cells with automatically generated tests".
+"""
+
+from __future__ import annotations
+
+import ast
+import re
+from collections.abc import Iterator
+from typing import Any
+
+from k8sedu.homework.answers.as_python import runnable
+from k8sedu.homework.assignment import from_otter
+from k8sedu.homework.assignment.assignment import AssignmentError
+from k8sedu.homework.assignment.beside import all_files_of
+from k8sedu.homework.assignment.drafts import digest
+from k8sedu.homework.assignment.from_nbgrader import AUTOTEST, QUESTION
+from k8sedu.homework.assignment.notebook import HIDDEN, Notebook, region_lines
+from k8sedu.homework.marking.evidence import has_sandbox, values_of
+
+SEEN = "_autotest"
+RECORD = f"""
+{SEEN} = {{}}
+def {SEEN}_of(place, value):
+    text = repr(sorted(value, key=repr)) if isinstance(value, set) else repr(value)
+    {SEEN}.setdefault(place, []).append([type(value).__name__, text])
+"""
+FLOATS = ("float", "float64", "float32")
+
+
+def imported(notebook: Notebook) -> dict[str, Any]:
+    """Return the data of the assignment for a notebook of nbgrader or Otter-Grader.
+
+    Raises:
+        AssignmentError: it is neither, or it cannot be converted.
+    """
+    if any(cell.grade for cell in notebook.cells):
+        cells = list(_expanded(notebook))
+    elif any(QUESTION.search(cell.source) for cell in notebook.cells):
+        cells = from_otter.cells_of(notebook)
+    else:
+        raise AssignmentError(
+            f"{notebook.name} has no questions, expected the instructor's notebook for nbgrader or"
+            " Otter Assign"
+        )
+    has_ids = notebook.data.get("nbformat_minor", 0) >= 5
+    cells = [{"id": f"imported-{at}"} | cell if has_ids else cell for at, cell in enumerate(cells)]
+    kept = ("kernelspec", "language_info")
+    metadata = {key: one for key, one in notebook.data.get("metadata", {}).items() if key in kept}
+    own = {"homework": {"imported": notebook.name, "text": digest(cells)}}
+    return {**notebook.data, "cells": cells, "metadata": metadata | {"k8sedu": own}}
+
+
+def _expressions(match: re.Match[str]) -> list[str]:
+    return [text.strip() for text in match[3].split(";") if text.strip()]
+
+
+def _expanded(notebook: Notebook) -> Iterator[dict[str, Any]]:
+    """Yield the cells with an assertion in place of each `AUTOTEST`."""
+    seen = _recorded(notebook) if any(AUTOTEST.search(c.source) for c in notebook.cells) else {}
+    for number, (cell, raw) in enumerate(zip(notebook.cells, notebook.data["cells"], strict=True)):
+        lines = cell.source.split("\n")
+        hidden = {at for span in region_lines(cell.source, HIDDEN) for at in span}
+        for at, line in enumerate(lines if cell.is_test else ()):
+            if match := AUTOTEST.fullmatch(line):
+                where = f"{notebook.name}: {cell.grade_id}, line {at + 1}"
+                tests = [
+                    _assertion(text, seen.get(f"{number} {at} {text}", []), where)
+                    for text in _expressions(match)
+                ]
+                if match[2] and at + 1 not in hidden:  # a hash would hide the value at home
+                    tests = [f"### {HIDDEN.begin}", *tests, f"### {HIDDEN.end}"]
+                lines[at] = "\n".join(match[1] + test for test in tests)
+        yield {**raw, "source": "\n".join(lines).splitlines(keepends=True)}
+
+
+def _recorded(notebook: Notebook) -> dict[str, Any]:
+    """Run the instructor's notebook, and return the type and the text of each tested value."""
+    cells = {"record": RECORD}
+    for number, cell in enumerate(notebook.cells):
+        lines = cell.source.split("\n")
+        for at, line in enumerate(lines):
+            if cell.is_test and (match := AUTOTEST.fullmatch(line)):
+                places = ((f"{number} {at} {text}", text) for text in _expressions(match))
+                calls = (f"{SEEN}_of({place!r}, ({text}))" for place, text in places)
+                lines[at] = match[1] + "; ".join(calls)
+        if cell.kind == "code":
+            cells[f"#{number + 1}"] = runnable("\n".join(lines))
+    files = all_files_of(notebook)
+    found: dict[str, Any] = values_of([SEEN], cells, files=files, unsandboxed=not has_sandbox())
+    return dict(found.get(SEEN, {}))
+
+
+def _assertion(expression: str, values: list[list[str]], where: str) -> str:
+    """Return the test for an expression. Floats are compared to two places, as in nbgrader."""
+    if not values or any(value != values[0] for value in values):
+        met = "has several values" if values else "has no value when your solution runs"
+        raise AssignmentError(f"{where}: {expression!r} {met}, expected one; write an assert")
+    (kind, text) = values[0]
+    value = ast.parse(expression, mode="eval").body
+    if kind in FLOATS:
+        number = float(re.sub(r"^np\.\w+\(|\)$", "", text))
+        return f"assert str(round(float({expression}), 2)) == {str(round(number, 2))!r}"
+    if kind == "set":
+        value = ast.parse(f"sorted({expression}, key=repr)", mode="eval").body
+    return f"assert {from_otter.comparison(value, text)}"

@@ -1,0 +1,317 @@
+"""Find common mistakes in an assignment that its author does not notice, because all cells run
+without errors in the author's own Jupyter.
+
+An answer that no check reads is never marked. A name or a file may exist on the author's machine
+only. `0.1 + 0.2` is not `0.3` to the last digit. And a check may pass only if the cells run in one
+particular order. Each mistake is one sentence with its cause and its place.
+"""
+
+from __future__ import annotations
+
+import ast
+import math
+import re
+from collections.abc import Iterable, Iterator, Mapping
+from typing import Any, NamedTuple
+
+from k8sedu.homework.answers.names import asked, names_of
+from k8sedu.homework.assignment.assignment import (
+    REFERENCE,
+    Assignment,
+    is_trusted,
+    sent_given,
+)
+from k8sedu.homework.assignment.judging import shown
+from k8sedu.homework.assignment.notebook import Cell
+from k8sedu.homework.assignment.split import BUILTIN, tree_of
+from k8sedu.homework.marking.evidence import Found, collect
+from k8sedu.homework.marking.examined import Examined, key_of
+from k8sedu.homework.marking.marking import judged_cell
+
+NO_NAME = re.compile(r"NameError: name '(\w+)' is not defined")
+NO_FILE = re.compile(r"FileNotFoundError: .*?No such file or directory: '(.+?)'")
+NO_PACKAGE = re.compile(r"ModuleNotFoundError: No module named '([\w.]+)'")
+ONLINE = re.compile(r"\b(?:URLError|HTTPError|ConnectionError|ConnectError|gaierror)\b")
+TOO_MUCH = re.compile(r"longer than ([\d.]+) s|MemoryError")
+
+
+class Mistake(NamedTuple):
+    """A mistake in one question. Other seeds usually show the same kind of mistake again."""
+
+    question: str
+    kind: str
+    says: str
+
+    def __str__(self) -> str:
+        return f"{self.question}: {self.says}"
+
+
+# -- without running anything ----------------------------------------------------------------------
+
+
+def in_the_text(assignment: Assignment) -> Iterator[Mistake]:
+    """Yield answers that neither a check nor a person marks, and checks that are above their
+    answer.
+    """
+    called = asked(assignment)
+    code = [cell for cell in assignment.notebook.cells if cell.kind == "code"]
+    for question in assignment.questions:
+        for cell in question.cells:
+            gives = names_of(cell.source).gives
+            is_used = any(
+                gives & names_of(other.source).needs for other in code if other is not cell
+            )
+            if cell.is_answer and not (called[cell.grade_id] or is_used or question.manual):
+                yield Mistake(
+                    question.id,
+                    "unmarked",
+                    f"nobody marks the cell {cell.grade_id}, because no check reads a name from it;"
+                    " for a plot or other code that a person marks, give this cell points"
+                    " (nbgrader: Manually graded answer)",
+                )
+    yield from _above(assignment)
+
+
+def _above(assignment: Assignment) -> Iterator[Mistake]:
+    """Yield checks above the cell with their answer, which fail in Jupyter."""
+    cells = assignment.notebook.cells
+    for place, cell in enumerate(cells):
+        for name in assignment.splits[cell.grade_id].answers if cell.is_test else ():
+            binding = [
+                at
+                for at, other in enumerate(cells)
+                if other.is_answer and name in names_of(other.source).gives
+            ]
+            if binding and min(binding) > place:
+                yield Mistake(
+                    cell.question,
+                    "order",
+                    f"the checks {cell.grade_id} are above the cell {cells[min(binding)].grade_id},"
+                    f" which defines {name!r}; move them below it",
+                )
+
+
+def same_for_all(assignment: Assignment) -> frozenset[str]:
+    """Return the questions whose answers are values that do not depend on `given`, either directly
+    or through other cells. The right answer to these questions is the same for all students.
+    """
+    needs = {
+        name: names.needs
+        for cell in assignment.notebook.cells
+        if is_trusted(cell) or cell.is_answer
+        for statement in getattr(tree_of(cell.source), "body", ())
+        for names in [names_of(ast.unparse(statement))]
+        for name in names.gives
+    }
+    return frozenset(
+        question.id
+        for question in assignment.questions
+        if question.tests
+        and not any(
+            "given" in _all_needs(names_of(cell.source).needs, needs) or "def " in cell.source
+            for cell in question.cells
+            if cell.is_answer
+        )
+    )
+
+
+def _all_needs(names: frozenset[str], needs: Mapping[str, frozenset[str]]) -> frozenset[str]:
+    """Return these names, and all names on which their values depend."""
+    found, new = frozenset[str](), names
+    while new:
+        found |= new
+        new = frozenset().union(*(needs.get(name, frozenset()) for name in new)) - found
+    return found
+
+
+# -- in a notebook that has run --------------------------------------------------------------------
+
+
+def missing(assignment: Assignment, examined: Examined) -> Iterator[Mistake]:
+    """Yield the names, files and packages that are missing when the grader runs the reference
+    solutions, and other reasons why their cells do not finish.
+    """
+    for cell in examined.evidence.cells:
+        if cell.status not in ("ok", "not reached"):
+            yield Mistake(
+                Cell("code", "", cell.id).question, *_cause(assignment, cell.id, cell.says)
+            )
+    for question in assignment.questions:
+        for test in question.tests:
+            for claim in examined.asked[test.grade_id].claims:
+                if cause := _missing(assignment, examined.found[key_of(claim.call)].fault):
+                    yield Mistake(question.id, *cause)
+
+
+def _cause(assignment: Assignment, cell: str, says: str) -> tuple[str, str]:
+    """Return the kind of mistake that stopped a cell, and a sentence that explains the mistake."""
+    usual = "cell", f"your solution in the cell {cell} does not finish: {says}"
+    return _missing(assignment, says) or usual
+
+
+def _missing(assignment: Assignment, says: str) -> tuple[str, str] | None:
+    """Return the kind of mistake and an explanation if Python's message says that something is
+    missing.
+    """
+    if (name := NO_NAME.search(says)) and name[1] not in _lent(assignment):
+        return (
+            f"name {name[1]}",
+            f"your solution uses {name[1]!r}, {_place_of(assignment, name[1])}",
+        )
+    if file := NO_FILE.search(says):
+        return f"file {file[1]}", (
+            f"your solution reads {file[1]!r}, which students do not have; put the file next to the"
+            " notebook, and name it in the text or code that they see"
+        )
+    if ONLINE.search(says):
+        return "online", (
+            "your solution needs the internet, which does not exist where answers run; download the"
+            " file, and put it next to the notebook"
+        )
+    if package := NO_PACKAGE.search(says):
+        return f"package {package[1]}", (
+            f"your solution imports {package[1]!r}, which does not exist where answers run; install"
+            f" it with pip, or name your own {package[1]}.py in the code that students see"
+        )
+    if limit := TOO_MUCH.search(says):
+        met = f"takes {limit[0]}" if limit[1] else "needs more memory than it may"
+        return "limit", (
+            f"your solution {met}; set a higher limit in the metadata of the cell 'setup', such as"
+            ' "limits": {"cell_s": 60, "call_s": 30, "notebook_s": 120, "memory_mb": 4000}'
+        )
+    return None
+
+
+def _lent(assignment: Assignment) -> frozenset[str]:
+    """Return the names that exist where answers run, if the cell that defines them does not
+    fail.
+    """
+    return BUILTIN.union(
+        *(
+            names_of(cell.source).gives
+            for cell in assignment.notebook.cells
+            if cell.kind == "code" and not cell.solution and not cell.is_test
+        )
+    )
+
+
+def _place_of(assignment: Assignment, name: str) -> str:
+    """Return a sentence that says where a missing name is defined, and where the definition
+    belongs.
+    """
+    for number, cell in enumerate(assignment.notebook.cells, 1):
+        if cell.kind == "code" and name in names_of(cell.source).gives:
+            where = f"cell {number}" + (f" ({cell.grade_id})" if cell.grade_id else "")
+            return f"which only {where} defines; move it into a locked cell above the answer"
+    return "which no cell defines; define it in a locked cell above the answer"
+
+
+def to_the_last_digit(assignment: Assignment, examined: Examined) -> Iterator[Mistake]:
+    """Yield checks that reject a number because of its last digit, in which two correct ways to
+    calculate a mean can differ. With `tolerance=0`, the author wants this behavior, so it is not a
+    mistake.
+    """
+    for question in assignment.questions:
+        for cell in question.tests:
+            claims = examined.asked[cell.grade_id].claims
+            values = {key: examined.found[key] for key in map(key_of, _calls(claims))}
+            moved = {
+                key: found._replace(value=nudged(found.value)) for key, found in values.items()
+            }
+            if moved == values:
+                continue
+            exact = {claim.label for claim in claims if getattr(claim.judge, "tolerance", 1) == 0}
+            for claim, label in _newly_wrong(cell, examined, values, moved):
+                right, wrong = (shown(side[claim].value) for side in (values, moved))
+                if label in exact:
+                    continue
+                yield Mistake(
+                    question.id,
+                    "digits",
+                    f"the check {label!r} accepts {right} but not {wrong}; compare numbers"
+                    " with a tolerance, as check does by default",
+                )
+
+
+def unfinished(assignment: Assignment, examined: Examined) -> Iterator[Mistake]:
+    """Yield the reference solutions that fail and are marked by a person, such as plots. No check
+    runs these solutions.
+    """
+    reports = {cell.id: cell for cell in examined.evidence.cells}
+    for question in assignment.questions:
+        for cell in question.manual:
+            report = reports.get(cell.grade_id)
+            if report and report.status != "ok" and "NotImplementedError" not in report.says:
+                yield Mistake(question.id, *_cause(assignment, report.id, report.says))
+
+
+def nudged(value: Any) -> Any:
+    """Return the value after changing the last digit of each decimal number.
+
+    >>> nudged([0.3, 2, "a"])
+    [0.30000000000000004, 2, 'a']
+    """
+    if isinstance(value, float):
+        return math.nextafter(value, math.inf)
+    if isinstance(value, list):
+        return [nudged(item) for item in value]
+    return {key: nudged(item) for key, item in value.items()} if isinstance(value, dict) else value
+
+
+def changed_later(
+    assignment: Assignment, examined: Examined, *, seed: int, unsandboxed: bool
+) -> Iterator[Mistake]:
+    """Yield checks that pass below their answer, but not when a student runs them again at the end,
+    because a later cell has changed the answer.
+    """
+    if assignment.is_live:  # such a test may change the answer itself
+        return
+    calls = {
+        key_of(call): call for asked in examined.asked.values() for call in _calls(asked.claims)
+    }
+    evidence = collect(
+        examined.prepared._replace(after={}),
+        list(calls.values()),
+        given=sent_given(assignment.namespace(student=REFERENCE[0], seed=seed)),
+        unsandboxed=unsandboxed,
+    )
+    at_the_end = dict(zip(calls, evidence.found, strict=True))
+    for question in assignment.questions:
+        for cell in question.tests:
+            for key, label in _newly_wrong(cell, examined, examined.found, at_the_end):
+                name = calls[key].name
+                yield Mistake(
+                    question.id,
+                    "order",
+                    f"the check {label!r} fails if it runs again after the last cell, because"
+                    f" {_changer(assignment, cell, name)} changes {name!r}; use a different name"
+                    " there",
+                )
+
+
+def _changer(assignment: Assignment, test: Cell, name: str) -> str:
+    """Return the first cell below a test that binds this name."""
+    cells = assignment.notebook.cells
+    return next(
+        (
+            f"the cell {cell.grade_id}"
+            for cell in cells[cells.index(test) :]
+            if cell.is_answer and name in names_of(cell.source).gives
+        ),
+        "a later cell",
+    )
+
+
+def _newly_wrong(
+    cell: Cell, examined: Examined, before: Mapping[str, Found], after: Mapping[str, Found]
+) -> Iterator[tuple[str, str]]:
+    """Yield the call and the label of each check that passes before, but not after."""
+    checks = examined.asked[cell.grade_id]
+    results = [judged_cell(checks, cell.points, dict(found)) for found in (before, after)]
+    for claim, passed, failed in zip(checks.claims, *results, strict=True):
+        if failed.fault and not passed.fault:
+            yield key_of(claim.call), claim.label
+
+
+def _calls(claims: Iterable[Any]) -> list[Any]:
+    return [claim.call for claim in claims]

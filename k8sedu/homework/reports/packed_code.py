@@ -1,0 +1,146 @@
+"""Find code that a student has hidden in a string, and decode it without running it.
+
+    exec(base64.b64decode("Y291bnRzID0gW10K…"))
+
+A student may hide a copied solution in this way. So every long string, number and list of numbers
+in an answer is decoded and decompressed in the usual ways, one after the other, until the result is
+Python code.
+
+Left out: strings that the student's own functions decode. `runs_a_text` finds such answers, too,
+but not what they run.
+"""
+
+from __future__ import annotations
+
+import ast
+import base64
+import binascii
+import bz2
+import codecs
+import lzma
+import zlib
+from collections import deque
+from collections.abc import Callable, Iterator
+
+from k8sedu.homework.assignment.split import tree_of
+
+LEAST = 40
+"""Minimum length of a string that may contain code."""
+MOST = 1_000_000
+"""Maximum length of a decompressed string."""
+TRIES_MOST = 300
+"""Maximum number of strings that are examined for one answer."""
+LAYERS_MOST = 5
+OPAQUE = 80
+"""A string with this many characters and no spaces was not written by a person."""
+RUNNERS = frozenset({"exec", "eval", "compile", "__import__", "FunctionType", "marshal", "pickle"})
+"""Names of functions and modules that can run code from a string."""
+
+
+def packed_code(source: str) -> list[str]:
+    r"""Return the Python code that is hidden in the strings of an answer.
+
+    >>> packed = base64.b64encode(zlib.compress(b"def majority(size):\n    return size // 2 + 1"))
+    >>> packed_code(f"exec(unpack({packed!r}))")
+    ['def majority(size):\n    return size // 2 + 1']
+    """
+    tree = tree_of(source)
+    texts = deque((content, 0) for content in (_constants(tree) if tree else ()))
+    seen: dict[bytes, bool] = {}
+    while texts and len(seen) < TRIES_MOST:
+        content, layers = texts.popleft()
+        if len(content) < LEAST or content in seen:
+            continue
+        inner = _code_in(content)
+        seen[content] = inner is not None
+        if inner is not None:
+            texts.extend((each, layers + 1) for each in _constants(inner))
+        elif layers < LAYERS_MOST:
+            texts.extend((each, layers + 1) for each in _decoded(content))
+    return [content.decode() for content, is_code in seen.items() if is_code]
+
+
+def runs_a_text(source: str) -> bool:
+    """Return True if an answer runs code from a long string that a person cannot read."""
+    tree = tree_of(source)
+    if tree is None:
+        return False
+    names = {getattr(node, "id", getattr(node, "attr", "")) for node in ast.walk(tree)}
+    is_opaque = any(len(word) >= OPAQUE for text in _constants(tree) for word in text.split())
+    return bool(names & RUNNERS) and (is_opaque or bool(packed_code(source)))
+
+
+def _constants(tree: ast.AST) -> Iterator[bytes]:
+    """Yield the strings, long numbers and lists of numbers in a piece of code. Then yield all
+    strings joined together, because hidden code may be split into several.
+    """
+    pieces = {}
+    for node in ast.walk(tree):
+        value = node.value if isinstance(node, ast.Constant) else None
+        if isinstance(value, str | bytes) and isinstance(node, ast.Constant):
+            content = value if isinstance(value, bytes) else value.encode("utf-8", "replace")
+            pieces[node.lineno, node.col_offset] = content
+        elif type(value) is int and value.bit_length() > 8 * LEAST:
+            size = (value.bit_length() + 7) // 8
+            yield value.to_bytes(size, "big")
+            yield value.to_bytes(size, "little")
+        elif isinstance(node, ast.List | ast.Tuple) and len(node.elts) >= LEAST:
+            numbers = [getattr(item, "value", None) for item in node.elts]
+            if all(type(number) is int and 0 <= number < 256 for number in numbers):
+                yield bytes(number for number in numbers if type(number) is int)
+    in_order = [pieces[place] for place in sorted(pieces)]
+    yield from in_order
+    if len(in_order) > 1:
+        yield b"".join(in_order)
+
+
+def _code_in(content: bytes) -> ast.Module | None:
+    """Return the syntax tree if the content is Python code that does something, otherwise None."""
+    try:
+        tree = tree_of(content.decode())
+    except UnicodeDecodeError:
+        return None
+    does = (ast.FunctionDef, ast.ClassDef, ast.Assign, ast.Import, ast.ImportFrom, ast.For)
+    is_code = tree and any(
+        isinstance(node, does) or (isinstance(node, ast.Expr) and isinstance(node.value, ast.Call))
+        for node in tree.body
+    )
+    return tree if is_code else None
+
+
+def _decoded(content: bytes) -> Iterator[bytes]:
+    """Yield the result of each decoding that accepts the content."""
+    for decode in DECODINGS:
+        try:
+            decoded = decode(content)
+        except (ValueError, EOFError, OSError, binascii.Error, zlib.error, lzma.LZMAError):
+            continue
+        if decoded:
+            yield decoded
+
+
+def _urlsafe(content: bytes) -> bytes:
+    return base64.b64decode(content.translate(bytes.maketrans(b"-_", b"+/")), validate=True)
+
+
+def _rotated(content: bytes) -> bytes:
+    return codecs.encode(content.decode("ascii"), "rot13").encode()
+
+
+def _inflated(bits: int) -> Callable[[bytes], bytes]:
+    return lambda content: zlib.decompressobj(bits).decompress(content, MOST)
+
+
+DECODINGS: tuple[Callable[[bytes], bytes], ...] = (
+    _urlsafe,
+    lambda content: base64.b16decode(content, casefold=True),
+    base64.b32decode,
+    _inflated(47),  # zlib and gzip
+    lambda content: bz2.BZ2Decompressor().decompress(content, MOST),
+    lambda content: lzma.LZMADecompressor().decompress(content, MOST),
+    lambda content: content[::-1],
+    _rotated,
+    base64.b85decode,
+    base64.a85decode,
+    _inflated(-15),  # without a header
+)

@@ -1,0 +1,131 @@
+"""Create the student's version: the instructor's notebook without anything that a student must not
+see.
+
+Each cell is cleared separately, and then the whole file is checked: no line of a solution or a
+hidden test may be left in its text, outputs or metadata. nbgrader creates the same file
+(`generate_assignment`), except for checksums and the two values in the cell `seed`.
+
+Left out: uploading. Every learning platform accepts a folder with one notebook per student.
+"""
+
+from __future__ import annotations
+
+import copy
+import json
+from collections.abc import Iterable
+from pathlib import Path
+from typing import Any
+
+from k8sedu.homework.assignment import beside
+from k8sedu.homework.assignment import notebook as nb
+from k8sedu.homework.assignment.assignment import Assignment, AssignmentError, rehearse
+from k8sedu.homework.assignment.notebook import (
+    HIDDEN,
+    REGIONS,
+    SCHEME,
+    SOLUTION,
+    Cell,
+    inside_region,
+    visible,
+    without_region,
+)
+from k8sedu.homework.assignment.seeds import seed
+from k8sedu.homework.submissions.students import place_name
+from k8sedu.host.files import write_whole
+
+TELLING = 12
+"""Minimum length of the hidden lines for which the released file is searched. Shorter ones, such as
+`)`, appear everywhere.
+"""
+
+
+def released(assignment: Assignment, *, student: str, seed: int) -> dict[str, Any]:
+    """Return the notebook for one student as JSON data.
+
+    Raises:
+        AssignmentError: the notebook would contain part of a solution or a hidden test.
+    """
+    data = copy.deepcopy(dict(assignment.notebook.data))
+    line = assignment.seed_line(student=student, seed=seed)
+    data["cells"] = [
+        _cleared(raw, cell, seed_line=line)
+        for raw, cell in zip(data["cells"], assignment.notebook.cells, strict=True)
+    ]
+    metadata = data.setdefault("metadata", {})
+    metadata.pop("celltoolbar", None)
+    metadata["k8sedu"] = {
+        "homework": {"name": assignment.name, "student": student, "edition": assignment.edition}
+    }
+    _expect_no_leak(assignment, data)
+    return data
+
+
+def _cleared(raw: dict[str, Any], cell: Cell, *, seed_line: str) -> dict[str, Any]:
+    """Return one cell of the student's version."""
+    source = cell.source
+    if cell.purpose == "seed":
+        source = seed_line
+    elif cell.solution:
+        stub = nb.CODE_STUB if cell.kind == "code" else nb.TEXT_STUB
+        source = without_region(source, SOLUTION, stub=stub) if SOLUTION.begin in source else stub
+    source = without_region(without_region(source, HIDDEN), SCHEME)
+    cleared = {**raw, "source": source.splitlines(keepends=True)}
+    if cell.kind == "code":
+        cleared |= {"outputs": [], "execution_count": None}
+    cleared.pop("attachments", None) if cell.solution else None
+    if cell.locked or cell.solution or cell.grade:
+        nbgrader = {
+            **raw["metadata"]["nbgrader"],
+            "cell_type": cell.kind,
+            "checksum": nb.checksum(cell._replace(source=source)),
+        }
+        switches = {"deletable": False, **({"editable": False} if cell.locked else {})}
+        cleared["metadata"] = {**raw["metadata"], **switches, "nbgrader": nbgrader}
+    return cleared
+
+
+def _expect_no_leak(assignment: Assignment, data: dict[str, Any]) -> None:
+    """Raise an error if the file, except for its visible text, contains a longer line from a
+    solution or hidden test.
+    """
+    shown = "\n".join((nb.CODE_STUB, nb.TEXT_STUB, *map(visible, assignment.notebook.cells)))
+    text = json.dumps(data, ensure_ascii=False)
+    for cell in assignment.notebook.cells:
+        for line in (
+            line.strip()
+            for region in REGIONS
+            for line in inside_region(cell.source, region).splitlines()
+        ):
+            if (
+                len(line) >= TELLING
+                and line not in shown
+                and json.dumps(line, ensure_ascii=False)[1:-1] in text
+            ):
+                raise AssignmentError(
+                    f"{cell.grade_id}: the hidden line {line[:60]!r} would remain in the student"
+                    " version"
+                )
+
+
+def release(
+    assignment: Assignment, students: Iterable[str], folder: Path, *, secret: bytes
+) -> list[Path]:
+    """Write one notebook per student: `FOLDER/STUDENT/ASSIGNMENT.ipynb`, with the files that belong
+    to it.
+
+    Raises:
+        AssignmentError: the assignment has errors. In this case, no notebooks are written.
+    """
+    wrong = rehearse(assignment)
+    if wrong:
+        more = f" (and {len(wrong) - 1} more)" if len(wrong) > 1 else ""
+        raise AssignmentError(f"{assignment.notebook.name}: {wrong[0]}{more}")
+    written = []
+    for student in students:
+        data = released(assignment, student=student, seed=seed(secret, assignment.name, student))
+        path = folder / place_name(student) / f"{assignment.name}.ipynb"
+        path.parent.mkdir(parents=True, exist_ok=True)
+        beside.write(beside.files_of(assignment.notebook), path.parent)
+        write_whole(path, nb.to_text(data))
+        written.append(path)
+    return written

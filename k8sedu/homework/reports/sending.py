@@ -1,0 +1,196 @@
+"""Write feedback for a whole class into one archive, with file names that Canvas or Moodle matches
+to the students. Moodle can also distribute the notebooks this way.
+
+    Canvas:     lovelaceada_12345_678901_raft.ipynb
+                (the submission's own name)
+    Moodle:     Ada Lovelace_12345_assignsubmission_file/feedback.html
+                (the student's folder, and any file in it)
+
+Canvas shows the feedback file under the name of the submission, regardless of its type. So the
+feedback for Canvas is a notebook, or an archive with a page if the student submitted an archive.
+
+Source: instructure/canvas-lms, app/models/abstract_assignment.rb
+(infer_comment_context_from_filename); Moodle, mod/assign/feedback/file/importziplib.php.
+Left out: Blackboard and Gradescope, which do not accept such an archive.
+"""
+
+from __future__ import annotations
+
+import io
+import re
+import zipfile
+from collections.abc import Iterable, Iterator, Mapping, Sequence
+from pathlib import Path
+from tempfile import TemporaryDirectory
+from types import MappingProxyType
+from typing import NamedTuple
+
+from k8sedu.errors import K8sEduError
+from k8sedu.homework.assignment.assignment import Assignment
+from k8sedu.homework.marking.groups import once
+from k8sedu.homework.marking.results import Result
+from k8sedu.homework.reports import feedback
+from k8sedu.homework.submissions.students import Directory, Student
+from k8sedu.host.files import write_whole
+
+_CANVAS = re.compile(r".+_(?:\d+|anon_[^_]+)_\d+_.+\.(?:ipynb(?:\.txt|\.json)?|zip)", re.IGNORECASE)
+_MOODLE = re.compile(r"(.+)_(\d+)_assignsubmission_.+")
+
+
+class SendingError(K8sEduError, ValueError):
+    """Feedback that the platform cannot match to its students."""
+
+
+class Sent(NamedTuple):
+    """The students included in an archive of feedback, and those left out."""
+
+    names: dict[str, str]
+    """Student → name of the student's file in the archive."""
+    left_out: tuple[str, ...]
+
+
+def addressed(platform: str, results: Sequence[Result], students: Sequence[Student] = ()) -> Sent:
+    """Return the name of each student's file.
+
+    Raises:
+        SendingError: no submission came from that platform.
+    """
+    people = Directory(students)
+    if platform == "canvas":  # the platform gives a group's file to the whole group
+        results = once(results)
+        names = {
+            result.student: result.sent for result in results if _CANVAS.fullmatch(result.sent)
+        }
+    else:
+        names = {
+            result.student: name
+            for result in results
+            for name in _in_moodle(result, people.find(result.student))
+        }
+    if not names:
+        advice = (
+            f"expected submissions that `homework collect` took from {platform.title()}'s download"
+        )
+        raise SendingError(f"no submission comes from {platform.title()}, {advice}")
+    return Sent(
+        names,
+        tuple(
+            result.student
+            for result in results
+            if result.student not in names and result.status != "missing"
+        ),
+    )
+
+
+def _in_moodle(result: Result, student: Student | None) -> Iterator[str]:
+    """Return the folder with the participant's number, from the worksheet or the download. A
+    group's folder has the group's number.
+    """
+    match = None if result.group else _MOODLE.fullmatch(result.sent)
+    number = student.others.get("Moodle", "") if student else ""
+    if number or match:
+        name = match[1] if match else (student.name if student else "") or result.student
+        yield f"{_folder(name, number or (match[2] if match else ''))}/feedback.html"
+
+
+def _folder(name: str, number: str) -> str:
+    """Return Moodle's name for a student's folder. Moodle splits the name at each of these
+    characters and looks only for the number.
+    """
+    return f"{re.sub(r'[_/]', ' ', name)}_{number}_assignsubmission_file"
+
+
+def hand_out(
+    path: Path,
+    notebooks: Iterable[Path],
+    students: Iterable[Student],
+    files: Mapping[str, bytes] = MappingProxyType({}),
+) -> int:
+    """Write the archive with which Moodle gives each student their own released notebook. If other
+    files belong to it, each student gets an archive. Return the number of notebooks.
+
+    Raises:
+        SendingError: the class list is not from Moodle, or not from an assignment.
+    """
+    known = {student.id: student for student in students}
+    released = [
+        (known[place.parent.name], place) for place in notebooks if place.parent.name in known
+    ]
+    strangers = [student.id for student, _ in released if "Moodle" not in student.others]
+    if strangers or not released:
+        met = (
+            f"the class list has no participant number for {strangers[0]!r}"
+            if strangers
+            else "there is no class list"
+        )
+        raise SendingError(
+            f"{met}; pass the assignment's grading worksheet from Moodle as --students"
+        )
+    packed = io.BytesIO()
+    with zipfile.ZipFile(packed, "w", zipfile.ZIP_DEFLATED) as archive:
+        for student, place in released:
+            name = place.with_suffix(".zip").name if files else place.name
+            archive.writestr(
+                f"{_folder(student.name or student.id, student.others['Moodle'])}/{name}",
+                _packed(place, files) if files else place.read_bytes(),
+            )
+    write_whole(path, packed.getvalue())
+    return len(released)
+
+
+def _packed(notebook: Path, files: Mapping[str, bytes]) -> bytes:
+    """Return an archive with a notebook and the files beside it."""
+    packed = io.BytesIO()
+    with zipfile.ZipFile(packed, "w", zipfile.ZIP_DEFLATED) as archive:
+        for name, content in {notebook.name: notebook.read_bytes(), **files}.items():
+            archive.writestr(name, content)
+    return packed.getvalue()
+
+
+def write(
+    path: Path,
+    platform: str,
+    assignment: Assignment,
+    results: Iterable[Result],
+    names: dict[str, str],
+    *,
+    language: str | None = None,
+    reveal: bool = False,
+) -> Iterator[str]:
+    """Write the archive, completely or not at all. Yield each student whose feedback has been
+    written.
+    """
+    chosen = [result for result in results if result.student in names]
+    with TemporaryDirectory(prefix="k8sedu-") as place:
+        packed = Path(place, path.name)
+        if platform == "canvas":
+            pages = (
+                _for_canvas(
+                    assignment, result, names[result.student], language=language, reveal=reveal
+                )
+                for result in chosen
+            )
+        else:
+            drawn = feedback.write(
+                assignment, chosen, Path(place, "pages"), language=language, reveal=reveal
+            )
+            pages = (page.read_bytes() for page in drawn)
+        with zipfile.ZipFile(packed, "w", zipfile.ZIP_DEFLATED) as archive:
+            for result, page in zip(chosen, pages, strict=True):
+                archive.writestr(names[result.student], page)
+                yield result.student
+        write_whole(path, packed.read_bytes())
+
+
+def _for_canvas(
+    assignment: Assignment, result: Result, name: str, *, language: str | None, reveal: bool
+) -> bytes:
+    """Return content that opens under the name of the submitted file."""
+    if not name.lower().endswith(".zip"):
+        return feedback.notebook(assignment, result, language=language, reveal=reveal).encode()
+    packed = io.BytesIO()
+    with zipfile.ZipFile(packed, "w", zipfile.ZIP_DEFLATED) as archive:
+        archive.writestr(
+            "feedback.html", feedback.page(assignment, result, language=language, reveal=reveal)
+        )
+    return packed.getvalue()

@@ -1,0 +1,342 @@
+"""Fill in one column of a platform's own table of marks, so that you can import the table without
+editing it.
+
+    Canvas:     Student,ID,SIS User ID,SIS Login ID,Section,Raft (88123)
+                (Grades, Export)
+    Moodle:     Identifier,Full name,…,Grade,Maximum grade,…,Feedback comments
+                (the assignment's grading worksheet)
+    Blackboard: Last Name,First Name,Username,…,Raft [Total Pts: 60 Score] |12345
+                (Work Offline, Download)
+
+Headers stay in the language of the platform, because the platform's import requires them. Marks of
+other assignments are left out, so an old export cannot change them.
+
+Source: instructure/canvas-lms, lib/gradebook_importer.rb; Moodle,
+mod/assign/feedback/offline/importgradeslib.php and gradingtable.php; Blackboard Help, "Work offline
+with grade data".
+Left out: Moodle's scales, which consist of words instead of numbers. They are rejected.
+"""
+
+from __future__ import annotations
+
+import csv
+import re
+from collections.abc import Iterable, Sequence
+from pathlib import Path
+from typing import NamedTuple
+
+from k8sedu.homework.marking.results import Result
+from k8sedu.homework.reports.export import ExportError, as_csv, comment
+from k8sedu.homework.submissions.class_columns import CANVAS
+from k8sedu.homework.submissions.class_list import opened, read_class
+from k8sedu.homework.submissions.students import Directory, Student
+from k8sedu.homework.tables.written_tables import write_table
+from k8sedu.host.files import write_whole
+from k8sedu.text.numerals import AmbiguousNumberError, read
+from k8sedu.text.spelling import folded
+
+_NUMBERED = {"canvas": re.compile(r".* \(\d+\)"), "blackboard": re.compile(r".*\|\d+")}
+"""The platform's header for an assignment: its name, with the number that identifies it."""
+_BEHIND = re.compile(r"\(\d+\)\s*$|(?:\[[^\]]*\]\s*)?\|\d+\s*$")
+"""The text that follows the assignment's own name in such a header."""
+_POSSIBLE = re.compile(r"\[[^\]]*?(\d+(?:[.,]\d+)?)[^\]]*\]\s*\|\d+")
+_GRADES = frozenset({"grade", "bewertung", "成绩", "成績", "note", "calificación", "nota", "評点"})
+_COMMENTS = ("feedback", "retroalimentación", "反馈", "回饋")
+_INFORMATION = (
+    "lastname",
+    "firstname",
+    "student",
+    "id",
+    "sisuserid",
+    "sisloginid",
+    "integrationid",
+    "rootaccount",
+    "section",
+)
+"""The columns by which Canvas identifies a student, in the required order."""
+_WITH_COMMAS = frozenset({"nachname", "apellidos", "nom", "cognome", "sobrenome", "achternaam"})
+"""The first headers of Blackboard's table in languages with decimal commas."""
+_TOTAL = re.compile(r"(?i:final)|(?:Current|Override) (?:Score|Points|Grade|Status)")
+EXCUSED = frozenset({"EX", "N/A"})
+"""Canvas's entries for a student who is excused. They are never replaced by a mark."""
+
+
+class Sheet(NamedTuple):
+    """A platform's original table."""
+
+    form: str
+    header: list[str]
+    rows: list[tuple[Student | None, list[str]]]
+    """The student and the cells in each row. A row such as `Points Possible` has no student."""
+    separator: str = ","
+    point: str = "."
+    """The decimal separator."""
+
+
+class Target(NamedTuple):
+    """The column of a platform's table that receives the marks."""
+
+    place: int
+    """The column's index in the table."""
+    possible: float
+    """The platform's maximum number of points; 0 if the table does not contain it."""
+    factor: float = 1
+
+
+def read_sheet(path: Path) -> Sheet | None:
+    """Return a platform's table of marks, or None if the file is another kind of class list.
+
+    Raises:
+        RosterError: the file is not a class list.
+    """
+    saved, table = opened(path)
+    people, rows, line = read_class(path).lines, [], table.header_line + 1
+    form = "canvas" if table.columns == CANVAS else _form(table.header, people.values())
+    if not form:
+        return None
+    reader = csv.reader(
+        list(saved.lines)[table.header_line :], delimiter=table.separator, skipinitialspace=True
+    )
+    for cells in reader:
+        if any(cells):
+            rows.append((people.get(line), cells + [""] * (len(table.header) - len(cells))))
+        line = table.header_line + reader.line_num + 1
+    return Sheet(
+        form,
+        table.header,
+        rows,
+        table.separator,
+        _point(form, table.header, [cell for _, cells in rows for cell in cells]),
+    )
+
+
+def _point(form: str, header: Sequence[str], cells: Iterable[str]) -> str:
+    """Return the platform's decimal separator. In languages with decimal commas, Blackboard reads
+    18.5 as 185. The other platforms accept both.
+    """
+    if form != "blackboard":
+        return "."
+    has_comma = any(re.fullmatch(r"\d+,\d{1,2}", cell) for cell in cells)
+    return "," if has_comma or folded(next(filter(None, header))) in _WITH_COMMAS else "."
+
+
+def _form(header: Sequence[str], people: Iterable[Student]) -> str:
+    if (
+        any(student.others.get("Moodle") for student in people)
+        and {folded(name) for name in header} & _GRADES
+    ):
+        return "moodle"
+    return "blackboard" if any(_NUMBERED["blackboard"].fullmatch(name) for name in header) else ""
+
+
+# -- which column ----------------------------------------------------------------------------------
+
+
+def assignments(sheet: Sheet) -> dict[int, str]:
+    """Map the index of each column for marks to its header."""
+    if sheet.form == "moodle":  # a worksheet belongs to one assignment
+        return {at: name for at, name in enumerate(sheet.header) if folded(name) in _GRADES}
+    return {
+        at: name
+        for at, name in enumerate(sheet.header)
+        if _NUMBERED[sheet.form].fullmatch(name.strip())
+    }
+
+
+def target(sheet: Sheet, wanted: str, *, most: float, scale: bool = False) -> Target | None:
+    """Return the column of the assignment with this name, or None if the platform does not have the
+    assignment yet.
+
+    Args:
+        sheet: the platform's table.
+        wanted: the assignment's name on the platform, or a part of it.
+        most: the maximum number of points.
+        scale: convert the marks if the platform has a different maximum.
+
+    Raises:
+        ExportError: several columns match, or the platform has a different maximum or grades in
+            words.
+    """
+    known = assignments(sheet)
+    exact = [
+        at
+        for at, name in known.items()
+        if folded(wanted) in (folded(name), folded(_BEHIND.sub("", name)))
+    ]
+    places = (
+        list(known)[:1]
+        if sheet.form == "moodle"
+        else exact or [at for at, name in known.items() if folded(wanted) in folded(name)]
+    )
+    if len(places) > 1:
+        names = ", ".join(repr(known[at]) for at in places)
+        raise ExportError(
+            f"{sheet.form.title()} has {len(places)} assignments that match {wanted!r}; choose one"
+            f" with --column: {names}"
+        )
+    if not places:
+        return None
+    possible = _possible(sheet, places[0])
+    if not possible or not most or possible == most:
+        return Target(places[0], possible)
+    if not scale:
+        met = (
+            f"{sheet.form.title()} has a maximum of {possible:g} points for {known[places[0]]!r},"
+            f" but these marks have a maximum of {most:g}"
+        )
+        raise ExportError(f"{met}; change it there, or convert the marks with --scale")
+    return Target(places[0], possible, possible / most)
+
+
+def ignored_by_canvas(column: str) -> str:
+    """Return a warning if Canvas may take a column for one of its totals, otherwise nothing.
+
+    Its importer skips names that contain the name of a total, and users report the same for any
+    name with the word "final" (instructure/canvas-lms, issue 2134).
+
+    >>> bool(ignored_by_canvas("Final project (7)")), ignored_by_canvas("Raft (8)")
+    (True, '')
+    """
+    match = _TOTAL.search(column)
+    if match is None:
+        return ""
+    return (
+        f"Canvas may ignore the column {column!r} and report no changes, because {match[0]!r} is"
+        " also in the names of its totals; rename the assignment in Canvas, then export again"
+        " with the new gradebook as --students"
+    )
+
+
+def _possible(sheet: Sheet, place: int) -> float:
+    if sheet.form == "blackboard":
+        match = _POSSIBLE.search(sheet.header[place])
+        return _number(match[1]) if match else 0
+    if sheet.form == "canvas":
+        return next(
+            (
+                _number(cells[place])
+                for student, cells in sheet.rows
+                if student is None and folded(cells[0]) == "pointspossible"
+            ),
+            0,
+        )
+    maximum = next((cells[place + 1] for _, cells in sheet.rows if len(cells) > place + 1), "")
+    if maximum.strip() and not any(map(str.isdecimal, maximum)):
+        met = (
+            f"Moodle grades this assignment with the scale {' / '.join(maximum.split())[:60]!r}, and"
+            " ignores points"
+        )
+        raise ExportError(
+            f"{met}; set its grade type to `Point` in the assignment's settings, then download the"
+            " worksheet again"
+        )
+    return _number(maximum)
+
+
+def _number(cell: str) -> float:
+    try:
+        return float(read(cell) or 0)
+    except AmbiguousNumberError as error:
+        return float(error.readings[0])
+
+
+# -- filling in ------------------------------------------------------------------------------------
+
+
+def filled(sheet: Sheet, results: Iterable[Result], to: Target) -> list[list[str]]:
+    """Return the rows to import: the students with the platform's ids, and their marks in the
+    assignment's column.
+    """
+    marks = by_student(sheet, results)
+    rows = [
+        _row(sheet, cells, marks.get(student.id) if student else None, to)
+        for student, cells in sheet.rows
+    ]
+    kept = _kept(sheet, to.place)
+    return [[cells[at] for at in kept] for cells in [sheet.header, *rows]]
+
+
+def standing(sheet: Sheet, results: Iterable[Result], to: Target) -> list[str]:
+    """Return the students who have a mark on the platform but have not handed in here. That mark
+    was set for a different reason, so it is not changed.
+    """
+    marks = by_student(sheet, results)
+    return [
+        student.id
+        for student, cells in sheet.rows
+        if student and _stands(cells, marks.get(student.id), to)
+    ]
+
+
+def cut(sheet: Sheet, results: Iterable[Result], to: Target) -> list[str]:
+    """Return the students with more than the maximum number of points, which Moodle does not
+    accept.
+    """
+    if sheet.form != "moodle" or not to.possible:
+        return []
+    return [
+        student
+        for student, result in by_student(sheet, results).items()
+        if result.points * to.factor > to.possible
+    ]
+
+
+def _stands(cells: list[str], mark: Result | None, to: Target) -> bool:
+    return (
+        mark is not None
+        and mark.status in ("missing", "refused")
+        and not mark.changes
+        and _number(cells[to.place]) > 0
+    )
+
+
+def by_student(sheet: Sheet, results: Iterable[Result]) -> dict[str, Result]:
+    """Return the results of the students in the table, by their ids in the table."""
+    people = Directory(student for student, _ in sheet.rows if student)
+    return {student.id: result for result in results if (student := people.find(result.student))}
+
+
+def _kept(sheet: Sheet, place: int) -> list[int]:
+    """Return the columns to import: those that identify the student, and the mark."""
+    if sheet.form == "canvas":
+        names = [folded(name) for name in sheet.header]
+        return [*(names.index(name) for name in _INFORMATION if name in names), place]
+    others = {} if sheet.form == "moodle" else assignments(sheet)
+    return [at for at in range(len(sheet.header)) if at == place or at not in others]
+
+
+def _row(sheet: Sheet, cells: list[str], mark: Result | None, to: Target) -> list[str]:
+    if mark is None or cells[to.place].strip() in EXCUSED or _stands(cells, mark, to):
+        return cells
+    points, new = mark.points * to.factor, list(cells)
+    if sheet.form == "moodle":  # Moodle ignores a row with more than the maximum
+        points = min(points, to.possible or points)
+        for at in _comments(sheet, to.place):
+            new[at] = comment(mark)
+    new[to.place] = f"{round(points, 2):g}".replace(".", sheet.point)
+    return new
+
+
+def _comments(sheet: Sheet, place: int) -> list[int]:
+    """Return the column in which Moodle expects a comment: the last such column after the mark."""
+    return [
+        at
+        for at, name in enumerate(sheet.header)
+        if at > place and any(word in name.casefold() for word in _COMMENTS)
+    ][-1:]
+
+
+def write(path: Path, sheet: Sheet, rows: list[list[str]]) -> None:
+    """Write the rows in the platform's format: Blackboard's tab-separated tables are in UTF-16, all
+    others are comma-separated.
+
+    Canvas's tables with separate first and last names get no byte-order mark: Canvas would read it
+    as part of the first header, and not recognize that header.
+    """
+    is_text = path.suffix.lower() != ".xlsx"
+    if is_text and sheet.form == "blackboard" and sheet.separator == "\t":
+        write_whole(path, as_csv(rows, "\t").encode("utf-16"))
+    elif is_text and sheet.form == "canvas" and sheet.header[0] == "LastName":
+        write_whole(path, as_csv(rows))
+    else:
+        write_table(path, as_csv(rows))

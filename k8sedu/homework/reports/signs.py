@@ -1,0 +1,197 @@
+"""Find answers that may not be the student's own work, although their code does not show it.
+
+A student can run a public solution at home and type in the results, or hide its code in a text. The
+signs are for a person to look at. Each has an innocent explanation, too: a student may have worked
+in another notebook, or on paper.
+
+Short answers are not a sign, because there are few ways to write them. Neither is a text that
+differs from the given one in a few lines, such as a corrected manifest.
+
+Left out: written answers in other words. To compare two of them, read them.
+"""
+
+from __future__ import annotations
+
+import ast
+import re
+from collections import Counter
+from collections.abc import Iterable, Iterator, Mapping
+from typing import Any, NamedTuple
+
+from k8sedu.errors import K8sEduError
+from k8sedu.homework.answers.as_python import without_checks
+from k8sedu.homework.answers.submission import PRELUDE
+from k8sedu.homework.assignment.assignment import Assignment, given_of
+from k8sedu.homework.assignment.notebook import SOLUTION, inside_region
+from k8sedu.homework.assignment.split import tree_of
+from k8sedu.homework.marking.evidence import has_sandbox, values_of
+from k8sedu.homework.marking.groups import once
+from k8sedu.homework.marking.results import Result
+from k8sedu.homework.reports.packed_code import runs_a_text
+
+PACKED = "code hidden in a string"
+SAME = "the same long strings as the reference solutions produce"
+QUOTED = "sentences of the reference answer"
+TYPED = "long results without a calculation"
+
+LINES, LETTERS = 6, 80
+"""Minimum number of lines, and of characters, in a text that two people would not write alike.
+Lines that the student was given do not count.
+"""
+SEVERAL, LONG = 2, 1_000
+"""Minimum number of such texts, or of characters in all of them together, that counts as a sign."""
+SENTENCE = 60
+DIGITS, NUMBERS = 8, 20
+"""Minimum number of digits in a result, or of numbers in an answer, that suggests a calculation."""
+
+
+class Sign(NamedTuple):
+    """A reason why a person should look at some of a student's answers."""
+
+    student: str
+    answers: tuple[str, ...]
+    what: str
+
+    def __str__(self) -> str:
+        return f"{self.what} ({', '.join(self.answers)})"
+
+
+def signs(assignment: Assignment, results: Iterable[Result]) -> list[Sign]:
+    """Return signs of copying in a class's answers. A group counts as one student."""
+    chosen = [result for result in once(results) if result.status == "graded"]
+    typed = {result.student: set(_typed(assignment, result)) for result in chosen}
+    count = Counter(name for names in typed.values() for name in names)
+    usual = {name for name, number in count.items() if number > max(2, len(chosen) / 2)}
+    found, unsandboxed = [], not has_sandbox()  # only the instructor's own code runs
+    for result in chosen:
+        packed = [name for name, source in result.code if runs_a_text(source)]
+        for names, what in (
+            (packed, PACKED),
+            (_same_texts(assignment, result, unsandboxed=unsandboxed), SAME),
+            (_quotes(assignment, result), QUOTED),
+            (sorted(typed[result.student] - usual), TYPED),
+        ):
+            if names:
+                found.append(Sign(result.student, tuple(names), what))
+    return found
+
+
+# -- texts that the reference solutions produce ----------------------------------------------------
+
+
+def _same_texts(assignment: Assignment, result: Result, *, unsandboxed: bool) -> list[str]:
+    """Return the names whose long texts are the same as those of the reference solutions with this
+    student's parameters.
+    """
+    values = {
+        check.answer: check.value
+        for question in result.questions
+        for check in question.checks
+        if check.answer.isidentifier() and check.holds and len(_text(check.value)) >= LETTERS
+    }
+    if not values:
+        return []
+    try:
+        given = given_of(
+            assignment.namespace(student=result.student, seed=result.seed, given=result.given)
+        )
+    except K8sEduError:  # the assignment does not work with this student's parameters
+        return []
+    cells = {
+        cell.grade_id: without_checks(cell.source)
+        for cell in assignment.notebook.cells
+        if cell.is_answer
+    }
+    solved = values_of(
+        list(values), {"prelude": PRELUDE, **cells}, given=given, unsandboxed=unsandboxed
+    )
+    known = set(_lines(given))
+    same = {}
+    for name, value in values.items():
+        lines = [line for line in _lines(value) if line not in known]
+        expected = [line for line in _lines(solved.get(name)) if line not in known]
+        letters = sum(map(len, lines))
+        if lines == expected and letters >= LETTERS and (len(lines) >= LINES or letters >= LONG):
+            same[name] = letters
+    return list(same) if len(same) >= SEVERAL or sum(same.values()) >= LONG else []
+
+
+def _text(value: Any) -> str:
+    """Return all strings in a value, each on its own line."""
+    if isinstance(value, str):
+        return value
+    parts = (
+        [*value, *value.values()]
+        if isinstance(value, dict)
+        else value
+        if type(value) is list
+        else []
+    )
+    return "\n".join(map(_text, parts))
+
+
+def _lines(value: Any) -> list[str]:
+    """Return the lines of all strings in a value, without comments and additional spaces."""
+    lines = (" ".join(line.partition(" #")[0].split()) for line in _text(value).splitlines())
+    return [line for line in lines if line and not line.startswith("#")]
+
+
+# -- written answers -------------------------------------------------------------------------------
+
+
+def _quotes(assignment: Assignment, result: Result) -> list[str]:
+    """Return the written answers that contain a long sentence of the reference answer. Sentences of
+    the question do not count.
+    """
+    asked = _plain("\n".join(question.prose for question in assignment.questions))
+    sentences = {
+        cell.grade_id: [
+            sentence
+            for sentence in re.split(r"[.\n。]", inside_region(cell.source, SOLUTION))
+            if len(plain := _plain(sentence)) >= SENTENCE and plain not in asked
+        ]
+        for cell in assignment.notebook.cells
+        if cell.is_manual
+    }
+    return [
+        answer.id
+        for question in result.questions
+        for answer in question.manual
+        if any(_plain(text) in _plain(answer.answer) for text in sentences.get(answer.id, ()))
+    ]
+
+
+def _plain(text: str) -> str:
+    return "".join(filter(str.isalnum, text.casefold()))
+
+
+# -- results without a calculation -----------------------------------------------------------------
+
+
+def _typed(assignment: Assignment, result: Result) -> Iterator[str]:
+    """Yield the answers that consist of long numbers, if the reference calculates them and the
+    student's notebook contains no calculation.
+    """
+    solutions = {cell.grade_id: cell.source for cell in assignment.notebook.cells if cell.is_answer}
+    own: Mapping[str, str] = dict(result.code)
+    if any(_calculates(source) for name, source in own.items() if name not in solutions):
+        return
+    for name, source in own.items():
+        if name in solutions and _calculates(solutions[name]) and not _calculates(source):
+            numbers = [
+                node.value
+                for node in ast.walk(tree_of(source) or ast.Module([], []))
+                if isinstance(node, ast.Constant) and type(node.value) in (int, float)
+            ]
+            if len(numbers) >= NUMBERS or any(
+                type(number) is float and sum(map(str.isdigit, repr(number))) >= DIGITS
+                for number in numbers
+            ):
+                yield name
+
+
+def _calculates(source: str) -> bool:
+    """Return True if the code does more than bind names to plain values."""
+    does = (ast.Call, ast.BinOp, ast.For, ast.comprehension, ast.FunctionDef, ast.Subscript)
+    tree = tree_of(source)
+    return tree is None or any(isinstance(node, does) for node in ast.walk(tree))

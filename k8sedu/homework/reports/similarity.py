@@ -1,0 +1,297 @@
+"""Find students who may have worked together: pairs of submissions that share an unusual amount of
+code.
+
+Names, numbers and comments are normalized first, so that renaming does not hide copied code. Then
+every window of tokens is hashed, and only the smallest of neighboring hashes is kept (winnowing):
+this finds any copied passage longer than a window, even if it was moved. Code from the released
+notebook, and code that most of the class has, is not a sign of copying and is removed.
+
+The solutions of a public course can be found on the web. So every submission is also compared with
+the reference solutions, answer by answer, including those of earlier releases and code that is
+packed in a text. This comparison includes code that most of the class has, because half the class
+may have found them. `signs` finds copies that leave no code.
+
+A high share is a reason to look, not a verdict: for a task of five lines, honest answers are
+similar. So the report shows the shared code.
+
+Why not use an existing tool? copydetect has had no release since 2024, requires files in folders by
+language, and creates its report from templates. MOSS sends students' code to an external server.
+
+Source: Schleimer, Wilkerson, Aiken: Winnowing (2003).
+Left out: written answers. To compare two of them, read them.
+"""
+
+from __future__ import annotations
+
+import hashlib
+import io
+import keyword
+import tokenize
+from collections import Counter
+from collections.abc import Iterable, Mapping
+from html import escape
+from typing import NamedTuple
+
+from k8sedu.homework.assignment import notebook as nb
+from k8sedu.homework.assignment.assignment import Assignment
+from k8sedu.homework.assignment.notebook import Notebook
+from k8sedu.homework.marking.groups import once
+from k8sedu.homework.marking.results import Result
+from k8sedu.homework.reports.packed_code import packed_code
+from k8sedu.homework.reports.release import released
+from k8sedu.homework.reports.signs import Sign
+from k8sedu.homework.reports.variants import original_of
+from k8sedu.homework.submissions import sources
+
+GRAM = 12
+"""Number of tokens in a window. Shorter sequences occur in every program."""
+WINDOW = 6
+USUAL = 0.5
+"""Code that more than this share of the class has is not a sign of copying."""
+
+REFERENCE = "reference solutions"
+"""The name of the reference solutions in a pair."""
+BY_CHANCE = 8
+"""Number of windows that even honest answers may share, because there are few ways to count a
+majority.
+"""
+
+Fingerprints = Mapping[int, int]
+"""Hash of a window → the line in which it begins."""
+
+
+class Pair(NamedTuple):
+    """Two submissions and the code they share."""
+
+    first: str
+    second: str
+    share: float
+    """The shared fraction of the smaller submission's fingerprints."""
+    shared: int
+    lines: tuple[str, ...] = ()
+    """The shared passages, as the first student wrote them."""
+    answers: tuple[str, ...] = ()
+    """The similar answers, if the second submission is the reference solutions."""
+
+
+def tokens(code: str) -> list[tuple[str, int]]:
+    """Return (token, line), with names, numbers and strings normalized. If the code has a syntax
+    error, the tokens end at the error.
+
+    >>> tokens("total = votes + 1  # all")
+    [('v', 1), ('=', 1), ('v', 1), ('+', 1), ('n', 1)]
+    """
+    words = []
+    try:
+        for token in tokenize.generate_tokens(io.StringIO(code).readline):
+            word = _alike(token)
+            if word:
+                words.append((word, token.start[0]))
+    except (tokenize.TokenError, SyntaxError, ValueError):
+        pass  # the tokens before the error are compared
+    return words
+
+
+def _alike(token: tokenize.TokenInfo) -> str:
+    if token.type == tokenize.NAME:
+        return token.string if keyword.iskeyword(token.string) else "v"
+    if token.type in (tokenize.NUMBER, tokenize.STRING):
+        return "n" if token.type == tokenize.NUMBER else "s"
+    return token.string.strip() if token.type == tokenize.OP else ""
+
+
+def fingerprints(code: str) -> dict[int, int]:
+    """Return the winnowed hashes of a piece of code, each with the line in which its window
+    begins.
+    """
+    words = tokens(code)
+    hashes = [
+        (_hash([word for word, _ in words[start : start + GRAM]]), words[start][1])
+        for start in range(len(words) - GRAM + 1)
+    ]
+    kept: dict[int, int] = {}
+    for start in range(max(len(hashes) - WINDOW + 1, min(len(hashes), 1))):
+        value, line = min(hashes[start : start + WINDOW])
+        kept.setdefault(value, line)
+    return kept
+
+
+def _hash(words: list[str]) -> int:
+    return int.from_bytes(
+        hashlib.blake2b("\0".join(words).encode("utf-8", "surrogatepass"), digest_size=8).digest(),
+        "big",
+    )
+
+
+def pairs(
+    codes: Mapping[str, str], *, known: Iterable[str] = (), at_least: float = 0.3
+) -> list[Pair]:
+    """Return all pairs that share at least this much, the most similar first. O(students² ·
+    fingerprints).
+
+    Args:
+        codes: student → all code of the answers.
+        known: code that all students were given.
+        at_least: minimum share of a reported pair.
+    """
+    prints = _own(codes, known)
+    count = Counter(value for fingerprints in prints.values() for value in fingerprints)
+    usual = {value for value, times in count.items() if times > max(2, USUAL * len(prints))}
+    rare = {
+        student: {value: line for value, line in fingerprints.items() if value not in usual}
+        for student, fingerprints in prints.items()
+    }
+    names = sorted(name for name in rare if rare[name])
+    candidates = [
+        _pair(name, other, rare, codes)
+        for number, name in enumerate(names)
+        for other in names[number + 1 :]
+    ]
+    return sorted(
+        (pair for pair in candidates if pair.share >= at_least),
+        key=lambda pair: (-pair.share, -pair.shared, pair[:2]),
+    )
+
+
+def like_reference(
+    codes: Mapping[str, str],
+    solutions: str | Mapping[str, str],
+    *,
+    known: Iterable[str] = (),
+    at_least: float = 0.3,
+) -> list[Pair]:
+    """Return the students whose code contains at least this share of a reference solution.
+
+    Args:
+        codes: student → all code of the answers.
+        solutions: the solutions, or a name for each answer → its solution.
+        known: code that all students were given.
+        at_least: minimum share of a solution.
+    """
+    by_answer = {"": solutions} if isinstance(solutions, str) else solutions
+    given = {value for code in known for value in fingerprints(code)}
+    answers = {name: fingerprints(code).keys() - given for name, code in by_answer.items()}
+    found = []
+    for student, prints in _own(codes, known).items():
+        alike = {
+            name: shared
+            for name, solution in answers.items()
+            if len(shared := solution & prints.keys()) > BY_CHANCE
+            and len(shared) >= at_least * len(solution)
+        }
+        if alike:
+            common = frozenset().union(*alike.values())
+            share = len(common) / len(frozenset().union(*(answers[name] for name in alike)))
+            lines = _begins(codes[student], (prints[value] for value in common))
+            names = tuple(dict.fromkeys(name.partition(" ")[0] for name in alike if name))
+            found.append(Pair(student, REFERENCE, round(share, 3), len(common), lines, names))
+    return found
+
+
+def _own(codes: Mapping[str, str], known: Iterable[str]) -> dict[str, dict[int, int]]:
+    """Return each student's fingerprints, without those of code that all students were given."""
+    given = {value for code in known for value in fingerprints(code)}
+    return {
+        student: {value: line for value, line in fingerprints(code).items() if value not in given}
+        for student, code in codes.items()
+    }
+
+
+def _pair(
+    one: str, other: str, prints: Mapping[str, Fingerprints], codes: Mapping[str, str]
+) -> Pair:
+    shared = prints[one].keys() & prints[other].keys()
+    smaller = min(len(prints[one]), len(prints[other]))
+    begins = _begins(codes[one], (prints[one][value] for value in shared))
+    return Pair(one, other, round(len(shared) / smaller, 3), len(shared), begins)
+
+
+def _begins(code: str, lines: Iterable[int]) -> tuple[str, ...]:
+    """Return the text of the lines in which the shared passages begin."""
+    text = code.splitlines()
+    return tuple(text[line - 1].strip() for line in sorted(set(lines)) if line <= len(text))
+
+
+def of_class(
+    assignment: Assignment, results: Iterable[Result], *, at_least: float = 0.3
+) -> list[Pair]:
+    """Return the pairs in a class, from the code in its results. A group counts as one student, and
+    short answers, which everybody writes alike, do not count.
+    """
+    codes, known = _codes(assignment, results)
+    found = pairs(codes, known=known, at_least=at_least)
+    return [pair for pair in found if pair.shared > BY_CHANCE]
+
+
+def of_solutions(
+    assignment: Assignment, results: Iterable[Result], *, at_least: float = 0.3
+) -> list[Pair]:
+    """Return the students of a class whose code matches the reference solutions, the most similar
+    first.
+    """
+    codes, known = _codes(assignment, results)
+    solutions = {
+        f"{cell.grade_id} {number}": cell.source
+        for number, notebook in enumerate(releases(assignment))
+        for cell in notebook.cells
+        if cell.is_answer
+    }
+    similar = like_reference(codes, solutions, known=known, at_least=at_least)
+    return sorted(similar, key=lambda pair: (-pair.share, -pair.shared, pair.first))
+
+
+def releases(assignment: Assignment) -> list[Notebook]:
+    """Return the instructor's notebook, and all releases of one of the course's own assignments,
+    because the notebook may be a variant of that assignment.
+    """
+    others = map(nb.read, sources.releases((original_of(assignment) or assignment).name))
+    return [
+        assignment.notebook,
+        *(one for one in others if one.digest != assignment.notebook.digest),
+    ]
+
+
+def _codes(assignment: Assignment, results: Iterable[Result]) -> tuple[dict[str, str], list[str]]:
+    """Return the code that each student wrote, and the code that all students were given."""
+    empty = released(assignment, student="everyone", seed=0)
+    known = ["".join(cell["source"]) for cell in empty["cells"] if cell["cell_type"] == "code"]
+    untouched = {source.strip() for source in known}
+    written = {
+        result.student: [
+            text
+            for _, source in result.code
+            if source.strip() not in untouched
+            for text in (source, *packed_code(source))
+        ]
+        for result in once(results)
+    }
+    return {student: "\n".join(sources) for student, sources in written.items() if sources}, known
+
+
+def page(found: Iterable[Pair], signs: Iterable[Sign] = ()) -> str:
+    """Return the report as an HTML page."""
+    others = "".join(f"<li>{escape(sign.student)}: {escape(str(sign))}</li>" for sign in signs)
+    rows = "".join(
+        f"<tr><td>{escape(pair.first)}</td>"
+        f"<td>{escape(' '.join((pair.second, *pair.answers)))}</td><td>{pair.share:.0%}</td><td>{pair.shared}</td>"
+        f"<td><pre>{escape(chr(10).join(pair.lines[:12]))}</pre></td></tr>"
+        for pair in found
+    )
+    style = (
+        ":root{color-scheme:light dark}body{font:16px/1.5 system-ui;margin:24px auto;padding:0"
+        " 24px;max-width:1100px}table{border-collapse:collapse;width:100%}td,th{padding:6px"
+        " 12px;text-align:left;vertical-align:top;border-bottom:1px solid"
+        " #9999}pre{margin:0;font:14px/1.45"
+        " ui-monospace,monospace;white-space:pre-wrap;overflow-wrap:anywhere}"
+    )
+    words = (
+        "These are reasons to look, not verdicts. Code that was given to all students, or that most"
+        " of the class has, is not counted."
+    )
+    head = "".join(
+        f"<th>{name}</th>"
+        for name in ("student", "student", "share", "stretches", "where they begin")
+    )
+    start = '<!doctype html>\n<html lang="en"><head><meta charset="utf-8"><title>Similarity</title>'
+    table = f"<table><tr>{head}</tr>{rows}</table>"
+    return f"{start}<style>{style}</style></head><body><h1>Similarity</h1><p>{words}</p>{table}<ul>{others}</ul></body></html>\n"

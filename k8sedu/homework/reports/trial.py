@@ -1,0 +1,472 @@
+"""Try an assignment on simulated students before it reaches real ones.
+
+There are five kinds of students, each with the parameters of many seeds. The first hands in the
+reference solutions and must not lose points. The second hands in the empty notebook. The third
+hands in functions that ignore their arguments and always return the luckiest value. The fourth has
+copied. The fifth has misconceptions, which must cost points. These are in a file next to the
+notebook, `raft_misconceptions.py` for `raft.ipynb`, in a table `MISCONCEPTIONS`: misconception →
+(the resulting answers, the checks that they fail with their points). A table `ALTERNATIVES` has
+other right answers, which must not cost points. Each answer must get the same verdict with every
+seed (see `sweep`).
+
+A student who copies hands in the reference answers for a different student. A real student might
+change the names but keep the numbers. To simulate that, add a table `COPIED`: grade_id → an answer
+that can also use `other`, the `given` of the other student.
+
+The notebook of the first student also shows mistakes that the author of the assignment does not
+notice (see `mistakes`).
+"""
+
+from __future__ import annotations
+
+import re
+import runpy
+from collections import Counter, defaultdict
+from collections.abc import Iterable, Iterator, Mapping, Sequence
+from concurrent.futures import Executor
+from functools import lru_cache, partial
+from pathlib import Path
+from statistics import mean, pstdev
+from typing import Any, NamedTuple, TypeAlias
+
+from k8sedu.homework.assignment import notebook as nb
+from k8sedu.homework.assignment.assignment import (
+    REFERENCE,
+    Assignment,
+    AssignmentError,
+    given_of,
+)
+from k8sedu.homework.assignment.judging import shown
+from k8sedu.homework.assignment.notebook import Cell
+from k8sedu.homework.assignment.split import bound_names, checks
+from k8sedu.homework.marking import reference
+from k8sedu.homework.marking.evidence import Found, has_sandbox
+from k8sedu.homework.marking.examined import Examined, examine, key_of
+from k8sedu.homework.marking.marking import (
+    assembled,
+    judged_cell,
+    mark,
+)
+from k8sedu.homework.reports import mistakes, sweep
+from k8sedu.homework.reports.mistakes import Mistake
+from k8sedu.homework.reports.release import released
+from k8sedu.host.processes import pool, processors
+from k8sedu.language import speaking
+
+SEEDS = range(50)
+BELIEVERS = 10
+"""One of every `BELIEVERS` seeds is used to test the empty notebook."""
+SHARE_MAX = 1 / 20
+"""A function that always returns the same value, or a copied answer, may not earn more than this
+share of the points.
+"""
+COPIERS = 2
+"""One of every `COPIERS` seeds is used for a student who copies. A single copy may be lucky, so the
+check uses all of them together.
+"""
+CHUNK = COPIERS + 1
+"""Number of consecutive students that one process tests, because a student who copies needs the
+answers of the next one.
+"""
+USUAL: tuple[Any, ...] = (True, False, None, 0, 1, "", [], {})
+"""Values that a function may return if its author has given up."""
+
+Belief: TypeAlias = tuple[Mapping[str, str], Mapping[str, float]]
+"""grade_id → answer, and label of a check → the points that it costs."""
+
+
+class Student(NamedTuple):
+    """A simulated student: the seed, and at most one misconception for each question; without any,
+    it represents the first three kinds.
+    """
+
+    seed: int
+    beliefs: tuple[str, ...] = ()
+    copies: bool = False
+    """True if the student copies from the next student."""
+
+
+class Tried(NamedTuple):
+    """The mistakes in an assignment that one simulated student has found."""
+
+    faults: tuple[Mistake, ...] = ()
+    copied: Mapping[str, float] | None = None
+    """Question → the share of all points that another student's answer earned there; None if the
+    student did not copy.
+    """
+    earned: tuple[sweep.Earned, ...] = ()
+    """The points of the student's answers."""
+
+
+def wrong_answers(path: Path) -> dict[str, Any]:
+    """Return all names in the file of misconceptions next to an instructor's notebook; none if the
+    file does not exist.
+    """
+    beside = path.parent.parent if path.parent.name == "zh" else path.parent
+    file = beside / f"{path.stem}_misconceptions.py"
+    return runpy.run_path(str(file)) if file.is_file() else {}
+
+
+def misconceptions(answers: Mapping[str, Any], name: str) -> dict[str, Belief]:
+    """Return the tables `MISCONCEPTIONS` and `ALTERNATIVES` from an assignment's file as one. An
+    alternative fails no checks. Both tables are optional.
+
+    Raises:
+        AssignmentError: one of them is not a table, or both use the same name.
+    """
+    wrong = _table(answers, name, "MISCONCEPTIONS", "misconception → (answers, failed checks)")
+    right = _table(answers, name, "ALTERNATIVES", "name → {grade_id: answer}")
+    for key, own in right.items():
+        if key in wrong:
+            raise AssignmentError(f"{key!r} is in both MISCONCEPTIONS and ALTERNATIVES of {name}")
+        if not isinstance(own, dict):
+            raise AssignmentError(
+                f"the alternative {key!r} of {name} is {shown(own)}, expected {{grade_id: answer}}"
+            )
+    return wrong | {key: (own, {}) for key, own in right.items()}
+
+
+def _table(answers: Mapping[str, Any], name: str, table: str, form: str) -> dict[str, Any]:
+    found = answers.get(table, {})
+    if not isinstance(found, dict):
+        raise AssignmentError(f"the {table} of {name} are {shown(found)}, expected {form}")
+    return found
+
+
+def reads_the_seed(assignment: Assignment) -> bool:
+    """Return False if no code names a student's parameters, apart from the line that sets them."""
+    code = "\n".join(cell.source for cell in assignment.notebook.cells if cell.kind == "code")
+    return re.findall(r"\b(?:STUDENT|SEED|given)\b", code) != ["STUDENT", "SEED"]
+
+
+def students(beliefs: Mapping[str, Belief], seeds: Sequence[int] = SEEDS) -> list[Student]:
+    """Return all simulated students. A student has a misconception for each question, so one run
+    tests several. Alternatives have their own students, because an answer may use an earlier one.
+    """
+    groups = [
+        *_groups({name: belief for name, belief in beliefs.items() if belief[1]}),
+        *_groups({name: belief for name, belief in beliefs.items() if not belief[1]}),
+    ]
+    first = [
+        student
+        for seed in seeds
+        for student in (Student(seed), Student(seed, copies=True))[: 2 - bool(seed % COPIERS)]
+    ]
+    return [*first, *(Student(seed, group) for seed in seeds for group in groups)]
+
+
+def _groups(beliefs: Mapping[str, Belief]) -> list[tuple[str, ...]]:
+    """Combine beliefs that are about different questions."""
+    groups: list[dict[str, str]] = []
+    for name, belief in beliefs.items():
+        own = dict.fromkeys(_questions(belief), name)
+        free = next((group for group in groups if not own.keys() & group.keys()), None)
+        if free is None:
+            groups.append(own)
+        else:
+            free.update(own)
+    return [tuple(dict.fromkeys(group.values())) for group in groups if group]
+
+
+def _questions(belief: Belief) -> set[str]:
+    return {nb.Cell("code", "", name).question for name in belief[0]}
+
+
+def faults(
+    assignment: Assignment,
+    beliefs: Mapping[str, Belief],
+    hand_in: Sequence[Student],
+    *,
+    copied: Mapping[str, str] | None = None,
+    workers: int | None = None,
+    executor: Executor | None = None,
+) -> Iterator[Tried]:
+    """Yield each student's findings as they arrive. They are graded on the executor, or else on
+    all processors.
+    """
+    task = partial(
+        _faults,
+        assignment.notebook.content,
+        f"{assignment.name}.ipynb",
+        beliefs,
+        copied or {},
+        unsandboxed=not has_sandbox(),
+    )
+    if executor is not None:
+        yield from executor.map(task, hand_in)
+        return
+    count = min(workers or processors(), len(hand_in))
+    if count <= 1:
+        yield from map(task, hand_in)
+        return
+    with pool(count) as processes:
+        yield from processes.map(task, hand_in, chunksize=CHUNK)
+
+
+def told_once(found: Iterable[Tried]) -> list[str]:
+    """Return each kind of problem only once for each question, because other seeds usually find the
+    same one.
+    """
+    tried = list(found)
+    all_faults = [fault for trial_run in tried for fault in trial_run.faults]
+    all_faults += _of_copies(
+        [trial_run.copied for trial_run in tried if trial_run.copied is not None]
+    )
+    first = {(fault.question, fault.kind): str(fault) for fault in reversed(all_faults)}
+    lucky = [str(one) for one in differences(tried) if one.changes_verdict]
+    return [*list(first.values())[::-1], *lucky]
+
+
+def differences(found: Iterable[Tried]) -> list[sweep.Difference]:
+    """Return the answers whose points depend on the seed."""
+    return sweep.differences(one for trial_run in found for one in trial_run.earned)
+
+
+def _of_copies(shares: Sequence[Mapping[str, float]]) -> Iterator[Mistake]:
+    """Check that answers that are right for one student are wrong for most others. Two students may
+    have the same answer by chance, so the mean must be above the limit by its standard error.
+    """
+    total: Counter[str] = Counter()
+    for share in shares:
+        total.update(share)
+    earned = [sum(share.values()) for share in shares]
+    if earned and mean(earned) - pstdev(earned) / len(earned) ** 0.5 > SHARE_MAX:
+        (question, most), *_ = total.most_common(1)
+        met = (
+            f"a student who copies from another earns {mean(earned):.0%} of all"
+            f" points, {most / len(shares):.0%} here"
+        )
+        yield Mistake(
+            question, "copy", f"{met}, expected questions with different answers for each student"
+        )
+
+
+def _faults(
+    content: bytes,
+    name: str,
+    beliefs: Mapping[str, Belief],
+    copied: Mapping[str, str],
+    student: Student,
+    *,
+    unsandboxed: bool,
+) -> Tried:
+    """Return the mistakes found with one simulated student. This can run in any process."""
+    assignment = assembled(content, name)
+    if student.beliefs:
+        held = {name: beliefs[name] for name in student.beliefs}
+        return _of_beliefs(assignment, held, student.seed, unsandboxed=unsandboxed)
+    examined = partial(_examined, content, name, unsandboxed=unsandboxed)
+    if student.copies:
+        values = _by_name(examined(student.seed + 1))
+        if copied:
+            values |= _renamed(assignment, copied, student.seed, unsandboxed=unsandboxed)
+        return Tried(copied=_copied(assignment, values, student.seed))
+    found = examined(student.seed)
+    problems = list(_of_solutions(assignment, found, student.seed))
+    if not problems:  # without right answers, constant answers cannot be judged
+        problems += _of_constants(assignment, found, student.seed)
+    problems += mistakes.to_the_last_digit(assignment, found)
+    if student.seed % BELIEVERS == 0 and not problems:
+        problems += _of_nothing(assignment, student.seed, unsandboxed=unsandboxed)
+    if student.seed == SEEDS[0]:
+        problems += mistakes.unfinished(assignment, found)
+        problems += mistakes.changed_later(
+            assignment, found, seed=student.seed, unsandboxed=unsandboxed
+        )
+    everything = [question.id for question in assignment.questions]
+    earned = sweep.earned(assignment, found, everything, "", student.seed)
+    return Tried(tuple(problems), earned=tuple(earned))
+
+
+@lru_cache(maxsize=CHUNK)
+def _examined(content: bytes, name: str, seed: int, *, unsandboxed: bool) -> Examined:
+    """Run the reference solutions with the parameters of one seed. A plot is drawn only once,
+    because nothing judges it here.
+    """
+    assignment = assembled(content, name)
+    cells = tuple(
+        cell._replace(source="")
+        if seed != SEEDS[0]
+        and cell.is_manual
+        and cell.kind == "code"
+        and not bound_names(cell.source)
+        else cell
+        for cell in assignment.notebook.cells
+    )
+    notebook = assignment.notebook._replace(cells=cells)
+    return examine(assignment, notebook, student=REFERENCE[0], seed=seed, unsandboxed=unsandboxed)
+
+
+def _of_solutions(assignment: Assignment, examined: Examined, seed: int) -> Iterator[Mistake]:
+    """Check that the reference solutions lose no points. If they do because a name, file or package
+    is missing, report only the missing part.
+    """
+    wrong = [
+        Mistake(question, "solution", says)
+        for question, says in reference.failed(assignment, examined, seed)
+    ]
+    causes = list(mistakes.missing(assignment, examined)) if wrong else []
+    explained = {cause.question for cause in causes}
+    yield from causes
+    yield from (fault for fault in wrong if fault.question not in explained)
+
+
+def _of_nothing(assignment: Assignment, seed: int, *, unsandboxed: bool) -> Iterator[Mistake]:
+    """Check that the released notebook earns no points without answers."""
+    empty = nb.parse(nb.to_text(released(assignment, student=REFERENCE[0], seed=seed)).encode())
+    for question in mark(
+        assignment, empty, student=REFERENCE[0], seed=seed, unsandboxed=unsandboxed
+    ).questions:
+        if question.auto:
+            yield Mistake(
+                question.id,
+                "nothing",
+                f"the empty notebook earns {question.auto:g} points (seed {seed}), expected none",
+            )
+
+
+def _of_beliefs(
+    assignment: Assignment, beliefs: Mapping[str, Belief], seed: int, *, unsandboxed: bool
+) -> Tried:
+    """Grade the questions that these misconceptions or alternatives answer."""
+    answers = {name: answer for belief, _ in beliefs.values() for name, answer in belief.items()}
+    cells = tuple(
+        cell._replace(source=answers.get(cell.grade_id, cell.source))
+        for cell in assignment.notebook.cells
+    )
+    with speaking(assignment.language):
+        examined = examine(
+            assignment,
+            assignment.notebook._replace(cells=cells),
+            student=REFERENCE[0],
+            seed=seed,
+            unsandboxed=unsandboxed,
+            questions=_questions((answers, {})),
+        )
+        earned = {
+            name: list(sweep.earned(assignment, examined, _questions(belief), name, seed))
+            for name, belief in beliefs.items()
+        }
+    found = (fault for name in beliefs for fault in _unexpected(name, beliefs[name], earned[name]))
+    return Tried(tuple(found), earned=tuple(one for own in earned.values() for one in own))
+
+
+def _unexpected(name: str, belief: Belief, earned: Sequence[sweep.Earned]) -> Iterator[Mistake]:
+    """Check that a misconception costs points, and that an alternative does not."""
+    expected = dict(belief[1])
+    wrong = [one for one in earned if one.lost]
+    if not earned:
+        says = f"{name!r} answers {', '.join(belief[0])}, expected the grade_id of an answer cell"
+        yield Mistake(min(_questions(belief)), f"misconception {name}", says)
+    elif expected and not wrong:
+        met = f"the misconception {name!r} loses no points (seed {earned[0].seed})"
+        yield Mistake(earned[0].question, f"misconception {name}", f"{met}, expected {expected}")
+    elif wrong and not expected:
+        met = f"the alternative {name!r} fails {wrong[0].lost[0]!r} (seed {wrong[0].seed})"
+        yield Mistake(wrong[0].question, f"alternative {name}", f"{met}, expected all points")
+
+
+# -- copies ----------------------------------------------------------------------------------------
+
+
+def _copied(assignment: Assignment, found: Mapping[str, Found], seed: int) -> Mapping[str, float]:
+    """Return the points that another student's values earn. A function that uses its arguments is
+    right for every student, and does not count. Neither does a question that does not use `given`.
+    """
+    names = assignment.namespace(student=REFERENCE[0], seed=seed)
+    excepted = mistakes.same_for_all(assignment)
+    share: dict[str, float] = defaultdict(float)
+    for cell in (cell for question in assignment.questions for cell in question.tests):
+        if cell.question in excepted:
+            continue
+        asked = checks(assignment.splits[cell.grade_id], names)
+        results = {
+            key_of(claim.call): found.get(claim.call.name, Found(fault="-"))
+            if claim.call.arguments is None
+            else Found(fault="-")
+            for claim in asked.claims
+        }
+        share[cell.question] += (
+            sum(check.points for check in judged_cell(asked, cell.points, results))
+            / assignment.points
+        )
+    return share
+
+
+def _renamed(
+    assignment: Assignment, copied: Mapping[str, str], seed: int, *, unsandboxed: bool
+) -> dict[str, Found]:
+    """Return the values of a student who has changed the names in the next student's answers, but
+    not the numbers.
+    """
+    other = given_of(assignment.namespace(student=REFERENCE[0], seed=seed + 1))
+    cells = tuple(
+        cell._replace(source=f"other = {other!r}\n{copied[cell.grade_id]}")
+        if cell.grade_id in copied
+        else cell
+        for cell in assignment.notebook.cells
+    )
+    notebook = assignment.notebook._replace(cells=cells)
+    examined = examine(
+        assignment, notebook, student=REFERENCE[0], seed=seed, unsandboxed=unsandboxed
+    )
+    names = frozenset().union(*map(bound_names, copied.values()))
+    return {name: value for name, value in _by_name(examined).items() if name in names}
+
+
+def _by_name(examined: Examined) -> dict[str, Found]:
+    """Return the values of the names that the checks read without a call."""
+    return {
+        claim.call.name: examined.found[key_of(claim.call)]
+        for asked in examined.asked.values()
+        for claim in asked.claims
+        if claim.call.arguments is None
+    }
+
+
+# -- constants -------------------------------------------------------------------------------------
+
+
+def _of_constants(assignment: Assignment, examined: Examined, seed: int) -> Iterator[Mistake]:
+    """Check that functions that ignore their arguments earn almost no points, regardless of what
+    they return.
+    """
+    tests = [cell for question in assignment.questions for cell in question.tests]
+    best = [
+        (*_luckiest(cell, name, examined), name, cell)
+        for cell in tests
+        for name in _functions(cell, examined)
+    ]
+    allowed = SHARE_MAX * sum(cell.points for cell in tests)
+    for earned, value, name, cell in best:
+        if earned and (earned >= cell.points or sum(constant[0] for constant in best) > allowed):
+            met = (
+                f"{name} earns {earned:g} of {cell.points:g} points although it always returns"
+                f" {value} (seed {seed})"
+            )
+            yield Mistake(
+                cell.question, "constant", f"{met}, expected checks with different answers"
+            )
+
+
+def _functions(cell: Cell, examined: Examined) -> list[str]:
+    """Return the functions that a test cell calls with arguments."""
+    calls = [claim.call for claim in examined.asked[cell.grade_id].claims]
+    return list(dict.fromkeys(call.name for call in calls if call.arguments))
+
+
+def _luckiest(cell: Cell, name: str, examined: Examined) -> tuple[float, str]:
+    """Return the most points that this function can earn with a single return value, and that
+    value. The candidates are the reference's answers and the usual values.
+    """
+    asked = examined.asked[cell.grade_id]
+    own = {key_of(claim.call) for claim in asked.claims if claim.call.name == name}
+    right = [examined.found[key].value for key in own]
+    best = (0.0, "")
+    for value in {shown(value): value for value in (*right, *USUAL)}.values():
+        given = {key: Found(value) if key in own else Found(fault="-") for key in examined.found}
+        best = max(
+            best,
+            (sum(check.points for check in judged_cell(asked, cell.points, given)), shown(value)),
+        )
+    return best

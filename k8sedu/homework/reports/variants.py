@@ -1,0 +1,179 @@
+"""Create a variant of an assignment: some of its questions get a changed rule, so that the public
+solutions are wrong.
+
+The solutions of the course's assignments can be read by everybody. Different numbers do not help,
+because a solution calculates with `given`. So a variant changes the task itself: a candidate needs
+two thirds of the votes, or a log begins with its newest entry. The text, the reference solution and
+the checks change together.
+
+The changes are in a file next to the notebook, `raft_variants.diff` for `raft.ipynb`. Each begins
+with its question and the new rule, in English and in Chinese. Then each `-` text is replaced by the
+`+` text below it. The seed chooses one change for each question, and one of the words in `⟨a|b⟩`:
+
+    @@ q2 @@ a candidate needs two thirds of the votes / 候选者需要三分之二的选票
+    -majority = len(logs) // 2 + 1
+    +majority = -(-2 * len(logs) // 3)
+"""
+
+from __future__ import annotations
+
+import copy
+import re
+from collections.abc import Iterator
+from itertools import groupby
+from random import Random
+from typing import Any, NamedTuple
+
+from k8sedu.homework.assignment import notebook as nb
+from k8sedu.homework.assignment.assignment import (
+    REFERENCE,
+    Assignment,
+    AssignmentError,
+    load,
+)
+from k8sedu.homework.marking.evidence import has_sandbox
+from k8sedu.homework.marking.marking import mark
+from k8sedu.homework.submissions.sources import find, own
+
+VARIANT_OF = "variant_of"
+"""The field in the notebook's metadata that names the original assignment."""
+SEEDS = range(3)
+HEAD = re.compile(r"^@@ (\w+) @@ (.+) / (.+)$", re.MULTILINE)
+CHOICE = re.compile(r"⟨(.+?)⟩")
+
+
+class Change(NamedTuple):
+    """A change that gives one question a new rule."""
+
+    question: str
+    rule: tuple[str, str]
+    """The new rule, in English and in Chinese."""
+    texts: tuple[tuple[str, str], ...]
+    """Old text → new text."""
+
+
+class Variant(NamedTuple):
+    """The instructor's notebook for a variant, and the new rule for each changed question."""
+
+    data: dict[str, Any]
+    rules: dict[str, str]
+
+
+def changes(name: str, choose: Random) -> dict[str, list[Change]]:
+    """Return the possible changes for each question in an assignment.
+
+    Raises:
+        AssignmentError: the course has no such assignment.
+    """
+    if name not in own():
+        raise AssignmentError(
+            f"there is no assignment {name!r}, expected one of {', '.join(own())}"
+        )
+    table: dict[str, list[Change]] = {}
+    text = own()[name].with_name(f"{name}_variants.diff").read_text(encoding="utf-8")
+    _, *parts = re.split(r"^(?=@@ )", text, flags=re.MULTILINE)
+    for part in parts:
+        change = parsed(part, choose.random())
+        table.setdefault(change.question, []).append(change)
+    return table
+
+
+def parsed(text: str, chance: float) -> Change:
+    r"""Parse one change from the file of variants. `chance` chooses among words.
+
+    >>> parsed("@@ q1 @@ ⟨two|three⟩ / ⟨二|三⟩\n-one\n-line\n+⟨two|three⟩", 0.7)
+    Change(question='q1', rule=('three', '三'), texts=(('one\nline', 'three'),))
+    """
+
+    def chosen(match: re.Match[str]) -> str:
+        words = match[1].split("|")
+        return words[int(chance * len(words))]
+
+    question, *rule = HEAD.findall(text := CHOICE.sub(chosen, text))[0]
+    blocks = [
+        (sign, "\n".join(line[1:] for line in lines))
+        for sign, lines in groupby(text.splitlines()[1:], key=lambda line: line[:1])
+        if sign in ("-", "+")
+    ]
+    texts = tuple((old, new) for (_, old), (_, new) in zip(blocks[::2], blocks[1::2], strict=True))
+    return Change(question, (rule[0], rule[1]), texts)
+
+
+def varied(name: str, *, seed: str, language: str = "en") -> Variant:
+    """Return a variant of one of the course's assignments. The seed chooses among the changes.
+
+    Raises:
+        AssignmentError: there is no such assignment, or its text has changed since its variants
+            were written.
+    """
+    choose = Random(f"{seed} {name}")
+    table = changes(name, choose)
+    original, other = (
+        nb.read(find(name, language=spoken))
+        for spoken in (language, "en" if language == "zh" else "zh")
+    )
+    elsewhere = "\n".join(cell.source for cell in other.cells)
+    data, rules = copy.deepcopy(dict(original.data)), {}
+    for question, possible in table.items():
+        change = choose.choice(possible)
+        for old, new in change.texts:
+            if not _replace(data["cells"], old, new) and old not in elsewhere:
+                raise AssignmentError(f"{question}: {name} does not contain {old!r} any more")
+        rules[question] = change.rule[language == "zh"]
+    homework = {"name": f"{name}-{seed}", VARIANT_OF: name}
+    data["metadata"] = {**data["metadata"], "k8sedu": {"homework": homework}}
+    return Variant(data, rules)
+
+
+def _replace(cells: list[dict[str, Any]], old: str, new: str) -> bool:
+    """Replace a text in all cells. Return True if a cell contains it."""
+    sources = ["".join(cell["source"]) for cell in cells]
+    for cell, source in zip(cells, sources, strict=True):
+        cell["source"] = source.replace(old, new).splitlines(keepends=True)
+    return any(old in source for source in sources)
+
+
+def original_of(assignment: Assignment) -> Assignment | None:
+    """Return the original assignment if this one is a variant, otherwise None."""
+    name = str(assignment.notebook.homework.get(VARIANT_OF, ""))
+    return load(find(name, language=assignment.language)) if name in own() else None
+
+
+def public_points(
+    assignment: Assignment, original: Assignment
+) -> Iterator[tuple[str, float, float]]:
+    """Hand in the solutions of the original assignment to a variant. Yield each question whose text
+    has changed, with the points that these solutions earn and the points for a right answer.
+    """
+    answers = {cell.grade_id: cell.source for cell in original.notebook.cells if cell.is_answer}
+    changed = _changed(assignment, original)
+    cells = tuple(
+        cell._replace(source=answers.get(cell.grade_id, cell.source)) if cell.is_answer else cell
+        for cell in assignment.notebook.cells
+    )
+    results = [
+        mark(
+            assignment,
+            assignment.notebook._replace(cells=cells),
+            student=REFERENCE[0],
+            seed=seed,
+            unsandboxed=not has_sandbox(),
+        )
+        for seed in SEEDS
+    ]
+    for question in assignment.questions:
+        if question.id in changed and question.tests:
+            earned = [
+                found.auto
+                for result in results
+                for found in result.questions
+                if found.id == question.id
+            ]
+            yield question.id, max(earned), sum(cell.points for cell in question.tests)
+
+
+def _changed(assignment: Assignment, original: Assignment) -> frozenset[str]:
+    before = {question.id: question for question in original.questions}
+    return frozenset(
+        question.id for question in assignment.questions if question != before.get(question.id)
+    )

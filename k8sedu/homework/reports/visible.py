@@ -1,0 +1,112 @@
+"""Run the visible checks of a student's own notebook in a terminal, with hints, so that students
+can check their work at home.
+
+The notebook is split, run and judged as in grading, but with the tests in the student's file. If
+this machine has the same edition of the course's own assignment, the tests come from that
+assignment, so that a file from someone else cannot run its own tests.
+"""
+
+from __future__ import annotations
+
+import ast
+from collections.abc import Iterator
+from pathlib import Path
+from textwrap import indent
+
+from k8sedu.homework.assignment import beside
+from k8sedu.homework.assignment import notebook as nb
+from k8sedu.homework.assignment.assignment import (
+    REFERENCE,
+    Assignment,
+    AssignmentError,
+    assemble,
+    load,
+)
+from k8sedu.homework.assignment.checking import UNANSWERED, holding, said
+from k8sedu.homework.assignment.notebook import Notebook
+from k8sedu.homework.marking.evidence import has_sandbox
+from k8sedu.homework.marking.marking import mark
+from k8sedu.homework.marking.results import QuestionResult, Result
+from k8sedu.homework.reports.release import released
+from k8sedu.homework.submissions.sources import own
+from k8sedu.language import Words
+
+BEGINS = 60
+"""Number of characters shown from an answer, so that the student can see that the answer was found.
+"""
+
+
+def check_file(path: Path) -> Result:
+    """Run a student's notebook and its visible checks.
+
+    Raises:
+        NotebookError, AssignmentError, SplitError: the file is not a homework notebook, or its
+            tests were changed and are no longer valid.
+    """
+    try:
+        submitted, note = nb.parse(beside.read(path), name=path.name), ""
+    except beside.FilesError as error:
+        submitted, note = nb.read(path), str(error)
+    student, seed = owner(submitted)
+    result = mark(
+        _visible(submitted, student, seed),
+        submitted,
+        student=student,
+        seed=seed,
+        unsandboxed=not has_sandbox(),
+    )
+    return result._replace(notes=(*filter(None, [note]), *result.notes))
+
+
+def _visible(submitted: Notebook, student: str, seed: int) -> Assignment:
+    homework = submitted.homework
+    known = own().get(str(homework.get("name", "")))
+    for source in (known, known.parent / "zh" / known.name) if known else ():
+        if source.is_file() and load(source).edition == homework.get("edition"):
+            text = nb.to_text(released(load(source), student=student, seed=seed)).encode()
+            return assemble(nb.parse(text, name=submitted.name))
+    return assemble(submitted)
+
+
+def owner(submitted: Notebook) -> tuple[str, int]:
+    """Return the notebook's owner and seed, from the cell `seed`.
+
+    Raises:
+        AssignmentError: that cell is missing or has different content.
+    """
+    source = next((cell.source for cell in submitted.cells if cell.purpose == "seed"), None)
+    if source is None:
+        return str(submitted.homework.get("student") or REFERENCE[0]), REFERENCE[1]
+    try:
+        student, seed, *_ = ast.literal_eval(
+            source.partition("=")[2].strip()
+        )  # optionally also the language
+        return str(student), int(seed)
+    except (ValueError, SyntaxError, TypeError):
+        met = f"{submitted.name}: the line with STUDENT and SEED is {source[:60]!r}"
+        raise AssignmentError(f"{met}; restore the original line") from None
+
+
+def lines(question: QuestionResult) -> Iterator[str]:
+    """Return a question's checks for a terminal, in the current language, and the answers that a
+    person will read.
+    """
+    checks = question.checks
+    if not checks:
+        yield question.title
+    elif all(check.fault in UNANSWERED for check in checks):
+        yield f"{question.title}: {UNANSWERED.in_()}"
+    else:
+        yield f"{question.title}: {holding(sum(check.holds for check in checks), len(checks))}"
+        for check in checks:
+            if not check.holds:
+                yield f"  ✗ {check.label}: {said(f'{check.answer} {check.fault}', check.hint)}"
+                yield from (indent(item.text(), "    ") for item in check.data)
+    for answer in question.manual:
+        text = " ".join(answer.answer.split())
+        begins = text if len(text) <= BEGINS else f"{text[:BEGINS]}…"
+        english = f"a person will read “{begins}”" if text else "no written answer yet"
+        yield (
+            f"  {answer.id}:"
+            f" {Words(english, f'由人工批阅：“{begins}”' if text else '还没有文字回答').in_()}"
+        )

@@ -1,0 +1,84 @@
+r"""Show a student's written answer as HTML, with its Markdown and its formulas.
+
+The text is not trusted. HTML in it stays text, it loads nothing from the network, and it has no
+headings, which could imitate those of the page.
+
+>>> as_html("**No**: <script>")
+'<div class="written"><p><strong>No</strong>: &lt;script&gt;</p>\n</div>'
+"""
+
+from __future__ import annotations
+
+import re
+from html import escape
+
+import mistune
+
+from k8sedu.course.contents import formulas
+from k8sedu.course.pages.prose import BOLD, LETTER, PLACE, bold_in_chinese
+from k8sedu.homework.reports.mathml import mathml
+from k8sedu.host.endless_loops import at_most
+
+READING_S = 2.0
+"""Maximum time to convert one answer, in seconds. Some texts make a Markdown parser very slow."""
+_BREAK_AFTER_BLOCK = re.compile(r'(<math display="block">(?:(?!</math>).)*</math>)<br />')
+"""Matches a line break after a formula that has its own line, which would add an empty one."""
+
+
+def as_html(text: str, *, has_mathml: bool = True) -> str:
+    """Return an answer as HTML. An answer that cannot be converted is shown as it was typed, and so
+    are formulas if the viewer has no MathML.
+    """
+    try:
+        with at_most(READING_S):
+            return f'<div class="written">{_Answer(has_mathml=has_mathml).html(text)}</div>'
+    except Exception:  # no text may cost a student the feedback page
+        return f"<pre>{escape(text)}</pre>"
+
+
+class _Answer(mistune.HTMLRenderer):
+    """Markdown as HTML. Formulas are taken out first, because they are not Markdown."""
+
+    def __init__(self, *, has_mathml: bool) -> None:
+        super().__init__(escape=True)
+        self._has_mathml = has_mathml
+        self._formulas: list[tuple[str, str]] = []
+
+    def html(self, markdown: str) -> str:
+        """Return the HTML of one answer."""
+        text = formulas.replaced(re.sub("[\ue000\ue001]", "\ufffd", markdown), self._taken_out)
+        render = mistune.create_markdown(
+            renderer=self, hard_wrap=True, plugins=["table", "strikethrough"]
+        )
+        html = str(render(BOLD.sub(bold_in_chinese, text))).replace(LETTER, "")
+        html = re.sub(PLACE, lambda place: self._formulas[int(place[1])][1], html)
+        return _BREAK_AFTER_BLOCK.sub(r"\1", html)
+
+    def _taken_out(self, written: str, tex: str, *, is_displayed: bool) -> str:
+        html = mathml(tex, is_displayed=is_displayed) if self._has_mathml else None
+        self._formulas.append((written, html or f"<code>{escape(written)}</code>"))
+        return f"\ue000{len(self._formulas) - 1}\ue001"
+
+    def _as_written(self, text: str) -> str:
+        return escape(re.sub(PLACE, lambda place: self._formulas[int(place[1])][0], text))
+
+    def block_code(self, code: str, info: str | None = None) -> str:
+        """Return a code block, or a formula if its language is `math`."""
+        formula = mathml(code, is_displayed=True) if info == "math" and self._has_mathml else None
+        return formula or f"<pre>{self._as_written(code.rstrip())}</pre>"
+
+    def inline_html(self, html: str) -> str:
+        """Return a tag as text, except for a line break, which tables need."""
+        return "<br>" if re.fullmatch(r"<br ?/?>", html) else self._as_written(html)
+
+    def heading(self, text: str, level: int, **attrs: object) -> str:  # noqa: ARG002 (one size for all)
+        """Return a heading as a bold paragraph."""
+        return f"<p><strong>{text}</strong></p>\n"
+
+    def link(self, text: str, url: str, title: str | None = None) -> str:  # noqa: ARG002 (no tooltip)
+        """Return the text of a link, followed by its address. Neither can be clicked."""
+        return text if text == escape(url) else f"{text} <small>({escape(url)})</small>"
+
+    def image(self, text: str, url: str, title: str | None = None) -> str:  # noqa: ARG002 (no tooltip)
+        """Return the name of a picture. The pictures in the notebook follow below the answer."""
+        return f"<small>[{text or escape(url.removeprefix('attachment:')[:200])}]</small>"

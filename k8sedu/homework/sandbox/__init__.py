@@ -1,0 +1,133 @@
+"""The sandbox, which isolates a student's code from everything that the code must not see.
+
+    cells = (Cell("q1", "def majority(n): return n // 2 + 1"),)
+    outcome = sandbox.run(Job(cells=cells, calls=(Call("majority", (5,)),)))
+    outcome.answers        # (Value(value=3),)
+
+Code never shares a process with checks or answers, and has no network. It runs in the first sandbox
+that works on the machine (`choice`). It returns only plain values. Outside the sandbox, their exact
+types are checked, and the answers are graded. Without any sandbox, `run` raises an error, unless
+you set `unsandboxed=True`, which every outcome then records.
+
+Read in this order:
+
+1. `job`: what goes in and what comes out
+2. `interface`, `choice`: what every kind of sandbox offers, and which one is used
+3. `inside`: everything that runs in the sandbox: the worker, the code that gives up its privileges,
+   and the zygote from which it is forked
+4. `contents`, `cage`, `bubblewrap`, `landlock`: the isolated system on Linux
+5. `host`, `talks`, `time_left`: the trusted side
+6. `reply`: reading the output as if an attacker had written it
+7. `plain`, `piped`: running without a sandbox
+8. `webassembly`: the sandbox for macOS and Windows
+9. `troubles`, `causes`: why a sandbox may not work on a machine, or an answer in the sandbox
+"""
+
+from __future__ import annotations
+
+import atexit
+import os
+from collections.abc import Iterator
+from contextlib import closing, contextmanager
+
+from k8sedu.homework.sandbox import choice, plain
+from k8sedu.homework.sandbox.cage import Cage
+from k8sedu.homework.sandbox.choice import MEMORY_LEAST, chosen, expect, only
+from k8sedu.homework.sandbox.interface import Sandbox
+from k8sedu.homework.sandbox.job import (
+    REASONS,
+    Call,
+    Cell,
+    CellReport,
+    Job,
+    Limits,
+    Outcome,
+    Refusal,
+    SandboxError,
+    Value,
+)
+from k8sedu.homework.sandbox.talks import Talk, run_in, talk_in
+from k8sedu.homework.sandbox.time_left import time_for_all
+
+__all__ = [
+    "MEMORY_LEAST",
+    "REASONS",
+    "Cage",
+    "Call",
+    "Cell",
+    "CellReport",
+    "Job",
+    "Limits",
+    "Outcome",
+    "Refusal",
+    "SandboxError",
+    "Talk",
+    "Value",
+    "chosen",
+    "close",
+    "expect",
+    "only",
+    "run",
+    "talk",
+    "time_for_all",
+]
+
+_idle: dict[tuple[int, str], list[Sandbox]] = {}
+"""The sandboxes without a job, by process ID and kind. A forked process needs its own."""
+
+
+def run(job: Job, *, limits: Limits = Limits(), unsandboxed: bool = False) -> Outcome:  # noqa: B008  # a NamedTuple never changes
+    """Run a student's cells, then the calls, and return the results.
+
+    Args:
+        job: the cells, the calls, and the names that exist before the first cell.
+        limits: the resources that the job may use.
+        unsandboxed: run without a sandbox.
+
+    Raises:
+        SandboxError: this machine has no sandbox, or JSON cannot represent the job. The student's
+            code never causes this error.
+    """
+    with _borrowed(unsandboxed=unsandboxed) as sandbox:
+        return run_in(sandbox, job, limits, sandboxed=not unsandboxed)
+
+
+@contextmanager
+def talk(job: Job, *, limits: Limits = Limits(), unsandboxed: bool = False) -> Iterator[Talk]:  # noqa: B008  # as above
+    """Run a job like `run`, and keep its process for requests until the block ends.
+
+    Raises:
+        SandboxError: this machine has no sandbox, or JSON cannot represent the job.
+    """
+    with (
+        _borrowed(unsandboxed=unsandboxed) as sandbox,
+        talk_in(sandbox, job, limits, sandboxed=not unsandboxed) as started,
+    ):
+        yield started
+
+
+@contextmanager
+def _borrowed(*, unsandboxed: bool) -> Iterator[Sandbox]:
+    """Yield a sandbox that no other thread or talk uses."""
+    if unsandboxed:
+        with closing(plain.Plain()) as without:
+            yield without
+        return
+    kind = chosen()
+    idle = _idle.setdefault((os.getpid(), kind), [])
+    try:
+        sandbox = idle.pop()
+    except IndexError:
+        sandbox = choice.make(kind)
+    try:
+        yield sandbox
+    finally:
+        idle.append(sandbox)
+
+
+@atexit.register
+def close() -> None:
+    """Stop this process's sandboxes; the next `run` starts a new one."""
+    for (process, _), idle in list(_idle.items()):
+        while idle and process == os.getpid():
+            idle.pop().close()

@@ -1,0 +1,266 @@
+"""A sandbox on Linux: it starts zygotes, sends jobs to them, and reads within size and time limits.
+
+What a zygote has imported affects its children: their memory, and which modules they can use
+without importing them. So each set of packages has its own zygote, and a job finds the same state
+whichever jobs came before it. After each job, a zygote is either intact or replaced.
+
+Left out: several jobs at once in one cage. To use more processors, the grader's pool starts more
+processes, each with its own cage.
+"""
+
+from __future__ import annotations
+
+import marshal
+import os
+import select
+import socket
+import subprocess
+import time
+from collections.abc import Callable
+from contextlib import ExitStack, suppress
+from typing import Any
+
+from k8sedu.homework.sandbox import bubblewrap, troubles
+from k8sedu.homework.sandbox.inside.run_queue import STRETCH_RATIO
+from k8sedu.homework.sandbox.interface import Exit, Needs
+from k8sedu.homework.sandbox.job import Job, Limits, Outcome, SandboxError
+from k8sedu.homework.sandbox.talks import run_in
+from k8sedu.host.operating_system import anonymous_file
+
+START_S = 120.0
+GRACE_S = 2.0
+"""Time that a job may take beyond its own time limit before its zygote is replaced."""
+CHUNK = 65_536
+ZYGOTES_MOST = 6
+SMALL = (
+    *("random", "collections", "itertools", "heapq", "bisect", "statistics", "dataclasses"),
+    *("datetime", "fractions", "decimal", "string", "threading", "pickle"),
+)
+"""Modules that every zygote imports if it imports anything, so that a class needs few zygotes."""
+INCLUDED = {"pandas": {"numpy"}, "scipy": {"numpy"}, "seaborn": {"numpy", "pandas", "scipy"}}
+"""A package → those that it imports anyway."""
+
+
+class Cage:
+    """The zygotes of one process, in bubblewrap.
+
+    Raises:
+        SandboxError: bubblewrap is not installed.
+    """
+
+    def __init__(self, preload: tuple[str, ...] = bubblewrap.PRELOAD) -> None:
+        self.preload = preload
+        self._zygotes: dict[tuple[str, ...], _Zygote] = {}
+        """The zygotes by their imports; the last one was used last."""
+        self.check()
+
+    def check(self) -> None:
+        """Raise an error if this machine lacks something that is needed to start a zygote."""
+        bubblewrap.program()
+
+    def launch(
+        self, descriptor: int, preload: tuple[str, ...], _: ExitStack
+    ) -> subprocess.Popen[bytes]:
+        """Start a zygote that listens on a descriptor. The stack is closed when it has exited."""
+        with bubblewrap.accounts() as accounts:
+            words = bubblewrap.command(descriptor, preload=preload, files=accounts)
+            return started(words, pass_fds=[descriptor, *accounts.values()])
+
+    def refusal(self, said: str, *, starts: bool) -> str:
+        """Return the cause and the remedy for the last message of a zygote that does not work."""
+        return troubles.refusal(said, starts=starts)
+
+    def run(self, job: Job, limits: Limits) -> Outcome:
+        """Run one job. It returns an outcome, whatever the student's code does."""
+        return run_in(self, job, limits)
+
+    def start(self, text: bytes, limits: Limits, needs: Needs) -> _Child:
+        """Start a worker for a job."""
+        included = {*SMALL}.union(*(INCLUDED.get(name, ()) for name in needs.imports))
+        large = (name for name in needs.imports if name not in included)
+        imports = (*SMALL, *large) if needs.imports else ()
+        for _ in range(2):
+            zygote = self._zygotes.pop(imports, None) or _Zygote(self, (*self.preload, *imports))
+            self._zygotes[imports] = zygote
+            if len(self._zygotes) > ZYGOTES_MOST:
+                self._zygotes.pop(next(iter(self._zygotes))).close()
+            try:
+                return _Child(zygote.control, text, limits, needs, lambda: self._drop(imports))
+            except OSError:
+                self._drop(imports)
+        raise SandboxError("the sandbox exited twice before it received a job")
+
+    def _drop(self, imports: tuple[str, ...]) -> None:
+        self._zygotes.pop(imports).close()
+
+    def close(self) -> None:
+        """Stop the zygotes, and with them everything in the cage."""
+        for imports in list(self._zygotes):
+            self._drop(imports)
+
+
+def started(words: list[str], **options: Any) -> subprocess.Popen[bytes]:
+    """Start a zygote, whose error messages can be read if it fails."""
+    nothing = subprocess.DEVNULL
+    return subprocess.Popen(words, stdin=nothing, stdout=nothing, stderr=subprocess.PIPE, **options)
+
+
+class _Zygote:
+    """A zygote that is ready for jobs."""
+
+    def __init__(self, cage: Cage, preload: tuple[str, ...]) -> None:
+        self._opened = ExitStack()
+        self.control, there = socket.socketpair(socket.AF_UNIX, socket.SOCK_SEQPACKET)
+        self._opened.enter_context(self.control)
+        try:
+            with there:
+                self.process = cage.launch(there.fileno(), preload, self._opened)
+        except OSError as error:
+            self._opened.close()
+            said = f"{error.filename}: {error.strerror}"
+            raise SandboxError(cage.refusal(said, starts=False)) from None
+        self.control.settimeout(START_S)
+        try:
+            ready = self.control.recv(16)
+        except OSError:
+            ready = b""
+        if ready != b"ready":
+            lines = self.close().decode(errors="replace").strip().splitlines()
+            silent = f"it exited with {self.process.returncode} and gave no reason"
+            said = lines[-1][:300] if lines else silent
+            raise SandboxError(cage.refusal(said, starts="[Errno" in said))
+
+    def close(self) -> bytes:
+        """Let the zygote stop its job and exit, and return its error messages."""
+        with self._opened:
+            with suppress(OSError):
+                self.control.shutdown(socket.SHUT_RDWR)  # a forked grader may have a copy
+            try:
+                return self.process.communicate(timeout=GRACE_S)[1]
+            except subprocess.TimeoutExpired:
+                self.process.kill()
+                return self.process.communicate()[1]
+
+
+class _Child:
+    """The child of a zygote. `drop` replaces the zygote if it no longer responds."""
+
+    def __init__(
+        self,
+        control: socket.socket,
+        text: bytes,
+        limits: Limits,
+        needs: Needs,
+        drop: Callable[[], None],
+    ) -> None:
+        self._control = control
+        self._drop = drop
+        self._end_s = time.monotonic() + STRETCH_RATIO * limits.wall_s + GRACE_S
+        (self._results, results), (self._output, output), (more, self._more) = (
+            os.pipe() for _ in range(3)
+        )
+        theirs = [anonymous_file(text), results, output, more]
+        self._room = {self._results: limits.result_bytes, self._output: limits.output_bytes}
+        """The pipes that are still open → the number of bytes that may follow."""
+        self._printed: list[bytes] = []
+        self._unsent = bytearray()
+        self._status: dict[str, Any] | None = None
+        self._is_cut = self._has_exited = self._has_hung_up = self._was_asked = False
+        try:
+            os.fchmod(output, 0o666)  # so that another user can open /dev/stdout
+            os.set_blocking(self._more, False)
+            message = limits._asdict() | {"starts_programs": needs.starts_programs}
+            socket.send_fds(control, [marshal.dumps(message)], theirs)
+        except OSError:
+            theirs += [*self._room, self._more]
+            raise
+        finally:
+            for descriptor in theirs:
+                os.close(descriptor)
+
+    def send(self, data: bytes) -> None:
+        """Send as much as fits into the pipe; `receive` sends the rest."""
+        if self._more < 0:
+            return
+        self._unsent += data
+        try:
+            del self._unsent[: os.write(self._more, self._unsent) if self._unsent else 0]
+        except BlockingIOError:
+            pass
+        except OSError:  # the child has exited
+            self._unsent.clear()
+        if self._has_hung_up and not self._unsent:
+            os.close(self._more)
+            self._more = -1
+
+    def hang_up(self) -> None:
+        """Close the pipe, so that a waiting child stops waiting."""
+        self._has_hung_up = True
+        self.send(b"")
+
+    def receive(self, seconds: float | None = None) -> bytes:
+        """Return the next bytes of the results, or none if the child has exited."""
+        due_s = self._end_s if seconds is None else min(self._end_s, time.monotonic() + seconds)
+        while True:
+            ready = self._ready(self._end_s if self._was_asked else due_s)
+            if not ready and (self._has_exited or self._was_asked):
+                self._has_exited = True
+                return b""
+            data = b"".join(map(self._take, ready))
+            if self._is_cut or time.monotonic() >= due_s:
+                self._kill()
+            if data:
+                return data
+
+    def finish(self) -> Exit:
+        """Kill the child if it still runs, and close its pipes."""
+        self._kill()
+        while not self._has_exited:
+            self.receive()
+        self._unsent.clear()
+        self.hang_up()
+        for pipe in self._room:
+            os.close(pipe)
+        if self._status is None:
+            self._drop()
+        return Exit(self._status, b"".join(self._printed), self._is_cut)
+
+    def _kill(self) -> None:
+        if not self._was_asked and not self._has_exited:
+            self._was_asked = True
+            self._end_s = time.monotonic() + START_S / 4
+            with suppress(OSError):
+                self._control.send(b"kill")
+
+    def _ready(self, end_s: float) -> list[int]:
+        """Wait for the pipes and for the zygote's message. After that message, do not wait."""
+        poll = select.poll()
+        for pipe in (*self._room, *([] if self._has_exited else [self._control.fileno()])):
+            poll.register(pipe, select.POLLIN)
+        if self._unsent:
+            poll.register(self._more, select.POLLOUT)
+        left_s = 0 if self._has_exited else max(end_s - time.monotonic(), 0)
+        return [descriptor for descriptor, _ in poll.poll(1000 * left_s)]
+
+    def _take(self, descriptor: int) -> bytes:
+        """Serve a descriptor that is ready. Return what it had, if it has the results."""
+        if descriptor == self._more:
+            self.send(b"")
+        elif descriptor in self._room:
+            data = os.read(descriptor, CHUNK)
+            kept = data[: self._room[descriptor]]
+            self._room[descriptor] -= len(kept)
+            self._is_cut = self._is_cut or len(kept) < len(data)
+            if not data or (self._has_exited and not kept):
+                del self._room[descriptor]
+                os.close(descriptor)
+            if descriptor == self._results:
+                return kept
+            self._printed.append(kept)
+        else:
+            self._has_exited = True
+            with suppress(OSError, ValueError):  # the zygote itself has exited
+                code, cpu_ms, queued_ms, killed = self._control.recv(CHUNK).decode().split(",")
+                self._status = {"exit": int(code), "cpu_ms": int(cpu_ms), "killed": killed}
+                self._status["queued_ms"] = int(queued_ms)
+        return b""

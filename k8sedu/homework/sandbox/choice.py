@@ -1,0 +1,119 @@
+"""Choose the kind of sandbox: the first one that passes a trial, or the one that the user names."""
+
+from __future__ import annotations
+
+import os
+from collections.abc import Iterator
+from contextlib import closing, contextmanager
+from importlib import import_module
+
+from k8sedu.homework.sandbox.cage import Cage
+from k8sedu.homework.sandbox.inside.limits import allowed
+from k8sedu.homework.sandbox.interface import Sandbox
+from k8sedu.homework.sandbox.job import Call, Cell, Job, Limits, SandboxError, Value
+from k8sedu.homework.sandbox.talks import run_in
+from k8sedu.homework.sandbox.time_left import time_for_all
+
+VARIABLE = "K8SEDU_SANDBOX"
+KINDS = {
+    "bubblewrap": "k8sedu.homework.sandbox.cage:Cage",
+    "landlock": "k8sedu.homework.sandbox.landlock:Landlock",
+    "webassembly": "k8sedu.homework.sandbox.webassembly:WebAssembly",
+}
+"""The name of each kind → its class, in the order in which they are tried."""
+MEMORY_LEAST = 400 * 1024**2
+"""Minimum memory of a process. With less, `import pandas` fails in a correct answer."""
+WAY_OUT = ". Or use --unsandboxed, which marks every result"
+TRIAL = Job((Cell("trial", "def double(n): return 2 * n"),), (Call("double", (21,)),))
+
+_chosen: dict[tuple[str, str], str] = {}
+"""The user's wish and the PATH → the kind that has passed its trial."""
+
+
+def make(kind: str) -> Sandbox:
+    """Return a new sandbox of this kind.
+
+    Raises:
+        SandboxError: this machine lacks what it needs.
+    """
+    module, _, name = KINDS[kind].partition(":")
+    sandbox: Sandbox = getattr(import_module(module), name)()
+    return sandbox
+
+
+def chosen() -> str:
+    """Return the name of the sandbox in use.
+
+    Raises:
+        SandboxError: this machine has no sandbox; the message names the cause and the solution.
+    """
+    if _situation() not in _chosen:
+        expect()
+    return _chosen[_situation()]
+
+
+def expect() -> None:
+    """Choose a sandbox with a call that must return a value. On some systems, a sandbox starts but
+    cannot isolate a process.
+
+    Raises:
+        SandboxError: this machine has no sandbox; the message names the cause and the solution.
+    """
+    wish, _ = _situation()
+    if wish and wish not in KINDS:
+        raise SandboxError(f"there is no sandbox {wish!r}, expected one of {', '.join(KINDS)}")
+    if (memory := allowed().get("memory_bytes", MEMORY_LEAST)) < MEMORY_LEAST:
+        met = (
+            f"this user's processes may use {memory >> 20} MB of memory, expected"
+            f" {MEMORY_LEAST >> 20} or more for a notebook"
+        )
+        raise SandboxError(f"{met}; remove the limit: ulimit -v unlimited")
+    refusals = []
+    for kind in [wish] if wish else KINDS:
+        try:
+            _try(kind)
+        except SandboxError as error:
+            refusals.append(str(error))
+        else:
+            _chosen[_situation()] = kind
+            return
+    _chosen.pop(_situation(), None)
+    said = ". ".join(refusals)
+    raise SandboxError(said if wish else f"no sandbox works on this machine: {said}{WAY_OUT}")
+
+
+@contextmanager
+def only(kind: str | None) -> Iterator[str]:
+    """Use one kind of sandbox in this block and in the processes that it starts: the named one, or
+    the first that works. Yield its name.
+
+    Raises:
+        SandboxError: it does not work on this machine.
+    """
+    before = os.environ.get(VARIABLE)
+    os.environ[VARIABLE] = (kind or before or "").lower()
+    try:
+        expect()
+        os.environ[VARIABLE] = name = chosen()
+        _chosen[_situation()] = name
+        yield name
+    finally:
+        del os.environ[VARIABLE]
+        if before is not None:
+            os.environ[VARIABLE] = before
+
+
+def _situation() -> tuple[str, str]:
+    return os.environ.get(VARIABLE, "").lower(), os.environ.get("PATH", "")
+
+
+def _try(kind: str) -> None:
+    with closing(make(kind)) as sandbox, time_for_all():
+        outcome = run_in(sandbox, TRIAL, Limits())
+    if outcome.answers != (Value(42),):
+        # The child prints the reason if it cannot isolate itself.
+        lines = outcome.output.strip().splitlines()
+        said = lines[-1][:300] if lines else "it returned no value"
+        if isinstance(sandbox, Cage):
+            raise SandboxError(sandbox.refusal(said, starts=True))
+        raise SandboxError(f"the sandbox {kind} does not work on this machine ({said})")

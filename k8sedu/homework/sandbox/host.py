@@ -1,0 +1,249 @@
+"""The trusted side, which encodes a job for the worker, and builds the outcome from its output."""
+
+from __future__ import annotations
+
+import json
+import math
+import re
+from base64 import b64encode
+from collections.abc import Iterable, Mapping
+from typing import Any, NamedTuple
+
+from k8sedu.homework.sandbox import causes, contents
+from k8sedu.homework.sandbox.inside import ipython
+from k8sedu.homework.sandbox.job import (
+    Call,
+    CellReport,
+    Ended,
+    Job,
+    Limits,
+    Outcome,
+    Refusal,
+    SandboxError,
+    Value,
+    missing,
+)
+from k8sedu.homework.sandbox.reply import Reply, read
+
+USE_NUMPY = {"numpy", "pandas", "scipy"}
+PLOTS = re.compile(r"\.(?:plot|hist|boxplot)\b")
+"""Matches a method that plots a DataFrame. It makes pandas import matplotlib, although the code
+does not name it.
+"""
+IMPORTS, WORDS = re.compile(r"^[^\S\n]*(?:import|from)\s(.*)", re.MULTILINE), re.compile(r"\w+")
+MAY_USE_COLAB = re.compile(r"^[^\S\n]+(?:import|from)\s+google\.colab\b", re.MULTILINE)
+"""Matches an indented import, in a `try` or an `if`, with which a notebook finds out whether it
+runs in Colab.
+"""
+KILLED = (
+    "the system killed the notebook, probably because memory ran out; grade it again with fewer"
+    " --workers"
+)
+EXCEEDED: dict[str, Ended] = {"memory": "memory", "processes": "processes", "files": "files"}
+"""Why the zygote has killed a child → how its run ended."""
+_ENCODER = json.JSONEncoder(allow_nan=False)
+
+
+class Raw(NamedTuple):
+    """The unverified output of a process."""
+
+    results: bytes
+    output: bytes
+    status: dict[str, Any] | None
+    is_cut: bool
+    wall_ms: int
+    later: bytes | None = None
+    """The output after the later calls were sent, or None if these calls were not sent."""
+    reply: Reply | None = None
+    """The verified `results`, if they were read before the later calls were sent."""
+
+
+def within(limits: Limits, most: Mapping[str, int]) -> Limits:
+    """Return the limits, lowered where the grader's own process has a lower limit.
+
+    >>> within(Limits(), {"open_files": 50, "cpu_s": 3600}) == Limits(open_files=50)
+    True
+    """
+    cpu_s = min(
+        limits.cpu_s, most.get("cpu_s", math.inf) - 1
+    )  # the hard limit applies one second later
+    lower = {name: min(getattr(limits, name), value) for name, value in most.items()}
+    return limits._replace(**lower | {"cpu_s": cpu_s})
+
+
+def heavy(job: Job) -> list[str]:
+    r"""Return the packages of `contents.HEAVY` that the cells or the modules beside them name, or
+    that an argument needs.
+
+    >>> from k8sedu.homework.sandbox.job import Cell
+    >>> heavy(Job((Cell("q1", "import numpy as np"), Cell("q2", "from pandas import Series"))))
+    ['numpy', 'pandas', 'numpy.random']
+    >>> heavy(Job((Cell("q1", "import pandas as pd"), Cell("q2", "table.plot()"))))
+    ['pandas', 'matplotlib.pyplot', 'numpy.random']
+    >>> heavy(Job((Cell("q1", "try:\n    import google.colab\nexcept ImportError:\n    pass"),)))
+    []
+    """
+    modules = (content for name, content in job.files.items() if name.endswith(".py"))
+    sources = (
+        *(cell.source for cell in (*job.cells, *job.led)),
+        *(content.decode(errors="replace") for content in modules),
+    )
+    words = {
+        word
+        for source in sources
+        for line in IMPORTS.findall(source)
+        for word in WORDS.findall(line)
+    }
+    if "pandas" in words and any(map(PLOTS.search, sources)):
+        words |= {"matplotlib", "pyplot"}
+    if any(map(MAY_USE_COLAB.search, sources)):
+        words.discard("colab")
+    sent = (value for call in (*job.calls, *job.later) for value in call.arguments or ())
+    packed = [
+        value
+        for value in (*sent, *job.given.values())
+        if isinstance(value, dict) and "$pickle" in value
+    ]
+    words.update(name for value in packed for name in value["needs"])
+    names = [name for name in contents.HEAVY if words.issuperset(name.split(".")[:2])]
+    return [
+        *names,
+        *(["numpy.random"] if USE_NUMPY & {*names} else []),
+        *(["pickle"] if packed else []),
+        *([ipython.MODULE] if job.needs_ipython else []),
+    ]
+
+
+def encode(job: Job, limits: Limits, word: str, imports: list[str] | None = None) -> bytes:
+    """Return a job in the worker's format. `imports` is the result of `heavy`, if it is known.
+
+    Raises:
+        SandboxError: JSON cannot represent a value in the job.
+    """
+    cells = [cell._asdict() for cell in job.cells]
+    asked = {call.after for call in (*job.calls, *job.later) if call.after >= 0}
+    whole = {
+        "cells": cells,
+        "led": [cell._asdict() for cell in job.led],
+        "calls": _plain(job.calls),
+        "kept": sorted(asked),
+        "given": dict(job.given),
+        "files": {name: b64encode(content).decode() for name, content in job.files.items()},
+        "imports": heavy(job) if imports is None else imports,
+        "restores_given": job.restores_given,
+        "needs_ipython": job.needs_ipython,
+        "starts_programs": job.starts_programs,
+        "limits": limits._asdict(),
+        "word": word,
+    }
+    return _json(whole)
+
+
+def encode_later(job: Job) -> bytes:
+    """Return the later calls of a job in the worker's format."""
+    return _json(_plain(job.later))
+
+
+def _plain(calls: tuple[Call, ...]) -> list[dict[str, Any]]:
+    return [
+        {
+            "name": call.name,
+            "arguments": None if call.arguments is None else list(call.arguments),
+            "after": call.after,
+            "is_labelled": call.is_labelled,
+        }
+        for call in calls
+    ]
+
+
+def _json(value: Any) -> bytes:
+    try:
+        return _ENCODER.encode(value).encode()
+    except (TypeError, ValueError, RecursionError) as error:
+        raise SandboxError(
+            f"the job contains a value that JSON cannot represent: {error}"
+        ) from None
+
+
+def outcome(job: Job, raw: Raw, word: str, *, sandboxed: bool) -> Outcome:
+    """Build the outcome from the output that can be trusted."""
+    reply = raw.reply or read(raw.results, job, word)
+    after = None if raw.later is None else read(raw.later, Job((), job.later), word)
+    ended = _ended(
+        raw,
+        is_whole=reply.is_whole and (after is None or after.is_whole),
+        cells=tuple(reply.cells.values()),
+    )
+    why = {"finished": "", "exited": "it exited Python"}.get(ended, f"it was stopped ({ended})")
+    answers = tuple(
+        reply.answers.get(index) or missing("not reached", why) for index in range(len(job.calls))
+    )
+    reports = tuple(
+        reply.cells.get(index) or CellReport(cell.id, "not reached")
+        for index, cell in enumerate(job.cells)
+    )
+    later = (
+        ()
+        if after is None
+        else tuple(
+            after.answers.get(index) or missing("not reached", why)
+            for index in range(len(job.later))
+        )
+    )
+    odd = {
+        "output cut": raw.is_cut,
+        causes.HIDDEN_TIME: ended == "time" and after is not None,
+        KILLED: ended == "killed" and raw.status is not None and raw.status["exit"] == -9,
+    }
+    notes = dict.fromkeys(
+        (
+            *reply.notes,
+            *(after.notes if after else ()),
+            *(note for note, is_so in odd.items() if is_so),
+            *(_causes(raw, (*reports, *answers, *later)) if sandboxed else ()),
+        )
+    )
+    cpu_ms = raw.status["cpu_ms"] if raw.status else 0
+    text = raw.output.decode("utf-8", "replace")
+    return Outcome(
+        answers,
+        reports,
+        text,
+        ended,
+        sandboxed,
+        raw.wall_ms,
+        cpu_ms,
+        tuple(notes),
+        later,
+        ("", 0) if reply.is_whole else reply.started,
+        raw.later is not None,
+    )
+
+
+def _causes(raw: Raw, results: Iterable[CellReport | Value | Refusal]) -> list[str]:
+    """Return the reasons for all failures that the sandbox has caused."""
+    errors = {result.says: None for result in results if not isinstance(result, Value)}
+    status = raw.status or {}
+    own = (causes.LIMITS.get(status.get("killed", ""), ""), *status.get("causes", ()))
+    of_errors = (causes.cause_of(error, status.get("errors")) for error in errors if error)
+    return [cause for cause in (*of_errors, *own) if cause]
+
+
+def _ended(raw: Raw, *, is_whole: bool, cells: tuple[CellReport, ...]) -> Ended:
+    """Return how the run ended, as one of the values of `Ended`."""
+    if raw.status is None:
+        return "crashed"
+    if raw.is_cut:
+        return "output"
+    if raw.status["killed"]:
+        return EXCEEDED.get(raw.status["killed"], "time")
+    code = raw.status["exit"]
+    if (
+        code in (-24, -9) and not is_whole
+    ):  # SIGXCPU, SIGKILL: the limit on CPU time, or the machine was out of memory
+        return "time" if code == -24 or raw.status["cpu_ms"] >= 900 else "killed"
+    if code < 0:
+        return "killed"
+    if is_whole:
+        return "memory" if any(cell.status == "memory" for cell in cells) else "finished"
+    return "exited"

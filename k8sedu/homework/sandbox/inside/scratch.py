@@ -1,0 +1,100 @@
+"""Measure and empty a scratch folder on the machine's own disk, where the kernel limits only the
+size of each file.
+
+Left out: deleted files that no descriptor of a process refers to, but a memory mapping does.
+"""
+
+from __future__ import annotations
+
+import os
+import stat
+from collections.abc import Iterable
+from contextlib import suppress
+
+from k8sedu.homework.sandbox.inside.confine import FILES_MOST
+
+PAGE_BYTES = 4_096
+FAR_RATIO = 2
+"""A job is stopped if it has this many times what is allowed. Below that, only new files fail."""
+_FOLDER = os.O_RDONLY | os.O_DIRECTORY | os.O_NOFOLLOW
+
+
+def used(folder: str) -> tuple[int, int]:
+    """Return the bytes and the number of the files below a folder. A part that cannot be read
+    counts as too many files.
+    """
+    size_bytes = 0
+    count = 0
+    left = [folder]
+    while left and count <= FAR_RATIO * FILES_MOST:
+        try:
+            entries = list(os.scandir(left.pop()))
+        except (FileNotFoundError, NotADirectoryError):  # the job has just moved it
+            continue
+        except OSError:
+            return size_bytes, FAR_RATIO * FILES_MOST + 1
+        count += len(entries)
+        for entry in entries:
+            if entry.is_dir(follow_symlinks=False):
+                left.append(entry.path)
+                continue
+            try:
+                size_bytes += _in_pages(entry.stat(follow_symlinks=False))
+            except FileNotFoundError:
+                count -= 1
+            except OSError:
+                count += FILES_MOST
+    return size_bytes, count
+
+
+def is_far_too_full(folder: str, processes: Iterable[int], most_bytes: int) -> bool:
+    """Return True if the folder and the deleted files that are still open far exceed the limits."""
+    size_bytes, count = used(folder)
+    deleted: dict[int, int] = {}
+    for process in processes:
+        with suppress(OSError), os.scandir(f"/proc/{process}/fd") as entries:  # it may have exited
+            for entry in entries:
+                with suppress(OSError):
+                    found = entry.stat()
+                    if stat.S_ISREG(found.st_mode) and not found.st_nlink:
+                        deleted[found.st_ino] = _in_pages(found)
+    size_bytes += sum(deleted.values())
+    return size_bytes > FAR_RATIO * most_bytes or count > FAR_RATIO * FILES_MOST
+
+
+def _in_pages(found: os.stat_result) -> int:
+    return -(-found.st_size // PAGE_BYTES) * PAGE_BYTES
+
+
+def empty(folder: str) -> None:
+    """Delete everything in a folder that no job uses. Unlike `shutil.rmtree`, this works at any
+    depth and with any permissions.
+    """
+    here = os.open(folder, _FOLDER)
+    left = [_without_files(here)]
+    """For each level down to the open folder, the subfolders that still exist."""
+    while left[-1] or len(left) > 1:
+        goes_down = bool(left[-1])
+        name = left[-1][-1] if goes_down else ".."
+        if goes_down:
+            os.chmod(name, 0o700, dir_fd=here)
+        before = here
+        here = os.open(name, _FOLDER, dir_fd=before)
+        os.close(before)
+        if goes_down:
+            left.append(_without_files(here))
+        else:
+            left.pop()
+            os.rmdir(left[-1].pop(), dir_fd=here)
+    os.close(here)
+
+
+def _without_files(folder: int) -> list[str]:
+    """Delete the files in a folder, and return its subfolders."""
+    folders = []
+    for entry in list(os.scandir(folder)):
+        if entry.is_dir(follow_symlinks=False):
+            folders.append(entry.name)
+        else:
+            os.unlink(entry.name, dir_fd=folder)
+    return folders

@@ -1,0 +1,393 @@
+"""Answer the requests of a test that runs outside the sandbox: look up a name, call a function,
+read an attribute.
+
+A request is one line: a verb, and its arguments as a pickle in base64. The pickle comes from the
+trusted side. Each request gets one line of JSON as its reply (`tagged_values`). If the student's
+code calls a function of the test, that reply is a question, and the request `resume` contains the
+answer. So neither side needs threads or signals.
+
+Nothing here has to resist the student's code, which can send any reply that it likes. The other
+side is `k8sedu.homework.proxies.link`.
+"""
+
+from __future__ import annotations
+
+import io
+import json
+import operator
+import pickle
+import sys
+from _thread import RLock
+from binascii import a2b_base64
+from collections.abc import Callable, Iterator
+from contextlib import redirect_stdout, suppress
+from importlib import import_module
+from typing import Any, Protocol
+
+from k8sedu.homework.sandbox.inside import jupyter
+from k8sedu.homework.sandbox.inside.tagged_values import CHANGEABLE, Writer, data_of
+
+PRINTED_MAX = 1_000_000
+_dumps = json.JSONEncoder(allow_nan=False, separators=(",", ":")).encode
+_ABSENT = object()
+
+
+class Notebook(Protocol):
+    """What the requests need from the worker."""
+
+    names: dict[str, Any]
+    cells: list[dict[str, Any]]
+
+    def lead(self, verb: str, *arguments: Any) -> Any:
+        """Run a cell, or make a call that returns a plain value."""
+
+    def timed(self, action: Callable[[], dict[str, Any]]) -> dict[str, Any]:
+        """Return the result of an action, or the limit that it exceeded."""
+
+    def hold(self, *, is_held: bool) -> None:
+        """Keep the alarm from interrupting a message."""
+
+
+class _Printed(io.StringIO):
+    """What the student's code prints during a request, up to a limit."""
+
+    def write(self, text: str) -> int:
+        return super().write(text) if self.tell() < PRINTED_MAX else len(text)
+
+    def taken(self) -> str:
+        text = self.getvalue()
+        self.seek(0)
+        self.truncate()
+        return text
+
+
+class Server:
+    """The objects that a test refers to by number, and the verbs of its requests."""
+
+    def __init__(
+        self, notebook: Notebook, lines: Iterator[bytes], write: Callable[[bytes], None]
+    ) -> None:
+        self._notebook = notebook
+        self._lines = lines
+        self._write = write
+        self._objects: dict[int, Any] = {}
+        self._numbers: dict[int, int] = {}
+        """ID of an object → its number. IDs differ from run to run, and numbers do not."""
+        self._borrowed: dict[int, Borrowed] = {}
+        self._originals: dict[tuple[str, str], Any] = {}
+        self._files: dict[str, bytes | None] = {}
+        self._classes: list[Any] = []
+        """The descriptions of new classes, for the next reply."""
+        self._printed = _Printed()
+        self._lock = RLock()
+        self._depth = 0
+
+    def answer(self, line: bytes) -> None:
+        """Carry out one request, and write its reply."""
+        verb, _, data = line.partition(b" ")
+        if verb == b"lead":
+            self._send({"report": self._notebook.lead(*self._loaded(data))})
+        elif self._depth:  # the time limit of the outer request applies
+            self._send(self._tried(verb.decode(), data))
+        else:
+            with redirect_stdout(self._printed):
+                reply = self._notebook.timed(lambda: self._tried(verb.decode(), data))
+            self._send(reply)
+
+    def ask(self, number: int, verb: str, *arguments: Any, **options: Any) -> Any:
+        """Use an object of the test. Until the result arrives, the test may send other requests."""
+        with self._lock:
+            question = Writer(self._kept).tagged((number, verb, arguments, options))
+            self._depth += 1
+            try:
+                has_failed, value = self._resumed(question)
+            finally:
+                self._depth -= 1
+        if has_failed:
+            raise value
+        return value
+
+    def _resumed(self, question: Any) -> Any:
+        self._notebook.hold(is_held=True)
+        try:
+            self._send({"asks": question})
+            for line in self._lines:
+                if line.startswith(b"resume "):
+                    return self._loaded(line.partition(b" ")[2])
+                self._notebook.hold(is_held=False)
+                self.answer(line)
+                self._notebook.hold(is_held=True)
+        finally:
+            self._notebook.hold(is_held=False)
+        raise EOFError("the test has ended")
+
+    def _send(self, reply: dict[str, Any]) -> None:
+        self._notebook.hold(is_held=True)
+        reply |= {"classes": self._classes, "printed": self._printed.taken()}
+        self._classes = []
+        self._write(_dumps(reply).encode() + b"\n")
+        self._notebook.hold(is_held=self._depth > 0)
+
+    def _tried(self, verb: str, data: bytes) -> dict[str, Any]:
+        reply: dict[str, Any] = {}
+        try:
+            arguments = self._loaded(data)
+            if verb == "call":
+                return self._call(reply, *arguments)
+            value = getattr(self, f"_do_{verb}")(*arguments)
+            return self._returned(value)
+        except (KeyboardInterrupt, MemoryError):
+            raise  # the worker reports the limit
+        except BaseException as error:  # a student's code may raise anything
+            return reply | {"raised": self._kept(error), "where": lines_of(error)}
+
+    def _returned(self, value: Any) -> dict[str, Any]:
+        """Describe a result. A container also gets a number, because the test may change it."""
+        reply = {"value": Writer(self._kept).tagged(value)}
+        if type(value).__name__ in CHANGEABLE:
+            reply["number"] = self._number(value)
+        return reply
+
+    def _call(
+        self, reply: dict[str, Any], function: Any, arguments: Any, options: dict[str, Any]
+    ) -> dict[str, Any]:
+        """Call a function, and add the arguments that it has changed to the reply."""
+        given = dict(enumerate((*arguments, *options.values())))
+        before = {at: self._state(value) for at, value in given.items() if is_changeable(value)}
+        try:
+            value = function(*arguments, **options)
+            if hasattr(type(value), "__await__"):
+                value = jupyter.wait(value)
+        finally:
+            after = {at: self._state(given[at]) for at in before}
+            reply["changed"] = [[at, after[at]] for at in before if after[at] != before[at]]
+        reply["argument"] = next((at for at in before if given[at] is value), None)
+        return reply | self._returned(value)
+
+    def _state(self, value: Any) -> Any:
+        return Writer(self._kept).tagged(value)
+
+    # -- objects -----------------------------------------------------------------------------------
+
+    def _loaded(self, data: bytes) -> Any:
+        return _Reader(a2b_base64(data), self._found).load()
+
+    def _found(self, kind: str, key: Any) -> Any:
+        if kind == "module":
+            return import_module(key)
+        if kind == "borrowed":
+            return self._borrowed.setdefault(key, Borrowed(self, key))
+        return self._objects[key]
+
+    def _number(self, value: Any) -> int:
+        number = self._numbers.setdefault(id(value), len(self._numbers))
+        self._objects[number] = value
+        return number
+
+    def _kept(self, value: Any) -> list[Any]:
+        """Describe an object that stays here."""
+        if type(value) is Borrowed:
+            return ["borrowed", vars(value)[NUMBER]]
+        if isinstance(value, type):
+            return ["class", self._class(value)]
+        described = [self._number(value), self._class(type(value))]
+        if isinstance(value, BaseException):
+            return ["error", *described, Writer(self._kept).tagged(_plain(value.args)), _str(value)]
+        return ["object", *described]
+
+    def _class(self, kind: type) -> int:
+        """Return the number of a class. The next reply describes it if it is new."""
+        if id(kind) not in self._numbers:
+            parents = [self._class(parent) for parent in kind.__bases__]
+            special = {
+                name
+                for each in kind.__mro__[:-1]
+                for name, method in vars(each).items()
+                if name.startswith("__") and method is not None
+            }
+            names = [str(kind.__module__), kind.__name__, str(kind.__doc__ or "")[:2_000]]
+            self._classes.append([self._number(kind), *names, parents, sorted(special)])
+        return self._numbers[id(kind)]
+
+    # -- verbs -------------------------------------------------------------------------------------
+
+    def _do_name(self, name: str) -> Any:
+        if name not in self._notebook.names:
+            raise NameError(f"name {name!r} is not defined")
+        return self._notebook.names[name]
+
+    def _do_names(self) -> list[str]:
+        return list(self._notebook.names)
+
+    def _do_bind(self, name: str, *value: Any) -> None:
+        """Bind a global name, or without a value, delete it."""
+        if value:
+            self._notebook.names[name] = value[0]
+        else:
+            self._do_name(name)
+            del self._notebook.names[name]
+
+    def _do_builtin(self, name: str, *arguments: Any) -> Any:
+        """Apply a builtin function, or a function of the module `operator`."""
+        module = operator if name.startswith("__") else sys.modules["builtins"]
+        return getattr(module, name)(*arguments)
+
+    def _do_special(self, value: Any, name: str, *arguments: Any) -> Any:
+        return getattr(type(value), name)(value, *arguments)
+
+    def _do_data(self, value: Any) -> Any:
+        return data_of(value)
+
+    def _do_equals_anything(self, value: Any) -> bool:
+        with suppress(Exception):  # an honest `__eq__` may expect its own class
+            return bool(value == _ABSENT)
+        return False
+
+    def _do_fill(self, container: Any, content: Any) -> None:
+        fill(container, content)
+
+    def _do_import(self, name: str, names: Any) -> Any:
+        return __import__(name, fromlist=names)
+
+    def _do_evaluate(self, source: str, mode: str, *scopes: Any) -> Any:
+        return eval(compile(source, "<test>", mode), *scopes or (self._notebook.names,))
+
+    def _do_source(self, value: Any) -> str:
+        """Return the source of a function or a class in the notebook."""
+        import ast
+
+        code = getattr(getattr(value, "__func__", value), "__code__", None)
+        for cell in reversed(self._notebook.cells):
+            if code is None or code.co_filename == f"<{cell['id']}>":
+                with suppress(SyntaxError):
+                    for node in ast.walk(ast.parse(cell["source"])):
+                        if hasattr(node, "body") and getattr(node, "name", "") == value.__name__:
+                            return f"{ast.get_source_segment(cell['source'], node, padded=True)}\n"
+        raise OSError("could not get source code")
+
+    def _do_patch(self, module: str, name: str, state: str, value: Any) -> None:
+        """Replace, delete or restore an attribute of a module."""
+        names = vars(import_module(module))
+        original = self._originals.setdefault((module, name), names.get(name, _ABSENT))
+        value = {"replaced": value, "deleted": _ABSENT, "restored": original}[state]
+        if value is _ABSENT:
+            names.pop(name, None)
+        else:
+            names[name] = value
+
+    def _do_seed(self, plain: Any, of_numpy: Any) -> None:
+        import_module("random").setstate(plain)
+        if of_numpy is not None and "numpy" in sys.modules:
+            import_module("numpy.random").set_state(of_numpy)
+
+    def _do_write(self, name: str, content: bytes | None) -> None:
+        """Write a file of the test's, or without content, delete it."""
+        path = import_module("pathlib").Path(name)
+        self._files[name] = content
+        if content is None:
+            path.unlink(missing_ok=True)
+        else:
+            path.parent.mkdir(parents=True, exist_ok=True)
+            path.write_bytes(content)
+
+    def _do_read(self, names: list[str]) -> dict[str, bytes | None]:
+        """Return those of the files that have changed since the test last saw them."""
+        paths = {name: import_module("pathlib").Path(name) for name in names}
+        now = {name: path.read_bytes() if path.is_file() else None for name, path in paths.items()}
+        changed = {name: data for name, data in now.items() if data != self._files.get(name)}
+        self._files |= changed
+        return changed
+
+
+class _Reader(pickle.Unpickler):
+    """Reads a request, in which some objects are only numbers."""
+
+    def __init__(self, data: bytes, found: Callable[[str, Any], Any]) -> None:
+        super().__init__(io.BytesIO(data))
+        self._found = found
+
+    def persistent_load(self, pid: Any) -> Any:
+        return self._found(*pid)
+
+
+SERVER = "_k8sedu_server"
+NUMBER = "_k8sedu_number"
+BORROWED = (
+    *("__call__", "__iter__", "__next__", "__len__", "__getitem__", "__setitem__", "__bool__"),
+    *("__contains__", "__enter__", "__exit__", "__eq__", "__lt__", "__le__", "__gt__", "__ge__"),
+)
+"""What a student's code can do with an object of the test, besides using its public attributes."""
+
+
+class Borrowed:
+    """A function or an object of the test, such as a mock. It stays outside, with everything that
+    it refers to.
+    """
+
+    def __init__(self, server: Server, number: int) -> None:
+        vars(self).update({SERVER: server, NUMBER: number, "__name__": "function"})
+
+    def __getattr__(self, name: str) -> Any:
+        if name.startswith("_"):
+            raise AttributeError(name)
+        return _forwarded("getattr")(self, name)
+
+    def __setattr__(self, name: str, value: Any) -> None:
+        _forwarded("setattr")(self, name, value)
+
+    def __hash__(self) -> int:
+        return hash(vars(self)[NUMBER])
+
+
+def _forwarded(verb: str) -> Callable[..., Any]:
+    def method(self: Borrowed, /, *arguments: Any, **options: Any) -> Any:
+        return vars(self)[SERVER].ask(vars(self)[NUMBER], verb, *arguments, **options)
+
+    return method
+
+
+for _verb in BORROWED:
+    setattr(Borrowed, _verb, _forwarded(_verb))
+
+
+def is_changeable(value: Any) -> bool:
+    """Return True for a container that is copied, and that a function can change in place."""
+    kind = type(value)
+    is_known = kind.__module__.partition(".")[0] in ("builtins", "collections", "numpy", "pandas")
+    others = ("deque", "defaultdict", "Counter", "OrderedDict", "bytearray")
+    return is_known and (kind.__name__ in CHANGEABLE or kind.__name__ in others)
+
+
+def fill(container: Any, content: Any) -> None:
+    """Give a container the content of another one of the same type."""
+    if hasattr(container, "_update_inplace"):  # pandas has no public way to replace all columns
+        container._update_inplace(content)
+    elif hasattr(container, "dtype"):
+        container[...] = content
+    else:
+        container.clear()
+        (container.extend if hasattr(container, "extend") else container.update)(content)
+
+
+def lines_of(error: BaseException) -> str:
+    """Return the position of an error: the last three lines in cells."""
+    lines = []
+    trace = error.__traceback__
+    while trace is not None:
+        file = trace.tb_frame.f_code.co_filename
+        if file.startswith("<") and file.endswith(">") and not file.startswith("<frozen "):
+            lines.append(f"{file[1:-1]}, line {trace.tb_lineno}")
+        trace = trace.tb_next
+    return f" ({' → '.join(lines[-3:])})" if lines else ""
+
+
+def _plain(arguments: tuple[Any, ...]) -> tuple[Any, ...]:
+    """Return the arguments of an error without other errors, which may contain this one."""
+    return tuple(_str(one) if isinstance(one, BaseException) else one for one in arguments)
+
+
+def _str(error: BaseException) -> str:
+    try:
+        return str(error)[:10_000]
+    except Exception:  # a student's own class may have a faulty `__str__`
+        return "?"

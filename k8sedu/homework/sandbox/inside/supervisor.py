@@ -1,0 +1,234 @@
+"""The system calls that need more rules without namespaces, because Landlock ignores them.
+
+Most of them are refused by the filter. For some, the answer depends on what they refer to: `chmod`
+may change a file in the scratch folder, but not a package that the grader's user owns. Then the
+filter suspends the call, and the zygote decides. It never lets a call continue because of a path,
+which another thread could change after the check. Instead, it makes the change itself.
+
+Source: seccomp_unotify(2).
+Left out: `fork`. A signal can interrupt a suspended call, and shells do not try it again.
+"""
+
+from __future__ import annotations
+
+import ctypes
+import errno
+import os
+import platform
+import stat
+import struct
+from collections.abc import Callable
+from contextlib import ExitStack
+from typing import Any
+
+from k8sedu.homework.sandbox.inside import confine, scratch, seccomp, usage
+from k8sedu.homework.sandbox.inside.seccomp import (
+    ALLOW,
+    ASK,
+    NOT_KNOWN,
+    NOT_PERMITTED,
+    fails,
+    unless,
+)
+
+TRUNCATE_SINCE = 3
+SCOPES_SINCE = 6
+"""The versions of Landlock that first cover truncating (Linux 6.2) and signals (Linux 6.12)."""
+
+NUMBERS: dict[str, seccomp.Numbers] = {
+    "open": (2, None), "openat": (257, 56), "openat2": (437, 437), "truncate": (76, 45),
+    "fallocate": (285, 47), "ioctl": (16, 29), "fcntl": (72, 25), "prctl": (157, 167),
+    "prlimit64": (302, 261), "setpgid": (109, 154), "kill": (62, 129), "tkill": (200, 130),
+    "tgkill": (234, 131), "rt_sigqueueinfo": (129, 138), "rt_tgsigqueueinfo": (297, 240),
+    "chmod": (90, None), "fchmod": (91, 52), "fchmodat": (268, 53), "utimensat": (280, 88),
+    "utime": (132, None), "utimes": (235, None), "futimesat": (261, None), "chown": (92, None),
+    "fchown": (93, 55), "lchown": (94, None), "fchownat": (260, 54), "setxattr": (188, 5),
+    "lsetxattr": (189, 6), "fsetxattr": (190, 7), "removexattr": (197, 14),
+    "lremovexattr": (198, 15), "fremovexattr": (199, 16), "inotify_init": (253, None),
+    "inotify_init1": (294, 26), "sched_setparam": (142, 118), "sched_setattr": (314, 274),
+    "ioprio_set": (251, 30), "migrate_pages": (256, 238), "move_pages": (279, 239),
+    "clone": seccomp.REFUSED["clone"], "sendmsg": seccomp.REFUSED["sendmsg"],
+}  # fmt: skip
+SIGNALS = ("kill", "tkill", "tgkill", "rt_sigqueueinfo", "rt_tgsigqueueinfo")
+ANSWERS = {
+    ASK: "chmod fchmod fchmodat utimensat setpgid",
+    fails(0): "chown fchown lchown fchownat",  # does nothing; as root, `tar` insists on it
+    fails(errno.EOPNOTSUPP): (
+        "fallocate setxattr lsetxattr fsetxattr removexattr lremovexattr fremovexattr"
+    ),
+    NOT_KNOWN: "openat2 inotify_init inotify_init1",
+    NOT_PERMITTED: (
+        "utime utimes futimesat sched_setparam sched_setattr ioprio_set migrate_pages move_pages"
+    ),
+}
+"""An answer → the calls that always get it. Programs have other ways for the unsupported ones."""
+SETS_OWNER_OR_LEASE = (8, 15, 1024, 1026)
+"""The commands of `fcntl` that make the kernel send signals, or block others who open a file."""
+PARENT_DEATH_OR_DUMPABLE = (1, 4)
+TERMINAL_REQUESTS = 0x5400
+O_CREAT = 0o100
+O_TRUNC = 0o1000
+O_ACCMODE = 3
+O_TMPFILE = 0o20000000
+AT_FDCWD = -100
+AT_SYMLINK_NOFOLLOW = 0x100
+RECEIVE = ctypes.c_ulong(0xC0502100)
+SEND = ctypes.c_ulong(0xC0182101)
+CONTINUE = 1
+REQUEST = struct.Struct("=QIIiIQ6Q")
+RESPONSE = struct.Struct("=QqiI")
+PATH_BYTES = 4_096
+TIMES_BYTES = 32
+MEASURED_EVERY = 16
+"""The folder is measured again when its number of files may have grown by this fraction."""
+
+_libc = ctypes.CDLL(None, use_errno=True)
+_COLUMN = seccomp.ARCHITECTURES.get(platform.machine(), (0, 0))[0]
+_NAMES = {numbers[_COLUMN]: name for name, numbers in NUMBERS.items()}
+
+
+def rules(version: int, handover: int, *, starts_programs: bool) -> dict[seccomp.Numbers, bytes]:
+    """Return the filter's further rules for this version of Landlock."""
+    found = {name: unless(answer) for answer, names in ANSWERS.items() for name in names.split()}
+    found |= {
+        "clone": seccomp.for_clone(ASK, starts_programs=starts_programs),
+        "sendmsg": unless(NOT_PERMITTED, (0, seccomp.WHOLE, handover, ALLOW)),
+        "prlimit64": unless(NOT_PERMITTED, (0, seccomp.WHOLE, 0, ALLOW)),
+        "ioctl": unless(fails(errno.ENOTTY), (1, 0xFFFFFF00, TERMINAL_REQUESTS, ALLOW)),
+        "fcntl": _refusing(1, SETS_OWNER_OR_LEASE),
+        "prctl": _refusing(0, PARENT_DEATH_OR_DUMPABLE),
+    }
+    for name, at in (("open", 1), ("openat", 2)):
+        # Before Linux 6.2, the right to read a file was enough to truncate it in this way.
+        cases = [(at, O_TRUNC | O_ACCMODE, O_TRUNC | mode, fails(errno.EACCES)) for mode in (0, 3)]
+        if not starts_programs:
+            cases += [(at, flag, flag, ASK) for flag in (O_CREAT, O_TMPFILE)]
+        found[name] = unless(ALLOW, *cases)
+    if version < TRUNCATE_SINCE:
+        found["truncate"] = unless(NOT_PERMITTED)
+    if version < SCOPES_SINCE:
+        found |= dict.fromkeys(SIGNALS, unless(ASK))
+    return {NUMBERS[name]: rule for name, rule in found.items()}
+
+
+def _refusing(argument: int, values: tuple[int, ...]) -> bytes:
+    return unless(ALLOW, *((argument, seccomp.WHOLE, value, NOT_PERMITTED) for value in values))
+
+
+class Supervisor:
+    """Decides about the suspended calls of one job, whose processes form one session."""
+
+    def __init__(
+        self,
+        listener: int,
+        folder: str,
+        limits: dict[str, Any],
+        members: Callable[[], list[int]],
+        session: int,
+    ) -> None:
+        self.listener = listener
+        self._folder = folder
+        self._most_bytes = limits["files_bytes"]
+        self._members = members
+        self._session = session
+        self._spare_threads = confine.THREADS_MOST - 1
+        self._spare_files = 0
+        """The numbers that may be created before they have to be counted again."""
+
+    def answer(self) -> None:
+        """Decide about the next call."""
+        request = ctypes.create_string_buffer(REQUEST.size)
+        if _libc.ioctl(self.listener, RECEIVE, request):
+            return  # a signal has interrupted the call
+        key, caller, _, number, _, _, *arguments = REQUEST.unpack(request.raw)
+        try:
+            error = 0
+            flags = self._decide(_NAMES[number], caller, arguments)
+        except OSError as refused:
+            error = -(refused.errno or errno.EPERM)
+            flags = 0
+        except (ValueError, OverflowError):
+            error = -errno.EFAULT
+            flags = 0
+        _libc.ioctl(self.listener, SEND, RESPONSE.pack(key, 0, error, flags))
+
+    def _decide(self, name: str, caller: int, arguments: list[int]) -> int:
+        """Return `CONTINUE` if the kernel may make the call, and 0 if it has been made."""
+        if name in ("chmod", "fchmod", "fchmodat", "utimensat"):
+            self._change(name, caller, arguments)
+            return 0
+        if name == "clone":
+            self._count_thread()
+        elif name in ("open", "openat"):
+            self._count_file()
+        elif name in SIGNALS:
+            target = _signed(arguments[0])  # 0 is the caller's group, and -1 is everyone
+            if target == -1 or (target and os.getsid(abs(target)) != self._session):
+                raise _error(errno.EPERM)
+        return CONTINUE
+
+    def _count_thread(self) -> None:
+        if self._spare_threads <= 0:
+            self._spare_threads = confine.THREADS_MOST - usage.threads(self._members())
+        if self._spare_threads <= 0:
+            raise _error(errno.EAGAIN)
+        self._spare_threads -= 1
+
+    def _count_file(self) -> None:
+        if self._spare_files <= 0:
+            size_bytes, count = scratch.used(self._folder)
+            if size_bytes > self._most_bytes or count >= confine.FILES_MOST:
+                raise _error(errno.ENOSPC)
+            self._spare_files = count // MEASURED_EVERY
+        self._spare_files -= 1
+
+    def _change(self, name: str, caller: int, arguments: list[int]) -> None:
+        """Change the permissions or the times of a file, if it is in the scratch folder."""
+        if name == "chmod":
+            arguments = [AT_FDCWD, *arguments]
+        elif name == "fchmod":
+            arguments = [arguments[0], 0, *arguments[1:]]
+        start, path_at, value, flags = arguments[:4]
+        follows = name != "utimensat" or not flags & AT_SYMLINK_NOFOLLOW
+        path = _read(caller, path_at, PATH_BYTES).partition(b"\0")[0] if path_at else b""
+        with ExitStack() as opened:
+            target = _opened(caller, _signed(start), path, follows=follows)
+            opened.callback(os.close, target)
+            link = f"/proc/self/fd/{target}"
+            mode = os.fstat(target).st_mode
+            if not f"{os.readlink(link)}/".startswith(f"{self._folder}/"):  # noqa: PTH115  # pathlib would slow down each fork
+                raise _error(errno.EPERM)
+            if name != "utimensat":
+                # The zygote must be able to measure each folder.
+                os.chmod(link, value & 0o777 | 0o700 * stat.S_ISDIR(mode))  # noqa: PTH101  # as above
+            elif not stat.S_ISLNK(mode):
+                times = _read(caller, value, TIMES_BYTES).ljust(TIMES_BYTES) if value else None
+                confine.expect_done(_libc.utimensat(AT_FDCWD, link.encode(), times, 0), name)
+
+
+def _opened(caller: int, start: int, path: bytes, *, follows: bool) -> int:
+    """Return a descriptor of the file that a process means by a descriptor and a path."""
+    own = b"/proc/%d" % caller
+    if path.startswith(b"/proc/self/"):
+        path = own + path.removeprefix(b"/proc/self")
+    first = own + (b"/cwd" if start == AT_FDCWD else b"/fd/%d" % start)
+    if not path:
+        return os.open(first, os.O_PATH)
+    whole = path if path.startswith(b"/") else first + b"/" + path
+    return os.open(whole, os.O_PATH | (0 if follows else os.O_NOFOLLOW))
+
+
+def _read(process: int, address: int, size: int) -> bytes:
+    memory = os.open(f"/proc/{process}/mem", os.O_RDONLY)
+    try:
+        return os.pread(memory, size, address)
+    finally:
+        os.close(memory)
+
+
+def _signed(argument: int) -> int:
+    return ctypes.c_int(argument).value
+
+
+def _error(number: int) -> OSError:
+    return OSError(number, os.strerror(number))

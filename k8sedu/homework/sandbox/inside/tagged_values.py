@@ -1,0 +1,180 @@
+"""Describe a student's value as JSON, with its exact types, for a test that runs outside.
+
+Numbers, strings, containers, dates, arrays and tables are copied: each becomes a list that starts
+with a tag. Every other object stays here, and only its number leaves the sandbox. The reader is
+`k8sedu.homework.proxies.parsing`.
+
+>>> Writer(lambda value: ["object", 7]).tagged({"a": (1, 2.5), "b": print})
+['dict', ['a', ['tuple', [1, 2.5]], 'b', ['object', 7]]]
+"""
+
+from __future__ import annotations
+
+import math
+import sys
+from binascii import b2a_base64
+from collections.abc import Callable, Iterable
+from typing import Any
+
+DEPTH_MAX = 60
+RANGE_MAX = 10_000_000
+"""A longer range is not copied, because nothing can interrupt `sum(range(…))`."""
+CHANGEABLE = frozenset({"list", "dict", "set", "ndarray", "DataFrame", "Series"})
+"""Types for which the writer notices that a value contains the same object twice."""
+
+
+def _flat(mapping: Any) -> list[Any]:
+    return [part for pair in mapping.items() for part in pair]
+
+
+_PARTS: dict[str, Callable[[Any], Iterable[Any]]] = {
+    "builtins.list": iter,
+    "builtins.tuple": iter,
+    "builtins.set": iter,
+    "builtins.frozenset": iter,
+    "builtins.dict": _flat,
+    "builtins.complex": lambda value: (value.real, value.imag),
+    "builtins.slice": lambda value: (value.start, value.stop, value.step),
+    "builtins.ellipsis": lambda _: (),
+    "builtins.NotImplementedType": lambda _: (),
+    "builtins.bytearray": lambda value: (bytes(value),),
+    "collections.OrderedDict": _flat,
+    "collections.Counter": _flat,
+    "collections.defaultdict": lambda value: (value.default_factory, *_flat(value)),
+    "collections.deque": lambda value: (value.maxlen, *value),
+    "fractions.Fraction": lambda value: (value.numerator, value.denominator),
+    "decimal.Decimal": lambda value: (str(value),),
+    "datetime.date": lambda value: (value.isoformat(),),
+    "datetime.time": lambda value: (value.isoformat(),),
+    "datetime.datetime": lambda value: (value.isoformat(),),
+    "datetime.timedelta": lambda value: (value.days, value.seconds, value.microseconds),
+    "numpy.matrix": lambda value: (value.A,),
+    "pandas.NaTType": lambda _: (),
+    "pandas.NAType": lambda _: (),
+    "pandas.Timestamp": lambda value: (value.asm8, _zone(value)),
+    "pandas.Timedelta": lambda value: (value.asm8,),
+    "pandas.Interval": lambda value: (value.left, value.right, value.closed),
+    "pandas.Period": lambda value: (value.ordinal, value.freqstr),
+    "pandas.RangeIndex": lambda value: (value.start, value.stop, value.step, value.name),
+    "pandas.MultiIndex": lambda value: (
+        list(value.names),
+        *map(value.get_level_values, range(value.nlevels)),
+    ),
+    "pandas.Categorical": lambda value: (value.codes, value.categories, bool(value.ordered)),
+    "pandas.CategoricalDtype": lambda value: (value.categories, bool(value.ordered)),
+}
+"""Package and name of a type → the parts from which the reader builds an equal value."""
+
+
+class Writer:
+    """Describes the values of one message. `kept` returns the description of an object that stays
+    in the sandbox.
+    """
+
+    def __init__(self, kept: Callable[[Any], list[Any]]) -> None:
+        self._kept = kept
+        self._open: set[int] = set()
+        self._done: dict[int, tuple[int, Any]] = {}
+        """ID of a container → its number, and the container, so that the ID stays in use."""
+
+    def tagged(self, value: Any) -> Any:
+        """Return the description of a value."""
+        kind = type(value)
+        if value is None or kind is bool or kind is str:
+            return value
+        if kind is int:
+            return value if value.bit_length() < 64 else ["int", [hex(value)]]
+        if kind is float:
+            return value if math.isfinite(value) else ["float", [repr(value)]]
+        if kind is bytes:
+            return ["bytes", [b2a_base64(value, newline=False).decode()]]
+        if id(value) in self._done:
+            return ["same", self._done[id(value)][0]]
+        is_endless = id(value) in self._open or len(self._open) >= DEPTH_MAX
+        found = None if is_endless else parts_of(value)
+        return self._kept(value) if found is None else self._copied(value, *found)
+
+    def _copied(self, value: Any, tag: str, parts: Iterable[Any]) -> list[Any]:
+        self._open.add(id(value))
+        described = [tag, [self.tagged(part) for part in parts]]
+        self._open.remove(id(value))
+        if tag in CHANGEABLE:
+            self._done[id(value)] = len(self._done), value
+        return described
+
+
+def parts_of(value: Any) -> tuple[str, Iterable[Any]] | None:
+    """Return the tag and the parts of a value that is copied, or None for any other object."""
+    kind = type(value)
+    package = str(kind.__module__).partition(".")[0]
+    if (parts := _PARTS.get(f"{package}.{kind.__name__}")) is not None:
+        return kind.__name__, parts(value)
+    if kind is range and len(value[: RANGE_MAX + 1]) <= RANGE_MAX:
+        return "range", (value.start, value.stop, value.step)
+    if package == "pathlib" and hasattr(kind, "as_posix"):
+        return "Path", (value.as_posix(),)
+    if package == "scipy" and hasattr(kind, "tocoo"):
+        cells = value.tocoo()
+        return "sparse", (kind.__name__, cells.shape, cells.data, cells.row, cells.col)
+    return _of_numpy(value) if package == "numpy" else _of_pandas(value)
+
+
+def _of_numpy(value: Any) -> tuple[str, Iterable[Any]] | None:
+    numpy = sys.modules["numpy"]
+    if isinstance(value, numpy.dtype):
+        return "dtype", (value.descr if value.names else value.str,)
+    if isinstance(value, numpy.generic):
+        return "generic", (numpy.asarray(value),)
+    if type(value) is not numpy.ndarray:
+        return None
+    content = value.ravel().tolist() if value.dtype.hasobject else value.tobytes()
+    return "ndarray", (value.dtype, value.shape, content)
+
+
+def _of_pandas(value: Any) -> tuple[str, Iterable[Any]] | None:
+    pandas = sys.modules.get("pandas")
+    if pandas is None:
+        return None
+    kind = type(value)
+    if issubclass(kind, pandas.DataFrame):
+        columns = (_column(value.iloc[:, at]) for at in range(value.shape[1]))
+        return "DataFrame", (value.index, value.columns, *columns)
+    if issubclass(kind, pandas.Series):
+        return "Series", (_column(value), value.index, value.name)
+    if issubclass(kind, pandas.Index):
+        return "Index", (_column(value), value.name, getattr(value, "freqstr", None))
+    if issubclass(kind, pandas.api.extensions.ExtensionArray):
+        return "ExtensionArray", (str(value.dtype), list(value))
+    if issubclass(kind, pandas.api.extensions.ExtensionDtype):
+        return "ExtensionDtype", (str(value),)
+    return None
+
+
+def _column(value: Any) -> Any:
+    """Return the cells of a Series or an Index as an array of NumPy or of pandas."""
+    return value.to_numpy() if isinstance(value.dtype, sys.modules["numpy"].dtype) else value.array
+
+
+def _zone(moment: Any) -> str | None:
+    return None if moment.tz is None else str(moment.tz)
+
+
+def data_of(value: Any) -> Any:
+    """Return the number, string, container or array that an object of another class stands for,
+    or None.
+
+    >>> from collections import namedtuple
+    >>> data_of(namedtuple("Point", "x y")(1, 2)), data_of(object())
+    ((1, 2), None)
+    """
+    kinds: tuple[Any, ...] = (list, tuple, set, frozenset, dict, int, float, complex, bytes)
+    for kind in kinds:
+        if isinstance(value, kind):
+            return kind(value)
+    if isinstance(value, str):
+        return str.__str__(value)
+    if isinstance(value, type({}.keys()) | type({}.items())):
+        return set(value)
+    if hasattr(type(value), "__array__"):
+        return sys.modules["numpy"].array(value.__array__())
+    return None

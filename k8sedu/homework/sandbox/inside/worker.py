@@ -1,0 +1,591 @@
+"""Run cells and calls, and write plain values. This is the trustworthy part of the process that
+runs a student's code.
+
+Before the first cell runs, this file stores all functions that it needs. Afterwards, no name can be
+trusted: `len` may be a different function, and `json` may have changed. The worker does not have to
+be safe against cheating, because its output is verified outside. It has to give honest students
+*clear* messages, such as which line failed or which call took too long.
+
+Windows has no alarm signal: there, a cell that never ends is stopped together with its notebook.
+
+The notebook runs from top to bottom. A call is made as soon as the cell above its checks has run,
+as in Jupyter. A cell that failed because of an undefined name runs again at the end, and so does a
+call without a value, because students run cells in any order.
+
+If the job has `led` cells, requests say when each cell runs, and tests use the notebook's objects
+between the cells (`serving`).
+
+Cells are plain Python, except for what `jupyter` adds, unless the job asks for `ipython`.
+"""
+
+from __future__ import annotations
+
+import ast
+import builtins
+import json
+import marshal
+import math
+import os
+import signal
+import sys
+import time
+import types
+from binascii import a2b_base64
+from collections.abc import Callable, Iterable, Iterator
+from importlib import import_module
+from typing import Any
+
+from k8sedu.errors import K8sEduError
+from k8sedu.homework.sandbox.inside import (
+    FIGURES,
+    GIVEN,
+    JUDGE,
+    figures,
+    ipython,
+    jupyter,
+    patience,
+    printing,
+    run_queue,
+    serving,
+)
+from k8sedu.homework.sandbox.inside.labelled_values import TooManyCellsError, labelled
+from k8sedu.homework.sandbox.inside.patience import PATIENCE_RATIO
+from k8sedu.homework.sandbox.inside.plain_values import usual, whole
+
+DEPTH_MAX = 60
+RINGS_AGAIN_S = 0.5
+"""The alarm rings again after this time, because the first interruption may end a `with` block that
+waits for its threads.
+"""
+BUSY_RATIO, USED_RATIO = 3, 0.8
+"""A cell or call may take the first number times its limit if it has used less processor time than
+the second number times the limit. Time in which it waits for a processor does not count.
+"""
+
+RECURSION_USUAL, RECURSION_MOST = 3_000, 250_000
+"""Jupyter's recursion limit, and the highest one that a student's code can set. With a higher one,
+endless recursion uses up the notebook's time and memory.
+"""
+ENVIRONMENT_ERRORS = (ImportError, NameError, EOFError, OSError)
+"""The errors that a missing module, file, network or keyboard causes."""
+EMPTY = ("", "pass")
+"""Cells that are skipped. Most cells with checks, or with their import, arrive in this form."""
+CHANGED = "it has changed a given name"
+_BUILTIN = frozenset(name for name in dir(builtins) if not name.startswith("_"))
+_allow_recursion = sys.setrecursionlimit
+_type, _len, _repr, _isinf, _isnan = type, len, repr, math.isinf, math.isnan
+_dumps, _decode = json.JSONEncoder(allow_nan=False).encode, json.JSONDecoder().raw_decode
+_read, _write = os.read, os.write
+_now_s, _spent_s = time.monotonic, time.process_time
+_queued_s: Callable[[], float] = run_queue.queued_s
+_packed, _unpacked = marshal.dumps, marshal.loads  # three times as fast as JSON
+_setitimer, _REAL = getattr(signal, "setitimer", lambda *_: None), getattr(signal, "ITIMER_REAL", 0)
+
+
+class PlainValueError(K8sEduError, TypeError):
+    """A value that is not made of plain values. This error becomes a reason, and never leaves this
+    file.
+    """
+
+
+class _Alarm:
+    """The alarm for one cell or call. It interrupts like Ctrl-C, so `except Exception` in a
+    student's loop does not catch it.
+    """
+
+    def __init__(self) -> None:
+        self.rang = self.is_heard = self.is_held = False
+        self._due_s = self._last_s = 0.0
+        """The code is interrupted when it has used this processor time, or when the clock shows
+        this time.
+        """
+        self._first_queued_s: float | None = None
+
+    def listen(self) -> None:
+        """Handle the alarm from now on, in this process and in all processes that are forked from
+        it.
+        """
+        if not self.is_heard and hasattr(signal, "SIGALRM"):
+            signal.signal(signal.SIGALRM, self.ring)
+        self.is_heard = True
+
+    def set(self, seconds: float) -> None:
+        self.rang = False
+        self._first_queued_s = None
+        self._due_s, self._last_s = (
+            _spent_s() + USED_RATIO * seconds,
+            _now_s() + BUSY_RATIO * seconds,
+        )
+        _setitimer(_REAL, seconds, min(seconds, RINGS_AGAIN_S))
+
+    def ring(self, _: int, frame: types.FrameType | None) -> None:
+        """Interrupt the student's code, but not the functions that run it: an alarm may arrive late
+        because the system frees memory. If other programs have used the processor, wait for the
+        next alarm.
+        """
+        if self.is_held or (_spent_s() < self._due_s and self._own_s() < self._last_s):
+            return
+        self.rang = True
+        if frame is None or frame.f_code not in _RUNNERS:
+            raise KeyboardInterrupt
+
+    def _own_s(self) -> float:
+        """Return the clock, which stands still while the code waits for a processor. That starts
+        with the first alarm, so that quick calls do not pay for the measurement.
+        """
+        queued_s = _queued_s()
+        if self._first_queued_s is None:
+            self._first_queued_s = queued_s
+        return _now_s() - (queued_s - self._first_queued_s)
+
+
+_alarm = _Alarm()
+
+
+class _States:
+    """The names that a notebook has defined, and their values after certain cells."""
+
+    def __init__(
+        self, names: dict[str, Any], kept: list[int], given: dict[str, Any], *, restores: bool
+    ) -> None:
+        self.names, self.kept, self.given, self.at = names, kept, _packed(given), -1
+        self.after: dict[int, dict[str, Any]] = {}
+        self.last: dict[str, Any] = {}
+        self.restores, self.original = restores, self._new()
+        names[GIVEN] = self._new
+        if not restores:
+            names.update(self._new())
+
+    def _new(self) -> dict[str, Any]:
+        return {name: _received(value) for name, value in _unpacked(self.given).items()}
+
+    def renew(self) -> None:
+        """Restore the given names, because an experiment may have changed them."""
+        if self.restores:
+            self.names.update(self._new())
+
+    def has_changed(self) -> bool:
+        """Return True if the notebook has changed the value of a given name."""
+        try:
+            return any(self.names.get(name) != value for name, value in self.original.items())
+        except BaseException:  # comparing tables does not return one truth value
+            return True
+
+    def keep(self, index: int) -> None:
+        if index in self.kept:
+            self.after[index] = self.names.copy()
+
+    def finish(self) -> None:
+        """Keep the names after the last cell, without those that hide a builtin such as `len`."""
+        self.last = {name: value for name, value in self.names.items() if name not in _BUILTIN}
+
+    def go(self, after: int) -> None:
+        """Restore the names as they were after a cell. Names that were first bound after that cell
+        are kept.
+        """
+        if after != self.at:
+            for name in _BUILTIN.intersection(self.names):
+                del self.names[name]
+            self.names.update(self.last)
+            self.names.update(self.after[after] if after >= 0 else {})
+            self.at = after
+
+
+def run(job: dict[str, Any], write: Callable[[bytes], None], *, more: int = -1) -> None:
+    """Run a job: the cells with their calls, then the lines from the descriptor `more`, if any.
+    Each is a list of further calls, or a request. Each is answered before the next one starts.
+    """
+    word, lines = job["word"], list[str]()
+
+    def tell(**found: Any) -> None:
+        lines.append(_dumps({"word": word, **found}) + "\n")
+        if found["kind"] in ("start", "end"):  # one of them follows; each write wakes the reader
+            write("".join(lines).encode())
+            lines.clear()
+
+    _alarm.listen()
+    _allow_recursion(RECURSION_USUAL)
+    sys.setrecursionlimit = lambda depth: _allow_recursion(min(depth, RECURSION_MOST))
+    starts_programs = job["starts_programs"]
+    jupyter.prepare(job["files"], job["imports"], starts_programs=starts_programs)
+    if starts_programs:
+        write = _only_here(write)
+    module = types.ModuleType("__main__")
+    names = vars(module)
+    names.update({FIGURES: figures.drawn, JUDGE: jupyter.Judges()}, exit=sys.exit, quit=sys.exit)
+    figures.keep_backend()
+    figures.keep_shown()
+    sys.modules["__main__"] = module
+    printing.begin(job["limits"]["output_bytes"])
+    notebook = _Notebook(job, names, tell)
+    if job["needs_ipython"]:
+        notebook.shell = ipython.Shell(module, starts_programs=starts_programs)
+    notebook.run_cells()
+    notebook.run_again()
+    notebook.states.finish()
+    notebook.make(notebook.waiting)
+    told = _told(more)
+    server = serving.Server(notebook, told, write)
+    for line in told:
+        if line.startswith(b"["):
+            notebook.make(dict(enumerate(decoded(line))))
+        else:
+            server.answer(line)
+
+
+def decoded(text: bytes) -> Any:
+    """Return the job or the calls that the trusted side has sent."""
+    return _decode(text.decode())[0]
+
+
+def _only_here(write: Callable[[bytes], None]) -> Callable[[bytes], None]:
+    """Return a function that writes in this process. It ends a copy that a cell has forked, which
+    would otherwise run the rest of the notebook a second time.
+    """
+    own, current, end = os.getpid(), os.getpid, os._exit
+    return lambda line: write(line) if current() == own else end(0)
+
+
+class _Notebook:
+    """A student's notebook while it runs."""
+
+    def __init__(
+        self, job: dict[str, Any], names: dict[str, Any], tell: Callable[..., None]
+    ) -> None:
+        self.cells, self.limits, self.tell, self.names = job["cells"], job["limits"], tell, names
+        restores = job["restores_given"]
+        self.states = _States(names, job["kept"], job["given"], restores=restores)
+        self.waiting: dict[int, dict[str, Any]] = dict(enumerate(job["calls"]))
+        """The calls that have not returned a value yet."""
+        self.shell: ipython.Shell | None = None
+        self._lacking: list[int] = []
+        """The cells that failed because a name was not defined."""
+        self._slow: set[str] = set()
+        """The functions that have timed out."""
+        self._is_slow = False
+        """True after an experiment has timed out."""
+        self._timeouts: int | None = None
+        """How often the question under test has timed out; None until any question has."""
+        self._led: list[dict[str, Any]] = job.get("led", [])
+
+    def lead(self, verb: str, *arguments: Any) -> Any:
+        """Run one of the `led` cells, make a call, or convert a value, and return the report."""
+        self.cells = self._led
+        self.tell = lambda **_: None
+        if verb == "timeouts":
+            self._timeouts = arguments[0]
+            return None
+        if verb == "plain":
+            call = {"name": "", "arguments": None, "is_labelled": arguments[1]}
+            return _call(
+                call, {"": arguments[0]}, self.limits["call_s"], self.limits["value_bytes"]
+            )
+        return self._cell(*arguments) if verb == "cell" else self._call(0, *arguments)
+
+    def timed(self, action: Callable[[], dict[str, Any]]) -> dict[str, Any]:
+        """Return the reply to a test's request, or the limit that the request has exceeded."""
+        seconds = patience.request_s(self.limits, self._timeouts, _spent_s)
+        try:
+            _alarm.set(seconds)
+            return action()
+        except BaseException as error:  # a student's code may raise anything
+            _setitimer(_REAL, 0)
+            if _alarm.rang:
+                self._timeouts = (self._timeouts or 0) + 1
+            return {"stopped": _refusal(error, seconds)}
+        finally:
+            _setitimer(_REAL, 0)
+
+    def hold(self, *, is_held: bool) -> None:
+        """Keep the alarm from interrupting a message, or allow it again."""
+        _alarm.is_held = is_held
+
+    def run_cells(self) -> None:
+        """Run all cells from top to bottom, and make each call after the cell in its `after`."""
+        for index, cell in enumerate(self.cells):
+            status, says = self._cell(index) if cell["source"] not in EMPTY else ("ok", "")
+            if status == "error" and says.startswith("NameError"):
+                self._lacking.append(index)
+            else:
+                self.tell(kind="cell", index=index, status=status, says=says)
+            self.states.keep(index)
+            for number in [
+                number for number, call in self.waiting.items() if call["after"] == index
+            ]:
+                found = self._call(number, self.waiting[number])
+                if found.get("reason") not in ("no name", "error"):
+                    self.tell(kind="call", index=number, **found)
+                    del self.waiting[number]
+
+    def run_again(self) -> None:
+        """Run the cells that failed because of an undefined name again, until no further cell
+        succeeds.
+        """
+        reports: dict[int, tuple[str, str]] = {}
+        left = self._lacking
+        while left:
+            for index in left:
+                reports[index] = self._cell(index)
+            more = [index for index in left if reports[index][1].startswith("NameError")]
+            left = more if _len(more) < _len(left) else []
+        for index, (status, says) in reports.items():
+            self.tell(kind="cell", index=index, status=status, says=says)
+
+    def make(self, calls: dict[int, dict[str, Any]]) -> None:
+        """Make these calls, each with the names as they were after the cell in its `after`. At the
+        end, report that the list is complete.
+        """
+        for index, call in calls.items():
+            printing.flush()
+            self.states.go(call["after"])
+            self.tell(kind="call", index=index, **self._call(index, call))
+        printing.flush()
+        self.tell(kind="end")
+
+    def _cell(self, index: int) -> tuple[str, str]:
+        cell = self.cells[index]
+        self.tell(kind="start", what="cell", index=index)
+        self.states.renew()
+        own_s = cell["seconds"] * (PATIENCE_RATIO if self._is_slow else 1)
+        status, says = _cell(cell, self.names, own_s or self.limits["cell_s"], self.shell)
+        self._is_slow = self._is_slow or (status == "time" and own_s > 0)
+        return status, CHANGED if status == "ok" and self.states.has_changed() else says
+
+    def _call(self, index: int, call: dict[str, Any]) -> dict[str, Any]:
+        self.tell(kind="start", what="call", index=index)
+        self.states.renew()
+        seconds = self.limits["call_s"] * (PATIENCE_RATIO if call["name"] in self._slow else 1)
+        found = _call(call, self.names, seconds, self.limits["value_bytes"])
+        if found.get("reason") == "time":
+            self._slow.add(call["name"])
+        return found
+
+
+def _told(more: int) -> Iterator[bytes]:
+    """Yield the lines from the trusted side, each as soon as it is complete."""
+    parts: list[bytes] = []
+    while more >= 0 and (data := _read(more, 65_536)):
+        *ends, rest = data.split(b"\n")
+        for end in ends:
+            line = b"".join((*parts, end))
+            parts = []
+            yield line
+        parts.append(rest)
+    if last := b"".join(parts):
+        yield last
+
+
+def _cell(
+    cell: dict[str, Any], names: dict[str, Any], seconds: float, shell: ipython.Shell | None
+) -> tuple[str, str]:
+    """Run one cell. Return its status and, after an error, the message with the lines in the
+    cell.
+    """
+    source, name = cell["source"], f"<{cell['id']}>"
+    try:
+        if shell is None:
+            code = jupyter.compiled(source, name)
+        else:
+            source, code = shell.compiled(source, name, cell["number"])
+    except (SyntaxError, ValueError, RecursionError, MemoryError, OverflowError) as error:
+        return "error", _said(error)
+    try:
+        if "import" in source:
+            jupyter.find_new_modules()
+        _alarm.set(seconds)
+        reads_programs = "getoutput(" in source or "subprocess" in source  # they print other things
+        _exec(
+            code,
+            source,
+            names,
+            (Exception,) if cell["ran_at_home"] or reads_programs else ENVIRONMENT_ERRORS,
+        )
+    except BaseException as error:  # a student's code may raise anything
+        _setitimer(_REAL, 0)
+        if isinstance(error, MemoryError):
+            return "memory", "MemoryError"
+        if isinstance(error, SystemExit | KeyboardInterrupt):
+            return (
+                ("time", f"longer than {seconds:g} s") if _alarm.rang else ("exited", _said(error))
+            )
+        return "error", _said(error) + serving.lines_of(error)
+    finally:
+        _setitimer(_REAL, 0)
+    return "ok", ""
+
+
+def _exec(
+    code: types.CodeType, source: str, names: dict[str, Any], lacks: tuple[type[Exception], ...]
+) -> None:
+    """Run a cell's code. The errors in `lacks` mean that it lacks something that the student's
+    machine had, so only the statements that need it are skipped.
+    """
+    first: Exception | None = None
+    absent: set[str] = set()
+    while True:
+        try:
+            jupyter.run(code, names)
+            break
+        except lacks as error:
+            rest = _rest(code.co_filename, source, error, absent)
+            if rest is None:
+                raise
+            first, code = first or error, rest
+    if first:
+        raise first
+
+
+def _rest(file: str, source: str, error: Exception, absent: set[str]) -> types.CodeType | None:
+    """Return the code after the statement that failed, and add the names that this statement should
+    have bound to `absent`. Return None if it failed because of an undefined name that is not in
+    `absent`.
+    """
+    body = ast.parse(source).body
+    at = _failed_at(body, file, error)
+    statement, rest = body[at], body[at + 1 :]
+    if isinstance(statement, ast.Import | ast.ImportFrom):
+        lost = next(
+            (
+                alias
+                for alias in statement.names
+                if f"{alias.name}.".startswith(f"{getattr(error, 'name', '')}.")
+            ),
+            statement.names[0],
+        )
+        others = [alias for alias in statement.names if alias is not lost]
+        absent.add((lost.asname or lost.name).partition(".")[0])
+        if isinstance(statement, ast.Import) and others:
+            rest.insert(0, ast.copy_location(ast.Import(others), statement))
+        else:
+            absent.update(alias.asname or alias.name for alias in others)
+    elif isinstance(error, NameError) and error.name not in absent:
+        return None
+    absent.update(
+        node.id
+        for node in ast.walk(statement)
+        if isinstance(getattr(node, "ctx", None), ast.Store) and hasattr(node, "id")
+    )
+    return jupyter.compiled(ast.Module(rest, []), file)
+
+
+def _failed_at(body: list[ast.stmt], file: str, error: Exception) -> int:
+    """Return the index of the statement that raised the error. A line may have several."""
+    trace = error.__traceback__
+    while trace and trace.tb_frame.f_code.co_filename != file:
+        trace = trace.tb_next
+    if trace is None:
+        return _len(body) - 1
+    line, _, column, _ = list(trace.tb_frame.f_code.co_positions())[trace.tb_lasti // 2]
+    ends = ((each.end_lineno or 0, each.end_col_offset or 0) for each in body[:-1])
+    return sum(end <= (line or 0, column or 0) for end in ends)
+
+
+def _call(
+    call: dict[str, Any], names: dict[str, Any], seconds: float, value_bytes: int
+) -> dict[str, Any]:
+    """Make one call. Return its result as plain values, or the reason why there is none."""
+    name, arguments = call["name"], call["arguments"]
+    if name not in names:
+        return {"reason": "no name", "says": name}
+    try:
+        _alarm.set(seconds)
+        function = names[name]
+        if arguments is not None:
+            if not callable(function):
+                return {"reason": "no function", "says": name}
+            function = function(*map(_received, arguments))
+        if hasattr(_type(function), "__await__"):
+            function = jupyter.wait(function)
+        value = plain(function, is_labelled=call["is_labelled"])
+        text = _dumps(value)
+    except BaseException as error:  # a student's code may raise anything
+        _setitimer(_REAL, 0)
+        return _refusal(error, seconds)
+    finally:
+        _setitimer(_REAL, 0)
+    if _len(text) > value_bytes:
+        return {
+            "reason": "too large",
+            "says": f"{_len(text)} bytes as JSON, expected at most {value_bytes}",
+        }
+    return {"value": value}
+
+
+_RUNNERS = (_cell.__code__, _call.__code__, _Notebook.timed.__code__)
+"""The functions that run a student's code, and handle its interruption."""
+
+
+def _received(value: Any) -> Any:
+    """Return an argument or a parameter as it was before it was packed for the sandbox."""
+    if _type(value) is dict and "$pickle" in value:
+        return import_module("pickle").loads(a2b_base64(value["$pickle"]))
+    return value
+
+
+def _refusal(error: BaseException, seconds: float) -> dict[str, Any]:
+    """Return the reason why a call that raised an error has no value."""
+    if isinstance(error, PlainValueError):
+        return {"reason": "no plain value", "says": error.args[0]}
+    if isinstance(error, TooManyCellsError):
+        return {"reason": "too large", "says": f"it {error}"}
+    if isinstance(error, MemoryError | RecursionError):
+        return {
+            "reason": "memory" if _type(error) is MemoryError else "error",
+            "says": _said(error),
+        }
+    if _alarm.rang:
+        return {"reason": "time", "says": f"longer than {seconds:g} s"}
+    return {"reason": "error", "says": _said(error) + serving.lines_of(error)}
+
+
+def plain(value: Any, room: int = DEPTH_MAX, *, is_labelled: bool = False) -> Any:
+    """Return the value converted to exact types: tuples become lists, and instances of subclasses
+    become plain ones. With `is_labelled`, tables keep their labels.
+    """
+    if is_labelled:
+        value = labelled(value)
+    kind = _type(value)
+    if value is None or kind is bool or kind is int or kind is str:
+        return value
+    if kind is float:
+        if _isinf(value) or _isnan(value):
+            raise PlainValueError(f"{value!r} is not a number that can be compared")
+        return whole(value)
+    if room == 0:
+        raise PlainValueError(f"nested deeper than {DEPTH_MAX} levels")
+    if kind is list or kind is tuple:
+        return [plain(item, room - 1, is_labelled=is_labelled) for item in value]
+    if kind is dict:
+        _expect_strings(value)
+        return {key: plain(item, room - 1, is_labelled=is_labelled) for key, item in value.items()}
+    simpler = usual(value)
+    if simpler is not value:
+        return plain(simpler, room - 1, is_labelled=is_labelled)
+    raise PlainValueError(f"a value of the type {kind.__module__}.{kind.__qualname__}"[:120])
+
+
+def _expect_strings(keys: Iterable[Any]) -> None:
+    for key in keys:
+        if _type(key) is not str:
+            raise PlainValueError(
+                f"a dict with the key {_repr(key)[:60]}, expected strings as keys"
+            )
+
+
+def _said(error: BaseException) -> str:
+    """Return an error message in Python's format, even if its own `__str__` fails."""
+    try:
+        text = str(error)
+    except BaseException:  # a student's own class may have a faulty `__str__`
+        text = "?"
+    return f"{_type(error).__name__}: {text}"[:1_000]
+
+
+def writer(descriptor: int) -> Callable[[bytes], None]:
+    """Return a function that writes whole lines to a descriptor."""
+
+    def write(line: bytes) -> None:
+        while line:
+            line = line[_write(descriptor, line) :]
+
+    return write

@@ -1,0 +1,173 @@
+"""The sandbox for machines that allow no namespaces, such as Docker, JupyterHub and Ubuntu 24.04.
+
+It needs Linux 5.13, and neither root nor another program. A student's code may read the same files
+as in bubblewrap (`contents`). Landlock can only allow a folder with everything in it. So a folder
+that contains something hidden is replaced by its other entries.
+
+Left out: processors other than x86-64 and arm64, for which there is no filter.
+"""
+
+from __future__ import annotations
+
+import ctypes
+import errno
+import marshal
+import os
+import platform
+import shutil
+import stat
+import subprocess
+import tempfile
+from collections.abc import Iterator, Sequence
+from contextlib import ExitStack
+from pathlib import Path
+from typing import Any
+
+from k8sedu.homework.sandbox import contents
+from k8sedu.homework.sandbox.cage import Cage, started
+from k8sedu.homework.sandbox.job import SandboxError
+from k8sedu.host.files import write_whole
+from k8sedu.host.operating_system import can_fork
+
+MACHINES = ("x86_64", "aarch64")
+CREATE_RULESET = 444
+VERSION = 1
+ABOUT_THE_MACHINE = (
+    *("/proc/stat", "/proc/meminfo", "/proc/cpuinfo", "/proc/uptime", "/proc/loadavg"),
+    *("/proc/vmstat", "/etc/passwd", "/etc/group"),
+)
+"""Files that psutil and programs such as `whoami` read."""
+REMEDIES = {
+    errno.ENOSYS: "it needs Linux 5.13 or newer, and Docker 23 or newer in a container",
+    errno.EOPNOTSUPP: "it is turned off; add landlock to the kernel's option lsm=",
+    errno.EPERM: "this container's seccomp profile forbids it; use Docker 23 or newer",
+}
+"""The error with which the kernel refuses Landlock → the cause and the solution."""
+
+
+class Landlock(Cage):
+    """The zygotes of one process, which isolate their children with Landlock.
+
+    Raises:
+        SandboxError: this machine has no Landlock.
+    """
+
+    def check(self) -> None:
+        """Raise an error if the kernel has no Landlock."""
+        version()
+
+    def launch(
+        self, descriptor: int, preload: tuple[str, ...], opened: ExitStack
+    ) -> subprocess.Popen[bytes]:
+        """Start a zygote in a new folder, which is deleted when the stack is closed."""
+        base = Path(tempfile.mkdtemp(prefix="k8sedu-")).resolve()
+        opened.callback(shutil.rmtree, base, ignore_errors=True)
+        first, last = _furnish(base)
+        start = (
+            f"import sys; sys.path[:1] = {first!r}; from k8sedu.homework.sandbox.inside.zygote import"
+            f" main; import marshal; sys.path += {last!r};"
+            f" main({descriptor}, {list(preload)!r}, marshal.loads(open('view', 'rb').read()))"
+        )
+        write_whole(base / "view", marshal.dumps(view(base)))
+        places = dict.fromkeys(("HOME", "MPLCONFIGDIR", "TMPDIR"), str(base / "scratch"))
+        return started(
+            [contents.python(), "-s", "-S", "-B", "-c", start],
+            pass_fds=[descriptor],
+            cwd=base,
+            env=contents.environment() | places | {"PATH": f"{base}/programs:/usr/bin:/bin"},
+            start_new_session=True,  # without the terminal
+        )
+
+    def refusal(self, said: str, *, starts: bool) -> str:
+        """Return the last message of a zygote that does not work."""
+        fails = "isolate students' code" if starts else "start a sandbox"
+        return f"Landlock cannot {fails} on this machine ({said})"
+
+
+def version() -> int:
+    """Return the version of the kernel's Landlock.
+
+    Raises:
+        SandboxError: there is none.
+    """
+    if not can_fork() or platform.machine() not in MACHINES:
+        raise SandboxError("Landlock needs Linux on x86-64 or arm64")
+    found: int = ctypes.CDLL(None, use_errno=True).syscall(CREATE_RULESET, None, 0, VERSION)
+    if found < 1:
+        number = ctypes.get_errno()
+        raise SandboxError(
+            f"Landlock is not available: {REMEDIES.get(number, os.strerror(number))}"
+        )
+    return found
+
+
+def view(base: Path) -> dict[str, Any]:
+    """Return what a zygote in this folder may read. `roots` has a few folders that contain all
+    `readable` paths.
+    """
+    package = contents.PACKAGE.resolve()
+    whole = [contents.prefix(), *contents.SYSTEM, *contents.package_folders()]
+    whole = [*dict.fromkeys(os.path.realpath(path) for path in whole), *ABOUT_THE_MACHINE]
+    copies = (Path(folder, package.name) for folder in contents.package_folders())
+    hidden = [package, package.parent / "notebooks", *copies, *contents.other_environments()]
+    parts = [f"{folder}/{name}" for folder, names in contents.targets().items() for name in names]
+    parts += map(str, _of_package(package))
+    readable = [path for root in whole for path in without(Path(root), hidden)]
+    own = [str(base / name) for name in ("lesson", "programs", "packages")]
+    roots = [*whole, *contents.targets(), str(package)]
+    return {
+        "version": version(),
+        "base": str(base),
+        "scratch": str(base / "scratch"),
+        "roots": [*roots, *own],
+        "listed": whole,
+        "readable": [*readable, *parts],
+        "devices": list(contents.DEVICES),
+        "becomes_nobody": os.getuid() == 0 and all(map(_is_public, [*roots, str(base.parent)])),
+    }
+
+
+def without(root: Path, hidden: Sequence[Path]) -> Iterator[str]:
+    """Yield paths that cover everything below a folder, except for the hidden paths."""
+    inside = [path for path in hidden if path.is_relative_to(root) and path.exists()]
+    if not inside:
+        yield str(root)
+    elif root not in inside:
+        for entry in root.iterdir():
+            if not entry.is_symlink():  # a rule would apply to its target
+                yield from without(entry, inside)
+
+
+def _of_package(package: Path) -> list[Path]:
+    """Return the parts of k8sedu that a student's code may read."""
+    return [package / part for part in contents.readable_parts()]
+
+
+def _furnish(base: Path) -> tuple[list[str], list[str]]:
+    """Create links to Python and to the packages whose own folders must not be listed. Return the
+    entries before and after Python's own path.
+    """
+    package = contents.PACKAGE.resolve()
+    lesson = base / "lesson"
+    links = {lesson / part.relative_to(package.parent): part for part in _of_package(package)}
+    links |= {base / "programs" / name: Path(contents.python()) for name in ("python", "python3")}
+    last = []
+    for number, (folder, names) in enumerate(contents.targets().items()):
+        last.append(f"{base}/packages/{number}")
+        links |= {Path(last[-1], name): Path(folder, name) for name in names}
+    for link, target in links.items():
+        link.parent.mkdir(parents=True, exist_ok=True)
+        link.symlink_to(target)
+    write_whole(lesson / "sitecustomize.py", contents.site())
+    for path in base.rglob("*"):
+        if not path.is_symlink():
+            path.chmod(0o755)  # the zygote may become another user
+    return [str(lesson), *contents.package_folders()], last
+
+
+def _is_public(path: str) -> bool:
+    """Return True if every user may read a path, or if it does not exist."""
+    if not Path(path).exists():
+        return True
+    above = all(folder.stat().st_mode & stat.S_IXOTH for folder in Path(path).parents)
+    return above and bool(Path(path).stat().st_mode & stat.S_IROTH)

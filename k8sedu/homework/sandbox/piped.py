@@ -1,0 +1,144 @@
+"""A worker that is an ordinary child process, on any system.
+
+Its standard input carries the requests, its standard output the results, and its standard error
+what it prints. Each has a thread, because Windows cannot wait for several pipes at once.
+"""
+
+from __future__ import annotations
+
+import math
+import os
+import subprocess
+import threading
+import time
+from collections.abc import Callable
+from contextlib import suppress
+from pathlib import Path
+from queue import Empty, SimpleQueue
+from typing import IO
+
+from k8sedu.homework.sandbox.inside.limits import spent_ms
+from k8sedu.homework.sandbox.inside.run_queue import queued_s, stretched_s
+from k8sedu.homework.sandbox.interface import Exit
+from k8sedu.homework.sandbox.job import Limits
+from k8sedu.host.operating_system import wait_for
+
+CHUNK = 65_536
+GLANCE_S = 0.1
+"""Time between two looks at the process, because a program that it started may keep a pipe open."""
+DRAIN_S = 5.0
+
+
+class Piped:
+    """The process of one job, with three pipes. `kill` ends it and everything that it started."""
+
+    def __init__(
+        self,
+        process: subprocess.Popen[bytes],
+        limits: Limits,
+        kill: Callable[[], None] | None = None,
+    ) -> None:
+        self._process = process
+        self._kill = kill or process.kill
+        self._start_s = time.monotonic()
+        self._wall_s = limits.wall_s
+        self._queued_before = self._queued()
+        self._queued_s = 0.0
+        self._looked_s = self._start_s
+        self._before_ms = spent_ms()
+        self._requests = SimpleQueue[bytes]()
+        self._results = SimpleQueue[bytes]()
+        self._output: list[bytes] = []
+        self._killed = ""
+        self._is_cut = False
+        self._has_ended = False
+        self._is_stopped = False
+        tasks: list[tuple[Callable[..., None], tuple[object, ...]]] = [
+            (self._write, (process.stdin,)),
+            (self._read, (process.stdout, limits.result_bytes, self._results.put)),
+            (self._read, (process.stderr, limits.output_bytes, self._output.append)),
+        ]
+        self._threads = [threading.Thread(target=do, args=on, daemon=True) for do, on in tasks]
+        for thread in self._threads:
+            thread.start()
+
+    def send(self, data: bytes) -> None:
+        """Send bytes to the worker, without waiting until it reads them."""
+        self._requests.put(data)
+
+    def hang_up(self) -> None:
+        """Tell the worker that nothing more follows."""
+        self._requests.put(b"")
+
+    def receive(self, seconds: float | None = None) -> bytes:
+        """Return the next bytes of the results, or none if the worker has ended."""
+        silent_s = math.inf if seconds is None else time.monotonic() + seconds
+        while not self._has_ended:
+            end_s = min(self._end_s(), silent_s)
+            if not self._is_stopped and self._process.poll() is not None:
+                self._stop()
+            elif not self._is_stopped and time.monotonic() >= end_s:
+                self._stop("time")
+            try:
+                data = self._results.get(timeout=DRAIN_S if self._is_stopped else GLANCE_S)
+            except Empty:
+                self._has_ended = self._is_stopped
+                continue
+            if data:
+                return data
+            self._has_ended = True
+            if wait_for(self._process, max(end_s - time.monotonic(), 0)) is None:
+                self._stop("time")
+        return b""
+
+    def finish(self) -> Exit:
+        """Stop the worker if it still runs, and clean up."""
+        self._stop()
+        self.hang_up()
+        for thread in self._threads:
+            thread.join(DRAIN_S)
+        cpu_ms = spent_ms() - self._before_ms
+        status = {"exit": self._process.returncode, "killed": self._killed, "cpu_ms": cpu_ms}
+        status["queued_ms"] = round(1000 * self._queued_s)
+        return Exit(status, b"".join(self._output), self._is_cut)
+
+    def _end_s(self) -> float:
+        """Return when the job's time is up, unless it has to wait for a processor again."""
+        if time.monotonic() >= self._looked_s + GLANCE_S and not self._is_stopped:
+            before = self._queued_before
+            waits = (wait_s - before.get(name, 0) for name, wait_s in self._queued().items())
+            self._queued_s = max([self._queued_s, *waits])
+            self._looked_s = time.monotonic()
+        return self._start_s + stretched_s(self._wall_s, self._queued_s)
+
+    def _queued(self) -> dict[Path, float]:
+        """Return each thread's time in the run queue. In Deno, Python is not the first thread."""
+        with suppress(OSError):  # the process has exited, or this is not Linux
+            threads = Path(f"/proc/{self._process.pid}/task").iterdir()
+            return {thread: queued_s(str(thread)) for thread in threads}
+        return {}
+
+    def _stop(self, reason: str = "") -> None:
+        if not self._is_stopped:
+            self._killed = reason
+            self._is_stopped = True
+            self._kill()
+            self._process.wait()
+
+    def _write(self, pipe: IO[bytes]) -> None:
+        with suppress(OSError), pipe:  # the worker may have exited
+            while data := self._requests.get():
+                pipe.write(data)
+                pipe.flush()
+
+    def _read(self, pipe: IO[bytes], room: int, keep: Callable[[bytes], None]) -> None:
+        """Read a pipe up to its limit. An empty part marks the end."""
+        with pipe:
+            while data := os.read(pipe.fileno(), CHUNK):
+                keep(data[:room])
+                if len(data) > room:
+                    self._is_cut = True
+                    self._process.kill()
+                    break
+                room -= len(data)
+        keep(b"")

@@ -1,0 +1,146 @@
+"""Read the output of the sandbox without trusting it, because an attacker may have written it.
+
+The channel contains lines of text. Each line is one JSON object that contains the job's secret
+word. The student's code runs in the same process as the trustworthy writer, so it can write to the
+channel, too. But this gives the student no advantage, because the code could simply have returned
+the forged value. Lines without the word, second answers to a call, and invalid JSON are ignored and
+reported.
+
+Left out: a proof that the function really returned the value, which is not possible. That is why
+expected values never enter the sandbox.
+"""
+
+from __future__ import annotations
+
+import json
+from collections.abc import Iterator
+from typing import Any, NamedTuple
+
+from k8sedu.errors import K8sEduError
+from k8sedu.homework.sandbox.job import REASONS, CellReport, Job, Refusal, Value, missing
+
+SAYS_MAX = 2_000
+DEPTH_MAX = 100
+STATUSES = ("ok", "error", "time", "memory", "exited")
+
+
+class Reply(NamedTuple):
+    """The verified output: answers by call, reports by cell, whether the writer finished, and notes
+    on anything unusual.
+    """
+
+    answers: dict[int, Value | Refusal]
+    cells: dict[int, CellReport]
+    is_whole: bool
+    notes: tuple[str, ...]
+    started: tuple[str, int] = ("", 0)
+    """The cell or the call that was started last."""
+
+
+class StrangeLineError(K8sEduError, ValueError):
+    """A line that the worker would not write. This error becomes a note, and never leaves this
+    file.
+    """
+
+
+def read(text: bytes, job: Job, word: str) -> Reply:
+    """Read the whole channel. No content can make this function raise an error."""
+    answers: dict[int, Value | Refusal] = {}
+    cells: dict[int, CellReport] = {}
+    is_whole, forged, started = False, 0, ("", 0)
+    for line in text.split(b"\n"):
+        if not line:
+            continue
+        try:
+            kind, index, entry = _line(line, job, word)
+        except StrangeLineError:
+            forged += 1
+            continue
+        if kind == "end":
+            is_whole = True
+        elif kind == "start":
+            started = entry, index
+        elif kind == "cell" and index not in cells:
+            cells[index] = entry
+        elif kind == "call" and index not in answers:
+            answers[index] = entry
+        else:
+            forged += 1
+            if kind == "call":
+                answers[index] = missing("forged")
+    return Reply(answers, cells, is_whole, ("forged result",) if forged else (), started)
+
+
+def _line(line: bytes, job: Job, word: str) -> tuple[str, int, Any]:
+    """Read one line: its type, its cell or call, and its content."""
+    try:
+        data = _DECODER.decode(line.decode("utf-8"))
+    except (ValueError, RecursionError):
+        raise StrangeLineError from None
+    if type(data) is not dict or data.get("word") != word:
+        raise StrangeLineError
+    if data.get("kind") == "end":
+        return "end", 0, None
+    kind, index, what = data.get("kind"), data.get("index"), data.get("what")
+    sizes = {"cell": len(job.cells), "call": len(job.calls)}
+    size = sizes.get(str(what if kind == "start" else kind), 0)
+    if type(index) is not int or not 0 <= index < size:
+        raise StrangeLineError
+    if kind == "start":
+        return "start", index, what
+    return (
+        ("cell", index, cell_report(data, job.cells[index].id))
+        if kind == "cell"
+        else ("call", index, answer_in(data))
+    )
+
+
+def cell_report(found: dict[str, Any], name: str) -> CellReport:
+    """Return the report on a cell, or raise `StrangeLineError`."""
+    status, says = found.get("status"), found.get("says", "")
+    if status not in STATUSES or type(says) is not str:
+        raise StrangeLineError
+    return CellReport(name, status, says[:SAYS_MAX])
+
+
+def answer_in(found: dict[str, Any]) -> Value | Refusal:
+    """Return the result of a call, or raise `StrangeLineError`."""
+    if "value" in found:
+        check_depth(found["value"])
+        return Value(found["value"])
+    reason, says = found.get("reason"), found.get("says", "")
+    if type(reason) is not str or reason not in REASONS or type(says) is not str:
+        raise StrangeLineError
+    return missing(reason, says[:SAYS_MAX])
+
+
+def check_depth(value: Any, room: int = DEPTH_MAX) -> None:
+    """Raise an error if a value is nested too deeply."""
+    if room == 0:
+        raise StrangeLineError
+    for inner in _inside(value):
+        check_depth(inner, room - 1)
+
+
+def _inside(value: Any) -> Iterator[Any]:
+    if type(value) is list:
+        yield from value
+    elif type(value) is dict:
+        yield from value.values()
+
+
+def _refuse(text: str) -> Any:
+    raise ValueError(text)
+
+
+def _once(pairs: list[tuple[str, Any]]) -> dict[str, Any]:
+    """Build a dict from the keys and values of a JSON object, which must not have duplicate
+    keys.
+    """
+    mapping = dict(pairs)
+    if len(mapping) != len(pairs):
+        raise ValueError("a key twice")
+    return mapping
+
+
+_DECODER = json.JSONDecoder(parse_constant=_refuse, object_pairs_hook=_once)

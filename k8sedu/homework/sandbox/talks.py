@@ -1,0 +1,223 @@
+"""A conversation with the worker of one job, in any kind of sandbox.
+
+The worker runs the cells and the calls, and writes an end line. Then it answers requests, one line
+for each, until the trusted side hangs up. A student's code can write to the result channel, too. So
+an end line counts only if every cell and every call has been reported before it. Only the first end
+line is checked, because a student's code could write many of them to keep the grader busy.
+"""
+
+from __future__ import annotations
+
+import secrets
+import time
+from collections.abc import Iterator
+from contextlib import contextmanager
+from functools import cached_property
+
+from k8sedu.homework.sandbox import host, time_left
+from k8sedu.homework.sandbox.causes import cause_of
+from k8sedu.homework.sandbox.host import Raw
+from k8sedu.homework.sandbox.inside.limits import allowed
+from k8sedu.homework.sandbox.inside.run_queue import queued_s
+from k8sedu.homework.sandbox.interface import Exit, Needs, Running, Sandbox
+from k8sedu.homework.sandbox.job import Job, Limits, Outcome
+from k8sedu.homework.sandbox.reply import SAYS_MAX, Reply, read
+
+STILL_RUNS = {"exit": 0, "cpu_ms": 0, "killed": ""}
+USED_RATIO = 0.75
+"""A run that was stopped with this fraction of its processor time has used it up."""
+
+
+class _NoTime:
+    """Replaces the worker if the notebook has no time left."""
+
+    def send(self, data: bytes) -> None:
+        pass
+
+    def hang_up(self) -> None:
+        pass
+
+    def receive(self, _: float | None = None) -> bytes:
+        return b""
+
+    def finish(self) -> Exit:
+        return Exit(STILL_RUNS | {"killed": "time"}, b"", is_cut=False)
+
+
+class Talk:
+    """A job that has been started."""
+
+    outcome: Outcome
+    """The final outcome, after `end`."""
+
+    def __init__(self, sandbox: Sandbox, job: Job, limits: Limits, *, sandboxed: bool) -> None:
+        self._account = time_left.account()
+        self._sandboxed = sandboxed
+        self._job, own = self._account.allowed(job, host.within(limits, allowed()))
+        self._is_short = own.wall_s < limits.wall_s
+        self._wall_s = own.wall_s
+        self._cpu_s = own.cpu_s
+        self.word = secrets.token_hex(16)
+        self.is_open = False
+        """True while the worker takes requests."""
+        needs = Needs(host.heavy(job), job.starts_programs)
+        text = host.encode(self._job, own, self.word, needs.imports)
+        self._running: Running = sandbox.start(text, own, needs) if own.wall_s > 0 else _NoTime()
+        self._start_s = time.monotonic()
+        self._queued_s = queued_s()
+        self._end = f'"{self.word}", "kind": "end"'.encode()
+        self._unread = bytearray()
+        self._results = b""
+        self._later: bytes | None = None
+        self._reply: Reply | None = None
+        self._causes: dict[str, None] = {}
+        self._has_asked = self._was_left = False
+
+    def wait(self) -> None:
+        """Wait until the cells have run and the calls have been made."""
+        self._results = self._line_with(self._end)
+        reply = read(self._results, self._job, self.word)
+        counts = len(self._job.cells), len(self._job.calls)
+        if reply.is_whole and not reply.notes and (len(reply.cells), len(reply.answers)) == counts:
+            self._reply = reply
+            self.is_open = True
+
+    @cached_property
+    def first(self) -> Outcome:
+        """Return the outcome of the cells and the calls."""
+        if not self.is_open and not self._has_asked:
+            return self.end()
+        raw = Raw(self._results, b"", STILL_RUNS, is_cut=False, wall_ms=0, reply=self._reply)
+        return host.outcome(self._job, raw, self.word, sandboxed=self._sandboxed)
+
+    def ask(self, line: bytes, seconds: float | None = None) -> bytes | None:
+        """Send a line, and return the next line, which a student may have written. Return None if
+        the worker has ended. It is stopped if it is silent for this time.
+        """
+        if not self.is_open:
+            return None
+        self._has_asked = True
+        self._running.send(line + b"\n")
+        answer = self._line_with(b"", seconds)
+        if not answer.endswith(b"\n"):
+            self.is_open = False
+            self._was_left = True
+            return None
+        if self._sandboxed and b"Error" in answer[:SAYS_MAX]:
+            self._causes[cause_of(answer[:SAYS_MAX].decode(errors="replace"))] = None
+        return answer[:-1]
+
+    def make_later(self) -> None:
+        """Make the later calls of the job."""
+        if self.is_open and self._job.later:
+            self._has_asked = True
+            self._running.send(host.encode_later(self._job) + b"\n")
+            self._later = self._line_with(self._end)
+
+    def hang_up(self) -> None:
+        """Tell the worker that no request follows."""
+        self.is_open = False
+        self._running.hang_up()
+
+    def end(self) -> Outcome:
+        """Let the worker exit, and return the final outcome."""
+        if hasattr(self, "outcome"):
+            return self.outcome
+        self.hang_up()
+        while data := self._running.receive():
+            self._unread += data
+        if self._later is not None:
+            self._later += self._unread
+        elif self._unread and not self._has_asked:
+            self._results = self._results + self._unread
+            self._reply = None
+        status, output, is_cut = self.stop()
+        wall_ms = round((time.monotonic() - self._start_s) * 1000)
+        raw = Raw(self._results, output, status, is_cut, wall_ms, self._later, self._reply)
+        found = host.outcome(self._job, raw, self.word, sandboxed=self._sandboxed)
+        if self._was_left and found.ended == "killed" and self._has_used_cpu(found):
+            notes = tuple(note for note in found.notes if note != host.KILLED)
+            found = found._replace(ended="time", notes=notes)  # the kernel's limit, in a request
+        if found.ended == "time":
+            self._explain_timeout(found)
+        self.outcome = found._replace(
+            notes=tuple(filter(None, dict.fromkeys((*found.notes, *self._causes)))),
+            ended="exited" if self._was_left and found.ended == "finished" else found.ended,
+        )
+        theirs_s = (status or {}).get("queued_ms", 0) / 1000
+        self._account.charge(self._job, self.outcome, theirs_s + queued_s() - self._queued_s)
+        return self.outcome
+
+    def _has_used_cpu(self, found: Outcome) -> bool:
+        return found.cpu_ms >= USED_RATIO * self._cpu_s * 1000
+
+    def _explain_timeout(self, found: Outcome) -> None:
+        """Say why the run's time was up. Only processor time is the same under any load."""
+        if self._has_used_cpu(found):
+            return
+        if self._is_short:
+            self._causes[time_left.USED_UP] = None
+        if time_left.is_busy():
+            self._causes[time_left.BUSY] = None
+
+    def stop(self) -> Exit:
+        """Stop the worker at once."""
+        running = self._running
+        self._running = _NoTime()
+        return running.finish()
+
+    @property
+    def was_killed(self) -> bool:
+        """Return True if the sandbox has ended early. Something outside may have killed it, so the
+        job deserves another attempt. If the notebook killed it, that one ends in the same way.
+        """
+        found = self.end()
+        return found.ended == "crashed" and found.wall_ms < self._wall_s * 1000
+
+    def _line_with(self, mark: bytes, seconds: float | None = None) -> bytes:
+        """Read up to the end of the first line with this mark, or all that the worker writes."""
+        start = 0
+        at = -1
+        while True:
+            if at < 0:
+                at = self._unread.find(mark, max(start - len(mark), 0))
+            end = self._unread.find(b"\n", max(at, start)) + 1 if at >= 0 else 0
+            start = len(self._unread)
+            if end or not (data := self._running.receive(seconds)):
+                break
+            self._unread += data
+        text = bytes(self._unread[: end or start])
+        del self._unread[: len(text)]
+        return text
+
+
+@contextmanager
+def talk_in(
+    sandbox: Sandbox, job: Job, limits: Limits, *, sandboxed: bool = True
+) -> Iterator[Talk]:
+    """Run the cells and the calls of a job, and keep its worker for requests."""
+    for attempt in (1, 2):
+        talk = Talk(sandbox, job, limits, sandboxed=sandboxed)
+        try:
+            talk.wait()
+            if attempt == 2 or talk.is_open or not talk.was_killed:
+                yield talk
+                talk.end()
+                return
+        finally:
+            talk.stop()
+
+
+def run_in(sandbox: Sandbox, job: Job, limits: Limits, *, sandboxed: bool = True) -> Outcome:
+    """Run one job. It returns an outcome, whatever the student's code does."""
+    for _ in range(2):
+        talk = Talk(sandbox, job, limits, sandboxed=sandboxed)
+        try:
+            if job.later:
+                talk.wait()
+                talk.make_later()
+            if not talk.was_killed:
+                break
+        finally:
+            talk.stop()
+    return talk.outcome

@@ -1,0 +1,86 @@
+"""One time limit for all runs of a notebook.
+
+A notebook may run several times: with a shell, with repairs, or without a cell that crashed. With a
+full time limit for each run, a notebook that only waits would hold up the class for minutes. Time
+in which the notebook or its tests wait for a processor does not count (`inside.run_queue`).
+"""
+
+from __future__ import annotations
+
+import os
+from collections.abc import Iterable, Iterator
+from contextlib import contextmanager
+from contextvars import ContextVar
+
+from k8sedu.homework.sandbox.job import Cell, CellReport, Job, Limits, Outcome
+
+SPARE_RATIO = 0.25
+"""All runs together get this fraction more than one run. So a notebook that has used up its time
+can still run without the cells that were stopped.
+"""
+AGAIN_RATIO = 0.1
+"""A cell that has timed out gets this fraction of its limit in later runs."""
+USED_UP = "all runs of the notebook together took longer than allowed (notebook_s)"
+BUSY = "time ran out while the machine was busy; the next call of grade grades this notebook again"
+BUSY_RATIO = 1.5
+"""A machine is busy if it has this many runnable threads for each processor."""
+
+
+class Account:
+    """The time that the runs of one notebook have taken."""
+
+    def __init__(self) -> None:
+        self._spent_s = 0.0
+        self._slow: set[str] = set()
+        self.slow_tests: set[str] = set()
+        """The tests on proxies in which the student's code has timed out."""
+
+    def allowed(self, job: Job, limits: Limits) -> tuple[Job, Limits]:
+        """Return the job and its limits for the next run."""
+        left_s = limits.wall_s * (1 + SPARE_RATIO) - self._spent_s
+        again_s = limits.cell_s * AGAIN_RATIO
+        cells, led = (
+            tuple(cell._replace(seconds=again_s) if cell.id in self._slow else cell for cell in own)
+            for own in (job.cells, job.led)
+        )
+        wall_s = min(limits.wall_s, left_s)
+        return job._replace(cells=cells, led=led), limits._replace(wall_s=wall_s)
+
+    def charge(self, job: Job, outcome: Outcome, queued_s: float) -> None:
+        """Count a run, without the time for which it has waited for a processor. A run may have
+        kept the processors busy by itself, so its processor time always counts.
+        """
+        wall_s = outcome.wall_ms / 1000
+        self._spent_s += max(wall_s - queued_s, min(outcome.cpu_ms / 1000, wall_s))
+        self.remember(job.cells, outcome.cells)
+
+    def remember(self, cells: Iterable[Cell], reports: Iterable[CellReport]) -> None:
+        """Remember the cells that have timed out with their full limit."""
+        pairs = zip(cells, reports, strict=True)
+        self._slow |= {
+            cell.id for cell, told in pairs if told.status == "time" and not cell.seconds
+        }
+
+
+def is_busy() -> bool:
+    """Return True if other work may have slowed a run down. Windows does not report its load."""
+    load = os.getloadavg()[0] if hasattr(os, "getloadavg") else 0
+    return load > BUSY_RATIO * (os.cpu_count() or 1)
+
+
+_account: ContextVar[Account | None] = ContextVar("account", default=None)
+
+
+@contextmanager
+def time_for_all() -> Iterator[None]:
+    """Let all runs in this block share the limit `wall_s`."""
+    token = _account.set(Account())
+    try:
+        yield
+    finally:
+        _account.reset(token)
+
+
+def account() -> Account:
+    """Return the account of the current notebook; outside `time_for_all`, a new one."""
+    return _account.get() or Account()

@@ -1,0 +1,264 @@
+"""Read one row of a class list, and return the student, or the reason why the row does not contain
+a student.
+
+A student's id is the first of these that the row contains: the column `student`, a student number,
+a login, or an email address. Rows without a student are skipped, such as a total, the possible
+points, Canvas's test student, a teaching assistant, or a remark below the students.
+
+Source: instructure/canvas-lms, lib/gradebook_exporter.rb; Moodle's language packs; Gradescope,
+"Adding students".
+"""
+
+from __future__ import annotations
+
+import re
+from collections.abc import Sequence
+from decimal import Decimal
+from html import unescape
+from unicodedata import decimal, normalize
+
+from k8sedu.homework.submissions.students import (
+    RosterError,
+    Student,
+    known_student,
+)
+from k8sedu.homework.submissions.times import read_written
+from k8sedu.text.csv_tables import Row, is_sum
+from k8sedu.text.spelling import folded
+
+NOBODY = frozenset({"", "pointspossible", "studenttest", "teststudent"})
+"""Names in Canvas's table that are not students."""
+TEST_LOGIN = re.compile(r"[0-9a-f]{40}")
+"""The login of Canvas's test student, whose name depends on the language."""
+PREVIEW = "_previewuser"
+"""Suffix of the login with which a teacher views a Blackboard course as a student."""
+_STAFF = re.compile(
+    r"\b(?:ta|(?:co-?)?instructor|teacher|teaching"
+    r" assistant|grader|reader|observer|designer|manager|owner|trainer|dozent|tutor|tuteur|"
+    r"enseignante?|profesora?|docente|professore?|docent)(?:in|/in|\*in|:in)?\b|教师|教師|助教|老师|老師",
+    re.IGNORECASE,
+)
+_LEARNER = re.compile(
+    r"student|learner|teilnehmer|étudiant|estudiante|studente|aluno|学生|學生", re.IGNORECASE
+)
+SHORTENED = re.compile(r"\d([.,]\d+)?[eE][+]?0?\d{2}|\d{15}00+")
+"""Matches a long number that a spreadsheet has shortened to at most 15 digits."""
+_MONTH = "(?:Jan|Feb|Mar|Mär|Mrz|Apr|May|Mai|Jun|Jul|Aug|Sep|Oct|Okt|Nov|Dec|Dez)"
+DATE = re.compile(
+    rf"\d{{4}}-\d\d-\d\d(?: .*)?|\d{{1,2}}(?:-|\. ?){_MONTH}|{_MONTH}[-"
+    r" ]\d\d|(?:\d{4}年)?\d{1,2}月(?:\d{1,2}日)?|"
+    r"\d{1,2}/\d{1,2}/(?:\d\d){1,2}|\d{1,2}\.\d{1,2}\.(?:19|20)\d\d"
+)
+"""Matches a date that a spreadsheet has created from an id such as 3-4."""
+TIME = re.compile(r"\d{1,2}:\d\d(?::\d\d)?(?: [AP]M)?")
+FAULT = re.compile(r"#[A-ZÜ/]+[0-9]?[!?]|#N/A|#NV")
+"""Matches the text that a spreadsheet shows for a failed formula."""
+PARTICIPANT = re.compile(
+    r"(?:particip[^\W\d]*|partecipante|teilnehmer(?:/?in)?|deelnemer|参与[者人]|參與者|参加者)"
+    r" ?(\d+)",
+    re.IGNORECASE,
+)
+"""Matches Moodle's own number for a student."""
+MISSING = frozenset({"-", "–", "—", "N/A", "n/a", "#N/A", "#NV", "<NA>", "NaN"})
+"""Placeholders for a missing id. Letters alone are not included, because they could be a login."""
+_COUNT = re.compile(
+    r"(?:count|number of students|students|anzahl|teilnehmer|nombre"
+    r" d'étudiants|总人数|學生人數)\W*\d*|共\s*\d+\s*人.*",
+    re.IGNORECASE,
+)
+"""Matches the label next to a total number of students."""
+_FEW = re.compile(r"=|\d{1,4}(?!\d)")
+"""Matches the start of a number that may be a total of students or points, or the start of a
+formula for a total.
+"""
+EMPTY = "nobody"
+
+
+def of_canvas(row: Row) -> Row:
+    """Return a row of Canvas's gradebook with the column names of a class list.
+
+    Canvas's import finds students by their account number, so the row keeps it.
+    """
+    return {
+        "student": "",
+        "account id": row["id"],
+        "name": row["student"],
+        "first name": row["first name"],
+        "last name": row["last name"],
+        "number": row["sis user id"],
+        "account": row["sis login id"],
+    }
+
+
+def no_student(row: Row) -> str:
+    """Return why a row is skipped, such as a missing student or a person who does not hand in.
+    Return an empty string for a student.
+    """
+    account = row.get("account", "")
+    if "account id" in row and (folded(full_name(row)) in NOBODY or TEST_LOGIN.fullmatch(account)):
+        return EMPTY
+    if "account id" in row and not (row["account id"] or row["number"] or account):
+        return f"{full_name(row)!r} has no number in Canvas and was skipped"
+    role = row.get("role", "")
+    if role and all(_STAFF.search(part) and not _LEARNER.search(part) for part in role.split(",")):
+        return f"{full_name(row) or row['email']!r} has the role {role!r} and was skipped"
+    if account.endswith(PREVIEW):
+        return f"{account!r} is a teacher's view of the course and was skipped"
+    cells = [
+        value for name, value in row.items() if value and name != "role" and value not in MISSING
+    ]
+    return (
+        f"{cells[0]!r} is not a student and was skipped"
+        if is_count(cells)
+        else ""
+        if cells
+        else EMPTY
+    )
+
+
+def is_count(cells: Sequence[str]) -> bool:
+    """Return True if the cells of a row are a total or a count of the others.
+
+    A student may be called Sum, but a student number is too long for a count.
+
+    >>> (
+    ...     is_count(["Total", "12"]),
+    ...     is_count(["Sum", "Ada", "12"]),
+    ...     is_count(["Sum Wong", "00123456"]),
+    ...     is_count(["共12人"]),
+    ... )
+    (True, False, False, True)
+    """
+    words = [cell for cell in cells if is_sum(cell) or _COUNT.fullmatch(cell)]
+    return bool(words) and all(cell in words or _FEW.match(cell) for cell in cells)
+
+
+def student_in(row: Row, where: str) -> Student:
+    """Create a student from a row of the class list.
+
+    Raises:
+        RosterError: the row has no valid id.
+    """
+    number, account, email = (
+        plain_id(row.get("number", "")),
+        plain_id(row.get("account", "")),
+        row.get("email", ""),
+    )
+    participant = PARTICIPANT.fullmatch(row.get("identifier", ""))
+    if "account id" in row:
+        _expect_id(row["account id"], where)
+        called = _expect_id(account or number or row["account id"], where)
+        others = {"SIS User ID": number, "SIS Login ID": account, "Canvas": row["account id"]}
+    else:  # Moodle's own number is an id only if grading is anonymous
+        named = (plain_id(row["student"]), number, account, email if "@" in email else "")
+        called = next((name for name in named if name and not PARTICIPANT.fullmatch(name)), "")
+        called = _expect_id(
+            called or (f"Participant {participant[1]}" if participant else ""), where
+        )
+        others = {
+            "number": number,
+            "account": account,
+            "Moodle": participant[1] if participant else "",
+            "Canvas": row["canvas user id"],
+        }
+    others["GitHub"] = row.get("github", "").removeprefix("@")
+    known = {name: value for name, value in others.items() if value}
+    extension = (
+        row["status"] if participant and read_written(row["status"]) else ""
+    )  # Moodle writes no other dates in this column
+    return Student(
+        called,
+        full_name(row),
+        email,
+        row.get("due", "") or extension,
+        known,
+        row.get("handed in", ""),
+    )
+
+
+def _expect_id(called: str, where: str) -> str:
+    """Raise an error if an id is damaged or missing.
+
+    Raises:
+        RosterError: a spreadsheet has changed the id, the id is not valid as a file name, or the
+            row has no id.
+    """
+    if not called:
+        raise RosterError(
+            f"{where} has no student number, login or email address; each student needs one of"
+            " these"
+        )
+    if SHORTENED.fullmatch(called):
+        raise RosterError(
+            f"{where}: a spreadsheet has shortened a student's number to {called!r}; format that"
+            " column as text"
+        )
+    if DATE.fullmatch(called):
+        raise RosterError(
+            f"{where}: a spreadsheet has converted a student's id to the date {called!r}; format"
+            " that column as text"
+        )
+    if FAULT.fullmatch(called):
+        raise RosterError(
+            f"{where}: a formula has failed and shows {called!r}, expected a student's number,"
+            " login or email address"
+        )
+    if called.startswith("="):
+        advice = "not its result; open the file in a spreadsheet and save it again"
+        raise RosterError(f"{where}: a student's id is the formula {called[:60]!r}, {advice}")
+    try:
+        return known_student(called)
+    except RosterError as error:
+        raise RosterError(f"{where}: {error}") from None
+
+
+def plain_id(cell: str) -> str:
+    """Return the original id if a spreadsheet has converted it to a number. An id that has lost
+    digits is returned unchanged, and rejected later.
+
+    >>> [
+    ...     plain_id(cell)
+    ...     for cell in (
+    ...         "'0012",
+    ...         "20261234,00",
+    ...         "2.0261234E+07",
+    ...         "20.261.234",
+    ...         "２０２６",
+    ...         "N/A",
+    ...         "#0012",
+    ...         "2.02612E+11",
+    ...     )
+    ... ]
+    ['0012', '20261234', '20261234', '20261234', '2026', '', '0012', '2.02612E+11']
+    """
+    typed = (
+        "".join(str(decimal(letter, letter)) for letter in normalize("NFKC", cell))
+        .removeprefix("'")
+        .strip()
+    )
+    if typed in MISSING:
+        return ""
+    typed = re.sub(r"^#(?=\w)(?![A-Z/0-9]+[!?])", "", typed)  # Brightspace writes ids this way
+    if re.fullmatch(r"\d{1,3}([.,'’]\d{3})+", typed) or "\xa0" in cell or "\u202f" in cell:
+        typed = re.sub(r"(?<=\d)[.,'’ ](?=\d)", "", typed)
+    if (short := SHORTENED.fullmatch(typed)) and len(short[1] or "") > int(typed[-2:]):
+        typed = str(int(Decimal(typed.replace(",", "."))))
+    return re.sub(r"^(\d+)[.,]00?$", r"\1", typed)
+
+
+def full_name(row: Row) -> str:
+    """Return first and last name, in the order that is usual in their language."""
+    name, first, last = (_word(row.get(key, "")) for key in ("name", "first name", "last name"))
+    if name and first and not last and first not in name:  # Name, Vorname
+        name, last = "", name
+    if name or not (first or last):
+        return name
+    is_chinese = all("\u4e00" <= letter <= "\u9fff" for letter in first + last)
+    return f"{last}{first}" if is_chinese else f"{first} {last}".strip()
+
+
+def _word(cell: str) -> str:
+    """Return a name with single spaces and without HTML characters; empty if a formula has
+    failed.
+    """
+    return "" if FAULT.fullmatch(cell) or cell.startswith("=") else " ".join(unescape(cell).split())

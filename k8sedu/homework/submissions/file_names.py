@@ -1,0 +1,213 @@
+"""Find the student in a file name that people chose, or in the name of a GitHub repository.
+
+Students join their number, their name and other words in any order, with any separator or none.
+A name identifies a student only if everything in it that names someone agrees. Otherwise the
+possible students are reported, because a wrong match gives one student the grade of another.
+
+>>> names = FileNames([Student("20260001", "张三"), Student("20260002", "李四")])
+>>> names.read("作业1_张三20260001")
+Reading(students=('20260001',), is_sure=True, is_contradicted=False)
+>>> names.read("20260001-李四").students
+('20260001', '20260002')
+
+Source: GitHub Docs, "Create an individual assignment" (a repository is named PREFIX-USERNAME).
+Left out: Chinese names in pinyin, unless the class list has them.
+"""
+
+from __future__ import annotations
+
+import re
+from collections import Counter, defaultdict
+from collections.abc import Iterable, Iterator, Sequence
+from typing import NamedTuple
+from unicodedata import normalize
+
+from k8sedu.homework.submissions.students import (
+    ACCOUNTS,
+    Student,
+    plain_letters,
+    turned,
+    two_letters,
+    without_zeros,
+)
+
+LONG = 4
+"""Minimum number of digits that identify a student. A shorter number may count anything."""
+WORDS_MAX = 8
+"""Maximum number of words, or of Chinese characters, in a student's name."""
+
+_HAN = "\u3400-\u9fff"
+_WORD = re.compile(rf"[{_HAN}]|[^\W\d_{_HAN}]+(?:\d{{1,3}}(?!\d))?|\d+")
+_USUAL = re.compile(
+    r"\(\d{1,2}\)|第?[\d一二三四五六七八九十]{1,2}[次周章班]"
+    r"|(?:作业|作業|实验|實驗|报告|练习|习题|最终版?|修改版?|副本|提交|补交)"
+    r"(?:\d{1,2}(?!\d)|[一二三四五六七八九十])?"
+    r"|(?<![^\W\d_\u3400-\u9fff])(?:hw|homework|assignment|exercise|lab|ps|pset|week|version|v"
+    r"|final|solutions?|submission|answers?|copy|late|new|main|master)"
+    r"(?:[ _-]?\d{1,2}(?!\d))?(?![^\W\d_\u3400-\u9fff])"
+)
+"""Matches words that describe the work, not the student."""
+
+
+class Reading(NamedTuple):
+    """The ids of the students whom a name may mean."""
+
+    students: tuple[str, ...] = ()
+    is_sure: bool = False
+    """True if the name identifies exactly one student."""
+    is_contradicted: bool = False
+    """True if the name also has a number or a name that is not this student's."""
+
+
+class _Mention(NamedTuple):
+    """A part of a file name that is the id or the name of one or more students."""
+
+    start: int
+    end: int
+    students: frozenset[str]
+
+
+class FileNames:
+    """Reads the names of all files that one class has submitted."""
+
+    def __init__(
+        self, listed: Sequence[Student], names: Iterable[str] = (), assignment: str = ""
+    ) -> None:
+        """Index the students. Words that most of the `names` share do not name anyone."""
+        self._students = {student.id: student for student in listed}
+        self._ids: dict[str, set[str]] = defaultdict(set)
+        self._names: dict[str, set[str]] = defaultdict(set)
+        for student in listed:
+            for key in _ids_of(student):
+                self._ids[key].add(student.id)
+            for name in turned(student.name) if student.name else ():
+                self._names[plain_letters(name)].add(student.id)
+                self._names[two_letters(name)].add(student.id)
+        self._accounts = {
+            _plain(student.others["GitHub"]): student.id
+            for student in listed
+            if "GitHub" in student.others
+        }
+        plain = set(map(_plain, names))
+        self._shared = _in_most([set(_WORD.findall(name)) for name in plain], least=2)
+        self._shared |= set(_WORD.findall(_plain(assignment)))
+        self._prefixes = _in_most([set(_prefixes(name)) for name in plain], least=1)
+        self._classroom = self._of_classroom(plain)
+
+    def _of_classroom(self, names: set[str]) -> list[str]:
+        """Return the prefixes after which most names continue with a listed GitHub username."""
+        found = {
+            prefix: sum(name.removeprefix(prefix) in self._accounts for name in names)
+            for prefix in ("", *self._prefixes)
+        }
+        best = max(found.values())
+        if best <= len(names & set(map(_plain, self._students))):  # `collect` has named them
+            return []
+        return [prefix for prefix, count in found.items() if count == best]
+
+    def endings(self, name: str) -> list[str]:
+        """Return the name without each prefix that most names share, the longest ending first."""
+        text = _plain(name)
+        return [text[len(prefix) :] for prefix in _prefixes(text) if prefix in self._prefixes]
+
+    def repository(self, name: str) -> Reading | None:
+        """Return the owner of a repository, or None if the name is not from GitHub Classroom."""
+        text = _plain(name)
+        users = [text[len(prefix) :] for prefix in self._classroom if text.startswith(prefix)]
+        owners = sorted({self._accounts[user] for user in users if user in self._accounts})
+        if owners:
+            return Reading(tuple(owners), len(owners) == 1)
+        if not users or text in users or text in self._ids:
+            return None
+        # `ada-1` and `ann-lee` may be strangers, although `ada` and `lee` are listed.
+        return self.read(name)._replace(is_sure=False)
+
+    def read(self, name: str) -> Reading:
+        """Return the students whose ids or names are part of a file name."""
+        text = _plain(name)
+        usual = {at for match in _USUAL.finditer(text) for at in range(*match.span())}
+        words = list(_WORD.finditer(text))
+        mentions = [
+            mention
+            for mention in _longest(list(self._mentions(text, words)))
+            if not usual.issuperset(range(mention.start, mention.end))
+        ]
+        parts = [text[mention.start : mention.end] for mention in mentions]
+        if all(part.isdecimal() and len(part) < LONG for part in parts):
+            return Reading()
+        agreed = frozenset.intersection(*(mention.students for mention in mentions))
+        if len(agreed) != 1:
+            anyone = frozenset.union(*(mention.students for mention in mentions))
+            return Reading(tuple(sorted(agreed or anyone)))
+        known = usual.union(*(range(mention.start, mention.end) for mention in mentions))
+        rest = [word[0] for word in words if word.start() not in known]
+        (student,) = agreed
+        return self._judged(self._students[student], text, parts, rest)
+
+    def _mentions(self, text: str, words: Sequence[re.Match[str]]) -> Iterator[_Mention]:
+        letters = [plain_letters(word[0]) for word in words]
+        for first, word in enumerate(words):
+            for last in range(first, min(first + WORDS_MAX, len(words))):
+                part = text[word.start() : words[last].end()]
+                students = self._ids.get(without_zeros(part) or part, set())
+                students = students | self._names.get("".join(letters[first : last + 1]), set())
+                if students:
+                    yield _Mention(word.start(), words[last].end(), frozenset(students))
+
+    def _judged(
+        self, student: Student, text: str, parts: Sequence[str], rest: Sequence[str]
+    ) -> Reading:
+        """Decide whether the rest of a file name may belong to someone who is not listed."""
+        own = [word for word in rest if word not in self._shared]
+        if any(sum(map(str.isdecimal, part)) >= LONG for part in parts):
+            is_name = len(re.findall(f"[{_HAN}]", "".join(own))) in (2, 3)
+            is_chinese = bool(re.match(f"[{_HAN}]", student.name))
+            is_strange = is_name and is_chinese and len(set(parts)) == 1
+            return Reading((student.id,), not is_strange, is_strange)
+        lengths = {len(key) for key in (student.id, *student.others.values()) if key.isdecimal()}
+        if any(word.isdecimal() and LONG <= len(word) in lengths for word in own):
+            return Reading((student.id,), is_contradicted=True)
+        is_whole = any(self._is_whole_name(part, text, student) for part in parts)
+        return Reading((student.id,), is_whole or all(word.isdecimal() for word in own))
+
+    def _is_whole_name(self, part: str, text: str, student: Student) -> bool:
+        """Return True if a part is a full name. A login may be a part of someone else's name, and
+        so may 张三 if another character touches it.
+        """
+        if re.match(f"[{_HAN}]", part):
+            return bool(re.search(f"(?<![{_HAN}]){re.escape(part)}(?![{_HAN}])", text))
+        return " " in student.name and student.id in self._names.get(plain_letters(part), ())
+
+
+def _plain(name: str) -> str:
+    return normalize("NFKC", name).casefold()
+
+
+def _ids_of(student: Student) -> set[str]:
+    """Return a student's numbers, logins and email address, as `_mentions` looks them up."""
+    others = (value for key, value in student.others.items() if key not in ACCOUNTS)
+    ids = (student.id, student.email, student.email.partition("@")[0], *others)
+    github = student.others.get("GitHub", "")
+    return {without_zeros(key) or _plain(key) for key in (*ids, github) if key}
+
+
+def _prefixes(name: str) -> list[str]:
+    return [name[: match.end()] for match in re.finditer("-", name)]
+
+
+def _in_most(parts: Sequence[set[str]], *, least: int) -> set[str]:
+    """Return the texts that are in more than half of the sets, and in at least `least`."""
+    counts = Counter(text for some in parts for text in some)
+    return {text for text, count in counts.items() if count * 2 > len(parts) and count >= least}
+
+
+def _longest(mentions: Sequence[_Mention]) -> list[_Mention]:
+    """Leave out each mention that is inside another one, as 张三 is in 张三丰."""
+    return [
+        one
+        for one in mentions
+        if not any(
+            other is not one and other.start <= one.start and one.end <= other.end
+            for other in mentions
+        )
+    ]

@@ -1,0 +1,181 @@
+"""Find out who handed in which notebook, from its file name and its content.
+
+Names are looked up in the class list. Without one, the class consists of the students for whom the
+notebooks were created. If a student hands in another student's notebook, it is graded with the
+questions in it, and the grader gets a note.
+
+Left out: detecting who did the work for whom.
+"""
+
+from __future__ import annotations
+
+import re
+from collections import defaultdict
+from collections.abc import Iterable, Mapping, Sequence
+
+from k8sedu.homework.submissions.file_names import FileNames, Reading
+from k8sedu.homework.submissions.owners import Owner
+from k8sedu.homework.submissions.platforms import Sender
+from k8sedu.homework.submissions.students import EVERYONE, Directory, Student, file_name
+from k8sedu.text.spelling import folded
+
+
+class Class:
+    """The students who may have handed in, and how to identify the student who sent a file."""
+
+    def __init__(
+        self,
+        sent: Iterable[tuple[Sender, Owner]],
+        students: Sequence[Student] = (),
+        groups: Mapping[str, tuple[str, ...]] | None = None,
+        assignment: str = "",
+    ) -> None:
+        self.senders: dict[str, set[Sender]] = defaultdict(set)
+        """Owner → everyone who sent a notebook that was created for this owner."""
+        self.accounts: dict[str, set[tuple[str, ...]]] = defaultdict(set)
+        """Full name → the Brightspace accounts with this name, which no class list contains."""
+        chosen = []
+        for by, owner in sent:
+            if not by.platform:
+                chosen.append(by.called)
+            if by.platform == "Brightspace":
+                self.accounts[by.called].add(by.names)
+            if _is_named(owner):
+                self.senders[owner.student].add(by._replace(submitted=None, file=""))
+        self.is_listed = bool(students)
+        self.people = Directory(students or map(Student, self.senders))
+        self.file_names = FileNames(students, chosen, assignment)
+        self.groups = {folded(name): members for name, members in (groups or {}).items()}
+
+    def student(
+        self, by: Sender, owner: Owner, mates: Iterable[Sender] = ()
+    ) -> tuple[str, tuple[str, ...]]:
+        """Return the student's id, and notes for the grader. The id is empty if the class list has
+        no such student.
+
+        `mates` are the students who handed in the notebook together.
+        """
+        made_for = self.people.find(owner.student) if _is_named(owner) else None
+        group = self._group(by)
+        if group:
+            return file_name(made_for.id if made_for and made_for.id in group else group[0]), ()
+        reading = self._reading(by)
+        sent = self.people.find(reading.students[0]) if reading.is_sure else None
+        if sent and made_for and self._are_together(sent, made_for, mates):
+            return file_name(sent.id), ()
+        if sent is None and made_for is not None and not self._is_doubtful(owner):
+            return file_name(made_for.id), self._renamed(by, owner, reading)
+        sent = sent or self._named_in(by, reading)
+        if sent is None:
+            return "" if self.is_listed else self._unlisted(by), _of_another(by.called, owner)
+        is_own = made_for == sent or (
+            made_for is None and not self._is_doubtful(owner)
+        )  # the class list may use different ids for all students
+        return file_name(sent.id), (
+            *self._perhaps_a_groups(by, sent),
+            *(() if is_own else _of_another(sent.id, owner)),
+        )
+
+    def _reading(self, by: Sender) -> Reading:
+        """Return the students whom the sender's names may mean."""
+        if not by.platform and (repository := self.file_names.repository(by.called)):
+            return repository
+        matches = [self.people.all_called(name) for name in by.names]
+        known = min(filter(None, matches), key=lambda several: len(several) > 1, default=[])
+        reading = Reading(tuple(student.id for student in known), len(known) == 1)
+        if not known and by.platform in ("", "Brightspace"):
+            reading = self.file_names.read(by.called)
+        return reading._replace(is_sure=False) if self._has_namesake(by) else reading
+
+    def _has_namesake(self, by: Sender) -> bool:
+        return len(self.accounts.get(by.called, ())) > 1
+
+    def _unlisted(self, by: Sender) -> str:
+        """Return the id of a sender in a class without a class list."""
+        return file_name(" ".join(by.names) if self._has_namesake(by) else by.called)
+
+    def _group(self, by: Sender) -> tuple[str, ...]:
+        """Return the students of the group after which Canvas, Moodle or GitHub Classroom named a
+        file. The end of a name such as `Team_3` looks like an account number.
+        """
+        numbered = (
+            f"{by.called}{by.names[0].removeprefix('Canvas ')}"
+            if by.platform == "Canvas"
+            else by.called
+        )
+        is_repository = not by.platform and self.people.find(by.called) is None
+        endings = self.file_names.endings(by.called) if is_repository else ()
+        names = map(folded, (by.called, numbered, *endings))
+        return next((self.groups[name] for name in names if name in self.groups), ())
+
+    def _perhaps_a_groups(self, by: Sender, sent: Student) -> tuple[str, ...]:
+        """Warn if the file may belong to a group. Canvas names such a file after the group, with
+        the number of one of its students.
+        """
+        is_named = by.platform == "Canvas" and by.called != by.names[0] and bool(sent.name)
+        if not is_named or self.groups or sent in self.people.all_called(by.called):
+            return ()
+        return (
+            (
+                f"Canvas calls the file {by.called[:60]!r}, which is not {sent.name!r}; if it is a"
+                " group's, name its students with --groups"
+            ),
+        )
+
+    def twins(self, by: Sender) -> tuple[str, ...]:
+        """Return the ids of all students who may be the sender, if the names do not settle it."""
+        reading = self._reading(by)
+        return reading.students if self.is_listed and not reading.is_sure else ()
+
+    def _are_together(self, one: Student, other: Student, mates: Iterable[Sender]) -> bool:
+        is_mate = any(self.people.find(name) == other for mate in mates for name in mate.names)
+        return is_mate or any(
+            one.id in members and other.id in members for members in self.groups.values()
+        )
+
+    def _named_in(self, by: Sender, reading: Reading) -> Student | None:
+        """Return the only student on the list whose id is a word of this file name, as in
+        `ada_second_try`, unless the other words contradict it.
+        """
+        if not self.is_listed or len(reading.students) > 1 or self._has_namesake(by):
+            return None
+        # A browser adds (1) to a second download, and `collect` stores that as _1_.
+        words = filter(None, re.split(r"[_\s()]+", re.sub(r"[(_]\d\d?[)_]$", "", by.called)))
+        matches = {student.id: student for word in words if (student := self.people.find(word))}
+        if len(matches) != 1:
+            return None
+        (student,) = matches.values()
+        # `Ada Byron` is another person than Ada Lovelace, whose login is `ada`.
+        is_person = by.called.istitle() and " " in by.called and bool(student.name)
+        return None if is_person or reading.is_contradicted else student
+
+    def _is_doubtful(self, owner: Owner) -> bool:
+        """Return True if several people sent the notebook that was created for this student."""
+        return len(self.senders[owner.student]) > 1
+
+    def _renamed(self, by: Sender, owner: Owner, reading: Reading) -> tuple[str, ...]:
+        is_called = owner.student.casefold() in by.called.casefold() and len(reading.students) < 2
+        if by.platform or is_called:
+            return ()
+        return (
+            (
+                f"the file is called {by.called[:60]!r}; the notebook was made for"
+                f" {owner.student[:60]!r}, and is graded as theirs"
+            ),
+        )
+
+
+def _is_named(owner: Owner) -> bool:
+    return owner.student not in ("", EVERYONE)
+
+
+def _of_another(student: str, owner: Owner) -> tuple[str, ...]:
+    if not _is_named(owner) or owner.student == student:
+        return ()
+    name = owner.student[:60]
+    return (
+        (
+            f"the notebook was made for {name!r} and handed in by {student!r}; it was graded with"
+            f" {name}'s parameters"
+        ),
+    )

@@ -1,0 +1,198 @@
+"""Find the instructor's notebook: a file, or one of the course's own assignments by its name.
+
+>>> find("raft").name
+'raft.ipynb'
+"""
+
+from __future__ import annotations
+
+import atexit
+import tempfile
+import zipfile
+from collections import Counter
+from collections.abc import Iterable, Sequence
+from contextlib import suppress
+from functools import lru_cache
+from pathlib import Path
+
+from k8sedu.course.lessons import home
+from k8sedu.homework.answers.submission import reads_alike
+from k8sedu.homework.assignment import beside
+from k8sedu.homework.assignment import notebook as nb
+from k8sedu.homework.assignment.assignment import Assignment, AssignmentError, load
+from k8sedu.homework.assignment.notebook import NotebookError
+from k8sedu.homework.submissions.owners import Owner
+from k8sedu.homework.submissions.roster import Submission
+
+EARLIER, LOOKED_AT = "earlier", 9
+"""The folder with earlier editions, in a subfolder for each release, and the number of submissions
+checked to find a class's edition.
+"""
+KEPT = "_assignment.ipynb"
+"""The name of the copy that is stored with the results, so that feedback uses the same edition as
+grading.
+"""
+
+
+def own() -> dict[str, Path]:
+    """Map the name of each of the course's own assignments to its file."""
+    folder, archive = home() / "homework", home() / "homework.zip"
+    if not folder.is_dir() and archive.is_file():
+        folder = _unpacked(archive)
+    return {path.stem: path for path in sorted(folder.glob("*.ipynb"))}
+
+
+@lru_cache(maxsize=1)
+def _unpacked(archive: Path) -> Path:
+    """Unpack the assignments of an installed package into a folder that is deleted when this
+    process ends.
+    """
+    folder = tempfile.TemporaryDirectory(prefix="k8sedu-")
+    atexit.register(folder.cleanup)
+    with zipfile.ZipFile(archive) as packed:
+        packed.extractall(folder.name)
+    return Path(folder.name)
+
+
+def find(name: str, *, language: str = "en") -> Path:
+    """Return the file of an assignment, given its path or the name of one of the course's own.
+
+    Raises:
+        AssignmentError: no such file or assignment exists.
+    """
+    path = Path(name)
+    if path.is_file():
+        return path
+    own_path = own().get(name)
+    if own_path is None:
+        raise AssignmentError(
+            f"{name!r} is neither a file nor an assignment, expected one of"
+            f" {', '.join(['a notebook file', *own()])}"
+        )
+    chinese = own_path.parent / "zh" / own_path.name
+    return chinese if language == "zh" and chinese.is_file() else own_path
+
+
+def is_there(name: str) -> bool:
+    """Return True if `find` finds an assignment with this name."""
+    return Path(name).is_file() or name in own()
+
+
+def in_language(assignment: Assignment, language: str | None) -> Assignment:
+    """Return the course's own assignment in another language, or the same one if there is no
+    translation.
+    """
+    if language in (None, assignment.language) or assignment.name not in own():
+        return assignment
+    other = load(find(assignment.name, language=str(language)))
+    return (
+        other
+        if [question.id for question in other.questions]
+        == [question.id for question in assignment.questions]
+        else assignment
+    )
+
+
+def of_submissions(submissions: Iterable[Submission]) -> Path:
+    """Return the course's own assignment to which most of these submissions belong.
+
+    Raises:
+        AssignmentError: the course has no such assignment.
+    """
+    return of_owners(submission.owner for submission in submissions)
+
+
+def of_owners(
+    owners: Iterable[Owner], kept: Path | None = None, notebooks: Sequence[Path] = ()
+) -> Path:
+    """Return the assignment to which most of these notebooks belong, in the edition that was
+    released, if it is known.
+
+    It is one of the course's own, or the instructor's notebook in the current folder, which may
+    have changed since its release.
+
+    Args:
+        owners: the owners named in the notebooks.
+        kept: the instructor's notebook that was stored with the results, if the class was graded
+            before. A newer k8sedu may have different questions.
+        notebooks: the submissions, which show the questions of the class if its edition is not
+            known.
+
+    Raises:
+        AssignmentError: no such assignment is found.
+    """
+    names = list(owners)
+    if not names:
+        raise AssignmentError(
+            "there is no notebook to grade; provide one notebook or folder per student"
+        )
+    named = Counter((owner.assignment, owner.edition) for owner in names if owner.assignment)
+    if not named:
+        raise AssignmentError(
+            "no submission says which assignment it belongs to; give the instructor's notebook as"
+            " --assignment"
+        )
+    (name, edition), _ = named.most_common(1)[0]
+    known = releases(name)
+    here = [path for path in (kept, Path(f"{name}.ipynb")) if path and path.is_file()]
+    if same := next(
+        (
+            path
+            for path in (*known, *here)
+            if nb.digest_of(beside.read(path, is_instructors=True))[:12] == edition
+        ),
+        None,
+    ):
+        return same
+    if not known:
+        for path in reversed(here):
+            if is_instructors(path):
+                return path
+        raise AssignmentError(
+            f"most notebooks belong to the assignment {name!r}; give its instructor's notebook as"
+            " --assignment"
+        )
+    return _alike([*known[:2], *(path for path in here if path == kept), *known[2:]], notebooks)
+
+
+def releases(name: str) -> list[Path]:
+    """Return all releases of one of the course's own assignments, the newest first; none for
+    others.
+    """
+    return [find(name), find(name, language="zh"), *_earlier(name)] if name in own() else []
+
+
+def _earlier(name: str) -> list[Path]:
+    """Return earlier editions of the assignment, so that a class in the middle of its term is
+    graded with the questions that it got.
+    """
+    folder = own()[name].parent / EARLIER
+    return [
+        path
+        for release in sorted(folder.glob("*"), reverse=True)
+        for path in (release / f"{name}.ipynb", release / "zh" / f"{name}.ipynb")
+        if path.is_file()
+    ]
+
+
+def is_instructors(path: Path) -> bool:
+    """Return False if the file is a student's notebook, or not a notebook."""
+    try:
+        return not nb.read(path).homework.get("student")
+    except NotebookError:
+        return False
+
+
+def _alike(candidates: Sequence[Path], notebooks: Sequence[Path]) -> Path:
+    """Return the edition whose questions match most of these notebooks, or the first one if none
+    match.
+    """
+    given = []
+    for path in notebooks[:LOOKED_AT]:
+        with suppress(NotebookError, OSError):
+            given.append(nb.read(path))
+    loaded = {path: load(path) for path in candidates} if given else {}
+    return max(
+        candidates,
+        key=lambda path: sum(reads_alike(loaded[path], assignment) for assignment in given),
+    )

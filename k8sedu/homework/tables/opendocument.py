@@ -1,0 +1,125 @@
+"""Read the sheets of an .ods file, LibreOffice's own format. Each cell contains the text that it
+displays, so leading zeros are kept.
+
+Source: OpenDocument 1.3, part 3, section 9 (tables).
+Left out: tables within cells.
+"""
+
+from __future__ import annotations
+
+import io
+import re
+import zipfile
+from collections.abc import Iterable, Iterator
+from itertools import repeat
+from xml.etree import ElementTree as ET
+
+from k8sedu.homework.tables.cells import Grid, shown
+
+OFFICE, TABLE, TEXT, STYLE = (
+    f"{{urn:oasis:names:tc:opendocument:xmlns:{name}:1.0}}"
+    for name in ("office", "table", "text", "style")
+)
+MOST_CELLS = 2_000_000
+"""Maximum number of cells, because a short file can repeat a cell any number of times."""
+_GROUPED = re.compile(r"\d{1,3}(?:[.,'’\s]\d{3})+")
+
+
+def grids(data: bytes) -> Iterator[Grid]:
+    """Return the sheets of an .ods file, or of an .fods file, which has the same format without
+    compression.
+
+    Raises:
+        ValueError: the file has far more cells than a table of students needs.
+    """
+    if zipfile.is_zipfile(io.BytesIO(data)):
+        with zipfile.ZipFile(io.BytesIO(data)) as archive:
+            data = archive.read("content.xml")
+    document = ET.fromstring(data)
+    hidden = {
+        style.get(f"{STYLE}name")
+        for style in document.iter(f"{STYLE}style")
+        for properties in style.iter(f"{STYLE}table-properties")
+        if properties.get(f"{TABLE}display") == "false"
+    }
+    for table in document.iter(f"{TABLE}table"):
+        yield _grid(table, is_hidden=table.get(f"{TABLE}style-name") in hidden)
+
+
+def _grid(table: ET.Element, *, is_hidden: bool) -> Grid:
+    rows: list[list[str]] = []
+    hidden_rows: list[int] = []
+    merged: list[tuple[int, int, int]] = []
+    most = MOST_CELLS
+    for row in _repeated(table.iter(f"{TABLE}table-row"), "rows"):
+        cells = list(
+            _repeated(
+                (
+                    cell
+                    for cell in row
+                    if cell.tag.startswith(f"{TABLE}") and cell.tag.endswith("table-cell")
+                ),
+                "columns",
+            )
+        )
+        if row.get(f"{TABLE}visibility", "visible") != "visible":
+            hidden_rows.append(len(rows))
+        merged += [
+            (len(rows), len(rows) + int(several), column)
+            for column, cell in enumerate(cells)
+            if (several := cell.get(f"{TABLE}number-rows-spanned", "1")) != "1"
+            and cell.get(f"{TABLE}number-columns-spanned", "1") == "1"
+        ]
+        rows.append([_shown(cell) for cell in cells])
+        most -= len(cells) + 1
+        if most < 0:
+            raise ValueError("too many cells")
+    return Grid(table.get(f"{TABLE}name", ""), rows, is_hidden, hidden_rows, merged)
+
+
+def _repeated(elements: Iterable[ET.Element], what: str) -> Iterator[ET.Element]:
+    """Yield each element as many times as it is repeated, without the empty ones at the end of the
+    sheet.
+    """
+    waiting: list[tuple[ET.Element, int]] = []
+    for element in elements:
+        waiting.append(
+            (element, min(int(element.get(f"{TABLE}number-{what}-repeated", "1")), MOST_CELLS))
+        )
+        if any(
+            part.tag == f"{TEXT}p" or f"{OFFICE}value" in part.attrib for part in element.iter()
+        ):
+            for item, often in waiting:
+                yield from repeat(item, often)
+            waiting = []
+
+
+def _shown(cell: ET.Element) -> str:
+    """Return the text that a cell shows, with dates in a readable format, and numbers without
+    thousands separators.
+    """
+    text = "\n".join("".join(_letters(line)) for line in cell.findall(f"{TEXT}p"))
+    kind, value = cell.get(f"{OFFICE}value-type", ""), cell.get(f"{OFFICE}value", "")
+    if cell.tag == f"{TABLE}covered-table-cell":
+        return ""
+    if kind == "date":
+        return cell.get(f"{OFFICE}date-value", text).removesuffix("T00:00:00").replace("T", " ")
+    if kind in ("float", "percentage") and value:
+        plain = shown(float(value), "0%" if kind == "percentage" else "")
+        is_the_same = (
+            plain.isdecimal()
+            and re.sub(r"\D", "", text).lstrip("0") == plain.lstrip("0")
+            and not _GROUPED.fullmatch(text)
+        )
+        return text if is_the_same else plain
+    return text
+
+
+def _letters(element: ET.Element) -> Iterator[str]:
+    """Return the text of a line, in which one element can represent several spaces."""
+    if element.tag == f"{TEXT}s":
+        yield " " * min(int(element.get(f"{TEXT}c", "1")), 100)
+    yield element.text or ""
+    for part in element:
+        yield from _letters(part)
+        yield part.tail or ""

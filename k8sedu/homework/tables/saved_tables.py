@@ -1,0 +1,185 @@
+"""Read tables in any format in which people save them. To write tables, use `written_tables`.
+
+The result is always `Table` rows. A guess, such as the code page of a plain CSV, is returned as a
+note for the user.
+
+Left out: .numbers files, which Apple Numbers can export as .xlsx.
+"""
+
+from __future__ import annotations
+
+import codecs
+import io
+import re
+from collections.abc import Sequence
+from pathlib import Path
+from typing import NamedTuple
+from unicodedata import normalize
+
+from k8sedu.homework.tables.readings import (
+    by_chance_page,
+    differing,
+    example,
+    fitting,
+    is_by_chance,
+    is_mixed,
+    put_right,
+)
+from k8sedu.homework.tables.workbooks import OLDER, PAGE, read_workbook
+from k8sedu.homework.tables.written_tables import (
+    as_id,
+    as_text,
+    as_written,
+    harmless,
+    set_aside,
+    write_table,
+)
+from k8sedu.host.files import MOST_BYTES
+from k8sedu.text.code_pages import NAMED_PAGE, PAGES, Reading
+from k8sedu.text.csv_tables import Column
+from k8sedu.text.decoding import TextInputError, decode, encoding_of, refuse_others
+
+__all__ = [
+    "Saved",
+    "as_id",
+    "as_kept",
+    "as_text",
+    "as_written",
+    "harmless",
+    "read_saved",
+    "set_aside",
+    "write_table",
+]
+
+WORKBOOK = b"PK\x03\x04"
+"""The first bytes of an .xlsx or .ods file."""
+FLAT = re.compile(rb"<\?xml[^>]*>\s*<office:document\b")
+"""Matches the beginning of an .fods file, LibreOffice's uncompressed format."""
+MARKS = (codecs.BOM_UTF8, codecs.BOM_UTF16_LE, codecs.BOM_UTF16_BE)
+"""Byte-order marks, which identify the encoding of a text."""
+FOREIGN = {
+    re.compile(rb"(?:\xef\xbb\xbf)?\s*<\?xml\b"): "an XML file that only spreadsheets can read",
+    re.compile(rb"ID;P[^\n]*\n[A-Z];[A-Z]"): "a table in an old format (SYLK)",
+}
+"""The beginnings of files that are rejected → what these files are."""
+NAME_IT = "name its encoding with --encoding"
+OR_NAME_IT = f"save it as “CSV UTF-8”, or {NAME_IT}"
+
+
+class Saved(NamedTuple):
+    """The text of a table as CSV, with notes on any guesses."""
+
+    text: str
+    notes: tuple[str, ...] = ()
+
+    @property
+    def lines(self) -> io.StringIO:
+        """Return the lines of the text, with their line breaks."""
+        return io.StringIO(self.text, newline="\n")
+
+
+def read_saved(path: Path, columns: Sequence[Column]) -> Saved:
+    """Return the table in a file; for a workbook, the sheet with the most matching columns.
+
+    Raises:
+        TextInputError: the file is neither a text nor a readable workbook, or no code page fits.
+        OSError: the file cannot be read.
+    """
+    data = path.read_bytes()[:MOST_BYTES]
+    if _is_workbook(data):
+        sheet = read_workbook(path, columns)
+        saved = Saved(sheet.text, sheet.notes)
+    else:
+        saved = _read_text(data, path.name, columns)
+    right = put_right(saved.text)
+    if right == saved.text:
+        return saved
+    met = f"{path.name} was opened with the wrong encoding and then saved"
+    return Saved(
+        right, (*saved.notes, f"{met}; words such as {example(right)!r} have been repaired")
+    )
+
+
+def as_kept(path: Path) -> bytes:
+    """Return the content for a copy of a table that later commands read without `--encoding`."""
+    data = path.read_bytes()
+    page = "" if _is_workbook(data) else _named_page(data)
+    return _decoded_as(data, page, path.name).encode("utf-8-sig") if page else data
+
+
+def _is_workbook(data: bytes) -> bool:
+    return bool(data.startswith((WORKBOOK, OLDER)) or FLAT.match(data) or PAGE.match(data))
+
+
+def _read_text(data: bytes, name: str, columns: Sequence[Column]) -> Saved:
+    for form, description in FOREIGN.items():
+        if form.match(data):
+            raise TextInputError(
+                f"{name} is {description}; open it in a spreadsheet and save it as .xlsx"
+            )
+    refuse_others(data, name)
+    if page := _named_page(data):
+        return Saved(_decoded_as(data, page, name))
+    try:
+        text = decode(data, name)
+    except TextInputError as error:
+        if NAMED_PAGE.get() or data.startswith(MARKS) or b"\0" in data:
+            raise
+        if is_mixed(data) or not (found := fitting(data, columns)):
+            raise TextInputError(f"{error}, or {NAME_IT}") from None
+        return _guessed(data, name, found)
+    if NAMED_PAGE.get() or encoding_of(data) != "utf-8" or not is_by_chance(text, data):
+        return Saved(text)
+    return _reported(data, name, by_chance_page(data))
+
+
+def _named_page(data: bytes) -> str:
+    """Return the code page that the user named, unless the text is in Unicode. A command may read
+    several tables, and the option is meant for those that need it.
+    """
+    page = NAMED_PAGE.get()
+    if not page or page == "utf-8" or encoding_of(data) != "utf-8":
+        return ""
+    try:
+        return page if is_by_chance(data.decode(), data) else ""
+    except UnicodeDecodeError:
+        return page
+
+
+def _decoded_as(data: bytes, page: str, name: str) -> str:
+    try:
+        text = data.decode(page)
+    except UnicodeError as error:
+        line = data.count(b"\n", 0, getattr(error, "start", 0)) + 1
+        raise TextInputError(
+            f"{name}, line {line}: the text is not in {PAGES.get(page, page)}; {OR_NAME_IT}"
+        ) from None
+    # Windows-1258 writes Vietnamese tones as separate characters.
+    return decode(normalize("NFC", text).encode(), name)
+
+
+def _guessed(data: bytes, name: str, found: Sequence[Reading]) -> Saved:
+    """Return a table in the best of its readings, unless another one changes whole names."""
+    best, *others = found
+    for other in others:
+        here, there = differing(best, other)
+        letters = set(filter(str.isalpha, here))
+        if letters and letters.isdisjoint(there):
+            raise TextInputError(
+                f"{name} is not in UTF-8, and its encoding is ambiguous: add --encoding {best.page}"
+                f" if it has the word {here!r}, or --encoding {other.page} if it has {there!r}, or"
+                " save it as “CSV UTF-8”"
+            )
+    if not others:
+        return _reported(data, name, best.page)
+    here, there = differing(best, others[0])
+    page = others[0].page
+    doubt = f"; {here!r} could also be {there!r}, in {PAGES.get(page, page)} (--encoding {page})"
+    return _reported(data, name, best.page, doubt)
+
+
+def _reported(data: bytes, name: str, page: str, doubt: str = "") -> Saved:
+    text = _decoded_as(data, page, name)
+    sample = example(text.partition("\n")[2]) or example(text)  # a name says more than a header
+    met = f"{name} is not in UTF-8 and was read as {PAGES.get(page, page)}, with words such as"
+    return Saved(text, (f"{met} {sample!r}{doubt}; if they look wrong, {OR_NAME_IT}",))

@@ -1,0 +1,101 @@
+"""Read the tables of a web page. Many portals send a web page as an .xls file, which spreadsheets
+can open.
+
+>>> page = b"<table><tr><th>ID<th>Name<tr><td>0012<td>Ada <b>Lovelace</b></table>"
+>>> [grid.rows for grid in grids(page)]
+[[['ID', 'Name'], ['0012', 'Ada Lovelace']]]
+
+Left out: cells that a script creates in the browser.
+"""
+
+from __future__ import annotations
+
+import re
+from collections.abc import Iterator
+from html.parser import HTMLParser
+
+from k8sedu.homework.tables.cells import Grid
+from k8sedu.text.code_pages import page_named
+from k8sedu.text.decoding import encoding_of
+
+_CHARSET = re.compile(rb"""<meta[^>]+charset\s*=\s*["']?([\w-]+)""", re.IGNORECASE)
+MOST_SPANNED = 1_000
+UNSHOWN = ("comment", "script", "style")
+
+
+def grids(data: bytes) -> Iterator[Grid]:
+    """Return the tables of a page. Nested tables come after the outer ones.
+
+    Raises:
+        ValueError: the page is not in the encoding that it declares.
+    """
+    match = _CHARSET.search(data[:10_000])
+    charset = (
+        match[1].decode().lower() if match and encoding_of(data) == "utf-8" else encoding_of(data)
+    )
+    reader = _Tables()
+    reader.feed(data.decode(page_named(charset)))
+    reader.close()
+    for number, table in enumerate(reader.tables, 1):
+        yield Grid(
+            f"table {number}",
+            [[" ".join("".join(cell).split()) for cell in row] for row in table.rows],
+            merged=table.merged,
+        )
+
+
+class _Table:
+    """A table that the parser is reading. Each cell is a list of strings."""
+
+    def __init__(self) -> None:
+        self.rows: list[list[list[str]]] = []
+        self.merged: list[tuple[int, int, int]] = []
+
+    def add(self, columns: int, rows: int) -> None:
+        """Begin a cell. Positions covered by a cell from a row above stay empty."""
+        row = self.rows[-1]
+        at = len(self.rows) - 1
+        while any(first < at < end and column == len(row) for first, end, column in self.merged):
+            row.append([])
+        if rows > 1:
+            self.merged.append((at, at + rows, len(row)))
+        row += [[] for _ in range(columns)]
+        self.open = row[len(row) - columns]
+
+
+class _Tables(HTMLParser):
+    """Collects the tables of a page, even if it does not close its cells."""
+
+    def __init__(self) -> None:
+        super().__init__()
+        self.tables: list[_Table] = []
+        self.within: list[_Table] = []
+        self.is_shown = True
+
+    def handle_starttag(self, tag: str, attrs: list[tuple[str, str | None]]) -> None:
+        """Begin a table, a row or a cell."""
+        if tag == "table":
+            self.within.append(_Table())
+            self.tables.append(self.within[-1])
+        elif tag == "tr" and self.within:
+            self.within[-1].rows.append([])
+        elif tag in ("td", "th") and self.within:
+            self.within[-1].rows = self.within[-1].rows or [[]]
+            spans = dict(attrs)
+            self.within[-1].add(
+                *(min(int(spans.get(name) or 1), MOST_SPANNED) for name in ("colspan", "rowspan"))
+            )
+        elif tag == "br":
+            self.handle_data(" ")
+        self.is_shown = tag not in UNSHOWN
+
+    def handle_endtag(self, tag: str) -> None:
+        """Finish the current table at its end tag."""
+        self.is_shown = True
+        if tag == "table" and self.within:
+            self.within.pop()
+
+    def handle_data(self, data: str) -> None:
+        """Add a text to the current cell."""
+        if self.is_shown and self.within and any(self.within[-1].rows):
+            self.within[-1].open.append(data)

@@ -1,0 +1,205 @@
+"""Tests for a platform's own table: the marks go into the right column, and existing ones are
+kept.
+"""
+
+from __future__ import annotations
+
+from datetime import UTC, datetime
+from pathlib import Path
+
+import pytest
+
+from k8sedu.homework.marking.results import HandMark, QuestionResult, Result
+from k8sedu.homework.reports.export import ExportError, of_class, without_time
+from k8sedu.homework.reports.sheets import (
+    Sheet,
+    Target,
+    cut,
+    filled,
+    ignored_by_canvas,
+    read_sheet,
+    standing,
+    target,
+    write,
+)
+from k8sedu.homework.submissions.students import Student
+
+GRADEBOOK = """Student,ID,SIS User ID,SIS Login ID,Section,etcd (7),etcd quiz (8),More etcd (9)
+    Points Possible,,,,,40,5,10
+"Lovelace, Ada",1,,ada,A,,,
+"Noyce, Bob",2,,bob,A,12,,
+"Wang, Wei",3,,wei,A,EX,,
+"""
+
+
+@pytest.fixture
+def sheet(tmp_path: Path) -> Sheet:
+    """Return a gradebook from Canvas."""
+    (tmp_path / "grades.csv").write_text(GRADEBOOK)
+    found = read_sheet(tmp_path / "grades.csv")
+    assert found is not None
+    return found
+
+
+def test_a_whole_name_goes_before_a_part(sheet: Sheet) -> None:
+    """The assignment `etcd` does not match its quiz; if only a part of the name matches, and more
+    than once, an error is raised.
+    """
+    assert target(sheet, "ETCD", most=40) == Target(5, 40)
+    assert target(sheet, "quiz", most=5) == Target(6, 5)
+    with pytest.raises(ExportError, match="Canvas has 3 assignments that match 'et'"):
+        target(sheet, "et", most=40)
+
+
+@pytest.mark.parametrize("name", ["Final homework (7)", "etcd, final", "My Current Score (7)"])
+def test_a_name_that_canvas_may_ignore_is_reported(name: str) -> None:
+    """The warning names the column and the remedy; other names get none."""
+    assert repr(name) in ignored_by_canvas(name)
+    assert "rename the assignment" in ignored_by_canvas(name)
+    assert not ignored_by_canvas("Current events (7)")
+
+
+def test_a_mark_from_elsewhere_stays(sheet: Sheet) -> None:
+    """A student without a submission keeps an existing mark, unless there is a manual one."""
+    questions = (QuestionResult("q1", "", 40),)
+    results = [
+        Result(student, "etcd", "", "missing", questions, max=40)
+        for student in ("ada", "bob", "wei")
+    ]
+    assert [row[5] for row in filled(sheet, results, Target(5, 40))[2:]] == ["0", "12", "EX"]
+    assert standing(sheet, results, Target(5, 40)) == ["bob"]
+
+
+def test_who_still_can_hand_in_has_no_zero() -> None:
+    """If a student's extension has not ended at the time of the export, the cell stays empty. A
+    student without a deadline always has time.
+    """
+    one = Result("ada", "etcd", "", "missing", (), due="2026-12-04T18:00:00+01:00")
+    results = [
+        one,
+        one._replace(status="graded"),
+        one._replace(bonus=HandMark(2, "")),
+        one._replace(due=""),
+    ]
+    assert without_time(results, datetime(2026, 12, 4, 16, 59, tzinfo=UTC)) == [one]
+    free = one._replace(due="none")
+    assert without_time([*results, free], datetime(2026, 12, 4, 17, tzinfo=UTC)) == [free]
+
+
+def test_another_export_has_other_ids() -> None:
+    """Some gradebooks contain no login names, but all contain Canvas's own numbers."""
+    before = [
+        Student("wei1", "Wang, Wei", others={"Canvas": "3"}),
+        Student("wei2", "Wang, Wei", others={"Canvas": "4"}),
+    ]
+    now = [
+        Student("4", "Wang, Wei", others={"Canvas": "4"}),
+        Student("3", "Wang, Wei", others={"Canvas": "3"}),
+    ]
+    results = [Result(student, "etcd", "", "graded", ()) for student in ("wei1", "wei2", "eve")]
+    found, strangers = of_class(results, now, before)
+    assert ([one.student for one in found], strangers) == (["3", "4"], ["eve"])
+
+
+@pytest.mark.parametrize(
+    ("header", "other", "mark"),
+    [
+        ("Last Name,First Name,Username,a |1,etcd |2", "", "18.5"),
+        ("Apellidos,Nombre,Nombre de usuario,a |1,etcd |2", "", "18,5"),
+        ("Last Name,First Name,Username,a |1,etcd |2", '"3,50"', "18,5"),
+    ],
+    ids=["English", "Spanish", "with commas"],
+)
+def test_blackboard_reads_its_own_decimals(
+    tmp_path: Path, header: str, other: str, mark: str
+) -> None:
+    """In Spanish, 18.5 would be read as 185 points."""
+    (tmp_path / "gc.csv").write_text(f"{header}\nLovelace,Ada,ada,{other},\n")
+    sheet = read_sheet(tmp_path / "gc.csv")
+    assert sheet is not None
+    questions = (QuestionResult("q1", "", 40, hand=HandMark(18.5, "")),)
+    assert (
+        filled(sheet, [Result("ada", "etcd", "", "graded", questions, max=40)], Target(4, 40))[1][
+            -1
+        ]
+        == mark
+    )
+
+
+@pytest.mark.parametrize(
+    ("header", "start"), [("Student", "\ufeffStudent"), ("LastName,FirstName", "LastName")]
+)
+def test_canvas_knows_its_headers_again(tmp_path: Path, header: str, start: str) -> None:
+    """Canvas requires `Student` in the first field, or exactly `LastName`, without a byte order
+    mark.
+    """
+    name = "王小明" if header == "Student" else "王,小明"
+    (tmp_path / "grades.csv").write_text(
+        f"{header},ID,SIS Login ID,Section,etcd (7)\n{name},1,wang,A,\n", encoding="utf-8"
+    )
+    sheet = read_sheet(tmp_path / "grades.csv")
+    assert sheet is not None
+    write(tmp_path / "canvas.csv", sheet, [sheet.header, *(cells for _, cells in sheet.rows)])
+    assert (tmp_path / "canvas.csv").read_text("utf-8").startswith(f"{start},")
+
+
+@pytest.mark.parametrize(
+    ("header", "row", "column"),
+    [
+        (
+            "ID,Vollständiger Name,Bewertung,Bestwertung,Feedback als Kommentar",
+            'Teilnehmer/in101,Ada,,"40,00",',
+            "Bewertung",
+        ),
+        (
+            "Identifiant,Nom complet,Note,Note maximale,Feedback par commentaires",
+            'Participant101,Ada,,"40,00",',
+            "Note",
+        ),
+        (
+            (
+                "Identificador,Nombre completo,Calificación,Calificación máxima,Comentarios de"
+                " retroalimentación"
+            ),
+            "Participante101,Ada,,40,",
+            "Calificación",
+        ),
+        ("标识符,全名,成绩,最高分,反馈评论", "参与人101,王小明,,40.00,", "成绩"),
+        (
+            "Identifier,Status,Grade,Maximum grade,Feedback comments",
+            "Participant 101,,,40.00,",
+            "Grade",
+        ),
+    ],
+    ids=["German", "French", "Spanish", "Chinese", "anonymous"],
+)
+def test_a_worksheet_of_any_moodle(tmp_path: Path, header: str, row: str, column: str) -> None:
+    """The grading worksheet is recognised in five languages, accepts marks and comments, and keeps
+    its own headers.
+    """
+    (tmp_path / "worksheet.csv").write_text(f"{header}\n{row}\n", encoding="utf-8-sig")
+    sheet = read_sheet(tmp_path / "worksheet.csv")
+    assert sheet is not None
+    assert (sheet.form, sheet.header) == ("moodle", header.split(","))
+    (student, _), *_ = sheet.rows
+    assert student is not None
+    to = target(sheet, "etcd", most=40)
+    assert to == Target(header.split(",").index(column), 40)
+    more = QuestionResult("q1", "", 40, hand=HandMark(41, ""))
+    assert cut(sheet, [Result(student.id, "etcd", "", "graded", (more,))], to) == [student.id]
+    _, marked = filled(
+        sheet,
+        [Result(student.id, "etcd", "", "graded", (QuestionResult("q1", "", 40),), max=40)],
+        to,
+    )
+    assert (marked[to.place], marked[-1]) == ("0", "q1: 0/40")
+
+
+def test_a_scale_of_words_takes_no_points(tmp_path: Path) -> None:
+    """With a scale of words, Moodle would skip every row without an error."""
+    header = "Identifier,Full name,Email address,Grade,Scale,Feedback comments"
+    (tmp_path / "worksheet.csv").write_text(f'{header}\nParticipant 7,Ada,a@b.org,,"Fail\nPass",\n')
+    sheet = read_sheet(tmp_path / "worksheet.csv")
+    assert sheet is not None
+    with pytest.raises(ExportError, match="with the scale 'Fail / Pass'"):
+        target(sheet, "etcd", most=40)

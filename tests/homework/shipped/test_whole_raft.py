@@ -1,0 +1,92 @@
+import json
+from typing import Any
+
+import pytest
+from course.conftest import HOMEWORK, Classroom
+
+from k8sedu.course.reference_raft import Server
+from k8sedu.homework.assignment import assignment
+from k8sedu.homework.assignment.judging import verdict
+from k8sedu.homework.judges import protocols
+from k8sedu.homework.marking.marking import VALUE_MAX
+from k8sedu.homework.reports import trial
+from k8sedu.language import speaking
+from k8sedu.protocol import Node
+from k8sedu.protocol.sim.report import report
+from k8sedu.raft.whole import stages
+
+BELIEFS = trial.misconceptions(trial.wrong_answers(HOMEWORK / "whole_raft.ipynb"), "whole_raft")
+TASK = stages.task("election", steps=500)
+
+
+class SameTimeout(Server):
+    """Never elects a leader, so its counterexample is a long calm phase."""
+
+    def reset_election_timer(self) -> None:
+        """Wait as long as every other server."""
+        self.set_timer("election_timeout", 200)
+
+
+def test_the_trial_needs_only_one_seed() -> None:
+    """Nothing in this assignment depends on the student, unlike in the other one on Raft."""
+    assert not trial.reads_the_seed(assignment.load(HOMEWORK / "whole_raft.ipynb"))
+    assert trial.reads_the_seed(assignment.load(HOMEWORK / "raft.ipynb"))
+
+
+def test_a_failure_has_its_events_its_reason_and_its_animation() -> None:
+    """Even a long run is small enough to be stored for the feedback."""
+    judge = protocols.passes(TASK)
+    value = report(TASK, SameTimeout)
+    assert len(json.dumps(value)) <= VALUE_MAX
+    fault, (table,) = verdict(judge, value)
+    assert "One server becomes the leader" in fault
+    assert "needs a random election timeout" in fault
+    assert "calm" in table.text()
+    assert 'class="k8sedu-film"' in judge.picture(value)
+    with speaking("zh"):
+        assert "需要一个随机的选举超时" in judge.fault(value)
+
+
+def test_code_that_cannot_be_searched_is_explained() -> None:
+    """The fault is the sentence of the refusal."""
+    assert protocols.passes(TASK).fault(report(TASK, Node)).startswith("cannot be checked: Node")
+
+
+@pytest.mark.parametrize(
+    "value",
+    [True, None, {}, {"ok": True}, {"transcript": ""}, {"transcript": 1}, {"sentence": ["", ""]}],
+)
+def test_a_claim_of_success_earns_nothing(value: Any) -> None:
+    """Only a transcript that the judge has searched itself passes."""
+    assert verdict(protocols.passes(TASK), value).fault
+
+
+def test_a_shorter_search_earns_nothing() -> None:
+    """A student's code could lower the budget in the sandbox."""
+    judge = protocols.passes(TASK)
+    assert judge.fault(report(TASK, Server)) == ""
+    assert "does not belong" in judge.fault(report(stages.task("election", steps=100), Server))
+
+
+@pytest.mark.slow
+def test_a_stage_earns_its_points_although_later_ones_fail() -> None:
+    """In the sandbox, the reference Raft is out of reach, and a mistake costs its own stage."""
+    answers = BELIEFS["the leader may answer before the commit"][0]
+    borrowed = (
+        "from k8sedu.course.reference_raft import Server\n"
+        "def store_runs(group, seed):\n"
+        "    return report(task('store', group, seed), Server)"
+    )
+    result = Classroom("whole_raft").mark({**answers, "q4": borrowed})
+    points = [question.auto for question in result.questions]
+    assert points[:3] == [20, 0, 0]
+    assert points[3] == 0 or not result.sandboxed
+    assert "no committed entry contains its key" in result.questions[1].checks[0].fault
+
+
+@pytest.mark.nightly
+@pytest.mark.parametrize("belief", BELIEFS)
+def test_a_misconception_costs_points_and_an_alternative_does_not(belief: str) -> None:
+    """The assignment has no parameters, so one student stands for all."""
+    assignment = Classroom("whole_raft").assignment
+    assert trial.told_once(trial.faults(assignment, BELIEFS, [trial.Student(0, (belief,))])) == []

@@ -1,0 +1,116 @@
+"""Tests for tables in code pages: the names are right, and a guess is never silent."""
+
+from __future__ import annotations
+
+from pathlib import Path
+from unicodedata import normalize
+
+import pytest
+
+from k8sedu.homework.submissions.class_list import COLUMNS
+from k8sedu.homework.tables.saved_tables import as_kept, read_saved
+from k8sedu.text.code_pages import named
+from k8sedu.text.decoding import TextInputError
+
+LISTS = [
+    ("cp949", "김민준,이서연,박지훈,최수빈,정우진"),
+    ("cp932", "山田 太郎,佐藤 花子,鈴木 さくら,髙橋 健,田中 美咲"),
+    ("cp950", "陳大文,林志玲,許功蓋,黃雅婷,張家豪"),
+    ("gbk", "王小明,李娜,欧阳修,阿依古丽·买买提,张伟"),
+    ("cp1254", "Ayşe Yılmaz,Mehmet Doğan,İbrahim Çelik,Gökhan Şahin,Elif Kaya"),
+    ("cp1257", "Jānis Bērziņš,Līga Kalniņa,Kārlis Ozols,Anna Liepiņa,Māris Krūmiņš"),
+    ("cp1257", "Rūta Kazlauskienė,Žygimantas Petraitis,Eglė Jankauskaitė,Mindaugas Šimkus"),
+    ("cp1251", "Иван Петров,Анна Смирнова,Мар’яна Ткаченко,Олег Ёлкин,Юлия Ким"),
+    ("mac_cyrillic", "Иван Петров,Анна Смирнова,Юлия Ким"),
+    ("cp1253", "Νίκος Παπαδόπουλος,Άννα Γεωργίου,Ελένη Νικολάου"),
+    ("cp1255", "דוד כהן,שרה לוי,נועה מזרחי"),
+    ("cp1256", "محمد علي,فاطمة حسن,أحمد إبراهيم"),
+    ("cp874", "สมชาย ใจดี,สุดา แสงทอง,วิชัย ศรีสุข"),
+    ("cp1258", "Nguyê\u0303n Văn An,Trâ\u0300n Thi\u0323 Hương,Lê Đư\u0301c Anh"),
+    ("cp1252", "Begoña Peña,Mª José Núñez,Sean O’Brien,Jörg Müller,Søren Kjær"),
+    ("cp1250", "Jiří Dvořák,Łukasz Żak,Győző Szűcs"),
+]
+
+
+def written(folder: Path, names: list[str], page: str) -> tuple[Path, str]:
+    """Write a class list. Return its path and the text that must be read."""
+    text = "student,name\n" + "".join(f"s{place},{name}\n" for place, name in enumerate(names))
+    (folder / "class.csv").write_bytes(text.replace("\n", "\r\n").encode(page))
+    return folder / "class.csv", normalize("NFC", text)
+
+
+@pytest.mark.parametrize("size", [2, 5])
+@pytest.mark.parametrize(("page", "names"), LISTS)
+def test_a_guess_is_right_and_said_aloud(tmp_path: Path, page: str, names: str, size: int) -> None:
+    """The note shows a name."""
+    path, text = written(tmp_path, names.split(",")[:size], page)
+    saved = read_saved(path, COLUMNS)
+    assert saved.text == text
+    (note,) = saved.notes
+    assert f"words such as {normalize('NFC', names.split(',', maxsplit=1)[0])!r}" in note
+
+
+@pytest.mark.parametrize(("page", "names"), [*LISTS, ("gbk", "姚平平"), ("cp1250", "Mřller")])
+def test_a_named_encoding_needs_no_guess(tmp_path: Path, page: str, names: str) -> None:
+    """The copy that `grade` keeps reads the same without the option."""
+    path, text = written(tmp_path, names.split(","), page)
+    with named(page):
+        assert read_saved(path, COLUMNS) == (text, ())
+        (tmp_path / "kept.csv").write_bytes(as_kept(path))
+    assert read_saved(tmp_path / "kept.csv", COLUMNS) == (text, ())
+
+
+@pytest.mark.parametrize("unicode", ["utf-8", "utf-8-sig", "utf-16"])
+def test_a_named_encoding_leaves_unicode_alone(tmp_path: Path, unicode: str) -> None:
+    """A command may read a class list in a code page and groups in UTF-8."""
+    path, text = written(tmp_path, ["Jörg", "김민준"], unicode)
+    with named("cp1252"):
+        assert read_saved(path, COLUMNS) == (text, ())
+        assert as_kept(path) == path.read_bytes()
+
+
+@pytest.mark.parametrize("wrong", ["utf-8", "cp949"])
+def test_a_wrong_encoding_names_the_line(tmp_path: Path, wrong: str) -> None:
+    """There is no guess after the user has named an encoding."""
+    path, _ = written(tmp_path, ["Ada", "André"], "cp1252")
+    with named(wrong), pytest.raises(TextInputError, match="line 3: the text is not in "):
+        read_saved(path, COLUMNS)
+
+
+def test_a_name_that_fits_two_scripts_is_asked_about(tmp_path: Path) -> None:
+    """The message has both readings, and a Chinese header settles the question."""
+    path, _ = written(tmp_path, ["林晨"], "gbk")
+    with pytest.raises(TextInputError, match="ambiguous") as caught:
+        read_saved(path, COLUMNS)
+    for part in ("--encoding gb18030", "'林晨'", "--encoding cp949", "'주냄'"):
+        assert part in str(caught.value)
+    path.write_bytes("学号,姓名\ns1,林晨\n".encode("gbk"))
+    assert read_saved(path, COLUMNS).text == "学号,姓名\ns1,林晨\n"
+
+
+@pytest.mark.parametrize(("name", "page"), [("김민준", "cp949"), ("Иванов", "cp1251")])
+def test_two_encodings_in_one_file_are_refused(tmp_path: Path, name: str, page: str) -> None:
+    """Any single code page would garble one half."""
+    path, _ = written(tmp_path, [name], "utf-8")
+    path.write_bytes(path.read_bytes() + f"s9,{name}\n".encode(page))
+    with pytest.raises(TextInputError, match="line 3: the text is not in UTF-8"):
+        read_saved(path, COLUMNS)
+
+
+@pytest.mark.parametrize(
+    ("label", "page", "name"),
+    [
+        ("iso-8859-1", "cp1252", "Šimon Žák"),
+        ("euc-kr", "cp949", "김똠방"),
+        ("shift_jis", "cp932", "髙橋"),
+        ("windows-874", "cp874", "สมชาย"),
+    ],
+)
+def test_a_web_page_is_read_as_browsers_read_it(
+    tmp_path: Path, label: str, page: str, name: str
+) -> None:
+    """Windows writes its own code page under the name of a smaller standard."""
+    rows = f"<tr><td>student<td>name<tr><td>s1<td>{name}"
+    html = f'<html><meta charset="{label}"><table>{rows}</table></html>'
+    (tmp_path / "class.xls").write_bytes(html.encode(page))
+    assert name in read_saved(tmp_path / "class.xls", COLUMNS).text
