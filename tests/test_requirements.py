@@ -236,7 +236,7 @@ TRIED_ON_THE_LOWEST = (
         "tests/stage/test_clocks.py",
     ),
     *("tests/course/steps/test_predictions.py", "tests/course/steps"),
-    *("tests/course/slides/test_deck.py", "tests/course/slides/test_powerpoint.py"),
+    *("tests/slides/test_deck.py", "tests/slides/test_powerpoint.py"),
 )
 """The command line, charts, the player, widgets, predictions, tasks, a notebook that runs, and
 slides.

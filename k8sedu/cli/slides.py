@@ -57,7 +57,7 @@ def command(notebook: str | None, listed: bool, as_json: bool, **options: Any) -
     slides.
     """
     from k8sedu.course.output_kinds import PAGE
-    from k8sedu.course.slides import catalogue
+    from k8sedu.slides import catalogue
 
     if listed:
         click.echo(
@@ -90,7 +90,7 @@ def build(
     """Build one deck with a progress bar; return the facts to print."""
     from tqdm import tqdm
 
-    from k8sedu.course.slides import build as slides
+    from k8sedu.slides import build as slides
 
     target = output or _page_for(name)
     order = slides.Order(html=target, notes=not no_notes, measured=not unmeasured, **more)
@@ -111,7 +111,7 @@ def _page_for(name: str) -> Path:
 
 def _list() -> str:
     """Print the decks by name, with their titles in both languages."""
-    from k8sedu.course.slides import catalogue
+    from k8sedu.slides import catalogue
 
     lectures = {lecture.name: f"{lecture.minutes} min" for lecture in catalogue.LECTURES}
     return "\n".join(

@@ -171,6 +171,7 @@ RENAMED = {
     "k8sedu.course.shared_files": "k8sedu.course.website.shared_files",
     "k8sedu.course.site": "k8sedu.course.website.build",
     "k8sedu.course.site.COURSE": "k8sedu.course.website.front.TITLE",
+    "k8sedu.course.slides": "k8sedu.slides",
     "k8sedu.course.steps.way.BEGIN": "k8sedu.course.first_screen.page.START",
     "k8sedu.course.steps.way.LENGTH": "k8sedu.course.first_screen.page.LENGTH",
     "k8sedu.course.steps.way.STYLE": "k8sedu.course.first_screen.page.STYLE",

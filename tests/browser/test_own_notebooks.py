@@ -13,8 +13,8 @@ import pytest
 from k8sedu.course.pages.browser import PATIENCE_MS, Visit
 from k8sedu.course.pages.notebook import Cell, Notebook
 from k8sedu.course.pages.page import page_of
-from k8sedu.course.slides.deck import html_of
-from k8sedu.course.slides.structure import deck_of
+from k8sedu.slides.deck import html_of
+from k8sedu.slides.structure import deck_of
 
 pytestmark = pytest.mark.needs("chromium")
 

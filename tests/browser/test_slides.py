@@ -13,11 +13,11 @@ from browser.players import choose_option
 from k8sedu.course.pages.execution import execute
 from k8sedu.course.pages.notebook import Cell, Notebook
 from k8sedu.course.pages.page import page_of
-from k8sedu.course.slides import catalogue
-from k8sedu.course.slides.build import Order, inspect
-from k8sedu.course.slides.deck import html_of
-from k8sedu.course.slides.fit import SlideOverflowError
-from k8sedu.course.slides.structure import deck_of
+from k8sedu.slides import catalogue
+from k8sedu.slides.build import Order, inspect
+from k8sedu.slides.deck import html_of
+from k8sedu.slides.fit import SlideOverflowError
+from k8sedu.slides.structure import deck_of
 from k8sedu.stage import Player, charts
 
 pytestmark = pytest.mark.needs("chromium")

@@ -10,7 +10,7 @@ from click.testing import CliRunner
 
 from k8sedu.cli import main
 from k8sedu.course.pages.browser import BrowserError, executable
-from k8sedu.course.slides import catalogue
+from k8sedu.slides import catalogue
 
 
 def saved(folder: Path, *sources: str) -> Path:

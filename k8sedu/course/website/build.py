@@ -37,8 +37,6 @@ from k8sedu.course.notes.page import page as notes
 from k8sedu.course.pages.execution import execute
 from k8sedu.course.pages.page import Surroundings, page_of, whole
 from k8sedu.course.pages.prose import html_of
-from k8sedu.course.slides.build import Order, made
-from k8sedu.course.slides.catalogue import LECTURES
 from k8sedu.course.syllabus import PARTS, PATHS, Stage
 from k8sedu.course.website import front, hosting, online, redirects
 from k8sedu.course.website.build_cache import Record, key_of, tools
@@ -48,6 +46,8 @@ from k8sedu.host.files import write_whole
 from k8sedu.host.processes import pool
 from k8sedu.language import LANGUAGES, Words
 from k8sedu.loading.suggestions import did_you_mean
+from k8sedu.slides.build import Order, made
+from k8sedu.slides.catalogue import LECTURES
 
 GLOSSARY_PAGE = "glossary.html"
 FORMER = "former addresses"

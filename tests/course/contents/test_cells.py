@@ -9,8 +9,8 @@ from k8sedu.course.contents import bundles
 from k8sedu.course.pages.notebook import Cell, Notebook
 from k8sedu.course.pages.page import page_of
 from k8sedu.course.pages.prose import plain
-from k8sedu.course.slides.deck import html_of
-from k8sedu.course.slides.structure import deck_of
+from k8sedu.slides.deck import html_of
+from k8sedu.slides.structure import deck_of
 
 PLOTLY = "application/vnd.plotly.v1+json"
 

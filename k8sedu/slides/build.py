@@ -18,10 +18,10 @@ from k8sedu.course.contents.branding import branding_of
 from k8sedu.course.pages.browser import PATIENCE_MS, Visit, chromium, folder_in_reach
 from k8sedu.course.pages.execution import as_saved, execute, unheard
 from k8sedu.course.pages.notebook import Notebook
-from k8sedu.course.slides import fit, paper, powerpoint
-from k8sedu.course.slides.deck import html_of
-from k8sedu.course.slides.structure import Deck, deck_of
 from k8sedu.host.files import write_whole
+from k8sedu.slides import fit, paper, powerpoint
+from k8sedu.slides.deck import html_of
+from k8sedu.slides.structure import Deck, deck_of
 from k8sedu.stage.theme import Theme
 
 FINENESS = 1.5

@@ -19,9 +19,9 @@ from k8sedu.course.contents.branding import Branding
 from k8sedu.course.pages.page import linked, players
 from k8sedu.course.pages.palette import variables
 from k8sedu.course.pages.prose import without_network
-from k8sedu.course.slides import reveal
-from k8sedu.course.slides.structure import Block, Deck, Slide
 from k8sedu.language import Words
+from k8sedu.slides import reveal
+from k8sedu.slides.structure import Block, Deck, Slide
 from k8sedu.stage.theme import Theme
 
 MORE = re.compile(r'<(?:img|table|pre)\b|class="formula"')

@@ -5,7 +5,7 @@ from pathlib import Path
 import pytest
 
 from k8sedu.course.pages.notebook import NotebookError
-from k8sedu.course.slides import reveal
+from k8sedu.slides import reveal
 
 
 def test_reveal_is_found_in_an_installed_package() -> None:

@@ -7,8 +7,8 @@ import pytest
 from house.specimen import specimen
 
 from k8sedu.course.pages.notebook import Cell, Notebook
-from k8sedu.course.slides.deck import html_of
-from k8sedu.course.slides.structure import Deck, deck_of
+from k8sedu.slides.deck import html_of
+from k8sedu.slides.structure import Deck, deck_of
 from k8sedu.stage import Player
 
 NOTES = Cell("n", "markdown", "say this", {"tags": ["notes"]})

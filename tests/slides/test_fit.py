@@ -2,8 +2,8 @@ from __future__ import annotations
 
 import pytest
 
-from k8sedu.course.slides import fit
 from k8sedu.errors import K8sEduError
+from k8sedu.slides import fit
 
 
 class Page:

@@ -6,8 +6,8 @@ from typing import Any
 
 from house.printouts import slide_texts, slides_of
 
-from k8sedu.course.slides import powerpoint
-from k8sedu.course.slides.structure import Deck, Slide
+from k8sedu.slides import powerpoint
+from k8sedu.slides.structure import Deck, Slide
 
 
 def words(text: str) -> dict[str, Any]:

@@ -6,7 +6,7 @@ import pytest
 
 from k8sedu.course.pages.browser import BrowserError
 from k8sedu.course.pages.notebook import Cell, Notebook
-from k8sedu.course.slides.build import Order, write
+from k8sedu.slides.build import Order, write
 
 NOTEBOOK = Notebook(
     Path("a.ipynb"),

@@ -7,9 +7,9 @@ import pytest
 
 from k8sedu.course import lessons, syllabus
 from k8sedu.course.pages.notebook import NotebookError, read
-from k8sedu.course.slides import catalogue
-from k8sedu.course.slides.catalogue import LECTURES
-from k8sedu.course.slides.structure import FOUND
+from k8sedu.slides import catalogue
+from k8sedu.slides.catalogue import LECTURES
+from k8sedu.slides.structure import FOUND
 
 HOME = lessons.home()
 

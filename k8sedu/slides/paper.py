@@ -18,7 +18,7 @@ from k8sedu.host.files import write_whole
 
 def prepare(page: Any) -> list[str]:
     """Make a deck in print layout show what belongs on paper, and return remarks on the rest."""
-    script = (files("k8sedu.course.slides") / "paper.js").read_text(encoding="utf-8")
+    script = (files("k8sedu.slides") / "paper.js").read_text(encoding="utf-8")
     return [
         f"slide {number}: the content of <details> does not fit, so PDF and PowerPoint omit it"
         for number in page.evaluate(script)

@@ -22,8 +22,8 @@ from pathlib import Path
 from typing import Any, NamedTuple
 
 from k8sedu.course.pages.prose import plain
-from k8sedu.course.slides.structure import Deck
 from k8sedu.host.files import write_whole
+from k8sedu.slides.structure import Deck
 from k8sedu.stage.decoding import decode
 from k8sedu.stage.export.drawingml import Box, Cell, Paragraph, Run, Table, TextBox
 from k8sedu.stage.export.options import Options
@@ -107,7 +107,7 @@ def save(deck: Deck, page: Any, target: Path, *, theme: Theme, notes: bool) -> l
     Raises:
         ExportError: python-pptx is not installed.
     """
-    survey = page.evaluate((files("k8sedu.course.slides") / "survey.js").read_text("utf-8"))
+    survey = page.evaluate((files("k8sedu.slides") / "survey.js").read_text("utf-8"))
     slides: list[Slide] = []
     remarks: list[str] = []
     for number, (slide, found) in enumerate(zip(deck.slides, survey, strict=True)):
