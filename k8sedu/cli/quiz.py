@@ -16,12 +16,12 @@ import click
 from k8sedu.cli import interruptible
 from k8sedu.cli.options import OUTPUT_FOLDER, language_option, output_option
 from k8sedu.cli.output import claim, note, outputs
-from k8sedu.course.quiz.variants import TOPICS
 from k8sedu.host.files import write_whole
+from k8sedu.quiz.variants import TOPICS
 
 if TYPE_CHECKING:
     from k8sedu.course.output_kinds import Kind
-    from k8sedu.course.quiz.edition import Edition
+    from k8sedu.quiz.edition import Edition
 
 FORMATS = ("pdf", "moodle", "qti")
 
@@ -78,8 +78,8 @@ def command(
 ) -> None:
     """Write variants of an exam on TOPIC, with an answer key."""
     from k8sedu.course import output_kinds
-    from k8sedu.course.quiz.exam import make
     from k8sedu.host import progress
+    from k8sedu.quiz.exam import make
 
     if output.suffix.lower() in {".pdf", ".xml", ".zip"} and not output.is_dir():
         raise click.UsageError(
@@ -121,7 +121,7 @@ def _stored_seed(path: Path) -> int | None:
 
 def _files(formats: tuple[str, ...], paper: str) -> Iterator[File]:
     from k8sedu.course.output_kinds import MOODLE_QUIZ, QTI_QUIZ, QUIZ_PDF
-    from k8sedu.course.quiz import moodle, qti, sheets
+    from k8sedu.quiz import moodle, qti, sheets
 
     if "pdf" in formats:
         yield File(".pdf", QUIZ_PDF, partial(sheets.write, paper=paper), "the students' sheets")

@@ -21,8 +21,8 @@ from k8sedu.loading.lazy import attach
 
 if TYPE_CHECKING:
     from k8sedu import homework as homework
+    from k8sedu import quiz as quiz
     from k8sedu.course import managers as managers
-    from k8sedu.course import quiz as quiz
     from k8sedu.course import sketch as sketch
 
 attach(__name__)

@@ -155,6 +155,7 @@ RENAMED = {
     "k8sedu.course.predictions": "k8sedu.course.steps.predictions",
     "k8sedu.course.prose": "k8sedu.course.pages.prose",
     "k8sedu.course.prose.data_uri": "k8sedu.course.contents.embedding.data_uri",
+    "k8sedu.course.quiz": "k8sedu.quiz",
     "k8sedu.course.redirects": "k8sedu.course.website.redirects",
     "k8sedu.course.redress": "k8sedu.stage.dark_theme",
     "k8sedu.course.sandbox": "k8sedu.homework.sandbox",

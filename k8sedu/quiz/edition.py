@@ -1,0 +1,60 @@
+"""An edition: the variants of a quiz in one language, with the words that all formats share."""
+
+from __future__ import annotations
+
+from collections.abc import Iterator
+from typing import NamedTuple
+
+from k8sedu.language import Words, in_language
+from k8sedu.quiz.model import Choice, Question, Text, Topic, Variant
+from k8sedu.sim.seeds import derive
+
+CORRECT = Words("Correct. {}", "正确。{}")
+NOT_QUITE = Words("Not quite. {}", "不太对。{}")
+VARIANT = Words("Variant {}", "第 {} 卷")
+QUESTION = Words("Question {}", "第 {} 题")
+SET = Words("Set {}", "编号 {}")
+
+
+class Entry(NamedTuple):
+    """One question of one variant; `number` is that of the variant, from 1."""
+
+    number: int
+    variant: Variant
+    question: Question
+
+
+class Edition(NamedTuple):
+    """What a writer needs."""
+
+    topic: Topic
+    variants: tuple[Variant, ...]
+    seed: int
+    language: str
+
+    @property
+    def code(self) -> str:
+        """Six characters that tell which sheets and key belong together. Students may see them,
+        because they are too few to reveal the seed.
+        """
+        return f"{derive(self.seed, 'code', self.topic.name) >> 40:06X}"
+
+    @property
+    def title(self) -> str:
+        """The topic and the code, which keeps two quizzes on one topic apart."""
+        return f"{self.says(self.topic.title)} {self.code}"
+
+    def says(self, text: Text, *values: object) -> str:
+        """Return a text in this language. With `values`, it is a template."""
+        chosen = in_language(text, self.language)
+        return chosen.format(*values) if values else chosen
+
+    def feedback(self, choice: Choice) -> str:
+        """Return the reply to a student who has picked a choice."""
+        return self.says(CORRECT if choice.is_right else NOT_QUITE, self.says(choice.reason))
+
+    def pools(self) -> Iterator[tuple[int, list[Entry]]]:
+        """Yield the number of each question, from 1, with all its variants."""
+        for index in range(len(self.variants[0].questions)):
+            numbered = enumerate(self.variants, 1)
+            yield index + 1, [Entry(number, one, one.questions[index]) for number, one in numbered]

@@ -1,0 +1,121 @@
+"""Make a quiz, and save it for paper, Moodle or Canvas.
+
+k8sedu is public, so a fixed default seed would give every student the lecturer's key. Without a
+seed, a quiz therefore gets a new one that cannot be guessed.
+"""
+
+from __future__ import annotations
+
+import secrets
+from dataclasses import dataclass
+from itertools import islice
+from numbers import Integral
+from pathlib import Path
+
+from k8sedu import limits
+from k8sedu.host import progress
+from k8sedu.host.files import write_whole
+from k8sedu.host.installing import for_program
+from k8sedu.language import Words, known_language
+from k8sedu.language import language as chosen_language
+from k8sedu.quiz import moodle, qti, sheets
+from k8sedu.quiz.edition import Edition
+from k8sedu.quiz.model import QuizError, Topic, Variant
+from k8sedu.quiz.variants import topic_named, variants_of
+from k8sedu.stage.charts import installed_cjk_font
+
+SEEDS = range(10**17, 10**18)
+
+
+@dataclass(frozen=True, slots=True, repr=False)
+class Quiz:
+    """The variants of one topic, and the seed from which they can be made again."""
+
+    topic: Topic
+    variants: tuple[Variant, ...]
+    seed: int
+
+    def __repr__(self) -> str:
+        """Leave out the seed and the answers, because a notebook may be on the projector."""
+        return f"<Quiz on {self.topic.name}, {len(self.variants)} variants>"
+
+    def edition(self, language: str | None = None) -> Edition:
+        """Return the quiz in one language; by default, in the chosen one.
+
+        Raises:
+            QuizError: the language is Chinese, and no font for it is installed.
+        """
+        code = chosen_language() if language is None else known_language(language)
+        if code == "zh" and installed_cjk_font() is None:
+            raise QuizError(f"a quiz in Chinese needs a Chinese font: {for_program('font')}")
+        return Edition(self.topic, self.variants, self.seed, code)
+
+    def save(self, path: str | Path, *, language: str | None = None, paper: str = "a4") -> Path:
+        """Write what the suffix says, and return the path: `.pdf` for the students' sheets, `.xml`
+        for Moodle, `.zip` for Canvas (QTI 1.2). `paper` is "a4" or "letter".
+
+        Raises:
+            QuizError: the suffix or the paper is unknown.
+        """
+        path, edition = Path(path), self.edition(language)
+        match path.suffix.lower():
+            case ".pdf":
+                content = sheets.write(edition, paper)
+            case ".xml":
+                content = moodle.write(edition)
+            case ".zip":
+                content = qti.write(edition)
+            case _:
+                raise QuizError(
+                    f"cannot save a quiz as {path.name!r}, expected .pdf (paper), .xml (Moodle) or"
+                    " .zip (Canvas)"
+                )
+        write_whole(path, content)
+        return path
+
+    def save_key(self, path: str | Path, *, language: str | None = None, paper: str = "a4") -> Path:
+        """Write the answer key with its reasons as a PDF, and return the path.
+
+        Raises:
+            QuizError: the suffix is not `.pdf`, or the paper is unknown.
+        """
+        path = Path(path)
+        if path.suffix.lower() != ".pdf":
+            raise QuizError(f"cannot save an answer key as {path.name!r}, expected .pdf")
+        write_whole(path, sheets.write_key(self.edition(language), paper))
+        return path
+
+
+def make(topic: str | Topic, *, variants: int = 20, seed: int | None = None) -> Quiz:
+    """Return different, equally hard variants of a topic. The same seed gives the same variants.
+
+    >>> quiz = make("rollouts", variants=4, seed=1)
+    >>> quiz
+    <Quiz on rollouts, 4 variants>
+    >>> sorted(variant.questions[0].letter for variant in quiz.variants)
+    ['A', 'B', 'C', 'D']
+
+    Raises:
+        QuizError: the topic is unknown, or `variants` or `seed` is not a valid number.
+    """
+    chosen = topic if isinstance(topic, Topic) else topic_named(topic)
+    if not _is_whole(variants) or variants < 1:
+        raise QuizError(f"variants is {variants!r:.60}, expected a whole number from 1")
+    limits.VARIANTS.check("variants", variants)
+    seed = new_seed() if seed is None else seed
+    if not _is_whole(seed):
+        raise QuizError(f"seed is {seed!r:.60}, expected a whole number")
+    if abs(seed) >= 10**limits.DIGITS.most:
+        raise limits.DIGITS.error("the seed is too long")
+    drawn = islice(variants_of(chosen, int(seed)), variants)
+    what, unit = Words("Making the quiz", "正在出题"), Words("variants", "份")
+    return Quiz(chosen, tuple(progress.collected(what, drawn, variants, unit)), int(seed))
+
+
+def new_seed() -> int:
+    """Return a seed that nobody can guess or search for."""
+    return SEEDS.start + secrets.randbelow(SEEDS.stop - SEEDS.start)
+
+
+def _is_whole(value: object) -> bool:
+    return isinstance(value, Integral) and not isinstance(value, bool)

@@ -1,0 +1,386 @@
+"""Autoscaling: utilization, the new replica count, the tolerance and the stabilization window.
+
+The scale-up always needs rounding and never reaches a rate limit, so the formula alone decides it.
+"""
+
+from __future__ import annotations
+
+from collections.abc import Iterator, Sequence
+from itertools import count
+from math import ceil
+from random import Random
+from typing import NamedTuple
+
+from k8sedu.kube.api.objects.pod import Pod
+from k8sedu.kube.api.times import to_text
+from k8sedu.kube.controllers.autoscaling.behavior import DesiredReplicas, Memory, allowed
+from k8sedu.kube.controllers.autoscaling.replicas import Proposal, Workload, by_utilization
+from k8sedu.kube.controllers.runtime.metrics import Sample
+from k8sedu.language import Words
+from k8sedu.quiz.model import (
+    FIGURE_WIDTH,
+    Choice,
+    Question,
+    Topic,
+    UnsuitableError,
+    Variant,
+    around,
+    question,
+)
+from k8sedu.stage.scene import Scene
+from k8sedu.stage.shapes import Label, Line, Rect, Shape
+from k8sedu.stage.text_styles import body_text
+
+PODS = 5
+SYNC_MS = 15_000
+STEP_MINUTES = 2
+"""How long each recommendation in the right half of the figure lasts."""
+NOW_MS = 3_600_000
+FLOOR, TALLEST = 132, 82
+"""The y of the foot of the bars, and the height of the tallest one."""
+
+
+class Scaling(NamedTuple):
+    """An autoscaler, the CPU of its Pods in millicores, and what it recommends in the evening."""
+
+    least: int
+    most: int
+    target: int
+    request: int
+    limit: int
+    usage: tuple[int, ...]
+    recommended: tuple[int, ...]
+
+
+def draw(random: Random) -> Variant:
+    """Return an autoscaler at noon and in the evening, with four questions."""
+    facts = _scaling(random)
+    noon = _proposal(facts, facts.usage)
+    return Variant(
+        situation=Words(
+            f"A HorizontalPodAutoscaler (HPA) with the default behavior keeps a Deployment between"
+            f" {facts.least} and {facts.most} replicas, with a target CPU utilization of"
+            f" {facts.target}%. Each Pod has a CPU request of `{facts.request}m` and a limit of"
+            f" `{facts.limit}m`. At noon, {PODS} Pods have been ready for an hour. At 18:00, there"
+            f" are {facts.recommended[0]} replicas, and the load begins to fall.",
+            f"一个采用默认行为的 HorizontalPodAutoscaler（HPA）把 Deployment 的副本数保持在"
+            f" {facts.least} 到 {facts.most} 之间，目标 CPU 利用率是 {facts.target}%。每个 Pod 的"
+            f" CPU 请求是 `{facts.request}m`，限制是 `{facts.limit}m`。中午有 {PODS} 个 Pod，"
+            f"都已就绪一小时。18:00 时有 {facts.recommended[0]} 个副本，随后负载开始下降。",
+        ),
+        figure=Scene(shapes=tuple(_shapes(facts)), width=FIGURE_WIDTH, height=158, card_width=0),
+        description=_description(facts),
+        questions=(
+            _utilization(facts, noon, random),
+            _scale_up(facts, noon, random),
+            _tolerance(facts, random),
+            _window(facts, random),
+        ),
+        facts=facts,
+    )
+
+
+def _scaling(random: Random) -> Scaling:
+    target, request = random.randrange(40, 81, 10), random.choice((200, 400, 500))
+    percent = random.randrange(60, 151, 10)
+    needed = PODS * percent / target
+    if needed.is_integer() or not PODS + 1 < needed < 2 * PODS - 1:
+        raise UnsuitableError("the scale-up needs no rounding, or is too small or too large")
+    near, far = random.sample((10, 20, 30, 40, 50), 2)
+    spread = random.sample((-far, -near, 0, near, far), PODS)
+    usage = tuple(request * percent // 100 + difference for difference in spread)
+    least, most = random.randint(2, 3), random.randint(15, 20)
+    last, low, high, older, oldest = sorted(random.sample(range(least + 1, most), 5))
+    recommended = (oldest, older, *random.sample((low, high), 2), last)
+    return Scaling(least, most, target, request, 2 * request, usage, recommended)
+
+
+# -- the model -------------------------------------------------------------------------------------
+
+
+def _proposal(facts: Scaling, usage: Sequence[int]) -> Proposal:
+    """Return what the autoscaler computes for Pods that have long been ready."""
+    spec = {
+        "containers": [{"name": "app", "resources": {"requests": {"cpu": f"{facts.request}m"}}}]
+    }
+    ready = {"type": "Ready", "status": "True", "lastTransitionTime": to_text(0)}
+    status = {"phase": "Running", "startTime": to_text(0), "conditions": [ready]}
+    samples = {f"pod-{number}": Sample(used, NOW_MS, SYNC_MS) for number, used in enumerate(usage)}
+    pods = tuple(
+        Pod.of({"metadata": {"name": name}, "spec": spec, "status": status}) for name in samples
+    )
+    workload = Workload(pods, replicas=len(pods), counted=len(pods), now_ms=NOW_MS)
+    return by_utilization(workload, samples, facts.target, resource="cpu")
+
+
+def _replicas_after(facts: Scaling, replicas: int, recommendations: Sequence[int]) -> int:
+    """Return the replica count after one sync for each recommendation."""
+    memory = Memory()
+    for sync, wanted in enumerate(recommendations):
+        desired = DesiredReplicas(replicas, wanted, facts.least, facts.most)
+        result, memory = allowed(desired, None, memory, now_ms=sync * SYNC_MS)
+        replicas = result.replicas
+    return replicas
+
+
+# -- questions -------------------------------------------------------------------------------------
+
+
+def _number(value: int, en: str, zh: str) -> Choice:
+    return Choice(str(value), Words(en, zh), value)
+
+
+def _percent(value: float, en: str, zh: str) -> Choice:
+    return Choice(f"{int(value)}%", Words(en, zh), int(value))
+
+
+def _utilization(facts: Scaling, noon: Proposal, random: Random) -> Question:
+    assert noon.utilization is not None
+    mean, request = noon.value, facts.request
+    right = _percent(
+        noon.utilization,
+        f"The Pods use `{mean}m` on average, which is {noon.utilization}% of the request of"
+        f" `{request}m`.",
+        f"Pod 的平均用量是 `{mean}m`，是请求 `{request}m` 的 {noon.utilization}%。",
+    )
+    text = Words(
+        "Which CPU utilization does the HPA compute at noon?", "中午，HPA 算出的 CPU 利用率是多少？"
+    )
+    wrong = around(random, right, _wrong_utilization(facts, mean))
+    return question("utilization", text, right=right, wrong=wrong)
+
+
+def _wrong_utilization(facts: Scaling, mean: int) -> Iterator[Choice]:
+    request = facts.request
+    yield _percent(
+        100 * mean / facts.limit,
+        f"Utilization is relative to the request of `{request}m`, not to the limit.",
+        f"利用率是相对于请求 `{request}m` 而言的，与限制无关。",
+    )
+    yield _percent(
+        mean / 10,
+        f"Utilization is relative to the request of `{request}m`, not to a whole core.",
+        f"利用率是相对于请求 `{request}m` 而言的，而不是相对于一个核。",
+    )
+    yield _percent(
+        100 * max(facts.usage) / request,
+        "That is the busiest Pod. The HPA uses the average of all Pods.",
+        "这是最忙的那个 Pod 的利用率，而 HPA 用的是所有 Pod 的平均值。",
+    )
+    yield _percent(
+        100 * min(facts.usage) / request,
+        "That is the least busy Pod. The HPA uses the average of all Pods.",
+        "这是最闲的那个 Pod 的利用率，而 HPA 用的是所有 Pod 的平均值。",
+    )
+    yield _percent(
+        100 * sum(facts.usage) / request,
+        "That is the sum over all Pods. The HPA uses their average.",
+        "这是所有 Pod 的利用率之和，而 HPA 用的是平均值。",
+    )
+    yield _percent(
+        10_000 * mean / (request * facts.target),
+        "That is the usage relative to the target. Utilization is relative to the request.",
+        "这是用量与目标之比，而利用率是用量与请求之比。",
+    )
+
+
+def _scale_up(facts: Scaling, noon: Proposal, random: Random) -> Question:
+    assert noon.utilization is not None
+    replicas, exact = _replicas_after(facts, PODS, [noon.replicas]), PODS * noon.utilization
+    formula = f"{PODS} × {noon.utilization} / {facts.target} ≈ {exact / facts.target:.2f}"
+    right = _number(
+        replicas,
+        f"The utilization is {noon.utilization}%. The HPA computes {formula} and rounds up.",
+        f"利用率是 {noon.utilization}%。HPA 算出 {formula}，再向上取整。",
+    )
+    text = Words("Which replica count does the HPA set at noon?", "中午，HPA 会把副本数设为多少？")
+    wrong = around(random, right, _wrong_scale_up(facts, replicas, formula))
+    return question("scale-up", text, right=right, wrong=wrong)
+
+
+def _wrong_scale_up(facts: Scaling, replicas: int, formula: str) -> Iterator[Choice]:
+    yield _number(
+        replicas - 1,
+        f"The HPA computes {formula}, and it always rounds up.",
+        f"HPA 算出 {formula}，而且总是向上取整。",
+    )
+    yield _number(
+        PODS + 1,
+        "The HPA does not add one Pod at a time. It scales in proportion to the utilization.",
+        "HPA 不是每次只加一个 Pod，而是按利用率的比例扩缩。",
+    )
+    yield _number(
+        ceil(100 * sum(facts.usage) / (facts.limit * facts.target)),
+        "That follows from the limit, but utilization is relative to the request.",
+        "这是按限制算出的结果，但利用率是相对于请求而言的。",
+    )
+    yield _number(
+        facts.most,
+        "The maximum is only an upper bound on the computed count.",
+        "最大值只是计算结果的上限。",
+    )
+    yield _number(
+        2 * PODS,
+        "Doubling is only the limit on one increase, and the computed count is lower.",
+        "翻倍只是单次扩容的上限，而算出的副本数没有那么多。",
+    )
+    yield _number(
+        PODS + replicas,
+        f"{formula} gives the new total, not the number of Pods to add.",
+        f"{formula} 得到的是新的总数，而不是要增加的数量。",
+    )
+
+
+def _tolerance(facts: Scaling, random: Random) -> Question:
+    target = facts.target
+    # One Pod has the same ratio as several equal ones.
+    usages = ((percent, [facts.request * percent // 100]) for percent in count(target))
+    highest = next(percent for percent, usage in usages if _proposal(facts, usage).replicas > 1) - 1
+    right = _percent(
+        highest,
+        f"The HPA ignores a ratio of utilization to target of up to 1.1: {target}% × 1.1 ="
+        f" {highest}%.",
+        f"利用率与目标之比不超过 1.1 时，HPA 不做调整：{target}% × 1.1 = {highest}%。",
+    )
+    text = Words(
+        "What is the highest steady utilization at which this HPA does not add Pods?",
+        "利用率保持稳定时，最高达到多少，这个 HPA 仍然不会增加 Pod？",
+    )
+    wrong = around(random, right, _wrong_tolerance(facts))
+    return question("tolerance", text, right=right, wrong=wrong)
+
+
+def _wrong_tolerance(facts: Scaling) -> Iterator[Choice]:
+    target = facts.target
+    yield _percent(
+        target,
+        "By default, the HPA ignores deviations of up to 10% from the target.",
+        "默认情况下，与目标的偏差不超过 10% 时，HPA 不做调整。",
+    )
+    yield _percent(
+        target + 10,
+        "The tolerance is 10% of the target, not 10 percentage points.",
+        "容差是目标值的 10%，而不是 10 个百分点。",
+    )
+    yield _percent(
+        target * 9 // 10,
+        "That is the lower end of the tolerance. The HPA never adds Pods below the target.",
+        "这是容差范围的下端。利用率低于目标时，HPA 不会增加 Pod。",
+    )
+    yield _percent(
+        target - 10,
+        "The HPA reacts to load and cannot anticipate it. It never adds Pods below the target.",
+        "HPA 只能对负载做出反应，无法预判。利用率低于目标时，它不会增加 Pod。",
+    )
+    yield _percent(
+        100,
+        "The HPA compares the utilization with the target. It does not wait for 100%.",
+        "HPA 比较的是利用率与目标值，不会等到 100%。",
+    )
+    yield _percent(
+        target * (PODS + 1) // PODS,
+        "The HPA does not wait for enough load to fill another Pod, because it rounds up.",
+        "HPA 会向上取整，所以不会等到多出的负载足够占满一个 Pod。",
+    )
+
+
+def _window(facts: Scaling, random: Random) -> Question:
+    syncs = STEP_MINUTES * 60_000 // SYNC_MS
+    each_sync = [wanted for wanted in facts.recommended for _ in range(syncs)]
+    replicas = _replicas_after(facts, facts.recommended[0], [*each_sync, facts.recommended[-1]])
+    right = _number(
+        replicas,
+        "When scaling down, the HPA uses the highest count that it has computed in the"
+        f" stabilization window of five minutes. Since 18:05, that is {replicas}.",
+        "缩容时，HPA 采用五分钟的稳定窗口内算出的最大副本数。"
+        f"18:05 以来，这个最大值是 {replicas}。",
+    )
+    text = Words(
+        "How many replicas does the Deployment have at 18:10?", "18:10 时，Deployment 有几个副本？"
+    )
+    wrong = around(random, right, _wrong_window(facts))
+    return question("window", text, right=right, wrong=wrong)
+
+
+def _wrong_window(facts: Scaling) -> Iterator[Choice]:
+    oldest, older, *recent, last = facts.recommended
+    yield _number(
+        last,
+        "The HPA scales up at once, but it scales down only to the highest count of five minutes.",
+        "HPA 扩容很快，但缩容时只会缩到最近五分钟内算出的最大副本数。",
+    )
+    yield _number(
+        min(recent),
+        "That count is in the five-minute window, but the HPA uses the highest one.",
+        "这个数确实在五分钟的窗口内，但 HPA 采用的是其中的最大值。",
+    )
+    yield _number(
+        facts.least,
+        "The minimum is only a lower bound on the computed count.",
+        "最小值只是计算结果的下限。",
+    )
+    yield _number(
+        oldest,
+        f"The HPA scales down, too. It last computed {oldest} more than five minutes ago.",
+        f"HPA 也会缩容。它上一次算出 {oldest} 已是五分钟以前的事了。",
+    )
+    yield _number(
+        older,
+        f"The HPA last computed {older} just before 18:04, outside the window of five minutes.",
+        f"HPA 上一次算出 {older} 是在 18:04 之前，已经不在五分钟的窗口内。",
+    )
+    yield _number(
+        oldest - 1,
+        "The HPA does not remove one Pod at a time. It uses the highest count of five minutes.",
+        "HPA 不是每次只移除一个 Pod，而是采用最近五分钟内算出的最大副本数。",
+    )
+
+
+# -- the figure ------------------------------------------------------------------------------------
+
+
+def _shapes(facts: Scaling) -> Iterator[Shape]:
+    noon = Words("Noon: CPU usage of each Pod", "中午：各个 Pod 的 CPU 用量")
+    evening = Words("Evening: computed replica count", "傍晚：HPA 算出的副本数")
+    yield body_text("noon", 6, 13, noon, weight=700)
+    yield body_text("evening", 312, 13, evening, weight=700)
+    for number, used in enumerate(facts.usage):
+        x, name = 32 + 53 * number, f"pod/{number}"
+        yield from _bar(name, x, used / max(facts.usage), f"{used}m", width=36, role="blue")
+        yield Label(f"{name}/name", x, FLOOR + 14, f"Pod {number + 1}")
+    for step, wanted in enumerate(facts.recommended):
+        share = wanted / facts.recommended[0]
+        yield from _bar(
+            f"step/{step}", 350 + 48 * step, share, str(wanted), width=48, role="orange"
+        )
+    for step in range(len(facts.recommended) + 1):
+        yield Label(f"time/{step}", 326 + 48 * step, FLOOR + 14, _clock(step))
+    yield Line("noon/axis", 6, FLOOR, 270, FLOOR, stroke="ink", width=1)
+    yield Line("evening/axis", 312, FLOOR, 580, FLOOR, stroke="ink", width=1)
+
+
+def _bar(
+    name: str, x: float, share: float, text: str, *, width: float, role: str
+) -> Iterator[Shape]:
+    top = FLOOR - TALLEST * share
+    yield Rect(name, x - width / 2, top, width, FLOOR - top, fill=f"tint:{role}", stroke="muted")
+    yield Label(f"{name}/value", x, top - 11, text)
+
+
+def _clock(step: int) -> str:
+    return f"18:{STEP_MINUTES * step:02}"
+
+
+def _description(facts: Scaling) -> Words:
+    usage = [f"{used}m" for used in facts.usage]
+    spans = [(_clock(step), _clock(step + 1), each) for step, each in enumerate(facts.recommended)]
+    en = ", ".join(f"{wanted} from {start} to {end}" for start, end, wanted in spans)
+    zh = "，".join(f"{start} 到 {end} 是 {wanted}" for start, end, wanted in spans)
+    return Words(
+        f"Two bar charts. CPU usage of the Pods at noon: {', '.join(usage)}. Replica count that the"
+        f" HPA computes in the evening: {en}.",
+        f"两幅条形图。中午各个 Pod 的 CPU 用量：{'、'.join(usage)}。傍晚 HPA 算出的副本数：{zh}。",
+    )
+
+
+TOPIC = Topic("autoscaling", Words("Autoscaling", "自动扩缩"), draw)

@@ -1,0 +1,280 @@
+"""Elections and logs: who gets which votes, what survives, and what a new leader deletes.
+
+Every variant has five logs from the same kind of history, and the same two traps: the longest
+log cannot win, and an entry that is on a majority can still be overwritten (Figure 8).
+
+Source: raft.pdf §5.3, §5.4.
+"""
+
+from __future__ import annotations
+
+from collections.abc import Callable, Iterable
+from itertools import accumulate
+from random import Random
+
+from k8sedu.language import Words, joined, say, sentences
+from k8sedu.quiz.model import (
+    Choice,
+    Question,
+    Topic,
+    Variant,
+    around,
+    question,
+)
+from k8sedu.raft.drivers.group import Group
+from k8sedu.raft.situations.given import Given, Terms, holds, on_a_majority, recency, shared
+from k8sedu.raft.situations.situation import Situation
+from k8sedu.raft.views.own_figure import situation_figure
+
+NAMES = ("S1", "S2", "S3", "S4", "S5")
+RULE = Words(
+    "Voters compare the term of the last entry first, and the length only if those terms are equal.",
+    "投票者先比较最后一个条目的任期，任期相同时才比较日志长度。",
+)
+
+
+def draw(random: Random) -> Variant:
+    """Return five logs with four questions about them."""
+    logs = _logs(random)
+    named, term = dict(zip(NAMES, logs, strict=True)), max(map(max, logs))
+    exam = Situation(named, term=term)
+    listed = [f"{name}: {' '.join(map(str, log))}" for name, log in named.items()]
+    return Variant(
+        situation=say(
+            "The figure shows the logs of a Raft cluster with five servers. All five are running"
+            " and in term {t}. There is no leader, and no messages are in flight.",
+            "图中是一个 Raft 集群五台服务器的日志。五台都在运行，都处于任期（term）{t}。"
+            "现在没有领导者，也没有在途的消息。",
+            t=term,
+        ),
+        figure=situation_figure(Situation(named)).scene,
+        description=Words(
+            f"The terms of each server's entries, starting at index 1. {'; '.join(listed)}.",
+            f"各服务器日志条目的任期，从索引 1 开始。{'；'.join(listed)}。",
+        ),
+        questions=(
+            _votes(exam, random),
+            _electable(exam, random),
+            _survival(exam, random),
+            _deleted(exam, random),
+        ),
+        facts=named,
+    )
+
+
+def _logs(random: Random) -> list[Terms]:
+    """Return the logs after three leaders, in a random order.
+
+    The first leader writes many entries, and sends a few to one follower. The second is elected
+    without them, and reaches nobody. Then that follower is elected, and reaches some servers.
+    """
+    start, first, second, third = accumulate(random.choice((1, 1, 2)) for _ in range(4))
+    common = (1, *[start] * random.randint(1, 3))
+    sent, rival = random.randint(1, 2), random.randint(1, 3)
+    fewer, more = sorted(random.sample((1, 2, 3), 2))
+    spread = common + (first,) * sent
+    logs = [
+        common + (first,) * (sent + more + random.randint(1, 2)),
+        common + (second,) * rival,
+        spread + (third,) * more,
+        spread + (third,) * fewer,
+        spread[: random.randint(len(common) - 1, len(spread))],
+    ]
+    return random.sample(logs, len(logs))
+
+
+def _those(names: Iterable[str], reason: Words) -> Choice:
+    chosen = tuple(sorted(names))
+    return Choice(joined(chosen) if chosen else Words("None", "没有"), reason, chosen)
+
+
+def _where(servers: Iterable[Given], test: Callable[[Terms], bool]) -> list[str]:
+    return [server.name for server in servers if test(server.log)]
+
+
+def _ranked(exam: Situation) -> list[Given]:
+    """Return the servers from the least to the most up-to-date log."""
+    return sorted(exam.servers, key=lambda server: recency(server.log))
+
+
+def _votes(exam: Situation, random: Random) -> Question:
+    candidate = random.choice(_ranked(exam)[2:4])
+    own, ballot = candidate.log, exam.ballots[candidate.name]
+    others = [server for server in exam.servers if server is not candidate]
+    by_length = Words("Length alone does not decide.", "不能只看日志长度。")
+    mistakes: list[tuple[Callable[[Terms], bool], Words]] = [
+        (
+            lambda log: log[-1] <= own[-1],
+            Words("The last term alone does not decide.", "不能只看最后的任期。"),
+        ),
+        (
+            lambda log: holds(own, log),
+            Words(
+                "A voter may have entries that the candidate lacks.",
+                "即使投票者有候选人没有的条目，也可能投票。",
+            ),
+        ),
+        (
+            lambda _: True,
+            Words(
+                "Asking first is not enough: the candidate's log must be at least as up to date as"
+                " the voter's.",
+                "最先请求还不够：候选人的日志必须至少和投票者的一样新。",
+            ),
+        ),
+        (
+            lambda log: recency(log) > recency(own),
+            Words("A server with a more up-to-date log refuses.", "日志更新的服务器会拒绝投票。"),
+        ),
+    ]
+    random.shuffle(mistakes)
+    mistakes.insert(0, (lambda log: len(log) <= len(own), by_length))
+    return question(
+        "votes",
+        say(
+            "{n} times out first and asks for votes. Which other servers vote for it?",
+            "{n} 最先超时并请求投票。其他服务器中，哪些会投票给它？",
+            n=candidate.name,
+        ),
+        right=_those(
+            (name for name in ballot.granted if name != candidate.name),
+            sentences(
+                say("{n} is the candidate.", "候选人是 {n}。", n=candidate.name), ballot.reason
+            ),
+        ),
+        wrong=[_those(_where(others, test), sentences(why, RULE)) for test, why in mistakes],
+    )
+
+
+def _electable(exam: Situation, random: Random) -> Question:
+    ranked, stored = _ranked(exam), on_a_majority(exam.servers)
+    longest = sorted(ranked, key=lambda server: len(server.log))[2:]
+    weakest = exam.ballots[ranked[2].name]
+    enough = say(
+        "A candidate needs only a majority: {n} wins with the votes of {v}.",
+        "候选人只需要多数派的选票：{n} 凭 {v} 的选票就能当选。",
+        n=weakest.candidate,
+        v=joined(weakest.granted),
+    )
+    too_old = say(
+        "Any server can become a candidate, but {a} and {b} get fewer than three votes, because"
+        " their logs are less up to date than the other three.",
+        "任何服务器都能成为候选人，但 {a} 和 {b} 的日志不如其余三台新，得不到三票。",
+        a=min(ranked[0].name, ranked[1].name),
+        b=max(ranked[0].name, ranked[1].name),
+    )
+    not_needed = say(
+        "A candidate need not have every entry that is on a majority; voters compare only the ends"
+        " of the logs.",
+        "候选人不必拥有多数派存下的每个条目；投票者只比较日志的末尾。",
+    )
+    by_length = sentences(Words("A long log is not enough.", "日志长还不够。"), RULE)
+    rarer = [
+        _those([ranked[-1].name], enough),
+        _those([server.name for server in ranked[-2:]], enough),
+        _those(NAMES, too_old),
+    ]
+    random.shuffle(rarer)
+    return question(
+        "electable",
+        Words(
+            "Which servers could win the next election, with suitable timing?",
+            "只要时机合适，哪些服务器有可能赢得下一次选举？",
+        ),
+        right=_those(exam.electable, sentences(RULE, enough)),
+        wrong=[
+            _those([server.name for server in longest], by_length),
+            _those(_where(ranked, lambda log: holds(log, stored)), sentences(not_needed, enough)),
+            *rarer,
+        ],
+    )
+
+
+def _survival(exam: Situation, random: Random) -> Question:
+    last = max(fate.index for fate in exam.fates if fate.status in ("committed", "safe"))
+    stored = on_a_majority(exam.servers)
+    trap = exam.fate(index=last + 1, term=stored[last])
+    why = sentences(
+        say(
+            "Every server that can become leader has entries 1 to {i}. Entry {j} of term {t} may be"
+            " overwritten.",
+            "所有可能当选的服务器都有条目 1 至 {i}。条目 {j}（任期 {t}）则可能被覆盖。",
+            i=last,
+            j=trap.index,
+            t=trap.term,
+        ),
+        trap.reason,
+    )
+    counted = Words(
+        "Being on a majority does not protect an entry from an earlier term.",
+        "旧任期的条目即使存到了多数派，也未必安全。",
+    )
+    too_low = Words(
+        "An entry can be safe although no commit index is known.",
+        "即使不知道提交索引，条目也可能是安全的。",
+    )
+    too_high = Words("Being in a log does not make an entry safe.", "写入了日志的条目未必安全。")
+    ends = sorted({len(server.log) for server in exam.servers if len(server.log) > len(stored)})
+    lower = [Choice(str(index), sentences(too_low, why), index) for index in range(last)]
+    higher = [Choice(str(index), sentences(too_high, why), index) for index in ends]
+    below = random.sample(lower, random.randint(0, 2))
+    return question(
+        "survival",
+        Words(
+            "Servers may crash and restart at any time. What is the highest index whose entry is"
+            " certain to be in the log of every future leader?",
+            "服务器随时可能崩溃和重启。必定会出现在今后每个领导者日志中的条目，索引最大是多少？",
+        ),
+        right=Choice(str(last), why, last),
+        wrong=[
+            Choice(str(len(stored)), sentences(counted, why), len(stored)),
+            *below,
+            *higher,
+            *lower,
+        ],
+    )
+
+
+def _deleted(exam: Situation, random: Random) -> Question:
+    leader, follower = _ranked(exam)[-1], max(exam.servers, key=lambda server: len(server.log))
+    group = Group(NAMES, logs={server.name: server.log for server in exam.servers})
+    group.elect(leader.name)
+    group.stabilize()
+    length, kept = len(follower.log), len(shared(follower.log, group.terms(follower.name)))
+    why = say(
+        "{l} becomes the leader. {f} agrees with it up to index {i}, and deletes everything after"
+        " that.",
+        "当选的是 {l}。{f} 的日志到索引 {i} 为止与它一致，之后的条目全部删除。",
+        l=leader.name,
+        f=follower.name,
+        i=kept,
+    )
+    mistakes = [
+        (0, Words("Only a leader never deletes entries.", "只有领导者才从不删除条目。")),
+        (
+            length - len(leader.log),
+            Words(
+                "Cutting the log to the leader's length is not enough.",
+                "只把日志截到和领导者一样长还不够。",
+            ),
+        ),
+        (length, Words("Entries that match the leader's stay.", "与领导者一致的条目会保留。")),
+        (length - kept + 1, Words("The last matching entry stays.", "最后一个一致的条目会保留。")),
+        (1, Words("The entries after a conflict go, too.", "冲突之后的条目也要删除。")),
+    ]
+    right = Choice(str(length - kept), why, length - kept)
+    wrong = [Choice(str(count), sentences(reply, why), count) for count, reply in mistakes]
+    return question(
+        "deleted",
+        say(
+            "The server with the most up-to-date log becomes leader and replicates a new entry to all"
+            " followers. How many entries does {f} delete?",
+            "日志最新的服务器当选，并把一个新条目复制给所有跟随者。{f} 会删除多少个条目？",
+            f=follower.name,
+        ),
+        right=right,
+        wrong=around(random, right, wrong),
+    )
+
+
+TOPIC = Topic("elections", Words("Elections and logs", "选举与日志"), draw)

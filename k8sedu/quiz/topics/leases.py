@@ -1,0 +1,372 @@
+"""Lease expiry: two clients stop renewing their leases, and the leader crashes in between.
+
+In every variant, lease 1 expires under the old leader while its client is cut off, and lease 2
+outlives its deadline because the new leader restarts the countdown.
+"""
+
+from __future__ import annotations
+
+import math
+from collections.abc import Iterator
+from itertools import accumulate
+from random import Random
+from typing import NamedTuple
+
+from k8sedu.etcd.etcdserver.server import Server
+from k8sedu.language import Words, sentences
+from k8sedu.quiz.model import Choice, Question, Text, Topic, UnsuitableError, Variant
+from k8sedu.quiz.topics.distractors import listed, number_question
+from k8sedu.quiz.topics.givens import figure_of, heading
+from k8sedu.stage.shapes import Circle, Icon, Label, Line, Rect, Shape
+from k8sedu.stage.text_styles import body_text
+
+ELECTION_TIMEOUT_S = 1
+END_S = 60
+"""A time by which both leases have expired, under every misconception that lets them expire."""
+AXIS_S = 30
+LEFT, PX_PER_S = 110, 15
+LANES = (34, 92, 150)
+AXIS = 182
+
+
+class Holder(NamedTuple):
+    """A client and its lease. From `silent_s` on, no KeepAlive of the client reaches etcd."""
+
+    ttl_s: int
+    keys: int
+    renewals_s: tuple[int, ...]
+    silent_s: int
+
+    @property
+    def deadline_s(self) -> int:
+        """The time at which the old leader's countdown would reach 0."""
+        return self.renewals_s[-1] + self.ttl_s
+
+
+class Timeline(NamedTuple):
+    """The givens of a variant.
+
+    Args:
+        start: the revision once all keys are written.
+        isolated: client c1 with lease 1, which a partition cuts off until `healed_s`.
+        crashed: client c2 with lease 2, which crashes.
+        crash_s: the time at which the leader crashes.
+    """
+
+    start: int
+    isolated: Holder
+    crashed: Holder
+    crash_s: int
+    elected_s: int
+    healed_s: int
+
+
+def draw(random: Random) -> Variant:
+    """Return a variant."""
+    timeline = _timeline(random)
+    expired_s, revision = _run(timeline)
+    return Variant(
+        situation=_situation(timeline),
+        figure=figure_of(_shapes(timeline), AXIS + 46),
+        description=_description(timeline),
+        questions=(
+            _expiry(random, timeline.isolated, expired_s[1]),
+            _new_leader(random, timeline, expired_s[2]),
+            _overlap(random, timeline, expired_s[1]),
+            _final_revision(random, timeline, revision),
+        ),
+        facts=timeline,
+    )
+
+
+def _timeline(random: Random) -> Timeline:
+    keys = random.choice((2, 3))
+    isolated = _holder(
+        random, random.randint(7, 10), keys, [random.randint(2, 4) for _ in range(2)]
+    )
+    crashed = _holder(
+        random, random.randint(11, 16), 5 - keys, [random.randint(3, 6) for _ in range(3)]
+    )
+    crash_s = isolated.deadline_s + random.randint(2, 4)
+    elected_s = crash_s + random.randint(2, 3)
+    if not crashed.silent_s < crash_s < crashed.deadline_s - 1:
+        raise UnsuitableError("the leader must crash while lease 2 runs out")
+    healed_s = elected_s + random.randint(1, 4)
+    return Timeline(random.randint(20, 80), isolated, crashed, crash_s, elected_s, healed_s)
+
+
+def _holder(random: Random, ttl_s: int, keys: int, gaps_s: list[int]) -> Holder:
+    return Holder(ttl_s, keys, tuple(accumulate(gaps_s)), sum(gaps_s) + random.randint(2, 3))
+
+
+def _run(timeline: Timeline) -> tuple[dict[int, int], int]:
+    """Return the second in which each lease expires, and the final revision."""
+    server, holders = Server(), {1: timeline.isolated, 2: timeline.crashed}
+    for lease, holder in holders.items():
+        server.lessor.grant(lease, holder.ttl_s, now_ms=0)
+        for key in range(holder.keys):
+            server.store.put(f"/c{lease}/{key}", lease=lease)
+    while server.store.revision < timeline.start:
+        server.store.put("/other")
+    expired_s: dict[int, int] = {}
+    for now_s in range(END_S + 1):
+        # One lessor plays both leaders: a follower's lessor knows the same leases, without timers.
+        if now_s == timeline.crash_s:
+            server.lessor.demote()
+        if now_s == timeline.elected_s:
+            server.lessor.promote(now_ms=now_s * 1_000, extend_ms=ELECTION_TIMEOUT_S * 1_000)
+        for lease, holder in holders.items():
+            if now_s in holder.renewals_s:
+                server.lessor.renew(lease, now_ms=now_s * 1_000)
+        expired_s |= dict.fromkeys(server.expire(now_ms=now_s * 1_000), now_s)
+    return expired_s, server.store.revision
+
+
+def _situation(timeline: Timeline) -> Words:
+    one, two = timeline.isolated, timeline.crashed
+    return Words(
+        f"At 0 s, a three-member etcd cluster grants lease 1 (TTL {one.ttl_s} s) to client c1 and"
+        f" lease 2 (TTL {two.ttl_s} s) to client c2. The clients immediately attach {one.keys} keys"
+        f" to lease 1 and {two.keys} keys to lease 2. The store is then at revision"
+        f" {timeline.start}, and no client writes again. The figure shows every KeepAlive that"
+        " renews a lease, and every failure.\n"
+        "Ignore all network and processing delays. Lease checkpoints are off, as they are by default."
+        f" A new leader adds one election timeout ({ELECTION_TIMEOUT_S} s) to the time that it gives"
+        " a lease.",
+        f"第 0 秒，一个三成员的 etcd 集群向客户端 c1 发放租约 1（TTL 为 {one.ttl_s} 秒），"
+        f"向客户端 c2 发放租约 2（TTL 为 {two.ttl_s} 秒）。客户端随即把 {one.keys} 个键绑定到租约 1，"
+        f"把 {two.keys} 个键绑定到租约 2。此时存储的版本号（revision）是 {timeline.start}，"
+        "之后没有客户端再写入。图中画出了所有成功续约的 KeepAlive 和所有故障。\n"
+        "忽略网络和处理延迟。租约检查点保持默认的关闭状态。"
+        f"新领导者会在它给租约的时间上再加一个选举超时（{ELECTION_TIMEOUT_S} 秒）。",
+    )
+
+
+def _description(timeline: Timeline) -> Words:
+    one, two = timeline.isolated, timeline.crashed
+    first, second = (listed(map(str, holder.renewals_s)) for holder in (one, two))
+    return Words(
+        f"c1 renews lease 1 at {first.en} s, and is cut off from etcd from {one.silent_s} to"
+        f" {timeline.healed_s} s. c2 renews lease 2 at {second.en} s, and crashes at {two.silent_s}"
+        f" s. The leader crashes at {timeline.crash_s} s, and a new leader takes over at"
+        f" {timeline.elected_s} s.",
+        f"c1 在第 {first.zh} 秒为租约 1 续约，从第 {one.silent_s} 秒到第 {timeline.healed_s} 秒与 etcd"
+        f" 断开。c2 在第 {second.zh} 秒为租约 2 续约，在第 {two.silent_s} 秒崩溃。"
+        f"领导者在第 {timeline.crash_s} 秒崩溃，新领导者在第 {timeline.elected_s} 秒接任。",
+    )
+
+
+def _x(time_s: int) -> float:
+    return LEFT + PX_PER_S * time_s
+
+
+def _shapes(timeline: Timeline) -> Iterator[Shape]:
+    one, two = timeline.isolated, timeline.crashed
+    for number, holder in enumerate((one, two), 1):
+        y = LANES[number - 1]
+        names = [
+            Words(f"client c{number}", f"客户端 c{number}"),
+            Words(f"lease {number}", f"租约 {number}"),
+        ]
+        yield from heading(f"client/{number}", 4, y, names)
+        yield Line(f"alive/{number}", _x(0), y, _x(holder.silent_s), y, stroke="muted")
+        for time_s in holder.renewals_s:
+            yield Circle(f"renewal/{number}/{time_s}", _x(time_s), y, 5, fill="text:green")
+        yield from _times(f"c{number}", y, *holder.renewals_s, holder.silent_s)
+    cut_off = Words("cut off from etcd", "与 etcd 断开")
+    yield from _span("partition", LANES[0], one.silent_s, timeline.healed_s, cut_off)
+    yield Line("healed", _x(timeline.healed_s), LANES[0], _x(AXIS_S), LANES[0], stroke="muted")
+    yield from _times("c1", LANES[0], timeline.healed_s)
+    yield Icon("crash/c2", _x(two.silent_s), LANES[1], "cross", size=20)
+    yield from heading("leader", 4, LANES[2], [Words("etcd leader", "etcd 领导者")])
+    yield from _span("leader/old", LANES[2], 0, timeline.crash_s, "n1")
+    yield from _span("leader/new", LANES[2], timeline.elected_s, AXIS_S, "n2")
+    yield Icon("crash/leader", _x(timeline.crash_s), LANES[2], "cross", size=20)
+    yield from _times("leader", LANES[2], timeline.crash_s, timeline.elected_s)
+    yield from _axis()
+
+
+def _times(lane: str, y: float, *times_s: int) -> Iterator[Shape]:
+    for time_s in times_s:
+        yield Label(f"time/{lane}/{time_s}", _x(time_s), y - 21, str(time_s), weight=700)
+
+
+def _span(name: str, y: float, from_s: int, to_s: int, text: Text) -> Iterator[Shape]:
+    is_failure = name == "partition"
+    yield Rect(
+        name,
+        _x(from_s),
+        y - 10,
+        _x(to_s) - _x(from_s),
+        20,
+        fill="wash:vermillion" if is_failure else "wash:blue",
+        stroke="muted",
+        width=1,
+        dashed=is_failure,
+    )
+    yield Label(f"{name}/text", (_x(from_s) + _x(to_s)) / 2, y, text)
+
+
+def _axis() -> Iterator[Shape]:
+    yield Line("axis", _x(0), AXIS - 8, _x(AXIS_S) + 18, AXIS - 8, stroke="muted", arrow=True)
+    yield body_text("axis/name", 4, AXIS + 8, Words("time in s", "时间（秒）"))
+    for time_s in range(0, AXIS_S + 1, 5):
+        yield Line(f"tick/{time_s}", _x(time_s), AXIS - 8, _x(time_s), AXIS - 3, stroke="muted")
+        yield Label(f"tick/{time_s}/text", _x(time_s), AXIS + 8, str(time_s))
+    y = AXIS + 34
+    yield Circle("legend/dot", LEFT, y, 5, fill="text:green")
+    yield body_text("legend/renewal", LEFT + 12, y, "KeepAlive")
+    yield Icon("legend/cross", LEFT + 110, y, "cross", size=20)
+    yield body_text("legend/crash", LEFT + 124, y, Words("crash", "崩溃"))
+
+
+def _at(time_s: int, reason: Words) -> Choice:
+    return Choice(Words(f"at {time_s} s", f"第 {time_s} 秒"), reason, time_s)
+
+
+def _expiry(random: Random, holder: Holder, expired_s: int) -> Question:
+    ttl_s, last_s = holder.ttl_s, holder.renewals_s[-1]
+    rule = Words(
+        f"The last KeepAlive, at {last_s} s, resets the remaining time to the TTL:"
+        f" {last_s} + {ttl_s} = {expired_s} s.",
+        f"第 {last_s} 秒的最后一次 KeepAlive 把剩余时间重置为 TTL：{last_s} + {ttl_s} = {expired_s} 秒。",
+    )
+    unrenewed = Words("That would be true without any renewal.", "只有从未续约才会这样。")
+    unknown = Words(
+        "etcd cannot know that no KeepAlive follows.", "etcd 无法知道之后不再有 KeepAlive。"
+    )
+    unnoticed = Words("A lease is not tied to a connection.", "租约与连接是否断开无关。")
+    added = Words("KeepAlives do not add up.", "KeepAlive 带来的时间不会累加。")
+    mistakes = [
+        (last_s, unknown),
+        (holder.silent_s, unnoticed),
+        (ttl_s, unrenewed),
+        (holder.silent_s + ttl_s, unnoticed),
+        (ttl_s * (1 + len(holder.renewals_s)), added),
+    ]
+    return number_question(
+        random,
+        "expiry",
+        Words("When does etcd delete the keys of lease 1?", "etcd 在什么时候删除租约 1 的键？"),
+        right=_at(expired_s, rule),
+        wrong=[_at(time_s, sentences(why, rule)) for time_s, why in mistakes],
+    )
+
+
+def _new_leader(random: Random, timeline: Timeline, expired_s: int) -> Question:
+    holder, elected_s = timeline.crashed, timeline.elected_s
+    left_s = holder.deadline_s - timeline.crash_s
+    total = f"{elected_s} + {holder.ttl_s} + {ELECTION_TIMEOUT_S} = {expired_s}"
+    rule = Words(
+        f"The new leader restarts the countdown with the full TTL and one election timeout: {total} s.",
+        f"新领导者用完整的 TTL 加一个选举超时重新开始倒计时：{total} 秒。",
+    )
+    stored = Words(
+        "Every member stores the lease, so it survives the crash.",
+        "每个成员都存着租约，它不会随领导者崩溃而丢失。",
+    )
+    forgotten = Words(
+        f"Only the old leader knew that {left_s} s were left.",
+        f"只有原领导者知道还剩 {left_s} 秒。",
+    )
+    mistakes = [
+        (timeline.crash_s, stored),
+        (holder.deadline_s, forgotten),
+        (elected_s + left_s + ELECTION_TIMEOUT_S, forgotten),
+        (expired_s + left_s, forgotten),
+    ]
+    return number_question(
+        random,
+        "new-leader",
+        Words("When does etcd delete the keys of lease 2?", "etcd 在什么时候删除租约 2 的键？"),
+        right=_at(expired_s, rule),
+        wrong=[
+            *(_at(time_s, sentences(why, rule)) for time_s, why in mistakes),
+            Choice(Words("never", "永不删除"), sentences(stored, rule), math.inf),
+        ],
+    )
+
+
+def _lasting(seconds: int, reason: Words) -> Choice:
+    return Choice(Words(f"{seconds} s", f"{seconds} 秒"), reason, seconds)
+
+
+def _overlap(random: Random, timeline: Timeline, expired_s: int) -> Question:
+    healed_s = timeline.healed_s
+    rule = Words(
+        f"The lock changes hands when lease 1 expires at {expired_s} s, but no message reaches c1"
+        f" until {healed_s} s.",
+        f"租约 1 在第 {expired_s} 秒到期，锁随即易主，但 c1 到第 {healed_s} 秒才能收到消息。",
+    )
+    one_key = Words(
+        "The lock has one holder in etcd, but a client knows only what etcd last told it.",
+        "在 etcd 里锁只有一个持有者，但客户端只知道 etcd 最后告诉它的情况。",
+    )
+    wrong = [_lasting(0, sentences(one_key, rule)), *_wrong_overlaps(timeline, rule)]
+    text = Words(
+        "Suppose that one key of lease 1 is a lock, which another client acquires and keeps as soon"
+        " as the key is deleted. c1 believes that it holds the lock until it hears otherwise from"
+        " etcd. For how long do both clients believe that they hold the lock?",
+        "假设租约 1 的某个键是一把锁，这个键一被删除，另一个客户端就获得锁并一直持有。"
+        "c1 在收到 etcd 的通知之前，始终认为自己持有锁。两个客户端同时认为自己持有锁的时间有多长？",
+    )
+    right = _lasting(healed_s - expired_s, rule)
+    return number_question(random, "lock-overlap", text, right=right, wrong=wrong)
+
+
+def _wrong_overlaps(timeline: Timeline, rule: Words) -> Iterator[Choice]:
+    holder = timeline.isolated
+    starts = (
+        (
+            holder.silent_s + holder.ttl_s,
+            Words("one TTL after c1 is cut off", "断开后再过一个 TTL"),
+        ),
+        (holder.silent_s, Words("when c1 is cut off", "c1 断开的时刻")),
+        (holder.renewals_s[-1], Words("the time of the last KeepAlive", "最后一次续约的时刻")),
+        (holder.ttl_s, Words("one TTL after the grant", "发放后再过一个 TTL")),
+    )
+    for from_s, event in starts:
+        counted = Words(
+            f"That counts from {from_s} s, {event.en}.",
+            f"这是从第 {from_s} 秒（{event.zh}）算起的结果。",
+        )
+        yield _lasting(timeline.healed_s - from_s, sentences(counted, rule))
+
+
+def _final_revision(random: Random, timeline: Timeline, revision: int) -> Question:
+    start, holders = timeline.start, (timeline.isolated, timeline.crashed)
+    rule = Words(
+        f"Both leases expire, and each expiry deletes all its keys in one revision: {start} + 2 ="
+        f" {revision}.",
+        f"两份租约都会到期，每次到期都在同一个版本号里删除它的所有键：{start} + 2 = {revision}。",
+    )
+    mistakes = {
+        start: Words(
+            "An expiry changes the store, like any delete.", "到期和普通的删除一样会修改存储。"
+        ),
+        start + 1: Words(
+            "Lease 2 expires under the new leader.", "租约 2 在新领导者任内照样会到期。"
+        ),
+        revision + 1: Words("An election creates no revision.", "选举不产生版本号。"),
+        start + sum(holder.keys for holder in holders): Words(
+            "Revisions count changes of the store, not keys.",
+            "版本号统计的是存储的修改次数，而不是键的个数。",
+        ),
+        revision + sum(len(holder.renewals_s) for holder in holders): Words(
+            "A KeepAlive creates no revision.", "KeepAlive 不产生版本号。"
+        ),
+    }
+    return number_question(
+        random,
+        "final-revision",
+        Words(
+            f"What is the store's revision at {END_S} s?", f"第 {END_S} 秒时，存储的版本号是多少？"
+        ),
+        right=Choice(str(revision), rule, revision),
+        wrong=[
+            Choice(str(number), sentences(why, rule), number) for number, why in mistakes.items()
+        ],
+    )
+
+
+TOPIC = Topic("leases", Words("Lease expiry", "租约到期"), draw)

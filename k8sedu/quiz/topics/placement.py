@@ -1,0 +1,224 @@
+"""Placement and preemption: where a small Pod is scheduled, and which Pods a large one evicts.
+
+`placement_cluster` builds the nodes. Only one score plugin is on, so that a student can compute the
+scores by hand.
+"""
+
+from __future__ import annotations
+
+from collections.abc import Iterable
+from functools import cache
+from itertools import accumulate
+from random import Random
+
+from k8sedu.kube.scheduler import builders
+from k8sedu.kube.scheduler.attempts import find_victims
+from k8sedu.kube.scheduler.config.profiles import Profile, default_profile
+from k8sedu.kube.scheduler.framework.decision import Decision
+from k8sedu.kube.scheduler.framework.runtime import Framework
+from k8sedu.kube.scheduler.preemption.evaluator import Preemption
+from k8sedu.kube.scheduler.preemption.victims import Candidate, priority_of
+from k8sedu.language import Words, sentences
+from k8sedu.quiz.model import Choice, Question, Topic, Variant, question
+from k8sedu.quiz.topics.distractors import listed, names_choice
+from k8sedu.quiz.topics.placement_cluster import (
+    Host,
+    Running,
+    Site,
+    cluster_of,
+    cores,
+    description,
+    figure,
+    random_site,
+)
+
+
+def draw(random: Random) -> Variant:
+    """Return a variant."""
+    site = random_site(random)
+    cluster = cluster_of(site.hosts)
+    decision = Framework(_profile(), cluster).schedule(builders.pod("web", cpu=str(site.web_cpu)))
+    urgent = builders.pod("urgent", cpu=str(site.urgent_cpu), priority=site.priority)
+    preemption = find_victims(urgent, cluster, _profile())
+    candidates = {each.node: each.candidate for each in preemption.searches if each.candidate}
+    return Variant(
+        situation=_situation(site),
+        figure=figure(site),
+        description=description(site),
+        questions=(
+            _feasible(site, decision),
+            _chosen(site, decision),
+            _nominated(site, preemption, candidates),
+            _victims(random, site, candidates[site.idle.name]),
+        ),
+        facts=site,
+    )
+
+
+@cache
+def _profile() -> Profile:
+    """Return the default profile, scoring by CPU alone. Its other plugins tie on these nodes."""
+    strategy = {"type": "LeastAllocated", "resources": [{"name": "cpu", "weight": 1}]}
+    profile = default_profile().without("NodeResourcesBalancedAllocation")
+    return profile.with_args("NodeResourcesFit", {"scoringStrategy": strategy})
+
+
+def _situation(site: Site) -> Words:
+    return Words(
+        "The figure shows four Kubernetes nodes with their allocatable cores. Two new Pods have no"
+        f" tolerations: `web` requests {cores(site.web_cpu).en} and has priority 0, and `urgent`"
+        f" requests {site.urgent_cpu} cores and has priority {site.priority}. Each question starts"
+        " from the state in the figure, and only the Pod that it names arrives.\n"
+        "Consider only CPU. The scheduler's only score is LeastAllocated: the percentage of a node's"
+        " cores that are still available after the Pod is placed. There are no PodDisruptionBudgets.",
+        "图中是 Kubernetes 集群的四个节点。有两个新 Pod，都没有容忍度："
+        f"`web` 请求 {site.web_cpu} 核，优先级为 0；`urgent` 请求 {site.urgent_cpu} 核，"
+        f"优先级为 {site.priority}。每道题都从图中的状态开始，并且只有题中提到的那个 Pod 到达。\n"
+        "只考虑 CPU。调度器只按 LeastAllocated 打分，即放入 Pod 之后节点上仍可分配的核数所占的百分比。"
+        "集群中没有 PodDisruptionBudget。",
+    )
+
+
+def _repelled(site: Site, pod: str) -> Words:
+    name = site.tainted.name
+    return Words(
+        f"`{pod}` does not tolerate the taint of {name}.", f"`{pod}` 不能容忍 {name} 的污点。"
+    )
+
+
+def _requested(site: Site) -> Words:
+    idle, busy = site.idle, site.busy
+    return Words(
+        f"The scheduler counts requests, not actual use: {idle.name} has {cores(idle.free).en} left,"
+        f" and {busy.name} has {busy.free}.",
+        f"调度器看的是请求，而不是实际用量：{idle.name} 还剩 {idle.free} 核，{busy.name} 还剩 {busy.free} 核。",
+    )
+
+
+def _feasible(site: Site, decision: Decision) -> Question:
+    by_use = {host.name for host in site.hosts if host.cpu - host.used >= site.web_cpu}
+    by_request = {host.name for host in site.hosts if host.free >= site.web_cpu}
+    requested, repelled = _requested(site), _repelled(site, "web")
+    both = sentences(requested, repelled)
+    wrong = [
+        names_choice(by_use - {site.tainted.name}, requested),
+        names_choice(by_request, repelled),
+        names_choice(by_use, both),
+    ]
+    text = Words("Which nodes pass the filters for `web`?", "对 `web` 而言，哪些节点能通过过滤？")
+    return question("feasible", text, right=names_choice(decision.feasible, both), wrong=wrong)
+
+
+def _node_question(kind: str, text: Words, answer: str, reasons: dict[str, Words]) -> Question:
+    choices = {name: Choice(name, reason, name) for name, reason in reasons.items()}
+    return question(kind, text, right=choices.pop(answer), wrong=choices.values())
+
+
+def _chosen(site: Site, decision: Decision) -> Question:
+    shares = listed(
+        f"{host.free - site.web_cpu}/{host.cpu} ({host.name})" for host in (site.busy, site.large)
+    )
+    scores = Words(
+        f"With `web`, the feasible nodes have {shares.en} of their cores left, and the larger share"
+        " wins.",
+        f"放入 `web` 之后，两个可行节点剩余核数的比例是 {shares.zh}，比例大的胜出。",
+    )
+    absolute = Words(
+        f"{site.large.name} has more cores left, but the score is a percentage.",
+        f"{site.large.name} 剩余的核更多，但得分是百分比。",
+    )
+    reasons = {
+        site.busy.name: scores,
+        site.large.name: sentences(absolute, scores),
+        site.idle.name: _requested(site),
+        site.tainted.name: _repelled(site, "web"),
+    }
+    text = Words("On which node is `web` scheduled?", "`web` 会被调度到哪个节点？")
+    return _node_question("chosen", text, decision.node, reasons)
+
+
+def _nominated(site: Site, preemption: Preemption, candidates: dict[str, Candidate]) -> Question:
+    highest = {name: max(map(priority_of, each.victims)) for name, each in candidates.items()}
+    winner = preemption.nominated_node
+    overview = listed(f"{priority} ({name})" for name, priority in sorted(highest.items()))
+    rule = Words(
+        "The scheduler compares the highest priority among each node's victims, and the lowest wins:"
+        f" {overview.en}.",
+        f"调度器比较各节点牺牲者中的最高优先级，取最低的一个：{overview.zh}。",
+    )
+    fewest = Words(
+        "Priority matters more than the number of victims.", "优先级比牺牲者的数量更重要。"
+    )
+    too_small = Words(
+        f"Evicting only the lowest-priority Pod on {site.idle.name} would not free enough cores.",
+        f"只驱逐 {site.idle.name} 上优先级最低的 Pod，腾出的核不够。",
+    )
+    stays = Words("Evicting Pods does not remove a taint.", "驱逐 Pod 并不能去掉污点。")
+    reasons = {
+        site.busy.name: sentences(fewest, rule),
+        site.large.name: sentences(fewest, rule),
+        site.idle.name: sentences(too_small, rule),
+        site.tainted.name: sentences(_repelled(site, "urgent"), stays),
+    }
+    reasons[winner] = sentences(rule, _repelled(site, "urgent"))
+    text = Words(
+        "`urgent` fits on no node. On which node does the scheduler preempt Pods to make room?",
+        "`urgent` 在任何节点上都放不下。调度器会在哪个节点上通过抢占腾出空间？",
+    )
+    return _node_question("nominated", text, winner, reasons)
+
+
+def _names(pods: Iterable[Running]) -> list[str]:
+    return [f"`{pod.name}`" for pod in pods]
+
+
+def _victims(random: Random, site: Site, candidate: Candidate) -> Question:
+    host = site.idle
+    evicted = {pod.name for pod in candidate.victims}
+    rising = sorted(host.pods, key=lambda pod: pod.priority)
+    spared = listed(_names(pod for pod in reversed(rising) if pod.name not in evicted))
+    rule = Words(
+        "The scheduler removes all lower-priority Pods, then puts them back from the highest priority"
+        f" down, keeping each one that leaves {site.urgent_cpu} cores for `urgent`. That spares"
+        f" {spared.en}.",
+        "调度器先在试算中移除所有优先级更低的 Pod，再按优先级从高到低逐个放回，"
+        f"只要还能给 `urgent` 留下 {site.urgent_cpu} 核就保留。这样保留下来的是 {spared.zh}。",
+    )
+    mistakes = _wrong_victims(host, rising, site.urgent_cpu - host.free)
+    random.shuffle(mistakes)
+    text = Words(
+        f"Suppose that `urgent` has a `nodeSelector` that matches only {host.name}. Which Pods are"
+        " evicted?",
+        f"假设 `urgent` 的 `nodeSelector` 只匹配 {host.name}，哪些 Pod 会被驱逐？",
+    )
+    return question(
+        "victims",
+        text,
+        right=names_choice(_names(pod for pod in rising if pod.name in evicted), rule),
+        wrong=[names_choice(_names(pods), sentences(why, rule)) for pods, why in mistakes],
+    )
+
+
+def _wrong_victims(
+    host: Host, rising: list[Running], lacking: int
+) -> list[tuple[list[Running], Words]]:
+    """Return the victims that misconceptions lead to. `rising` starts with the lowest priority."""
+    enough = 1 + sum(freed < lacking for freed in accumulate(pod.cpu for pod in rising))
+    freed = rising[0].cpu + rising[1].cpu
+    needless = Words("That evicts more Pods than necessary.", "这样驱逐的 Pod 比需要的多。")
+    fewest = Words(
+        "Priority matters more than the number of victims.", "优先级比牺牲者的数量更重要。"
+    )
+    short = Words(
+        f"That frees {freed} cores, but `urgent` needs {lacking} more than {host.name} has left.",
+        f"这样只能腾出 {freed} 核，而 `urgent` 在 {host.name} 上还缺 {lacking} 核。",
+    )
+    return [
+        (rising[:enough], needless),
+        (rising, needless),
+        ([max(rising, key=lambda pod: pod.cpu)], fewest),
+        (rising[:2], short),
+    ]
+
+
+TOPIC = Topic("placement", Words("Placement and preemption", "调度与抢占"), draw)

@@ -1,0 +1,175 @@
+"""The cluster of a placement problem: four nodes, each of which is built to be a trap.
+
+| node | for the small Pod `web` | for the large Pod `urgent` |
+|---|---|---|
+| idle | hardly used, but fully requested | has four Pods to choose victims from |
+| tainted | would have the best score | has the cheapest victim |
+| busy | heavily used, but has the largest share left | two low victims, or a single higher one |
+| large | has the most cores left | the other of these two |
+
+Left out: memory, which would double the arithmetic and add no idea.
+"""
+
+from __future__ import annotations
+
+from collections.abc import Iterable, Iterator
+from random import Random
+from typing import NamedTuple
+
+from k8sedu.kube.scheduler import builders
+from k8sedu.kube.scheduler.state.cluster import Cluster
+from k8sedu.language import Words, plural
+from k8sedu.quiz.topics.givens import box, figure_of, heading
+from k8sedu.stage.scene import Scene
+from k8sedu.stage.shapes import Line, Shape
+from k8sedu.stage.text_styles import body_text
+
+TAINT = "gpu:NoSchedule"
+POD_NAMES = {"n1": "abcd", "n2": "efgh", "n3": "pqrs", "n4": "wxyz"}
+CROWDS = ((4, 2, 1), (5, 1, 1), (4, 1, 2), (3, 3, 1), (3, 3, 2), (4, 3, 1), (5, 2, 1))
+"""Requests of the idle node's three lowest Pods, from the highest priority down. Two of them free
+the 6 cores that `urgent` lacks there, but the two lowest do not.
+"""
+LEFT, CARD, ROW = 186, 101, 62
+
+
+class Running(NamedTuple):
+    """A running Pod, with its request in cores."""
+
+    name: str
+    cpu: int
+    priority: int
+
+
+class Host(NamedTuple):
+    """A node, with its allocatable cores and the cores that its Pods really use."""
+
+    name: str
+    cpu: int
+    used: int
+    pods: tuple[Running, ...]
+    is_tainted: bool = False
+
+    @property
+    def free(self) -> int:
+        """The cores that no Pod has requested."""
+        return self.cpu - sum(pod.cpu for pod in self.pods)
+
+
+class Site(NamedTuple):
+    """The givens of a variant: the new Pods' requests, `urgent`'s priority, and the nodes."""
+
+    web_cpu: int
+    urgent_cpu: int
+    priority: int
+    idle: Host
+    tainted: Host
+    busy: Host
+    large: Host
+
+    @property
+    def hosts(self) -> list[Host]:
+        """The nodes in the order of their names."""
+        return sorted((self.idle, self.tainted, self.busy, self.large))
+
+
+def random_site(random: Random) -> Site:
+    """Return a cluster with random names, requests and priorities."""
+    web, top = random.randint(1, 3), random.randrange(200, 700, 100)
+    levels = sorted(random.sample(range(10, 200, 10), 7))
+    crowd = random.choice(CROWDS)
+    lowest = list(zip(crowd, (levels[5], levels[2], levels[0]), strict=True))
+    small, big = random.choice((10, 12)), random.choice((24, 32))
+    names = iter(random.sample(list(POD_NAMES), 4))
+
+    def host(cpu: int, used: int, free: int, pods: list[tuple[int, int]], rest: int) -> Host:
+        """Add a Pod of the priority `rest` that leaves `free` cores, and name the Pods."""
+        name, pods = next(names), [*pods, (cpu - free - sum(each for each, _ in pods), rest)]
+        random.shuffle(pods)
+        named = (Running(POD_NAMES[name][place], *pod) for place, pod in enumerate(pods))
+        return Host(name, cpu, used, tuple(named))
+
+    def victims(lacking: int, *, are_two: bool) -> list[tuple[int, int]]:
+        """Return Pods that must all go, beside one that `urgent` cannot preempt."""
+        if are_two:
+            return [(lacking - 1, levels[1]), (1, levels[3])]
+        return [(lacking, levels[4]), (1, top + 100)]
+
+    on_busy = random.choice((True, False))
+    return Site(
+        web,
+        web + 5,
+        top,
+        idle=host(16, random.randint(2, 5), web - 1, lowest, levels[6]),
+        tainted=host(16, random.randint(6, 9), web + 4, [(2, 0)], top)._replace(is_tainted=True),
+        busy=host(small, small - web + 1, web + 2, victims(3, are_two=on_busy), top),
+        large=host(big, random.randint(14, 18), web + 3, victims(2, are_two=not on_busy), top),
+    )
+
+
+def cluster_of(hosts: Iterable[Host]) -> Cluster:
+    """Return nodes and their Pods as the scheduler's objects."""
+    hosts = list(hosts)
+    nodes = [
+        builders.node(host.name, cpu=str(host.cpu), taints=[TAINT] if host.is_tainted else [])
+        for host in hosts
+    ]
+    pods = [
+        builders.pod(pod.name, cpu=str(pod.cpu), priority=pod.priority, node=host.name)
+        for host in hosts
+        for pod in host.pods
+    ]
+    return Cluster([*nodes, *pods])
+
+
+def cores(count: int) -> Words:
+    """Return a number of cores.
+
+    >>> cores(1).en, cores(2)
+    ('1 core', Words(en='2 cores', zh='2 核'))
+    """
+    return Words(plural(count, "core"), f"{count} 核")
+
+
+def figure(site: Site) -> Scene:
+    """Return a row for each node, with a box for each Pod."""
+    return figure_of(_shapes(site), 26 + 4 * ROW)
+
+
+def _shapes(site: Site) -> Iterator[Shape]:
+    yield body_text("nodes", 4, 12, Words("node", "节点"))
+    title = Words("running Pods, with their CPU requests", "运行中的 Pod 及其 CPU 请求")
+    yield body_text("pods", LEFT, 12, title)
+    for row, host in enumerate(site.hosts):
+        y = 24 + ROW * row
+        yield Line(f"rule/{row}", 4, y, 586, y, stroke="grey", width=1)
+        lines = [
+            Words(f"{host.name}: {host.cpu} cores", f"{host.name}：可分配 {host.cpu} 核"),
+            Words(f"{cores(host.used).en} in actual use", f"实际使用 {host.used} 核"),
+        ]
+        if host.is_tainted:
+            lines.append(Words(f"taint {TAINT}", f"污点 {TAINT}"))
+        yield from heading(host.name, 4, y + ROW / 2, lines)
+        for place, pod in enumerate(host.pods):
+            lines = [
+                Words(f"{pod.name}: {cores(pod.cpu).en}", f"{pod.name}：{pod.cpu} 核"),
+                Words(f"priority {pod.priority}", f"优先级 {pod.priority}"),
+            ]
+            yield from box(f"pod/{pod.name}", LEFT + CARD * place, y + 10, CARD - 6, lines)
+
+
+def description(site: Site) -> Words:
+    """Return everything that the figure shows, in words."""
+    english, chinese = (
+        ["Each Pod is given with its request and priority."],
+        ["括号内是 Pod 的请求和优先级。"],
+    )
+    for host in site.hosts:
+        taint = Words(f", taint {TAINT}", f"，污点 {TAINT}") if host.is_tainted else Words("", "")
+        pods = ", ".join(f"{pod.name} ({cores(pod.cpu).en}, {pod.priority})" for pod in host.pods)
+        english.append(f"{host.name}: {host.cpu} cores, {host.used} in use{taint.en}; {pods}.")
+        pods = "、".join(f"{pod.name}（{pod.cpu} 核，{pod.priority}）" for pod in host.pods)
+        chinese.append(
+            f"{host.name}：可分配 {host.cpu} 核，实际使用 {host.used} 核{taint.zh}；{pods}。"
+        )
+    return Words(" ".join(english), "".join(chinese))

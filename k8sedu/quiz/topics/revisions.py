@@ -1,0 +1,321 @@
+"""Revisions and reads of the past: eleven requests to etcd, and what its store then answers.
+
+Every variant has the same requests in another order, and so the same traps: a read, a delete that
+finds nothing, a put of the same value, a key that is deleted and created again, and an election.
+"""
+
+from __future__ import annotations
+
+from collections.abc import Iterator
+from random import Random
+from typing import NamedTuple
+
+from k8sedu.etcd.api import KeyValue
+from k8sedu.etcd.commands import parse
+from k8sedu.etcd.etcdserver.server import Server
+from k8sedu.etcd.store.mvcc import Store
+from k8sedu.language import Words, sentences
+from k8sedu.quiz.model import Choice, Question, Topic, UnsuitableError, Variant, question
+from k8sedu.quiz.topics.distractors import number_question
+from k8sedu.quiz.topics.givens import box, figure_of, heading
+from k8sedu.stage.shapes import Label, Line, Shape
+from k8sedu.stage.text_styles import body_text
+
+KEYS = ("/app", "/db", "/dns", "/job", "/log", "/web")
+VALUES = ("blue", "gold", "gray", "jade", "lime", "mint", "navy", "pink", "plum", "rose", "teal")
+LEFT, COLUMN, TOP, LANE = 68, 47, 48, 52
+
+
+class Request(NamedTuple):
+    """A put, get or delete of one key."""
+
+    verb: str
+    key: str
+    value: str = ""
+
+    def __str__(self) -> str:
+        return " ".join(self).strip()
+
+
+class History(NamedTuple):
+    """The givens of a variant.
+
+    Args:
+        start: the revision before the first request.
+        election: the number of requests before the new leader is elected.
+        recreated: the key that is deleted and created again.
+        repeated: the key that gets the same value twice.
+    """
+
+    start: int
+    requests: tuple[Request, ...]
+    election: int
+    recreated: str
+    repeated: str
+
+
+class Run(NamedTuple):
+    """The store after all requests, and the request that created each new revision."""
+
+    store: Store
+    writes: dict[int, Request]
+
+    def revisions(self, key: str) -> list[int]:
+        """Return the revisions at which a key changed."""
+        return [revision for revision, request in self.writes.items() if request.key == key]
+
+    def record(self, key: str, revision: int = 0) -> KeyValue:
+        """Read a key, now or at a revision.
+
+        Raises:
+            UnsuitableError: the key did not exist then.
+        """
+        found = self.store.get(key, revision=revision)
+        if found is None:
+            raise UnsuitableError(f"{key} does not exist at revision {revision}")
+        return found
+
+
+def draw(random: Random) -> Variant:
+    """Return a variant."""
+    history = _history(random)
+    run = _run(history)
+    # Compaction comes last, because it removes records that the other questions read.
+    questions = (
+        _final_revision(random, history, run),
+        _past_read(random, history, run),
+        _recreated_key(history, run),
+        _compaction(random, history, run),
+    )
+    return Variant(
+        situation=_situation(history),
+        figure=figure_of(_shapes(history), TOP + 3 * LANE),
+        description=_description(history),
+        questions=questions,
+        facts=history,
+    )
+
+
+def _history(random: Random) -> History:
+    recreated, repeated, missing = random.sample(KEYS, 3)
+    values = random.sample(VALUES, 7)
+    first = [Request("put", recreated, value) for value in values[:5]]
+    first.insert(random.choice((2, 3)), Request("delete", recreated))
+    second = [Request("put", repeated, value) for value in (values[5], values[5], values[6])]
+    turns = random.sample([first] * len(first) + [second] * len(second), len(first) + len(second))
+    requests = [queue.pop(0) for queue in turns]
+    # These two come early, so that they matter for the questions about the past, too.
+    for idle in (Request("get", requests[0].key), Request("delete", missing)):
+        requests.insert(random.randint(1, 3), idle)
+    return History(
+        random.randint(20, 80), tuple(requests), random.randint(3, 8), recreated, repeated
+    )
+
+
+def _run(history: History) -> Run:
+    server, writes = Server(), {}
+    while server.store.revision < history.start:
+        server.store.put("/other")
+    for done, request in enumerate(history.requests):
+        if done == history.election:
+            server.apply(server.consistent_index + 1, server.term + 1, None, now_ms=0)
+        before = server.store.revision
+        after = server.do(parse(str(request)), now_ms=0).header.revision
+        if after > before:
+            writes[after] = request
+    return Run(server.store, writes)
+
+
+def _situation(history: History) -> Words:
+    return Words(
+        f"An etcd store is at revision {history.start}, and none of the three keys in the figure"
+        f" exists. A client then sends the {len(history.requests)} requests in the figure, one after"
+        " another (`del` is short for delete). No request fails, and no other client writes. Between requests"
+        f" {history.election} and {history.election + 1}, the cluster elects a new leader. The"
+        " history is not compacted unless a question says so.",
+        f"一个 etcd 存储当前的版本号（revision）是 {history.start}，图中的三个键都不存在。"
+        f"客户端依次发出图中的 {len(history.requests)} 个请求（`del` 表示删除）。"
+        f"没有请求失败，也没有其他客户端写入。在请求 {history.election} 和请求"
+        f" {history.election + 1} 之间，集群选出了新的领导者。除非题目另有说明，历史记录不会被压缩。",
+    )
+
+
+def _description(history: History) -> Words:
+    requests = [f"({number}) {request}" for number, request in enumerate(history.requests, 1)]
+    return Words(
+        f"The requests in order: {', '.join(requests)}.", f"请求依次为：{'，'.join(requests)}。"
+    )
+
+
+def _shapes(history: History) -> Iterator[Shape]:
+    keys = sorted({request.key for request in history.requests})
+    yield body_text("order", 4, TOP - 14, Words("request", "请求"))
+    for lane, key in enumerate(keys):
+        y = TOP + LANE * lane + 21
+        yield from heading(f"key/{lane}", 4, y, [key])
+        yield Line(f"lane/{lane}", LEFT - 16, y, LEFT + COLUMN * len(history.requests), y)
+    for place, request in enumerate(history.requests):
+        x, y = LEFT + COLUMN * place, TOP + LANE * keys.index(request.key)
+        yield Label(f"number/{place}", x + COLUMN / 2, TOP - 14, str(place + 1))
+        if request.verb == "put":
+            yield from box(f"request/{place}", x + 3, y, COLUMN - 6, ["put", request.value])
+        else:
+            verb = request.verb.replace("delete", "del")
+            yield from box(f"request/{place}", x + 3, y + 8.5, COLUMN - 6, [verb])
+    x = LEFT + COLUMN * history.election
+    yield Line("election", x, 22, x, TOP + 3 * LANE - 4, stroke="ink", dashed=True)
+    yield Label("election/name", x, 11, Words("new leader", "新的领导者"))
+
+
+def _final_revision(random: Random, history: History, run: Run) -> Question:
+    last, count = run.store.revision, len(run.writes)
+    same = Words(
+        f"etcd does not compare values, so the second put of `{history.repeated}` counts, too.",
+        f"etcd 不比较新旧值，所以对 `{history.repeated}` 的第二次 put 也算一次修改。",
+    )
+    tombstone = Words(
+        f"The delete of `{history.recreated}` writes a tombstone, which takes a revision.",
+        f"删除 `{history.recreated}` 会写入一个墓碑，同样占用一个版本号。",
+    )
+    idle = Words(
+        "A read creates no revision, and neither does a delete that finds no key.",
+        "读请求不产生版本号，没有删掉任何键的删除请求也不产生。",
+    )
+    election = Words(
+        "An election increases the term, not the revision.", "选举增加的是任期，而不是版本号。"
+    )
+    changes = Words(
+        f"All {count - 1} puts and the delete of `{history.recreated}` change the store:"
+        f" {history.start} + {count} = {last}.",
+        f"{count - 1} 次 put 和对 `{history.recreated}` 的删除都修改了存储："
+        f"{history.start} + {count} = {last}。",
+    )
+    mistakes = {
+        last - 2: sentences(same, tombstone),
+        last - 1: same,
+        last + 1: sentences(election, idle),
+        last + 2: idle,
+        last + 3: sentences(idle, election),
+    }
+    return number_question(
+        random,
+        "final-revision",
+        Words(
+            "What is the store's revision after the last request?",
+            "最后一个请求完成后，存储的版本号是多少？",
+        ),
+        right=Choice(str(last), sentences(changes, idle, election), last),
+        wrong=[Choice(str(number), reason, number) for number, reason in mistakes.items()],
+    )
+
+
+def _past_read(random: Random, history: History, run: Run) -> Question:
+    key, other = history.recreated, history.repeated
+    at = random.choice(run.revisions(other))
+    found = run.record(key, at)
+    value = found.value.decode()
+    puts = {each: run.writes[each].value for each in run.revisions(key) if run.writes[each].value}
+    later = [revision for revision in puts if revision > at]
+    if not later:
+        raise UnsuitableError("the read of the past returns the current value")
+    rule = Words(
+        f"A read returns the key's newest change up to revision {at}, which is the put of `{value}`"
+        f" at revision {found.mod_revision}.",
+        f"读请求返回这个键在版本号 {at} 及之前的最后一次修改，即版本号 {found.mod_revision}"
+        f" 写入的 `{value}`。",
+    )
+    untouched = Words(
+        f"Revision {at} changed `{other}`, but a revision identifies a state of the whole store.",
+        f"版本号 {at} 修改的是 `{other}`，但一个版本号对应的是整个存储的状态。",
+    )
+    # The current value comes first, then the values that a miscount leads to.
+    others = [later[-1], *sorted(puts, key=lambda revision: abs(revision - at))]
+    wrong = [Choice(Words("no key", "键不存在"), sentences(untouched, rule))]
+    wrong += [_other_value(puts[revision], revision, rule) for revision in others]
+    text = Words(
+        f"After the last request, the client reads `{key}` at revision {at}. What does it get?",
+        f"最后一个请求完成后，客户端读取 `{key}` 在版本号 {at} 时的值，会得到什么？",
+    )
+    return question("past-read", text, right=Choice(f"`{value}`", rule, value), wrong=wrong)
+
+
+def _other_value(value: str, revision: int, rule: Words) -> Choice:
+    written = Words(
+        f"This value was written at revision {revision}.", f"这个值是在版本号 {revision} 写入的。"
+    )
+    return Choice(f"`{value}`", sentences(written, rule), value)
+
+
+def _recreated_key(history: History, run: Run) -> Question:
+    key = history.recreated
+    found, changes = run.record(key), run.revisions(key)
+    created, version, puts = found.create_revision, found.version, len(changes) - 1
+    again = Words(
+        f"`{key}` was deleted, and the put at revision {created} created it again.",
+        f"`{key}` 曾被删除，版本号 {created} 的 put 重新创建了它。",
+    )
+    counted = Words(
+        f"`version` counts only the {version} puts since the deletion.",
+        f"`version` 只统计删除之后的 {version} 次 put。",
+    )
+    text = Words(
+        f"What are the `create_revision` and the `version` of `{key}` after the last request?",
+        f"最后一个请求完成后，`{key}` 的 `create_revision` 和 `version` 分别是多少？",
+    )
+    wrong = [
+        _pair(changes[0], puts, sentences(again, counted)),
+        _pair(changes[0], version, again),
+        _pair(created, puts, counted),
+    ]
+    right = _pair(created, version, sentences(again, counted))
+    return question("recreated-key", text, right=right, wrong=wrong)
+
+
+def _pair(created: int, version: int, reason: Words) -> Choice:
+    text = Words(f"{created} and {version}", f"{created} 和 {version}")
+    return Choice(text, reason, (created, version))
+
+
+def _compaction(random: Random, history: History, run: Run) -> Question:
+    key = history.repeated
+    _, written, rewritten = run.revisions(key)
+    if rewritten - written < 2:
+        raise UnsuitableError(f"no revision lies between the last two puts of {key}")
+    at = random.randrange(written + 1, rewritten)
+    run.store.compact(at)
+    oldest = run.store.compact_revision
+    value, newer = run.record(key, oldest).value.decode(), run.record(key).value.decode()
+    kept = Words(
+        f"Compaction keeps what a read at revision {at} needs, including the put of `{value}` at"
+        f" revision {written}.",
+        f"压缩会保留读取版本号 {at} 所需的记录，包括版本号 {written} 写入的 `{value}`。",
+    )
+    refused = Words(
+        f"etcd rejects every read before revision {at}, even if the record still exists.",
+        f"即使记录还在，etcd 也会拒绝读取 {at} 之前的任何版本号。",
+    )
+    too_new = Words(
+        f"`{newer}` was not written until revision {rewritten}.",
+        f"`{newer}` 到版本号 {rewritten} 才写入。",
+    )
+    text = Words(
+        f"After the last request, the client compacts the history at revision {at}. What is now the"
+        f" oldest revision at which a read of `{key}` returns a value, and what is that value?",
+        f"最后一个请求完成后，客户端在版本号 {at} 处压缩历史。"
+        f"此后读取 `{key}` 时，能读到值的最早版本号是多少？读到的值是什么？",
+    )
+    wrong = [
+        _reading(written, value, refused),
+        _reading(rewritten, newer, kept),
+        _reading(at, newer, sentences(too_new, kept)),
+    ]
+    right = _reading(oldest, value, sentences(kept, refused))
+    return question("compaction", text, right=right, wrong=wrong)
+
+
+def _reading(revision: int, value: str, reason: Words) -> Choice:
+    text = Words(f"revision {revision}, `{value}`", f"版本号 {revision}，`{value}`")
+    return Choice(text, reason, (revision, value))
+
+
+TOPIC = Topic("revisions", Words("Revisions and reads of the past", "版本号与历史读取"), draw)

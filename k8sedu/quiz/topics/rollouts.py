@@ -1,0 +1,384 @@
+"""Rolling updates: the two limits, how far an update gets, and what a rollback does to the history.
+
+Neither percentage is a whole number of Pods, so every variant needs both rounding rules.
+"""
+
+from __future__ import annotations
+
+from collections.abc import Iterator
+from random import Random
+from typing import NamedTuple
+
+from k8sedu.kube.api.objects.meta import REVISION
+from k8sedu.kube.api.objects.workloads import Deployment, DeploymentSpec, ReplicaSet
+from k8sedu.kube.controllers.deployments import revisions
+from k8sedu.kube.controllers.deployments.rolling_arithmetic import (
+    Bounds,
+    Sizes,
+    bounds_of,
+    first_wave,
+)
+from k8sedu.language import Words
+from k8sedu.quiz.model import (
+    FIGURE_WIDTH,
+    Choice,
+    Question,
+    Topic,
+    UnsuitableError,
+    Variant,
+    around,
+    question,
+)
+from k8sedu.stage.scene import Scene
+from k8sedu.stage.shapes import Icon, Line, Rect, Shape
+from k8sedu.stage.text_styles import body_text
+
+NAMES = ("web", "api", "shop", "cart", "mail", "chat")
+PERCENTS = (10, 15, 20, 25, 30, 35, 40)
+
+
+class Rollout(NamedTuple):
+    """A Deployment before its update, and the numbers that the questions add."""
+
+    name: str
+    replicas: int
+    surge_percent: int
+    unavailable_percent: int
+    history: tuple[int, ...]
+    """The revisions of its ReplicaSets. The image of revision 3 has the tag 3."""
+    ready: int
+    """How many new Pods are available in the question about progress."""
+    restored: int
+    """The revision to which the rollback returns."""
+
+    @property
+    def bounds(self) -> Bounds:
+        """Both limits as numbers of Pods."""
+        return bounds_of(f"{self.surge_percent}%", f"{self.unavailable_percent}%", self.replicas)
+
+    @property
+    def newest(self) -> int:
+        """The revision that the update creates."""
+        return self.history[-1] + 1
+
+    def image(self, revision: int) -> str:
+        """Return the image of a revision."""
+        return f"{self.name}:{revision}"
+
+    def sizes(self, *, ready: int) -> Sizes:
+        """Return the sizes at which the controller waits while so many new Pods are available."""
+        limits = {
+            "maxSurge": f"{self.surge_percent}%",
+            "maxUnavailable": f"{self.unavailable_percent}%",
+        }
+        spec = DeploymentSpec.of({"replicas": self.replicas, "strategy": {"rollingUpdate": limits}})
+        return first_wave(spec, Sizes(self.replicas, 0), ready=ready)
+
+
+def draw(random: Random) -> Variant:
+    """Return a Deployment that is about to be updated, with four questions."""
+    facts = _rollout(random)
+    name, count = facts.name, facts.replicas
+    old, new = facts.image(facts.history[-1]), facts.image(facts.newest)
+    return Variant(
+        situation=Words(
+            f"The Deployment `{name}` has the settings below, and all {count} of its `{old}` Pods"
+            f" are available. The figure shows its ReplicaSets. You now change the image to"
+            f" `{new}`. The nodes have enough room. Do not count terminating Pods.",
+            f"Deployment `{name}` 的设置如下，它的 {count} 个 `{old}` Pod 全部可用。图中是它的各个"
+            f" ReplicaSet。现在你把镜像改为 `{new}`。节点的资源充足，正在终止的 Pod 不计在内。",
+        ),
+        listing=(
+            f"replicas: {count}\nstrategy:\n  rollingUpdate: {{maxSurge: {facts.surge_percent}%,"
+            f" maxUnavailable: {facts.unavailable_percent}%}}"
+        ),
+        figure=Scene(shapes=tuple(_shapes(facts)), width=FIGURE_WIDTH, height=132, card_width=0),
+        description=_description(facts),
+        questions=(
+            _limits(facts, random),
+            _progress(facts, random),
+            _stall(facts, random),
+            _rollback(facts, random),
+        ),
+        facts=facts,
+    )
+
+
+def _rollout(random: Random) -> Rollout:
+    replicas = random.randint(9, 18)
+    surge, unavailable = random.sample(PERCENTS, 2)
+    if not (replicas * surge % 100 and replicas * unavailable % 100):
+        raise UnsuitableError("a limit needs no rounding")
+    # Earlier rollbacks leave gaps in a history, but never directly below the current revision.
+    current = random.randint(3, 7)
+    history = (random.randint(1, current - 2), current - 1, current)
+    name, ready, restored = random.choice(NAMES), random.randint(2, 4), random.choice(history)
+    facts = Rollout(name, replicas, surge, unavailable, history, ready, restored)
+    if min(facts.bounds) < 1 or not ready < sum(facts.bounds) < replicas - ready:
+        raise UnsuitableError("the update is not halfway in the question about progress")
+    return facts
+
+
+# -- questions -------------------------------------------------------------------------------------
+
+
+def _surge(facts: Rollout) -> Words:
+    share = f"{facts.replicas * facts.surge_percent / 100:g}"
+    return Words(
+        f"`maxSurge` is {share}, rounded up to {facts.bounds.surge}",
+        f"`maxSurge` 是 {share}，向上取整为 {facts.bounds.surge}",
+    )
+
+
+def _unavailable(facts: Rollout) -> Words:
+    share = f"{facts.replicas * facts.unavailable_percent / 100:g}"
+    return Words(
+        f"`maxUnavailable` is {share}, rounded down to {facts.bounds.unavailable}",
+        f"`maxUnavailable` 是 {share}，向下取整为 {facts.bounds.unavailable}",
+    )
+
+
+def _number(value: int, en: str, zh: str) -> Choice:
+    return Choice(str(value), Words(en, zh), value)
+
+
+def _limits(facts: Rollout, random: Random) -> Question:
+    """Combine two upper and two lower limits, so that no number stands out among the choices."""
+    count, up, down = facts.replicas, _surge(facts), _unavailable(facts)
+    waiting = facts.sizes(ready=0)
+    most, least = sum(waiting), waiting.old
+    too_many = _number(
+        most + facts.bounds.unavailable,
+        f"Only `maxSurge` allows extra Pods, so the limit is {most}.",
+        f"只有 `maxSurge` 允许额外的 Pod，所以上限是 {most}。",
+    )
+    too_safe = _number(
+        count,
+        f"A rolling update may reduce capacity: {down.en}.",
+        f"滚动更新期间可用的 Pod 可以减少：{down.zh}。",
+    )
+    upper = random.choice([_number(most - 1, f"{up.en}.", f"{up.zh}。"), too_many])
+    lower = random.choice([_number(least - 1, f"{down.en}.", f"{down.zh}。"), too_safe])
+    both = Words(f"{upper.reason.en} {lower.reason.en}", upper.reason.zh + lower.reason.zh)
+    why = Words(
+        f"{up.en}, and {down.en}. Both are relative to the {count} desired replicas.",
+        f"{up.zh}；{down.zh}。两者都以期望的 {count} 个副本为基准。",
+    )
+    return question(
+        "limits",
+        Words(
+            "Which limits does the Deployment controller enforce during the update?",
+            "更新期间，Deployment 控制器遵守的上限和下限是什么？",
+        ),
+        right=_pair(most, least, why),
+        wrong=[
+            _pair(upper.value, least, upper.reason),
+            _pair(most, lower.value, lower.reason),
+            _pair(upper.value, lower.value, both),
+        ],
+    )
+
+
+def _pair(most: int, least: int, reason: Words) -> Choice:
+    text = Words(
+        f"at most {most} Pods, at least {least} available",
+        f"最多 {most} 个 Pod，至少 {least} 个可用",
+    )
+    return Choice(text, reason, (most, least))
+
+
+def _progress(facts: Rollout, random: Random) -> Question:
+    count, ready, down = facts.replicas, facts.ready, _unavailable(facts)
+    old, least = facts.sizes(ready=ready).old, count - facts.bounds.unavailable
+    right = _number(
+        old,
+        f"{down.en}, so {least} Pods must be available: the {ready} new ones and {old} old ones.",
+        f"{down.zh}，所以必须有 {least} 个 Pod 可用：{ready} 个新的，加上 {old} 个旧的。",
+    )
+    text = Words(
+        f"Suppose that {ready} new Pods are available, and the other new Pods are still starting."
+        " The controller has scaled as far as it may. How many old Pods remain?",
+        f"假设已有 {ready} 个新 Pod 可用，其余的新 Pod 还在启动，控制器已在允许的范围内完成扩缩。"
+        "此时还剩几个旧 Pod？",
+    )
+    wrong = around(random, right, _wrong_progress(facts, old))
+    return question("progress", text, right=right, wrong=wrong)
+
+
+def _wrong_progress(facts: Rollout, old: int) -> Iterator[Choice]:
+    count, ready, down = facts.replicas, facts.ready, _unavailable(facts)
+    yield _number(
+        count - ready,
+        f"Old Pods are not replaced one for one. Fewer than {count} may be available: {down.en}.",
+        f"新旧 Pod 并不是一换一，可用的 Pod 可以少于 {count} 个：{down.zh}。",
+    )
+    yield _number(
+        old + ready,
+        f"The {ready} available new Pods count toward the minimum, so fewer old Pods are needed.",
+        f"{ready} 个可用的新 Pod 也计入下限，所以不需要这么多旧 Pod。",
+    )
+    yield _number(
+        count,
+        "The old ReplicaSet shrinks step by step. It does not wait until all new Pods are ready.",
+        "旧的 ReplicaSet 会逐步缩容，不会等到新 Pod 全部就绪。",
+    )
+    yield _number(old - 1, f"That is one too few: {down.en}.", f"少了一个：{down.zh}。")
+    yield _number(
+        0,
+        "Only the strategy `Recreate` removes all old Pods before the new ones are ready.",
+        "只有 `Recreate` 策略才会在新 Pod 就绪之前移除全部旧 Pod。",
+    )
+    if (left := old + ready - facts.sizes(ready=0).new) > 0:
+        yield _number(
+            left,
+            "A Pod that is still starting is not available, so it cannot replace an old Pod yet.",
+            "还在启动的 Pod 不可用，所以还不能顶替旧 Pod。",
+        )
+
+
+def _stall(facts: Rollout, random: Random) -> Question:
+    image, (old, new) = facts.image(facts.newest), facts.sizes(ready=0)
+    up, down = _surge(facts), _unavailable(facts)
+    right = _number(
+        new,
+        f"{down.en}, so {old} old Pods stay. {up.en}, so {old + new} Pods may exist. The update"
+        f" stalls with {new} new ones.",
+        f"{down.zh}，所以留下 {old} 个旧 Pod。{up.zh}，所以最多可以有 {old + new} 个 Pod。"
+        f"上线停滞在 {new} 个新 Pod。",
+    )
+    text = Words(
+        f"Suppose that no `{image}` Pod ever becomes ready. How many `{image}` Pods exist an hour"
+        " after the update began?",
+        f"假设 `{image}` Pod 始终无法就绪。更新开始一小时后，有几个 `{image}` Pod？",
+    )
+    wrong = around(random, right, _wrong_stall(facts))
+    return question("stall", text, right=right, wrong=wrong)
+
+
+def _wrong_stall(facts: Rollout) -> Iterator[Choice]:
+    (surge, unavailable), down = facts.bounds, _unavailable(facts)
+    yield _number(
+        0,
+        "A Deployment never rolls back automatically. It only reports `ProgressDeadlineExceeded`.",
+        "Deployment 从不自动回滚，只会报告 `ProgressDeadlineExceeded`。",
+    )
+    yield _number(
+        surge,
+        f"`maxSurge` allows that many at first, but removing old Pods makes room for more:"
+        f" {down.en}.",
+        f"起初 `maxSurge` 只允许这么多，但移除旧 Pod 之后又腾出了位置：{down.zh}。",
+    )
+    yield _number(
+        unavailable,
+        f"That only replaces the removed Pods. Extra Pods are allowed, too: {_surge(facts).en}.",
+        f"这只是顶替已移除的旧 Pod 的数量，此外还允许有额外的 Pod：{_surge(facts).zh}。",
+    )
+    yield _number(
+        facts.replicas,
+        "The controller does not keep removing old Pods when the new ones fail to become ready.",
+        "新 Pod 无法就绪时，控制器不会继续移除旧 Pod。",
+    )
+    yield _number(
+        facts.replicas + surge,
+        "That is the limit for old and new Pods together.",
+        "这是新旧 Pod 总数的上限。",
+    )
+    yield _number(
+        surge + unavailable + 1, f"That is one too many: {down.en}.", f"多了一个：{down.zh}。"
+    )
+
+
+def _rollback(facts: Rollout, random: Random) -> Question:
+    restored, before = facts.restored, (*facts.history, facts.newest)
+    after = _history_after(before, restored)
+    right = _listed(
+        after,
+        f"The update is revision {facts.newest}. The rollback reuses the ReplicaSet of revision"
+        f" {restored} and renumbers it {after[-1]}, so {restored} disappears from the history.",
+        f"这次更新是修订版本 {facts.newest}。回滚复用修订版本 {restored} 的 ReplicaSet，"
+        f"并把它重新编号为 {after[-1]}，所以历史中不再有 {restored}。",
+    )
+    text = Words(
+        "Suppose that the update succeeds, and you then run `kubectl rollout undo` with"
+        f" `--to-revision={restored}`. Which revisions does `kubectl rollout history` list?",
+        f"假设更新成功，随后你执行 `kubectl rollout undo` 并指定 `--to-revision={restored}`。"
+        "`kubectl rollout history` 会列出哪些修订版本？",
+    )
+    wrong = random.sample(list(_wrong_rollback(before, restored)), 3)
+    return question("rollback", text, right=right, wrong=wrong)
+
+
+def _history_after(before: tuple[int, ...], restored: int) -> tuple[int, ...]:
+    """Return the revisions once the controller has made an old ReplicaSet the new one."""
+    old = {
+        number: ReplicaSet.of({"metadata": {"annotations": {REVISION: str(number)}}})
+        for number in before
+    }
+    sets = revisions.ReplicaSetHistory(old.pop(restored), tuple(old.values()))
+    return (*old, int(revisions.new_annotations(Deployment.of({}), sets)[REVISION]))
+
+
+def _wrong_rollback(before: tuple[int, ...], restored: int) -> Iterator[Choice]:
+    following = before[-1] + 1
+    yield _listed(
+        before,
+        f"Revision numbers never decrease. A rollback is a rollout, so it gets number {following}.",
+        f"修订版本号不会减小。回滚也是一次上线，所以会得到编号 {following}。",
+    )
+    yield _listed(
+        (*before, following),
+        f"A rollback does not create a ReplicaSet. It renumbers that of revision {restored}.",
+        f"回滚不会创建 ReplicaSet，而是把修订版本 {restored} 的 ReplicaSet 重新编号。",
+    )
+    yield _listed(
+        tuple(number for number in before if number <= restored),
+        "A rollback does not erase later revisions. Their ReplicaSets stay, without Pods.",
+        "回滚不会清除之后的修订版本，它们的 ReplicaSet 仍然保留，只是没有 Pod。",
+    )
+    yield _listed(
+        (*before[:-1], following),
+        f"Revision {before[-1]} stays in the history. It is revision {restored} that is renumbered.",
+        f"修订版本 {before[-1]} 仍在历史中，被重新编号的是修订版本 {restored}。",
+    )
+
+
+def _listed(numbers: tuple[int, ...], en: str, zh: str) -> Choice:
+    return Choice(", ".join(map(str, numbers)), Words(en, zh), numbers)
+
+
+# -- the figure ------------------------------------------------------------------------------------
+
+
+def _shapes(facts: Rollout) -> Iterator[Shape]:
+    columns = {
+        "revision": (12, Words("revision", "修订版本")),
+        "image": (100, Words("image", "镜像")),
+        "pods": (184, Words("available Pods", "可用的 Pod")),
+    }
+    for name, (x, heading) in columns.items():
+        yield body_text(f"heading/{name}", x, 15, heading, weight=700)
+    for row, revision in enumerate(facts.history):
+        y, name = 48 + 33 * row, f"revision/{revision}"
+        yield Line(f"{name}/rule", 4, y - 16.5, FIGURE_WIDTH - 4, y - 16.5, stroke="grey", width=1)
+        yield body_text(name, 12, y, str(revision), size=14)
+        yield body_text(f"{name}/image", 100, y, facts.image(revision), size=14)
+        count = facts.replicas * (revision == facts.history[-1])
+        yield body_text(f"{name}/count", 184, y, str(count), size=14)
+        for pod in range(count):
+            left = 214 + 20.5 * pod
+            yield Rect(f"pod/{pod}", left, y - 9, 18, 18, r=4, fill="tint:blue", stroke="blue")
+            yield Icon(f"pod/{pod}/ready", left + 9, y, "check", size=11)
+
+
+def _description(facts: Rollout) -> Words:
+    first, second, current = facts.history
+    images = [facts.image(revision) for revision in facts.history]
+    return Words(
+        f"Three ReplicaSets. Revision {first} ({images[0]}) and revision {second} ({images[1]})"
+        f" have no Pods. Revision {current} ({images[2]}) has {facts.replicas} available Pods.",
+        f"三个 ReplicaSet。修订版本 {first}（{images[0]}）和修订版本 {second}（{images[1]}）没有"
+        f" Pod，修订版本 {current}（{images[2]}）有 {facts.replicas} 个可用的 Pod。",
+    )
+
+
+TOPIC = Topic("rollouts", Words("Rolling updates", "滚动更新"), draw)

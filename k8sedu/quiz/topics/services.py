@@ -1,0 +1,272 @@
+"""Service routing: which Pods get connections, with which addresses, and how many.
+
+`services_cluster` builds the Pods. The answers come from the iptables rules that the model of
+kube-proxy writes for them, and from packets that are sent through these rules.
+"""
+
+from __future__ import annotations
+
+from fractions import Fraction
+from random import Random
+
+from k8sedu.kube.proxy.cluster import ProxyCluster
+from k8sedu.kube.proxy.example_service import OUTSIDE
+from k8sedu.kube.proxy.iptables.proxier import Iptables
+from k8sedu.kube.proxy.packet import Packet, Walk
+from k8sedu.language import Words, sentences
+from k8sedu.quiz.model import Choice, Question, Topic, UnsuitableError, Variant, question
+from k8sedu.quiz.topics.distractors import names_choice, number_question
+from k8sedu.quiz.topics.services_cluster import (
+    Member,
+    Network,
+    cluster_of,
+    description,
+    figure,
+    node_ip,
+    random_network,
+)
+
+SITUATION = Words(
+    "The figure shows a NodePort Service and all Pods in its namespace. kube-proxy runs in iptables"
+    " mode, and its rules are up to date. All other settings have their defaults: there is no session"
+    " affinity, and both traffic policies are `Cluster`. The Pod network itself translates no"
+    " addresses. Each question starts from the state in the figure.",
+    "图中是一个 NodePort 类型的 Service，以及同一命名空间中的所有 Pod。kube-proxy 以 iptables 模式运行，"
+    "规则已经同步。其他设置都是默认值：没有会话亲和性，两种流量策略都是 `Cluster`。"
+    "Pod 网络本身不做地址转换。每道题都从图中的状态开始。",
+)
+
+
+def draw(random: Random) -> Variant:
+    """Return a variant."""
+    network = random_network(random)
+    kernel = _kernel(cluster_of(network.service, network.pods), network.client.node)
+    walk = kernel.route(_from_client(network), rng=random)
+    # Two questions name the chosen Pod. It must be one whose role no other question asks about.
+    chosen = next(
+        (pod for pod in network.plain if walk.arrived and pod.ip == walk.arrived.destination), None
+    )
+    if chosen is None:
+        raise UnsuitableError("the connection went to the Pod with the extra label")
+    return Variant(
+        situation=SITUATION,
+        figure=figure(network),
+        description=description(network),
+        questions=(
+            _endpoints(network, _shares(kernel, walk)),
+            _addresses(random, network, chosen, walk),
+            _requests(random, network, chosen, kernel),
+            _probability(random, network),
+        ),
+        facts=network,
+    )
+
+
+def _kernel(cluster: ProxyCluster, node: str) -> Iptables:
+    kernel = cluster.node(node).mode("iptables")
+    assert isinstance(kernel, Iptables)
+    return kernel
+
+
+def _from_client(network: Network) -> Packet:
+    service = network.service
+    return Packet(network.client.ip, 40_000, service.ip, service.port, in_interface="cbr0")
+
+
+def _choosing_rules(kernel: Iptables, walk: Walk) -> list[tuple[str, Fraction]]:
+    """Return the address and the probability of each endpoint's rule in the chain that chose."""
+    tables, found = kernel.ruleset(), []
+    chain = next(name for name in walk.chains if name.startswith("KUBE-SVC-"))
+    for rule in tables.rules("nat", chain) or ():
+        if rule.target.startswith("KUBE-SEP-"):
+            translation = (tables.rules("nat", rule.target) or ())[-1]
+            address = _argument(translation.text, "--to-destination").partition(":")[0]
+            probability = Fraction(_argument(rule.text, "--probability") or 1)
+            found.append((address, probability.limit_denominator(100)))
+    return found
+
+
+def _argument(rule: str, option: str) -> str:
+    return rule.partition(f" {option} ")[2].partition(" ")[0]
+
+
+def _shares(kernel: Iptables, walk: Walk) -> dict[str, Fraction]:
+    """Return each address's share of the new connections that take the same way as this walk."""
+    shares: dict[str, Fraction] = {}
+    for address, probability in _choosing_rules(kernel, walk):
+        shares[address] = (1 - sum(shares.values())) * probability
+    return shares
+
+
+def _endpoints(network: Network, shares: dict[str, Fraction]) -> Question:
+    served = {pod.name for pod in network.pods if pod.ip in shares}
+    unready, partial, extra = network.unready.name, network.partial.name, network.extra.name
+    not_ready = Words(
+        f"{unready} matches the selector, but a Pod that is not Ready gets no new connections.",
+        f"{unready} 与选择算符匹配，但未就绪的 Pod 不会收到新连接。",
+    )
+    half = Words(
+        f"A Pod needs every label of the selector, and {partial} lacks `env=prod`.",
+        f"Pod 必须具有选择算符中的全部标签，而 {partial} 没有 `env=prod`。",
+    )
+    more = Words(
+        f"The additional label of {extra} does not matter.", f"{extra} 多出的标签不影响匹配。"
+    )
+    wrong = [
+        names_choice(served | {unready}, not_ready),
+        names_choice(served | {partial}, half),
+        names_choice((served | {unready}) - {extra}, sentences(not_ready, more)),
+    ]
+    text = Words(
+        "Which Pods can receive a new connection to the Service?",
+        "发往这个 Service 的新连接可能到达哪些 Pod？",
+    )
+    right = names_choice(served, sentences(not_ready, half, more))
+    return question("endpoints", text, right=right, wrong=wrong)
+
+
+def _addresses(random: Random, network: Network, chosen: Member, walk: Walk) -> Question:
+    service, client, arrived = network.service, network.client, walk.arrived
+    assert arrived is not None
+    target = f"{arrived.destination}:{arrived.destination_port}"
+    source_kept = Words(
+        f"A connection from a Pod to a cluster IP keeps its source address, {arrived.source}.",
+        f"从 Pod 发往集群 IP 的连接保留原来的源地址 {arrived.source}。",
+    )
+    translated = Words(
+        f"DNAT replaces the destination with the Pod's address and the `targetPort`, {target}.",
+        f"DNAT 把目的地址换成 Pod 的地址和 `targetPort`，即 {target}。",
+    )
+    both = sentences(translated, source_kept)
+    sources = random.sample([service.ip, node_ip(client.node)], 2)
+    untranslated = f"{random.choice((service.ip, chosen.ip))}:{service.port}"
+    wrong = [
+        _packet(sources[0], target, source_kept),
+        _packet(arrived.source, untranslated, translated),
+        _packet(sources[0], untranslated, both),
+    ]
+    text = Words(
+        f"The Pod `client` connects to {service.ip}:{service.port}, and the rules choose"
+        f" {chosen.name}. Which source and destination do the packets have when they reach"
+        f" {chosen.name}?",
+        f"Pod `client` 连接 {service.ip}:{service.port}，规则选中了 {chosen.name}。"
+        f"数据包到达 {chosen.name} 时，源地址和目的地址分别是什么？",
+    )
+    return question("addresses", text, right=_packet(arrived.source, target, both), wrong=wrong)
+
+
+def _packet(source: str, destination: str, reason: Words) -> Choice:
+    return Choice(f"{source} → {destination}", reason, (source, destination))
+
+
+def _requests(random: Random, network: Network, chosen: Member, kernel: Iptables) -> Question:
+    home, port = network.client.node, network.service.node_port
+    kept, fresh = random.randrange(20, 100, 4), random.randrange(120, 660, 60)
+    # conntrack treats all later packets of a connection alike, so one of them stands for all.
+    later = kernel.route(_from_client(network), rng=random)
+    stayed = kept if later.is_known and later.endpoint.startswith(f"{chosen.ip}:") else 0
+    outside = Packet(OUTSIDE, 40_000, node_ip(home), port, in_interface="eth0")
+    shares = _shares(kernel, kernel.route(outside, rng=random))
+    expected = int(stayed + fresh * shares[chosen.ip])
+    text = Words(
+        f"`client` sends {kept} requests over one connection to the Service, for which the rules"
+        f" choose {chosen.name}. A host outside the cluster sends {fresh} requests to"
+        f" {node_ip(home)}:{port}, each over a new connection. How many requests does {chosen.name}"
+        " receive in total, on average?",
+        f"`client` 通过同一个连接向 Service 发送 {kept} 个请求，规则为这个连接选中了 {chosen.name}。"
+        f"集群外的一台主机向 {node_ip(home)}:{port} 发送 {fresh} 个请求，每个请求都新建一个连接。"
+        f"{chosen.name} 平均一共会收到多少个请求？",
+    )
+    total = f"{kept} + {fresh}/{len(shares)} = {expected}"
+    rule = Words(
+        f"A connection stays with its Pod, and {home} spreads new connections evenly over all"
+        f" {len(shares)} ready endpoints: {total}.",
+        f"一个连接始终到达同一个 Pod，而 {home} 把新连接均匀地分给全部 {len(shares)} 个就绪的端点：{total}。",
+    )
+    mistakes = _wrong_totals(network, kept=kept, fresh=fresh, endpoints=len(shares))
+    wrong = [Choice(str(count), sentences(why, rule), count) for count, why in mistakes.items()]
+    right = Choice(str(expected), rule, expected)
+    return number_question(random, "requests", text, right=right, wrong=wrong)
+
+
+def _wrong_totals(network: Network, *, kept: int, fresh: int, endpoints: int) -> dict[int, Words]:
+    home, unready, extra = network.client.node, network.unready.name, network.extra.name
+    return {
+        (kept + fresh) // endpoints: Words(
+            "A Service balances connections, not requests.", "Service 均衡的是连接，而不是请求。"
+        ),
+        kept: Words(
+            f"{home} has no ready endpoint of its own, but it forwards to other nodes.",
+            f"{home} 上没有就绪的端点，但它会转发到其他节点。",
+        ),
+        kept + fresh // (endpoints + 1): Words(
+            f"Neither {unready} nor {network.partial.name} gets a share.",
+            f"{unready} 和 {network.partial.name} 都分不到连接。",
+        ),
+        kept + fresh // (endpoints - 1): Words(
+            f"{extra} gets a share, too, despite its additional label.",
+            f"{extra} 虽然多一个标签，同样会分到连接。",
+        ),
+        kept + fresh: Words(
+            "Without session affinity, each connection of a host gets its own random choice.",
+            "没有会话亲和性时，同一台主机的每个连接都单独随机选择。",
+        ),
+    }
+
+
+def _probability(random: Random, network: Network) -> Question:
+    count = random.randint(6, 12)
+    number = random.randint(3, count - 2)
+    model = network.plain[0]
+    pods = [
+        model._replace(name=f"p{n}", ip=f"10.244.{model.node[1]}.{100 + n}") for n in range(count)
+    ]
+    kernel = _kernel(cluster_of(network.service, pods), network.client.node)
+    walk = kernel.route(_from_client(network), rng=random)
+    probability = _choosing_rules(kernel, walk)[number - 1][1]
+    left = count - number + 1
+    rule = Words(
+        f"A connection that reaches rule {number} has {left} endpoints left, so the rule must match"
+        f" with probability {probability}.",
+        f"到达第 {number} 条规则的连接还有 {left} 个端点可选，所以这条规则的概率必须是 {probability}。",
+    )
+    text = Words(
+        f"Suppose that the Service grows to {count} ready endpoints. Its iptables chain has one rule"
+        " for each endpoint, and the rules are tried in order until one matches. Which probability"
+        f" does kube-proxy write in rule {number} of these {count}?",
+        f"假设这个 Service 扩容到 {count} 个就绪的端点。它的 iptables 链中每个端点对应一条规则，"
+        f"规则按顺序尝试，直到有一条匹配。kube-proxy 在其中第 {number} 条规则里写的概率是多少？",
+    )
+    mistakes = _wrong_probabilities(count, number)
+    wrong = [
+        Choice(str(value), sentences(why, rule), float(value)) for value, why in mistakes.items()
+    ]
+    right = Choice(str(probability), rule, float(probability))
+    return number_question(random, "probability", text, right=right, wrong=wrong)
+
+
+def _wrong_probabilities(count: int, number: int) -> dict[Fraction, Words]:
+    left = count - number + 1
+    return {
+        Fraction(1, left + 1): Words(
+            f"That is the probability in rule {number - 1}.", f"这是第 {number - 1} 条规则的概率。"
+        ),
+        Fraction(1, left - 1): Words(
+            f"That is the probability in rule {number + 1}.", f"这是第 {number + 1} 条规则的概率。"
+        ),
+        Fraction(number, count): Words(
+            f"That is the share of the first {number} rules together.",
+            f"这是前 {number} 条规则合计分到的比例。",
+        ),
+        Fraction(left, count): Words(
+            f"That is the share of connections that reach rule {number}.",
+            f"这是能到达第 {number} 条规则的连接所占的比例。",
+        ),
+        Fraction(1, count): Words(
+            "That is each endpoint's share of all connections.",
+            "这是每个端点在全部连接中所占的比例。",
+        ),
+    }
+
+
+TOPIC = Topic("services", Words("Service routing", "Service 路由"), draw)

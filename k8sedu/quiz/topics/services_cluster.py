@@ -1,0 +1,209 @@
+"""The cluster of a Service problem: one NodePort Service, and six Pods and a client on three nodes.
+
+Four Pods are ready endpoints, and one of them has a label that the selector does not mention. One
+Pod is not ready, and one matches half of the selector. The client's node has no ready endpoint.
+"""
+
+from __future__ import annotations
+
+from collections.abc import Iterable, Iterator
+from random import Random
+from typing import NamedTuple
+
+from k8sedu.kube.api.objects import Node, Pod, Service
+from k8sedu.kube.proxy.cluster import ProxyCluster
+from k8sedu.language import Words
+from k8sedu.quiz.model import Text
+from k8sedu.quiz.topics.givens import box, figure_of
+from k8sedu.stage.scene import Scene
+from k8sedu.stage.shapes import Label, Rect, Shape
+
+NODES = ("n1", "n2", "n3")
+COLUMN, TOP, CARD = 196, 54, 65
+
+
+class Member(NamedTuple):
+    """A running Pod."""
+
+    name: str
+    node: str
+    ip: str
+    labels: dict[str, str]
+    is_ready: bool = True
+
+
+class Front(NamedTuple):
+    """A NodePort Service."""
+
+    name: str
+    selector: dict[str, str]
+    ip: str
+    port: int
+    target_port: int
+    node_port: int
+
+
+class Network(NamedTuple):
+    """The givens of a variant.
+
+    Args:
+        plain: the three ready Pods that have exactly the selector's labels.
+        extra: the ready Pod with a third label.
+        partial: the Pod that has only one of the selector's labels.
+    """
+
+    service: Front
+    plain: tuple[Member, ...]
+    extra: Member
+    unready: Member
+    partial: Member
+    client: Member
+
+    @property
+    def pods(self) -> list[Member]:
+        """All Pods in the order of their names, then the client."""
+        return [*sorted((*self.plain, self.extra, self.unready, self.partial)), self.client]
+
+
+def node_ip(node: str) -> str:
+    """Return the address of a node.
+
+    >>> node_ip("n2")
+    '192.168.0.12'
+    """
+    return f"192.168.0.{11 + NODES.index(node)}"
+
+
+def random_network(random: Random) -> Network:
+    """Return a cluster with random names, labels, addresses and ports."""
+    service = _random_service(random)
+    home, one, two = random.sample(NODES, 3)
+    nodes = [*random.sample([one, one, two, two], 4), *random.sample([home, one], 2)]
+    # The Pods are named in the order of the figure, which says nothing about their roles.
+    order = sorted(random.sample(range(6), 6), key=nodes.__getitem__)
+    hosts = random.sample(range(2, 100), 7)
+    addresses = [
+        f"10.244.{node[1]}.{host}" for node, host in zip([*nodes, home], hosts, strict=True)
+    ]
+    *plain, extra, unready, partial = (
+        Member(f"p{order.index(place) + 1}", node, addresses[place], service.selector)
+        for place, node in enumerate(nodes)
+    )
+    return Network(
+        service,
+        tuple(plain),
+        extra._replace(labels=service.selector | {"v": str(random.randint(2, 9))}),
+        unready._replace(is_ready=False),
+        partial._replace(labels=service.selector | {"env": random.choice(("dev", "test"))}),
+        Member("client", home, addresses[-1], {}),
+    )
+
+
+def _random_service(random: Random) -> Front:
+    name = random.choice(("api", "blog", "cart", "chat", "shop", "wiki"))
+    return Front(
+        name,
+        {"app": name, "env": "prod"},
+        f"10.96.0.{random.randint(20, 99)}",
+        random.choice((80, 81, 88, 90)),
+        random.choice((3000, 5000, 8000, 8080, 9090)),
+        random.randint(30_000, 32_767),
+    )
+
+
+def cluster_of(service: Front, pods: Iterable[Member]) -> ProxyCluster:
+    """Return the model's cluster, which derives the EndpointSlices and each node's rules."""
+    port = {"port": service.port, "targetPort": service.target_port, "nodePort": service.node_port}
+    spec = {
+        "type": "NodePort",
+        "clusterIP": service.ip,
+        "selector": service.selector,
+        "ports": [port],
+    }
+    front = Service.of({"metadata": {"name": service.name}, "spec": spec})
+    return ProxyCluster([*map(_node, NODES), *map(_pod, pods), front])
+
+
+def _node(name: str) -> Node:
+    return Node.of(
+        {
+            "metadata": {"name": name},
+            "spec": {"podCIDR": f"10.244.{name[1]}.0/24"},
+            "status": {"addresses": [{"type": "InternalIP", "address": node_ip(name)}]},
+        }
+    )
+
+
+def _pod(member: Member) -> Pod:
+    ready = {"type": "Ready", "status": str(member.is_ready)}
+    return Pod.of(
+        {
+            "metadata": {"name": member.name, "labels": member.labels},
+            "spec": {"nodeName": member.node, "containers": [{"name": "main"}]},
+            "status": {"phase": "Running", "podIP": member.ip, "conditions": [ready]},
+        }
+    )
+
+
+def _written(labels: dict[str, str]) -> str:
+    return ", ".join(f"{key}={value}" for key, value in labels.items())
+
+
+def _state(pod: Member) -> Words:
+    return Words("Ready", "已就绪") if pod.is_ready else Words("not Ready", "未就绪")
+
+
+def _service_lines(service: Front) -> list[Words]:
+    selector = _written(service.selector)
+    ports = f"port {service.port}, targetPort {service.target_port}, nodePort {service.node_port}"
+    return [
+        Words(
+            f"Service {service.name}, selector {selector}",
+            f"Service {service.name}，选择算符 {selector}",
+        ),
+        Words(f"cluster IP {service.ip}, {ports}", f"集群 IP {service.ip}，{ports}"),
+    ]
+
+
+def figure(network: Network) -> Scene:
+    """Return the Service above a column for each node."""
+    return figure_of(_shapes(network), TOP + 32 + 3 * CARD)
+
+
+def _shapes(network: Network) -> Iterator[Shape]:
+    yield from box("service", 3, 3, 584, _service_lines(network.service))
+    for column, node in enumerate(NODES):
+        x = 3 + (COLUMN + 1) * column
+        yield Rect(node, x, TOP, COLUMN - 6, 29 + 3 * CARD, r=4, stroke="muted", width=1)
+        title = Words(f"node {node}, {node_ip(node)}", f"节点 {node}，{node_ip(node)}")
+        yield Label(f"{node}/name", x + COLUMN / 2 - 3, TOP + 15, title, weight=700)
+        for row, pod in enumerate(pod for pod in network.pods if pod.node == node):
+            state = _state(pod)
+            title = Words(f"{pod.name}, {state.en}", f"{pod.name}，{state.zh}")
+            lines: list[Text] = [
+                title,
+                pod.ip,
+                _written(pod.labels) or Words("no labels", "没有标签"),
+            ]
+            y = TOP + 29 + CARD * row
+            yield from box(pod.name, x + 5, y, COLUMN - 16, lines, is_dashed=not pod.is_ready)
+
+
+def description(network: Network) -> Words:
+    """Return everything that the figure shows, in words."""
+    first, second = _service_lines(network.service)
+    english, chinese = [f"{first.en}; {second.en}."], [f"{first.zh}；{second.zh}。"]
+    for node in NODES:
+        pods = [pod for pod in network.pods if pod.node == node]
+        here = [_described(pod) for pod in pods]
+        english.append(f"Node {node}, {node_ip(node)}: {', '.join(pod.en for pod in here)}.")
+        chinese.append(f"节点 {node}，{node_ip(node)}：{'、'.join(pod.zh for pod in here)}。")
+    return Words(" ".join(english), "".join(chinese))
+
+
+def _described(pod: Member) -> Words:
+    labels, state = _written(pod.labels), _state(pod)
+    return Words(
+        f"{pod.name} ({state.en}; {pod.ip}; {labels or 'no labels'})",
+        f"{pod.name}（{state.zh}；{pod.ip}；{labels or '没有标签'}）",
+    )

@@ -1,0 +1,293 @@
+"""Transactions: four of them reach etcd one after another, and two succeed.
+
+Every variant has the same four in another order: two sellers who compare the same revision, a lock
+on a key that does not exist, and a transaction with one true and one false condition, whose `else`
+branch writes. The store runs the very text that the student reads.
+"""
+
+from __future__ import annotations
+
+from collections.abc import Iterator
+from random import Random
+from typing import NamedTuple
+
+from k8sedu.etcd.api import KeyValue, TxnResponse
+from k8sedu.etcd.commands import parse
+from k8sedu.etcd.store.mvcc import Store
+from k8sedu.language import Words, sentences
+from k8sedu.quiz.model import Choice, Question, Text, Topic, Variant, question
+from k8sedu.quiz.topics.distractors import listed, names_choice, number_question
+from k8sedu.quiz.topics.givens import figure_of
+from k8sedu.stage.shapes import Label, Line, Rect, Shape
+
+STATES = ("busy", "done", "full", "idle", "late", "open", "paid", "sold")
+FIELDS = ("create_revision", "mod_revision", "version")
+COLUMNS = (60, 155, 275, 415, 530)
+ROW = 26
+
+
+class Transaction(NamedTuple):
+    """A transaction's name and its three parts, in the words of `k8sedu.etcd.commands`."""
+
+    name: str
+    conditions: str
+    then: str
+    otherwise: str
+
+
+class Sale(NamedTuple):
+    """The givens of a variant.
+
+    Args:
+        start: the revision before the first transaction.
+        sold: the number of tickets that the first and the second seller sell.
+        states: what the `then` and the `else` branch of `update` write to `/status`.
+    """
+
+    start: int
+    tickets: KeyValue
+    status: KeyValue
+    sold: tuple[int, int]
+    states: tuple[str, str]
+    first: Transaction
+    second: Transaction
+    lock: Transaction
+    update: Transaction
+
+    @property
+    def transactions(self) -> list[Transaction]:
+        """The transactions in the order in which etcd applies them."""
+        return sorted((self.first, self.second, self.lock, self.update))
+
+
+def draw(random: Random) -> Variant:
+    """Return a variant."""
+    store = _store(random)
+    sale = _sale(random, store)
+    responses = {
+        each.name: store.txn(
+            parse(f"txn if {each.conditions} then {each.then} else {each.otherwise}")
+        )
+        for each in sale.transactions
+    }
+    return Variant(
+        situation=_situation(sale),
+        listing="\n".join(
+            f"{each.name}  if   {each.conditions}\n    then {each.then}\n    else {each.otherwise}"
+            for each in sale.transactions
+        ),
+        figure=figure_of(_shapes(sale), 3 * ROW + 6),
+        description=sentences(_described(sale.status), _described(sale.tickets)),
+        questions=(
+            _successes(sale, responses),
+            _values(random, sale, store),
+            _final_revision(random, sale, store),
+            _shared_revision(sale, store, responses),
+        ),
+        facts=sale,
+    )
+
+
+def _store(random: Random) -> Store:
+    """Return a store in which both keys were written several times, though not last."""
+    puts = [("/tickets", str(random.randint(30, 90)))] * random.randint(2, 6)
+    puts += [("/status", random.choice(STATES))] * random.randint(2, 6)
+    other = [("/other", "")]
+    puts += other * random.randint(5, 50)
+    random.shuffle(puts)
+    store = Store()
+    for key, value in other * 10 + puts + other * 2:
+        store.put(key, value)
+    return store
+
+
+def _record(store: Store, key: str) -> KeyValue:
+    return store.range(key).kvs[0]
+
+
+def _sale(random: Random, store: Store) -> Sale:
+    tickets, status = _record(store, "/tickets"), _record(store, "/status")
+    one, two, lock, update = random.sample(range(1, 5), 4)
+    early, late = random.sample(range(1, 10), 2)
+    old = status.value.decode()
+    then, otherwise = random.sample([state for state in STATES if state != old], 2)
+    conditions = [f"value /status = {old}", f"mod /status = {status.create_revision}"]
+    random.shuffle(conditions)
+    return Sale(
+        store.revision,
+        tickets,
+        status,
+        sold=(early, late),
+        states=(then, otherwise),
+        first=_seller(min(one, two), tickets, early),
+        second=_seller(max(one, two), tickets, late),
+        lock=Transaction(
+            f"T{lock}", "mod /lock = 0", f"put /lock c{lock} and put /job c{lock}", "get /lock"
+        ),
+        update=Transaction(
+            f"T{update}",
+            " and ".join(conditions),
+            f"put /status {then}",
+            f"put /status {otherwise}",
+        ),
+    )
+
+
+def _seller(number: int, tickets: KeyValue, sold: int) -> Transaction:
+    then = f"put /tickets {int(tickets.value) - sold} and put /buyer c{number}"
+    return Transaction(f"T{number}", f"mod /tickets = {tickets.mod_revision}", then, "get /tickets")
+
+
+def _situation(sale: Sale) -> Words:
+    first, second, (early, late) = sale.first.name, sale.second.name, sale.sold
+    return Words(
+        f"An etcd store is at revision {sale.start}. The figure shows two of its keys; `/buyer`,"
+        " `/job` and `/lock` do not exist. Four clients each send one transaction, and etcd applies"
+        f" them in the order T1 to T4. {first} and {second} come from two sellers who both read"
+        f" the number of tickets left beforehand, and want to sell {early} and {late} of them,"
+        " respectively. No client sends anything else. In a condition, `mod` is the key's"
+        " `mod_revision`.",
+        f"一个 etcd 存储当前的版本号（revision）是 {sale.start}。图中是其中的两个键；"
+        "`/buyer`、`/job` 和 `/lock` 都不存在。四个客户端各发出一个事务，etcd 按 T1 到 T4 的顺序执行。"
+        f"{first} 和 {second} 来自两个售票员，他们事先都读取了余票数，分别要卖出 {early} 张和"
+        f" {late} 张票。此外没有任何请求。条件中的 `mod` 指键的 `mod_revision`。",
+    )
+
+
+def _described(record: KeyValue) -> Words:
+    key, value = record.key.decode(), record.value.decode()
+    fields = listed(f"{field} {getattr(record, field)}" for field in FIELDS)
+    return Words(
+        f"{key} has the value {value}, {fields.en}.", f"{key} 的值是 {value}，{fields.zh}。"
+    )
+
+
+def _shapes(sale: Sale) -> Iterator[Shape]:
+    yield Rect("head", 4, 3, 582, ROW, fill="wash:blue")
+    names: list[Text] = [Words("key", "键"), Words("value", "值"), *FIELDS]
+    for column, name in enumerate(names):
+        yield Label(f"head/{column}", COLUMNS[column], 3 + ROW / 2, name, weight=700)
+    for row, record in enumerate((sale.status, sale.tickets), 1):
+        numbers = (str(getattr(record, field)) for field in FIELDS)
+        for column, cell in enumerate((record.key.decode(), record.value.decode(), *numbers)):
+            yield Label(f"cell/{row}/{column}", COLUMNS[column], 3 + ROW * (row + 0.5), cell)
+    for rule in range(4):
+        yield Line(f"rule/{rule}", 4, 3 + ROW * rule, 586, 3 + ROW * rule, stroke="muted", width=1)
+
+
+def _stale(sale: Sale) -> Words:
+    first, second, seen = sale.first.name, sale.second.name, sale.tickets.mod_revision
+    return Words(
+        f"{first} succeeds and changes `/tickets`, so its `mod_revision` is no longer {seen} when"
+        f" etcd checks {second}, and {second} fails.",
+        f"{first} 成功并修改了 `/tickets`，轮到 {second} 时它的 `mod_revision` 已不再是 {seen}，"
+        f"所以 {second} 失败。",
+    )
+
+
+def _successes(sale: Sale, responses: dict[str, TxnResponse]) -> Question:
+    second, lock = sale.second.name, sale.lock.name
+    asked = sorted((sale.first.name, second, lock))
+    succeeded = {name for name in asked if responses[name].succeeded}
+    missing = Words(
+        f"The `mod_revision` of a key that does not exist is 0, so {lock} succeeds.",
+        f"不存在的键，其 `mod_revision` 是 0，所以 {lock} 成功。",
+    )
+    both = sentences(_stale(sale), missing)
+    text = Words(
+        f"Which of {listed(asked).en} succeed, that is, run their `then` branch?",
+        f"{listed(asked).zh} 中，哪些事务会成功，即执行 `then` 分支？",
+    )
+    wrong = [
+        names_choice(succeeded | {second}, _stale(sale)),
+        names_choice(succeeded - {lock}, missing),
+        names_choice((succeeded | {second}) - {lock}, both),
+    ]
+    return question("successes", text, right=names_choice(succeeded, both), wrong=wrong)
+
+
+def _values(random: Random, sale: Sale, store: Store) -> Question:
+    left, state = int(_record(store, "/tickets").value), _record(store, "/status").value.decode()
+    second, update = sale.second.name, sale.update.name
+    no_retry = Words(f"etcd does not retry {second}.", f"etcd 不会重试 {second}。")
+    counts = {
+        int(sale.tickets.value) - sale.sold[1]: _stale(sale),
+        left - sale.sold[1]: sentences(_stale(sale), no_retry),
+    }
+    branch = Words(
+        f"All conditions of {update} must hold, but the `mod_revision` of `/status` is"
+        f" {sale.status.mod_revision}, so its `else` branch runs and writes `{state}`.",
+        f"{update} 的条件必须全部成立，但 `/status` 的 `mod_revision` 是"
+        f" {sale.status.mod_revision}，所以执行的是 `else` 分支，写入 `{state}`。",
+    )
+    count = random.choice(list(counts))
+    other = random.choice((sale.states[0], sale.status.value.decode()))
+    text = Words(
+        "What are the values of `/tickets` and `/status` after all four transactions?",
+        "四个事务都执行完后，`/tickets` 和 `/status` 的值分别是什么？",
+    )
+    wrong = [
+        _pair(count, state, counts[count]),
+        _pair(left, other, branch),
+        _pair(count, other, sentences(counts[count], branch)),
+    ]
+    right = _pair(left, state, sentences(_stale(sale), branch))
+    return question("values", text, right=right, wrong=wrong)
+
+
+def _pair(one: int, other: int | str, reason: Words) -> Choice:
+    shown = f"`{other}`" if isinstance(other, str) else other
+    return Choice(Words(f"{one} and {shown}", f"{one} 和 {shown}"), reason, (one, other))
+
+
+def _final_revision(random: Random, sale: Sale, store: Store) -> Question:
+    start, last, second, update = sale.start, store.revision, sale.second.name, sale.update.name
+    writers = listed(sorted((sale.first.name, sale.lock.name, update)))
+    each = Words(
+        f"{writers.en} write, and each creates one revision, however many keys it changes.",
+        f"{writers.zh} 有写入，无论修改几个键，每个事务都产生一个版本号。",
+    )
+    reads = Words(
+        f"{second} fails and only reads, which creates no revision.",
+        f"{second} 失败后只执行读取，不产生版本号。",
+    )
+    failed = Words(
+        f"{update} fails, but its `else` branch writes, which creates a revision, too.",
+        f"{update} 虽然失败，但它的 `else` 分支有写入，同样产生一个版本号。",
+    )
+    # In this order: all in one revision, then one for each success, transaction, put or operation.
+    mistakes = {1: each, 2: failed, 4: reads, 5: each, 6: sentences(each, reads)}
+    return number_question(
+        random,
+        "final-revision",
+        Words(
+            "What is the store's revision after all four transactions?",
+            "四个事务都执行完后，存储的版本号是多少？",
+        ),
+        right=Choice(str(last), sentences(each, reads), last),
+        wrong=[Choice(str(start + more), why, start + more) for more, why in mistakes.items()],
+    )
+
+
+def _shared_revision(sale: Sale, store: Store, responses: dict[str, TxnResponse]) -> Question:
+    tickets, buyer = (_record(store, key).mod_revision for key in ("/tickets", "/buyer"))
+    first, second = sale.first.name, sale.second.name
+    atomic = Words(
+        f"{first} writes both keys atomically, so both get the revision of {first}, {tickets}.",
+        f"{first} 原子地写入这两个键，所以它们都得到 {first} 的版本号 {tickets}。",
+    )
+    overwritten = responses[second].header.revision + 1
+    lost = sentences(_stale(sale), atomic)
+    text = Words(
+        "What are the `mod_revision` values of `/tickets` and `/buyer` after all four transactions?",
+        "四个事务都执行完后，`/tickets` 和 `/buyer` 的 `mod_revision` 分别是多少？",
+    )
+    wrong = [
+        _pair(tickets, tickets + 1, atomic),
+        _pair(overwritten, overwritten, lost),
+        _pair(overwritten, overwritten + 1, lost),
+    ]
+    return question("shared-revision", text, right=_pair(tickets, buyer, atomic), wrong=wrong)
+
+
+TOPIC = Topic("transactions", Words("Transactions", "事务"), draw)

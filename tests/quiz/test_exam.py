@@ -1,0 +1,70 @@
+"""Making and saving a quiz from Python."""
+
+from __future__ import annotations
+
+from pathlib import Path
+from typing import Any
+
+import pytest
+
+from k8sedu import K8sEduError, quiz
+
+
+def test_without_a_seed_nobody_gets_the_same_quiz() -> None:
+    """A student who repeats the lecturer's call gets another seed; only the seed gives the key."""
+    first, second = quiz.make("rollouts", variants=2), quiz.make("rollouts", variants=2)
+    assert first.seed != second.seed
+    assert min(first.seed, second.seed) >= 10**17
+    assert quiz.make("rollouts", variants=3, seed=first.seed).variants[:2] == first.variants
+    assert str(first.seed) not in repr(first)
+
+
+@pytest.mark.parametrize(
+    ("name", "start"), [("a.pdf", b"%PDF"), ("a.XML", b"<?xml"), ("a.zip", b"PK")]
+)
+def test_a_seed_gives_the_same_file_in_the_format_of_its_suffix(
+    name: str, start: bytes, tmp_path: Path
+) -> None:
+    """No date or random identifier gets into a file."""
+    first, again, other = (
+        quiz.make("rollouts", variants=1, seed=seed).save(tmp_path / name).read_bytes()
+        for seed in (1, 1, 2)
+    )
+    assert first.startswith(start)
+    assert first == again != other
+
+
+@pytest.mark.parametrize(
+    ("settings", "sentence"),
+    [
+        ({"topic": "raft"}, "unknown quiz topic 'raft', expected one of elections, "),
+        ({"variants": 0}, "variants is 0, expected a whole number from 1"),
+        ({"variants": 2.5}, "variants is 2.5, expected a whole number"),
+        ({"variants": 501}, "the limit is 500 variants"),
+        ({"seed": "spring"}, "seed is 'spring', expected a whole number"),
+        ({"seed": 10**200}, "the limit is 100 digits"),
+    ],
+)
+def test_wrong_settings_cost_one_sentence(settings: dict[str, Any], sentence: str) -> None:
+    """The error names the cause."""
+    with pytest.raises(K8sEduError, match=sentence):
+        quiz.make(**{"topic": "rollouts", **settings})
+
+
+def test_what_cannot_be_saved_is_refused(tmp_path: Path) -> None:
+    """The error lists what is possible, and nothing is written."""
+    exam = quiz.make("rollouts", variants=1, seed=1)
+    with pytest.raises(K8sEduError, match=r"expected \.pdf \(paper\), \.xml \(Moodle\) or \.zip"):
+        exam.save(tmp_path / "a.docx")
+    with pytest.raises(K8sEduError, match=r"answer key as 'a\.xml', expected \.pdf"):
+        exam.save_key(tmp_path / "a.xml")
+    with pytest.raises(K8sEduError, match="unknown paper 'a3', expected 'a4' or 'letter'"):
+        exam.save(tmp_path / "a.pdf", paper="a3")
+    assert not list(tmp_path.iterdir())
+
+
+def test_chinese_needs_a_font(tmp_path: Path, monkeypatch: pytest.MonkeyPatch) -> None:
+    """No file has empty boxes instead of characters."""
+    monkeypatch.setattr("k8sedu.quiz.exam.installed_cjk_font", lambda: None)
+    with pytest.raises(K8sEduError, match="a quiz in Chinese needs a Chinese font: "):
+        quiz.make("rollouts", variants=1).save(tmp_path / "a.xml", language="zh")

@@ -1,0 +1,106 @@
+"""The sheets and the key, as poppler reads them."""
+
+from __future__ import annotations
+
+import re
+import shutil
+import subprocess
+from dataclasses import replace
+
+import matplotlib as mpl
+import pytest
+from house import quizzes
+
+from k8sedu.language import LANGUAGES
+from k8sedu.quiz import sheets
+from k8sedu.quiz.edition import Edition
+from k8sedu.quiz.model import Text
+from k8sedu.quiz.typesetting import Block, Span, width
+from k8sedu.quiz.variants import TOPICS, topic_named
+from k8sedu.stage.charts import installed_cjk_font
+
+
+def pages_of(content: bytes, edition: Edition) -> list[str]:
+    """Return the text of each page, without spaces."""
+    if not shutil.which("pdftotext"):
+        pytest.skip("needs poppler's pdftotext")
+    if edition.language == "zh" and mpl.__version_info__ < (3, 11):
+        pytest.skip("before 3.11, matplotlib draws Chinese characters as outlines")
+    read = subprocess.run(
+        ["pdftotext", "-raw", "-", "-"], input=content, capture_output=True, check=True
+    )
+    return [re.sub(r"\s", "", page) for page in read.stdout.decode().split("\f")[:-1]]
+
+
+def printed(edition: Edition, *texts: Text) -> str:
+    """Return texts as `pages_of` returns them."""
+    return re.sub(r"[\s`]", "", "".join(map(edition.says, texts)))
+
+
+def laid_out(edition: Edition, monkeypatch: pytest.MonkeyPatch) -> list[Block]:
+    """Return the pages of the sheets on the shorter paper, without drawing them."""
+    pages: list[Block] = []
+    monkeypatch.setattr(sheets, "pdf", lambda blocks, *_: pages.extend(blocks))
+    sheets.write(edition, "letter")
+    return pages
+
+
+def test_a_sheet_has_its_whole_variant_and_no_answer(edition: Edition) -> None:
+    """The choices are in the order of the key's letters, and the seed is nowhere in the file."""
+    content = sheets.write(edition, "letter")
+    assert b"/MediaBox [ 0 0 612 792 ]" in content
+    pages = pages_of(content, edition)
+    for number, (variant, page) in enumerate(zip(edition.variants, pages, strict=True), 1):
+        assert re.search(f"(Variant{number}Name|第{number}卷姓名).*{edition.code}", page)
+        assert printed(edition, variant.situation, variant.listing) in page
+        for asked in variant.questions:
+            lettered = zip("ABCD", asked.choices, strict=True)
+            choices = [text for letter, choice in lettered for text in (letter, choice.text)]
+            assert printed(edition, asked.text, *choices) in page
+            assert printed(edition, asked.right.reason) not in page
+    assert str(edition.seed) not in "".join(pages) + content.decode("latin-1")
+
+
+def test_the_key_has_letters_reasons_and_the_seed(edition: Edition) -> None:
+    """Every choice is explained, and only the right one is checked."""
+    text = "".join(pages_of(sheets.write_key(edition, "a4"), edition))
+    assert str(edition.seed) in text
+    assert edition.code in text
+    for number, variant in enumerate(edition.variants, 1):
+        letters = "".join(asked.letter for asked in variant.questions)
+        assert re.search(f"(Variant{number}|第{number}卷){letters}", text)
+        for asked in variant.questions:
+            for letter, choice in zip("ABCD", asked.choices, strict=True):
+                start = printed(edition, "✓" if choice.is_right else "✗", letter, choice.text, "—")
+                reason = edition.feedback(choice) if choice.is_right else choice.reason
+                assert start + printed(edition, reason) in text
+
+
+@pytest.mark.parametrize("language", LANGUAGES)
+@pytest.mark.parametrize("name", TOPICS)
+def test_every_topic_fits_on_one_page(
+    name: str, language: str, monkeypatch: pytest.MonkeyPatch
+) -> None:
+    """No text leaves the margins, and no variant needs a second page."""
+    if language == "zh" and installed_cjk_font() is None:
+        pytest.skip("needs a Chinese font")
+    pages = laid_out(Edition(topic_named(name), quizzes.drawn(name, 4), 1, language), monkeypatch)
+    assert len(pages) == 4
+    for span in (part for page in pages for part in page.parts if isinstance(part, Span)):
+        text = f"`{span.text.rstrip()}`" if span.face == "code" else span.text.rstrip()
+        assert span.x >= 56
+        assert span.x + width(text, span.size, span.face) < 557, span
+        assert 42 < span.y < 792 - 40
+
+
+def test_a_long_variant_continues_on_another_page(
+    edition: Edition, monkeypatch: pytest.MonkeyPatch
+) -> None:
+    """No question is lost, and each page names its variant."""
+    variant = edition.variants[0]
+    long = replace(variant, questions=variant.questions * 5)
+    pages = laid_out(edition._replace(variants=(long,)), monkeypatch)
+    texts = [[part.text for part in page.parts if isinstance(part, Span)] for page in pages]
+    assert len(pages) > 1
+    assert all({"Variant 1", "第 1 卷"} & set(page) for page in texts)
+    assert {f"{number}." for number in range(1, 21)} <= {text for page in texts for text in page}

@@ -1,0 +1,77 @@
+"""Drawing the variants of a topic, and the laws that every topic keeps."""
+
+from __future__ import annotations
+
+from dataclasses import replace
+from itertools import islice
+from random import Random
+
+import pytest
+from house import quizzes
+
+from k8sedu.language import Words
+from k8sedu.quiz.model import Choice, QuizError, Topic, UnsuitableError, Variant, question
+from k8sedu.quiz.variants import TOPICS, topic_named, variants_of
+from k8sedu.stage.scene import Scene
+
+WHY = Words("Because.", "因为。")
+
+
+def dice(random: Random) -> Variant:
+    """Return one of five variants, in which the largest and longest choice is right."""
+    number = random.randint(1, 6)
+    if number == 6:
+        raise UnsuitableError("a six")
+    choices = [Choice(str(value), WHY, value) for value in (10 * number, 0, 1, 2)]
+    asked = question("tenfold", WHY, right=choices[0], wrong=choices[1:])
+    text = Words(f"You roll {number}.", f"你掷出了 {number}。")
+    return Variant(
+        situation=text, figure=Scene(shapes=(), height=9), description=text, questions=(asked,)
+    )
+
+
+DICE = Topic("dice", WHY, dice)
+
+
+def test_each_topic_has_its_name() -> None:
+    """The command's word for a topic is the topic's own name."""
+    assert tuple(topic_named(name).name for name in TOPICS) == TOPICS
+
+
+def test_no_situation_is_repeated() -> None:
+    """A topic that runs out of situations says so."""
+    variants = variants_of(DICE, 1)
+    assert len({variant.situation for variant in islice(variants, 5)}) == 5
+    with pytest.raises(QuizError, match="'dice' has only 5 different variants"):
+        next(variants)
+
+
+def test_each_letter_is_right_once_in_four_variants() -> None:
+    """The right answers are spread evenly, in an order that depends on the seed."""
+    keys = {
+        "".join(variant.questions[0].letter for variant in islice(variants_of(DICE, seed), 4))
+        for seed in range(20)
+    }
+    assert {"".join(sorted(key)) for key in keys} == {"ABCD"}
+    assert len(keys) > 8
+
+
+def test_the_laws_catch_a_poor_topic() -> None:
+    """A rule of thumb, a repeated situation and a second right choice are each reported."""
+    variants = list(islice(variants_of(DICE, 1), 4))
+    assert quizzes.broken(variants) == [
+        f"tenfold: {rule} is right in 4 of 4 variants"
+        for rule in (
+            "the longest choice (en)",
+            "the longest choice (zh)",
+            "number 4 in ascending order",
+        )
+    ]
+    assert "two variants have the same situation" in quizzes.broken(variants * 2)
+    (asked,) = variants[0].questions
+    all_right = replace(
+        asked,
+        choices=tuple(replace(one, is_right=True) for one in asked.choices[:2]) + asked.choices[2:],
+    )
+    poor = replace(variants[0], questions=(all_right,))
+    assert "tenfold: expected exactly one right choice" in quizzes.broken([poor])
