@@ -36,7 +36,7 @@ def test_eslint_finds_nothing() -> None:
         "k8sedu/stage/js",
         "k8sedu/course/reader",
         "k8sedu/course/first_screen",
-        "k8sedu/course/contents",
+        "k8sedu/web/contents",
         "k8sedu/homework/sandbox/webassembly",
         "tests/js",
     )

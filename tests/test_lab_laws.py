@@ -14,9 +14,9 @@ from typing import Any
 import pytest
 from house.laws import shown
 
-from k8sedu.course.live.laboratories import LABORATORIES, follow
 from k8sedu.stage.document import Button, Choice, Slider, TextBox, Toggle
 from k8sedu.stage.explore import Event, Explorer
+from k8sedu.web.live.laboratories import LABORATORIES, follow
 
 IS_NIGHTLY = os.environ.get("HYPOTHESIS_PROFILE") == "nightly"
 Act = dict[str, Any]

@@ -19,13 +19,13 @@ import pytest
 
 from k8sedu.course import generate, lesson_cells, previews, source
 from k8sedu.course.lesson_list import LESSONS, named
-from k8sedu.course.pages.notebook import Notebook, read
 from k8sedu.course.steps.forms import html
 from k8sedu.course.steps.markup import parts
 from k8sedu.slides.build import Order, inspect
 from k8sedu.slides.deck import html_of
 from k8sedu.slides.structure import deck_of
 from k8sedu.stage.charts import CJK_FONTS, cjk_font
+from k8sedu.web.pages.notebook import Notebook, read
 
 ROOT = Path(__file__).parent.parent
 NOTEBOOKS = ROOT / "notebooks"

@@ -243,7 +243,7 @@ def _sandbox() -> str:
 
 def chromium() -> str | None:
     """Return the path of a Chromium-based browser."""
-    from k8sedu.course.pages import browser
+    from k8sedu.web.pages import browser
 
     try:
         return browser.executable()
@@ -253,7 +253,7 @@ def chromium() -> str | None:
 
 def downloader() -> str | None:
     """Return the command with which `page --live` runs pip."""
-    from k8sedu.course.live.pip_command import pip_command
+    from k8sedu.web.live.pip_command import pip_command
 
     return " ".join(pip_command()) or None
 

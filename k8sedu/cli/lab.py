@@ -79,9 +79,9 @@ def open_jupyter(call: list[str], known: Known | None = None) -> int:
         call: the command line.
         known: the cells that run by themselves when their notebook is opened.
     """
-    from k8sedu.course.pages import kernelspec
-    from k8sedu.course.pages.browser import SNAPS, folder_in_reach
     from k8sedu.course.reader import launch
+    from k8sedu.web.pages import kernelspec
+    from k8sedu.web.pages.browser import SNAPS, folder_in_reach
 
     snaps = SNAPS.is_dir()
     with folder_in_reach() if snaps else tempfile.TemporaryDirectory(prefix="k8sedu-") as folder:

@@ -49,14 +49,14 @@ def command(
     footer: str | None = None,
 ) -> None:
     """Run NOTEBOOK and write it as an HTML page."""
-    from k8sedu.course.contents.branding import branding_of
     from k8sedu.course.lesson_list import current
-    from k8sedu.course.live.bundle import KUBE, NAME, asked, scripts, write_python
     from k8sedu.course.output_kinds import PAGE, PYTHON
-    from k8sedu.course.pages.execution import as_saved, execute
-    from k8sedu.course.pages.notebook import in_language
-    from k8sedu.course.pages.page import Paper, Surroundings, page_of
     from k8sedu.host.files import write_whole
+    from k8sedu.web.contents.branding import branding_of
+    from k8sedu.web.live.bundle import KUBE, NAME, asked, scripts, write_python
+    from k8sedu.web.pages.execution import as_saved, execute
+    from k8sedu.web.pages.notebook import in_language
+    from k8sedu.web.pages.page import Paper, Surroundings, page_of
 
     source = in_language(current(notebook), language)
     outputs().reads(source)

@@ -175,8 +175,8 @@ def _report(trace: Trace, target: Path, *, as_json: bool, is_whole: bool) -> Non
 
 
 def _open(target: Path) -> None:
-    from k8sedu.course.pages.browser import in_reach
     from k8sedu.host.files import is_stream
+    from k8sedu.web.pages.browser import in_reach
 
     if is_stream(target):
         return

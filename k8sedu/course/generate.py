@@ -22,13 +22,13 @@ from k8sedu.course import glossary, previews, source, tables
 from k8sedu.course.lesson_cells import cells
 from k8sedu.course.lesson_list import LESSONS, named
 from k8sedu.course.lessons import home
-from k8sedu.course.pages.execution import execute
-from k8sedu.course.pages.notebook import Notebook, NotebookError, joined, read
 from k8sedu.course.source import Source, SourceError
 from k8sedu.course.steps.forms import StepError
-from k8sedu.course.website import online
 from k8sedu.errors import K8sEduError
 from k8sedu.host.files import write_whole
+from k8sedu.web.pages.execution import execute
+from k8sedu.web.pages.notebook import Notebook, NotebookError, joined, read
+from k8sedu.web.website import online
 
 METADATA = {
     "kernelspec": {"display_name": "Python 3", "language": "python", "name": "python3"},

@@ -15,12 +15,12 @@ from collections.abc import Mapping
 from html import escape, unescape
 from typing import Any, TypeAlias
 
-from k8sedu.course.pages.notebook import Notebook, joined
 from k8sedu.course.source import Section, Source
 from k8sedu.course.steps.card import text_of
 from k8sedu.course.steps.forms import Form, form_of, html
 from k8sedu.course.steps.markup import parts
 from k8sedu.language import Words
+from k8sedu.web.pages.notebook import Notebook, joined
 
 Output: TypeAlias = dict[str, Any]
 MARK = {"k8sedu": {"preview": True}}

@@ -15,8 +15,8 @@ from typing import NamedTuple
 
 from k8sedu.course import lessons
 from k8sedu.course.lesson_list import LESSONS, current
-from k8sedu.course.pages.notebook import NotebookError, in_language
 from k8sedu.language import Words
+from k8sedu.web.pages.notebook import NotebookError, in_language
 
 
 class Lecture(NamedTuple):

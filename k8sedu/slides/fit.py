@@ -14,7 +14,7 @@ from __future__ import annotations
 from pathlib import Path
 from typing import Any
 
-from k8sedu.course.pages.browser import BrowserError, Visit
+from k8sedu.web.pages.browser import BrowserError, Visit
 
 MOUNTED = "() => k8seduDeck.films().every((film) => k8seduDeck.playerOf(film))"
 

@@ -21,7 +21,6 @@ from importlib.resources import files
 from pathlib import Path
 from typing import Any, NamedTuple
 
-from k8sedu.course.pages.prose import plain
 from k8sedu.host.files import write_whole
 from k8sedu.slides.structure import Deck
 from k8sedu.stage.decoding import decode
@@ -39,6 +38,7 @@ from k8sedu.stage.export.presentation import (
     presentation,
 )
 from k8sedu.stage.theme import Theme
+from k8sedu.web.pages.prose import plain
 
 Found = Mapping[str, Any]
 """One thing that `survey.js` has found on a slide."""

@@ -35,7 +35,6 @@ from typing import TYPE_CHECKING
 from k8sedu.loading.lazy import attach
 
 if TYPE_CHECKING:
-    from k8sedu.course.live.file import live_page as live_page
     from k8sedu.stage import charts as charts
     from k8sedu.stage import icons as icons
     from k8sedu.stage import theme as theme
@@ -79,5 +78,6 @@ if TYPE_CHECKING:
     from k8sedu.stage.text_metrics import fit as fit
     from k8sedu.stage.text_metrics import text_width as text_width
     from k8sedu.stage.text_metrics import wrap as wrap
+    from k8sedu.web.live.file import live_page as live_page
 
 attach(__name__)

@@ -20,7 +20,7 @@ from typing import Any, TextIO
 
 import pytest
 
-from k8sedu.course.pages.browser import FLAGS, NAMES
+from k8sedu.web.pages.browser import FLAGS, NAMES
 
 PATIENCE_MS = 600_000
 """Tests wait for events, however long they take on a busy machine; this timeout ends a test whose

@@ -13,12 +13,12 @@ from house.printouts import election, letters, pdf_texts, slide_texts, slides_of
 from house.specimen import specimen
 from PIL import Image
 
-from k8sedu.course.pages.notebook import Cell, Notebook
 from k8sedu.slides.build import Order, inspect
 from k8sedu.slides.deck import html_of
 from k8sedu.slides.structure import deck_of
 from k8sedu.stage import Document, Player
 from k8sedu.stage.export import Options, Pages
+from k8sedu.web.pages.notebook import Cell, Notebook
 
 pytestmark = pytest.mark.needs("chromium")
 

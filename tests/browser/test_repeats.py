@@ -9,8 +9,8 @@ import pytest
 
 from browser.chromium import Watched
 from k8sedu import raft
-from k8sedu.course.pages.outputs import PLAYER
-from k8sedu.course.pages.page import whole
+from k8sedu.web.pages.outputs import PLAYER
+from k8sedu.web.pages.page import whole
 
 pytestmark = pytest.mark.needs("chromium")
 

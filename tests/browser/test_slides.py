@@ -10,15 +10,15 @@ from house.specimen import specimen
 
 from browser.chromium import Watched
 from browser.players import choose_option
-from k8sedu.course.pages.execution import execute
-from k8sedu.course.pages.notebook import Cell, Notebook
-from k8sedu.course.pages.page import page_of
 from k8sedu.slides import catalogue
 from k8sedu.slides.build import Order, inspect
 from k8sedu.slides.deck import html_of
 from k8sedu.slides.fit import SlideOverflowError
 from k8sedu.slides.structure import deck_of
 from k8sedu.stage import Player, charts
+from k8sedu.web.pages.execution import execute
+from k8sedu.web.pages.notebook import Cell, Notebook
+from k8sedu.web.pages.page import page_of
 
 pytestmark = pytest.mark.needs("chromium")
 

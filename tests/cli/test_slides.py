@@ -9,8 +9,8 @@ import pytest
 from click.testing import CliRunner
 
 from k8sedu.cli import main
-from k8sedu.course.pages.browser import BrowserError, executable
 from k8sedu.slides import catalogue
+from k8sedu.web.pages.browser import BrowserError, executable
 
 
 def saved(folder: Path, *sources: str) -> Path:

@@ -8,11 +8,11 @@ from pathlib import Path
 import pytest
 
 from k8sedu import raft
-from k8sedu.course.live import file
 from k8sedu.host.suffixes import SuffixError
 from k8sedu.raft.views.diagram import role_diagram
 from k8sedu.stage import charts
 from k8sedu.trace import Trace
+from k8sedu.web.live import file
 
 RUN = raft.simulate(size=3, seed=1, duration_ms=200)
 SAVES: dict[str, Callable[[Path], object]] = {

@@ -37,7 +37,7 @@ ORDERS = {
     ),
     "k8sedu.etcd": ("wire", "store", "disk", "etcdserver", "inspection", "serving"),
     "k8sedu.borg": ("cluster_state", "scheduling", "machine", "master"),
-    "k8sedu.course": ("pages", "website"),
+    "k8sedu.web": ("pages", "website"),
     "k8sedu.kube.controllers": (
         "runtime",
         "nodes",

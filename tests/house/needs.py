@@ -56,7 +56,7 @@ def _shell(name: str, remedy: str) -> Need:
 
 
 def _find_chromium() -> str | None:
-    from k8sedu.course.pages.browser import BrowserError, executable
+    from k8sedu.web.pages.browser import BrowserError, executable
 
     try:
         return executable()

@@ -8,10 +8,10 @@ import pytest
 from house.laws import broken, shown
 
 from k8sedu import protocol
-from k8sedu.course.live.cells import form
-from k8sedu.course.live.laboratories import follow
 from k8sedu.errors import K8sEduError
 from k8sedu.protocol.examples import lock
+from k8sedu.web.live.cells import form
+from k8sedu.web.live.laboratories import follow
 
 STALE_WRITE = (
     *("deliver all", "timeout lock", "deliver granted", "timeout c2", "deliver write"),

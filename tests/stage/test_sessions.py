@@ -14,9 +14,9 @@ import IPython
 import pytest
 
 from k8sedu import borg, docker, etcd, kube, mesos, raft
-from k8sedu.course.live.laboratories import follow
 from k8sedu.stage import Explorer, explore
 from k8sedu.stage.sessions import FILE, Session, cell_id
+from k8sedu.web.live.laboratories import follow
 
 Shown = Callable[[Explorer], Explorer]
 

@@ -97,7 +97,7 @@ def screen(standing: Standing, key: str = "") -> str:
 def plain() -> str:
     """Return a still and the lessons in the default order, without styles and scripts."""
     # Only the generation of the notebook needs Raft's views.
-    from k8sedu.course.website.front import picture
+    from k8sedu.web.website.front import picture
 
     first = PARTS[0].lessons[0]
     still = base64.b64encode(picture(language()).encode()).decode()

@@ -151,8 +151,8 @@ def _with_one_player(
     if not any('class="k8sedu-film"' in each for some in pictures.values() for each in some):
         return pictures, ""
     # These are slow to load, and only a page with animations needs them.
-    from k8sedu.course.pages.outputs import PLAYER
-    from k8sedu.course.pages.page import players
+    from k8sedu.web.pages.outputs import PLAYER
+    from k8sedu.web.pages.page import players
 
     bare = {
         question: tuple(each.replace(PLAYER, "") for each in some)
@@ -344,7 +344,7 @@ def _html(text: str) -> str:
     """
     text = re.sub(r"^#+ .+\n+", "", text, count=1).strip()
     try:
-        from k8sedu.course.pages.prose import html_of
+        from k8sedu.web.pages.prose import html_of
 
         return html_of(text)[0]
     except (ImportError, K8sEduError):

@@ -23,7 +23,6 @@ from statistics import fmean, median
 from string import Template
 from typing import NamedTuple
 
-from k8sedu.course.pages.palette import variables
 from k8sedu.homework.assignment.assignment import REFERENCE, Assignment
 from k8sedu.homework.assignment.checking import UNANSWERED
 from k8sedu.homework.assignment.split import checks
@@ -31,6 +30,7 @@ from k8sedu.homework.marking.results import QuestionResult, Result
 from k8sedu.language import Words, speaking
 from k8sedu.stage.sentence import with_code
 from k8sedu.stage.theme import PALETTE
+from k8sedu.web.pages.palette import variables
 
 POINTS = re.compile(r"\s*[（(][\d.+\s]+(?:points?|分)\s*[)）]\s*$")
 """Matches the points at the end of a heading, which are removed because the row shows them

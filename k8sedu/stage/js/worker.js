@@ -39,7 +39,7 @@ async function start(files) {
     }
   }
   python.runPython('import sys; sys.path.insert(0, "/lib/k8sedu")');
-  const { connect } = python.pyimport("k8sedu.course.live.laboratories");
+  const { connect } = python.pyimport("k8sedu.web.live.laboratories");
   python.runPython("import sitecustomize; sitecustomize.end()");
   return connect((text) => self.postMessage(text));
 }

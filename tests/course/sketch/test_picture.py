@@ -9,8 +9,8 @@ import pytest
 from house.sketches import checked
 
 from k8sedu.course import sketch
-from k8sedu.course.pages.outputs import of_bundle
 from k8sedu.stage.forms import LETTER
+from k8sedu.web.pages.outputs import of_bundle
 
 PHONE_COLUMN = 360 - 2 * 16
 """The width of a page's text on a small phone, in px."""

@@ -3,8 +3,8 @@
 from __future__ import annotations
 
 from k8sedu import raft
-from k8sedu.course.website.front import ACTIONS, RUN
 from k8sedu.raft.views.outages import outages
+from k8sedu.web.website.front import ACTIONS, RUN
 
 
 def test_each_press_stops_the_server_that_leads() -> None:

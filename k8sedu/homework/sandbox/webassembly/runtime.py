@@ -20,14 +20,14 @@ from functools import cache
 from importlib.util import find_spec
 from pathlib import Path
 
-from k8sedu.course.live import bundle, pyodide
-from k8sedu.course.live.bytecode import archive, unpacked
 from k8sedu.homework.sandbox.contents import INSIDE
 from k8sedu.homework.sandbox.job import SandboxError
 from k8sedu.homework.sandbox.webassembly import deno
 from k8sedu.homework.sandbox.webassembly.deno import Runtime
 from k8sedu.host.installing import for_program
 from k8sedu.host.operating_system import cache_folder, make_private_folder
+from k8sedu.web.live import bundle, pyodide
+from k8sedu.web.live.bytecode import archive, unpacked
 
 VARIABLE = "K8SEDU_PYODIDE"
 """Names a folder with Pyodide and NumPy, for a machine without npm or without a network."""

@@ -1,0 +1,182 @@
+"""Pack everything that Python in a page needs into scripts, because a page that is opened from a
+USB stick can load only scripts.
+
+`python.js` contains Pyodide, this package without the course, and the packages that laboratories
+use. Borg and Kubernetes need NumPy and PyYAML, which are in a second file, `python-kube.js`, so
+that a page about Raft does not have to wait for them.
+
+Left out: matplotlib and pandas. Charts in a page cannot be redrawn.
+"""
+
+from __future__ import annotations
+
+import base64
+import gzip
+import io
+import json
+import re
+import zipfile
+from collections.abc import Iterator, Mapping
+from functools import cache
+from importlib.resources import files
+from importlib.util import find_spec
+from pathlib import Path
+
+from k8sedu.host.files import write_whole
+from k8sedu.loading.library import LIBRARY
+from k8sedu.web.live.bytecode import archive, compiled, replaced, unpacked
+from k8sedu.web.live.pyodide import FILES, pyodide
+
+NAME, KUBE = "python.js", "python-kube.js"
+ONLY_KUBE = re.compile(r"(numpy|yaml|k8sedu/borg|k8sedu/kube)/")
+"""Matches the files that belong in the second script, `python-kube.js`."""
+USES_KUBE = re.compile(r"\b(kube|borg|packing|np)\.\w")
+"""Matches names in a page's recipes or code that require the second script."""
+PACKAGES = ("simpy", "traitlets", "yaml")
+KEPT = (
+    "web/__init__.py",
+    *(
+        f"web/live/{name}.py"
+        for name in ("__init__", "laboratories", "cells", "limits", "needed", "compile")
+    ),
+)
+"""The files that a page needs in addition to the `LIBRARY`."""
+UNUSED = re.compile(r"/tests/|^numpy/(distutils|f2py|fft|ma|polynomial|random|testing)/")
+"""Parts of NumPy that are left out, because NumPy loads them only on first use."""
+
+
+def write_python(
+    folder: Path, pyodide_folder: Path | None = None, *, compiling: bool = True, page: str = ""
+) -> Path:
+    """Write `python.js` and `python-kube.js` to a folder, with Pyodide from npm or from a local
+    folder.
+
+    Args:
+        folder: the target folder.
+        pyodide_folder: a folder with Pyodide and NumPy.
+        compiling: include bytecode. This takes ten seconds once and saves them on every page.
+        page: write only the scripts that this page loads, and replace existing ones, because both
+            files must be from the same release.
+
+    Raises:
+        PyodideError: Pyodide is not available.
+    """
+    folder.mkdir(parents=True, exist_ok=True)
+    for name, script in scripts(pyodide_folder, compiling=compiling).items():
+        if not page or name in asked(page) or (folder / name).exists():
+            write_whole(folder / name, script)
+    return folder / NAME
+
+
+def wanted(page: str, python: str) -> list[str]:
+    """Return the scripts that a page needs, relative to the page.
+
+    >>> wanted("raft.lab()", "../python.js"), wanted("kube.lab()", "../python.js")
+    (['../python.js'], ['../python.js', '../python-kube.js'])
+    """
+    return [python, *([python.replace(NAME, KUBE)] if USES_KUBE.search(page) else [])]
+
+
+def asked(page: str) -> list[str]:
+    """Return the scripts that a finished page loads.
+
+    >>> asked('<script id="k8sedu-player" type="module" data-python="python.js python-kube.js">')
+    ['python.js', 'python-kube.js']
+    """
+    return " ".join(re.findall(r'<script [^>]*data-python="([^"]*)"', page)).split()
+
+
+@cache
+def scripts(pyodide_folder: Path | None = None, *, compiling: bool = True) -> dict[str, str]:
+    """Return the scripts with Python for a page, by name."""
+    runtime = pyodide(pyodide_folder)
+    modules = dict(sources()) | numpy_of(runtime["numpy.whl"])
+    library = unpacked(runtime["python_stdlib.zip"]) | _own("sitecustomize.py")
+    runtime |= {"python_stdlib.zip": archive(library)}
+    bytecode = compiled(runtime, modules) if compiling else {}
+    standard = archive(replaced(library, bytecode))
+    lock = json.dumps(
+        json.loads(runtime["pyodide-lock.json"]) | {"packages": {}}
+    ).encode()  # a page cannot load other files
+    shares: dict[bool, dict[str, bytes]] = {False: {}, True: {}}
+    for name, data in replaced(modules, bytecode).items():
+        shares[bool(ONLY_KUBE.match(name))][name] = data
+    basis = {name: runtime[name] for name in FILES} | {
+        "pyodide-lock.json": lock,
+        "python_stdlib.zip": standard,
+    }
+    licence_script = f"window.k8seduLicences = {_script(licences(runtime['numpy.whl']))};\n"
+    return {
+        NAME: licence_script + _packed(basis | {"k8sedu.zip": archive(shares[False])}),
+        KUBE: _packed({"kube.zip": archive(shares[True])}),
+    }
+
+
+def _packed(parts: Mapping[str, bytes]) -> str:
+    packed = {
+        name: base64.b64encode(gzip.compress(data, 6, mtime=0)).decode()
+        for name, data in parts.items()
+    }
+    return f"Object.assign((window.k8seduPython ??= {{}}), {json.dumps(packed)});\n"
+
+
+def licences(wheel: bytes) -> str:
+    """Return the licenses of the included packages; NumPy's own wheel contains its licenses."""
+    with zipfile.ZipFile(io.BytesIO(wheel)) as packed:
+        names = [name for name in packed.namelist() if ".dist-info/licenses/" in name]
+        texts = [
+            f"NumPy: {name.partition('/licenses/')[2]}\n\n{packed.read(name).decode()}"
+            for name in names
+        ]
+    return "\n\n".join(
+        [(files("k8sedu.web.live") / "licences.txt").read_text(encoding="utf-8"), *texts]
+    )
+
+
+def _script(text: str) -> str:
+    """Return a text as a JavaScript string that is safe inside a page."""
+    return json.dumps(text).replace("</", "<\\/")
+
+
+def sources(packages: tuple[str, ...] = PACKAGES) -> Iterator[tuple[str, bytes]]:
+    """Return the files that Python in the page can import, by path."""
+    yield from _own("anywidget.py").items()
+    for package in ("k8sedu", *packages):
+        folder = _folder(package)
+        for path in sorted(folder.rglob("*")):
+            name = path.relative_to(folder).as_posix()
+            if (
+                path.is_file()
+                and path.suffix not in {".pyc", ".so", ".pyd"}
+                and _is_kept(package, name)
+            ):
+                yield f"{package}/{name}", path.read_bytes()
+
+
+def numpy_of(wheel: bytes) -> dict[str, bytes]:
+    """Return the part of NumPy that the models use, the arrays, from NumPy's wheel."""
+    with zipfile.ZipFile(io.BytesIO(wheel)) as packed:
+        names = (
+            name
+            for name in packed.namelist()
+            if name.endswith((".py", ".so")) and not UNUSED.search(name)
+        )
+        return {name: packed.read(name) for name in names}
+
+
+def _own(name: str) -> dict[str, bytes]:
+    """Return a file of this folder that a page imports as a top-level module, by name."""
+    return {name: (files("k8sedu.web.live") / name).read_bytes()}
+
+
+def _folder(package: str) -> Path:
+    spec = find_spec(package)
+    assert spec is not None, f"{package} is installed with k8sedu"
+    assert spec.origin is not None, f"{package} is a package with an __init__"
+    return Path(spec.origin).parent
+
+
+def _is_kept(package: str, name: str) -> bool:
+    if "tests/" in name:
+        return False
+    return package != "k8sedu" or name in KEPT or name.partition("/")[0] in LIBRARY

@@ -1,0 +1,89 @@
+"""Convert the modules of a page to bytecode, which halves the start time of Python.
+
+Every release of Python has its own bytecode, so Pyodide compiles it, in Node.js. Without Node.js,
+the modules remain source code, and a page starts more slowly.
+"""
+
+from __future__ import annotations
+
+import io
+import shutil
+import subprocess
+import tempfile
+import zipfile
+from collections.abc import Mapping
+from importlib.resources import files
+from pathlib import Path
+
+from k8sedu.web.live.pyodide import PyodideError
+
+DATE = (1980, 1, 1, 0, 0, 0)
+PATIENCE_S = 600
+
+
+def compiled(runtime: Mapping[str, bytes], modules: Mapping[str, bytes]) -> dict[str, bytes]:
+    """Return the bytecode of the modules that laboratories load, by path: `json/decoder.pyc`.
+    Return nothing if Node.js cannot run Pyodide.
+
+    Args:
+        runtime: the files of Pyodide.
+        modules: the modules that laboratories import in addition to the standard library, by path.
+
+    Raises:
+        PyodideError: the computer is too busy. Without bytecode, each page would start slowly.
+    """
+    node = shutil.which("node")
+    if node is None:
+        return {}
+    with tempfile.TemporaryDirectory() as name:
+        folder = Path(name)
+        script = (files("k8sedu.web.live") / "compile.mjs").read_bytes()
+        for file, data in {
+            **runtime,
+            "compile.mjs": script,
+            "modules.zip": archive(modules),
+        }.items():
+            (folder / file).write_bytes(data)
+        try:
+            subprocess.run(
+                [node, "compile.mjs"],
+                cwd=folder,
+                capture_output=True,
+                check=True,
+                timeout=PATIENCE_S,
+            )
+        except subprocess.TimeoutExpired:
+            raise PyodideError(
+                f"Node.js took more than {PATIENCE_S} s to compile Python for the page; try again"
+                " when the computer is less busy"
+            ) from None
+        except subprocess.SubprocessError:  # an old Node.js
+            return {}
+        return unpacked((folder / "bytecode.zip").read_bytes())
+
+
+def replaced(modules: Mapping[str, bytes], bytecode: Mapping[str, bytes]) -> dict[str, bytes]:
+    """Replace each module with its bytecode, if there is any.
+
+    >>> replaced({"a.py": b"1", "b.py": b"2"}, {"b.pyc": b"code"})
+    {'a.py': b'1', 'b.pyc': b'code'}
+    """
+    return {
+        f"{name}c" if f"{name}c" in bytecode else name: bytecode.get(f"{name}c", data)
+        for name, data in modules.items()
+    }
+
+
+def archive(found: Mapping[str, bytes]) -> bytes:
+    """Return the files as an archive. The same files always give the same bytes."""
+    buffer = io.BytesIO()
+    with zipfile.ZipFile(buffer, "w") as packed:
+        for name, data in found.items():
+            packed.writestr(zipfile.ZipInfo(name, DATE), data)
+    return buffer.getvalue()
+
+
+def unpacked(data: bytes) -> dict[str, bytes]:
+    """Return the files of an archive, by path."""
+    with zipfile.ZipFile(io.BytesIO(data)) as packed:
+        return {name: packed.read(name) for name in packed.namelist()}

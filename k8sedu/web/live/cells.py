@@ -1,0 +1,222 @@
+"""Run the code that a reader writes in a page. The result is text, a table, a film, or one sentence
+that names an error and its position.
+
+Every run starts from scratch, so a cell always produces the same result. A name that the cell does
+not
+define comes from the lesson: the lines that define this name run first. So "Try it" sections can
+use everything that the lesson has built.
+
+Left out: charts, because there is no matplotlib; `input`; and names that another cell has defined.
+"""
+
+from __future__ import annotations
+
+import ast
+import io
+import time
+from collections.abc import Callable, Iterable, Mapping
+from contextlib import chdir, redirect_stdout
+from pathlib import Path
+from tempfile import TemporaryDirectory
+from typing import Any, TypeAlias
+
+import k8sedu
+from k8sedu.errors import K8sEduError
+from k8sedu.language import Words, language
+from k8sedu.loading.lazy import public_names
+from k8sedu.web.live.limits import FILES, JUPYTER, MODULES, CellError, cannot
+from k8sedu.web.live.needed import free_names, lines_for
+
+CELL, LESSON = "<cell>", "<lesson>"
+EVERY_S = 0.1
+"""Interval at which printed text is sent to the page."""
+MOST = 100_000
+"""Maximum number of characters that a cell can print."""
+
+PLACE = {
+    CELL: Words("line {}: {}", "第 {} 行：{}"),
+    LESSON: Words("in the lesson, line {}: {}", "课文中第 {} 行：{}"),
+}
+MISSING = Words(
+    "this needs {}, which is not available in a page; it works in the notebook: k8sedu lab",
+    "这需要 {}，本页没有它；请在笔记本中运行：k8sedu lab",
+)
+TOO_MUCH = Words(
+    "the cell printed more than {:,} characters and was stopped",
+    "单元格输出超过 {:,} 个字符，已停止",
+)
+ABOUT = {
+    IndentationError: "缩进不对",
+    SyntaxError: "语法错误",
+    NameError: "名称未定义",
+    AttributeError: "没有这个属性",
+    TypeError: "类型不对",
+    KeyError: "没有这个键",
+    IndexError: "下标超出范围",
+    ZeroDivisionError: "除数为零",
+    UnicodeError: "编码不对",
+    ValueError: "值不对",
+    RecursionError: "递归太深",
+    MemoryError: "内存不足",
+    AssertionError: "断言不成立",
+    ImportError: "无法导入",
+}
+"""Chinese explanations of Python's errors."""
+
+Show: TypeAlias = Callable[[str, Any], None]
+"""Shows a result in the page: its kind ("text", "table", "film", "file", "error"), and the text,
+the HTML, the player or the path.
+"""
+
+
+def run(
+    source: str,
+    show: Show,
+    *,
+    lesson: Iterable[str] = (),
+    known: Mapping[str, Callable[[], object]] | None = None,
+) -> None:
+    r"""Run a cell. Show its printed text, the value of its last line (unless it ends with a
+    semicolon), and the files that it writes.
+
+    Args:
+        source: the code.
+        show: see `Show`.
+        lesson: the cells of the lesson before this one.
+        known: other names that the cell can use, with functions that return their values.
+
+    >>> run("size = 3\nraft.simulate(size=size, seed=7, duration_ms=50).seed", print)
+    text 7
+    >>> run("size", print, lesson=["size = 5", "size += 1"])
+    text 6
+    >>> run("\n1 / 0", print)
+    error line 2: ZeroDivisionError: division by zero
+    """
+    printed = Printed(show)
+    with TemporaryDirectory() as folder, chdir(folder):
+        try:
+            with redirect_stdout(printed):
+                value = _value(source, lesson, known or {})
+                shown = None if value is None else form(value)
+        except BaseException as error:  # every mistake of a reader is reported in one sentence
+            shown = "error", sentence(error)
+        printed.give()
+        if shown:
+            show(*shown)
+        for path in filter(Path.is_file, Path(folder).iterdir()):
+            show("file", path)
+
+
+def _value(source: str, lesson: Iterable[str], known: Mapping[str, Callable[[], object]]) -> object:
+    """Return the value of the last line, or None."""
+    body = ast.parse(source, CELL).body
+    before, missing = lines_for(free_names(body), lesson)
+    names = {
+        name: known[name]() if name in known else getattr(k8sedu, name)
+        for name in missing
+        if name in {*known, *public_names(k8sedu)}
+    }
+    names["__name__"] = "__main__"
+    exec(compile(ast.Module(before, []), LESSON, "exec"), names)
+    last = (
+        body.pop()
+        if body and isinstance(body[-1], ast.Expr) and not source.rstrip().endswith(";")
+        else None
+    )
+    exec(compile(ast.Module(body, []), CELL, "exec"), names)
+    return (
+        eval(compile(ast.Expression(last.value), CELL, "eval"), names)
+        if isinstance(last, ast.Expr)
+        else None
+    )
+
+
+def form(value: object) -> tuple[str, Any]:
+    """Return how a page shows a value: as a film, as a table if it has an HTML representation,
+    otherwise as text.
+    """
+    from k8sedu.protocol.counterexample import Counterexample
+    from k8sedu.stage.player import Player
+
+    found = getattr(value, "counterexample", value)  # as in the result of a search
+    if isinstance(found, Counterexample):
+        return "film", found.play()
+    if isinstance(value, Player):
+        return "film", value
+    html = getattr(value, "_repr_html_", lambda: None)()
+    return ("table", html) if html and "<table" in html else ("text", repr(value))
+
+
+def sentence(error: BaseException) -> str:
+    """Describe an error and its position in one line.
+
+    >>> sentence(ModuleNotFoundError("No module named 'pandas'", name="pandas"))
+    'this needs pandas, which is not available in a page; it works in the notebook: k8sedu lab'
+    """
+    file, line = _place(error)
+    message = _said(error)
+    return PLACE[file].in_().format(line, message) if line else message
+
+
+def _said(error: BaseException) -> str:
+    """Return the message of a k8sedu error. For other errors, return an explanation followed by
+    Python's English message.
+    """
+    if isinstance(error, K8sEduError):
+        return str(error)
+    if isinstance(error, ModuleNotFoundError) and error.name:
+        if error.name in MODULES:
+            return cannot(MODULES[error.name])
+        return MISSING.in_().format(
+            error.name if error.name.startswith("k8sedu") else error.name.partition(".")[0]
+        )
+    if isinstance(error, FileNotFoundError):
+        return cannot(FILES)
+    if isinstance(error, SyntaxError) and (error.text or "").strip().startswith(("%", "!", "?")):
+        return cannot(JUPYTER)
+    own = f"{type(error).__name__}: {error.msg if isinstance(error, SyntaxError) else error}".removesuffix(
+        ": "
+    )
+    about = next((words for kind, words in ABOUT.items() if isinstance(error, kind)), "")
+    return f"{about}（{own}）" if about and language() == "zh" else own
+
+
+def _place(error: BaseException) -> tuple[str, int | None]:
+    """Return the last line of the reader's code, or of the lesson, in the traceback of an error."""
+    if isinstance(error, SyntaxError) and error.filename == CELL:
+        return CELL, error.lineno
+    place: tuple[str, int | None] = (CELL, None)
+    trace = error.__traceback__
+    while trace is not None:
+        if trace.tb_frame.f_code.co_filename in PLACE:
+            place = (trace.tb_frame.f_code.co_filename, trace.tb_lineno)
+        trace = trace.tb_next
+    return place
+
+
+class Printed(io.TextIOBase):
+    """Sends printed text to the page in larger pieces, up to a limit."""
+
+    def __init__(self, show: Show) -> None:
+        """Start without any text."""
+        self.show, self.waiting, self.length, self.given_s = show, "", 0, 0.0
+
+    def write(self, text: str) -> int:
+        """Add printed text.
+
+        Raises:
+            CellError: the text is longer than a page can show.
+        """
+        self.waiting += text[: MOST - self.length]
+        self.length += len(text)
+        if self.length > MOST:
+            raise CellError(TOO_MUCH.in_(language()).format(MOST))
+        if time.monotonic() - self.given_s > EVERY_S:
+            self.give()
+        return len(text)
+
+    def give(self) -> None:
+        """Send the text that has been printed since the last call to the page."""
+        if self.waiting:
+            self.show("text", self.waiting)
+        self.waiting, self.given_s = "", time.monotonic()

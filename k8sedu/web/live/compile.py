@@ -1,0 +1,38 @@
+"""Compile modules inside Pyodide while a site is built: open each laboratory, and save the
+bytecode of the modules that it has loaded.
+
+Left out: modules that only some actions load. They remain source code, which is half as large.
+"""
+
+from __future__ import annotations
+
+import json
+import marshal
+import sys
+import zipfile
+from collections.abc import Iterator
+from importlib.util import MAGIC_NUMBER
+
+from k8sedu.stage.encoding import encode
+from k8sedu.web.live.laboratories import LABORATORIES, follow
+
+
+def write(path: str) -> None:
+    """Write an archive with the bytecode of all modules that laboratories load."""
+    for laboratory in LABORATORIES:
+        encode(follow(json.dumps([laboratory, [], {}, "en", []])).film)
+    with zipfile.ZipFile(path, "w") as archive:
+        for name, data in sorted(_loaded()):
+            archive.writestr(name, data)
+
+
+def _loaded() -> Iterator[tuple[str, bytes]]:
+    """Yield the file and the bytecode of each module that was loaded from source."""
+    specs = (getattr(module, "__spec__", None) for module in sys.modules.values())
+    for spec in {spec.name: spec for spec in specs if spec}.values():
+        if spec.origin is not None and spec.origin.endswith(".py"):
+            code = spec.loader.get_code(spec.name)
+            file = spec.name.replace(".", "/") + (
+                "/__init__" if spec.submodule_search_locations is not None else ""
+            )
+            yield f"{file}.pyc", MAGIC_NUMBER + bytes(12) + marshal.dumps(code)

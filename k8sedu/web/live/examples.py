@@ -1,0 +1,80 @@
+"""Choose the example in a code cell: a call from the text of the lesson, or a run of the
+laboratory's system as a film.
+
+Left out: an example for each argument, because the lesson has them.
+"""
+
+from __future__ import annotations
+
+import ast
+import builtins
+import re
+from collections.abc import Sequence
+
+import k8sedu
+from k8sedu.loading.lazy import public_names
+from k8sedu.web.live.needed import free_names, lines_for
+
+EXAMPLES = {
+    "raft": "run = raft.simulate(size=5, seed=8)\nraft.views.play(run)",
+    "etcd": (
+        'run = etcd.run_commands(["put a 1", "put b 2", "put a 3", "delete'
+        ' b"])\netcd.views.play(run)'
+    ),
+    "protocol": (
+        'run = protocol.simulate("bully", faults=["at 500 crash n4"])\nprotocol.play(run)'
+    ),
+    "docker": (
+        'run = docker.simulate(["docker run -d -p 8080:80 --name web nginx", "outside curl'
+        ' 192.168.0.10:8080"])\ndocker.views.play(run)'
+    ),
+    "mesos": "run = mesos.simulate(seed=5, duration_ms=5_000)\nmesos.views.play(run)",
+    "swarm": 'run = swarm.simulate(seed=5, strategy="random")\nswarm.views.play(run)',
+    "borg": "run = borg.simulate(seed=5, preemption=False)\nborg.views.play(run)",
+    "kube": (
+        'run = kube.simulate(commands="at 1s create deployment web --image=web:1 --replicas=2",'
+        " duration_s=20)\nkube.views.play(run)"
+    ),
+}
+"""The first part of a laboratory's name, such as `raft` → example code for its cell."""
+
+
+def example_for(laboratory: str) -> str:
+    """Return the code for the cell below a laboratory.
+
+    >>> print(example_for("raft.lab"))
+    run = raft.simulate(size=5, seed=8)
+    raft.views.play(run)
+    """
+    return EXAMPLES[laboratory.partition(".")[0]]
+
+
+def example_in(text: str, lesson: Sequence[str]) -> str:
+    """Return the first call in a text that uses only names from the lesson or from k8sedu. If there
+    is none, return a run of the lesson's system.
+
+    >>> example_in(
+    ...     "Try `raft.lab`, `raft.simulate(…)`, `nobody()` and `raft.simulate(size=one)`.",
+    ...     ["one = 1"],
+    ... )
+    'raft.simulate(size=one)'
+    >>> print(example_in("Try it.", ["from k8sedu import etcd"]))
+    run = etcd.run_commands(["put a 1", "put b 2", "put a 3", "delete b"])
+    etcd.views.play(run)
+    """
+    named = next((code for code in re.findall(r"`([^`]+)`", text) if _works(code, lesson)), "")
+    system = next(
+        (name for cell in lesson for name in re.findall(r"\w+", cell) if name in EXAMPLES), ""
+    )
+    return named or EXAMPLES.get(system, "")
+
+
+def _works(code: str, lesson: Sequence[str]) -> bool:
+    try:
+        body = ast.parse(code).body
+    except SyntaxError:
+        return False
+    value = body[0].value if len(body) == 1 and isinstance(body[0], ast.Expr) else None
+    if not isinstance(value, ast.Call) or not ast.unparse(value.func).rpartition(".")[2].islower():
+        return False  # a class has no output
+    return lines_for(free_names(body), lesson)[1] <= {*dir(builtins), *public_names(k8sedu)}

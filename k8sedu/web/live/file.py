@@ -1,0 +1,75 @@
+"""A laboratory as one file that needs only a browser.
+
+Left out: sharing Python between files. To share it, put several laboratories into a notebook, and
+build a page with `k8sedu page --live`.
+"""
+
+from __future__ import annotations
+
+import json
+import os
+from pathlib import Path
+
+from k8sedu.host.files import write_whole
+from k8sedu.host.suffixes import suffix_for
+from k8sedu.language import in_language, language
+from k8sedu.stage.explore import Explorer
+from k8sedu.web.live.bundle import NAME, scripts, wanted
+from k8sedu.web.live.examples import example_for
+from k8sedu.web.live.laboratories import LABORATORIES, RecipeError
+from k8sedu.web.live.markup import LIVE, alive, cell
+from k8sedu.web.pages.outputs import of_bundle
+from k8sedu.web.pages.page import whole
+
+
+def save(
+    laboratory: Explorer, path: str | os.PathLike[str], *, pyodide_folder: Path | None = None
+) -> Path:
+    """Write the page of `live_page` to a file. `laboratory.save` does the same, and writes a film
+    if that is not possible.
+
+    Raises:
+        RecipeError, PyodideError: for the same reasons as `live_page`.
+    """
+    suffix_for("a live lab", path, (".html", ".htm"))
+    write_whole(Path(path), live_page(laboratory, pyodide_folder=pyodide_folder))
+    return Path(path)
+
+
+def live_page(laboratory: Explorer, *, pyodide_folder: Path | None = None) -> str:
+    """Return a laboratory and its whole session as one HTML page that runs in any browser without a
+    network.
+
+    The size of the page is 11 MB, or 17 MB for Borg and Kubernetes.
+
+    Args:
+        laboratory: the laboratory, such as `raft.lab()`.
+        pyodide_folder: a folder with Pyodide; by default npm downloads it.
+
+    Raises:
+        RecipeError: a page cannot open this laboratory.
+        PyodideError: Pyodide is not available.
+    """
+    shown = of_bundle({"text/html": laboratory.page_part(beside=True)}, {})
+    film = alive(shown.html, shown.recipe)
+    if LIVE not in film:
+        raise RecipeError(
+            f"a page cannot open {laboratory!r}, expected one of {', '.join(LABORATORIES)}; its own"
+            " `save` writes a film"
+        )
+    film = film.replace(LIVE, f'{LIVE} data-step="{laboratory.step}"', 1)
+    spoken, title = laboratory.film.language or language(), laboratory.film.title
+    title = in_language(title, spoken)
+    code = cell(example_for(json.loads(shown.recipe)[0]))
+    page = whole(
+        f'<main><div class="film">{film}</div>{code}</main>',
+        title=title,
+        language=spoken,
+        python=NAME,
+    )
+    head, end, rest = page.rpartition("</body>")
+    python = scripts(
+        pyodide_folder, compiling=False
+    )  # compiling bytecode would delay the click on "save"
+    parts = "".join(f"<script>{python[name]}</script>" for name in wanted(film + code, NAME))
+    return f"{head}{parts}{end}{rest}"

@@ -1,0 +1,209 @@
+"""The Python side of a page with laboratories, which opens them from their recipes and exchanges
+JSON messages with the page.
+
+A recipe is the name of a laboratory with its arguments, as JSON; see `k8sedu.stage.explore.opens`.
+Only laboratories in the table can be opened, and no part of a recipe runs as code.
+
+Left out: laboratories that were opened with Python objects, such as a run or a custom plugin.
+"""
+
+from __future__ import annotations
+
+import base64
+import json
+from collections.abc import Callable
+from functools import cache
+from importlib import import_module
+from typing import Any, cast
+
+from k8sedu.errors import K8sEduError
+from k8sedu.host.gc_pauses import collector_asleep
+from k8sedu.language import language
+from k8sedu.stage.explore import START_AS_BEFORE, Event, Explorer
+from k8sedu.web.live.cells import run
+from k8sedu.web.live.limits import set_limits
+
+LABORATORIES = (
+    "raft.lab",
+    "etcd.lab",
+    "protocol.lab",
+    "etcd.lease_lab",
+    "etcd.term_lab",
+    "docker.lab",
+    "mesos.lab",
+    "swarm.lab",
+    "swarm.update_lab",
+    "borg.lab",
+    "kube.lab",
+    "kube.pod_lab",
+    "kube.practice",
+    "kube.replicas_lab",
+    "kube.proxy.lab",
+    "kube.scheduler.lab",
+)
+"""The laboratories that a page can open. Each name is a function in the package of a system."""
+
+
+class RecipeError(K8sEduError, ValueError):
+    """A laboratory that a page cannot open."""
+
+
+def follow(recipe: str) -> Explorer:
+    """Open a laboratory from its recipe, and repeat its session.
+
+    >>> laboratory = follow('["raft.lab", [], {"size": 3}, "en", []]')
+    >>> laboratory.film.title.en
+    'Raft lab'
+    >>> follow('["os.system", ["ls"], {}, "en", []]')
+    Traceback (most recent call last):
+        ...
+    k8sedu.web.live.laboratories.RecipeError: a page cannot open 'os.system', expected one of
+    raft.lab, etcd.lab, …
+
+    Raises:
+        RecipeError: the table has no laboratory with this name.
+    """
+    name, positional, named, spoken, events, *digest = json.loads(recipe)
+    if name not in LABORATORIES:
+        raise RecipeError(
+            f"a page cannot open {name!r}, expected one of {', '.join(LABORATORIES[:2])}, …"
+        )
+    language(spoken)
+    package, _, function = name.rpartition(".")
+    laboratory = cast(
+        Explorer, getattr(import_module(f"k8sedu.{package}"), function)(*positional, **named)
+    )
+    if events and not digest and laboratory.has_new_start:  # an address of release 0.3.0
+        laboratory.act(START_AS_BEFORE)
+    for event in events:
+        laboratory.act(Event(*event))
+    return laboratory
+
+
+def _reproduced(recipe: str) -> Explorer:
+    """Open a laboratory from a recipe that an earlier release may have written. Recipes of release
+    0.3.0 have no digest, so only a failed event shows that their run has changed.
+
+    Raises:
+        RecipeError: the events no longer lead to the same run.
+    """
+    laboratory = follow(recipe)
+    events, *digest = json.loads(recipe)[4:]
+    if len(laboratory.events) < len(events) or digest not in ([], [laboratory.run_digest]):
+        raise RecipeError("this release of k8sedu simulates the run in the address differently")
+    return laboratory
+
+
+class Room:
+    """The laboratories of a page, each with its own key.
+
+    Args:
+        post: receives messages from Python, `[key, kind, content]`: "state" for traits, "message",
+            or "recipe" after a change.
+        before_code: is called before each cell.
+    """
+
+    def __init__(
+        self, post: Callable[[str], None], before_code: Callable[[], None] = lambda: None
+    ) -> None:
+        """Create a room without any laboratories."""
+        self.opened: dict[
+            str, Any
+        ] = {}  # in a page they are widgets of `k8sedu.web.live.anywidget`
+        self.post = post
+        self.before_code = before_code
+
+    def hear(self, text: str) -> None:
+        """Handle a message from the page: `[key, recipe, step, question]`. A question with `code`
+        comes from a cell.
+        """
+        key, recipe, step, question = json.loads(text)
+        if question and "code" in question:
+            self._run(key, **question)
+            return
+        if question and "show" in question:
+            self._show(key, recipe, step)
+            return
+        with collector_asleep():
+            laboratory = self._laboratory(key, recipe, step)
+            if question:
+                laboratory.hear(question)
+                self._tell(key, "recipe", laboratory.recipe)
+
+    def _show(self, key: str, recipe: str, step: int) -> None:
+        """Open a laboratory with the recipe from the page's address. Addresses are untrusted, so if
+        the recipe is not valid or no longer gives its run, the current laboratory is kept.
+        """
+        before = self.opened.pop(key, None)
+        try:
+            self._open(key, _reproduced(recipe))
+            laboratory = self._laboratory(key, recipe, step)
+        except Exception:  # the page shows every error as one sentence
+            if before is not None:
+                self.opened[key] = before
+            self._tell(key, "refused", None)
+        else:
+            self._tell(
+                key,
+                "state",
+                {"document": laboratory.document, "step": laboratory.step, "recipe": recipe},
+            )
+
+    def _laboratory(self, key: str, recipe: str, step: int) -> Any:
+        if key not in self.opened:
+            self._open(key, follow(recipe))
+        self.opened[key].step = min(step, len(self.opened[key].film.frames) - 1)
+        return self.opened[key]
+
+    def _open(self, key: str, laboratory: Any) -> None:
+        self.opened[key] = laboratory
+        laboratory.tell = lambda kind, content: self._tell(key, kind, content)
+
+    def _tell(self, key: str, kind: str, content: object) -> None:
+        self.post(json.dumps([key, kind, content]))
+
+    def _run(
+        self, key: str, *, code: str, spoken: str, lesson: list[str], beside: list[Any] | None
+    ) -> None:
+        """Run a cell. It can use the laboratory above it as `laboratory`."""
+        self.before_code()
+        language(spoken)
+
+        def show(kind: str, content: Any) -> None:
+            if kind == "file":
+                content = [content.name, base64.b64encode(content.read_bytes()).decode()]
+            elif kind == "film":
+                content = self._film(f"{key}/{len(self.opened)}", content)
+            self._tell(key, kind, content)
+
+        run(
+            code,
+            show,
+            lesson=lesson,
+            known={"laboratory": lambda: self._laboratory(*beside)} if beside else {},
+        )
+        if beside and beside[0] in self.opened:
+            self._tell(beside[0], "recipe", self.opened[beside[0]].recipe)
+
+    def _film(self, key: str, player: Any) -> dict[str, Any]:
+        """Return the data that a page needs to show a film. A laboratory keeps answering
+        messages.
+        """
+        if player.live:
+            self._open(key, player)
+        recipe = getattr(player, "recipe", "")
+        return {
+            "key": key,
+            "recipe": recipe,
+            "document": player.document if player.live else player.encoded(),
+            "step": player.step,
+            "live": player.live,
+        }
+
+
+def connect(post: Callable[[str], None]) -> Callable[[str], None]:
+    """Return the function that handles messages from the page; see `Room`. The limits of a page are
+    set before the first cell runs. Laboratories do not need them, so they do not wait until the
+    limits are set.
+    """
+    return Room(post, cache(set_limits)).hear

@@ -1,0 +1,139 @@
+"""The additional parts of a live page: laboratories and code cells.
+
+Before a film becomes a laboratory, the laboratory is opened once from its recipe. If the laboratory
+does not show the same film as the page, the page keeps the film. So the reader and Python in the
+page always see the same state.
+"""
+
+from __future__ import annotations
+
+import ast
+import base64
+import gzip
+import json
+import re
+from collections.abc import Sequence
+from html import escape, unescape
+from typing import Any
+
+from k8sedu.language import Words, language, speaking
+from k8sedu.stage.encoding import encode
+from k8sedu.web.live.examples import example_for, example_in
+from k8sedu.web.live.laboratories import LABORATORIES, follow
+from k8sedu.web.live.pyodide import VERSION
+from k8sedu.web.pages.notebook import Cell
+
+LIVE = 'data-mounted="live"'
+"""Marks a film that Python in the page controls."""
+FILM = '<div class="k8sedu-film"'
+CODE = '<div class="k8sedu-cell"'
+TRY_IT = re.compile(r"\s*#+ (.*\btry it\b|.*试一试|.*动手试)", re.IGNORECASE)
+"""Headings of sections with suggestions for readers to try."""
+
+EXERCISE = re.compile(r"lessons\.task\(.*\bon=\"(\w+)\"\)", re.DOTALL)
+"""A task that checks a variable of the lesson."""
+
+FILM_ONLY = Words(
+    "This laboratory is shown as a film, because it uses an object that exists only in the"
+    " notebook. Run the notebook to change it.",
+    "这个实验室在这里是录像，因为它所用的数据只在笔记本里才有。要改变它，请运行笔记本。",
+)
+AS_DRAWN = Words(
+    "The charts were drawn when this page was built and do not change. Films and laboratories"
+    " work.",
+    "图表保持本页生成时的样子；动画和实验室可以播放。",
+)
+
+ABOUT = Words(
+    "The laboratories of this page run in your browser, with Pyodide {}, NumPy, PyYAML, SimPy and"
+    " traitlets. Their licences",
+    "本页的实验室在你的浏览器里运行，使用 Pyodide {}、NumPy、PyYAML、SimPy 和 traitlets。它们的许可证",
+)
+
+
+def notice(code: str) -> str:
+    """Return the notice about the software in a page with laboratories. The licenses are in
+    `python.js`.
+    """
+    return (
+        '<details class="about"'
+        f' id="k8sedu-licences"><summary>{ABOUT.in_(code).format(VERSION)}</summary><pre></pre></details>'
+    )
+
+
+def cell(code: str) -> str:
+    """Return a code cell with an example."""
+    return f'{CODE} data-code="{escape(code)}"></div>'
+
+
+def completed(cells: Sequence[Cell], parts: Sequence[str], language: str) -> list[str]:
+    """Return the parts of a lesson's page, one per cell, including the code cells that a live page
+    adds.
+    """
+    lesson = [cell.source for cell in cells if cell.kind == "code"]
+    following = [*cells[1:], None]
+    pages = [
+        part + (_exercise(cell, after) or _below(cell, part, lesson, language))
+        for cell, after, part in zip(cells, following, parts, strict=True)
+    ]
+    charts = next((place for place, part in enumerate(pages) if 'class="picture"' in part), None)
+    if charts is not None:
+        pages[charts] += f'<p class="remark">{AS_DRAWN.in_(language)}</p>'
+    return pages
+
+
+def _exercise(of: Cell, after: Cell | None) -> str:
+    """Return a code cell with the same code if the reader should change a function in it and see
+    the result.
+    """
+    if after is None or after.kind != "code" or not EXERCISE.search(after.source):
+        return ""
+    try:
+        body = ast.parse(of.source).body
+    except SyntaxError:  # a Jupyter command, which a page cannot run
+        return ""
+    has_function = any(isinstance(part, ast.FunctionDef) for part in body)
+    return cell(of.source) if has_function and isinstance(body[-1], ast.Expr) else ""
+
+
+def _below(of: Cell, part: str, lesson: Sequence[str], language: str) -> str:
+    """Return the code cell below a part. Below a laboratory, it contains a run of the laboratory's
+    system; below "Try it", a call from the text.
+    """
+    if of.kind == "markdown":
+        return cell(example_in(of.source, lesson)) if TRY_IT.match(of.source) else ""
+    if recipe := re.search(rf'{LIVE} data-recipe="([^"]*)"', part):
+        return cell(example_for(json.loads(unescape(recipe[1]))[0]))
+    return f'<p class="remark">{FILM_ONLY.in_(language)}</p>' if 'data-live="true"' in part else ""
+
+
+def lesson_part(lesson: Sequence[str]) -> str:
+    """Return the code of a lesson for the code cells of its page."""
+    code = json.dumps(lesson, ensure_ascii=False).replace("</", r"<\/")
+    return f'<script type="application/json" id="k8sedu-lesson">{code}</script>'
+
+
+def alive(html: str, recipe: str) -> str:
+    """Return the film as a laboratory, or unchanged if a page cannot open this laboratory."""
+    if not recipe or json.loads(recipe)[0] not in LABORATORIES or not _leads_to(recipe, html):
+        return html
+    return html.replace(FILM, f'{FILM} {LIVE} data-recipe="{escape(recipe)}"', 1)
+
+
+def _leads_to(recipe: str, html: str) -> bool:
+    """Return whether the recipe produces the film in this part of a page. The film may begin at a
+    step that the lesson has chosen.
+    """
+    packed = re.search(r'class="k8sedu-data">([^<]+)<', html)
+    if packed is None:
+        return False
+    with speaking(language()):
+        made = json.loads(json.dumps(encode(follow(recipe).film)))
+    shown = json.loads(gzip.decompress(base64.b64decode(packed[1])))
+    return _without_start(shown) == _without_start(made)
+
+
+def _without_start(film: dict[str, Any]) -> dict[str, Any]:
+    """Return an encoded film and its other forms without the step at which they begin."""
+    forms = {name: _without_start(film[name]) for name in ("lecture", "phone") if film.get(name)}
+    return film | forms | dict.fromkeys(("start", "plays", "until", "poster"))

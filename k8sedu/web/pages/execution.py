@@ -1,0 +1,171 @@
+"""Run a notebook for a deck or a page, from top to bottom, in a fresh kernel and in the notebook's
+own folder.
+
+A deck shows the current output of its code, not the output from when the file was saved. So saved
+outputs are ignored unless the author asks for them, and nothing is cached between builds. If a cell
+fails, the build stops with a one-sentence error, unless the cell has the tag `raises-exception`.
+
+Left out: kernels for other languages. The lessons are written in Python.
+"""
+
+from __future__ import annotations
+
+import asyncio
+import atexit
+import json
+import os
+import threading
+from collections.abc import Callable
+from contextlib import suppress
+from pathlib import Path
+from typing import Any
+
+from k8sedu.course.lesson_cells import for_showing
+from k8sedu.host.installing import for_extra
+from k8sedu.web.pages.kernelspec import FOLDER_LAST
+from k8sedu.web.pages.notebook import Notebook, NotebookError, of_json, read
+
+SECONDS = 300
+"""Maximum run time of one cell. A kernel may take equally long to start, because the machine may be
+busy.
+"""
+
+BEFORE = (
+    (
+        "from k8sedu.web.pages import kernel as _kernel; import matplotlib.pyplot as _plt;"
+        " _plt.switch_backend('module://matplotlib_inline.backend_inline');"
+        " _kernel.speak({language!r}); del _plt"
+    ),
+    "_kernel.describe_charts(get_ipython(), is_deck={is_deck}); del _kernel",
+)
+"""Two cells that run before the notebook. The cells are separate, because Jupyter configures
+matplotlib after the first one.
+"""
+
+
+def unheard(done: int, of: int) -> None:
+    """Ignore the reported progress."""
+
+
+def as_saved(path: Path) -> Notebook:
+    """Return a notebook with the outputs that were saved in it. No code runs."""
+    return for_showing(read(path))
+
+
+def execute(
+    path: Path,
+    *,
+    language: str | None = None,
+    is_deck: bool = False,
+    told: Callable[[int, int], None] = unheard,
+) -> Notebook:
+    """Run a notebook and return it with the new outputs of its cells.
+
+    Args:
+        path: the notebook; it runs in its folder, as in Jupyter.
+        language: language of captions and charts, unless the notebook chooses one.
+        is_deck: whether charts have larger text, for slides.
+        told: called after each cell with the number of finished cells and of all cells.
+
+    Raises:
+        NotebookError: a cell failed or took too long, or the packages of the extra `lab` are not
+            installed.
+    """
+    bare = read(path)
+    if not any(cell.kind == "code" and cell.source.strip() for cell in bare.cells):
+        return bare  # a notebook without code needs no kernel
+    try:
+        import nbformat
+        from nbclient import NotebookClient
+    except ImportError as error:
+        raise NotebookError(
+            f"{error.name}, which runs notebooks, is not installed: {for_extra('lab')}"
+        ) from error
+    form: Any = nbformat  # the package has no type annotations
+    notebook = form.reads(json.dumps(_plain(bare.path)), as_version=4)
+    before = [
+        form.v4.new_code_cell(source.format(language=language, is_deck=is_deck))
+        for source in BEFORE
+    ]
+    count = len(notebook.cells)
+    notebook.cells = [*before, *notebook.cells]
+    client = NotebookClient(
+        notebook,
+        timeout=SECONDS,
+        startup_timeout=SECONDS,
+        kernel_name="python3",
+        extra_arguments=[
+            *FOLDER_LAST,
+            "--log-level=CRITICAL",
+        ],  # the kernel's advice about transports does not help a lecturer
+        resources={"metadata": {"path": str(path.absolute().parent)}},
+        on_cell_complete=lambda cell_index, **_: told(max(0, cell_index - len(BEFORE) + 1), count),
+    )
+    _carry_out(client, path)
+    notebook.cells = notebook.cells[len(BEFORE) :]
+    for cell in notebook.cells:
+        cell.pop("execution_count", None)  # a cell that the run skipped was not saved too early
+    return for_showing(of_json(notebook, bare.path))
+
+
+def _carry_out(client: Any, path: Path) -> None:
+    """Run all cells. If one fails, raise an error with one sentence."""
+    from nbclient.exceptions import CellExecutionError, CellTimeoutError, DeadKernelError
+
+    try:
+        client.execute(
+            env=os.environ | {"PYTHONSAFEPATH": "1"}
+        )  # older kernels read their folder before they start
+    except Exception as error:
+        if hasattr(
+            client, "_async_cleanup_kernel_future"
+        ):  # nbclient sets this when Ctrl-C stops the kernel
+            raise KeyboardInterrupt from error
+        if isinstance(error, CellExecutionError):
+            raise NotebookError(
+                f"{path}: {_failed(client.nb)}: {error.ename}: {error.evalue}"
+            ) from error
+        if isinstance(error, CellTimeoutError):
+            raise NotebookError(f"{path}: a cell took more than {SECONDS} s") from error
+        if isinstance(error, DeadKernelError):
+            raise NotebookError(
+                f"{path}: the kernel died; it may have run out of memory"
+            ) from error
+        if isinstance(error, RuntimeError) and not client.code_cells_executed:
+            # nbclient would stop the kernel a second time when this process ends, and fail
+            atexit.unregister(client._cleanup_kernel)
+            raise NotebookError(f"{path}: the kernel did not start within {SECONDS} s") from error
+        raise
+    finally:
+        _close_loop()
+
+
+def _close_loop() -> None:
+    """Close the event loop that nbclient leaves open in a worker thread. Otherwise, Python warns
+    about it whenever it is collected.
+    """
+    if threading.current_thread() is threading.main_thread():
+        return
+    with suppress(RuntimeError):  # the thread has no loop, or its own is running
+        asyncio.get_event_loop().close()
+
+
+def _plain(path: Path) -> Any:
+    """Return the notebook without the outputs of an earlier run."""
+    read(path)  # raises an error that says why a file is not a notebook
+    data = json.loads(path.read_text(encoding="utf-8"))
+    for cell in data["cells"]:
+        if cell["cell_type"] == "code":
+            cell |= {"outputs": [], "execution_count": None}
+    data.get("metadata", {}).pop("widgets", None)
+    return data
+
+
+def _failed(notebook: Any) -> str:
+    """Return the cell that stopped the run: the last one with an error in its outputs."""
+    names = [
+        cell.get("id", "?")
+        for cell in notebook.cells
+        if any(out.get("output_type") == "error" for out in cell.get("outputs", ()))
+    ]
+    return f"cell {names[-1]!r} failed" if names else "a cell failed"

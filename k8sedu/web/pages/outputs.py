@@ -1,0 +1,279 @@
+"""The outputs of a cell as HTML for a deck or a page, which needs no kernel and no network.
+
+One output can have several formats. For example, a film is HTML and also a live widget, which shows
+nothing without a kernel. So the order of preference is: Plotly, Mermaid, self-contained HTML, SVG,
+formula, bitmap, Markdown, text.
+
+Left out: outputs that need a kernel or a server, such as widgets. A notice takes their place.
+"""
+
+from __future__ import annotations
+
+import json
+import re
+from collections.abc import Mapping, Sequence
+from html import escape
+from typing import Any, NamedTuple
+
+from k8sedu.course.steps.card import PAGE_SCRIPT
+from k8sedu.stage.dark_theme import redressed
+from k8sedu.stage.forms import ON_PHONE
+from k8sedu.stage.source import page_script
+from k8sedu.stage.theme import PAPER, Theme
+from k8sedu.web.contents import charts, diagrams, formulas
+from k8sedu.web.contents.embedding import data_uri, script_on_server
+from k8sedu.web.contents.notices import missing, source
+from k8sedu.web.pages.notebook import Cell, joined
+from k8sedu.web.pages.prose import Prose, closed, finished, plain
+
+PLAYER = f'<script type="module">\n{page_script()}</script>'
+"""The player script. Each film contains it; a page needs it once."""
+
+WIDGET = "application/vnd.jupyter.widget-view+json"
+FILM = 'class="k8sedu-film"'
+CARD, FOLD = 'class="k8sedu-card-place"', 'class="k8sedu-fold"'
+
+BOTH_PAPERS = re.compile(
+    r'<div class="k8sedu-on-light">(?P<light><svg.*?</svg>)\s*</div>\s*<div'
+    r' class="k8sedu-on-dark"[^>]*>(?P<dark><svg.*?</svg>)\s*</div>',
+    re.DOTALL,
+)
+"""Matches a picture that contains one drawing for light pages and one for dark pages."""
+
+TERMINAL_COLOUR = re.compile("\x1b" + r"\[[0-9;]*[A-Za-z]")
+BITMAPS = ("image/png", "image/jpeg", "image/gif", "image/webp")
+COLAB_HINT = "application/vnd.google.colaboratory.intrinsic+json"
+NEEDS_JUPYTER = {WIDGET: "the widget", "application/javascript": "the JavaScript output"}
+
+
+class Shown(NamedTuple):
+    """One output as HTML: a film, a picture, a table, plain text or other HTML. `alt` is the
+    alternative text of a picture.
+
+    An output can also be a step of a lesson: a question, a task or an answer. After an output of
+    the kind `fold`, the rest of the cell belongs to an answer.
+    """
+
+    kind: str
+    html: str
+    alt: str | None = None
+    recipe: str = ""
+    """The code that creates the laboratory of a film, for a page with its own Python."""
+    phone: str = ""
+    """The picture in its form for a phone, if it has one. Pages show it; slides do not."""
+
+
+def shown(cell: Cell, theme: Theme) -> list[Shown]:
+    """Return all outputs of a cell in order, with the printed text joined."""
+    return [_finished(one) for one in unfinished(cell, theme)]
+
+
+def unfinished(cell: Cell, theme: Theme) -> list[Shown]:
+    """Return the outputs of a cell, with formulas and diagrams only marked (see `contents`)."""
+    outputs: list[Shown] = []
+    alts = _alts(cell)
+    was_stream = False
+    for output in cell.outputs:
+        is_stream = output["output_type"] == "stream"
+        output_shown = _one(output, theme, alts)
+        if output_shown is None:
+            continue
+        if output_shown.kind == "text" and outputs and outputs[-1].kind == "text":
+            before = outputs[-1].html.removesuffix("</pre>")
+            # Only a stream can continue its own line.
+            gap = "" if (is_stream and was_stream) or before.endswith("\n") else "\n"
+            after = output_shown.html.removeprefix('<pre class="text">')
+            outputs[-1] = Shown("text", before + gap + after)
+        else:
+            outputs.append(output_shown)
+        was_stream = is_stream
+    return outputs
+
+
+def complaints(cell: Cell) -> list[str]:
+    """Return the first line of each text that a cell wrote to stderr, which pages do not show."""
+    texts = [
+        joined(out["text"]).strip()
+        for out in cell.outputs
+        if out["output_type"] == "stream" and out["name"] == "stderr"
+    ]
+    return [f"cell {cell.id!r} printed a warning: {text.splitlines()[0]}" for text in texts if text]
+
+
+def _alts(cell: Cell) -> list[str]:
+    """Return the alternative texts from the cell's metadata: one text, or one for each picture."""
+    alt = cell.metadata.get("alt", [])
+    return [alt] if isinstance(alt, str) else list(alt)
+
+
+def _one(output: Mapping[str, Any], theme: Theme, alts: list[str]) -> Shown | None:
+    kind = output["output_type"]
+    if kind == "stream":
+        return _text(joined(output["text"])) if output["name"] == "stdout" else None
+    if kind == "error":
+        return _text(f"{output['ename']}: {output['evalue']}")
+    data = output.get("data", {})
+    if WIDGET in data and "text/html" not in data and not joined(data.get("text/plain", "")):
+        return None  # the HTML version of the film is a separate output
+    best = _best(data, output.get("metadata", {}), theme, alts)
+    return best if best.html else None
+
+
+def of_bundle(
+    data: Mapping[str, Any],
+    metadata: Mapping[str, Any],
+    theme: Theme = "light",
+    alts: Sequence[str] = (),
+) -> Shown:
+    """Return the best format of one output.
+
+    >>> of_bundle({"text/plain": "<A>", "text/markdown": "*A*"}, {}).kind
+    'prose'
+    """
+    return _finished(_best(data, metadata, theme, alts))
+
+
+def _finished(one: Shown) -> Shown:
+    return one if one.kind == "missing" else one._replace(html=finished(one.html))
+
+
+def _best(
+    data: Mapping[str, Any], metadata: Mapping[str, Any], theme: Theme, alts: Sequence[str]
+) -> Shown:
+    bundle: dict[str, Any] = {
+        mime: joined(value) if isinstance(value, list) and "json" not in mime else value
+        for mime, value in data.items()
+        if mime != COLAB_HINT
+    }
+    html = bundle.get("text/html", "")
+    if match := BOTH_PAPERS.search(html):
+        wide = _best({"image/svg+xml": match[theme]}, metadata, theme, alts)
+        narrow = html.partition(ON_PHONE)[2]
+        return (
+            wide._replace(phone=_best({"text/html": narrow}, metadata, theme, alts).html)
+            if narrow
+            else wide
+        )
+    picture = next((mime for mime in ("image/svg+xml", *BITMAPS) if mime in bundle), None)
+    figure = bundle.get(charts.MIME) or charts.figure_in(html)
+    if figure and not (picture and charts.why_not(figure)):
+        kind = "missing" if charts.why_not(figure) else "chart"
+        return Shown(kind, charts.html_of(figure, alts[0] if alts else None))
+    if "text/vnd.mermaid" in bundle:
+        return Shown("prose", diagrams.marked(bundle["text/vnd.mermaid"]))
+    if FILM in html or (html and picture != "image/svg+xml"):
+        whole = _of_html(html)
+        if whole.kind != "missing" or not picture:
+            return whole
+    if picture == "image/svg+xml" or (picture and "text/latex" not in bundle):
+        facts = {**metadata, **metadata.get(picture, {})}
+        alt = alts[0] if alts else facts.get("alt")
+        return _picture(picture, bundle[picture], alt, theme, _size(facts))
+    return _of_text(bundle)
+
+
+def _of_text(bundle: Mapping[str, Any]) -> Shown:
+    """Return an output without HTML or a picture."""
+    if "text/latex" in bundle:
+        return Shown("formula", formulas.of_latex(bundle["text/latex"]))
+    if "text/markdown" in bundle:
+        return Shown("prose", Prose(None, {}).html(bundle["text/markdown"]))
+    if "application/json" in bundle:
+        return _text(json.dumps(bundle["application/json"], indent=2, ensure_ascii=False))
+    text = str(bundle.get("text/plain", ""))
+    if others := sorted(bundle.keys() - {"text/plain", "text/html"}):
+        name = NEEDS_JUPYTER.get(others[0], f"the output of type {others[0]}")
+        why = f"{name} cannot be shown outside Jupyter; show a picture, or tag the cell hide-output"
+        return Shown(
+            "missing", missing(why, source(text.strip().partition("\n")[0][:80] or others[0]))
+        )
+    return _text(text)
+
+
+def _of_html(html: str) -> Shown:
+    if FILM in html:
+        # A saved output has the player of its own release, and no widget is next to it here.
+        alone = re.sub(r' data-(beside|recipe)="[^"]*"', "", _without_player(html))
+        recipe = re.search(r' data-recipe="([^"]*)"', html)
+        return Shown("film", alone, _film_name(html), plain(recipe[1]) if recipe else "")
+    if CARD in html:
+        return _card(html)
+    if FOLD in html:
+        return Shown("fold", html)
+    if charts.LOADER in html and "<div" not in re.sub(r"(?s)<script.*?</script>", "", html):
+        return Shown("html", "")
+    if script := script_on_server(html):
+        why = f"the HTML output cannot be shown, because it loads {script} from the network"
+        return Shown("missing", missing(why, source(script)))
+    html = closed(formulas.in_output(html))
+    return _table(html) if "<table" in html else Shown("html", html)
+
+
+def _without_player(film: str) -> str:
+    before, start, rest = film.partition('<script type="module">')
+    return before + rest.partition("</script>")[2] if start else film
+
+
+def _table(html: str) -> Shown:
+    """Return a table without the default look of pandas, but with the styles of its author."""
+    bare = re.sub(r"<style scoped>.*?</style>", "", html, flags=re.DOTALL)
+    bare = re.sub(r'(?<=<table) border="1"|(?<=<tr) style="text-align: right;"', "", bare)
+    is_colored = re.search(r"\b(?:background|color)(?:-color)?\s*:", bare)
+    return Shown("table", f'<div class="styled">{bare}</div>' if is_colored else bare)
+
+
+def _card(html: str) -> Shown:
+    """Return a question, a task or an answer without its script, which a page needs only once."""
+    kind = re.search(r'"kind": "(\w+)"', html)
+    return Shown(kind[1] if kind else "html", html.replace(PAGE_SCRIPT, ""))
+
+
+def without_data(html: str) -> str:
+    """Return a card as a slide shows it: without the data for its script."""
+    return re.sub(r'<script type="application/json".*?</script>', "", html, flags=re.DOTALL)
+
+
+def _film_name(html: str) -> str:
+    """Return the title of a film, from its notice for readers without JavaScript."""
+    match = re.search(r"<noscript>Player\((.*), \d+ steps\)", html)
+    return plain(match[1]).strip("'\"") if match else ""
+
+
+def _size(facts: Mapping[str, Any]) -> str:
+    """Return the attributes for a size that the author chose, as in `Image(width=200)`."""
+    rules = [
+        f"{side}: {facts[side]}{'px' if str(facts[side])[-1].isdigit() else ''}"
+        for side in ("width", "height")
+        if facts.get(side)
+    ]
+    return f' data-sized style="{escape("; ".join(rules))}"' if rules else ""
+
+
+def _picture(kind: str, data: str, said: str | None, theme: Theme, size: str) -> Shown:
+    look = ""
+    if kind != "image/svg+xml":
+        address = f"data:{kind};base64,{''.join(data.split())}"
+        look = ' class="plain"'
+    else:
+        if "xmlns=" not in data:  # a page does not need it, but a picture does
+            data = data.replace("<svg", '<svg xmlns="http://www.w3.org/2000/svg"', 1)
+        if 'role="img"' not in data and "k8sedu" not in data:
+            look = ' class="plain"'  # its colors are unknown, so it keeps a white background
+        elif not ('role="img"' in data and PAPER["dark"]["paper"] in data):
+            data = redressed(data, theme)
+        said = said or _label(data)
+        address = data_uri(data.encode(), kind)
+    return Shown("picture", f'<img src="{address}" alt="{escape(said or "")}"{look}{size}>', said)
+
+
+def _label(drawing: str) -> str | None:
+    """Return the description that a drawing contains, or None."""
+    match = re.search(r"<svg[^>]*\baria-label=\"([^\"]+)\"", drawing) or re.search(
+        r"<title>([^<]+)</title>", drawing
+    )
+    return plain(match[1]) if match else None
+
+
+def _text(text: str) -> Shown:
+    text = re.sub(r"(?m)^.*\r(?=.)", "", text.replace("\r\n", "\n"))  # a progress bar's old states
+    return Shown("text", f'<pre class="text">{escape(TERMINAL_COLOUR.sub("", text))}</pre>')

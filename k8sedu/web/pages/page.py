@@ -1,0 +1,206 @@
+"""A lesson as one static HTML page with its prose, code and outputs. Films play, and the page needs
+no network.
+
+The page is for reading at home, on a phone, or without Python. It follows the reader's light or
+dark setting unless a theme is set. Films and drawings do so, too, because the page contains both
+versions of each drawing.
+
+If the page has its own Python (`k8sedu.web.live`), its laboratories work, and readers can write
+code.
+
+Left out: running the lesson's own cells again. To do that, open the notebook, which the page names.
+"""
+
+from __future__ import annotations
+
+import re
+from collections.abc import Mapping, Sequence
+from dataclasses import dataclass, field
+from html import escape
+from importlib.resources import files
+from typing import Literal, TypeAlias
+
+from k8sedu.course.steps.card import PAGE_SCRIPT, WORDS
+from k8sedu.language import Words
+from k8sedu.stage.forms import in_both_forms
+from k8sedu.stage.repeats import without_repeats
+from k8sedu.stage.source import live_script, page_script
+from k8sedu.web.contents import charts
+from k8sedu.web.contents.branding import Branding, branding_of
+from k8sedu.web.contents.cells import Content, contents_of
+from k8sedu.web.live.bundle import wanted
+from k8sedu.web.live.markup import CODE, LIVE, alive, completed, lesson_part, notice
+from k8sedu.web.pages.notebook import HIDDEN_INPUT, LEFT_OUT, Notebook
+from k8sedu.web.pages.outputs import CARD, FOLD
+from k8sedu.web.pages.palette import variables
+from k8sedu.web.pages.prose import coloured, plain, without_network
+
+Paper: TypeAlias = Literal["auto", "light", "dark"]
+NOTEBOOK = Words(
+    "This page is the notebook {}, run from top to bottom. Open it with k8sedu lab to experiment.",
+    "本页是笔记本 {} 从头到尾运行的结果。想动手修改，请用 k8sedu lab 打开它。",
+)
+
+
+@dataclass(frozen=True, slots=True)
+class Surroundings:
+    """The links above and below a lesson, and the targets of its links to other notebooks."""
+
+    top: str = ""
+    bottom: str = ""
+    targets: dict[str, str] = field(default_factory=dict)
+    python: str = ""
+    """Path of the script with Python for the laboratories, relative to the page. If the path is
+    empty, laboratories are shown as films.
+    """
+
+
+def page_of(
+    notebook: Notebook,
+    *,
+    theme: Paper = "auto",
+    language: str | None = None,
+    around: Surroundings | None = None,
+    branding: Branding | None = None,
+) -> tuple[str, list[str]]:
+    """Return a notebook with outputs as HTML, and remarks for its author."""
+    around, language = around or Surroundings(), language or notebook.language
+    contents = contents_of(notebook, theme="auto", language=language, left_out=(*LEFT_OUT, "notes"))
+    remarks = [remark for content in contents for remark in content.remarks]
+    contents = [content for content in contents if content.cell.kind in {"markdown", "code"}]
+    kept = [content.cell for content in contents]
+    parts = [
+        _cell(content, notebook.code_language, remarks, language, is_live=bool(around.python))
+        for content in contents
+    ]
+    without_network("\n".join(parts))
+    if around.python:
+        parts = completed(kept, parts, language)
+    body = linked("\n".join(filter(None, parts)), around.targets)
+    about = f'<p class="about">{NOTEBOOK.in_(language).format(f"<code>{escape(notebook.path.name)}</code>")}</p>'
+    code = (
+        lesson_part([cell.source for cell in kept if cell.kind == "code"]) if around.python else ""
+    )
+    brand = (branding or branding_of(notebook)).html()
+    footer = f'<footer class="branding">{brand}</footer>' if brand else ""
+    main = f'{around.top}<main class="lesson">\n{body}\n</main>{code}{about}{footer}{around.bottom}'
+    return (
+        whole(main, title=notebook.title, language=language, theme=theme, python=around.python),
+        remarks,
+    )
+
+
+def whole(
+    body: str,
+    *,
+    title: str,
+    language: str,
+    theme: Paper = "auto",
+    python: str = "",
+    style: str = "",
+) -> str:
+    """Return a complete page around a body. It contains the player if there is a film, and Python
+    if there is a laboratory or a cell. `style` is added to the style sheet of all pages.
+    """
+    python = " ".join(wanted(body, python)) if python and (LIVE in body or CODE in body) else ""
+    player = players(python) if python or 'class="k8sedu-film"' in body else ""
+    player += PAGE_SCRIPT if CARD in body else ""
+    player += charts.script(body)
+    dark = re.sub(r"^:root", ':root[data-theme="dark"]', variables("dark"))
+    system = (
+        "@media screen and (prefers-color-scheme: dark) {"
+        f" {variables('dark').replace(':root', ':root:not([data-theme])')} }}"
+    )
+    chosen = "" if theme == "auto" else f' data-theme="{theme}"'
+    telling = (
+        ""
+        if theme == "auto"
+        else f' data-jp-theme-light="{"true" if theme == "light" else "false"}"'
+    )
+    return (
+        "<!doctype html>\n<html"
+        f' lang="{"zh-Hans" if language == "zh" else "en"}"{chosen}>\n<head><meta charset="utf-8">'
+        f'<meta name="viewport" content="width=device-width, initial-scale=1">'
+        f'<title>{escape(title)}</title><link rel="icon" href="data:,">\n'
+        f"<style>{variables('light')}\n{dark}\n{system}\n{_read('prose.css')}\n{_read('page.css')}{style}</style></head>\n"
+        f"<body{telling}>\n{without_repeats(body)}\n"
+        f"{notice(language) if python else ''}{player}</body></html>\n"
+    )
+
+
+def players(python: str = "") -> str:
+    """Return the scripts that play the films of a page and save them."""
+    attribute, script = (
+        (f' data-python="{escape(python)}"', live_script()) if python else ("", page_script())
+    )
+    return (
+        '<script id="k8sedu-player"'
+        f' type="module"{attribute}>\n{script}</script>\n<script>{_read("saving.js")}</script>'
+    )
+
+
+def _read(name: str) -> str:
+    return (files("k8sedu.web.pages") / name).read_text(encoding="utf-8")
+
+
+def _cell(
+    content: Content, code_language: str, remarks: list[str], language: str, *, is_live: bool
+) -> str:
+    cell = content.cell
+    if cell.kind == "markdown":
+        html = "".join(result.html for result in content.results)
+        return f'<section class="prose" id="{escape(cell.id, quote=True)}">{html}</section>'
+    if not cell.source.strip():
+        return ""
+    code = "" if cell.says(*HIDDEN_INPUT) else coloured(cell.source, code_language)
+    results = _folded(_results(content, remarks, is_live=is_live), language)
+    return f'<section class="cell" id="{escape(cell.id, quote=True)}">{code}{results}</section>'
+
+
+def _folded(results: Sequence[str], language: str) -> str:
+    """Return the results of a cell; those that belong to an answer are folded."""
+    place = next((number for number, html in enumerate(results) if FOLD in html), None)
+    if place is None:
+        return "".join(results)
+    summary = f"<summary>{WORDS['fold'].in_(language)}</summary>"
+    inside = "".join(results[place + 1 :])
+    return f"{''.join(results[:place])}<details {FOLD}>{summary}{inside}</details>"
+
+
+def _results(content: Content, remarks: list[str], *, is_live: bool) -> Sequence[str]:
+    """Return the outputs of a cell."""
+    results = []
+    for result in content.results:
+        html = alive(result.html, result.recipe) if is_live else result.html
+        if is_live and result.recipe and LIVE not in html:
+            remarks.append(
+                f"cell {content.cell.id!r}: its laboratory is shown as a film, because a page cannot"
+                " open it"
+            )
+        if result.phone:
+            html = in_both_forms(html, result.phone)
+        results.append(f'<div class="{result.kind}">{html}</div>')
+    return results
+
+
+def linked(html: str, targets: Mapping[str, str]) -> str:
+    """Make links to other notebooks point to their pages. A link to a notebook without a page
+    becomes text, because the notebook is not next to the page. Its tooltip remains.
+
+    >>> linked('<a href="./02.ipynb">two</a> <a href="03.ipynb">three</a>', {"02.ipynb": "02.html"})
+    '<a href="02.html">two</a> three'
+    >>> term = '<a href="terms.ipynb#Pod" title="One copy.">Pod</a>'
+    >>> linked(term, {"terms.ipynb": "terms.html"})
+    '<a href="terms.html#Pod" title="One copy.">Pod</a>'
+    >>> linked(term, {})
+    '<span title="One copy.">Pod</span>'
+    """
+
+    def turned(match: re.Match[str]) -> str:
+        file, anchor, attributes, text = match.groups("")
+        if target := targets.get(plain(file).removeprefix("./")):
+            return f'<a href="{target}{anchor}"{attributes}>{text}</a>'
+        return f"<span{attributes}>{text}</span>" if attributes else text
+
+    link = r'<a href="([^":#]+\.ipynb)(#[^"]*)?"([^>]*)>(.*?)</a>'
+    return re.sub(link, turned, html, flags=re.DOTALL)

@@ -1,0 +1,82 @@
+from __future__ import annotations
+
+import json
+import subprocess
+import sys
+
+import pytest
+
+from k8sedu.stage.document import LazyFrames
+from k8sedu.stage.patches import Encoded
+from k8sedu.web.live.laboratories import Room, follow
+
+RECIPE = '["mesos.lab", [], {}, "en", []]'
+
+
+def heard(*messages: list[object]) -> list[list[object]]:
+    """Return the page's responses to these messages."""
+    said: list[list[object]] = []
+    room = Room(lambda text: said.append(json.loads(text)))
+    for message in messages:
+        room.hear(json.dumps(message))
+    return said
+
+
+def test_an_address_that_nobody_could_have_made_changes_nothing() -> None:
+    """For an unknown name, an invalid argument or an invalid event, the page receives "refused"
+    once each.
+    """
+    wrong = [
+        '["os.system", ["ls"], {}, "en", []]',
+        '["mesos.lab", [], {"x": 1}, "en", []]',
+        '["mesos.lab", [], {}, "en", [1]]',
+        "x",
+        "[]",
+    ]
+    assert heard(*(["0", recipe, 0, {"show": True}] for recipe in wrong)) == [
+        ["0", "refused", None]
+    ] * len(wrong)
+
+
+def test_a_cell_may_use_the_laboratory_above_it() -> None:
+    """The cell uses the user's current state of the laboratory, and its actions become part of the
+    recipe.
+    """
+    question = {
+        "code": "laboratory.set('A/cpu', 3)\nlaboratory.amounts['A/cpu']",
+        "spoken": "en",
+        "lesson": [],
+        "beside": ["0", RECIPE, 0],
+    }
+    said = heard(["cell-0", "", 0, question])
+    assert ["cell-0", "text", "3"] in said
+    key, kind, recipe = said[-1]
+    assert (key, kind) == ("0", "recipe")
+    assert "A/cpu" in str(recipe)
+
+
+@pytest.mark.parametrize("name", ["kube.lab", "borg.lab"])
+def test_the_first_film_is_not_drawn_on_opening(monkeypatch: pytest.MonkeyPatch, name: str) -> None:
+    """The page already has this film. Its frames are drawn once, for the answer that keeps them."""
+    monkeypatch.setattr("k8sedu.stage.player.whole", lambda film, **_: Encoded(film, {}, []))
+    first = follow(json.dumps([name, [], {}, "en", []])).film.frames
+    assert isinstance(first, LazyFrames)
+    assert "_frames" not in vars(first)
+
+
+def test_laboratories_import_only_what_they_use() -> None:
+    """Imports take most of the time until the first answer. The laboratory of Services needs no
+    whole cluster, and a cluster needs no network.
+    """
+    program = """
+import sys
+from k8sedu.web.live import anywidget
+sys.modules["anywidget"] = anywidget
+from k8sedu import kube
+from k8sedu.kube import proxy
+proxy.lab().press("one")
+assert not {"numpy", "k8sedu.kube.sim.cluster"} & sys.modules.keys()
+kube.lab().ask(5)
+assert not {"ssl", "http.client"} & sys.modules.keys()
+"""
+    subprocess.run([sys.executable, "-c", program], check=True)

@@ -1,0 +1,88 @@
+from __future__ import annotations
+
+import pytest
+
+from k8sedu import mesos, raft
+from k8sedu.language import speaking
+from k8sedu.raft.lab import lab
+from k8sedu.stage import Player
+from k8sedu.stage.encoding import encode
+from k8sedu.stage.explore import Explorer
+from k8sedu.web.live.laboratories import follow
+from k8sedu.web.live.markup import CODE, LIVE, alive, completed
+from k8sedu.web.pages.notebook import Cell
+from k8sedu.web.pages.outputs import shown
+
+
+def on_page(player: Player) -> tuple[str, str]:
+    """Return the film of a cell with a player, and its recipe."""
+    output = {
+        "output_type": "display_data",
+        "data": {"text/html": player.page_part(beside=True)},
+        "metadata": {},
+    }
+    (one,) = shown(Cell("a", "code", "lab()", {}, (output,)), "light")
+    return one.html, one.recipe
+
+
+@pytest.fixture(scope="module")
+def touched() -> Explorer:
+    """Return a laboratory after some actions."""
+    laboratory = mesos.lab()
+    laboratory.set("A/cpu", 3)
+    return laboratory
+
+
+def test_a_recipe_leads_to_the_same_film(touched: Explorer) -> None:
+    """The recipe contains the opening parameters, all actions and the language."""
+    with speaking("zh"):
+        recipe, film = touched.recipe, encode(touched.film)
+    with speaking("en"):
+        assert encode(follow(recipe).film) == film
+
+
+def test_a_laboratory_comes_to_life(touched: Explorer) -> None:
+    """The page's Python replaces a film if its recipe gives the same one. Only this page contains
+    the recipe. A lesson may choose where the laboratory begins.
+    """
+    html, recipe = on_page(touched)
+    assert "data-recipe" not in html
+    assert LIVE in alive(html, recipe)
+    laboratory = lab(size=3, duration_ms=400)
+    laboratory.stand_at(300_000)
+    assert LIVE in alive(*on_page(laboratory))
+    with_short_film = mesos.lab()
+    with_short_film.stand_at(2_000_000)
+    assert LIVE in alive(*on_page(with_short_film))
+
+
+def test_what_a_page_cannot_open_stays_a_film(touched: Explorer) -> None:
+    """This applies to an ordinary film, an unknown laboratory, and one that was changed without
+    being recorded.
+    """
+    html, recipe = on_page(touched)
+    for other in ("", recipe.replace("mesos.lab", "kube.lab"), recipe.replace("A/cpu", "B/cpu")):
+        assert alive(html, other) == html
+
+
+def test_a_whole_run_is_no_recipe() -> None:
+    """If an argument cannot be stored in JSON without changes, the laboratory has no recipe, and
+    the page shows a film.
+    """
+    trace = raft.simulate(size=3, seed=7, duration_ms=50)
+    assert lab(trace=trace).recipe == ""
+    assert lab(size=3, duration_ms=50, config=raft.Config(pre_vote=True)).recipe == ""
+
+
+def test_a_reader_changes_the_function_of_a_task() -> None:
+    """The page has a code cell with a function that a task is about, if the result can be seen."""
+    function = "def answer():\n    return 1\n\n\nresult = answer()\n"
+    task = Cell("task", "code", 'lessons.task("""…""", check, on="result");')
+    for source, is_shown in (
+        (f"{function}result", True),
+        (function, False),
+        ("result = 1", False),
+        (f"%time 1\n{function}result", False),
+    ):
+        parts = completed([Cell("a", "code", source), task], ["", ""], "en")
+        assert (CODE in parts[0], parts[1]) == (is_shown, "")

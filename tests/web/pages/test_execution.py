@@ -1,0 +1,129 @@
+from __future__ import annotations
+
+import asyncio
+import json
+from concurrent.futures import ThreadPoolExecutor
+from pathlib import Path
+
+import pytest
+from jupyter_client.asynchronous import AsyncKernelClient
+
+from k8sedu.web.pages import execution
+from k8sedu.web.pages.execution import execute
+from k8sedu.web.pages.notebook import Notebook, NotebookError
+
+CHART = (
+    "import matplotlib.pyplot as plt\nfrom k8sedu.stage import charts\naxes = charts.axes(title='n1"
+    " leads')"
+)
+CELLS = {
+    "stale": "1 + 1",
+    "language": "from k8sedu.language import language\nlanguage()",
+    "chart": CHART,
+    "plain": "figure, axes = plt.subplots()",
+    "error": "raise ValueError('on purpose')",
+    "file": "from pathlib import Path\nPath.cwd().name",
+}
+
+
+def saved(folder: Path, cells: dict[str, str], **tags: list[str]) -> Path:
+    stale = [
+        {
+            "output_type": "execute_result",
+            "data": {"text/plain": "3"},
+            "metadata": {},
+            "execution_count": 1,
+        }
+    ]
+    body = [
+        {
+            "cell_type": "code",
+            "id": name,
+            "metadata": {"tags": tags.get(name, [])},
+            "source": text,
+            "outputs": stale,
+            "execution_count": 1,
+        }
+        for name, text in cells.items()
+    ]
+    path = folder / "lesson.ipynb"
+    path.write_text(
+        json.dumps({"nbformat": 4, "nbformat_minor": 5, "metadata": {}, "cells": body}),
+        encoding="utf-8",
+    )
+    return path
+
+
+@pytest.fixture(scope="module")
+def shown(tmp_path_factory: pytest.TempPathFactory) -> dict[str, list[dict[str, object]]]:
+    """Return the output of each cell, and the progress messages."""
+    folder = tmp_path_factory.mktemp("course")
+    told: list[tuple[int, int]] = []
+    notebook: Notebook = execute(
+        saved(folder, CELLS, error=["raises-exception"]),
+        language="zh",
+        told=lambda done, of: told.append((done, of)),
+    )
+    assert told[-1] == (len(CELLS), len(CELLS))
+    assert folder.name in str(notebook.cells[-1].outputs)
+    return {cell.id: [dict(output) for output in cell.outputs] for cell in notebook.cells}
+
+
+def test_only_this_run_is_shown(shown: dict[str, list[dict[str, dict[str, object]]]]) -> None:
+    """Saved outputs in the file are not used for a deck."""
+    assert [output["data"]["text/plain"] for output in shown["stale"]] == ["2"]
+
+
+def test_the_language_is_chosen_before_the_first_cell(
+    shown: dict[str, list[dict[str, dict[str, object]]]],
+) -> None:
+    """Captions and charts of a notebook are in the requested language."""
+    assert shown["language"][0]["data"]["text/plain"] == "'zh'"
+
+
+def test_charts_are_drawings_that_say_what_they_show(
+    shown: dict[str, list[dict[str, dict[str, object]]]],
+) -> None:
+    """A chart is an SVG with its title as alternative text; one without a title has none, which is
+    reported later.
+    """
+    assert set(shown["chart"][-1]["data"]) == {"image/svg+xml", "text/plain"}
+    assert shown["chart"][-1]["metadata"]["image/svg+xml"] == {"alt": "n1 leads"}
+    assert shown["plain"][-1]["metadata"].get("image/svg+xml", {}) == {}
+
+
+def test_an_error_on_purpose_is_shown(shown: dict[str, list[dict[str, object]]]) -> None:
+    """A cell with the tag `raises-exception` may fail, and the run continues."""
+    assert shown["error"][0]["evalue"] == "on purpose"
+
+
+def test_a_failing_cell_is_named(tmp_path: Path) -> None:
+    """If a cell fails, no deck is built, and the message contains the cell and the error."""
+    with pytest.raises(
+        NotebookError,
+        match=r"lesson\.ipynb: cell 'second' failed: ZeroDivisionError: division by zero",
+    ):
+        execute(saved(tmp_path, {"first": "1", "second": "1 / 0"}))
+
+
+def test_a_kernel_that_does_not_start_is_an_error(
+    tmp_path: Path, monkeypatch: pytest.MonkeyPatch
+) -> None:
+    """A kernel has as much time to start as a cell to run, and the error is one sentence."""
+
+    async def wait(_: object, timeout: float) -> None:
+        raise RuntimeError(f"Kernel didn't respond in {timeout} seconds")
+
+    monkeypatch.setattr(AsyncKernelClient, "wait_for_ready", wait)
+    monkeypatch.setattr(execution, "SECONDS", 0)
+    with pytest.raises(NotebookError, match="the kernel did not start within 0 s"):
+        execute(saved(tmp_path, {"first": "1"}))
+
+
+def test_a_thread_runs_a_former_path_and_closes_its_loop(tmp_path: Path) -> None:
+    """`make lesson` runs lessons in threads, and pytest fails on a loop that was left open."""
+    path = saved(tmp_path, {"sum": "1 + 1"}).rename(tmp_path / "04_write_raft.ipynb")
+    with ThreadPoolExecutor(1) as pool:
+        ran = pool.submit(execute, tmp_path / "34_write_raft.ipynb").result()
+        assert pool.submit(asyncio.get_event_loop).result().is_closed()
+    assert (ran.path, ran.cells[0].outputs[0]["data"]["text/plain"]) == (path, "2")
