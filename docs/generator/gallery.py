@@ -21,7 +21,7 @@ from matplotlib.figure import Figure
 
 from generator import api
 from generator.markdown import anchor
-from k8sedu.raft.views.diagram import Picture
+from k8sedu.raft.views.paper_figures.diagram import Picture
 from k8sedu.stage import Explorer, Player, charts
 from k8sedu.stage.dark_theme import redressed
 from k8sedu.stage.theme import Theme

@@ -148,8 +148,8 @@ KEYWORDS = {
     "k8sedu.kube.sim.serving.served": {"ServedCluster": {"keeper": "store"}},
     "k8sedu.kube.sim.traffic": {"told": {"crew": "backends"}},
     "k8sedu.kube.views.cluster_work": {"is_everywhere": {"found": "daemon_set"}},
-    "k8sedu.raft.views.election_scene": {"framed": {"step": "self"}},
-    "k8sedu.raft.views.events": {"between": {"found": "all_events"}},
+    "k8sedu.raft.views.election.scene": {"framed": {"step": "self"}},
+    "k8sedu.raft.views.election.events": {"between": {"found": "all_events"}},
     "k8sedu.workload.packing.columns": {"Kinds": {"gpu_wishes": "gpu_requests"}},
 }
 """Module → function, method or class → older keyword → today's."""

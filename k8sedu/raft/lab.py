@@ -28,12 +28,12 @@ from k8sedu.raft.frames import GroupFrame, frame_of
 from k8sedu.raft.parameters import Parameters
 from k8sedu.raft.sim import RERUNS, Clients, fork, rerun, run_scenario, scenario_of, simulate
 from k8sedu.raft.situations.situation import Situation
-from k8sedu.raft.views.consequences import consequence
-from k8sedu.raft.views.headlines import leaders
-from k8sedu.raft.views.live import LiveFilm
-from k8sedu.raft.views.menus import MENUS, controls
+from k8sedu.raft.views.election.consequences import consequence
+from k8sedu.raft.views.election.headlines import leaders
+from k8sedu.raft.views.election.live import LiveFilm
+from k8sedu.raft.views.election.menus import MENUS, controls
+from k8sedu.raft.views.election.partitions import cut_off, sides_of
 from k8sedu.raft.views.moment import configuration
-from k8sedu.raft.views.partitions import cut_off, sides_of
 from k8sedu.raft.views.source import heartbeat_us
 from k8sedu.sim import faults as make
 from k8sedu.sim.faults import Fault

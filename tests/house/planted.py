@@ -16,34 +16,34 @@ class Bug(NamedTuple):
 
 BUGS = {
     "half of the servers count as a majority": Bug(
-        "k8sedu/raft/views/partitions.py",
+        "k8sedu/raft/views/election/partitions.py",
         "for name in side) > len(voters)",
         "for name in side) >= len(voters)",
-        "tests/raft/views/test_lecture.py::test_half_of_the_servers_get_no_strong_frame",
+        "tests/raft/views/election/test_lecture.py::test_half_of_the_servers_get_no_strong_frame",
     ),
     "the quorum line is one slot early": Bug(
-        "k8sedu/raft/views/tally.py",
+        "k8sedu/raft/views/election/tally.py",
         "line = left + need * pitch",
         "line = left + (need - 1) * pitch",
-        "tests/raft/views/test_election_scene.py::test_the_tally_has_the_votes_that_a_candidate_has_counted[2]",
+        "tests/raft/views/election/test_scene.py::test_the_tally_has_the_votes_that_a_candidate_has_counted[2]",
     ),
     "a quorum counts as too few": Bug(
-        "k8sedu/raft/views/headlines.py",
+        "k8sedu/raft/views/election/headlines.py",
         "count(up, voters) < past.quorum",
         "count(up, voters) <= past.quorum",
-        "tests/raft/views/test_election_scene.py::test_roles_timers_and_headlines_agree_with_the_run[2]",
+        "tests/raft/views/election/test_scene.py::test_roles_timers_and_headlines_agree_with_the_run[2]",
     ),
     "an arrow crosses a label": Bug(
-        "k8sedu/raft/views/traffic.py",
+        "k8sedu/raft/views/election/traffic.py",
         "return free[0][0], free[0][-1]",
         "return way",
-        "tests/raft/views/test_election_scene.py::test_the_arrow_of_a_vote_stops_short_of_the_term_below_a_server",
+        "tests/raft/views/election/test_scene.py::test_the_arrow_of_a_vote_stops_short_of_the_term_below_a_server",
     ),
     "a crash gets no close-up": Bug(
-        "k8sedu/raft/views/windows.py",
+        "k8sedu/raft/views/election/windows.py",
         "self.before_loss_us > 0 and",
         "self.before_loss_us < 0 and",
-        "tests/raft/views/test_election_scene.py::test_a_crash_and_its_election_fill_the_lanes[0]",
+        "tests/raft/views/election/test_scene.py::test_a_crash_and_its_election_fill_the_lanes[0]",
     ),
     "expiry and revocation are swapped": Bug(
         "k8sedu/etcd/views/lease_captions.py",

@@ -33,7 +33,7 @@ def test_the_tab_key_lists_only_public_names(system: str) -> None:
 
 def test_other_names_still_work() -> None:
     """A name that is not listed can be imported and read."""
-    charts = importlib.import_module("k8sedu.raft.views.charts")
+    charts = importlib.import_module("k8sedu.raft.views.plots.charts")
     assert "charts" not in dir(raft.views)
     assert resolve_name("k8sedu.raft.views:charts") is charts
 

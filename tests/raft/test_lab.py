@@ -7,7 +7,7 @@ from k8sedu import raft
 from k8sedu.errors import K8sEduError
 from k8sedu.raft.lab import FAULTS, SETTINGS, Laboratory, SceneNameError, lab, scene, scenes
 from k8sedu.raft.sim import run_scenario
-from k8sedu.raft.views.menus import MENUS
+from k8sedu.raft.views.election.menus import MENUS
 from k8sedu.sim.scenario import parse
 from k8sedu.stage.document import Button, Choice
 from k8sedu.stage.explore import Event

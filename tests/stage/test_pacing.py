@@ -10,7 +10,7 @@ from hypothesis import strategies as st
 
 from k8sedu import raft
 from k8sedu.language import Words
-from k8sedu.raft.views.film import film
+from k8sedu.raft.views.election.film import film
 from k8sedu.sim.faults import crash
 from k8sedu.stage import Document, Frame, Scene
 from k8sedu.stage.pacing import LONGEST_MOVE_MS, READ_MS, length, poster, reading_ms, stops

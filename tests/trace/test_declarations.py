@@ -141,7 +141,7 @@ def test_meanings_come_from_the_declaration() -> None:
 def test_mypy_finds_a_misspelled_field_in_the_views_of_each_system(tmp_path: Path) -> None:
     """Each misspelling is an error. To save minutes, mypy reads only these views and the types."""
     planted = {
-        "raft/views/details.py": ('["commit_index"]', '["comit_index"]'),
+        "raft/views/election/details.py": ('["commit_index"]', '["comit_index"]'),
         "etcd/views/member_scene.py": ('["consistent_index"]', '["consistant_index"]'),
         "borg/views/cell_scene.py": (".is_rebuilding", ".is_rebilding"),
         "kube/scheduler/views/run_board.py": (".unschedulable", ".unschedulabel"),

@@ -15,12 +15,12 @@ from k8sedu.etcd.views.member_captions import sentence
 from k8sedu.etcd.views.source import scenario_text
 from k8sedu.language import Words, plural
 from k8sedu.raft.frames import NodeFrame
-from k8sedu.raft.views.captions import CAPTIONS
-from k8sedu.raft.views.events import Event
-from k8sedu.raft.views.extras import Extras
-from k8sedu.raft.views.film import film
-from k8sedu.raft.views.log_captions import committed
+from k8sedu.raft.views.election.events import Event
+from k8sedu.raft.views.election.extras import Extras
+from k8sedu.raft.views.election.film import film
 from k8sedu.raft.views.moment import Moment
+from k8sedu.raft.views.narration.captions import CAPTIONS
+from k8sedu.raft.views.narration.log_captions import committed
 from k8sedu.stage.document import Document
 from k8sedu.stage.shapes import Detail
 from k8sedu.trace import Trace

@@ -24,7 +24,7 @@ from k8sedu.quiz.model import (
 from k8sedu.raft.drivers.group import Group
 from k8sedu.raft.situations.given import Given, Terms, holds, on_a_majority, recency, shared
 from k8sedu.raft.situations.situation import Situation
-from k8sedu.raft.views.own_figure import situation_figure
+from k8sedu.raft.views.paper_figures.own_figure import situation_figure
 
 NAMES = ("S1", "S2", "S3", "S4", "S5")
 RULE = Words(

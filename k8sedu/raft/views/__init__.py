@@ -20,19 +20,19 @@ from typing import TYPE_CHECKING
 from k8sedu.loading.lazy import attach
 
 if TYPE_CHECKING:
-    from k8sedu.raft.views import captions as captions
-    from k8sedu.raft.views.captions import caption as caption
-    from k8sedu.raft.views.cdf import election_cdf as election_cdf
-    from k8sedu.raft.views.charts import commit_timeline as commit_timeline
-    from k8sedu.raft.views.charts import message_lanes as message_lanes
-    from k8sedu.raft.views.charts import term_timeline as term_timeline
-    from k8sedu.raft.views.diagram import role_diagram as role_diagram
-    from k8sedu.raft.views.election_scene import election_scene as election_scene
-    from k8sedu.raft.views.film import film as film
-    from k8sedu.raft.views.film import play as play
-    from k8sedu.raft.views.log_pictures import figure_8 as figure_8
-    from k8sedu.raft.views.log_pictures import log_repair as log_repair
-    from k8sedu.raft.views.own_figure import situation_figure as situation_figure
+    from k8sedu.raft.views.election.film import film as film
+    from k8sedu.raft.views.election.film import play as play
+    from k8sedu.raft.views.election.scene import election_scene as election_scene
+    from k8sedu.raft.views.narration import captions as captions
+    from k8sedu.raft.views.narration.captions import caption as caption
+    from k8sedu.raft.views.paper_figures.diagram import role_diagram as role_diagram
+    from k8sedu.raft.views.paper_figures.log_pictures import figure_8 as figure_8
+    from k8sedu.raft.views.paper_figures.log_pictures import log_repair as log_repair
+    from k8sedu.raft.views.paper_figures.own_figure import situation_figure as situation_figure
+    from k8sedu.raft.views.plots.cdf import election_cdf as election_cdf
+    from k8sedu.raft.views.plots.charts import commit_timeline as commit_timeline
+    from k8sedu.raft.views.plots.charts import message_lanes as message_lanes
+    from k8sedu.raft.views.plots.charts import term_timeline as term_timeline
     from k8sedu.raft.views.tables import log_table as log_table
     from k8sedu.raft.views.tables import quorum_table as quorum_table
     from k8sedu.raft.views.tables import table as table

@@ -8,7 +8,7 @@ from html import escape
 from typing import Protocol
 
 from k8sedu.language import Words
-from k8sedu.raft.views.film import film
+from k8sedu.raft.views.election.film import film
 from k8sedu.raft.written.failed_call import FailedCall
 from k8sedu.stage.document import Document
 from k8sedu.stage.player import Player, show_html

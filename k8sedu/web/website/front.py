@@ -1,7 +1,7 @@
 """The first screen of the site: a film in which a visitor can stop the leader, and three ways to
 begin.
 
-The film is a recorded run in acts (`k8sedu.raft.views.outages`), so the button has an immediate
+The film is a recorded run in acts (`k8sedu.raft.views.election.outages`), so the button has an immediate
 effect, even on a phone, and nothing has to be loaded.
 
 Left out: choosing which server to stop. The laboratory in the first lesson offers this choice.
@@ -20,7 +20,7 @@ from typing import NamedTuple
 from k8sedu import raft
 from k8sedu.course.lesson_list import named
 from k8sedu.language import Words
-from k8sedu.raft.views.outages import Act, outages
+from k8sedu.raft.views.election.outages import Act, outages
 from k8sedu.stage.document import Document
 from k8sedu.stage.player import page_part
 from k8sedu.stage.svg import still

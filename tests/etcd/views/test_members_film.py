@@ -9,7 +9,7 @@ from k8sedu.etcd.views import members_film
 from k8sedu.etcd.views.film import FILMS, ViewError
 from k8sedu.etcd.views.member_captions import SENTENCES
 from k8sedu.language import Words
-from k8sedu.raft.views.captions import CAPTIONS
+from k8sedu.raft.views.narration.captions import CAPTIONS
 from k8sedu.stage.scene import walk
 from k8sedu.stage.shapes import Label
 from k8sedu.trace import Trace

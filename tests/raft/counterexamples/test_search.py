@@ -16,10 +16,10 @@ from k8sedu.raft.counterexamples.search import Search, SearchError, explain, fin
 from k8sedu.raft.drivers.group import CONFIG, Group
 from k8sedu.raft.drivers.schedule import Action
 from k8sedu.raft.safety.invariants import INVARIANTS, PROMISES, UnknownInvariantError
-from k8sedu.raft.views.events import events
-from k8sedu.raft.views.film import film
-from k8sedu.raft.views.missing_rules import WITHOUT, matters
+from k8sedu.raft.views.election.events import events
+from k8sedu.raft.views.election.film import film
 from k8sedu.raft.views.moment import Past
+from k8sedu.raft.views.narration.missing_rules import WITHOUT, matters
 
 SAFETY = [name for name, rule in RULES.items() if rule.guards == "safety"]
 PROGRESS = [name for name, rule in RULES.items() if rule.guards == "progress"]

@@ -3,7 +3,7 @@ from __future__ import annotations
 from k8sedu.raft.algorithm.messages import Entry, Message
 from k8sedu.raft.frames import message_frame
 from k8sedu.raft.sim import simulate
-from k8sedu.raft.views.events import events
+from k8sedu.raft.views.election.events import events
 from k8sedu.raft.views.moment import (
     NOBODY,
     Moment,

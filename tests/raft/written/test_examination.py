@@ -8,7 +8,7 @@ from raft.written.handlers import APPEND, STALE, VOTE, changed, defined
 from k8sedu import raft
 from k8sedu.host import endless_loops
 from k8sedu.language import speaking
-from k8sedu.raft.views.film import film
+from k8sedu.raft.views.election.film import film
 from k8sedu.raft.written.examination import examine
 from k8sedu.raft.written.server import Entry
 

@@ -56,7 +56,7 @@ FIRST_CLICK = """
 import json, sys
 sys.path.insert(0, sys.argv[1])
 from k8sedu.web.live.laboratories import connect
-from k8sedu.raft.views.election_scene import Stage
+from k8sedu.raft.views.election.scene import Stage
 drawn, draw, said = [], Stage.scene, []
 Stage.scene = lambda *args, **named: drawn.append(1) or draw(*args, **named)
 hear = connect(lambda text: said.append(json.loads(text)))

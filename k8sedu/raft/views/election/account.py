@@ -1,0 +1,161 @@
+"""What has happened up to a step, as far as the picture needs it: the votes, the last leader, and
+the latest news.
+
+An account follows from the one before it and one event. So a lab continues its picture from the
+account at the fork, and never reads the run from the beginning.
+"""
+
+from __future__ import annotations
+
+from typing import NamedTuple
+
+from k8sedu.language import Words, say
+from k8sedu.raft.frames import GroupFrame, NodeFrame, frame_of
+from k8sedu.raft.views.election import headlines
+from k8sedu.raft.views.election.events import Event
+from k8sedu.raft.views.election.partitions import Sides, sides_of
+from k8sedu.raft.views.election.races import Races, are_votes_pending, by_term, counted
+from k8sedu.raft.views.moment import NO_PAST, NOBODY, Past, configuration
+from k8sedu.trace import Frozen, Step
+
+HEARTBEATS = frozenset({"heartbeat_timeout", "receive_heartbeat", "receive_heartbeat_reply"})
+REPLICATION = HEARTBEATS | {"receive_append_entries", "receive_append_entries_reply", "commit"}
+"""The kinds of steps with which a leader keeps its followers up to date."""
+HEARD = frozenset({"receive_heartbeat", "receive_append_entries", "receive_install_snapshot"})
+"""The kinds of steps in which a follower hears a leader."""
+VOTING_RULES = frozenset(
+    {
+        "vote_persistence",
+        "term_persistence",
+        "one_vote_per_term",
+        "majority_size",
+        "randomized_timeouts",
+        "selective_timer_restart",
+    }
+)
+"""The rules whose absence one can understand without the logs."""
+
+
+class Account(NamedTuple):
+    """The summary of a run up to one event."""
+
+    races: Races = ()
+    is_settled: bool = False
+    """Whether no more votes are on their way."""
+    shows_votes: bool = False
+    """Whether the ring has the arrows of the newest election, until its winner's heartbeats."""
+    group: NodeFrame = NOBODY
+    """The server whose membership configuration is current."""
+    led: tuple[int, str] = (0, "")
+    """The term and the name of the last leader that was elected."""
+    reigns: Frozen = Frozen()
+    """The last term that each former leader has led."""
+    silent_since_us: int | None = None
+    """When the leader crashed, while no follower has noticed it."""
+    has_logs: bool = False
+    sides: Sides = ()
+    """The sides of the last partition, which may have ended."""
+    back: tuple[str, ...] = ()
+    """The servers whose restart is the latest news."""
+    news: Words = Words("", "")
+    headline: Words = Words("", "")
+
+    def after(self, event: Event, past: Past = NO_PAST) -> Account:
+        """Return the account after the next event; the same object if nothing changes."""
+        if event.before is not None and all(step.kind in REPLICATION for step in event.steps):
+            return self._replicated(event, past)
+        frame, kinds = frame_of(event.last), event.kinds
+        if event.steps[0].kind == "start" and not self.led[1] and headlines.leaders(frame):
+            return self._with_given_leaders(frame).after(event, past)
+        races = counted(self.races, event)
+        wins = (step for step in event.steps if step.kind == "become_leader")
+        won = next(((step.actor, step.detail["term"]) for step in wins), None)
+        is_asking = "become_candidate" in kinds or "become_pre_candidate" in kinds
+        is_settled = bool(races) and not is_asking and not are_votes_pending(frame)
+        group, sides = configuration(frame), self._sides(event)
+        is_past = "crash" in kinds or ("restart" in kinds and group["role"] == "leader")
+        news, back = self._news(event, races)
+        return self._replace(
+            races=races,
+            is_settled=is_settled,
+            shows_votes=is_asking or (self.shows_votes and not is_past),
+            group=group,
+            led=max(self.led, (won[1], won[0])) if won else self.led,
+            reigns=Frozen([*self.reigns.items(), won]) if won else self.reigns,
+            silent_since_us=self._silence(event),
+            has_logs=self.has_logs or has_entries(event, past),
+            sides=sides,
+            back=back,
+            news=news,
+        )._titled(frame, past, is_broken="violation" in kinds)
+
+    def _with_given_leaders(self, frame: GroupFrame) -> Account:
+        """Return the account of a run that starts from a situation with a leader."""
+        reigns = [(name, frame["nodes"][name]["term"]) for name in headlines.leaders(frame)]
+        name, term = reigns[-1]
+        news = say("{n} leads term {t}", "{n} 是任期 {t} 的领导者", n=name, t=term)
+        return self._replace(led=(term, name), reigns=Frozen(reigns), news=news)
+
+    def _sides(self, event: Event) -> Sides:
+        frame = frame_of(event.last)
+        if event.before is not None and event.before["blocked"] == frame["blocked"]:
+            return self.sides
+        sides = sides_of(frame)
+        return sides if len(sides) > 1 else self.sides
+
+    def _news(self, event: Event, races: Races) -> tuple[Words, tuple[str, ...]]:
+        """Return the latest news, and the servers that it says are back."""
+        if event.steps[0].kind == "restart":
+            back = tuple(sorted({*self.back, event.last.actor}))
+            return headlines.restarted(back), back
+        news = headlines.news(event, races)
+        return (news, ()) if news else (self.news, self.back)
+
+    def _replicated(self, event: Event, past: Past) -> Account:
+        account = self
+        is_heartbeat = self.shows_votes and event.steps[0].kind == "heartbeat_timeout"
+        if is_heartbeat and any(race.is_won for race in by_term(self.races)[-1]):
+            account = self._replace(shows_votes=False)
+        if event.last.kind == "commit" and (news := headlines.news(event, self.races)):
+            return account._replace(news=news, back=())._titled(frame_of(event.last), past)
+        return account
+
+    def _titled(self, frame: GroupFrame, past: Past, *, is_broken: bool = False) -> Account:
+        if is_broken:
+            return self._replace(headline=self.news)
+        known = headlines.Known(self.races, self.is_settled, self.group, self.led, self.news)
+        return self._replace(headline=headlines.headline(known, frame, past))
+
+    def _silence(self, event: Event) -> int | None:
+        if any(map(ends_silence, event.steps)):
+            return None
+        return event.last.time_us if silences(event) else self.silent_since_us
+
+
+def silences(event: Event) -> bool:
+    """Return whether the only running leader crashes or is paused in this event."""
+    step = event.steps[0]
+    if step.kind not in ("crash", "pause") or event.before is None:
+        return False
+    return headlines.leaders(event.before) == [step.actor]
+
+
+def ends_silence(step: Step) -> bool:
+    """Return whether a server asks for votes in this step, or a paused leader is back."""
+    if step.kind == "resume":
+        return step.actor in headlines.leaders(frame_of(step))
+    return step.kind in ("become_candidate", "become_pre_candidate")
+
+
+def has_entries(event: Event, past: Past) -> bool:
+    """Return whether the logs are worth showing after an event. A new leader's empty entry alone is
+    no reason, unless the run breaks a rule about logs.
+    """
+    nodes = frame_of(event.last)["nodes"]
+    if event.before is None:
+        return any(node["log"] or node["snapshot_index"] for node in nodes.values())
+    node = nodes.get(event.last.actor)
+    if node is None or not node["log"]:
+        return False
+    is_about_logs = past.has_mistakes or not VOTING_RULES.issuperset(past.off)
+    return is_about_logs or node["log"][-1][2] != "no_op"

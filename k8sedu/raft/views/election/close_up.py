@@ -1,0 +1,148 @@
+"""Magnify a vote that is too short for the time axis.
+
+On a fast network, the silence before an election is thirty times as long as the election itself, so
+one linear axis cannot show both. The close-up repeats the lanes from the timeout to the result on
+an axis of its own. It stands ahead of the playhead, where the lanes are still empty, and leaves
+before the playhead reaches it.
+"""
+
+from __future__ import annotations
+
+from collections.abc import Iterator
+from dataclasses import replace
+from typing import NamedTuple
+
+from k8sedu.language import Words, say
+from k8sedu.raft.faults import FAULTS
+from k8sedu.raft.views.election.lane_notes import right_of, sign, timeout_dot
+from k8sedu.raft.views.election.lanes import ARROWS, Course, Lanes, by_role, crossings, lanes
+from k8sedu.raft.views.election.races import ASKING
+from k8sedu.raft.views.election.servers import ROLES
+from k8sedu.raft.views.election.windows import Round, rounds
+from k8sedu.stage.axis import CURTAIN, NOTES, PLAYHEAD, duration, since
+from k8sedu.stage.box import Box
+from k8sedu.stage.motion import Ramp
+from k8sedu.stage.notes import Notes, Spot
+from k8sedu.stage.shapes import Group, Label, Line, Path, Rect, Shape
+
+NARROWEST, WIDEST = 84.0, 250.0
+ABOVE, BELOW, PADDING = 30.0, 23.0, 6.0
+"""The room between the lanes of a close-up and its frame."""
+NAME = Words("close-up", "放大")
+
+
+class CloseUp(NamedTuple):
+    """A round of voting, the frame of its close-up, and the time at which that disappears."""
+
+    vote: Round
+    box: Box
+    until_us: int
+
+
+def close_ups(course: Course, grid: Lanes) -> Iterator[CloseUp]:
+    """Yield a close-up for each short round of a window that has room to its right."""
+    axis, kinds = grid.axis, FAULTS.shown()
+    gap = max(54.0, grid.box.w / 9)
+    for vote in rounds(course.window.beats):
+        left = round(max(grid.x(vote.end_us) + gap, axis.right - WIDEST), 1)
+        if not vote.is_short(axis.end_us - axis.start_us) or axis.right - left < NARROWEST:
+            continue
+        news = (
+            step.time_us
+            for step in course.steps
+            if step.time_us > vote.end_us and (step.kind in kinds or step.kind in ASKING)
+        )
+        until_us = min(next(news, axis.end_us), axis.time_at(left - gap / 2))
+        box = Box(left, grid.box.y - ABOVE, axis.right - left, grid.box.h + ABOVE + BELOW)
+        yield CloseUp(vote, box, until_us)
+
+
+def with_close_up(
+    shapes: tuple[Shape, ...], near: CloseUp, course: Course, grid: Lanes, full_us: int
+) -> tuple[Shape, ...]:
+    """Return the shapes of a window with a close-up. Labels in its place wait until it leaves."""
+    box = near.box
+    start_us, end_us, _ = near.vote
+    shown = Ramp(near.until_us, near.until_us, 1.0, 0.0)
+    x, top, bottom = grid.x(start_us), grid.box.y, grid.box.y + grid.box.h
+    outline = f"M{x},{top}L{box.x + 6},{box.y}v{box.h}L{x},{bottom}Z"
+    beam = Path("close-up/beam", outline, fill="grey", opacity=0.14)
+    margin_us = (end_us - start_us) // 12
+    part = course.between(start_us - margin_us, end_us + 2 * margin_us)
+    part = part._replace(messages=[m for m in part.messages if ARROWS[m["kind"]] != "blue"])
+    area = Box(box.x + PADDING, top, box.w - 2 * PADDING, grid.box.h)
+    own = Lanes.of(part.window, area, 0)._replace(pitch=grid.pitch)
+    parts = (
+        Rect("close-up/box", *box, r=8, fill="paper", stroke="grey", width=1),
+        *map(_renamed, lanes(part, own, full_us).shapes),
+        *_marks(part, own),
+        *_labels(near, part, own),
+    )
+    return (
+        *(_waiting(shape, near) for shape in shapes),
+        Group("close-up/light", 0, 0, (beam,), layer=CURTAIN, opacity=shown),
+        Group("close-up", 0, 0, parts, layer=PLAYHEAD + 2, opacity=shown),
+    )
+
+
+def _renamed(shape: Shape) -> Shape:
+    return replace(shape, id=f"close-up/{shape.id}")
+
+
+def _marks(part: Course, grid: Lanes) -> Iterator[Shape]:
+    """Draw the curtain, and above it the timeouts and the crown."""
+    axis, box = grid.axis, grid.box
+    now = Ramp(axis.start_us, axis.end_us, axis.left, axis.right)
+    rest = Ramp(axis.start_us, axis.end_us, box.w + 2, 2.0)
+    yield Rect("close-up/ahead", now, box.y, rest, box.h, fill="paper")
+    yield Line("close-up/now", now, box.y, now, box.y + box.h, stroke="ink", width=1)
+    for step in part.steps[1:]:
+        if step.actor not in grid.names:
+            continue
+        at = grid.x(step.time_us), grid.y(step.actor)
+        if step.kind in ASKING:
+            yield _renamed(timeout_dot(step, at))
+        elif step.kind == "become_leader":
+            own = f"close-up/crown/{step.index}"
+            yield sign(own, at, "crown", "blue", opacity=since(step.time_us))
+
+
+def _labels(near: CloseUp, part: Course, grid: Lanes) -> Iterator[Label]:
+    """Name the colors of the arrows above the lanes, the candidates, and the time below."""
+    box = near.box
+    start_us, end_us, _ = near.vote
+    notes, y = Notes(box), box.y + ABOVE / 2
+    asked = ["PreVote" if near.vote.is_pre else "RequestVote"]
+    start = [Spot(grid.axis.left + 2, y), Spot(box.middle, y, "middle")]
+    notes.write("close-up/asked", asked, start, fill="text:orange")
+    end = [Spot(grid.axis.right - 2, y, "end")]
+    notes.write("close-up/votes", [Words("votes", "选票")], end, fill="text:green")
+    yield from notes.labels
+    for crossing in crossings(part, grid):
+        notes.keep_clear(crossing)
+    for name, stretches in part.stretches.items():
+        for run in (run for role, run in by_role(stretches) if role == "candidate"):
+            left, y = grid.x(run[0].start_us), grid.y(name)
+            bar = Box(left, y - 8, grid.x(run[-1].end_us) - left, 16)
+            spots = [Spot(left + away, y, within=bar) for away in (20, 45, 70, 95)]
+            own = f"close-up/candidate/{name}/{run[0].start_us}"
+            if label := notes.write(own, [ROLES["candidate"]], spots, halo="tint:orange"):
+                yield replace(label, opacity=since(grid.axis.time_at(right_of(label))))
+    below = Spot(box.middle, box.y + box.h - BELOW / 2 - 1, "middle")
+    running = Ramp(end_us, end_us, 1.0, 0.0)
+    yield Label("close-up/name", below.x, below.y, NAME, fill="muted", opacity=running)
+    length = duration(end_us - start_us)
+    wordings: list[str | Words] = [say("close-up of {d}", "放大：{d}", d=length), length]
+    if label := notes.write("close-up/length", wordings, [below], fill="muted"):
+        yield replace(label, opacity=since(end_us))
+
+
+def _waiting(shape: Shape, near: CloseUp) -> Shape:
+    if isinstance(shape, Group) and shape.layer >= NOTES:
+        return replace(shape, shapes=tuple(_waiting(each, near) for each in shape.shapes))
+    if shape.id.startswith("axis/") and not isinstance(shape, Label):
+        return shape
+    is_later = isinstance(shape.opacity, Ramp) and shape.opacity.start_us >= near.until_us
+    if is_later or not isinstance(shape, Label | Rect) or right_of(shape) < near.box.x:
+        return shape
+    return replace(shape, opacity=since(near.until_us))

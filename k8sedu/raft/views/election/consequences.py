@@ -1,0 +1,53 @@
+"""How far a lab plays after an action: up to the step that shows what has come of it."""
+
+from __future__ import annotations
+
+from k8sedu.raft.views.election.account import HEARD, HEARTBEATS
+from k8sedu.raft.views.election.windows import longest_timeout_us
+from k8sedu.trace import Step, Trace
+
+DECISIVE = ("violation", "become_leader")
+RETURNS = ("restart", "resume")
+SETTLING = frozenset(
+    {"commit", "truncate", "become_follower", "restore_snapshot", "snapshot", "change_membership"}
+)
+"""The kinds of steps with which a group works off a request or a repair."""
+PATIENCE = 7
+"""For how many longest election timeouts a lab looks for a new leader."""
+WATCHING = 1.25
+"""For how many it plays on if nothing comes of an action: every timer can run out, and the action
+is still on the time axis.
+"""
+
+
+def consequence(trace: Trace, now_us: int) -> Step:
+    """Return the step at which to pause after an action at this time.
+
+    >>> from k8sedu import raft
+    >>> run = raft.simulate(seed=7, faults=["at 500 crash n5"])
+    >>> consequence(run, 500_000).kind
+    'become_leader'
+    """
+    timeout_us = longest_timeout_us(trace)
+    later = trace.between(now_us, now_us + PATIENCE * timeout_us)
+    # A lab pauses at an election, so the next action has the time of an election that is over.
+    news = (step for step in later if step.time_us > now_us or step.kind == "violation")
+    if decisive := next((step for step in news if step.kind in DECISIVE), None):
+        is_broken = trace[-1].kind == "violation" and trace[-1].time_us == decisive.time_us
+        return trace[-1] if is_broken else decisive
+    # A server that is back has rejoined when it hears its leader. The reader may want to act before
+    # it has caught up.
+    back = {step.actor for step in later if step.kind in RETURNS and step.time_us == now_us}
+    heard = {s.actor: s for s in reversed(later) if s.actor in back and s.kind in HEARD}
+    if heard:
+        return max(heard.values(), key=lambda step: step.index)
+    soon = trace.between(now_us, now_us + timeout_us)
+    if settled := [step for step in soon if step.kind in SETTLING]:
+        return settled[-1]
+    end_us = now_us + round(WATCHING * timeout_us)
+    last = trace.at(end_us)
+    if last.kind not in HEARTBEATS:
+        return last
+    # That the leader still sends heartbeats says more than one of the replies.
+    beats = [step for step in trace.between(now_us, end_us) if step.kind == "heartbeat_timeout"]
+    return beats[-1] if beats else last

@@ -1,0 +1,27 @@
+"""What a system that is built on Raft, such as etcd, adds to Raft's picture."""
+
+from __future__ import annotations
+
+from collections.abc import Callable
+from typing import NamedTuple
+
+from k8sedu.language import Words
+from k8sedu.raft.frames import NodeFrame
+from k8sedu.raft.views.election.events import Event
+from k8sedu.stage.shapes import Detail
+
+
+class Extras(NamedTuple):
+    """The additions to every form of the picture. Each of them is optional."""
+
+    note: Callable[[NodeFrame], str | Words] | None = None
+    """Returns a short text that stands at a server, such as "revision 7"."""
+    details: Callable[[NodeFrame], Detail] | None = None
+    """Returns the row that replaces the state machine in a server's details."""
+    caption: Callable[[Event, Words], str | Words] | None = None
+    """Returns the caption of an event, given Raft's own."""
+    jump: tuple[Words, Words, frozenset[str]] | None = None
+    """The label, the short label and the kinds of steps of one more "next …" button."""
+
+
+NO_EXTRAS = Extras()

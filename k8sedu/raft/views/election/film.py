@@ -1,0 +1,295 @@
+"""A run as a film: its steps, their captions, and the scrubber.
+
+A trace has more detail than a viewer needs. The film shows all steps of an event as one, with the
+caption of the most important step. Replies to heartbeats are no steps, except in a lab.
+
+Left out: a selection of important events; use the buttons "next election" and "next fault" to skip.
+The film for slides has such a selection.
+"""
+
+from __future__ import annotations
+
+from collections.abc import Iterator, Sequence
+from dataclasses import replace
+from functools import cached_property
+from typing import Literal
+
+from k8sedu.host.gc_pauses import collector_asleep
+from k8sedu.language import Words, plural, say
+from k8sedu.raft.frames import GroupFrame
+from k8sedu.raft.views.election.account import HEARD, Account
+from k8sedu.raft.views.election.bands import JUMPS_MAX, bands, jumps, marks
+from k8sedu.raft.views.election.events import Event, between, events
+from k8sedu.raft.views.election.extras import NO_EXTRAS, Extras
+from k8sedu.raft.views.election.lanes import Course
+from k8sedu.raft.views.election.lecture import lecture_film
+from k8sedu.raft.views.election.lecture_captions import opening
+from k8sedu.raft.views.election.scene import FramesError, Setting, Stage, framed, members
+from k8sedu.raft.views.election.windows import (
+    BEFORE_LOSS,
+    TIMEOUTS_WIDE,
+    Beat,
+    Cutter,
+    Window,
+    longest_timeout_us,
+)
+from k8sedu.raft.views.moment import Moment, Past, log_position
+from k8sedu.raft.views.narration.captions import caption
+from k8sedu.raft.views.narration.missing_rules import matters
+from k8sedu.raft.views.narration.world_captions import end_without_logs
+from k8sedu.raft.views.source import heartbeat_us, scenario_text
+from k8sedu.stage.document import Document, Frame, Jump, LazyFrames, Legend
+from k8sedu.stage.forms import PAGE, PHONE, Form
+from k8sedu.stage.frame_progress import with_progress
+from k8sedu.stage.player import player_of
+from k8sedu.trace import Trace
+
+SINGLE = 2
+"""A film that is at most this many windows long is drawn on one axis, except for a lost leader."""
+
+
+def film(
+    trace: Trace,
+    *,
+    title: str | Words | None = None,
+    language: str | None = None,
+    theme: Literal["auto", "light", "dark"] = "auto",
+    start_ms: float | None = None,
+    end_ms: float | None = None,
+    is_live: bool = False,
+    source: str = "",
+    extras: Extras = NO_EXTRAS,
+    has_short: bool = True,
+) -> Document:
+    """Show a run as an animation.
+
+    `language` ("en" or "zh") and `theme` are the initial settings, which the viewer can change.
+    With `start_ms` and `end_ms`, the animation shows only a part of the run. A `title` takes the
+    place of the headline that says what has happened. `source` is the text that reproduces the run,
+    if that is not a Raft scenario, and `extras` is what another system adds to the picture.
+    Without `has_short`, slides and full screen show every step instead of a short version.
+
+    Raises:
+        FramesError: the run was recorded with frames=False, or nothing happens in the time range.
+    """
+    with collector_asleep():
+        setting = setting_of(trace, is_live=is_live, extras=extras)
+        script = Script(trace, setting, *_cut(trace, setting, start_ms, end_ms))
+        # Other systems and labs name the whole film, and still want to say what has happened.
+        script.has_headlines = title is None or is_live or extras is not NO_EXTRAS
+        name = title or default_title(trace)
+        is_shortened = has_short and not is_live
+        return replace(
+            script.document(name),
+            source=source or scenario_text(trace),
+            language=language,
+            theme=theme,
+            lecture=lecture_film(name, script.beats, setting) if is_shortened else None,
+        )
+
+
+play = player_of(film, "play")
+
+
+def setting_of(trace: Trace, *, is_live: bool, extras: Extras = NO_EXTRAS) -> Setting:
+    """Return what is the same in all pictures of a run. In the result of a search, every message
+    matters.
+    """
+    shows_all = is_live or "schedule" in trace.parameters
+    is_given = "situation" in trace.parameters
+    return Setting(longest_timeout_us(trace), Past.of(trace), extras, is_live, shows_all, is_given)
+
+
+def cutter_of(trace: Trace, setting: Setting, end_us: int) -> Cutter:
+    """Return the rules by which a long run is divided into windows."""
+    width_us = round(TIMEOUTS_WIDE * setting.full_us)
+    before_loss_us = round(BEFORE_LOSS * heartbeat_us(trace))
+    return Cutter(setting.past, width_us, end_us, setting.shows_all, before_loss_us)
+
+
+def _cut(
+    trace: Trace, setting: Setting, start_ms: float | None, end_ms: float | None
+) -> tuple[list[Window], int]:
+    """Return the windows of a part of a run, and the time at which that part ends."""
+    everything = events(trace)
+    shown = between(everything, start_ms=start_ms, end_ms=end_ms)
+    start_us = min(max(round((start_ms or 0) * 1000), 0), trace.duration_us)
+    end_us = round(end_ms * 1000) if end_ms is not None else trace.duration_us
+    if not shown or end_us < start_us:
+        raise FramesError(
+            f"nothing happens from {start_ms} to {end_ms} ms; choose times between 0 and"
+            f" {trace.duration_us / 1000:g} ms."
+        )
+    account = Account()
+    for event in everything:
+        if event is shown[0]:
+            break
+        account = account.after(event, setting.past)
+    cutter = cutter_of(trace, setting, min(end_us, trace.duration_us))
+    span_us = max(end_us - start_us, 1_000)
+    if not setting.is_live and span_us <= cutter.width_us:
+        cutter = cutter._replace(before_loss_us=0)
+    if not setting.is_live and span_us <= SINGLE * cutter.width_us:
+        # The mark of the last step needs a little room before the edge.
+        is_tight = shown[-1].last.time_us > end_us - span_us // 50 and shown[-1].last.kind != "end"
+        cutter = cutter._replace(width_us=span_us + is_tight * span_us // 25, is_single=True)
+    *windows, last = cutter.windows(shown, account, start_us)
+    if not (cutter.is_single or setting.is_live):
+        last = _looking_back(last, windows, cutter)
+    return [*windows, last], end_us
+
+
+def _looking_back(last: Window, earlier: Sequence[Window], cutter: Cutter) -> Window:
+    """Nothing follows the last window, so it shows more of the past instead of an empty future,
+    and reaches back to the last loss of a leader if that is near.
+    """
+    early_us = max(last.end_us - cutter.end_us - cutter.width_us // 50, 0)
+    start_us, end_us = last.start_us - early_us, last.end_us - early_us
+    losses = [each for each in (*earlier, last) if cutter.is_loss(each.beats[0].event)]
+    if losses and end_us - losses[-1].start_us <= SINGLE * cutter.width_us:
+        start_us = min(start_us, losses[-1].start_us)
+    return last._replace(start_us=start_us, end_us=end_us)
+
+
+class Script:
+    """The steps of a film with their captions, from which each form is drawn."""
+
+    def __init__(
+        self, trace: Trace, setting: Setting, windows: Sequence[Window], end_us: int
+    ) -> None:
+        """Keep the windows of a run, or of the rest of a run, without drawing them."""
+        self.trace, self.setting, self.windows, self.end_us = trace, setting, windows, end_us
+        self.beats = [beat for window in windows for beat in window.beats]
+        self.has_headlines = True
+
+    def document(self, title: str | Words) -> Document:
+        """Return the film. A lab's frames, and those for a phone, are drawn only when needed."""
+        shown, is_live = [beat.event for beat in self.beats], self.setting.is_live
+        count, first_us, last_us = len(shown), self.beats[0].time_us, self.beats[-1].time_us
+        page = LazyFrames(count, lambda: self.frames(PAGE), last_us)
+        terms = bands(shown, end_us=self.end_us, led=self.windows[0].before.led)
+        signs = marks(shown, end_us=self.end_us, is_live=is_live)
+        return Document(
+            title=title,
+            spotlight=False,
+            frames=page if is_live else with_progress(self.frames(PAGE), count),
+            phone=LazyFrames(count, lambda: self.frames(PHONE), last_us),
+            bands=(terms[0]._replace(start_us=first_us), *terms[1:]),
+            marks=tuple(mark for mark in signs if mark.time_us >= first_us),
+            jumps=self._jumps(shown),
+            legend=LEGEND,
+            slowdown=50,
+            end_us=self.end_us,
+        )
+
+    def _jumps(self, shown: Sequence[Event]) -> tuple[Jump, ...]:
+        own = jumps(shown, is_live=self.setting.is_live)
+        if self.setting.extras.jump is None:
+            return own
+        label, short, kinds = self.setting.extras.jump
+        steps = tuple(number for number, event in enumerate(shown) if event.kinds & kinds)
+        return (*own[: JUMPS_MAX - 1], Jump(label, steps, short))
+
+    @cached_property
+    def _captions(self) -> list[str | Words]:
+        return [self._caption(beat) for beat in self.beats]
+
+    @cached_property
+    def _courses(self) -> list[Course]:
+        return [Course.of(self.trace, window) for window in self.windows]
+
+    def _caption(self, beat: Beat) -> str | Words:
+        event, past, retell = beat.event, self.setting.past, self.setting.extras.caption
+        if beat.time_us > event.last.time_us:
+            return opening(event, past)  # the film begins between two events
+        frame = framed(event.last)
+        missing = matters(event.steps, event.before, frame, past) if past.off else None
+        said = missing.caption if missing else _rejoining(beat)
+        if event.step.kind == "end" and not beat.account.has_logs:
+            said = end_without_logs(frame)
+        said = said or caption(event.step, event.before, frame, past)
+        return retell(event, said) if retell else said
+
+    def frames(self, form: Form) -> Iterator[Frame]:
+        """Draw a scene for each step."""
+        first = framed(self.trace[0])
+        stage = Stage(form, tuple(first["nodes"]), self.setting)
+        fields: dict[str, str | Words] = {}
+        if form.name == "page":
+            fields["subtitle"] = subtitle(self.trace, first)
+        if not self.has_headlines:
+            fields["title"] = ""
+        captions = iter(self._captions)
+        for course in self._courses:
+            stage.open(course)
+            for beat in course.window.beats:
+                step = beat.event.step
+                scene = stage.scene(beat, next(captions), **fields)
+                yield Frame(beat.time_us, step.kind, step.actor, scene)
+
+
+def _rejoining(beat: Beat) -> Words | None:
+    """Return the caption of the step in which a restarted server first hears its leader."""
+    event, name = beat.event, beat.event.last.actor
+    if name not in beat.account.back or event.before is None or event.steps[0].kind not in HEARD:
+        return None
+    node = framed(event.last)["nodes"][name]
+    if event.before["nodes"][name]["leader"] or not node["leader"]:
+        return None
+    facts = {"n": name, "l": node["leader"], "t": node["term"]}
+    if event.step.kind == "refuse_entries":
+        return say(
+            "**{n} is back and follows {l},** but rejects its entries: their logs differ at index {i}.",
+            "**{n} 回来了，跟随 {l}，**但拒绝了它的条目：两份日志在索引 {i} 处不一致。",
+            i=log_position(Moment.of(event.step, event.before, event.last.frame).message)[0],
+            **facts,
+        )
+    if event.step.kind not in (*HEARD, "commit", "become_follower"):
+        return None
+    return say(
+        "**{n} is back and follows {l}:** it has heard from the leader of term {t}.",
+        "**{n} 回来了，跟随 {l}：**它收到了任期 {t} 的领导者的消息。",
+        **facts,
+    )
+
+
+def default_title(trace: Trace) -> Words:
+    """Return the default title of a run."""
+    size = trace.parameters.get("size", 0)
+    return Words(f"Raft with {plural(size, 'server')}", f"{size} 个节点的 Raft")
+
+
+def subtitle(trace: Trace, frame: GroupFrame) -> Words:
+    """Return the number of members and the seed."""
+    return say("{m} · seed {s}", "{m} · 种子 {s}", m=members(frame), s=trace.seed)
+
+
+LEGEND = (
+    Legend(Words("leader", "领导者（leader）"), icon="crown", role="blue"),
+    Legend(
+        Words(
+            "ring and slope: time left on the election timer", "圆环和斜坡：选举定时器的剩余时间"
+        ),
+        icon="clock",
+        role="grey",
+    ),
+    Legend(Words("RequestVote", "RequestVote（请求投票）"), icon="question", role="orange"),
+    Legend(Words("PreVote", "PreVote（预投票）"), icon="question", role="orange", hollow=True),
+    Legend(Words("vote granted", "同意投票"), icon="check", role="green"),
+    Legend(Words("refused or lost", "被拒绝或丢失"), icon="cross", role="bad", hollow=True),
+    Legend(Words("heartbeat", "心跳（heartbeat）"), role="blue"),
+    Legend(
+        Words("AppendEntries with entries", "带有条目的 AppendEntries"), icon="plus", role="blue"
+    ),
+    Legend(Words("InstallSnapshot", "InstallSnapshot（发送快照）"), icon="snapshot", role="blue"),
+    Legend(Words("acknowledgement", "确认"), role="blue", hollow=True),
+    Legend(Words("client request", "客户端的请求"), role="purple"),
+    Legend(
+        Words(
+            "in a log, t2 is an entry of term 2 without a value", "日志中的 t2：任期 2 的无值条目"
+        ),
+        icon="box",
+        role="grey",
+    ),
+)
+"""The legend of the film."""

@@ -1,0 +1,255 @@
+"""The headline above the picture: what has happened so far, never what is still to come.
+
+A state that needs attention, such as two leaders or no quorum, comes first. Otherwise the headline
+is the latest news, which is worded so that it stays true until the next.
+"""
+
+from __future__ import annotations
+
+from collections.abc import Callable
+from typing import NamedTuple
+
+from k8sedu.language import Words, inflected, joined, say
+from k8sedu.raft.frames import GroupFrame, NodeFrame, frame_of
+from k8sedu.raft.views.election.events import Event
+from k8sedu.raft.views.election.partitions import majority_of, sides_of
+from k8sedu.raft.views.election.races import Races, by_term
+from k8sedu.raft.views.moment import Past, count, quorums, running
+from k8sedu.raft.views.words import word
+from k8sedu.stage.text_metrics import fit
+from k8sedu.trace import Step
+
+VALUE = 160.0
+"""The greatest width of a value in a headline."""
+
+
+class Known(NamedTuple):
+    """The facts from earlier steps; see `Account`."""
+
+    races: Races
+    is_settled: bool
+    group: NodeFrame
+    led: tuple[int, str]
+    news: Words
+
+
+def leaders(frame: GroupFrame) -> list[str]:
+    """Return the running servers that act as leaders, oldest term first."""
+    nodes = (n for n in frame["nodes"].values() if n["role"] == "leader" and n["status"] == "up")
+    return [node["id"] for node in sorted(nodes, key=lambda node: node["term"])]
+
+
+def headline(known: Known, frame: GroupFrame, past: Past) -> Words:
+    """Return the headline of a frame."""
+    leading = leaders(frame)
+    if len(leading) > 1:
+        return _rivals(leading, frame)
+    up = running(frame)
+    for voters in quorums(known.group):
+        if voters and count(up, voters) < past.quorum(len(voters)):
+            return _no_quorum(count(up, voters), len(voters))
+    newest = by_term(known.races)[-1] if known.races else ()
+    if newest and not any(race.is_won for race in newest):
+        if any(race.is_open(frame) for race in newest):
+            return _election(newest, is_settled=known.is_settled)
+        if not leading and not newest[0].is_pre:
+            return _election(newest, is_settled=True)  # its candidates have given up
+    return known.news if leading else _leaderless(known, frame)
+
+
+def _rivals(leading: list[str], frame: GroupFrame) -> Words:
+    if len(leading) > 2:
+        return say("{k} servers act as leaders", "{k} 个节点都自认为是领导者", k=len(leading))
+    old, new = (frame["nodes"][name] for name in leading)
+    larger = majority_of(frame)
+    if new["id"] in larger and old["id"] not in larger:
+        return say(
+            "Two leaders: only {n} has a majority", "两个领导者：只有 {n} 拥有多数派", n=new["id"]
+        )
+    return say(
+        "Two leaders: {a} in term {s}, {b} in term {t}",
+        "两个领导者：任期 {s} 的 {a}，任期 {t} 的 {b}",
+        a=old["id"],
+        s=old["term"],
+        b=new["id"],
+        t=new["term"],
+    )
+
+
+def _no_quorum(up: int, size: int) -> Words:
+    if not up:
+        return Words("No server is running", "没有节点在运行")
+    return say(
+        "No quorum: only {k} of {s} servers {verb} running",
+        "不足法定人数：{s} 个节点中只有 {k} 个在运行",
+        k=up,
+        s=size,
+        verb=inflected(up, "is", "are"),
+    )
+
+
+def _election(races: Races, *, is_settled: bool) -> Words:
+    names = [race.candidate for race in races]
+    who = joined(names) if len(names) <= 3 else say("{k} candidates", "{k} 个候选人", k=len(names))
+    if races[0].is_pre:
+        words = Words("PreVote: {who} would like term {t}", "预投票：{who} 试探任期 {t}")
+    elif is_settled and len(races) > 1:
+        words = Words("Term {t} splits the vote", "任期 {t} 选票分裂")
+    elif is_settled:
+        words = Words("{who} gets no quorum in term {t}", "{who} 在任期 {t} 未达到法定人数")
+    elif len(races) > 1:
+        words = Words("{who} compete in term {t}", "{who} 竞选任期 {t}")
+    else:
+        words = Words("{who} asks for votes in term {t}", "{who} 在任期 {t} 请求投票")
+    return say(*words, who=who, t=races[0].term)
+
+
+def _leaderless(known: Known, frame: GroupFrame) -> Words:
+    name = known.led[1]
+    if not name:
+        return Words(
+            "No leader yet: the election timers run down", "还没有领导者：选举定时器在倒计时"
+        )
+    status = frame["nodes"][name]["status"]
+    if status == "stopped":
+        return say(
+            "The leader {n} is down: no more heartbeats", "领导者 {n} 宕机：心跳停止", n=name
+        )
+    if status == "paused":
+        return say(
+            "The leader {n} is paused: no more heartbeats", "领导者 {n} 暂停：心跳停止", n=name
+        )
+    return say("{n} no longer leads: there is no leader", "{n} 不再领导：现在没有领导者", n=name)
+
+
+# -- news ------------------------------------------------------------------------------------------
+
+
+def news(event: Event, races: Races) -> Words | None:
+    """Return what an event adds to the story; None if it is not worth a headline."""
+    frame = frame_of(event.last)
+    found = None
+    for step in event.steps:
+        if step.kind == "become_leader":
+            return _elected(step, races)
+        if step.kind == "truncate" and (dropped := _dropped(step.actor, event)):
+            found = dropped
+        elif step.kind == "become_follower":
+            found = _stepped_down(step.actor, event) or found
+        elif step.kind in PLAIN:
+            found = say(*PLAIN[step.kind], n=step.actor)
+        elif step.kind in WORDED:
+            found = WORDED[step.kind](step, frame) or found
+    return found
+
+
+def restarted(names: tuple[str, ...]) -> Words:
+    """Return the news of servers that have restarted, with no other news in between."""
+    if len(names) == 1:
+        return say("{n} restarts as a follower", "{n} 重启，成为跟随者", n=names[0])
+    who = joined(names) if len(names) <= 3 else say("{k} servers", "{k} 个节点", k=len(names))
+    return say("{n} restart as followers", "{n} 重启，成为跟随者", n=who)
+
+
+def _elected(step: Step, races: Races) -> Words:
+    term = step.detail["term"]
+    before = [race for race in races if race.term == term - 1 and not race.is_pre]
+    if len(before) > 1 and not any(race.is_won for race in before):
+        return say(
+            "Term {s} splits the vote, term {t} elects {n}",
+            "任期 {s} 选票分裂，任期 {t} 选出 {n}",
+            s=term - 1,
+            t=term,
+            n=step.actor,
+        )
+    return say("Term {t} elects {n}", "任期 {t} 选出 {n}", t=term, n=step.actor)
+
+
+def _stepped_down(name: str, event: Event) -> Words | None:
+    """Say that a leader has given way to a higher term; a candidate that does so is no news."""
+    if event.before is None:
+        return None
+    old, term = event.before["nodes"][name], frame_of(event.last)["nodes"][name]["term"]
+    if old["role"] != "leader" or term <= old["term"]:
+        return None
+    return say("{n} steps down: term {t} is higher", "{n} 退位：任期 {t} 更高", n=name, t=term)
+
+
+def _dropped(name: str, event: Event) -> Words | None:
+    """Name the value that a follower has dropped, if it is exactly one."""
+    before = event.before["nodes"][name]["log"] if event.before else ()
+    node = frame_of(event.last)["nodes"][name]
+    kept = {(term, index) for term, index, _, _ in node["log"]}
+    values = [
+        data
+        for term, index, kind, data in before
+        if kind == "normal"
+        and data
+        and (term, index) not in kept
+        and index > node["snapshot_index"]
+    ]
+    if len(values) != 1:
+        return None
+    value = fit(word(values[0]), VALUE)
+    if value.isalpha():  # without quotes, "old" would read as a part of the sentence
+        value = f"“{value}”"
+    return say(
+        "{n} drops {v}: it conflicts with the leader", "{n} 丢弃与领导者冲突的 {v}", n=name, v=value
+    )
+
+
+def _appended(step: Step, frame: GroupFrame) -> Words | None:
+    node = frame["nodes"].get(step.actor)
+    if node is None or node["role"] != "leader" or not node["log"]:
+        return None
+    _, _, kind, data = node["log"][-1]
+    if kind != "normal" or data != step.detail.get("command"):
+        return None
+    value = fit(word(data), VALUE)
+    return say("{n} appends {v} to its log", "{n} 把 {v} 追加到日志", n=step.actor, v=value)
+
+
+def _committed(step: Step, frame: GroupFrame) -> Words | None:
+    if step.detail.get("by") != "majority":
+        return None
+    node = frame["nodes"][step.actor]
+    position = step.detail["index"] - node["snapshot_index"] - 1
+    if not 0 <= position < len(node["log"]):
+        return None
+    _, _, kind, data = node["log"][position]
+    if kind != "normal" or not data:
+        return None
+    return say("{n} commits {v}", "{n} 提交了 {v}", n=step.actor, v=fit(word(data), VALUE))
+
+
+def _partitioned(_: Step, frame: GroupFrame) -> Words:
+    sides = sorted(sides_of(frame), key=len)
+    if len(sides) != 2 or len(frame["nodes"]) > 7:
+        return Words("The network is partitioned", "网络发生分区")
+    few, many = map(joined, sides)
+    return say("A partition cuts {a} off from {b}", "网络分区把 {a} 与 {b} 隔开", a=few, b=many)
+
+
+def _violated(step: Step, _: GroupFrame) -> Words:
+    name = str(step.detail.get("invariant", "an invariant")).replace("_", " ")
+    return say("{a} is violated", "不变式被违反：{b}", a=name.capitalize(), b=name)
+
+
+PLAIN = {
+    "crash": Words("{n} crashes, and the others carry on", "{n} 崩溃，其余节点继续工作"),
+    "pause": Words("{n} is paused, and the others carry on", "{n} 暂停，其余节点继续工作"),
+    "resume": Words("{n} resumes", "{n} 恢复运行"),
+    "heal": Words("A network partition ends", "网络分区结束"),
+    "truncate": Words(
+        "{n} drops entries that conflict with the leader", "{n} 丢弃与领导者冲突的条目"
+    ),
+    "restore_snapshot": Words("{n} catches up from a snapshot", "{n} 通过快照追上进度"),
+    "change_membership": Words("The membership changes", "集群成员变更"),
+}
+WORDED: dict[str, Callable[[Step, GroupFrame], Words | None]] = {
+    "client_request": _appended,
+    "receive_client_request": _appended,
+    "commit": _committed,
+    "partition": _partitioned,
+    "violation": _violated,
+}

@@ -1,0 +1,473 @@
+"""Write on the lanes: every fault and new leader gets a mark, and a label where there is room.
+
+Marks come first, then the labels in the order of their importance. A label appears when what it
+says has become true, so the picture never tells the future. Labels stand above the playhead and
+have a halo, so that no line runs through their letters.
+"""
+
+from __future__ import annotations
+
+from collections.abc import Iterator, Sequence
+from dataclasses import replace
+from itertools import pairwise
+from typing import Any
+
+from k8sedu.language import Words, joined, say
+from k8sedu.raft.faults import FAULTS
+from k8sedu.raft.frames import frame_of
+from k8sedu.raft.views.election.lanes import TERMS, Course, Cut, Lanes, Stretch, by_role, crossings
+from k8sedu.raft.views.election.races import ASKING
+from k8sedu.raft.views.election.windows import rounds
+from k8sedu.stage.axis import PLAYHEAD, duration, since
+from k8sedu.stage.box import Box
+from k8sedu.stage.motion import number_at
+from k8sedu.stage.notes import BEFORE, Notes, Spot
+from k8sedu.stage.shapes import Circle, Group, Icon, Label, Line, Path, Rect, Shape
+from k8sedu.stage.text_metrics import widest
+from k8sedu.trace import Step
+
+SHORT = {
+    "crash": Words("crash", "崩溃"),
+    "restart": Words("restart", "重启"),
+    "pause": Words("paused", "暂停"),
+    "resume": Words("resumes", "恢复"),
+    "violation": Words("violation", "违反不变式"),
+    "partition": Words("partition", "分区"),
+    "heal": Words("healed", "恢复"),
+}
+HARMFUL = ("crash", "partition", "violation", "message_dropped")
+RUNS_OUT = Words("election timer runs out", "选举定时器到期")
+TIMEOUT = Words("timeout", "超时")
+NARROW = 400.0
+"""On narrower lanes, a side of a partition and an old leader get only their short names."""
+BESIDE = 13.0
+"""The distance from the dot of a timeout to a crown that just leaves it free."""
+MOST_EXPLAINED = 6
+"""With more candidacies in a window, their labels would only repeat each other."""
+
+
+def fault_words(step: Step) -> Words | None:
+    """Return what a fault does; None if the step is not a fault."""
+    kind = FAULTS.shown().get(step.kind)
+    if step.kind == "violation":
+        return Words("an invariant is violated", "违反了不变式")
+    return say(*kind.caption, n=step.actor) if kind else None
+
+
+def sign(own: str, at: tuple[float, float], icon: str, color: str, **more: Any) -> Group:
+    """Draw the mark of a fault or of a new leader."""
+    ground, ink = ("blue", "on:blue") if icon == "crown" else ("paper", color)
+    parts = (
+        Circle(f"{own}/disc", 0, 0, 8, fill=ground),
+        Icon(f"{own}/sign", 0, 0, icon, size=12 if icon == "crown" else 14, fill=ink),
+    )
+    return Group(own, *at, parts, **more)
+
+
+def timeout_dot(step: Step, at: tuple[float, float]) -> Circle:
+    """Draw the dot at which a server begins to ask for votes."""
+    own, opacity = f"timeout/{step.index}", since(step.time_us)
+    return Circle(own, *at, 4, fill="orange", stroke="ink", width=1, opacity=opacity)
+
+
+class Annotator:
+    """The marks and labels of one window."""
+
+    def __init__(self, course: Course, grid: Lanes) -> None:
+        """Begin with empty lanes."""
+        self.course, self.grid = course, grid
+        box = grid.box
+        self.notes = Notes(Box(box.x, box.y - 32, box.w, box.h + 32))
+        self.steps = [step for step in course.steps if step.time_us >= course.window.start_us]
+        self.shapes: list[Shape] = []
+        axis_us = course.window.end_us - course.window.start_us
+        self.short = [vote for vote in rounds(course.window.beats) if vote.is_short(axis_us)]
+
+    def drawn(self) -> Group:
+        """Return the marks and labels."""
+        kinds = FAULTS.shown()
+        faults = [step for step in self.steps if step.kind in kinds or step.kind == "violation"]
+        self._mark_elections(faults)
+        for step in faults:
+            self._mark_fault(step, kinds[step.kind].icon if step.kind in kinds else "alert")
+        self._terms()
+        self._leaders()
+        self._old_leaders()
+        self._sides()
+        for step in (step for step in faults if not step.actor):
+            x, box = self.grid.x(step.time_us), self.grid.box
+            self.notes.keep_clear(Box(x, box.y, 0, box.h))  # the rule across the lanes
+        for _, _, bar in self._bars("leader"):
+            self.notes.keep_clear(bar._replace(w=max(bar.w - 3, 0)))
+        for step in faults:
+            self._name_fault(step)
+        self._step_downs()
+        self._silences()
+        self._last_heartbeats()
+        candidacies = sum(step.kind in ASKING for step in self.steps)
+        for box in crossings(self.course, self.grid) if candidacies else ():
+            self.notes.keep_clear(box)
+        self._roles("candidate", Words("candidate", "候选人"))
+        self._roles("pre_candidate", Words("PreVote", "预投票"))
+        if candidacies <= MOST_EXPLAINED:
+            self._votes()
+            self._timeouts()
+            self._requests()
+        return Group("notes", 0, 0, tuple(self.shapes), layer=PLAYHEAD + 1)
+
+    # -- marks -------------------------------------------------------------------------------------
+
+    def _at(self, step: Step) -> tuple[float, float]:
+        """Return the place of a step: in its server's lane, or else on the line of the terms."""
+        grid = self.grid
+        y = grid.y(step.actor) if step.actor in grid.names else grid.box.y - 3
+        return grid.x(step.time_us), y
+
+    def _mark(self, name: str, step: Step, icon: str, says: Words | None, least: float = 0) -> None:
+        x, y = self._at(step)
+        x = max(x, least)
+        color = "bad" if step.kind in HARMFUL else "ink"
+        own = f"{name}/{step.time_us}/{step.index}"
+        self.shapes.append(sign(own, (x, y), icon, color, opacity=since(step.time_us), label=says))
+        self.notes.keep_clear(Box(x - 6, y - 6, 12, 12))
+
+    def _mark_fault(self, step: Step, icon: str) -> None:
+        if not step.actor:
+            x, box = self.grid.x(step.time_us), self.grid.box
+            color = "bad" if step.kind in HARMFUL else "muted"
+            ends = x, box.y, x, box.y + box.h
+            opacity = since(step.time_us)
+            rule = Line(f"rule/{step.index}", *ends, stroke=color, dashed=True, opacity=opacity)
+            self.shapes.append(rule)
+        self._mark("fault", step, icon or "bolt", fault_words(step))
+
+    def _mark_elections(self, faults: Sequence[Step]) -> None:
+        """A crown that would cover the dot of its timeout stands beside it, if there is room."""
+        beside: dict[str, float] = {}
+        for step in self.steps:
+            if step.kind == "become_leader":
+                says = say(
+                    "{n} wins term {t}", "{n} 赢得任期 {t}", n=step.actor, t=step.detail["term"]
+                )
+                later = (f for f in faults if f.actor == step.actor and f.index > step.index)
+                edge = next((self.grid.x(f.time_us) - 16 for f in later), self.grid.axis.right - 4)
+                self._mark("leader", step, "crown", says, min(beside.get(step.actor, 0), edge))
+            elif step.kind in ASKING and step.actor in self.grid.names:
+                x, y = self._at(step)
+                beside[step.actor] = round(x + BESIDE, 1)
+                self.shapes.append(timeout_dot(step, (x, y)))
+                self.notes.keep_clear(Box(x - 3, y - 3, 6, 6))
+
+    # -- labels ------------------------------------------------------------------------------------
+
+    def _write(
+        self,
+        name: str,
+        time_us: int,
+        wordings: Sequence[str | Words],
+        spots: Sequence[Spot],
+        *,
+        waits: bool = True,
+        **style: Any,
+    ) -> Label | None:
+        """Write a label that is true from `time_us` on. If it `waits`, it appears only when the
+        playhead has passed it.
+        """
+        label = self.notes.write(name, wordings, spots, **{"halo": "paper", **style})
+        if label is None:
+            return None
+        if waits:
+            time_us = max(time_us, self.grid.axis.time_at(right_of(label)))
+        self.shapes.append(replace(label, opacity=since(time_us)))
+        return label
+
+    def _terms(self) -> None:
+        """Draw a bracket over each term. A term is leaderless once a later one has begun."""
+        grid = self.grid
+        terms = list(terms_of(self.course))
+        top = grid.box.y - TERMS + 2
+        for number, (term, start_us, has_leader) in enumerate(terms):
+            is_last = number == len(terms) - 1
+            end_us = self.course.window.until_us if is_last else terms[number + 1][1]
+            left, right = grid.x(start_us), grid.x(end_us)
+            room = Box(left, top - 24, (grid.axis.right if is_last else right) - left, 24)
+            spot = Spot(left + 3, top - 11, within=room)
+            wordings: list[str | Words] = [say("term {t}", "任期 {t}", t=term), str(term)]
+            label = self._write(f"term/{term}", start_us, wordings, [spot], waits=False, weight=600)
+            if label is not None and not has_leader and not is_last:
+                after = [spot._replace(x=right_of(label) + 5)]
+                none = [Words("no leader", "没有领导者")]
+                self._write(f"term/{term}/lost", end_us, none, after, fill="text:orange")
+
+    def _bars(self, role: str) -> Iterator[tuple[str, list[Stretch], Box]]:
+        """Yield each time in which a server has a role, with the room for its label."""
+        grid = self.grid
+        for name, stretches in self.course.stretches.items():
+            for run in (run for found, run in by_role(stretches) if found == role):
+                left, right = grid.x(run[0].start_us), grid.x(run[-1].end_us)
+                yield name, run, Box(left, grid.y(name) - 8, right - left - 2, 16)
+
+    def _roles(self, role: str, text: Words) -> None:
+        for name, run, bar in self._bars(role):
+            spots = [Spot(bar.middle, bar.level, "middle", bar), *_from_left(bar)]
+            own = f"lane/{name}/{run[0].start_us}/{role}"
+            self._write(own, run[0].start_us, [text], spots, halo="tint:orange")
+
+    def _leaders(self) -> None:
+        """Name a leader from its win on. The label has a ground of its own, because the playhead
+        has yet to uncover the bar.
+        """
+        for name, run, bar in self._bars("leader"):
+            start_us, high = run[0].start_us, self.grid.high
+            wordings = [Words("leader", "领导者")]
+            if self._has_rival(name, start_us, run[-1].end_us):
+                wordings.insert(0, say("leader of term {t}", "任期 {t} 的领导者", t=run[0].term))
+            own = f"lane/{name}/{start_us}/leader"
+            if label := self.notes.write(
+                own, wordings, _from_left(bar), fill="on:blue", weight=600
+            ):
+                area = bar.x, round(bar.level - high / 2, 1), round(right_of(label) + 2 - bar.x, 1)
+                opacity = since(start_us)
+                ground = Rect(f"{own}/ground", *area, high, fill="blue", opacity=opacity)
+                self.shapes = [ground, *self.shapes, replace(label, opacity=opacity)]
+
+    def _old_leaders(self) -> None:
+        for name, run, bar in self._bars("old_leader"):
+            long = say("old leader of term {t}", "任期 {t} 的旧领导者", t=run[0].term)
+            wordings = [long, Words("old leader", "旧领导者")][self.grid.box.w < NARROW :]
+            own = f"lane/{name}/{run[0].start_us}/old"
+            self._write(
+                own, run[0].start_us, wordings, _from_left(bar), waits=False, halo="tint:blue"
+            )
+
+    def _step_downs(self) -> None:
+        """Say why the bar of an old leader ends."""
+        for name, stretches in self.course.stretches.items():
+            for old, new in pairwise(stretches):
+                if old.role != "old_leader" or new.role != "follower" or new.term <= old.term:
+                    continue
+                why = say("steps down: learns of term {t}", "退位：得知任期 {t}", t=new.term)
+                wordings = [why, Words("steps down", "退位")]
+                spots = [Spot(self.grid.x(new.start_us) + 5, self.grid.y(name))]
+                own = f"lane/{name}/{new.start_us}/steps-down"
+                self._write(own, new.start_us, wordings, spots, waits=False, fill="text:blue")
+
+    def _has_rival(self, name: str, start_us: int, end_us: int) -> bool:
+        others = (lane for other, lane in self.course.stretches.items() if other != name)
+        leading = (each for lane in others for each in lane if each.role.endswith("leader"))
+        return any(each.start_us < end_us and start_us < each.end_us for each in leading)
+
+    def _name_fault(self, step: Step) -> None:
+        x, y = self._at(step)
+        grid, short = self.grid, [SHORT[step.kind]] if step.kind in SHORT else []
+        if step.actor in grid.names and short:
+            wordings, spots = short, [Spot(x + 11, y), Spot(x - 11, y, "end")]
+        else:
+            # The label stands above the mark or after it; before it, the fault would look earlier.
+            wordings = [fault_words(step) or Words("", ""), *short]
+            own_place = Spot(x + 11, y) if step.actor in grid.names else Spot(x, y - 16, "middle")
+            # In a lane, the name of a partition would seem to be about one of its sides.
+            names = () if step.kind in ("partition", "heal") else grid.names
+            spots = [own_place, *(Spot(x + 11, grid.y(name)) for name in names)]
+        ink = "text:bad" if step.kind in HARMFUL else "ink"
+        own = f"note/{step.index}"
+        self._write(own, step.time_us, wordings, spots, waits=False, fill=ink, weight=600)
+
+    def _sides(self) -> None:
+        """Name the sides of each partition in one of their lanes, if possible not a leader's."""
+        grid = self.grid
+        for cut in self.course.cuts:
+            left = grid.x(cut.start_us)
+            room = Box(left, grid.box.y, grid.x(cut.end_us) - left, grid.box.h)
+            bars = self._bars("leader")
+            led = [name for name, _, bar in bars if bar.x < room.middle and left < bar.x + bar.w]
+            for number, side in enumerate(cut.sides):
+                names = [name for name in grid.names if name in side]
+                if all(self._is_down(name, cut) for name in names):
+                    continue
+                free = [name for name in names if name not in led]
+                ink = "text:green" if side == cut.majority else "text:bad"
+                style: dict[str, Any] = {"fill": ink}
+                if not free:
+                    style = {"fill": "on:blue", "halo": "blue"}
+                ys = map(grid.y, free or names)
+                spots = [Spot(left + away, y, within=room) for y in ys for away in (8, 48, 88)]
+                own = f"cut/{cut.start_us}/side/{number}"
+                wordings = _side_words(side, cut)[grid.box.w < NARROW :]
+                self._write(own, cut.start_us, wordings, spots, weight=600, **style)
+
+    def _is_down(self, name: str, cut: Cut) -> bool:
+        """Return whether a server is stopped for as long as a partition lasts."""
+        lane = self.course.stretches[name]
+        during = (
+            each for each in lane if each.start_us < cut.end_us and cut.start_us < each.end_us
+        )
+        return all(each.role == "stopped" for each in during)
+
+    def _silences(self) -> None:
+        grid = self.grid
+        for silence in (each for each in self.course.silences if each.is_over):
+            length = duration(silence.end_us - silence.start_us)
+            left, right = grid.x(silence.start_us), grid.x(silence.end_us)
+            room = Box(left, grid.box.y, right - left + 4, grid.box.h)
+            quiet = [
+                step.actor
+                for step in self.steps
+                if step.time_us == silence.crash_us and step.actor in grid.names
+            ]
+            crash = grid.x(silence.crash_us)
+            spots = [
+                Spot(x, grid.y(name), within=room)
+                for name in (*quiet[-1:], *grid.names)
+                for x in (crash + 54, crash + 58, crash + 66, crash + 6)
+            ]
+            wordings: list[str | Words] = [say("{d} of silence", "沉默 {d}", d=length), length]
+            own = f"silence/{silence.start_us}/length"
+            self._write(own, silence.end_us, wordings, spots, waits=False, fill="text:bad")
+
+    def _timeouts(self) -> None:
+        """Explain the first candidacy of each term, and how much later the second came."""
+        asked_us: dict[int, list[int]] = {}
+        explained: set[int] = set()
+        for before, step in pairwise(self.steps):
+            is_timeout = before.kind == "election_timeout" and step.kind in ASKING
+            if not is_timeout or step.actor not in self.grid.names:
+                continue
+            term = step.detail["term"]
+            times_us = asked_us.setdefault(term, [])
+            times_us.append(step.time_us)
+            late_us = step.time_us - times_us[0]
+            is_explained = any(label.text == RUNS_OUT for label in self.notes.labels)
+            wordings: list[str | Words] = [TIMEOUT] if is_explained else [RUNS_OUT, TIMEOUT]
+            if len(times_us) > 2 or (len(times_us) == 2 and step.kind != "become_candidate"):
+                continue
+            # "And here" needs the label of the first timeout, which may have had no room.
+            if term in explained and late_us < 50:
+                wordings = [Words("and here, too", "这里也是")]
+            elif term in explained:
+                later = duration(late_us)
+                wordings = [say("and here, {d} later", "这里晚了 {d}", d=later), f"+{later}"]
+            x, y = self._at(step)
+            spots = [Spot(x - 9, y, "end")]
+            if self._write(f"note/{step.index}", step.time_us, wordings, spots):
+                explained.add(term)
+
+    def _legible(self, kind: str) -> Iterator[Step]:
+        """Yield the window's own steps of a kind, except in a vote too short to be read."""
+        first = self.course.window.beats[0].event.steps[0].index
+        for step in self.steps:
+            if step.kind != kind or step.actor not in self.grid.names or step.index < first:
+                continue
+            if not any(vote.covers(step.time_us) for vote in self.short):
+                yield step
+
+    def _votes(self) -> None:
+        for step in self._legible("grant_vote"):
+            if step.detail.get("pre"):
+                continue
+            x, y = self._at(step)
+            wordings = [say("voted for {c}", "投给了 {c}", c=step.detail.get("to"))]
+            # The label must end before the server leaves the term of this vote.
+            state = "follower", frame_of(step)["nodes"][step.actor]["term"]
+            later = (s for s in self.course.stretches[step.actor] if s.end_us > step.time_us)
+            ends = (s.start_us for s in later if (s.role, s.term) != state)
+            room = Box(x, y - 8, self.grid.x(next(ends, self.grid.axis.end_us)) - x, 16)
+            spots = [Spot(x + away, y, within=room) for away in (self.grid.box.w / 12, 30, 60, 90)]
+            own = f"note/{step.index}"
+            self._write(own, step.time_us, wordings, spots, waits=False, fill="text:green")
+
+    def _requests(self) -> None:
+        """Name the orange arrows of the first election, in the empty lane of a stopped server."""
+        asked = next(self._legible("become_candidate"), None)
+        if asked is None:
+            return
+        grid, x = self.grid, self.grid.x(asked.time_us)
+        spots = [
+            Spot(
+                x + 8, grid.y(name), within=Box(x, grid.box.y, grid.x(each.end_us) - x, grid.box.h)
+            )
+            for name, stretches in self.course.stretches.items()
+            for each in stretches
+            if each.role == "stopped" and each.start_us <= asked.time_us
+        ]
+        term = asked.detail["term"]
+        rivals = [each for each in self._legible(asked.kind) if each.detail["term"] == term]
+        names = joined(each.actor for each in rivals)
+        wordings: list[str | Words] = [
+            say("RequestVote from {n}", "{n} 发出 RequestVote", n=names),
+            "RequestVote",
+        ]
+        since_us = rivals[-1].time_us
+        self._write("note/asked", since_us, wordings, spots, waits=False, fill="text:orange")
+
+    def _last_heartbeats(self) -> None:
+        for silence in self.course.silences:
+            heard = [
+                message
+                for message in self.course.messages
+                if message["kind"] in ("heartbeat", "append_entries")
+                and not message["lost"]
+                and message["sent_us"] <= silence.crash_us
+            ]
+            spots = [
+                Spot(self.grid.x(message["due_us"]) + 7, self.grid.y(message["receiver"]))
+                for message in reversed(heard)
+                if message["sent_us"] == heard[-1]["sent_us"]
+            ]
+            own, wordings = (
+                f"silence/{silence.start_us}/heard",
+                [Words("last heartbeat", "最后的心跳")],
+            )
+            self._write(own, silence.crash_us, wordings, spots, fill="text:blue")
+
+
+def _side_words(side: tuple[str, ...], cut: Cut) -> list[Words]:
+    kind = Words("minority", "少数派") if cut.majority else Words("no majority", "未过半")
+    if side == cut.majority:
+        kind = Words("majority", "多数派")
+    return [say("{k}: {s}", "{k}：{s}", k=kind, s=" ".join(side)), kind]
+
+
+def _from_left(bar: Box) -> list[Spot]:
+    return [Spot(bar.x + away, bar.level, within=bar) for away in (6, 13, 26, 40)]
+
+
+def right_of(shape: Label | Rect) -> float:
+    """Return the right edge of a shape that does not move."""
+    x = number_at(shape.x, 0)
+    if isinstance(shape, Rect):
+        return x + number_at(shape.w, 0)
+    assert isinstance(shape.text, str | Words)
+    return x + (1 - BEFORE[shape.anchor]) * widest(shape.text, weight=shape.weight)
+
+
+def terms_of(course: Course) -> Iterator[tuple[int, int, bool]]:
+    """Yield each highest term of a window with its beginning, and whether anyone has won it."""
+    window, steps = course.window, course.steps
+    nodes = frame_of(steps[0])["nodes"].values()
+    starts = {max(node["term"] for node in nodes): window.start_us}
+    won = {window.before.led[0], *(race.term for race in window.before.races if race.is_won)}
+    # Only the leader of a term can have written its entries, even if that was before the run.
+    won |= {row[0] for node in nodes for row in node["log"]}
+    for step in steps:
+        if step.kind == "become_leader":
+            won.add(step.detail["term"])
+        elif step.kind == "become_candidate" and step.detail["term"] > max(starts):
+            starts[step.detail["term"]] = max(step.time_us, window.start_us)
+    # Of a given term in which no server has asked for votes, the run says nothing.
+    begun = {race.term for beat in window.beats for race in beat.account.races}
+    for term, start_us in starts.items():
+        if term:
+            yield term, start_us, term in won or term not in begun
+
+
+def brackets(course: Course, grid: Lanes) -> Path:
+    """Draw the bracket over each term, which the playhead uncovers."""
+    starts = [start_us for _, start_us, _ in terms_of(course)]
+    ends = [*starts[1:], course.window.until_us]
+    top = grid.box.y - TERMS + 2
+    outline = "".join(
+        f"M{grid.x(start_us) + 1.5},{top + 5}V{top}H{max(grid.x(end_us) - 1.5, grid.x(start_us) + 1.5)}v5"
+        for start_us, end_us in zip(starts, ends, strict=False)
+    )
+    return Path("terms", outline or "M0,0", stroke="grey", width=1)

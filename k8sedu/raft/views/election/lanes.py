@@ -1,0 +1,452 @@
+"""Draw one lane per server on a linear time axis, once for each window.
+
+The color of a lane is the server's role, and the slope in it is the time left on its election
+timer. Requests and granted votes are arrows between the lanes. The peach band is the silence of a
+leader that has crashed: from its last heartbeat until the first timer runs out.
+
+A partition is a dashed line between the lanes of its sides, and a message across it ends there.
+
+Left out: refusals, acknowledgements, messages to a server that is down, a leader's messages
+across a partition, and arrows that would lie on each other.
+"""
+
+from __future__ import annotations
+
+import math
+from bisect import bisect_left, bisect_right
+from collections.abc import Iterator
+from dataclasses import replace
+from itertools import groupby, pairwise
+from typing import NamedTuple, cast
+
+from k8sedu.raft.frames import MessageFrame, NodeFrame, frame_of
+from k8sedu.raft.views.election.account import HEARD, ends_silence
+from k8sedu.raft.views.election.headlines import leaders
+from k8sedu.raft.views.election.partitions import Sides, majority_of, sides_of
+from k8sedu.raft.views.election.traffic import spoken
+from k8sedu.raft.views.election.windows import SHORT, Window
+from k8sedu.stage.axis import TimeAxis
+from k8sedu.stage.box import Box
+from k8sedu.stage.forms import LETTER
+from k8sedu.stage.motion import Ramp
+from k8sedu.stage.shapes import Group, Line, Path, Rect, Shape
+from k8sedu.trace import Frozen, Step, Trace
+
+ARROWS = {
+    "heartbeat": "blue",
+    "append_entries": "blue",
+    "install_snapshot": "blue",
+    "request_vote": "orange",
+    "pre_vote": "orange",
+    "timeout_now": "orange",
+    "request_vote_reply": "green",
+    "pre_vote_reply": "green",
+}
+"""Kind of message → the color of its arrow."""
+MOST_NAMED = 28
+"""With more arrows of a leader in a window, they are faint, and have no tooltips."""
+CLOSEST = 45.0
+"""A leader's message has no arrow if the next one to the same follower is closer than this."""
+TERMS = 9.0
+"""The room of the terms' brackets above the lanes."""
+
+
+class Stretch(NamedTuple):
+    """A time in which a server keeps its role and its timer. The role includes "stopped", and
+    "old_leader" while another server leads a later term.
+    """
+
+    start_us: int
+    end_us: int
+    role: str
+    term: int
+    due_us: int | None
+
+
+class Silence(NamedTuple):
+    """The time in which the first candidate has not heard its leader."""
+
+    start_us: int
+    end_us: int
+    is_over: bool
+    """Whether the window has both ends: the last heartbeat, and the candidate."""
+    crash_us: int = 0
+    """When the leader crashed or was paused."""
+
+
+class Cut(NamedTuple):
+    """A time in which a partition has the same sides. `majority` is one of them, or empty."""
+
+    start_us: int
+    end_us: int
+    sides: Sides
+    majority: tuple[str, ...]
+
+
+class Course(NamedTuple):
+    """What happens in a window, as the lanes of every form need it."""
+
+    window: Window
+    steps: tuple[Step, ...]
+    """The steps of the window, after the last one before it."""
+    stretches: dict[str, list[Stretch]]
+    messages: list[MessageFrame]
+    silences: list[Silence]
+    cuts: list[Cut]
+
+    @classmethod
+    def of(cls, trace: Trace, window: Window) -> Course:
+        """Read a window of a run. O(steps in the window)."""
+        inside = trace.between(window.start_us, window.until_us + 1)
+        # A step at the very end that opens the next window belongs to that one.
+        inside = inside[: window.last_index + 1 - inside[0].index] if inside else ()
+        first = inside[0].index if inside else window.last_index + 1
+        steps = (*trace[max(first - 1, 0) : first], *inside)
+        stretches, messages = _stretches(steps, window), _messages(steps, window)
+        return cls(
+            window, steps, stretches, messages, _silences(steps, window), _cuts(steps, window)
+        )
+
+    def between(self, start_us: int, end_us: int) -> Course:
+        """Return the roles and messages of a part of the window."""
+        until_us = min(end_us, self.window.until_us)
+        window = self.window._replace(start_us=start_us, end_us=end_us, until_us=until_us)
+        first = bisect_left(self.steps, start_us, key=lambda step: step.time_us)
+        last = bisect_right(self.steps, until_us, key=lambda step: step.time_us)
+        steps = self.steps[max(first - 1, 0) : last]
+        cuts = _cuts(steps, window)
+        return Course(window, steps, _stretches(steps, window), _messages(steps, window), [], cuts)
+
+
+def _stretches(steps: tuple[Step, ...], window: Window) -> dict[str, list[Stretch]]:
+    found: dict[str, list[Stretch]] = {name: [] for name in window.lanes}
+    seen: dict[str, NodeFrame] = {}
+    for step in steps:
+        nodes, time_us = frame_of(step)["nodes"], max(step.time_us, window.start_us)
+        for name, lane in found.items():
+            node = nodes[name]
+            if seen.get(name) is node:
+                continue
+            seen[name] = node
+            is_up = node["status"] == "up"
+            role = node["role"] if is_up else node["status"]
+            state = role, node["term"], node["timer_due_us"] if is_up else None
+            if lane and lane[-1][2:] == state:
+                continue
+            if lane:
+                lane[-1] = lane[-1]._replace(end_us=time_us)
+            lane.append(Stretch(time_us, window.until_us, *state))
+    reigns = [each for lane in found.values() for each in lane if each.role == "leader"]
+    if len({each.term for each in reigns}) < 2:
+        return found
+    return {
+        name: [part for each in lane for part in _outdated(each, reigns)]
+        for name, lane in found.items()
+    }
+
+
+def _outdated(stretch: Stretch, reigns: list[Stretch]) -> Iterator[Stretch]:
+    """Divide a leader's time into the parts with and without the leader of a later term."""
+    if stretch.role != "leader":
+        yield stretch
+        return
+    start_us = stretch.start_us
+    for later in sorted(each for each in reigns if each.term > stretch.term):
+        first_us, last_us = max(later.start_us, start_us), min(later.end_us, stretch.end_us)
+        if first_us < last_us:
+            if start_us < first_us:
+                yield stretch._replace(start_us=start_us, end_us=first_us)
+            yield stretch._replace(start_us=first_us, end_us=last_us, role="old_leader")
+            start_us = last_us
+    if start_us < stretch.end_us or start_us == stretch.start_us:
+        yield stretch._replace(start_us=start_us)
+
+
+def _messages(steps: tuple[Step, ...], window: Window) -> list[MessageFrame]:
+    found: dict[str, MessageFrame] = {}
+    dropped: dict[str, Step] = {}
+    for step in steps:
+        found.update(frame_of(step)["messages"])
+        if step.kind in ("message_lost", "message_dropped"):
+            dropped[str(step.detail.get("message"))] = step
+    drawn = []
+    for number, message in found.items():
+        if (
+            message["kind"] not in ARROWS
+            or message["reject"]
+            or message["sent_us"] < window.start_us
+        ):
+            continue
+        if message["sender"] not in window.lanes or message["receiver"] not in window.lanes:
+            continue
+        end = dropped.get(number, steps[-1])
+        is_down = frame_of(end)["nodes"][message["receiver"]]["status"] == "stopped"
+        is_across = (message["sender"], message["receiver"]) in frame_of(end)["blocked"]
+        is_lost = number in dropped or message["due_us"] > end.time_us
+        if is_across and is_lost and ARROWS[message["kind"]] == "blue":
+            continue
+        if number not in dropped and not (is_down and message["due_us"] > end.time_us):
+            drawn.append(message)
+        elif not is_down:
+            drawn.append(cast("MessageFrame", Frozen(message, lost=True)))
+    return drawn
+
+
+def _silences(steps: tuple[Step, ...], window: Window) -> list[Silence]:
+    since_us = window.before.silent_since_us
+    if since_us is not None and since_us >= window.start_us:
+        since_us = None  # the steps of this window contain the crash
+    found = []
+    heard_us: dict[str, int] = {}
+    for before, step in pairwise(steps):
+        if step.kind in HEARD:
+            heard_us[step.actor] = step.time_us
+        elif step.kind in ("crash", "pause") and leaders(frame_of(before)) == [step.actor]:
+            since_us = step.time_us
+        elif since_us is not None and ends_silence(step):
+            start_us = heard_us.get(step.actor, max(heard_us.values(), default=since_us))
+            is_measured = step.actor in heard_us or (step.kind == "resume" and bool(heard_us))
+            found.append(Silence(start_us, step.time_us, is_measured, since_us))
+            since_us = None
+            heard_us = {}
+    if since_us is not None:
+        start_us = max(heard_us.values(), default=since_us)
+        found.append(Silence(start_us, window.until_us, is_over=False, crash_us=since_us))
+    return found
+
+
+def _cuts(steps: tuple[Step, ...], window: Window) -> list[Cut]:
+    runs = groupby(steps, key=lambda step: frame_of(step)["blocked"])
+    firsts = [next(run) for _, run in runs]
+    ends = [*(step.time_us for step in firsts[1:]), window.until_us]
+    found = []
+    for step, end_us in zip(firsts, ends, strict=False):
+        frame, start_us = frame_of(step), max(step.time_us, window.start_us)
+        if len(sides := sides_of(frame)) > 1 and end_us > start_us:
+            found.append(Cut(start_us, end_us, sides, majority_of(frame)))
+    return found
+
+
+class Lanes(NamedTuple):
+    """The geometry of the lanes of one window."""
+
+    axis: TimeAxis
+    box: Box
+    names: tuple[str, ...]
+    pitch: float
+
+    @classmethod
+    def of(cls, window: Window, box: Box, servers: int) -> Lanes:
+        """Divide a box. If servers are left out, the last line says how many."""
+        lines = len(window.lanes) + (servers > len(window.lanes))
+        axis = TimeAxis(
+            window.start_us, window.end_us, box.x, box.x + box.w, box.y - TERMS, box.y + box.h
+        )
+        return cls(axis, box, window.lanes, min(box.h / lines, 40))
+
+    @property
+    def high(self) -> float:
+        """The height of a lane."""
+        return round(min(self.pitch - 2, max(self.pitch * 0.72, 16)), 1)
+
+    def x(self, time_us: float) -> float:
+        """Return the place of a time."""
+        return round(self.axis.x(time_us), 1)
+
+    def y(self, name: str) -> float:
+        """Return the middle of a server's lane."""
+        return round(self.box.y + (self.names.index(name) + 0.5) * self.pitch, 1)
+
+
+def lanes(course: Course, grid: Lanes, full_us: int) -> Group:
+    """Draw everything that the playhead uncovers."""
+    parts: list[Shape] = []
+    for silence in course.silences:
+        # Only the crash tells that a heartbeat was the last one.
+        opacity = Ramp(silence.crash_us, silence.crash_us, 0.0, 0.5)
+        parts.append(replace(band(silence, grid.axis, grid.box), opacity=opacity))
+    for cut in course.cuts:
+        parts += _partition(cut, grid)
+    for name, stretches in course.stretches.items():
+        parts += _lane(name, stretches, grid, full_us)
+    parts += _arrows(_distinct(course, grid), grid, course)
+    return Group("lanes", 0, 0, tuple(parts))
+
+
+def band(silence: Silence, axis: TimeAxis, box: Box) -> Path:
+    """Draw the peach band of a time without a leader."""
+    left, right = round(axis.x(silence.start_us), 1), round(axis.x(silence.end_us), 1)
+    outline = f"M{left},{box.y}H{right}V{box.y + box.h - 2}H{left}Z"
+    return Path(f"silence/{silence.start_us}", outline, fill="tint:vermillion", opacity=0.5)
+
+
+def _partition(cut: Cut, grid: Lanes) -> Iterator[Shape]:
+    """Draw the line between two sides, and a peach ground below the lanes without a majority."""
+    left, right = grid.x(cut.start_us), grid.x(cut.end_us)
+    side_of = {name: side for side in cut.sides for name in side}
+    for number, (side, run) in enumerate(groupby(grid.names, side_of.get)):
+        names, own = list(run), f"cut/{cut.start_us}/{number}"
+        top, high = round(grid.y(names[0]) - grid.pitch / 2, 1), round(len(names) * grid.pitch, 1)
+        if side != cut.majority:
+            outline = f"M{left},{top}H{right}v{high}H{left}Z"
+            yield Path(f"{own}/ground", outline, fill="tint:vermillion", opacity=0.5)
+        if number:
+            yield Line(own, left, top, right, top, stroke="bad", width=2, dashed=True)
+
+
+def by_role(stretches: list[Stretch]) -> Iterator[tuple[str, list[Stretch]]]:
+    """Join the stretches in which a server keeps its role."""
+    for role, run in groupby(stretches, key=lambda stretch: stretch.role):
+        yield role, list(run)
+
+
+def _lane(name: str, stretches: list[Stretch], grid: Lanes, full_us: int) -> Iterator[Shape]:
+    y = grid.y(name)
+    top, bottom = round(y - grid.high / 2, 1), round(y + grid.high / 2, 1)
+    for number, (role, run) in enumerate(by_role(stretches)):
+        own = f"lane/{name}/{run[0].start_us}/{number}"
+        left, right = grid.x(run[0].start_us), grid.x(run[-1].end_us)
+        if role == "leader":
+            yield Rect(own, left, top, round(right - left, 1), grid.high, fill="blue")
+        elif role == "old_leader":
+            area = left, top, round(right - left, 1), grid.high
+            yield Rect(own, *area, fill="tint:blue")
+        elif role == "paused":
+            yield Line(own, left, bottom, right, bottom, stroke="grey", dashed=True)
+        elif role != "stopped":
+            color = "grey" if role == "follower" else "orange"
+            outline = f"M{left},{top}H{right}V{bottom}H{left}Z"
+            shade = {"follower": 0.1, "pre_candidate": 0.18, "candidate": 0.4}[role]
+            yield Path(own, outline, fill=color, opacity=shade)
+            if slopes := "".join(_slope(each, grid, bottom, full_us) for each in run):
+                yield Path(f"{own}/timer", slopes, fill=color, opacity=0.3)
+
+
+def _slope(stretch: Stretch, grid: Lanes, bottom: float, full_us: int) -> str:
+    if stretch.due_us is None or stretch.end_us <= stretch.start_us:
+        return ""
+    first, last = (
+        round(bottom - grid.high * min(max((stretch.due_us - time_us) / full_us, 0), 1), 1)
+        for time_us in stretch[:2]
+    )
+    left, right = grid.x(stretch.start_us), grid.x(stretch.end_us)
+    return f"M{left},{bottom}V{first}L{right},{last}V{bottom}Z"
+
+
+def _distinct(course: Course, grid: Lanes) -> list[MessageFrame]:
+    """Return the messages whose arrows one can tell apart: of a leader's burst only the last, and
+    no votes if their round trips are too short for the axis. A lost message is always drawn.
+    """
+    axis_us = grid.axis.end_us - grid.axis.start_us
+    closest_us = CLOSEST * axis_us / grid.box.w
+    votes = (message for message in course.messages if ARROWS[message["kind"]] != "blue")
+    has_votes = any(2 * (vote["due_us"] - vote["sent_us"]) >= SHORT * axis_us for vote in votes)
+    next_us: dict[tuple[str, str], int] = {}
+    kept = []
+    for message in reversed(course.messages):
+        sent_us, link = message["sent_us"], (message["sender"], message["receiver"])
+        if message["lost"]:
+            is_distinct = True
+        elif ARROWS[message["kind"]] == "blue":
+            is_distinct = next_us.get(link, math.inf) - sent_us >= closest_us
+            next_us[link] = sent_us
+        else:
+            is_distinct = has_votes
+        if is_distinct:
+            kept.append(message)
+    return kept[::-1]
+
+
+def _is_crowded(messages: list[MessageFrame]) -> bool:
+    return sum(ARROWS[message["kind"]] == "blue" for message in messages) > MOST_NAMED
+
+
+def _arrows(messages: list[MessageFrame], grid: Lanes, course: Course) -> Iterator[Shape]:
+    crowd: list[str] = []
+    crosses: list[str] = []
+    is_crowded = _is_crowded(messages)
+    for message in messages:
+        color = ARROWS[message["kind"]]
+        outline, cross = _arrow(message, grid, course)
+        crosses.append(cross)
+        if color == "blue" and is_crowded:
+            crowd.append(outline)
+            continue
+        ink = color if color == "green" else f"text:{color}"
+        yield Path(
+            f"arrow/{message['id']}",
+            outline,
+            fill=ink,
+            stroke=ink,
+            width=1.6 if color == "green" else 0.9,
+            opacity=0.9 if color == "blue" else 1.0,
+            label=spoken(message["kind"], message["sender"], message["receiver"]),
+        )
+    if crowd:
+        ink = "text:blue"
+        yield Path("arrows", "".join(crowd), fill=ink, stroke=ink, width=0.7, opacity=0.5)
+    if any(crosses):
+        yield Path("arrows/lost", "".join(crosses), stroke="bad", width=1.3)
+
+
+def _reach(message: MessageFrame, grid: Lanes, cuts: list[Cut]) -> float:
+    """Return the share of its way at which a lost message ends: on the line of the partition, or
+    else just inside its receiver's lane. Anywhere else, the cross would blame a bystander.
+    """
+    sender, receiver = message["sender"], message["receiver"]
+    first, last = grid.names.index(sender), grid.names.index(receiver)
+    way = grid.names[first : last + 1] if first < last else grid.names[last : first + 1][::-1]
+    for cut in cuts:
+        if cut.start_us <= message["due_us"] and message["sent_us"] < cut.end_us:
+            side = next((side for side in cut.sides if sender in side), ())
+            if receiver not in side:
+                passed = next(number for number, name in enumerate(way) if name not in side)
+                return (passed - 0.5) / (len(way) - 1)
+    return 1 - 0.25 / max(len(way) - 1, 1)
+
+
+def _line(
+    message: MessageFrame, grid: Lanes, course: Course
+) -> tuple[float, float, float, float, bool]:
+    """Return the two ends of an arrow, and whether the window ends before the arrow does."""
+    sent_us, due_us = message["sent_us"], max(message["due_us"], message["sent_us"] + 1)
+    reach = _reach(message, grid, course.cuts) if message["lost"] else 1.0
+    share = min(reach, (course.window.until_us - sent_us) / (due_us - sent_us))
+    x1, y1 = grid.x(sent_us), grid.y(message["sender"])
+    x2 = grid.x(sent_us + share * (due_us - sent_us))
+    y2 = round(y1 + share * (grid.y(message["receiver"]) - y1), 1)
+    return x1, y1, x2, y2, share < reach
+
+
+def crossings(course: Course, grid: Lanes) -> Iterator[Box]:
+    """Yield the boxes in which an arrow crosses the line of text of a lane. The faint arrows of a
+    crowd are only a background.
+    """
+    messages, half = _distinct(course, grid), LETTER / 2
+    levels, is_crowded = [grid.y(name) for name in grid.names], _is_crowded(messages)
+    for message in messages:
+        if is_crowded and ARROWS[message["kind"]] == "blue":
+            continue
+        x1, y1, x2, y2, _ = _line(message, grid, course)
+        top, bottom = sorted((y1, y2))
+        for y in levels:
+            if top < bottom and top - half < y < bottom + half:
+                edges = max(y - half, top), min(y + half, bottom)
+                left, right = sorted(x1 + (x2 - x1) * (edge - y1) / (y2 - y1) for edge in edges)
+                yield Box(left, y - 1, right - left, 2)
+
+
+def _arrow(message: MessageFrame, grid: Lanes, course: Course) -> tuple[str, str]:
+    """Return the outline of an arrow, and that of the cross at its end if the message is lost."""
+    x1, y1, x2, y2, is_cut = _line(message, grid, course)
+    line = f"M{x1},{y1}L{x2},{y2}"
+    if is_cut or x2 > grid.axis.right - 3:  # the curtain does not hide a head past the edge
+        return line, ""
+    if message["lost"]:
+        return line, f"M{x2 - 3:.1f},{y2 - 3:.1f}l6,6m0,-6l-6,6"
+    angle = math.atan2(y2 - y1, x2 - x1)
+    left, right = (
+        f"{x2 - 5 * math.cos(angle + turn):.1f},{y2 - 5 * math.sin(angle + turn):.1f}"
+        for turn in (0.38, -0.38)
+    )
+    return f"{line}M{x2},{y2}L{left}L{right}Z", ""

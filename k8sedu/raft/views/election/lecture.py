@@ -1,0 +1,167 @@
+"""Raft's picture on a slide: about ten steps, with less detail than on a page.
+
+Without logs, a slide has the ring and the votes, and one lane for the whole group. With logs, the
+servers stand in a row, each above its log, and one count says what the step is about: the votes of
+a candidate, or the copies of the newest value.
+"""
+
+from __future__ import annotations
+
+from collections.abc import Iterator, Sequence
+from dataclasses import replace
+
+from k8sedu.language import Words
+from k8sedu.raft.views.election import logs, partitions, summaries, traffic
+from k8sedu.raft.views.election.account import VOTING_RULES
+from k8sedu.raft.views.election.arrangement import Arrangement, Ring
+from k8sedu.raft.views.election.lecture_captions import told
+from k8sedu.raft.views.election.scene import Setting, Stage, framed
+from k8sedu.raft.views.election.windows import Beat
+from k8sedu.raft.views.moment import leader_of
+from k8sedu.stage.axis import TimeAxis
+from k8sedu.stage.box import Box
+from k8sedu.stage.document import Document, Frame
+from k8sedu.stage.forms import SLIDE
+from k8sedu.stage.lecture import lecture, most_telling
+from k8sedu.stage.motion import number_at
+from k8sedu.stage.scene import Scene
+from k8sedu.stage.shapes import Circle, Group, Icon, Label, Line, Rect, Shape
+
+MOST_WITH_CLIENT = 3
+MOST_ON_CARDS = 2
+"""So few servers would be lost on a slide, so each stands on a card with its log."""
+
+
+def lecture_film(title: str | Words, beats: Sequence[Beat], setting: Setting) -> Document:
+    """Return the film for a slide."""
+    chosen = most_telling(told(beats, setting.past), lambda each: each.rank)
+    slide = Slide(beats, chosen[-1].beat, setting)
+    frames: list[Frame] = []
+    for each in chosen:
+        beat, step = each.beat, each.beat.event.step
+        scene = slide.scene(beat, each.caption)
+        if frames and (between := _arriving(frames[-1].scene, scene, beat)):
+            frames.append(Frame(beat.time_us, step.kind, step.actor, between))
+        frames.append(Frame(beat.time_us, step.kind, step.actor, scene))
+    return lecture(title, frames)
+
+
+class Slide:
+    """The pictures of one film for a slide. All have the same arrangement."""
+
+    def __init__(self, beats: Sequence[Beat], last: Beat, setting: Setting) -> None:
+        """Prepare for the steps up to `last`."""
+        self.first = framed(beats[0].event.last)
+        self.stage = Stage(SLIDE, tuple(self.first["nodes"]), setting)
+        self.parts = self.stage.arrangements[last.account.has_logs]
+        self.client: Group | None = None
+        if self.parts.logs is not None:
+            self._line_up(_by_side(beats), self.parts.logs, last)
+        start_us = beats[0].time_us
+        self.range_us = start_us, last.time_us + max((last.time_us - start_us) // 12, 1_000)
+        steps = (step for beat in beats for step in beat.event.steps)
+        self.turns = [s for s in steps if s.kind in summaries.TURNS and s.time_us >= start_us]
+
+    def _line_up(self, names: tuple[str, ...], box: Box, last: Beat) -> None:
+        """Put the servers in a row. In a small group, the client of a value has room, too."""
+        row = self.parts.ring.box
+        nodes = list(framed(last.event.last)["nodes"].values())
+        if len(names) <= MOST_WITH_CLIENT and logs.newest(nodes, nodes):
+            column = box.w / (len(names) + 1)
+            self.client = _client(box.x + column / 2, row.level)
+            box = box._replace(x=box.x + column, w=box.w - column)
+        ring = Ring.row(names, row._replace(x=box.x, w=box.w))
+        self.parts = self.parts._replace(ring=ring, logs=box)
+
+    def scene(self, beat: Beat, caption: Words) -> Scene:
+        """Draw one step."""
+        frame, ring = framed(beat.event.last), self.parts.ring
+        shapes = list(self.stage.servers(frame, beat.account, ring))
+        if (actor := beat.event.step.actor) in ring.places:
+            glow = ring.radius + (10 if self.parts.logs else 12)
+            shapes.append(Circle("halo", *ring.places[actor], glow, fill="tint:orange", layer=-1))
+        if self.parts.logs is not None:
+            return SLIDE.scene((*shapes, *self._row(beat, self.parts)), caption=caption)
+        box = self.parts.lanes
+        assert box is not None
+        axis = TimeAxis(*self.range_us, box.x, box.x + box.w, box.y - 4, box.y + box.h)
+        turns = [step for step in self.turns if step.index <= beat.event.last.index]
+        shapes += self._ring(beat)
+        shapes += summaries.group_lane(self.first, turns, axis, box, beat.time_us)
+        return SLIDE.scene((*shapes, *axis.shapes()), caption=caption, axis=axis)
+
+    def _ring(self, beat: Beat) -> Iterator[Shape]:
+        frame, ring = framed(beat.event.last), self.parts.ring
+        yield from self.stage.surroundings(frame, beat.account, self.parts)
+        yield from traffic.halfway(frame, ring)
+        if race := summaries.race_of(beat.event, beat.account):
+            yield from (traffic.ballot(name, ring, "cross") for name, _ in race.refused)
+
+    def _row(self, beat: Beat, parts: Arrangement) -> Iterator[Shape]:
+        frame, ring, past = framed(beat.event.last), parts.ring, self.stage.setting.past
+        assert parts.logs is not None
+        voters = beat.account.group["voters"] or tuple(ring.places)
+        with_empty = past.has_mistakes or not VOTING_RULES.issuperset(past.off)
+        if self.client is not None:
+            yield self.client
+        if len(ring.places) <= MOST_ON_CARDS and not frame["blocked"]:
+            yield from _cards(ring, self.client)
+        yield from partitions.boxes(frame, ring, voters, parts.form.height)
+        yield from logs.log_columns(frame, ring, parts.logs, with_empty=with_empty)
+        race = summaries.race_of(beat.event, beat.account)
+        if race is None:
+            yield from summaries.copy_counts(frame, ring, voters)
+            return
+        for name, sign in summaries.answers(race, frame).items():
+            yield traffic.ballot(name, ring, sign)
+        yield from summaries.vote_count(race, frame, ring)
+
+
+def _client(x: float, y: float) -> Group:
+    parts = (
+        Icon("client/person", 0, -6, "person", size=58),
+        Label("client/name", 0, 40, Words("client", "客户端"), size=17),
+    )
+    return Group("client", x, y, parts)
+
+
+def _cards(ring: Ring, client: Group | None) -> Iterator[Shape]:
+    for name, (x, _) in ring.places.items():
+        yield Rect(f"card/{name}", x - 100, 8, 200, 246, r=14, fill="card", stroke="line", layer=-2)
+    if client is not None:
+        y = ring.box.level
+        door = min(x for x, _ in ring.places.values()) - 106
+        yield Line(
+            "client/way", number_at(client.x, 0) + 40, y, door, y, stroke="muted", arrow=True
+        )
+
+
+def _by_side(beats: Sequence[Beat]) -> tuple[str, ...]:
+    """Return the servers in an order in which the sides of the first partition stand together."""
+    for beat in beats:
+        if len(sides := partitions.sides_of(framed(beat.event.last))) > 1:
+            return tuple(name for side in sides for name in side)
+    return tuple(framed(beats[0].event.last)["nodes"])
+
+
+def _arriving(before: Scene, after: Scene, beat: Beat) -> Scene | None:
+    """Return the picture between two steps, in which new copies of a value are still at the
+    leader or its client. The player moves them to their logs, and
+    changes the caption only after that.
+    """
+    leader = leader_of(framed(beat.event.last))
+    known = {shape.id for shape in before.shapes}
+    places = {shape.id: shape for shape in after.shapes if isinstance(shape, Group)}
+    moved: dict[str, Shape] = {}
+    for own, shape in places.items():
+        kind, _, entry = own.partition("/")
+        if leader is None or kind != "entry" or own in known:
+            continue
+        source = places.get(f"entry/{leader['id']}/{entry.partition('/')[2]}", shape)
+        if source is shape:
+            source = places.get("client", shape)
+        if source is not shape:
+            moved[own] = replace(shape, x=source.x, y=source.y, layer=1, opacity=0.0)
+    if not moved:
+        return None
+    return replace(before, shapes=(*before.shapes, *moved.values()))

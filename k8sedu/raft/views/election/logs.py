@@ -1,0 +1,317 @@
+"""Draw the logs: each entry is a box with its value, in the color of the term that wrote it.
+
+A committed entry is full; one that is not committed is pale and has a dashed edge. An entry without
+a value shows its term. Entries that have no room, or that a snapshot has replaced, are folded into
+one box with their last index, so a short log never looks empty.
+"""
+
+from __future__ import annotations
+
+from collections.abc import Iterator, Sequence
+from functools import lru_cache
+from itertools import groupby
+from typing import Any, NamedTuple
+
+from k8sedu.language import Words, say
+from k8sedu.raft.frames import GroupFrame, NodeFrame
+from k8sedu.raft.views.election.arrangement import Ring
+from k8sedu.raft.views.election.details import entry_details
+from k8sedu.raft.views.moment import entry_at, last_entry
+from k8sedu.raft.views.words import short_name, term_role, word
+from k8sedu.stage.box import Box
+from k8sedu.stage.shapes import Group, Icon, Label, Line, Rect, Shape
+from k8sedu.stage.text_metrics import fit, widest
+from k8sedu.stage.text_styles import body_text, bold_text
+
+NARROW, WIDE, FOLD = 23.0, 55.0, 48.0
+"""The widths of an index without a value, of one with a value, and of the folded entries."""
+NAMES = 42.0
+HEADER, FOOTER = 32.0, 38.0
+MOST_LINES = 6
+"""The boxes below a server on a slide."""
+
+
+class Newest(NamedTuple):
+    """The newest value on some servers, and how many of them have it."""
+
+    row: Any
+    holders: int
+    is_committed: bool
+
+
+def value_of(row: Any) -> str | Words:
+    """Return the word in the box of an entry; empty if the entry has no value."""
+    _, _, kind, data = row
+    return Words("config", "配置") if kind == "change" else word(data)
+
+
+@lru_cache(maxsize=1024)
+def _box(own: str, row: Any, size: tuple[float, float], state: str) -> tuple[Shape, ...]:
+    """Draw an entry around the origin. `state` is "committed", "pending" or "down"."""
+    w, h = size
+    color = "grey" if state == "down" else term_role(row[0])
+    is_full = state == "committed"
+    letters = 17.0 if h >= 28 and w > 90 else 13.0
+    term = Words(f"term {row[0]}", f"任期 {row[0]}") if w > 60 else f"t{row[0]}"
+    text = fit(value_of(row) or term, w / (1.13 if letters > 13 else 1.0) - 1, letters)
+    fill = color if is_full else f"tint:{color}"
+    ink = f"on:{color}" if is_full else "ink"
+    is_pending = state == "pending"
+    return (
+        Rect(f"{own}/box", -w / 2, -h / 2, w, h, r=4, fill=fill, stroke=color, dashed=is_pending),
+        Label(
+            f"{own}/text", 0, 0, text, size=letters, weight=600 if letters > 13 else 400, fill=ink
+        ),
+    )
+
+
+@lru_cache(maxsize=1024)
+def _described(name: str, row: Any, state: str) -> dict[str, Any]:
+    details = entry_details(name, row, is_committed=state == "committed")
+    label = say("{n}: {e}", "{n}：{e}", n=name, e=details[0][1])
+    return {"label": label, "details": details[:-1] if state == "down" else details}
+
+
+@lru_cache(maxsize=1024)
+def _entry(name: str, row: Any, box: Box, state: str) -> Group:
+    own = f"entry/{name}/{row[1]}/{row[0]}"
+    parts = _box(own, row, (box.w, box.h), state)
+    return Group(own, box.middle, box.level, parts, layer=2, **_described(name, row, state))
+
+
+class Folded(NamedTuple):
+    """The entries of a log up to `last`, whose term is `term`."""
+
+    last: int
+    term: int
+    is_snapshot: bool
+    is_whole_log: bool
+
+
+def _fold(node: NodeFrame, last: int, box: Box) -> Group:
+    """Draw the entries up to an index as one box, in the color of the last of them."""
+    row = entry_at(node, last)
+    term = row[0] if row else node["snapshot_term"]
+    folded = Folded(last, term, last <= node["snapshot_index"], last >= last_entry(node)[0])
+    return _folded_box(node["id"], folded, box)
+
+
+@lru_cache(maxsize=1024)
+def _folded_box(name: str, folded: Folded, box: Box) -> Group:
+    own, fill = f"earlier/{name}", f"wash:{term_role(folded.term)}"
+    text, label = _folded_words(folded, box.w)
+    edge = "ink" if folded.is_snapshot else None
+    parts = (
+        Rect(f"{own}/box", *box, r=4, fill=fill, stroke=edge, width=1),
+        Label(f"{own}/text", box.middle, box.level, text),
+    )
+    return Group(own, 0, 0, parts, layer=2, label=label)
+
+
+@lru_cache(maxsize=1024)
+def _folded_words(folded: Folded, room: float) -> tuple[str | Words, Words]:
+    """Return the text in a box of folded entries, and its tooltip."""
+    says = Words("entries 1 to {i}, the last of term {t}", "条目 1 到 {i}，最后一条属于任期 {t}")
+    # A vote depends on the index and the term of a log's last entry, so these come first.
+    wordings = [Words("1–{i}: term {t}", "1–{i}：任期 {t}"), Words("…{i} t{t}", "…{i} t{t}")]
+    if folded.is_snapshot:
+        says = Words("snapshot up to index {i}", "快照，到索引 {i}")
+        wordings = [Words("snapshot 1–{i}", "快照 1–{i}")]
+    elif folded.last == 1:
+        wordings = [Words("term {t}", "任期 {t}"), Words("t{t}", "t{t}")]
+    elif not folded.is_whole_log:
+        wordings = wordings[:1]
+    texts = (say(*each, i=folded.last, t=folded.term) for each in wordings)
+    text = next((each for each in texts if widest(each) < room), None)
+    return text or fit(f"…{folded.last}", room), say(*says, i=folded.last, t=folded.term)
+
+
+# -- rows, on a page and on a phone ----------------------------------------------------------------
+
+
+def panel(box: Box, names: tuple[str, ...]) -> Group:
+    """Draw the frame of the logs, with the name of each server."""
+    title = Words("Logs", "日志")
+    parts: list[Shape] = [
+        Rect("logs/box", *box, r=10, stroke="line", width=1),
+        bold_text("logs/title", box.x + 8, box.y + 19, title, size=14),
+    ]
+    for number, name in enumerate(names):
+        y = _line(box, number, len(names)).level
+        parts.append(body_text(f"logs/{name}", box.x + 10, y, short_name(name, 32)))
+    return Group("logs", 0, 0, tuple(parts))
+
+
+def walls(
+    box: Box, names: tuple[str, ...], sides: Sequence[tuple[str, ...]], majority: tuple[str, ...]
+) -> Iterator[Shape]:
+    """Draw a ground below the logs of each side of a partition, and a dashed line between them."""
+    side_of = {name: side for side in sides for name in side}
+    runs = groupby(range(len(names)), lambda row: side_of[names[row]]) if len(sides) > 1 else ()
+    pitch = _pitch(box, len(names))
+    for side, run in runs:
+        rows = list(run)
+        top = round(_line(box, rows[0], len(names)).level - pitch / 2, 1)
+        area = box.x + 4, top, box.w - 8, round(len(rows) * pitch, 1)
+        color = "wash:green" if side == majority else "wash:vermillion"
+        yield Rect(f"logs/side/{rows[0]}", *area, r=4, fill=color, layer=-2)
+        if rows[0]:
+            ends = box.x + 6, top, box.x + box.w - 6, top
+            yield Line(f"logs/wall/{rows[0] - 1}", *ends, stroke="bad", width=2, dashed=True)
+
+
+def _pitch(box: Box, count: int) -> float:
+    return min((box.h - HEADER - FOOTER) / count, 34)
+
+
+def _line(box: Box, number: int, count: int) -> Box:
+    pitch = _pitch(box, count)
+    gap = 5 if pitch > 22 else 3
+    return Box(box.x, round(box.y + HEADER + number * pitch, 1), box.w, round(pitch - gap, 1))
+
+
+def columns(nodes: Sequence[NodeFrame], box: Box) -> tuple[tuple[int, float, float], ...]:
+    """Return the newest indexes that have room, each with its left edge and its width."""
+    room = box.w - NAMES - 10
+    widths: list[tuple[int, float]] = []
+    for index in range(max(last_entry(node)[0] for node in nodes), 0, -1):
+        rows = [row for node in nodes if (row := entry_at(node, index))]
+        digits = len(str(max([index // 10, *(row[0] for row in rows)])))
+        wide = WIDE if any(row[3] for row in rows) else NARROW + 8 * (digits - 1)
+        room -= wide
+        if room < (FOLD if index > 1 else 0) or not rows:
+            break
+        widths.append((index, wide))
+    left = box.x + NAMES + 4 + (FOLD if not widths or widths[-1][0] > 1 else 0)
+    found = []
+    for index, wide in reversed(widths):
+        found.append((index, left, wide - 3))
+        left += wide
+    return tuple(found)
+
+
+def indexes(shown: tuple[tuple[int, float, float], ...], box: Box) -> Group:
+    """Write the index above each column."""
+    parts = tuple(
+        Label(f"index/{index}", left + wide / 2, box.y + 19, str(index), fill="muted")
+        for index, left, wide in shown
+    )
+    return Group("index", 0, 0, parts, label=Words("log index", "日志索引"))
+
+
+def log_row(
+    node: NodeFrame, shown: tuple[tuple[int, float, float], ...], box: Box, place: tuple[int, int]
+) -> Iterator[Shape]:
+    """Draw a log from left to right, as its server knows it. `place` is its row, and the number of
+    rows.
+    """
+    line = _line(box, *place)
+    if (node["role"], node["status"]) == ("leader", "up") and len(node["id"]) < 3:
+        yield Icon(f"logs/{node['id']}/crown", box.x + 37, line.level, "crown", size=13, fill="ink")
+    last = last_entry(node)[0]
+    folded = min(shown[0][0] - 1, last) if shown else last
+    if folded:
+        yield _fold(node, folded, Box(box.x + NAMES + 4, line.y, FOLD - 3, line.h))
+    for index, left, wide in shown:
+        at, row = Box(left, line.y, wide, line.h), entry_at(node, index)
+        if row is not None:
+            state = "committed" if index <= node["commit_index"] else "pending"
+            yield _entry(
+                node["id"], tuple(row), at, "down" if node["status"] == "stopped" else state
+            )
+        elif index <= node["snapshot_index"]:
+            says = Words("in the snapshot", "已在快照中")
+            own = f"snapshot/{node['id']}/{index}"
+            yield Rect(own, *at, r=4, fill="wash:grey", stroke="ink", width=1, label=says)
+
+
+def footer(nodes: Sequence[NodeFrame], everyone: Sequence[NodeFrame], box: Box) -> list[Label]:
+    """Say in how many logs the newest value is, and above it, one that competes with it."""
+    found = newest(nodes, everyone)
+    lines = [_count("logs/count", found, len(nodes), box)]
+    if found is None:
+        has_dashes = any(last_entry(node)[0] > node["commit_index"] for node in nodes)
+        return lines if has_dashes else []
+    # Entries of one term never conflict.
+    ends = [row for node in nodes for row in node["log"][-1:] if row[3] and row[0] != found.row[0]]
+    if not ends:
+        return lines
+    source = next(node for node in nodes if entry_at(node, found.row[1]) == found.row)
+    if rival := max((row for row in ends if not _holds(source, row)), default=None):
+        holders = sum(entry_at(node, rival[1]) == rival for node in nodes)
+        other = Newest(tuple(rival), holders, is_committed(rival, everyone))
+        lines.append(_count("logs/rival", other, len(nodes), box._replace(h=box.h - 16)))
+    return lines
+
+
+@lru_cache(maxsize=256)
+def _count(own: str, found: Newest | None, size: int, box: Box) -> Label:
+    text, ink = Words("dashed: not committed", "虚线：尚未提交"), "muted"
+    if found is not None:
+        state = Words("not committed", "未提交")
+        if found.is_committed:
+            state, ink = Words("committed", "已提交"), "text:green"
+        elif 2 * found.holders <= size:
+            state, ink = Words("no majority", "未过半"), "text:bad"
+        text = say(
+            "{v}: on {k} of {s}, {c}",
+            "{v}：{k}/{s} 个节点，{c}",
+            v=fit(value_of(found.row), 60),
+            k=found.holders,
+            s=size,
+            c=state,
+        )
+    at = box.x + 10, box.y + box.h - 13
+    return body_text(own, *at, fit(text, box.w - 14), fill=ink)
+
+
+def newest(nodes: Sequence[NodeFrame], everyone: Sequence[NodeFrame]) -> Newest | None:
+    """Return the newest value in the logs of `nodes`. It is committed if any server knows so."""
+    # Only the end of a log can hold its newest value: a leader adds one empty entry per term.
+    ends = [row for node in nodes for row in node["log"][-MOST_LINES:] if row[3]]
+    if not ends:
+        return None
+    row = max(ends, key=lambda row: (row[0], row[1]))
+    holders = sum(_holds(node, row) for node in nodes)
+    return Newest(tuple(row), holders, is_committed(row, everyone))
+
+
+def _holds(node: NodeFrame, row: Any) -> bool:
+    return bool(entry_at(node, row[1]) == row or row[1] <= node["snapshot_index"])
+
+
+def is_committed(row: Any, nodes: Sequence[NodeFrame]) -> bool:
+    """Return whether some server knows that an entry is committed."""
+    return any(row[1] <= node["commit_index"] and entry_at(node, row[1]) == row for node in nodes)
+
+
+# -- columns, on a slide ---------------------------------------------------------------------------
+
+
+def log_columns(frame: GroupFrame, ring: Ring, box: Box, *, with_empty: bool) -> Iterator[Shape]:
+    """Draw each log below its server. Without `with_empty`, the empty entries of new leaders are
+    left out.
+    """
+    nodes = list(frame["nodes"].values())
+    kept = [[row for row in n["log"] if with_empty or row[2] != "no_op"] for n in nodes]
+    longest = max(
+        len(rows) + bool(n["snapshot_index"]) for n, rows in zip(nodes, kept, strict=True)
+    )
+    has_words = any(row[3] for rows in kept for row in rows)
+    lines = min(longest, 4 if has_words else MOST_LINES)
+    pitch = min(box.h / max(lines, 1), 48)
+    wide = round(min(box.w / len(nodes) - 22, 170), 1)
+    for node, rows in zip(nodes, kept, strict=True):
+        x = ring.places[node["id"]][0] - wide / 2
+        boxes = [
+            Box(x, round(box.y + n * pitch, 1), wide, round(pitch - 5, 1)) for n in range(lines)
+        ]
+        skipped = longest - lines + 1 - bool(node["snapshot_index"]) if longest > lines else 0
+        folded = rows[:skipped][-1][1] if rows[:skipped] else node["snapshot_index"]
+        if folded:
+            yield _fold(node, folded, boxes.pop(0))
+        for row, at in zip(rows[skipped:], boxes, strict=False):
+            state = "committed" if is_committed(row, nodes) else "pending"
+            yield _entry(
+                node["id"], tuple(row), at, "down" if node["status"] == "stopped" else state
+            )

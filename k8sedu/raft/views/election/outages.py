@@ -1,0 +1,266 @@
+"""A run in which one leader after another stops, as a film in acts for readers without prior
+knowledge.
+
+An act begins with an action of the reader, such as stopping the leader, and repeats its last frames
+until the reader acts again. The picture has few parts and large names, so that you can read it on a
+phone.
+
+Left out: timers, logs and terms, which the film of `play` shows.
+"""
+
+from __future__ import annotations
+
+import math
+from collections.abc import Iterator, Mapping, Sequence
+from typing import NamedTuple
+
+from k8sedu.language import Words, say
+from k8sedu.raft.frames import NodeFrame
+from k8sedu.raft.views.election.events import Event, events
+from k8sedu.raft.views.election.scene import framed
+from k8sedu.raft.views.moment import leader_of
+from k8sedu.raft.views.words import term_role
+from k8sedu.stage.document import Document, Frame
+from k8sedu.stage.lecture import Place, halo, lecture
+from k8sedu.stage.scene import Scene
+from k8sedu.stage.shapes import Circle, Group, Icon, Label, Line, Shape
+from k8sedu.trace import Trace
+
+WIDTH, HEIGHT = 720.0, 352.0
+RING = (255.0, 112.0)
+SERVER, LEADER, DOT = 48.0, 58.0, 11.0
+LOST_AT = 0.55
+"""The share of its path after which a message to a stopped server disappears."""
+TITLE = Words("Five servers elect a leader", "五个节点选出领导者")
+
+
+class Act(NamedTuple):
+    """The frames of an act. The frames from `repeats_from` to the last one are repeated until the
+    reader acts.
+    """
+
+    first: int
+    repeats_from: int
+    last: int
+
+
+class Part(NamedTuple):
+    """A frame before it is drawn: an event, its caption, and the messages on their way."""
+
+    event: Event
+    caption: Words
+    dots: tuple[tuple[str, str], ...] = ()
+    """Sender and receiver of each message."""
+    have_arrived: bool = False
+
+
+def outages(trace: Trace) -> tuple[Document, tuple[Act, ...]]:
+    """Return the film of a run and its acts. Every crash and every restart begins a new act."""
+    frames: list[Frame] = []
+    acts: list[Act] = []
+    for shown in _divided(events(trace)):
+        parts = list(_parts(shown))
+        acts.append(Act(len(frames), len(frames) + len(parts) - 3, len(frames) + len(parts) - 1))
+        frames += [_frame(part) for part in parts]
+    return lecture(TITLE, frames), tuple(acts)
+
+
+def _divided(all_events: Sequence[Event]) -> Iterator[list[Event]]:
+    """Divide a run at its crashes and restarts; those at the same time belong together."""
+    act: list[Event] = []
+    for event in all_events:
+        is_change = event.step.kind in ("crash", "restart")
+        if is_change and act and act[-1].last.time_us != event.last.time_us:
+            yield act
+            act = []
+        act.append(event)
+    yield act
+
+
+def _parts(shown: Sequence[Event]) -> Iterator[Part]:
+    """Return the frames of an act: what has changed, the election, and its result."""
+    changes = [event for event in shown if event.step.kind in ("crash", "restart")]
+    wins = [event for event in shown if "become_leader" in event.kinds]
+    asks = [event for event in shown if "become_candidate" in event.kinds]
+    if changes:
+        yield Part(changes[-1], _changed(changes[-1]))
+        asking = [event for event in asks if not wins or event.last.time_us < wins[-1].last.time_us]
+        yield from _round(asking[-1], _asks(asking[-1]))
+    if not wins:
+        yield from _repeated(asks[-1], _stuck(asks[-1]))
+        return
+    if changes:
+        votes = tuple((voter, wins[-1].step.actor) for voter in _voters(wins[-1]))
+        yield Part(asking[-1], _asks(asking[-1]), votes)
+        yield Part(wins[-1], _wins(wins[-1]), votes, have_arrived=True)
+    beats = [event for event in shown if "heartbeat_timeout" in event.kinds]
+    yield from _repeated(beats[-1], _leads(beats[-1]))
+
+
+def _round(event: Event, caption: Words) -> Iterator[Part]:
+    """Return the frames in which messages leave a server and arrive."""
+    dots = tuple(_sent(event))
+    yield Part(event, caption, dots)
+    yield Part(event, caption, dots, have_arrived=True)
+
+
+def _repeated(event: Event, caption: Words) -> Iterator[Part]:
+    """Return the last frames of an act: time to read the caption, and then the messages, which are
+    repeated.
+    """
+    yield Part(event, caption)
+    yield from _round(event, caption)
+    yield Part(event, caption)
+
+
+def _sent(event: Event) -> Iterator[tuple[str, str]]:
+    """Return the sender and the receivers of the messages that an event has sent."""
+    for message in framed(event.last)["messages"].values():
+        if message["sender"] == event.step.actor and message["sent_us"] == event.last.time_us:
+            yield message["sender"], message["receiver"]
+
+
+def _voters(event: Event) -> list[str]:
+    """Return the servers that have voted for the new leader."""
+    nodes, leader = framed(event.last)["nodes"], event.step.actor
+    term = nodes[leader]["term"]
+    return [
+        name
+        for name, node in nodes.items()
+        if node["voted_for"] == leader and node["term"] == term and name != leader
+    ]
+
+
+# -- captions --------------------------------------------------------------------------------------
+
+
+def _changed(event: Event) -> Words:
+    if event.step.kind == "crash":
+        return say(
+            "**{n} has stopped.** Its heartbeats no longer arrive.",
+            "**{n} 停止了，**它的心跳不再到达。",
+            n=event.step.actor,
+        )
+    return say(
+        "**All {s} servers are up again.** They need a leader.",
+        "**{s} 个节点又都在运行。**它们需要一个领导者。",
+        s=len(framed(event.last)["nodes"]),
+    )
+
+
+def _asks(event: Event) -> Words:
+    return say(
+        "**{n} asks for votes,** because no heartbeat arrived.",
+        "**{n} 请求投票，**因为它没有收到心跳。",
+        n=event.step.actor,
+    )
+
+
+def _wins(event: Event) -> Words:
+    return say(
+        "**{n} leads now:** {v} of {s} votes are a majority.",
+        "**{n} 成为新的领导者：**{s} 票中的 {v} 票已经过半。",
+        n=event.step.actor,
+        v=len(_voters(event)) + 1,
+        s=len(framed(event.last)["nodes"]),
+    )
+
+
+def _leads(event: Event) -> Words:
+    return say(
+        "**{n} leads.** It sends heartbeats: “I am alive.”",
+        "**{n} 是领导者。**它不断发送心跳：“我还在。”",
+        n=event.step.actor,
+    )
+
+
+def _stuck(event: Event) -> Words:
+    nodes = framed(event.last)["nodes"]
+    return say(
+        "**No new leader:** {n} of {s} servers are not a majority.",
+        "**选不出新的领导者：**{s} 个节点中的 {n} 个没有过半。",
+        n=sum(node["status"] == "up" for node in nodes.values()),
+        s=len(nodes),
+    )
+
+
+# -- pictures --------------------------------------------------------------------------------------
+
+
+def _frame(part: Part) -> Frame:
+    step = part.event.last
+    return Frame(step.time_us, part.event.step.kind, step.actor, _scene(part))
+
+
+def _scene(part: Part) -> Scene:
+    frame = framed(part.event.last)
+    nodes, leader, actor = frame["nodes"], leader_of(frame), part.event.step.actor
+    places = _places(tuple(nodes))
+    centre = leader["id"] if leader else actor
+    shapes: list[Shape] = [
+        Line(f"link/{name}", *places[centre], *places[name], layer=-2)
+        for name, node in nodes.items()
+        if name != centre and node["status"] == "up" and nodes[centre]["status"] == "up"
+    ]
+    if nodes[actor]["status"] == "up":
+        radius = LEADER if leader and leader["id"] == actor else SERVER
+        shapes.append(halo("halo", *places[actor], radius, term_role(nodes[actor]["term"])))
+    shapes += [_server(node, places[name]) for name, node in nodes.items()]
+    shapes += _dots(part, nodes, places)
+    return Scene(
+        shapes=tuple(shapes), caption=part.caption, width=WIDTH, height=HEIGHT, card_width=0
+    )
+
+
+def _places(names: Sequence[str]) -> dict[str, Place]:
+    """Put the servers on an ellipse, with the first one on top."""
+    turns = {name: 2 * math.pi * number / len(names) for number, name in enumerate(names)}
+    return {
+        name: (
+            round(WIDTH / 2 + RING[0] * math.sin(turn), 1),
+            round(HEIGHT / 2 + 12 - RING[1] * math.cos(turn), 1),
+        )
+        for name, turn in turns.items()
+    }
+
+
+def _server(node: NodeFrame, place: Place) -> Group:
+    """Draw a server with its name. A leader is larger, filled, and has a crown."""
+    name, is_up = node["id"], node["status"] == "up"
+    leads = is_up and node["role"] == "leader"
+    role = term_role(node["term"]) if is_up else "muted"
+    r, ink = (LEADER, f"on:{role}") if leads else (SERVER, "ink" if is_up else "muted")
+    parts: list[Shape] = [
+        Circle(
+            f"{name}/disc",
+            0,
+            0,
+            r,
+            fill=role if leads else "paper",
+            stroke=role,
+            width=5,
+            dashed=not is_up,
+        ),
+        Label(f"{name}/name", 0, 10 if leads else 0, name, size=34, weight=700, fill=ink),
+    ]
+    if leads:
+        parts.append(Icon(f"{name}/crown", 0, -26, "crown", size=34, fill=ink))
+    if not is_up:
+        parts.append(Icon(f"{name}/cross", r * 0.72, -r * 0.72, "cross", size=34, fill="bad"))
+    return Group(name, *place, tuple(parts), layer=1)
+
+
+def _dots(part: Part, nodes: Mapping[str, NodeFrame], places: dict[str, Place]) -> Iterator[Shape]:
+    """Draw the messages beside their senders, or where they arrive. Those to a stopped server get
+    lost on the way.
+    """
+    for sender, receiver in part.dots:
+        start, end = places[sender], places[receiver]
+        length = math.dist(start, end)
+        arrives = 1 - (SERVER + DOT) / length if nodes[receiver]["status"] == "up" else LOST_AT
+        share = arrives if part.have_arrived else (LEADER + DOT) / length
+        x, y = (round(a + (b - a) * share, 1) for a, b in zip(start, end, strict=True))
+        role = term_role(
+            max(nodes[sender]["term"], nodes[receiver]["term"])
+        )  # a vote has the newer term
+        yield Circle(f"dot/{sender}/{receiver}", x, y, DOT, fill=role, layer=2)

@@ -1,0 +1,209 @@
+"""Draw a network partition: a ground for each side of the ring and walls between them, or a box
+around each side of a row.
+
+The frame lists only blocked links. Servers that reach each other form a side. A link that is cut
+although both ends are on one side, for example in one direction only, gets an arrow with a cross.
+"""
+
+from __future__ import annotations
+
+from collections.abc import Iterator, Sequence
+from itertools import combinations, groupby, pairwise, permutations, product
+
+from k8sedu.language import Words, say
+from k8sedu.raft.frames import GroupFrame
+from k8sedu.raft.views.election.arrangement import TIMER, Point, Ring, between, is_in
+from k8sedu.raft.views.election.servers import text_box
+from k8sedu.raft.views.moment import configuration
+from k8sedu.stage.shapes import Icon, Line, Path, Rect, Shape
+
+Link = tuple[str, str]
+Sides = tuple[tuple[str, ...], ...]
+MOST_SORTED = 3
+"""How many partitions decide the order of the lanes."""
+MOST_LINKED = 9
+"""In a larger group, the links between servers would only be a tangle."""
+
+
+def groups(nodes: tuple[str, ...], cut: frozenset[Link]) -> Sides:
+    """Return the groups of servers that reach each other in at least one direction, directly or
+    through others, in the order of the ring.
+
+    >>> groups(
+    ...     ("n1", "n2", "n3"), frozenset({("n1", "n2"), ("n2", "n1"), ("n1", "n3"), ("n3", "n1")})
+    ... )
+    (('n1',), ('n2', 'n3'))
+    """
+    left, sets = list(nodes), []
+    while left:
+        side, reach = [left.pop(0)], 0
+        while reach < len(side):
+            here = side[reach]
+            side += [name for name in left if (here, name) not in cut or (name, here) not in cut]
+            left = [name for name in left if name not in side]
+            reach += 1
+        sets.append(tuple(sorted(side, key=nodes.index)))
+    return tuple(sets)
+
+
+def cut_links(frame: GroupFrame) -> frozenset[Link]:
+    """Return the blocked links between servers."""
+    nodes = frame["nodes"]
+    return frozenset((a, b) for a, b in frame["blocked"] if a in nodes and b in nodes)
+
+
+def sides_of(frame: GroupFrame) -> Sides:
+    """Return the sides of the partition in a frame; one side if there is none."""
+    names = tuple(frame["nodes"])
+    return groups(names, cut_links(frame)) if frame["blocked"] else (names,)
+
+
+def by_sides(names: tuple[str, ...], partitions: Sequence[Sides]) -> tuple[str, ...]:
+    """Return an order in which the servers of each side stand together. If no order suits all
+    partitions, the first ones count most.
+
+    >>> by_sides(("a", "b", "c"), [(("a", "c"), ("b",)), (("a",), ("b", "c"))])
+    ('a', 'c', 'b')
+    """
+    places = [
+        {name: number for number, side in enumerate(sides) for name in side}
+        for sides in dict.fromkeys(partitions)
+        if sides
+    ][:MOST_SORTED]
+
+    def ordered(keys: Sequence[dict[str, int]], signs: Sequence[int]) -> tuple[str, ...]:
+        pairs = list(zip(keys, signs, strict=True))
+        return tuple(sorted(names, key=lambda name: [sign * key[name] for key, sign in pairs]))
+
+    def walls_in(order: tuple[str, ...]) -> list[int]:
+        return [sum(place[a] != place[b] for a, b in pairwise(order)) for place in places]
+
+    choices = product(permutations(places), product((1, -1), repeat=len(places)))
+    return min((ordered(*choice) for choice in choices), key=walls_in)
+
+
+def majority_of(frame: GroupFrame) -> tuple[str, ...]:
+    """Return the side that has a majority of the voters, running or not; () if no side has."""
+    voters = frozenset(configuration(frame)["voters"])
+    sides = (side for side in sides_of(frame) if 2 * len(voters.intersection(side)) > len(voters))
+    return next(sides, ())
+
+
+def cut_off(frame: GroupFrame) -> frozenset[str]:
+    """Return the servers that can be reconnected: all but the largest side, or without sides, the
+    ends of the blocked links.
+    """
+    sides = sides_of(frame)
+    if len(sides) == 1:
+        return frozenset(name for link in cut_links(frame) for name in link)
+    largest = max(reversed(sides), key=len)
+    return frozenset(frame["nodes"]) - frozenset(largest)
+
+
+def walls(frame: GroupFrame, ring: Ring) -> Iterator[Shape]:
+    """Draw the partition between the servers of a ring."""
+    names, cut, sides = tuple(ring.places), cut_links(frame), sides_of(frame)
+    side_of = {name: side for side in sides for name in side}
+    if len(sides) > 1:
+        neighbors = zip(names, (*names[1:], names[0]), strict=True)
+        gaps = [(a, b) for a, b in neighbors if side_of[a] != side_of[b]]
+        says = say("partition: {s}", "网络分区：{s}", s=" | ".join(" ".join(s) for s in sides))
+        if len(gaps) == len(sides):
+            yield from _grounds(sides, majority_of(frame), ring)
+        yield from _wall(gaps, _corner(sides, ring), ring, says, is_whole=len(gaps) == len(sides))
+    if len(names) > MOST_LINKED:
+        return
+    for a, b in combinations(names, 2):
+        if len(sides) > 1 and not {(a, b), (b, a)} & cut:
+            start, end = ring.way(a, b)
+            yield Line(f"link/{a}/{b}", *start, *end, width=1.2)
+    for a, b in sorted(link for link in cut if side_of[link[0]] == side_of[link[1]]):
+        yield from _blocked(a, b, ring)
+
+
+def _grounds(sides: Sides, majority: tuple[str, ...], ring: Ring) -> Iterator[Shape]:
+    """Draw a green ground below the majority, and a peach one below each other side."""
+    for number, side in enumerate(sides):
+        corners = [f"{x},{y}" for x, y in map(ring.place, (*side, side[0]))]
+        # Each edge is a line of its own, so that its round ends make the corners.
+        outline = "M" + "L".join(corners) + "".join(f"M{a}L{b}" for a, b in pairwise(corners))
+        color = "wash:green" if side == majority else "wash:vermillion"
+        width = 2 * (ring.radius + TIMER + 8)
+        yield Path(f"side/{number}", outline, fill=color, stroke=color, width=width, layer=-2)
+
+
+def _corner(sides: Sides, ring: Ring) -> Point:
+    """Return where the walls meet: close to the smaller of two sides, so that they do not cross the
+    links of the larger one.
+    """
+    small = min(sides, key=len)
+    if len(sides) > 2 or 2 * len(small) == len(ring.places):
+        return ring.center
+    xs, ys = zip(*(ring.places[name] for name in small), strict=True)
+    share = 0.42 if len(small) == 1 else 0.2
+    return between(ring.center, (sum(xs) / len(xs), sum(ys) / len(ys)), share)
+
+
+def _wall(
+    gaps: list[Link], center: Point, ring: Ring, says: Words, *, is_whole: bool
+) -> Iterator[Shape]:
+    """Draw a wall through each gap. If the sides alternate, a wall up to the middle would also
+    separate servers that reach each other.
+    """
+    ends = [_beyond(between(ring.places[a], ring.places[b], 0.5), ring) for a, b in gaps]
+    if len(ring.places) == 2:
+        ends = [(center[0], center[1] - 60), (center[0], center[1] + 60)]
+    starts = (between(end, center, 1.0 if is_whole else 0.4) for end in ends)
+    pieces = [(a, _before_text(a, b, ring)) for a, b in zip(starts, ends, strict=True)]
+    outline = "".join(f"M{a[0]},{a[1]}L{b[0]},{b[1]}" for a, b in pieces)
+    yield Path("wall", outline, stroke="bad", width=2.5, dashed=True, label=says)
+    yield Icon("wall/cross", *between(*pieces[0], 0.0 if is_whole else 0.5), "cross", fill="bad")
+
+
+def _before_text(start: Point, end: Point, ring: Ring) -> Point:
+    """Return how far a wall goes before it would cross the text of a server."""
+    texts = [text_box(name, ring) for name in ring.places] if ring.labels else []
+    for part in range(1, 21):
+        if any(is_in(between(start, end, part / 20), text) for text in texts):
+            return between(start, end, (part - 1) / 20)
+    return end
+
+
+def _beyond(gap: Point, ring: Ring) -> Point:
+    return between(ring.center, gap, 1.35)
+
+
+def _blocked(sender: str, receiver: str, ring: Ring) -> Iterator[Shape]:
+    start, end = ring.way(sender, receiver, aside=5)
+    own, stop = f"cut/{sender}/{receiver}", between(start, end, 0.5)
+    says = say("{a} cannot reach {b}", "{a} 无法到达 {b}", a=sender, b=receiver)
+    yield Line(own, *start, *stop, stroke="bad", dashed=True, label=says)
+    yield Icon(f"{own}/cross", *stop, "cross", size=13, fill="bad")
+
+
+def boxes(frame: GroupFrame, ring: Ring, voters: tuple[str, ...], high: float) -> Iterator[Shape]:
+    """Draw a box around each side of a row. The side with a majority has the strong frame."""
+    sides = sides_of(frame)
+    if len(sides) < 2:
+        return
+    side_of = {name: side for side in sides for name in side}
+    column = ring.box.w / len(ring.places)
+    for number, (side, run) in enumerate(groupby(ring.places, side_of.__getitem__)):
+        names = list(run)
+        left = round(ring.places[names[0]][0] - column / 2, 1)
+        has_majority = 2 * sum(name in voters for name in side) > len(voters)
+        yield Rect(
+            f"side/{number}",
+            left + 5,
+            3,
+            round(column * len(names) - 10, 1),
+            high - 6,
+            r=14,
+            fill="card",
+            stroke="good" if has_majority else "muted",
+            width=3 if has_majority else 1.3,
+            dashed=not has_majority,
+            layer=-2,
+        )
+        if number:
+            yield Icon(f"side/{number}/cut", left, ring.box.level, "cross", size=20, fill="bad")

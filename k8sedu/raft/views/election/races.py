@@ -1,0 +1,149 @@
+"""The elections of a run: who stands in which term, and which votes each candidate has counted.
+
+A frame has a candidate's votes only while it is a candidate. A picture also shows the votes of a
+winner and of a lost term, so they are collected here, event by event.
+
+Left out: votes that reach a candidate after it has won or given up. It does not count them.
+"""
+
+from __future__ import annotations
+
+from typing import NamedTuple
+
+from k8sedu.raft.frames import GroupFrame, NodeFrame, frame_of
+from k8sedu.raft.views.election.events import Event
+from k8sedu.raft.views.moment import Moment
+from k8sedu.trace import Step
+
+CANDIDATES = ("candidate", "pre_candidate")
+ASKING = frozenset({"become_candidate", "become_pre_candidate"})
+"""The kinds of steps in which a server asks for votes."""
+VOTE_MESSAGES = frozenset({"request_vote", "request_vote_reply", "pre_vote", "pre_vote_reply"})
+TERMS_KEPT = 2
+
+
+class Race(NamedTuple):
+    """One candidate's attempt to win one term, or its PreVote for that term."""
+
+    term: int
+    candidate: str
+    is_pre: bool
+    voters: tuple[str, ...]
+    outgoing: tuple[str, ...]
+    granted: tuple[str, ...] = ()
+    """The votes that the candidate has counted, in the order of their arrival."""
+    refused: tuple[tuple[str, str], ...] = ()
+    """The servers that have refused their vote, each with the reason."""
+    is_won: bool = False
+
+    def is_open(self, frame: GroupFrame) -> bool:
+        """Return whether the candidate is running and still waits for these votes."""
+        node = frame["nodes"][self.candidate]
+        role, term = ("pre_candidate", self.term - 1) if self.is_pre else ("candidate", self.term)
+        return (node["status"], node["role"], node["term"]) == ("up", role, term)
+
+
+Races = tuple[Race, ...]
+
+
+def counted(races: Races, event: Event) -> Races:
+    """Return the races after an event; the same object if the event changes none."""
+    frame = frame_of(event.last)
+    for step in event.steps:
+        if step.kind in ("become_candidate", "become_pre_candidate"):
+            races = _entered(races, step, frame["nodes"][step.actor])
+        elif step.kind in ("refuse_vote", "ignore_vote"):
+            races = _refused(races, step, frame)
+        elif step.kind == "become_leader":
+            races = _won(races, step, event)
+    node = frame["nodes"].get(event.last.actor)
+    race = latest(races, event.last.actor)
+    if node is not None and race is not None and race.is_open(frame):
+        votes = tuple(name for name, yes in node["votes"].items() if yes)
+        if votes != race.granted:
+            return _with(races, race, race._replace(granted=votes))
+    return races
+
+
+def standing(frame: GroupFrame) -> Races:
+    """Return the races of the current candidates, which is all that a single frame knows."""
+    return tuple(
+        Race(
+            node["term"] + (node["role"] == "pre_candidate"),
+            name,
+            node["role"] == "pre_candidate",
+            node["voters"],
+            node["outgoing"],
+            tuple(voter for voter, yes in node["votes"].items() if yes),
+        )
+        for name, node in frame["nodes"].items()
+        if node["role"] in CANDIDATES and node["status"] == "up"
+    )
+
+
+def latest(races: Races, candidate: str) -> Race | None:
+    """Return the newest race of a candidate."""
+    return next((race for race in reversed(races) if race.candidate == candidate), None)
+
+
+def by_term(races: Races) -> list[Races]:
+    """Return the races of each term, oldest term first. The PreVotes of a term come separately."""
+    rounds = sorted({(race.term, not race.is_pre) for race in races})
+    return [tuple(race for race in races if (race.term, not race.is_pre) == key) for key in rounds]
+
+
+def rivals(races: Races) -> Races:
+    """Return the newest race and those that compete with it."""
+    newest = races[-1]
+    return tuple(race for race in races if (race.term, race.is_pre) == (newest.term, newest.is_pre))
+
+
+def are_votes_pending(frame: GroupFrame) -> bool:
+    """Return whether a vote can still arrive: a message is on its way, or waits for a disk."""
+    nodes = frame["nodes"]
+    return any(
+        message["kind"] in VOTE_MESSAGES
+        and not message["lost"]
+        and nodes[message["receiver"]]["status"] != "stopped"
+        for message in frame["messages"].values()
+    ) or any(node["disk_busy_until_us"] is not None for node in nodes.values())
+
+
+def _entered(races: Races, step: Step, node: NodeFrame) -> Races:
+    is_pre = step.kind == "become_pre_candidate"
+    term = step.detail.get("term", node["term"])
+    race = Race(term, step.actor, is_pre, node["voters"], node["outgoing"])
+    # A PreVote is only a question, so the candidate's next attempt replaces it.
+    kept = [
+        old for old in races if old.candidate != step.actor or not (old.is_pre or old.term == term)
+    ]
+    terms = sorted({old.term for old in (*kept, race)})[-TERMS_KEPT:]
+    return (*(old for old in kept if old.term in terms), race)
+
+
+def _refused(races: Races, step: Step, frame: GroupFrame) -> Races:
+    race = latest(races, step.detail.get("to", ""))
+    if race is None or not race.is_open(frame) or step.actor in race.granted:
+        return races
+    reasons = dict(race.refused) | {step.actor: step.detail.get("why", "has a leader")}
+    return _with(races, race, race._replace(refused=tuple(reasons.items())))
+
+
+def _won(races: Races, step: Step, event: Event) -> Races:
+    """Add the deciding vote, which no frame has: a leader forgets its votes."""
+    race = latest(races, step.actor)
+    if race is None or race.is_pre or race.term != step.detail.get("term", race.term):
+        # A candidate can win a term that is too old to be kept, on its own side of a partition.
+        old = Moment.of(step, event.before, event.last.frame).old
+        races = _entered(races, step, old)
+        earlier = tuple(name for name, yes in old["votes"].items() if yes)
+        races = _with(races, races[-1], races[-1]._replace(granted=earlier))
+        race = races[-1]
+    replies = (each for each in event.steps if each.kind == "receive_request_vote_reply")
+    deciding = next((each.detail.get("sender") for each in replies), None) or step.actor
+    granted = tuple(dict.fromkeys((*race.granted, deciding)))
+    return _with(races, race, race._replace(granted=granted, is_won=True))
+
+
+def _with(races: Races, old: Race, new: Race) -> Races:
+    return tuple(new if race is old else race for race in races)

@@ -1,0 +1,426 @@
+"""One moment of a Raft group as shapes: the ring of servers, the votes, the logs, and the lanes.
+
+There is one drawing for a page, a slide and a phone. `election_scene` draws a single step. A film
+draws hundreds of similar ones, so `Stage` keeps each part until what it shows has changed.
+
+Left out: the layout of data centers. All servers are on one ring, whatever their network distance.
+"""
+
+from __future__ import annotations
+
+from collections.abc import Callable, Iterable, Iterator
+from functools import partial
+from typing import Any, NamedTuple, cast
+
+from k8sedu.language import Words, plural, say
+from k8sedu.raft.frames import GroupFrame, MessageFrame, NodeFrame, frame_of
+from k8sedu.raft.views.election import logs, partitions, servers, traffic
+from k8sedu.raft.views.election.account import Account
+from k8sedu.raft.views.election.arrangement import (
+    Arrangement,
+    Point,
+    Ring,
+    arrange,
+    between_elections,
+)
+from k8sedu.raft.views.election.close_up import CloseUp, close_ups, with_close_up
+from k8sedu.raft.views.election.details import node_details
+from k8sedu.raft.views.election.events import Event
+from k8sedu.raft.views.election.extras import NO_EXTRAS, Extras
+from k8sedu.raft.views.election.lane_notes import Annotator, brackets
+from k8sedu.raft.views.election.lanes import Course, Lanes, lanes
+from k8sedu.raft.views.election.races import rivals, standing
+from k8sedu.raft.views.election.servers import ROLES, Look
+from k8sedu.raft.views.election.tally import ROUTINE_REFUSAL, tally
+from k8sedu.raft.views.election.windows import (
+    MOST_WATCHED,
+    Beat,
+    Window,
+    lanes_of,
+    longest_timeout_us,
+)
+from k8sedu.raft.views.moment import NO_PAST, Past, configuration
+from k8sedu.raft.views.narration.captions import caption
+from k8sedu.raft.views.words import short_name
+from k8sedu.stage.axis import TimeAxis
+from k8sedu.stage.box import Box
+from k8sedu.stage.forms import PAGE, Form
+from k8sedu.stage.scene import Scene
+from k8sedu.stage.shapes import Group, Label, Rect, Shape
+from k8sedu.stage.text_styles import body_text, bold_right, muted_right
+from k8sedu.trace import Frozen, NoFramesError, Step, Trace
+
+FramesError = NoFramesError
+framed = frame_of
+LOST_KINDS = frozenset({"message_lost", "message_dropped"})
+Shapes = tuple[Shape, ...]
+
+
+def election_scene(
+    step: Step,
+    previous: Frozen | Step | None = None,
+    *,
+    heartbeat_us: int = 0,  # noqa: ARG001 - earlier releases drew the leader's heartbeat timer
+    is_live: bool = False,
+) -> Scene:
+    """Draw one step with its caption; `previous` is the previous step or frame.
+
+    A single step has no past, so the lanes begin at its time, and the tally has the votes of the
+    current candidates. For the whole picture, use `film(trace).frame_at(time_us).scene`.
+
+    Raises:
+        FramesError: the step has no frame.
+    """
+    before = cast("GroupFrame | None", previous.frame if isinstance(previous, Step) else previous)
+    frame = frame_of(step)
+    event = Event((step,), before)
+    first = Event((step._replace(kind="start"),), None)
+    known = Account(races=standing(before or frame)).after(first)
+    beats = (Beat(event, known.after(event), step.time_us),)
+    trace = Trace("raft", 0, Frozen(), (step._replace(index=0),))
+    full_us = longest_timeout_us(trace)
+    end_us = step.time_us + full_us
+    window = Window(step.time_us, end_us, step.time_us, known, beats, lanes_of(beats), 0)
+    stage = Stage(PAGE, tuple(frame["nodes"]), Setting(full_us, is_live=is_live))
+    stage.open(Course.of(trace, window))
+    # A step does not tell whether it comes from a schedule, whose timeouts have no length.
+    why = caption(step, before, frame, Past(has_clock=False))
+    return stage.scene(beats[0], why, subtitle=members(frame))
+
+
+def members(frame: GroupFrame) -> Words:
+    """Return the number of members as a label."""
+    size = len(configuration(frame)["voters"])
+    return say("{m}", "{size} 个成员", m=plural(size, "member"), size=size)
+
+
+class Setting(NamedTuple):
+    """What is the same in all pictures of a run."""
+
+    full_us: int
+    """The time that a full ring stands for."""
+    past: Past = NO_PAST
+    extras: Extras = NO_EXTRAS
+    is_live: bool = False
+    shows_all: bool = False
+    """Whether the ring has every message, also acknowledgements."""
+    has_given_logs: bool = False
+    """Whether the run starts from a situation, whose logs need more room than the votes."""
+
+
+class Stage:
+    """The picture of one run in one form, on which each server keeps its place."""
+
+    def __init__(self, form: Form, names: tuple[str, ...], setting: Setting) -> None:
+        """Begin without a window; call `open` before the first scene."""
+        self.setting, self.names = setting, names
+        self.is_brief = form.name == "slide"
+        self.arrangements = {each: arrange(form, names, has_logs=each) for each in (False, True)}
+        self._quiet = between_elections(form, names, has_wide_logs=setting.has_given_logs)
+        if setting.extras.note:  # such as a revision, which has no room beside a phone's ring
+            self._quiet = self.arrangements[True]
+        self.axis: TimeAxis | None = None
+        self._grid: Lanes | None = None
+        self._window: Shapes = ()
+        self._close_ups: list[tuple[CloseUp, Shapes]] = []
+        self._drawn: dict[object, tuple[object, Shapes]] = {}
+        self._flights: dict[str, tuple[MessageFrame, Ring, bool, Shape]] = {}
+        self._ways: dict[tuple[str, str, Box], tuple[Point, Point]] = {}
+
+    def open(self, course: Course) -> None:
+        """Draw the lanes of a window, which the following scenes share."""
+        box = self.arrangements[False].lanes
+        assert box is not None
+        grid = self._grid = Lanes.of(course.window, box, len(self.names))
+        self.axis = grid.axis
+        self._window = (
+            lanes(course, grid, self.setting.full_us),
+            brackets(course, grid),
+            Annotator(course, grid).drawn(),
+            *grid.axis.shapes(),
+            *self._more_lanes(grid),
+        )
+        self._close_ups = [
+            (near, with_close_up(self._window, near, course, grid, self.setting.full_us))
+            for near in close_ups(course, grid)
+        ]
+
+    def scene(self, beat: Beat, why: str | Words, **fields: Any) -> Scene:
+        """Draw one moment on a page or a phone; `fields` are those of `Scene`."""
+        frame, account = frame_of(beat.event.last), beat.account
+        parts = self.arrangements[account.has_logs]
+        is_decided = not account.races or account.races[-1].term <= account.led[0]
+        if account.has_logs and is_decided and not account.shows_votes:
+            parts = self._quiet
+        shapes = (
+            *self.surroundings(frame, account, parts),
+            *self.servers(frame, account, parts.ring),
+            *self._refusals(beat, parts.ring),
+            *self._messages(beat, parts.ring),
+            *self._logs(frame, account, parts),
+            *self._lanes(beat),
+        )
+        fields.setdefault("title", account.headline)
+        return parts.form.scene(shapes, caption=why, axis=self.axis, **fields)
+
+    def _keep(self, name: object, key: object, draw: Callable[[], Iterable[Shape]]) -> Shapes:
+        """Return the shapes of this name from last time, unless `key` has changed."""
+        known = self._drawn.get(name)
+        if known is None or known[0] != key:
+            known = self._drawn[name] = key, tuple(draw())
+        return known[1]
+
+    # -- the ring ----------------------------------------------------------------------------------
+
+    def surroundings(
+        self, frame: GroupFrame, account: Account, parts: Arrangement
+    ) -> Iterator[Shape]:
+        """Draw what stands between and beside the servers: walls, votes and clients."""
+        ring, box, past = parts.ring, parts.votes, self.setting.past
+        if frame["blocked"]:
+            yield from self._keep(
+                "walls", (frame["blocked"], ring), lambda: partitions.walls(frame, ring)
+            )
+        if account.shows_votes and account.races:
+            key = account.races, ring
+            arrows = self._keep(
+                "arrows", key, lambda: traffic.vote_arrows(rivals(account.races), ring)
+            )
+            # The word at an arrow would lie on a wall.
+            yield from (s for s in arrows if not (frame["blocked"] and isinstance(s, Label)))
+        if frame["clients"]:
+            yield from self._keep(
+                "clients", (frame["clients"], ring), lambda: [traffic.clients(frame, ring)]
+            )
+        if box is not None:
+            group = account.group
+            counts = account.races, account.is_settled, group["voters"], group["outgoing"], box
+            yield from self._keep("votes", counts, lambda: [tally(account, box, past)])
+
+    def servers(self, frame: GroupFrame, account: Account, ring: Ring) -> Iterable[Shape]:
+        """Draw the servers with their timers, and their names at the lanes."""
+        if len(self.names) > MOST_WATCHED:
+            return self._crowd(frame, account, ring)
+        shapes: list[Shape] = []
+        shared = account.group, account.reigns, frame["blocked"], ring, self._grid
+        for name, node in frame["nodes"].items():
+            known = self._drawn.get(name)
+            if known is None or known[0] != (node, shared):
+                known = self._drawn[name] = (node, shared), self._server(node, frame, account, ring)
+            shapes += known[1]
+        return shapes
+
+    def _look(self, node: NodeFrame, account: Account) -> Look:
+        note = self.setting.extras.note
+        return Look.of(node, account.group, account.reigns, note(node) if note else "")
+
+    def _server(self, node: NodeFrame, frame: GroupFrame, account: Account, ring: Ring) -> Shapes:
+        look = self._look(node, account)
+        name, is_brief, extra = look.name, self.is_brief, self.setting.extras.details
+        timer: Shapes = ()
+        if look.has_timer and (due_us := node["timer_due_us"]) is not None:
+            full_us = self.setting.full_us
+            timer = self._keep(
+                ("timer", name),
+                (look, ring, due_us),
+                lambda: servers.timer(look, ring, due_us, full_us, is_brief=is_brief),
+            )
+        logged = node["log"][-1:], node["snapshot_index"], node["commit_index"], node["machine"]
+        voted = node["voted_for"], node["votes"]
+        state = look, ring, frame["blocked"], voted, logged, extra and extra(node)
+        return (
+            *self._keep(("node", name), state, lambda: [self._node(node, look, frame, ring)]),
+            *self._keep(
+                ("role", name),
+                (look, ring),
+                lambda: servers.description(look, ring, is_brief=is_brief),
+            ),
+            *timer,
+            *self._lane_name(look),
+        )
+
+    def _node(self, node: NodeFrame, look: Look, frame: GroupFrame, ring: Ring) -> Group:
+        note = ROLES[look.role] if look.role in ("learner", "outside") else None
+        details = node_details(node, note)
+        if self.setting.extras.details:
+            details = (*details[:-1], self.setting.extras.details(node))
+        menu = None
+        if self.setting.is_live:
+            menu = servers.menu_of(look, is_cut_off=look.name in partitions.cut_off(frame))
+        return Group(
+            f"node/{look.name}",
+            *ring.places[look.name],
+            self._keep(("disc", look.name), (look, ring), lambda: servers.disc(look, ring)),
+            layer=3 if look.role in servers.COLORS and len(self.names) > MOST_WATCHED else 2,
+            label=servers.spoken(look),
+            details=details if len(self.names) <= MOST_WATCHED else (),
+            menu=menu,
+        )
+
+    def _crowd(self, frame: GroupFrame, account: Account, ring: Ring) -> Shapes:
+        """Draw a large group as one shape without timers, which changes only with a role."""
+
+        def one(node: NodeFrame) -> Shapes:
+            look = self._look(node, account)._replace(has_timer=False, is_writing=False)
+            key = look, ring, frame["blocked"]
+            return self._keep(
+                ("node", look.name), key, lambda: [self._node(node, look, frame, ring)]
+            )
+
+        def draw() -> Iterator[Shape]:
+            dots = tuple(dot for node in frame["nodes"].values() for dot in one(node))
+            yield from self._keep("dots", dots, lambda: [Group("servers", 0, 0, dots, layer=2)])
+            for name in self._grid.names if self._grid else ():
+                yield from self._lane_name(self._look(frame["nodes"][name], account))
+
+        # Only an event that changes the account can change a role.
+        return self._keep("crowd", (account, ring, self._grid), draw)
+
+    def _refusals(self, beat: Beat, ring: Ring) -> Shapes:
+        """Put a cross on a server that has just refused its vote, or has a reason that lasts."""
+        account = beat.account
+        if not account.shows_votes or len(self.names) > MOST_WATCHED:
+            return ()
+        frame = frame_of(beat.event.last)
+        now = beat.event.last.actor if "refuse_vote" in beat.event.kinds else ""
+        names = {
+            name: None
+            for race in account.races[-1:]
+            for name, why in race.refused
+            if why != ROUTINE_REFUSAL and race.is_open(frame)
+        }
+        refusing = tuple(names | ({now: None} if now else {}))
+        return self._keep(
+            "refusals",
+            (refusing, ring),
+            lambda: (traffic.ballot(name, ring, "cross") for name in refusing),
+        )
+
+    def _messages(self, beat: Beat, ring: Ring) -> list[Shape]:
+        """Draw the messages in flight, and the cross of one that has just been lost."""
+        event, setting = beat.event, self.setting
+        frame = frame_of(event.last)
+        nodes, flights = frame["nodes"], {}
+        watched = self._grid.names if self._grid and len(nodes) > MOST_WATCHED else None
+        # The picture of a win belongs to the votes, not to the winner's first entries.
+        has_logs = beat.account.has_logs and not beat.account.shows_votes
+        for number, sent in frame["messages"].items():
+            message = traffic.as_seen(sent, frame) if frame["blocked"] else sent
+            receiver = message["receiver"]
+            if watched and (receiver not in watched or message["sender"] not in watched):
+                continue
+            is_futile = receiver in nodes and nodes[receiver]["status"] == "stopped"
+            if not setting.shows_all and (is_futile or message["kind"] == "heartbeat_reply"):
+                continue
+            known = self._flights.get(number)
+            if known is None or known[:3] != (message, ring, has_logs):
+                known = message, ring, has_logs, self._flight(message, ring, has_logs=has_logs)
+            flights[number] = known
+        self._flights = flights
+        shapes = [known[-1] for known in flights.values()]
+        if event.step.kind == "become_leader" and beat.account.races:
+            shapes += traffic.late_votes(frame, event.step, rivals(beat.account.races), ring)
+        if event.last.kind in LOST_KINDS and event.before is not None:
+            lost = event.before["messages"].get(str(event.last.detail.get("message")))
+            if lost:
+                shapes.append(traffic.loss(traffic.as_seen(lost, frame), ring, event.last.time_us))
+        return shapes
+
+    def _flight(self, message: MessageFrame, ring: Ring, *, has_logs: bool) -> Shape:
+        sender, receiver = message["sender"], message["receiver"]
+        key = sender, receiver, ring.box
+        if key not in self._ways:
+            self._ways[key] = traffic.flight_way(sender, receiver, ring)
+        is_live = self.setting.is_live
+        return traffic.flight(message, ring, self._ways[key], has_logs=has_logs, is_live=is_live)
+
+    # -- logs and lanes ----------------------------------------------------------------------------
+
+    def _lanes(self, beat: Beat) -> Shapes:
+        if beat.account.shows_votes:
+            for near, shapes in self._close_ups:
+                if near.vote.start_us <= beat.time_us < near.until_us:
+                    return shapes
+        return self._window
+
+    def _logs(self, frame: GroupFrame, account: Account, parts: Arrangement) -> Shapes:
+        box = parts.logs
+        if box is None or self._grid is None:
+            return ()
+        names, voters = self._grid.names, account.group["voters"]
+        nodes = [frame["nodes"][name] for name in names]
+        states = [
+            (node["log"][-1:], node["snapshot_index"], node["commit_index"], _rank(node))
+            for node in nodes
+        ]
+
+        def draw() -> Iterator[Shape]:
+            shown = logs.columns(nodes, box)
+            yield from self._keep("panel", (names, box), lambda: [logs.panel(box, names)])
+            if frame["blocked"]:
+                yield from logs.walls(
+                    box, names, partitions.sides_of(frame), partitions.majority_of(frame)
+                )
+            yield from self._keep("indexes", shown, lambda: [logs.indexes(shown, box)])
+            for number, node in enumerate(nodes):
+                place = number, len(nodes)
+                key = states[number], shown, place, box
+                yield from self._keep(
+                    ("log", node["id"]), key, partial(logs.log_row, node, shown, box, place)
+                )
+            everyone = list(frame["nodes"].values())
+            counted = [node for node in everyone if node["id"] in voters]
+            yield from logs.footer(counted, everyone, box)
+
+        is_large = len(nodes) < len(self.names)  # then the count has servers without a row
+        key = names, voters, states, box, frame["blocked"], is_large and frame["nodes"]
+        return self._keep("logs", key, draw)
+
+    def _lane_name(self, look: Look) -> Shapes:
+        grid = self._grid
+        if grid is None or look.name not in grid.names:
+            return ()
+        key = look.role, grid.y(look.name), grid.high
+        return self._keep(
+            ("lane", look.name), key, lambda: [lane_name(look, grid, is_live=self.setting.is_live)]
+        )
+
+    def _more_lanes(self, grid: Lanes) -> Iterator[Shape]:
+        if hidden := len(self.names) - len(grid.names):
+            y = grid.box.y + grid.box.h - grid.pitch / 2
+            text = say("+{k} more", "另 {k} 个", k=hidden) if grid.box.x > 90 else f"+{hidden}"
+            yield muted_right("lanes/more", grid.box.x - 10, y, text)
+
+
+def _rank(node: NodeFrame) -> tuple[str, bool]:
+    return node["status"], node["role"] == "leader"
+
+
+def lane_name(look: Look, grid: Lanes, *, is_live: bool) -> Group:
+    """Write a server's name, and on a page its role, left of its lane. In a lab, a click on it
+    stops or starts the server.
+    """
+    own, right, is_down = f"switch/{look.name}", grid.box.x - 10, look.role == "stopped"
+    parts: list[Shape] = [bold_right(f"{own}/name", right, 0, short_name(look.name, 30))]
+    if grid.box.x > 90:
+        weight, ink = (600, look.ink) if look.role in servers.COLORS else (400, "muted")
+        role = body_text(f"{own}/role", 6 * is_live, 0, ROLES[look.role], weight=weight, fill=ink)
+        parts.append(role)
+    if not is_live:
+        return Group(own, 0, grid.y(look.name), tuple(parts))
+    button = Rect(
+        f"{own}/button",
+        1,
+        -grid.high / 2,
+        right + 4,
+        grid.high,
+        r=5,
+        fill="paper",
+        stroke="line",
+        width=1,
+    )
+    words = Words("Start {n}", "启动 {n}") if is_down else Words("Stop {n}", "停止 {n}")
+    menu = "start" if is_down else "stop"
+    return Group(
+        own, 0, grid.y(look.name), (button, *parts), label=say(*words, n=look.name), menu=menu
+    )

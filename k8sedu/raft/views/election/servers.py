@@ -1,0 +1,249 @@
+"""Draw a server: its role by shape first and by color second, and its election timer.
+
+A follower is hollow, a candidate has a dashed edge, a leader is filled and has a crown, and a
+server that is down has a cross. The timer is an arc that runs down with the time, so it needs no
+frames. All timers have one scale: a full ring is the longest election timeout.
+
+Source: the design of RaftScope (timer arcs), with names, roles and history added.
+"""
+
+from __future__ import annotations
+
+from functools import lru_cache
+from typing import NamedTuple
+
+from k8sedu.language import Words, say
+from k8sedu.raft.frames import NodeFrame
+from k8sedu.raft.views.election.arrangement import MOST_LABELED, NAMED, TIMER, Point, Ring
+from k8sedu.raft.views.words import ROLE_NAMES, STATUS_WORDS, short_name, term_role
+from k8sedu.stage.box import Box
+from k8sedu.stage.motion import Countdown, Ramp, Text
+from k8sedu.stage.shapes import Anchor, Arc, Circle, Group, Icon, Label, Shape
+from k8sedu.stage.text_metrics import fit
+from k8sedu.trace import Frozen
+
+ROLES = {
+    "follower": Words("follower", "跟随者"),
+    "pre_candidate": Words("PreVote", "预投票"),
+    "candidate": Words("candidate", "候选人"),
+    "leader": Words("leader", "领导者"),
+    "stopped": Words("down", "宕机"),
+    "paused": Words("paused", "已暂停"),
+    "learner": Words("learner", "学习者"),
+    "outside": Words("no member", "非成员"),
+}
+COLORS = {"leader": "blue", "candidate": "orange", "pre_candidate": "orange"}
+COUNTDOWN = Words("in {} ms", "{} ms")
+LINE = 16.0
+
+
+class Look(NamedTuple):
+    """Everything that decides how a server is drawn, except its timer."""
+
+    name: str
+    role: str
+    """A key of `ROLES`."""
+    term: int
+    has_led: bool
+    has_timer: bool
+    is_writing: bool
+    note: str | Words
+    is_outdated: bool = False
+    """Whether it acts as a leader although another server leads a later term."""
+
+    @classmethod
+    def of(cls, node: NodeFrame, group: NodeFrame, reigns: Frozen, note: str | Words = "") -> Look:
+        """Read the look from a frame; `group` and `reigns` are those of an `Account`."""
+        name, term = node["id"], node["term"]
+        has_timer = node["timer_due_us"] is not None and node["status"] == "up"
+        is_writing = node["disk_busy_until_us"] is not None
+        role, has_led = role_of(node, group), reigns.get(name) == term
+        is_outdated = role == "leader" == group["role"] and group["term"] > term
+        return cls(name, role, term, has_led, has_timer, is_writing, note, is_outdated)
+
+    @property
+    def ink(self) -> str:
+        """The color of the role's name."""
+        if self.role in COLORS:
+            return f"text:{COLORS[self.role]}"
+        return "ink" if self.role == "follower" else "muted"
+
+
+def role_of(node: NodeFrame, group: NodeFrame) -> str:
+    """Return the key of `ROLES` that describes a server best."""
+    name = node["id"]
+    if node["status"] != "up":
+        return str(node["status"])
+    is_voter = name in group["voters"] or name in group["outgoing"] or not group["voters"]
+    if node["role"] != "follower" or is_voter:
+        return str(node["role"])
+    return "learner" if name in group["learners"] else "outside"
+
+
+@lru_cache(maxsize=256)
+def spoken(look: Look) -> Words:
+    """Describe a server in words, for screen readers and its tooltip."""
+    if look.role in STATUS_WORDS:
+        return say("{n}, {s}", "{n}，{s}", n=look.name, s=STATUS_WORDS[look.role])
+    role = ROLE_NAMES.get(look.role) or ROLES[look.role]
+    return say("{n}, {r} of term {t}", "{n}，{r}，任期 {t}", n=look.name, r=role, t=look.term)
+
+
+@lru_cache(maxsize=256)
+def disc(look: Look, ring: Ring) -> tuple[Shape, ...]:
+    """Draw a server around the origin. In a row, above its log, it has the color of its term."""
+    own, r = f"node/{look.name}", ring.radius
+    is_in_row = ring.labels == "inside"
+    color = term_role(look.term) if is_in_row else COLORS.get(look.role, "grey")
+    if look.role in COLORS and r < NAMED:
+        r = 14.0  # in a large group, only those that act have a name
+    ink = f"on:{color}" if look.role == "leader" else "ink"
+    parts = _edge(look, r, color, is_in_row=is_in_row)
+    if look.is_outdated and not is_in_row:
+        ink = "ink"
+        parts = [Circle(f"{own}/disc", 0, 0, r + 3, fill="tint:blue", stroke="blue", dashed=True)]
+    icon = {"leader": "crown", "stopped": "cross", "paused": "pause"}.get(look.role)
+    has_icon = icon is not None and r >= 16
+    has_term = is_in_row and look.term > 0 and r > 24
+    rise = r * 0.2 if has_term else 0.0
+    if icon and (has_icon or r < NAMED):
+        fill = {"cross": "bad", "pause": "muted"}.get(icon, ink)
+        y = -r * 0.45 - rise if has_icon else 0.0
+        size = max(r * 0.62 - rise * 0.7, 9.0)
+        parts.append(Icon(f"{own}/{icon}", 0, round(y, 1), icon, size=round(size, 1), fill=fill))
+    if r >= NAMED:
+        y = (r * 0.3 if has_icon else 0.0) - rise * (1.8 if has_icon else 1.0)
+        name = short_name(look.name, 2 * r + 2, ring.size)
+        parts.append(
+            Label(f"{own}/name", 0, round(y, 1), name, size=ring.size, weight=600, fill=ink)
+        )
+    if has_term:
+        parts.append(Label(f"{own}/term", 0, round(r * 0.46, 1), _term(look.term), fill=ink))
+    if look.is_writing:
+        parts.append(Icon(f"{own}/disk", r, r, "disk", size=14, fill="muted"))
+    return tuple(parts)
+
+
+def _edge(look: Look, r: float, color: str, *, is_in_row: bool) -> list[Shape]:
+    own = f"node/{look.name}"
+    if look.role == "leader":
+        glow = Circle(f"{own}/track", 0, 0, r + TIMER + 4, fill=f"tint:{color}")
+        return [glow, Circle(f"{own}/disc", 0, 0, r + 3, fill=color)]
+    if look.role in ("stopped", "paused", "outside"):
+        edge = "bad" if look.role == "stopped" and r < 16 else "grey"
+        return [Circle(f"{own}/disc", 0, 0, r + 1, fill="paper", stroke=edge, dashed=True)]
+    is_asking = look.role in COLORS
+    fill = f"tint:{color}" if look.role == "candidate" else "wash:grey"
+    if is_in_row or is_asking or r < NAMED:
+        width = 3.0 if is_in_row else 1.5
+        body = Circle(
+            f"{own}/disc", 0, 0, r, fill=fill, stroke=color, width=width, dashed=is_asking
+        )
+    else:
+        body = Circle(f"{own}/disc", 0, 0, r, fill=fill)
+    if is_in_row or r < NAMED:
+        return [body]
+    return [Circle(f"{own}/track", 0, 0, r + TIMER, stroke="tint:grey", width=4), body]
+
+
+def _term(term: int) -> Words:
+    return Words(f"term {term}", f"任期 {term}")
+
+
+def _beside(name: str, ring: Ring) -> tuple[float, float, Anchor]:
+    """Return where the first of a server's three lines of text stands."""
+    x, y = ring.places[name]
+    away = ring.radius + TIMER + 9
+    if x < ring.box.middle - 1:
+        return x - away, y - LINE, "end"
+    # The text of the top server moves up, away from its neighbor and their messages.
+    return x + away, y - LINE - 7 * _is_on_top(name, ring), "start"
+
+
+def _is_on_top(name: str, ring: Ring) -> bool:
+    return len(ring.places) > 2 and name == next(iter(ring.places))
+
+
+def _term_at(name: str, ring: Ring) -> Point:
+    """Return the middle of a server's single line of text. Where there is room, it is outside the
+    ring, and no message passes it.
+    """
+    x, y = ring.places[name]
+    away = ring.radius + TIMER + 12
+    if _is_on_top(name, ring):
+        return (x + away + 20, y - 14) if len(ring.places) <= MOST_LABELED else (x, y + away - 1)
+    return (x, y - away) if y < ring.center[1] - 1 else (x, y + away - 1)
+
+
+def text_box(name: str, ring: Ring) -> Box:
+    """Return the room of the text beside or below a server."""
+    if ring.labels == "below":
+        x, y = _term_at(name, ring)
+        return Box(x - 26, y - 9, 52, 18)
+    x, y, anchor = _beside(name, ring)
+    return Box(x - 84 * (anchor == "end"), y - LINE / 2, 84, 3 * LINE)
+
+
+@lru_cache(maxsize=256)
+def description(look: Look, ring: Ring, *, is_brief: bool) -> tuple[Shape, ...]:
+    """Write a server's role and term next to it. The countdown belongs to `timer`."""
+    own = f"role/{look.name}"
+    if ring.labels == "below" and (look.note or look.term):
+        x, y = _term_at(look.name, ring)
+        room = 2 * min(x - ring.box.x, ring.box.x + ring.box.w - x)
+        text = fit(look.note or _term(look.term), room + 4)
+        return (Label(own, x, y, text, fill="muted", halo="paper", layer=5),)
+    if ring.labels != "beside":
+        return ()
+    x, y, anchor = _beside(look.name, ring)
+    lines = [line for line in _lines(look, is_brief=is_brief) if line]
+    if not counts_down(look, is_brief=is_brief):
+        y += LINE * (2 - len(lines)) / 2
+    ink = look.ink if look.role in COLORS else "muted"
+    parts = [Label(f"{own}/role", x, y, ROLES[look.role], weight=600, anchor=anchor, fill=look.ink)]
+    for number, line in enumerate(lines, start=1):
+        parts.append(Label(f"{own}/{number}", x, y + number * LINE, line, anchor=anchor, fill=ink))
+    return (Group(own, 0, 0, tuple(parts)),)
+
+
+def counts_down(look: Look, *, is_brief: bool) -> bool:
+    """Return whether the text beside a server ends with the time left on its timer."""
+    return look.has_timer and look.role == "follower" and not look.note and not is_brief
+
+
+def _lines(look: Look, *, is_brief: bool) -> tuple[str | Words, ...]:
+    if counts_down(look, is_brief=is_brief):
+        return (Words("times out", "距超时"),)
+    if look.role in STATUS_WORDS:
+        led = say("led term {t}", "原领导者", t=look.term)
+        return (
+            fit(led if look.term < 10 else _term(look.term), 84) if look.has_led else "",
+            look.note,
+        )
+    if look.role == "leader":
+        return say("of term {t}", "任期 {t}", t=look.term), look.note
+    return (say("in term {t}", "任期 {t}", t=look.term) if look.term else "", look.note)
+
+
+def timer(
+    look: Look, ring: Ring, due_us: int, full_us: int, *, is_brief: bool
+) -> tuple[Shape, ...]:
+    """Draw the election timer that runs out at `due_us`."""
+    if ring.labels == "inside" or ring.radius < NAMED:
+        return ()
+    x, y = ring.places[look.name]
+    sweep = Ramp(due_us - full_us, due_us, 1.0, 0.0)
+    color = COLORS.get(look.role, "muted")
+    r = ring.radius + TIMER
+    arc = Arc(f"timer/{look.name}", x, y, r, sweep, stroke=color, width=4, layer=3)
+    if ring.labels != "beside" or not counts_down(look, is_brief=is_brief):
+        return (arc,)
+    x, y, anchor = _beside(look.name, ring)
+    left: Text = Countdown(due_us, COUNTDOWN)
+    return arc, Label(f"left/{look.name}", x, y + 2 * LINE, left, anchor=anchor, fill="muted")
+
+
+def menu_of(look: Look, *, is_cut_off: bool) -> str:
+    """Return the name of a server's menu in a lab."""
+    plain = ("leader", "stopped", "paused", "learner", "outside")
+    return f"node-{look.role if look.role in plain else 'up'}{'-cut' if is_cut_off else ''}"

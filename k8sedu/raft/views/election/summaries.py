@@ -1,0 +1,221 @@
+"""What a slide shows instead of the lanes and the panels: one lane for the whole group, and one
+count below the logs.
+"""
+
+from __future__ import annotations
+
+from collections.abc import Iterator, Sequence
+from typing import NamedTuple
+
+from k8sedu.language import Words, inflected, joined, say
+from k8sedu.raft.faults import FAULTS
+from k8sedu.raft.frames import GroupFrame, frame_of
+from k8sedu.raft.views.election import logs
+from k8sedu.raft.views.election.account import Account
+from k8sedu.raft.views.election.arrangement import Ring
+from k8sedu.raft.views.election.events import Event
+from k8sedu.raft.views.election.headlines import leaders
+from k8sedu.raft.views.election.lane_notes import HARMFUL, fault_words, sign
+from k8sedu.raft.views.election.lanes import Silence, band
+from k8sedu.raft.views.election.partitions import sides_of
+from k8sedu.raft.views.election.races import Race, latest
+from k8sedu.raft.views.words import term_role
+from k8sedu.stage.axis import NOTES, TimeAxis, duration
+from k8sedu.stage.box import Box
+from k8sedu.stage.notes import Notes, Spot
+from k8sedu.stage.shapes import Circle, Group, Rect, Shape
+from k8sedu.stage.text_metrics import fit, widest
+from k8sedu.stage.text_styles import bold_text
+from k8sedu.trace import Step
+
+COUNT_Y, COUNT_SIZE, DOT = 275.0, 17.0, 17.0
+TURNS = frozenset({"become_leader", "become_follower", "violation", *FAULTS.shown()})
+"""The kinds of steps that change the group's lane, or get a mark on it."""
+VOTING = frozenset({"become_candidate", "grant_vote", "refuse_vote", "receive_request_vote_reply"})
+
+
+class Rule(NamedTuple):
+    """The time from which these running servers act as leaders."""
+
+    start_us: int
+    leaders: list[str]
+
+
+def group_lane(
+    first: GroupFrame, turns: Sequence[Step], axis: TimeAxis, box: Box, now_us: int
+) -> Iterator[Shape]:
+    """Draw who has led up to now, and for how long no server has. `first` is the frame at the start
+    of the axis, and `turns` are the steps of `TURNS` since then.
+    """
+    rules = [Rule(axis.start_us, leaders(first))]
+    for step in turns:
+        if (leading := leaders(frame_of(step))) != rules[-1].leaders:
+            rules.append(Rule(step.time_us, leading))
+    notes = Notes(Box(box.x, box.y - 24, box.w, box.h + 24))
+    marks = list(_marks(turns, axis, box, notes))
+    ends = [*(rule.start_us for rule in rules[1:]), now_us]
+    for number, (rule, end_us) in enumerate(zip(rules, ends, strict=True)):
+        left = round(axis.x(rule.start_us), 1)
+        bar = Box(left, box.y, round(axis.x(end_us) - left, 1), box.h - 2)
+        inside = [Spot(bar.middle, bar.level, "middle", bar)]
+        if rule.leaders:
+            yield Rect(f"led/{number}", *bar, fill="blue")
+            wordings: list[str | Words] = [
+                say(
+                    "{n} {lead}",
+                    "{n} 领导",
+                    n=joined(rule.leaders),
+                    lead=inflected(len(rule.leaders), "leads", "lead"),
+                ),
+                " ".join(rule.leaders),
+            ]
+            notes.write(f"led/{number}/text", wordings, inside, fill="on:blue", weight=600)
+        elif end_us > rule.start_us:
+            yield band(Silence(rule.start_us, end_us, is_over=True), axis, box)
+            # A gap that began before the axis is longer than its band.
+            wordings = [Words("no leader", "没有领导者")]
+            if number or not axis.start_us:
+                length = duration(end_us - rule.start_us)
+                wordings = [say("no leader for {d}", "{d} 没有领导者", d=length), length]
+            notes.write(f"gap/{number}", wordings, inside, fill="text:bad", weight=600)
+    yield Group("notes", 0, 0, (*marks, *notes.labels), layer=NOTES + 2)
+
+
+def _marks(turns: Sequence[Step], axis: TimeAxis, box: Box, notes: Notes) -> Iterator[Shape]:
+    for step in turns:
+        at = round(axis.x(step.time_us), 1), box.level - 1
+        if step.kind == "become_leader":
+            yield sign(f"leader/{step.time_us}/{step.index}", at, "crown", "blue")
+        elif says := fault_words(step):
+            kind = FAULTS.shown().get(step.kind)
+            icon = (kind.icon or "bolt") if kind else "alert"
+            color = "bad" if step.kind in HARMFUL else "ink"
+            yield sign(f"fault/{step.time_us}/{step.index}", at, icon, color, label=says)
+        else:
+            continue
+        notes.keep_clear(Box(at[0] - 6, at[1] - 6, 12, 12))
+
+
+def race_of(event: Event, account: Account) -> Race | None:
+    """Return the election that an event is about, if any."""
+    for step in event.steps:
+        if step.kind in VOTING or step.kind == "become_leader":
+            return latest(account.races, step.detail.get("to", step.actor))
+    return None
+
+
+def answers(race: Race, frame: GroupFrame) -> dict[str, str]:
+    """Return the sign of each server that a candidate has asked. A winner's are the votes that it
+    has counted.
+    """
+    found = dict.fromkeys(race.granted, "check")
+    refused = dict(race.refused)
+    for name in (*race.voters, *race.outgoing):
+        node = frame["nodes"][name]
+        if name in found:
+            continue
+        if name in refused:
+            found[name] = "cross"
+        elif race.is_won:
+            continue
+        elif (node["term"], node["voted_for"]) == (race.term, race.candidate):
+            found[name] = "check"
+        elif node["status"] == "up" and (race.candidate, name) not in frame["blocked"]:
+            found[name] = "question"
+    return found
+
+
+def vote_count(race: Race, frame: GroupFrame, ring: Ring) -> Iterator[Shape]:
+    """Count the check marks of an election, below the candidate's side."""
+    signs = answers(race, frame)
+    got = sum(signs.get(name) == "check" for name in race.voters)
+    side = next(side for side in sides_of(frame) if race.candidate in side)
+    facts = {"n": race.candidate, "k": got, "s": len(race.voters)}
+    wordings = (
+        say("votes for {n}: {k} of {s}", "{n} 得票：{k}/{s}", **facts),
+        say("{k} of {s} votes", "得票 {k}/{s}", **facts),
+        say("{k} of {s}", "{k}/{s}", **facts),
+    )
+    yield from _count("count/votes", _below(side, ring), (got, len(race.voters)), wordings, "green")
+
+
+def copy_counts(frame: GroupFrame, ring: Ring, voters: tuple[str, ...]) -> Iterator[Shape]:
+    """Count the running voters that have the newest value, separately for each side."""
+    everyone, sides = list(frame["nodes"].values()), sides_of(frame)
+    for number, side in enumerate(sides):
+        members = [frame["nodes"][name] for name in side if name in voters]
+        up = [node for node in members if node["status"] != "stopped"]
+        found = logs.newest(up, everyone) or logs.newest(members, everyone)
+        got = found.holders if found and logs.newest(up, everyone) else 0
+        others = [node for node in everyone if node["id"] not in side]
+        is_shared = found is not None and any(found.row in node["log"] for node in others)
+        if found is None or is_shared:
+            if len(sides) == 1:
+                continue
+            got = len(up)
+            wordings = _servers(got, len(voters))
+        else:
+            wordings = _copies(found, got, len(voters), has_down=len(up) < len(members))
+        color = term_role(found.row[0]) if found and not is_shared else "muted"
+        yield from _count(
+            f"count/{number}", _below(side, ring), (got, len(voters)), wordings, color
+        )
+
+
+def _servers(got: int, size: int) -> tuple[Words, ...]:
+    return (
+        say("{k} of {s} servers", "{s} 个节点中的 {k} 个", k=got, s=size),
+        say("{k} of {s}", "{k}/{s}", k=got, s=size),
+    )
+
+
+def _copies(found: logs.Newest, got: int, size: int, *, has_down: bool) -> tuple[Words, ...]:
+    facts = {"v": fit(logs.value_of(found.row), 90), "k": got, "s": size}
+    if found.is_committed and has_down:
+        longest = Words("{v} is on {k} running {servers}", "{k} 个运行中的节点有 {v}")
+    elif 2 * got > size:
+        longest = Words("{v}: {k} of {s}, a majority", "{v}：{k}/{s}，过半")
+    else:
+        longest = Words("{v}: {k} of {s}, no majority", "{v}：{k}/{s}，未过半")
+    return (
+        say(*longest, servers=inflected(got, "server"), **facts),
+        say("{v}: {k} of {s}", "{v}：{k}/{s}", **facts),
+        say("{k} of {s}", "{k}/{s}", **facts),
+    )
+
+
+def _below(side: tuple[str, ...], ring: Ring) -> Box:
+    """Return the room below the first unbroken run of a side's servers."""
+    names = list(ring.places)
+    first = min(map(names.index, side))
+    count = next(
+        (n for n, name in enumerate(names[first:]) if name not in side), len(names) - first
+    )
+    column = ring.box.w / len(names)
+    return Box(ring.box.x + first * column + 8, COUNT_Y - 12, count * column - 16, 24)
+
+
+def _count(
+    own: str, box: Box, share: tuple[int, int], wordings: Sequence[Words], color: str
+) -> Iterator[Shape]:
+    """Draw a dot for each voter and the longest wording that has room; in a narrow box, no dots."""
+    got, size = share
+    options = ((dots, text) for dots in (size, 0) for text in wordings)
+    for dots, text in options:
+        wide = dots * DOT + 6 + widest(text, COUNT_SIZE, weight=600)
+        if wide > box.w:
+            continue
+        left = round(box.middle - wide / 2, 1)
+        for number in range(dots):
+            fill, stroke = (color, color) if number < got else ("paper", "muted")
+            yield Circle(
+                f"{own}/{number}",
+                left + (number + 0.5) * DOT,
+                box.level,
+                6.5,
+                fill=fill,
+                stroke=stroke,
+            )
+        x = left + dots * DOT + 6
+        yield bold_text(f"{own}/text", x, box.level, text, size=COUNT_SIZE)
+        return

@@ -1,0 +1,210 @@
+"""Draw the votes of the last two terms against the quorum: a row for each candidate, and a slot for
+each voter.
+
+A vote fills its slot when the candidate counts it, so the row reaches the quorum line at the moment
+at which the candidate becomes leader. A large group gets a bar instead of slots.
+"""
+
+from __future__ import annotations
+
+from collections.abc import Iterator
+from functools import lru_cache
+from typing import NamedTuple
+
+from k8sedu.language import Words, inflected, joined, say, separated
+from k8sedu.raft.views.election.account import Account
+from k8sedu.raft.views.election.races import Race, Races, by_term
+from k8sedu.raft.views.moment import Past, quorums
+from k8sedu.raft.views.words import short_name
+from k8sedu.stage.box import Box
+from k8sedu.stage.shapes import Circle, Group, Icon, Label, Line, Rect, Shape
+from k8sedu.stage.text_metrics import fit, widest
+from k8sedu.stage.text_styles import body_text, bold_right
+
+HEADER, HEADING, TIGHTEST, WIDEST = 34.0, 21.0, 23.0, 34.0
+"""Heights: of the panel's first line, of a term's line, and the limits of a row."""
+LINE_GAP = 12.0
+"""The room for the quorum line between two slots."""
+ROUTINE_REFUSAL = "voted for another"
+"""This refusal gets a gray cross and no name, because the vote is in another row."""
+
+
+class Row(NamedTuple):
+    """The votes of one set of voters. A joint configuration has two rows for each candidate."""
+
+    race: Race
+    voters: tuple[str, ...]
+    name: str
+    text: str | Words
+
+
+def tally(account: Account, box: Box, past: Past) -> Group:
+    """Draw the panel of votes."""
+    sizes = tuple((past.quorum(len(each)), len(each)) for each in quorums(account.group))
+    return Group("votes", 0, 0, (*_header(sizes, box), *_terms(account, box, past)))
+
+
+@lru_cache(maxsize=64)
+def _header(sizes: tuple[tuple[int, int], ...], box: Box) -> tuple[Shape, ...]:
+    """Draw the panel and its first line. `sizes` has the quorum and size of each set of voters."""
+    needs = [say("{q} of {s}", "{q}/{s}", q=need, s=size) for need, size in sizes]
+    both = separated(needs, Words(", ", "、"))
+    quorum = say("quorum: {q}", "法定人数：{q}", q=both)
+    parts: list[Shape] = [Rect("votes/box", *box, r=10, stroke="line", width=1)]
+    if widest(quorum, weight=600) < box.w - 72:
+        title = Words("Votes", "选票")
+        parts.append(_left("votes/title", box, box.y + 19, title, size=14, weight=600))
+    at = box.x + box.w - 12, box.y + 19
+    parts.append(bold_right("votes/quorum", *at, fit(quorum, box.w - 16)))
+    return tuple(parts)
+
+
+def _left(name: str, box: Box, y: float, text: str | Words, **style: object) -> Label:
+    return body_text(name, box.x + 12, round(y, 1), text, **style)  # type: ignore[arg-type]  # the fields of Label
+
+
+def _terms(account: Account, box: Box, past: Past) -> Iterator[Shape]:
+    nobody = Race(0, "", is_pre=False, voters=account.group["voters"], outgoing=())
+    terms = by_term(account.races)[-2:] or [(nobody,)]
+    rows = [[row for race in races for row in _rows(race, box)] for races in terms]
+    room = box.h - HEADER - 5
+    if len(terms) > 1 and room - 2 * HEADING < TIGHTEST * (len(rows[1]) + 1):
+        terms, rows = terms[1:], rows[1:]
+    room -= HEADING * len(terms)
+    hidden = _folded(rows, int(room // TIGHTEST))
+    pitch = min(WIDEST, room / sum(map(len, rows)))
+    spare = min((room - pitch * sum(map(len, rows))) / (len(terms) + 1), 14)
+    y = box.y + HEADER
+    for number, (races, shown) in enumerate(zip(terms, rows, strict=True)):
+        y += spare
+        is_over = number < len(terms) - 1 or account.is_settled
+        yield _heading(races, box, y + HEADING / 2, hidden[number], is_over=is_over)
+        y += HEADING
+        for row in shown:
+            place = Box(box.x, round(y, 1), box.w, pitch)
+            yield from _row(row, place, past.quorum(len(row.voters)))
+            y += pitch
+
+
+def _rows(race: Race, box: Box) -> Iterator[Row]:
+    name = f"votes/{race.term}{'-pre' if race.is_pre else ''}/{race.candidate}"
+    who = short_name(race.candidate, 28)
+    if race.outgoing:
+        yield Row(race, race.voters, name, say("{n} new", "{n} 新", n=who))
+        yield Row(race, race.outgoing, f"{name}/old", say("{n} old", "{n} 旧", n=who))
+    else:
+        text = say("for {n}", "投给 {n}", n=who) if box.w > 250 and who else who
+        yield Row(race, race.voters, name, text)
+
+
+def _folded(rows: list[list[Row]], most: int) -> list[int]:
+    """Remove the weakest rows until the rest fits, older terms first. Return how many candidates
+    each term has lost.
+    """
+    hidden = []
+    for shown in rows:
+        excess = min(sum(map(len, rows)) - most, len(shown) - 1)
+        before = {row.race.candidate for row in shown}
+        ranked = sorted(shown, key=lambda row: (not row.race.is_won, -len(row.race.granted)))
+        for row in ranked[len(shown) - max(excess, 0) :]:
+            shown.remove(row)
+        hidden.append(len(before - {row.race.candidate for row in shown}))
+    return hidden
+
+
+@lru_cache(maxsize=256)
+def _heading(races: Races, box: Box, y: float, hidden: int, *, is_over: bool) -> Label:
+    first = races[0]
+    winners = [race.candidate for race in races if race.is_won]
+    if not first.candidate:
+        return _left("votes/none", box, y, Words("no candidate yet", "还没有候选人"), fill="muted")
+    if first.is_pre:
+        outcome = Words("PreVote", "预投票")
+    elif winners:
+        verb = inflected(len(winners), "wins", "win")
+        outcome = say("{n} {verb}", "{n} 当选", n=joined(winners), verb=verb)
+    elif not is_over:
+        outcome = Words("voting", "投票中")
+    elif len(races) > 1:
+        outcome = Words("split vote", "选票分裂")
+    else:
+        outcome = Words("no quorum", "票数不足")
+    more = say(" (+{k} more)", "（另 {k} 个）", k=hidden) if hidden else ""
+    text = say("term {t}: {o}{m}", "任期 {t}：{o}{m}", t=first.term, o=outcome, m=more)
+    name = f"votes/{first.term}{'-pre' if first.is_pre else ''}"
+    ink = "text:blue" if winners else "text:orange"
+    return _left(name, box, y, fit(text, box.w - 16), fill=ink, weight=600)
+
+
+@lru_cache(maxsize=256)  # a new vote changes only one row
+def _row(row: Row, box: Box, need: int) -> tuple[Shape, ...]:
+    return tuple(_row_parts(row, box, need))
+
+
+def _row_parts(row: Row, box: Box, need: int) -> Iterator[Shape]:
+    size = len(row.voters)
+    left = box.x + (68 if box.w > 250 or row.race.outgoing else 38)
+    room = box.x + box.w - 8 - left
+    pitch = min(WIDEST, (room - LINE_GAP) / max(size, 1))
+    granted = [name for name in row.race.granted if name in row.voters]
+    if row.text:
+        yield _left(f"{row.name}/for", box, box.level, row.text)
+    if min(pitch, box.h) - 5.5 < max((widest(name) for name in row.voters[-1:]), default=0):
+        line = left + (room - 44) * need / size
+        yield from _bar(row, Box(left, box.level - 7, room - 44, 14), granted)
+    else:
+        line = left + need * pitch + LINE_GAP / 2
+        r = round(min(pitch, box.h) / 2 - 1.5, 1)
+        for number, (voter, is_granted) in enumerate(_slots(row, granted)):
+            x = round(left + (number + 0.5) * pitch + (LINE_GAP if number >= need else 0), 1)
+            yield from _slot(f"{row.name}/{number}", (x, box.level, r), voter, row.race, is_granted)
+    line = round(line, 1)
+    yield Line(f"{row.name}/quorum", line, box.y, line, box.y + box.h, stroke="ink", dashed=True)
+
+
+def _slots(row: Row, granted: list[str]) -> list[tuple[str, bool]]:
+    """Return the voter of each slot: votes fill the row from the left, refusals from the right."""
+    refused = [name for name, _ in row.race.refused if name in row.voters and name not in granted]
+    empty = [""] * (len(row.voters) - len(granted) - len(refused))
+    return [*((name, True) for name in granted), *((name, False) for name in (*empty, *refused))]
+
+
+def _slot(
+    name: str,
+    circle: tuple[float, float, float],
+    voter: str,
+    race: Race,
+    is_granted: bool,  # noqa: FBT001 - it comes from a pair
+) -> Iterator[Shape]:
+    x, y, r = circle
+    if not voter:
+        yield Circle(name, x, y, r, stroke="tint:grey", width=1.3)
+    elif not is_granted and (voter, ROUTINE_REFUSAL) in race.refused:
+        says = say("{v} refuses: it has voted for another", "{v} 拒绝：已投给别人", v=voter)
+        yield Circle(name, x, y, r, fill="paper", stroke="tint:grey", width=1.3, label=says)
+        yield Icon(f"{name}/no", x, y, "cross", size=12, fill="muted", label=says)
+    elif not is_granted:
+        says = say("{v} refuses its vote", "{v} 拒绝投票", v=voter)
+        yield Circle(name, x, y, r, fill="wash:bad", stroke="bad", label=says)
+        corner = round(x + r * 0.75, 1), round(y - r * 0.75, 1)
+        yield Circle(f"{name}/badge", *corner, 5.5, fill="paper")
+        yield Icon(f"{name}/no", *corner, "cross", size=11, fill="bad")
+        yield Label(f"{name}/refuser", x, y, short_name(voter, 30), fill="text:bad")
+    elif race.is_won:
+        yield Circle(name, x, y, r, fill="text:green")
+        yield Label(f"{name}/voter", x, y, short_name(voter, 30), fill="paper")
+    else:
+        yield Circle(name, x, y, r, fill="tint:green", stroke="green", width=1, dashed=race.is_pre)
+        yield Label(f"{name}/voter", x, y, short_name(voter, 30))
+
+
+def _bar(row: Row, box: Box, granted: list[str]) -> Iterator[Shape]:
+    size = len(row.voters)
+    wide = round(box.w * len(granted) / size, 1)
+    fill = "text:green" if row.race.is_won else "tint:green"
+    yield Rect(f"{row.name}/bar", *box, r=3, stroke="tint:grey")
+    yield Rect(
+        f"{row.name}/share", box.x, box.y, wide, box.h, r=3, fill=fill, label=" ".join(granted)
+    )
+    at = box.x + box.w + 4, box.level
+    yield body_text(f"{row.name}/count", *at, f"{len(granted)}/{size}")

@@ -1,0 +1,309 @@
+"""Draw what passes between the servers of the ring: messages in flight, counted votes, and clients.
+
+A flight is two linear functions of time, so a message is drawn only once. A message that the
+network will lose fades out on its way. Messages keep to their right, so that a request and its
+reply pass each other.
+"""
+
+from __future__ import annotations
+
+import math
+from collections.abc import Iterator
+from functools import lru_cache
+from itertools import groupby, pairwise, product
+from typing import Any, cast
+
+from k8sedu.language import Words, plural, say
+from k8sedu.raft.frames import ClientFrame, GroupFrame, MessageFrame
+from k8sedu.raft.views.election import servers
+from k8sedu.raft.views.election.arrangement import TIMER, Point, Ring, between, is_in
+from k8sedu.raft.views.election.details import message_details
+from k8sedu.raft.views.election.races import VOTE_MESSAGES, Race, Races
+from k8sedu.raft.views.words import MESSAGE_WORDS, command
+from k8sedu.stage.box import Box
+from k8sedu.stage.motion import Ramp
+from k8sedu.stage.notes import Notes, Spot
+from k8sedu.stage.shapes import Circle, Detail, Group, Icon, Label, Line, Shape, Token
+from k8sedu.stage.signs import thread
+from k8sedu.stage.text_metrics import widest
+from k8sedu.stage.text_styles import muted_text
+from k8sedu.trace import Frozen, Step
+
+LOST_AT = 0.4
+"""The share of its way after which a lost message disappears."""
+BLOCKED_AT = 0.12
+"""Where a slide shows a message that a partition stops: before the wall."""
+LOST_US = 14_000
+"""How long the cross of a lost message stays."""
+SMALL_RING = 300.0
+"""In a narrower ring, such as the one beside the logs, messages are smaller."""
+MOST_ARROWS = 9
+GREEN_TEXT: dict[str, Any] = {"fill": "text:green", "halo": "paper", "layer": 5}
+LATE_SHIFTS = tuple(product((-20, 0, 20), (-38, -26, -10, 6, 22)))
+"""Where the note on late votes may stand, from the middle of the ring."""
+PAINTS: dict[str, dict[str, Any]] = {
+    "request_vote": {"r": 9, "fill": "orange", "icon": "question"},
+    "pre_vote": {"r": 9, "fill": "paper", "stroke": "orange", "icon": "question"},
+    "request_vote_reply": {"r": 9, "fill": "green", "icon": "check"},
+    "pre_vote_reply": {"r": 9, "fill": "paper", "stroke": "green", "icon": "check"},
+    "heartbeat": {"r": 5, "fill": "blue"},
+    "append_entries": {"r": 9, "fill": "blue", "icon": "plus"},
+    "install_snapshot": {"r": 9, "fill": "blue", "icon": "snapshot"},
+    "timeout_now": {"r": 9, "fill": "orange", "icon": "clock"},
+    "client_request": {"r": 7, "fill": "purple"},
+    "propose": {"r": 7, "fill": "purple"},
+    "client_reply": {"r": 6, "fill": "paper", "stroke": "purple"},
+}
+REFUSAL = {"r": 8, "fill": "paper", "stroke": "bad", "icon": "cross"}
+ACKNOWLEDGEMENT = {"r": 4.5, "fill": "paper", "stroke": "blue", "tail": 0, "width": 1.5}
+
+
+def paint(message: MessageFrame, *, has_logs: bool = True) -> dict[str, Any]:
+    """Return the fields of the token of a message. Without logs, entries look like heartbeats."""
+    kind = message["kind"]
+    if message["reject"]:
+        return REFUSAL
+    if kind == "append_entries" and not (has_logs and message["entries"]):
+        return PAINTS["heartbeat"]
+    return PAINTS.get(kind) or (ACKNOWLEDGEMENT if message["reply"] else PAINTS["heartbeat"])
+
+
+@lru_cache(maxsize=2048)
+def spoken(kind: str, sender: str, receiver: str) -> Words:
+    """Describe a message in words."""
+    words = MESSAGE_WORDS.get(kind, Words(kind, kind))
+    return say("{k}, {a} to {b}", "{k}，{a} → {b}", k=words, a=sender, b=receiver)
+
+
+def is_blocked(message: MessageFrame, frame: GroupFrame) -> bool:
+    """Return whether a partition stands between the sender and the receiver."""
+    return (message["sender"], message["receiver"]) in frame["blocked"]
+
+
+def as_seen(message: MessageFrame, frame: GroupFrame) -> MessageFrame:
+    """Return a message as lost if a partition is in its way, so that it does not pass the wall."""
+    return (
+        cast("MessageFrame", Frozen(message, lost=True)) if is_blocked(message, frame) else message
+    )
+
+
+def flight_way(sender: str, receiver: str, ring: Ring) -> tuple[Point, Point]:
+    """Return where the flight of a message starts and ends."""
+    start, end = ring.way(sender, receiver, aside=5)
+    start = between(start, end, 0.1)  # a message that has just been sent must not cover its sender
+    if ring.labels == "below" and sender in ring.places:
+        start = _past_text(start, end, servers.text_box(sender, ring))
+    return start, end
+
+
+def flight(
+    message: MessageFrame, ring: Ring, way: tuple[Point, Point], *, has_logs: bool, is_live: bool
+) -> Token:
+    """Draw a message on its way."""
+    kind, sender, receiver = message["kind"], message["sender"], message["receiver"]
+    start, end = way
+    sent_us = message["sent_us"]
+    due_us = max(message["due_us"], sent_us + 1)
+    opacity: float | Ramp = 1.0
+    if message["lost"]:
+        end = between(start, end, LOST_AT)
+        opacity = Ramp((sent_us + due_us) // 2, due_us, 1.0, 0.0)
+    elif kind == "append_entries" and not has_logs:
+        # The step at which a leader wins belongs to the votes, not to its first messages.
+        opacity = Ramp(sent_us, sent_us + (due_us - sent_us) // 4, 0.0, 1.0)
+    look = paint(message, has_logs=has_logs)
+    if len(ring.places) > 7 or ring.box.w < SMALL_RING:
+        look = look | {"r": look["r"] * 0.7}
+    return Token(
+        f"message/{message['id']}",
+        Ramp(sent_us, due_us, start[0], end[0]),
+        Ramp(sent_us, due_us, start[1], end[1]),
+        layer=4,
+        opacity=opacity,
+        label=spoken(kind, sender, receiver),
+        details=() if kind.startswith("heartbeat") else message_details(message),
+        menu="message" if is_live else None,
+        **look,
+    )
+
+
+def _past_text(start: Point, end: Point, text: Box) -> Point:
+    """Return where a flight starts so that it does not cover the text below its sender."""
+    below = text.y + text.h + 6
+    if start[1] < below < end[1] - 12:
+        return between(start, end, (below - start[1]) / (end[1] - start[1]))
+    return start
+
+
+def loss(message: MessageFrame, ring: Ring, time_us: int) -> Icon:
+    """Draw the cross where a message has just been lost."""
+    way = ring.way(message["sender"], message["receiver"], aside=5)
+    at = between(*way, LOST_AT if message["lost"] else 0.95)
+    fades = Ramp(time_us + 3_000, time_us + LOST_US, 1.0, 0.0)
+    return Icon(f"lost/{message['id']}", *at, "cross", size=15, fill="bad", layer=4, opacity=fades)
+
+
+def halfway(frame: GroupFrame, ring: Ring) -> Iterator[Shape]:
+    """Draw the requests and votes in flight for a slide, where time stands still."""
+    nodes = frame["nodes"]
+    messages = [
+        message
+        for message in frame["messages"].values()
+        if message["kind"] in VOTE_MESSAGES and nodes[message["receiver"]]["status"] != "stopped"
+    ]
+    # Twenty dots explain nothing, so a crowded step shows only the messages sent last.
+    if len(messages) > MOST_ARROWS:
+        last = messages[-1]["sender"]
+        messages = [message for message in messages if message["sender"] == last][:MOST_ARROWS]
+    for message in messages:
+        start, end = ring.way(message["sender"], message["receiver"], aside=6)
+        share = 0.35 if message["lost"] else 0.55
+        at = between(start, end, BLOCKED_AT if is_blocked(message, frame) else share)
+        look = paint(message)
+        own, color = f"message/{message['id']}", look.get("stroke") or look["fill"]
+        yield Line(f"{own}/way", *start, *at, stroke=color, width=2, opacity=0.5)
+        yield Token(own, *at, layer=4, **look)
+
+
+@lru_cache(maxsize=128)
+def vote_arrows(races: Races, ring: Ring) -> tuple[Shape, ...]:
+    """Draw an arrow for each vote that a candidate has counted."""
+    return tuple(_vote_arrows(races, ring))
+
+
+def _vote_arrows(races: Races, ring: Ring) -> Iterator[Shape]:
+    if len(ring.places) > MOST_ARROWS:
+        return
+    for race, voter in _counted(races):
+        own, way = f"vote/{race.candidate}/{voter}", _vote_way(voter, race.candidate, ring)
+        says = say("{v} votes for {c}", "{v} 投票给 {c}", v=voter, c=race.candidate)
+        yield thread(own, way, role="green", width=2.2, dashed=race.is_pre, label=says)
+    if ring.labels == "beside":
+        yield from _vote_notes(races, ring).labels
+
+
+def _counted(races: Races) -> list[tuple[Race, str]]:
+    return [(race, voter) for race in races for voter in race.granted if voter != race.candidate]
+
+
+@lru_cache(maxsize=128)
+def _vote_way(voter: str, candidate: str, ring: Ring) -> tuple[Point, ...]:
+    """Return the way of a counted vote. It stops short of the text below either server, or else
+    bends around the texts.
+    """
+    way = ring.way(voter, candidate)
+    if ring.labels != "below":
+        return way
+    texts = [servers.text_box(name, ring) for name in ring.places]
+
+    def is_hidden(point: Point) -> bool:
+        return any(is_in(point, text) for text in texts)
+
+    runs = (list(run) for hidden, run in groupby(_along(way), key=is_hidden) if not hidden)
+    free = [run for run in runs if len(run) > 3]
+    if len(free) == 1:
+        return free[0][0], free[0][-1]
+    for bent in _bends(voter, candidate, ring):
+        if not any(is_hidden(point) for leg in pairwise(bent) for point in _along(leg)):
+            return bent
+    return way
+
+
+def _bends(voter: str, candidate: str, ring: Ring) -> Iterator[tuple[Point, ...]]:
+    """Yield ways that bend further and further toward the middle of the ring."""
+    one, other, edge = ring.places[voter], ring.places[candidate], ring.radius + TIMER + 4
+    middle = between(one, other, 0.5)
+    for share in (0.2, 0.35, 0.5, 0.7, 1.0):
+        corner = between(middle, ring.center, share)
+        start, end = (between(at, corner, edge / math.dist(at, corner)) for at in (one, other))
+        yield start, corner, end
+
+
+def _along(way: tuple[Point, Point]) -> list[Point]:
+    count = int(math.dist(*way) // 4) + 1
+    return [between(*way, number / count) for number in range(count + 1)]
+
+
+def _vote_notes(races: Races, ring: Ring) -> Notes:
+    """Write "vote" at each arrow that has room for it between servers, texts and other arrows."""
+    notes, r = Notes(ring.box), ring.radius + TIMER
+    for name, (x, y) in ring.places.items():
+        notes.keep_clear(Box(x - r + 4, y - r, 2 * r - 8, 2 * r))
+        notes.keep_clear(servers.text_box(name, ring))
+    ways = {
+        f"vote/{race.candidate}/{voter}/text": ring.way(voter, race.candidate)
+        for race, voter in _counted(races)
+    }
+    for x, y in (point for way in ways.values() for point in _along(way)):
+        notes.keep_clear(Box(x, y - 2, 0, 4))
+    for own, way in ways.items():
+        x, y = between(*way, 0.45)
+        side = 1 if x >= ring.box.middle else -1
+        shifts = (0, -12), (22 * side, 0), (-22 * side, 0), (14, -14), (-14, -14), (0, 13)
+        spots = [Spot(x + dx, y + dy, "middle") for dx, dy in shifts]
+        notes.write(own, [Words("vote", "选票")], spots, **GREEN_TEXT)
+    return notes
+
+
+def late_votes(frame: GroupFrame, win: Step, races: Races, ring: Ring) -> Iterator[Shape]:
+    """Say that a new leader has not waited for the votes that are still in flight."""
+    winner = win.actor
+    late = [
+        message
+        for message in frame["messages"].values()
+        if (message["kind"], message["receiver"]) == ("request_vote_reply", winner)
+        and not (message["reject"] or message["lost"])
+    ]
+    if not late or ring.labels != "beside":
+        return
+    lines = Words("one more vote", "还有一票"), Words("is on its way", "在路上")
+    if len(late) > 1:
+        lines = say("{k} more votes", "还有 {k} 票", k=len(late)), Words("are on the way", "在路上")
+    notes, wide = _vote_notes(races, ring), max(map(widest, lines))
+    for message in late:
+        sent_us = message["sent_us"]
+        share = (win.time_us - sent_us) / max(message["due_us"] - sent_us, 1)
+        x, y = between(*flight_way(message["sender"], winner, ring), share)
+        notes.keep_clear(Box(x - 7, y - 9, 14, 18))
+    near = between(*ring.way(late[0]["sender"], winner), 0.5)
+    places = [(ring.center[0] + dx, ring.center[1] + dy) for dx, dy in LATE_SHIFTS]
+    free = [(x, y) for x, y in places if notes.is_free(Box(x - wide / 2, y - 15, wide, 30))]
+    if not free:
+        return
+    x, y = min(free, key=lambda place: math.dist(place, (near[0], near[1] - 30)))
+    for number, line in enumerate(lines):
+        yield Label(
+            f"late/{number}", round(x, 1), round(y - 8 + 16 * number, 1), line, **GREEN_TEXT
+        )
+
+
+def ballot(name: str, ring: Ring, sign: str) -> Group:
+    """Draw a server's answer on its shoulder: "check", "cross" or "question"."""
+    x, y = ring.places[name]
+    away = round((ring.radius + TIMER) * 0.72, 1)
+    color = {"check": "green", "cross": "bad", "question": "muted"}[sign]
+    r = 14 if ring.labels == "inside" else 10
+    parts = (
+        Circle(f"ballot/{name}/dot", 0, 0, r, fill="paper", stroke=color, width=2.2),
+        Icon(f"ballot/{name}/sign", 0, 0, sign, size=r * 1.2, fill=color),
+    )
+    return Group(f"ballot/{name}", x - away, y - away, parts, layer=4)
+
+
+def clients(frame: GroupFrame, ring: Ring) -> Group:
+    """Draw the clients as one figure in the corner. Its details list their requests."""
+    count = len(frame["clients"])
+    text = next(iter(frame["clients"])) if count == 1 else f"× {count}"
+    parts = (
+        Icon("clients/person", -10, 0, "person", size=18, fill="purple"),
+        muted_text("clients/name", 2, 0, text),
+    )
+    rows = tuple(_activity(name, client) for name, client in frame["clients"].items())
+    label = Words(plural(count, "client"), f"{count} 个客户端")
+    return Group("clients", *ring.place(""), parts, layer=2, label=label, details=rows)
+
+
+def _activity(name: str, client: ClientFrame) -> Detail:
+    if client["status"] != "waiting" or not client["request"]:
+        return name, Words("idle", "空闲")
+    return name, say("waiting for {r}", "等待 {r}", r=command(client["request"]))

@@ -1,0 +1,85 @@
+"""Captions: one sentence per step that explains *why* it happened, in English and Chinese.
+
+A caption is a function of a step and the frames before and after it, and uses the numbers in these
+frames: "3 of 5 votes, needs 3". Several steps of one server at one time are a single event for a
+viewer, such as the arrival of a vote request and the granted vote; `telling` selects the step that
+provides the caption.
+
+Left out: captions that look ahead. They must not reveal what happens next.
+"""
+
+from __future__ import annotations
+
+from collections.abc import Callable, Sequence
+
+from k8sedu.language import Words, say
+from k8sedu.raft.frames import GroupFrame
+from k8sedu.raft.views.moment import NO_PAST, Moment, Past
+from k8sedu.raft.views.narration import client_captions, log_captions, vote_captions, world_captions
+from k8sedu.trace import Frozen, Step
+
+CAPTIONS: dict[str, Callable[[Moment], Words]] = {
+    **vote_captions.CAPTIONS,
+    **log_captions.CAPTIONS,
+    **client_captions.CAPTIONS,
+    **world_captions.CAPTIONS,
+}
+"""Kind of step → caption, for captions that depend on the state of the group; other faults define
+their own captions.
+"""
+
+RANK = (
+    "violation",
+    "writes_lost",
+    "mistake",
+    "become_leader",
+    "change_membership",
+    "timeout_now",
+    "become_candidate",
+    "become_pre_candidate",
+    "restore_snapshot",
+    "refuse_change",
+    "truncate",
+    "refuse_entries",
+    "become_follower",
+    "refuse_stale",
+    "grant_vote",
+    "refuse_vote",
+    "ignore_vote",
+    "commit",
+    "transfer_leadership",
+    "transfer_abandoned",
+    "propose_change",
+)
+"""Kinds of steps by importance, to select one of several steps at the same time; the others keep
+their order.
+"""
+
+
+def caption(
+    step: Step,
+    previous: Frozen | GroupFrame | None = None,
+    frame: Frozen | GroupFrame | None = None,
+    past: Past = NO_PAST,
+) -> Words:
+    """Return the caption of a step, given the frames before and after it.
+
+    >>> caption(Step(3, 900_000, "align_timers", "", Frozen(), None)).en[:35]
+    '**All election timers are aligned:*'
+    """
+    moment = Moment.of(step, previous, frame, past)
+    if step.kind in CAPTIONS:
+        return CAPTIONS[step.kind](moment)
+    caption_parts = world_captions.by_hand(moment)
+    return caption_parts if any(caption_parts) else _plainly(moment)
+
+
+def telling(steps: Sequence[Step]) -> Step:
+    """Return the most important of several steps by one server at one time."""
+    return min(steps, key=lambda step: RANK.index(step.kind) if step.kind in RANK else len(RANK))
+
+
+def _plainly(m: Moment) -> Words:
+    """Return a generic caption, for kinds of steps that have no caption of their own."""
+    kind = m.step.kind.replace("_", " ")
+    return say("**{who} {kind}.**", "**{who}：{kind}。**", who=m.actor or "Raft", kind=kind)

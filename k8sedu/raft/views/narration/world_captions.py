@@ -1,0 +1,468 @@
+"""Captions of faults in servers, disks, clocks and the network, and of their consequences for the
+group.
+"""
+
+from __future__ import annotations
+
+from collections.abc import Callable
+
+from k8sedu.language import Words, inflected, joined, plural, say, separated
+from k8sedu.raft.algorithm.rules import RULES
+from k8sedu.raft.faults import FAULTS
+from k8sedu.raft.frames import GroupFrame
+from k8sedu.raft.safety.invariants import INVARIANTS
+from k8sedu.raft.views.moment import Moment, Past, configuration, last_entry, leader_of, running
+from k8sedu.raft.views.narration.missing_rules import instead
+from k8sedu.raft.views.narration.violations import in_both
+from k8sedu.raft.views.words import MESSAGE_WORDS, ROLE_NAMES
+
+# -- start and end -----------------------------------------------------------------------------
+
+
+def start(m: Moment) -> Words:
+    """Explain that the run starts without a leader, and which rules are switched off."""
+    size = len(configuration(m.after)["voters"])
+    if m.past.off:
+        return say(
+            "**{start}, with {rules} switched off:** {instead}.",
+            "**{size} 个节点启动，有{rules}被关闭：**{instead}。",
+            size=size,
+            start=plural(size, "server starts", "servers start"),
+            rules=(
+                Words("one rule of Raft", "一条 Raft 规则")
+                if len(m.past.off) == 1
+                else say("{k} rules of Raft", " {k} 条 Raft 规则", k=len(m.past.off))
+            ),
+            instead=instead(m.past),
+        )
+    if leader := leader_of(m.after):
+        return say(
+            "**{n} leads term {t} at the start:** its heartbeats will reveal which followers need"
+            " entries.",
+            "**开始时 {n} 是任期 {t} 的领导者：**它将通过心跳发现哪些跟随者缺少条目。",
+            n=leader["id"],
+            t=leader["term"],
+        )
+    if down := [name for name, node in m.after["nodes"].items() if node["status"] == "stopped"]:
+        return say(
+            "**{n} {verb} down at the start,** and there is no leader. A candidate needs {k} votes.",
+            "**开始时 {n} 已宕机，**也没有领导者。候选人需要 {k} 票。",
+            n=joined(down),
+            verb=inflected(len(down), "is", "are"),
+            k=m.past.quorum(size),
+        )
+    if size <= 1:
+        return Words(
+            "**One server starts:** it is the only member, so it will elect itself as soon as its"
+            " timer expires.",
+            "**只有一个节点启动：**组里只有它自己，定时器一到期它就会选自己为领导者。",
+        )
+    return say(
+        "**{size} servers start:** there is no leader yet. The first whose random timer expires"
+        " requests votes.",
+        "**{size} 个节点启动：**还没有领导者。每个节点随机等待一段时间，"
+        "谁的定时器先到期，谁就请求投票。",
+        size=size,
+    )
+
+
+def end(m: Moment) -> Words:
+    """Describe the state at the end of the run."""
+    commit = max((node["commit_index"] for node in m.after["nodes"].values()), default=0)
+    return say(
+        "**The run ends:** {who}, and everything up to index {i} is committed.",
+        "**运行结束：**{who}，到索引 {i} 为止都已提交。",
+        who=_who_leads(m.after),
+        i=commit,
+    )
+
+
+def end_without_logs(frame: GroupFrame) -> Words:
+    """Describe the end of a run whose picture has no logs, and so no index to point at."""
+    leader = leader_of(frame)
+    rest = Words("", "")
+    if leader and len(frame["nodes"]) > 1:
+        reign = "up", leader["id"], leader["term"]
+        others = (node for node in frame["nodes"].values() if node is not leader)
+        if all((node["status"], node["leader"], node["term"]) == reign for node in others):
+            rest = Words(", and every other server follows it", "，其余节点都跟随它")
+    return say(
+        "**The run ends:** {who}{rest}.",
+        "**运行结束：**{who}{rest}。",
+        who=_who_leads(frame),
+        rest=rest,
+    )
+
+
+def _who_leads(frame: GroupFrame) -> Words:
+    leader = leader_of(frame)
+    if leader is None:
+        return Words("there is no leader", "没有领导者")
+    return say("{l} leads term {t}", "{l} 是任期 {t} 的领导者", l=leader["id"], t=leader["term"])
+
+
+def violation(m: Moment) -> Words:
+    """Describe the violation of an invariant."""
+    name = str(m.get("invariant", ""))
+    promise = INVARIANTS[name].says.zh.rstrip("。") if name in INVARIANTS else "这个不变式"
+    wrong = m.get("mistake")
+    if wrong:  # in a function that a student wrote
+        return say(
+            "**{name} is violated:** {message} The reason: {en}",
+            "**违反了 {name}：**{message}原因：{zh}",
+            name=name.replace("_", " ").capitalize(),
+            message=in_both(str(m.get("message", ""))),
+            en=wrong[0].replace("**", ""),
+            zh=wrong[1].replace("**", ""),
+        )
+    missing = [RULES[rule].says for rule in m.past.off]
+    return say(
+        "**{name} is violated:** {message}{missing}",
+        "**违反了 {name}（{promise}）：**{message}{missing}",
+        name=name.replace("_", " ").capitalize() or "An invariant",
+        promise=promise,
+        message=in_both(str(m.get("message", ""))),
+        missing=(
+            Words(
+                f" The missing rule: {' '.join(rule.en for rule in missing)}",
+                f"缺少的规则：{''.join(rule.zh for rule in missing)}",
+            )
+            if missing
+            else Words("", "")
+        ),
+    )
+
+
+def mistake(m: Moment) -> Words:
+    """Explain what is wrong with the answer of a student's function."""
+    return Words(str(m.get("en")), str(m.get("zh")))
+
+
+# -- servers ---------------------------------------------------------------------------------------
+
+
+def crash(m: Moment) -> Words:
+    """Explain that a server crashes."""
+    is_writing = m.old["disk_busy_until_us"] is not None
+    writing = Words("The write in progress is lost.", "正在写盘的内容丢失了。")
+    return say(
+        "**{who}{n} crashes;** its disk keeps {kept}. {rest}",
+        "**{who}{n} 崩溃：**只有磁盘上的{kept}保留下来。{rest}",
+        who=Words("The leader ", "领导者 ") if m.old["role"] == "leader" else "",
+        n=m.actor,
+        kept=_kept(m.past),
+        rest=writing if is_writing else _rest(m),
+    )
+
+
+def writes_lost(m: Moment) -> Words:
+    """Explain which writes are lost because the disk confirmed them too early."""
+    return say(
+        "**{n}’s disk has lost its last {writes},** confirmed but not stored. Term {t} and a log"
+        " up to index {i} remain.",
+        "**{n} 的磁盘丢了最后 {number} 次写入：**它确认过，却没有存好。只剩下任期 {t} 和到索引 {i} 的"
+        "日志。",
+        n=m.actor,
+        writes=plural(m.get("writes", 0), "write", "writes"),
+        number=m.get("writes", 0),
+        t=m.get("term", 0),
+        i=m.get("last_index", 0),
+    )
+
+
+def _kept(past: Past) -> Words:
+    """Name what is on the disk of a server."""
+    kept = [
+        words
+        for rule, words in (
+            ("term_persistence", Words("term", "任期")),
+            ("vote_persistence", Words("vote", "投票")),
+            ("log_persistence", Words("log", "日志")),
+        )
+        if rule not in past.off
+    ]
+    names = joined(words.en for words in kept).en
+    chinese = "、".join(words.zh for words in kept[:-1]) + ("和" if kept[:-1] else "") + kept[-1].zh
+    return Words(names, chinese)
+
+
+def _rest(m: Moment) -> Words:
+    voters = configuration(m.after)["voters"]
+    left = sum(name in running(m.after) for name in voters)
+    need = m.past.quorum(len(voters))
+    if left >= need:
+        return say(
+            "{left} of {size} are still running, and {need} are enough.",
+            "还有 {left}/{size} 个在运行，{need} 个就够。",
+            left=left,
+            size=len(voters),
+            need=need,
+        )
+    return say(
+        "Only {left} of {size} are running, but decisions need {need}.",
+        "只剩 {left}/{size} 个在运行：不足 {need} 个，什么也决定不了。",
+        left=left,
+        size=len(voters),
+        need=need,
+    )
+
+
+def restart(m: Moment) -> Words:
+    """Explain that a server restarts from its disk."""
+    index = last_entry(m.node)[0]
+    return say(
+        "**{n} restarts** with term {t} and a log up to index {i} from its disk. It must relearn"
+        " what is committed.",
+        "**{n} 重新启动：**磁盘上保存着任期 {t} 和到索引 {i} 的日志；哪些条目已提交，需要重新获知。",
+        n=m.actor,
+        t=m.node["term"],
+        i=index,
+    )
+
+
+def pause(m: Moment) -> Words:
+    """Explain that a server is paused."""
+    leads = m.node["role"] == "leader"
+    so = (
+        Words(
+            "it still considers itself leader, but sends no messages.",
+            "它还以为自己是领导者，但不再发送消息。",
+        )
+        if leads
+        else Words(
+            "it keeps its memory, and messages to it wait.",
+            "它的内存状态不变，收到的消息先排队等待。",
+        )
+    )
+    return say(
+        "**{n} is paused,** like a process in a long garbage collection: {so}",
+        "**{n} 暂停，**好比进程在做很长的 GC：{so}",
+        n=m.actor,
+        so=so,
+    )
+
+
+def resume(m: Moment) -> Words:
+    """Explain that a paused server resumes."""
+    return say(
+        "**{n} resumes:** it is unaware of the pause, so it still acts as {role} of term {t}.",
+        "**{n} 恢复运行：**对它来说时间没有流逝，它仍以为自己是任期 {t} 的{role}。",
+        n=m.actor,
+        role=ROLE_NAMES[m.node["role"]],
+        t=m.node["term"],
+    )
+
+
+def disk_written(m: Moment) -> Words:
+    """Explain that a disk write is complete."""
+    entries = m.get("entries", 0)
+    contents = (
+        say(
+            " {e} safely stored.",
+            "{n} 个条目已安全落盘。",
+            e=plural(entries, "entry", "entries"),
+            n=entries,
+        )
+        if entries
+        else Words("", "")
+    )
+    return say(
+        "**{n}’s disk write is complete:**{what} Only now can it reply.",
+        "**{n} 写盘完成：**{what}现在才可以答复。",
+        n=m.actor,
+        what=contents,
+    )
+
+
+def clock_drift(m: Moment) -> Words:
+    """Explain that a server's clock drifts."""
+    ppm = m.get("ppm", 0)
+    way = Words("fast", "偏快") if ppm > 0 else Words("slow", "偏慢")
+    return say(
+        "**{n}’s clock runs {way}** by {percent:g} %, and so do its timers; but Raft’s safety does"
+        " not depend on clocks.",
+        "**{n} 的时钟{way}**（{percent:g}%）：它的定时器也一样；但 Raft 的安全性不依赖时钟。",
+        n=m.actor,
+        way=way,
+        percent=abs(ppm) / 10_000,
+    )
+
+
+# -- the network -----------------------------------------------------------------------------------
+
+
+def partition(m: Moment) -> Words:
+    """Explain that the network is partitioned."""
+    if m.get("sender"):
+        return say(
+            "**The link from {a} to {b} is cut,** in this direction only: {a} still receives"
+            " messages from {b}.",
+            "**{a} 到 {b} 的链路断了，**只断这个方向：{b} 收不到 {a} 的消息，{a} 仍能收到 {b} 的消息。",
+            a=m.get("sender"),
+            b=m.get("receiver"),
+        )
+    groups = _sides(m)
+    return say(
+        "**The network splits: {shown}.** {who}",
+        "**网络分裂：{shown}。**{who}",
+        shown=" | ".join(" ".join(group) for group in groups) or "?",
+        who=_who_decides(m, groups),
+    )
+
+
+def _sides(m: Moment) -> tuple[tuple[str, ...], ...]:
+    """Return the groups that the fault names, and the rest."""
+    named = tuple(tuple(group) for group in m.get("groups", ()))
+    rest = tuple(name for name in m.after["nodes"] if not any(name in group for group in named))
+    return (*named, rest) if rest else named
+
+
+def _who_decides(m: Moment, groups: tuple[tuple[str, ...], ...]) -> Words:
+    voters = configuration(m.after)["voters"]
+    need, alive = m.past.quorum(len(voters)), running(m.after)
+    able = next(
+        (
+            group
+            for group in groups
+            if sum(name in voters and name in alive for name in group) >= need
+        ),
+        None,
+    )
+    if able is None:
+        return say(
+            "No side has {need} of {size} servers, so none can decide.",
+            "没有一边达到 {size} 个中的 {need} 个：什么也决定不了。",
+            need=need,
+            size=len(voters),
+        )
+    return say(
+        "Only the side of {n} has a quorum ({need} of {size}) and decides.",
+        "只有 {n} 这一边达到法定人数（{need}/{size}），能做决定。",
+        n=able[0],
+        need=need,
+        size=len(voters),
+    )
+
+
+def heal(m: Moment) -> Words:
+    """Explain that some or all links are restored."""
+    if m.after["blocked"]:
+        return Words(
+            "**One link is restored;** others are still cut.", "**一处断开已恢复，**其余仍断着。"
+        )
+    terms = sorted(
+        {node["term"] for node in m.after["nodes"].values() if node["status"] != "stopped"}
+    )
+    meet = (
+        say(
+            " Servers with terms {a} to {b} are connected again, and the highest term wins.",
+            "处于任期 {a} 到 {b} 的节点重新连通，以最高的任期为准。",
+            a=terms[0],
+            b=terms[-1],
+        )
+        if len(terms) > 1
+        else Words("", "")
+    )
+    return say("**The network is restored.**{meet}", "**网络已完全恢复。**{meet}", meet=meet)
+
+
+def network(m: Moment) -> Words:
+    """Describe the new settings of the network."""
+    changes = [_TUNED[name](value) for name, value in m.step.detail.items() if name in _TUNED]
+    return say(
+        "**The network changes:** {what}.",
+        "**网络状况改变：**{what}。",
+        what=(separated(changes) if changes else Words("back to normal", "恢复正常")),
+    )
+
+
+_TUNED: dict[str, Callable[[float], Words]] = {
+    "loss": lambda v: say("{p:g} % of messages are lost", "{p:g}% 的消息会丢失", p=100 * v),
+    "duplication": lambda v: say("{p:g} % arrive twice", "{p:g}% 会重复到达", p=100 * v),
+    "reordering": lambda v: (
+        Words("messages may overtake each other", "消息可能乱序")
+        if v
+        else Words("messages keep their order", "消息保持顺序")
+    ),
+}
+
+
+def message_lost(m: Moment) -> Words:
+    """Explain that a message is lost."""
+    message = m.message
+    kind = MESSAGE_WORDS.get(
+        str(m.get("message_kind") or (message["kind"] if message else "")), Words("message", "消息")
+    )
+    sender = m.get("sender") or (message["sender"] if message else "?")
+    why = _LOSSES.get(str(m.get("why")), Words(str(m.get("why", "?")), str(m.get("why", "?"))))
+    return say(
+        "**Lost: {kind} from {a} to {b},** {why}. The sender is not told.",
+        "**丢失：{a} 发给 {b} 的 {kind}，**{why}。发送方不会得到通知。",
+        kind=kind,
+        a=sender,
+        b=m.actor,
+        why=why,
+    )
+
+
+_LOSSES = {
+    "lost by the network": Words("somewhere in the network", "丢在网络里"),
+    "partition": Words("because the link is cut", "因为链路断了"),
+    "receiver is down": Words("because the receiver is down", "因为接收方已停止"),
+    "dropped on purpose": Words("dropped on purpose", "被人为丢弃"),
+}
+
+
+def message_duplicated(m: Moment) -> Words:
+    """Explain that the network delivers a message twice."""
+    message = m.message
+    return say(
+        "**The network duplicates a message:** {kind} from {a} to {b} will arrive twice.",
+        "**网络复制了一条消息：**{a} 发给 {b} 的 {kind}会到达两次。",
+        kind=MESSAGE_WORDS.get(message["kind"] if message else "", Words("a message", "消息")),
+        a=message["sender"] if message else "?",
+        b=m.actor,
+    )
+
+
+def by_hand(m: Moment) -> Words:
+    """Return a fault's own caption; empty for a step that is not a fault."""
+    kind = FAULTS.shown().get(m.step.kind)
+    if kind is None:
+        return Words("", "")
+    detail = {
+        **m.step.detail,
+        **{
+            f"{name[:-3]}_ms": value / 1000
+            for name, value in m.step.detail.items()
+            if name.endswith("_us")
+        },
+    }
+    text = (
+        kind.explanation
+        if any(kind.explanation)
+        else Words(f"**{kind.caption.en}.**", f"**{kind.caption.zh}。**")
+    )
+    return say(text.en, text.zh, **{"n": m.actor, **detail})
+
+
+CAPTIONS: dict[str, Callable[[Moment], Words]] = {
+    "start": start,
+    "end": end,
+    "violation": violation,
+    "mistake": mistake,
+    "crash": crash,
+    "writes_lost": writes_lost,
+    "restart": restart,
+    "pause": pause,
+    "resume": resume,
+    "disk_written": disk_written,
+    "clock_drift": clock_drift,
+    "partition": partition,
+    "heal": heal,
+    "network": network,
+    "message_lost": message_lost,
+    "message_dropped": message_lost,
+    "message_duplicated": message_duplicated,
+}
+"""Kind of step → caption, for those that depend on the state of the group."""

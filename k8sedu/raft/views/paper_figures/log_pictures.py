@@ -1,0 +1,239 @@
+"""Logs as rows of boxes: Figures 7 and 8 of the paper, in the colors of the stage.
+
+These pictures only show data: the caller passes the votes and the repaired logs. Boxes of the same
+index are in the same column, so it is easy to see where two logs differ.
+
+Source: raft.pdf §5.3 Figure 7, §5.4.2 Figure 8.
+"""
+
+from __future__ import annotations
+
+from collections.abc import Iterator, Mapping, Sequence
+from typing import NamedTuple
+
+from k8sedu.language import Words
+from k8sedu.raft.algorithm.quorum import majority
+from k8sedu.raft.papers.figures import FIGURE_8, FIGURE_8_SERVERS, story
+from k8sedu.raft.situations.given import recency
+from k8sedu.raft.views.paper_figures.diagram import Paper, Picture
+from k8sedu.stage.named_box import TextRow, named_box
+from k8sedu.stage.scene import Scene
+from k8sedu.stage.shapes import Icon, Label, Line, Rect, Shape
+from k8sedu.stage.text_metrics import wrap
+from k8sedu.stage.text_styles import body_right, body_text, bold_text
+
+Logs = Mapping[str, Sequence[int]]
+"""Server → the terms of its entries, starting at index 1."""
+
+BOX, PITCH, ROW = 27.0, 29.0, 40.0
+
+
+class Block(NamedTuple):
+    """A block of rows: the corner of the first box, and the prefix of all ids."""
+
+    id: str
+    x: float
+    y: float
+    wide: float = BOX
+    high: float = BOX
+    is_pale: bool = False
+    """Whether the boxes are pale, so that their text is legible when printed in grayscale."""
+
+    def corner(self, row: int, index: int) -> tuple[float, float]:
+        """Return the upper left corner of an entry."""
+        across, down = self.wide + PITCH - BOX, self.high + ROW - BOX
+        return self.x + (index - 1) * across, self.y + row * down
+
+    def box(
+        self, row: int, index: int, term: int, *, is_doomed: bool = False, command: str = ""
+    ) -> Iterator[Shape]:
+        """Draw one entry; a doomed one is pale and dashed, because the leader will cause its
+        deletion.
+        """
+        role = f"term-{term}"
+        fill, ink = (f"tint:{role}", "ink") if self.is_pale else (role, f"on:{role}")
+        if is_doomed:
+            fill, ink = "paper", "ink"
+        place = *self.corner(row, index), self.wide, self.high
+        own, edge = f"{self.id}/{row}/{index}", 1 if self.is_pale and not is_doomed else 1.5
+        return named_box(
+            Rect(own, *place, r=4, fill=fill, stroke=role, dashed=is_doomed, width=edge),
+            TextRow("term", str(term), top=BOX / 2 - bool(command) * 2, fill=ink),
+            *([TextRow("command", command, top=self.high - 12, fill=ink)] if command else []),
+        )
+
+    def indices(self, count: int, *, size: float = 12) -> Iterator[Shape]:
+        """Draw the index above each column."""
+        for index in range(1, count + 1):
+            yield Label(
+                f"{self.id}/index/{index}",
+                self.corner(0, index)[0] + self.wide / 2,
+                self.y - 14,
+                str(index),
+                size=size,
+                fill="muted",
+            )
+
+    def heading(self, words: Words) -> Shape:
+        """Draw the heading of the block."""
+        return bold_text(f"{self.id}/heading", self.x, self.y - 40, words, size=14)
+
+
+def log_repair(
+    before: Logs,
+    after: Logs,
+    votes: Mapping[str, bool],
+    *,
+    leader: str = "leader",
+    language: str | None = None,
+    theme: Paper = "auto",
+) -> Picture:
+    """Draw Figure 7: the logs when a new leader is elected, the votes for it, and the same logs
+    after the repair.
+
+    Entries that differ from the leader's repaired log are dashed: they will be deleted.
+    """
+    columns = max(map(len, (*before.values(), *after.values())))
+    old, new = Block("before", 84, 60), Block("after", 84 + columns * PITCH + 106, 60)
+    shapes = [
+        old.heading(Words("when the leader is elected", "领导者当选时")),
+        new.heading(Words("after the repair", "修复之后")),
+        Label("votes/heading", new.x - 52, 20, Words("vote", "投票"), size=14, weight=600),
+        *old.indices(max(map(len, before.values()))),
+        *new.indices(max(map(len, after.values()))),
+    ]
+    for row, (name, terms) in enumerate(before.items()):
+        shapes += _repaired_row(row, name, terms, after, (old, new), is_leader=name == leader)
+        if name != leader:
+            icon, role = ("check", "good") if votes.get(name) else ("cross", "bad")
+            shapes.append(
+                Icon(f"votes/{name}", new.x - 52, old.y + row * ROW + BOX / 2, icon, fill=role)
+            )
+    caption = Words(
+        "**The leader never changes its own log.** For each follower, it goes back to the last"
+        " entry that both share, and replaces everything after it. A server whose log is newer does"
+        " not vote for it.",
+        "**领导者从不改动自己的日志。** 它为每个跟随者退回到双方一致的最后一条，"
+        "并替换其后的全部条目。日志更新的服务器拒绝投票。",
+    )
+    scene = Scene(
+        shapes=tuple(shapes),
+        caption=caption,
+        width=904,
+        height=60 + len(before) * ROW,
+        card_width=0,
+    )
+    return Picture(
+        scene,
+        Words("A new leader repairs every log (Figure 7)", "新领导者修复所有日志（图 7）"),
+        language,
+        theme,
+    )
+
+
+def _repaired_row(
+    row: int,
+    name: str,
+    terms: Sequence[int],
+    after: Logs,
+    blocks: tuple[Block, Block],
+    *,
+    is_leader: bool,
+) -> Iterator[Shape]:
+    old, new = blocks
+    middle = old.y + row * ROW + BOX / 2
+    shown = Words(name, "领导者") if name == "leader" else name
+    yield body_right(f"name/{row}", old.x - 12, middle, shown, weight=600 if is_leader else 400)
+    yield Line(f"arrow/{row}", new.x - 32, middle, new.x - 10, middle, stroke="muted", arrow=True)
+    for index, term in enumerate(terms, start=1):
+        is_kept = index <= len(after[name]) and after[name][index - 1] == term
+        yield from old.box(row, index, term, is_doomed=not is_kept)
+    for index, term in enumerate(after[name], start=1):
+        yield from new.box(row, index, term)
+
+
+def figure_8(*, language: str | None = None, theme: Paper = "auto") -> Picture:
+    """Draw Figure 8: an entry from an old term is stored on a majority but still overwritten (d),
+    or protected by a newer entry (e).
+    """
+    shapes = [
+        shape for place, name in enumerate(FIGURE_8) for shape in _panel(name, 14 + place * 180.0)
+    ]
+    shapes.append(Label("or", 14 + 4 * 180 - 24, 22, Words("or", "或者"), fill="muted"))
+    caption = Words(
+        "**A leader counts replicas only for entries of its own term.** In (c), entry 2 is on three"
+        " of five servers, but (d) still overwrites it.",
+        "**所以领导者只对自己任期的条目计数。** (c) 中条目 2 已在五台中的三台上，(d) 仍把它覆盖。",
+    )
+    scene = Scene(shapes=tuple(shapes), caption=caption, width=904, height=390, card_width=0)
+    title = Words(
+        "Stored on a majority is not yet committed (Figure 8)", "存到多数，还不等于已提交（图 8）"
+    )
+    return Picture(scene, title, language, theme)
+
+
+def _panel(name: str, x: float) -> Iterator[Shape]:
+    panel, block = FIGURE_8[name], Block(f"panel/{name}", x + 42, 62)
+    leader, leads_term = _leader(name)
+    down = {server for server in FIGURE_8_SERVERS if _is_down(server, name)}
+    yield bold_text(f"panel/{name}/letter", block.x, 22, f"({name})", size=15)
+    yield from block.indices(max(map(len, panel.logs.values())))
+    for row, server in enumerate(FIGURE_8_SERVERS):
+        middle = block.y + row * ROW + BOX / 2
+        yield body_right(
+            f"panel/{name}/{server}",
+            block.x - 10,
+            middle,
+            server,
+            fill="muted" if server in down else "ink",
+        )
+        if server == leader and server not in down:
+            yield Icon(
+                f"panel/{name}/crown",
+                block.x - 22,
+                middle - 17,
+                "crown",
+                size=13,
+                fill=f"term-{leads_term}",
+            )
+        if server in down:
+            yield Icon(
+                f"panel/{name}/{server}/down", block.x - 34, middle, "cross", size=12, fill="grey"
+            )
+        for index, term in enumerate(panel.logs[server], start=1):
+            yield from block.box(row, index, term)
+    lines = zip(*_padded(wrap(panel.says.en, 156), wrap(panel.says.zh, 156)), strict=True)
+    for number, (english, chinese) in enumerate(lines):
+        yield body_text(
+            f"panel/{name}/says/{number}",
+            x + 8,
+            278 + 17 * number,
+            Words(english, chinese),
+            size=12.5,
+        )
+
+
+def _is_down(server: str, panel: str) -> bool:
+    """Return whether a server is down in a panel."""
+    changes = [
+        action.kind
+        for action in story(panel)
+        if action.server == server and action.kind in {"crash", "restart"}
+    ]
+    return bool(changes) and changes[-1] == "crash"
+
+
+def _leader(panel: str) -> tuple[str, int]:
+    """Return the winner of the last election before a panel, and its term; the name is empty if the
+    peers' logs are newer, as in (e).
+    """
+    logs = FIGURE_8[panel].logs
+    last = [action for action in story(panel) if action.kind == "elect"][-1]
+    votes = 1 + sum(recency(logs[peer]) <= recency(logs[last.server]) for peer in last.peers)
+    return (last.server if votes >= majority(len(logs)) else "", last.term)
+
+
+def _padded(*columns: list[str]) -> list[list[str]]:
+    """Pad columns to the same height."""
+    height = max(map(len, columns))
+    return [column + [""] * (height - len(column)) for column in columns]

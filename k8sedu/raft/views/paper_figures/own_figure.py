@@ -1,0 +1,181 @@
+"""The figure of a situation, as on an exam sheet: a row for each server, a column for each index.
+
+The figure has only what the sheet gives, so it reveals no answer unless it is asked to. Every fact
+is also a number, a word or a line style, so the figure can be printed in grayscale.
+"""
+
+from __future__ import annotations
+
+from collections.abc import Iterator, Sequence
+from typing import NamedTuple
+
+from k8sedu.language import Words, say
+from k8sedu.raft.situations.given import Given
+from k8sedu.raft.situations.outlook import STATUS_WORDS, Ballot, Status
+from k8sedu.raft.situations.situation import Situation
+from k8sedu.raft.views.paper_figures.diagram import Paper, Picture
+from k8sedu.raft.views.paper_figures.log_pictures import BOX, ROW, Block
+from k8sedu.stage.scene import Scene
+from k8sedu.stage.shapes import Circle, Icon, Label, Line, Rect, Shape
+from k8sedu.stage.text_metrics import widest
+from k8sedu.stage.text_styles import body_text, bold_right, muted_text
+
+GAP, TOP, SIZE = 24.0, 52.0, 14.0
+WITH_COMMAND = 42.0
+"""The height of an entry that has a command below its term."""
+HEADING = Words("log index (each box shows a term)", "日志索引（方框内是条目的任期）")
+KEY: dict[Status, Words] = {
+    "safe": Words("committed or certain to survive", "已提交或必定保留"),
+    "open": STATUS_WORDS["open"],
+    "doomed": STATUS_WORDS["doomed"],
+}
+
+
+class Column(NamedTuple):
+    """A column of facts beside the logs, with a text for each server."""
+
+    id: str
+    heading: Words
+    cells: Sequence[str | Words]
+
+    @property
+    def width(self) -> float:
+        """The width of the longest text."""
+        return max(widest(self.heading), *(widest(cell, SIZE) for cell in self.cells))
+
+
+def situation_figure(
+    situation: Situation | str,
+    *,
+    answers: bool = False,
+    title: str | Words = "",
+    language: str | None = None,
+    theme: Paper = "auto",
+) -> Picture:
+    """Draw the servers of a situation with their names and logs, in the given order.
+
+    With `answers`, the figure also shows who can be elected and what may be overwritten.
+
+    >>> situation_figure("S1: 1 1 2; S2: 1 1; S3: 1").scene.find("log/0/3/term").text
+    '2'
+    """
+    exam = situation if isinstance(situation, Situation) else Situation(situation)
+    block, longest = _block(exam.servers), max(len(server.log) for server in exam.servers)
+    right = block.corner(0, max(longest, 2) + 1)[0]
+    bottom = block.corner(len(exam.servers), 1)[1]
+    shapes = [
+        muted_text("log/heading", block.x, 14, HEADING),
+        *block.indices(longest, size=13),
+    ]
+    statuses = {(fate.index, fate.term): fate.status for fate in exam.fates} if answers else {}
+    for row, server in enumerate(exam.servers):
+        shapes += _row(block, row, server, statuses)
+    for column in _columns(exam, answers=answers):
+        shapes += _column(column, block, right + GAP)
+        right += GAP + column.width
+    shapes += _rules(block, len(exam.servers), right)
+    if answers:
+        shapes += _key(block.x, bottom + 4)
+        right, bottom = max(right, block.x + 30 + widest(KEY["safe"])), bottom + 76
+    width = max(right + 8, block.x + widest(HEADING) + 4, min(widest(title, 17, weight=600), 600))
+    scene = Scene(shapes=tuple(shapes), width=round(width), height=bottom, card_width=0)
+    return Picture(scene, title, language, theme)
+
+
+def _block(servers: Sequence[Given]) -> Block:
+    names = max(widest(server.name, SIZE, weight=600) for server in servers)
+    has_signs = any(server.is_leader or server.is_down for server in servers)
+    texts = [str(text) for server in servers for text in (*server.log, *server.commands)]
+    wide = max(BOX, round(max(map(widest, texts), default=0)) + 10)
+    high = WITH_COMMAND if any(any(server.commands) for server in servers) else BOX
+    return Block("log", round(names + 18 + 22 * has_signs), TOP, wide, high, is_pale=True)
+
+
+def _row(
+    block: Block, row: int, server: Given, statuses: dict[tuple[int, int], Status]
+) -> Iterator[Shape]:
+    middle = block.corner(row, 1)[1] + block.high / 2
+    yield bold_right(f"name/{row}", block.x - 12, middle, server.name, size=SIZE)
+    if server.is_down or server.is_leader:
+        yield Icon(f"sign/{row}", 12, middle, "cross" if server.is_down else "crown", size=15)
+    if not server.log:
+        empty = Words("empty", "空")
+        yield muted_text(f"log/{row}/empty", block.x, middle, empty)
+    for index, term in enumerate(server.log, start=1):
+        status = statuses.get((index, term))
+        is_unsafe = status in ("open", "doomed")
+        yield from block.box(row, index, term, is_doomed=is_unsafe, command=server.command(index))
+        if status == "doomed":
+            x, y = block.corner(row, index)
+            yield from _cross(f"log/{row}/{index}/never", x + block.wide, y)
+
+
+def _rules(block: Block, rows: int, right: float) -> Iterator[Shape]:
+    """Draw a hairline between the rows, which leads the eye from a log to its facts."""
+    for row in range(1, rows):
+        y = block.corner(row, 1)[1] - (ROW - BOX) / 2
+        yield Line(f"rule/{row}", 2, y, right + 4, y, width=0.5, layer=-1)
+
+
+def _cross(own: str, x: float, y: float) -> Iterator[Shape]:
+    """Mark the upper right corner of a box that can never be committed."""
+    yield Circle(f"{own}/ground", x - 3, y + 1, 6, fill="paper", layer=2)
+    yield Icon(own, x - 3, y + 1, "cross", size=12, layer=2)
+
+
+def _columns(exam: Situation, *, answers: bool) -> list[Column]:
+    typed = exam.typed
+    columns = [
+        Column("term", Words("current term", "当前任期"), [_number(each.term) for each in typed]),
+        Column(
+            "commit",
+            Words("commit index", "提交索引"),
+            [_number(each.commit_index) for each in typed],
+        ),
+        Column("state", Words("state", "状态"), [_state(each) for each in typed]),
+    ]
+    if answers:
+        cells = [_verdict(exam.ballots[each.name], each, len(typed)) for each in typed]
+        columns.append(Column("votes", Words("can be elected", "能否当选"), cells))
+    return [column for column in columns if any(column.cells)]
+
+
+def _number(value: int | None) -> str:
+    return "" if value is None else str(value)
+
+
+def _state(server: Given) -> str | Words:
+    if server.is_leader and server.is_down:
+        return Words("crashed leader", "已宕机的领导者")
+    if server.is_leader:
+        return Words("leader", "领导者")
+    return Words("crashed", "已宕机") if server.is_down else ""
+
+
+def _verdict(ballot: Ballot, server: Given, size: int) -> Words:
+    if server.is_down:
+        votes = Words("if restarted: {k} of {s} votes", "重启后：{k}/{s} 票")
+        return say(*votes, k=len(ballot.granted), s=size)
+    verdict = Words("yes", "能") if ballot.can_win else Words("no", "不能")
+    return say("{v}: {k} of {s} votes", "{v}：{k}/{s} 票", v=verdict, k=len(ballot.granted), s=size)
+
+
+def _column(column: Column, block: Block, left: float) -> Iterator[Shape]:
+    x = round(left + column.width / 2, 1)
+    yield Label(f"{column.id}/heading", x, block.y - 14, column.heading, fill="muted")
+    for row, cell in enumerate(column.cells):
+        if cell:
+            y = block.corner(row, 1)[1] + block.high / 2
+            yield Label(f"{column.id}/{row}", x, y, cell, size=SIZE)
+
+
+def _key(x: float, top: float) -> Iterator[Shape]:
+    for number, (status, words) in enumerate(KEY.items()):
+        y, is_safe = top + 24 * number, status == "safe"
+        fill = "tint:grey" if is_safe else "paper"
+        yield Rect(
+            f"key/{status}", x, y, 18, 18, r=3, fill=fill, stroke="muted", dashed=not is_safe
+        )
+        yield body_text(f"key/{status}/text", x + 26, y + 9, words)
+        if status == "doomed":
+            yield from _cross("key/never", x + 18, y)

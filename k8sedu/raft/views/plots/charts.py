@@ -1,0 +1,339 @@
+"""Charts of a whole run: terms and roles, messages, commits.
+
+Each chart takes `ax=` and returns the Axes, so you can place it in your own figure. Its title is
+computed: one sentence on what to see in *this* run. Time runs to the right in milliseconds, and
+every server has its own lane.
+
+Color shows the term and shape the role: a leader is filled, a follower pale, a candidate hatched,
+and a stopped server is a dashed line.
+
+Left out: zoom. Use `start_ms` and `end_ms` to select a time range in any of the three.
+"""
+
+from __future__ import annotations
+
+from collections.abc import Callable
+from typing import Any
+
+from matplotlib.axes import Axes
+
+from k8sedu.language import Words, say
+from k8sedu.raft.faults import FAULTS
+from k8sedu.raft.frames import frame_of
+from k8sedu.raft.views.plots import sentences
+from k8sedu.raft.views.plots.canvas import Canvas
+from k8sedu.raft.views.plots.kinds import look
+from k8sedu.raft.views.plots.spans import Flight, Span, State, flights, names, spans, state
+from k8sedu.raft.views.words import term_role
+from k8sedu.stage.theme import Theme
+from k8sedu.trace import Step, Trace
+
+HEIGHTS = {"leader": 0.74, "candidate": 0.74, "pre_candidate": 0.74, "follower": 0.46}
+"""Role → height of its band, as a share of the lane."""
+
+LETTERS_MAX, ARROWS_MAX = 60, 300
+"""Maximum numbers of messages for letters on arrows, and for arrowheads; with more, they would
+overlap.
+"""
+
+ROLE_KEY = {
+    "leader": Words("leader", "领导者"),
+    "candidate": Words("candidate", "候选人"),
+    "pre_candidate": Words("pre-candidate", "预候选人"),
+    "follower": Words("follower", "跟随者"),
+}
+
+ABSENT = {"stopped": Words("stopped", "已停止"), "paused": Words("paused", "已暂停")}
+
+
+def term_timeline(
+    trace: Trace,
+    *,
+    ax: Axes | None = None,
+    start_ms: float = 0,
+    end_ms: float | None = None,
+    language: str | None = None,
+    theme: Theme = "light",
+) -> Axes:
+    """Plot the role and term of each server over time: one lane per server, with its faults.
+
+    Raises:
+        NoFramesError: the run was recorded without frames.
+    """
+    group = names(trace)
+    canvas = Canvas.over_time(
+        trace, ax, start_ms, end_ms, lanes=len(group), language=language, theme=theme
+    )
+    canvas.lanes(group)
+    seen = [
+        role
+        for lane, name in enumerate(group)
+        for role in _lane(canvas, lane, list(canvas.visible(spans(trace, name, state))))
+    ]
+    lanes = {name: lane for lane, name in enumerate(group)}
+    _incidents(canvas, trace, lambda step: lanes.get(step.actor))
+    canvas.key([(_sample(canvas, role), words) for role, words in ROLE_KEY.items() if role in seen])
+    return canvas.finish(sentences.of_terms(trace, start_us=canvas.start_us, end_us=canvas.end_us))
+
+
+def _lane(canvas: Canvas, lane: int, stretches: list[tuple[Span, State]]) -> list[str]:
+    """Draw the lane of one server, and return the roles for the legend."""
+    state: tuple[str, int] = ("", -1)
+    for span, stood in stretches:
+        start, end = canvas.clip(span)
+        if stood.status == "up":
+            state = _band(canvas, lane, (start, end), stood, state)
+        else:
+            canvas.dashes(start, end, lane)
+            canvas.text_across(start, end, lane, [ABSENT[stood.status]], role="muted")
+            state = (stood.status, -1)
+    return [stood.role for _, stood in stretches if stood.status == "up"]
+
+
+def _band(
+    canvas: Canvas, lane: int, times: tuple[float, float], stood: State, told: tuple[str, int]
+) -> tuple[str, int]:
+    """Draw one span of a lane. `told` describes the lane to the left of the span: the status of a
+    stopped server, whose icon needs room, and the last term that was written.
+    """
+    status, told_term = told
+    canvas.band(*times, lane, HEIGHTS[stood.role], **_paint(canvas, stood.role, stood.term))
+    leads = Words(f"leads term {stood.term}", f"任期 {stood.term} 的领导者")
+    term: list[Words | str] = [Words(f"term {stood.term}", f"任期 {stood.term}"), str(stood.term)]
+    if stood.role == "leader":
+        is_told = canvas.text_inside(
+            *times,
+            lane,
+            [leads, *term],
+            role=f"on:{term_role(stood.term)}",
+            fontweight="bold",
+            indent=12,
+        )
+    elif stood.term == told_term:
+        is_told = True
+    elif stood.role == "follower":
+        is_told = canvas.text_inside(*times, lane, term, role="ink", indent=12 if status else 4)
+    else:
+        is_told = canvas.text_across(*times, lane, term, role="ink")
+    return ("", stood.term) if is_told else told
+
+
+def _paint(canvas: Canvas, role: str, term: int) -> dict[str, Any]:
+    """Return the fill of a band with this role and term."""
+    strong, paper = canvas.colour(term_role(term)), canvas.colour("paper")
+    if role == "leader":
+        return {"facecolor": strong, "edgecolor": strong}
+    if role == "follower":
+        return {
+            "facecolor": canvas.colour(f"tint:{term_role(term)}"),
+            "edgecolor": strong,
+            "linewidth": 0.8,
+        }
+    return {
+        "facecolor": paper,
+        "edgecolor": strong,
+        "hatch": "//////" if role == "candidate" else ".....",
+        "linewidth": 1.2,
+    }
+
+
+def _sample(canvas: Canvas, role: str) -> dict[str, Any]:
+    """Return the legend's sample of a role, in the color of term 1."""
+    return {**_paint(canvas, role, 1), "height": HEIGHTS[role]}
+
+
+def _incidents(canvas: Canvas, trace: Trace, height: Callable[[Step], float | None]) -> None:
+    """Mark every fault and every new leader: at the `height` of its server, or across the whole
+    chart if it has none.
+    """
+    kinds = FAULTS.shown()
+    for step in trace:
+        is_won = step.kind == "become_leader"
+        if not canvas.shows(step.time_us) or not (is_won or step.kind in kinds):
+            continue
+        gid = f"{'leader' if is_won else 'fault'}/{step.time_us}/{step.index}"
+        if (y := height(step)) is None:
+            canvas.rule(step.time_ms, say(*kinds[step.kind].caption, n=step.actor), gid=gid)
+            continue
+        icon = "crown" if is_won else kinds[step.kind].icon or "bolt"
+        canvas.icon(step.time_ms, y, icon, role="bad" if step.kind == "crash" else "ink", gid=gid)
+
+
+# -- messages --------------------------------------------------------------------------------------
+
+
+def message_lanes(
+    trace: Trace,
+    *,
+    ax: Axes | None = None,
+    start_ms: float = 0,
+    end_ms: float | None = None,
+    language: str | None = None,
+    theme: Theme = "light",
+) -> Axes:
+    """Draw a space-time diagram: every message is an arrow from its sender's lane to its
+    receiver's, or to the × where it was lost.
+
+    Use `start_ms` and `end_ms` to show about 50 ms. If there are few messages, each has the letter
+    of its kind.
+
+    Raises:
+        NoFramesError: the run was recorded without frames.
+    """
+    lanes = {name: lane for lane, name in enumerate([*_clients(trace), *names(trace)])}
+    canvas = Canvas.over_time(
+        trace, ax, start_ms, end_ms, lanes=len(lanes) + 2, language=language, theme=theme
+    )
+    canvas.lanes(list(lanes))
+    for name, lane in lanes.items():
+        _life(canvas, trace, name, lane)
+    flown = flights(trace, start_us=canvas.start_us, end_us=canvas.end_us)
+    for flight in flown:
+        _flight(canvas, flight, lanes, count=len(flown))
+    for step in trace.where("election_timeout"):
+        if canvas.shows(step.time_us):
+            canvas.icon(step.time_ms, lanes[step.actor], "clock")
+    _incidents(canvas, trace, lambda step: lanes.get(step.actor))
+    _key_to_messages(canvas, flown)
+    return canvas.finish(sentences.of_messages(flown))
+
+
+def _clients(trace: Trace) -> tuple[str, ...]:
+    return tuple(frame_of(trace[0])["clients"]) if trace[0].frame is not None else ()
+
+
+def _life(canvas: Canvas, trace: Trace, name: str, lane: int) -> None:
+    """Draw the line of one server or client: thick while it leads, dashed while it is down."""
+    if name not in names(trace):
+        canvas.line((canvas.start_us / 1000, canvas.end_us / 1000), lane, role="line")
+        return
+    for span, stood in canvas.visible(spans(trace, name, state)):
+        if stood.status != "up":
+            canvas.dashes(*canvas.clip(span), lane)
+        else:
+            leads = stood.role == "leader"
+            canvas.line(
+                canvas.clip(span),
+                lane,
+                role=term_role(stood.term) if leads else "grey",
+                width=5 if leads else 1.2,
+            )
+
+
+def _flight(canvas: Canvas, flight: Flight, lanes: dict[str, int], *, count: int) -> None:
+    start, end = (
+        (flight.sent_us / 1000, lanes[flight.sender]),
+        (
+            flight.end_us / 1000,
+            lanes[flight.receiver],
+        ),
+    )
+    kind = look(flight.kind)
+    reach = 1.0 if not flight.is_lost else 0.7 if flight.is_lost_on_its_way else 0.92
+    draw = canvas.thread if count > ARROWS_MAX else canvas.arrow
+    draw(
+        start,
+        _between(start, end, reach),
+        role=kind.role,
+        is_lost=flight.is_lost,
+        is_reply=flight.is_reply,
+    )
+    if count <= LETTERS_MAX:
+        letter = ("−" if flight.is_refusal else "+") if flight.is_reply else kind.letter
+        place = _between(start, end, 0.3 if flight.is_reply else 0.4)
+        canvas.token(
+            *place,
+            letter,
+            role=kind.role,
+            rim=("bad" if flight.is_refusal else kind.role) if flight.is_reply else None,
+        )
+
+
+def _between(
+    start: tuple[float, float], end: tuple[float, float], share: float
+) -> tuple[float, float]:
+    return start[0] + (end[0] - start[0]) * share, start[1] + (end[1] - start[1]) * share
+
+
+def _key_to_messages(canvas: Canvas, flown: list[Flight]) -> None:
+    kinds = dict.fromkeys(look(flight.kind) for flight in flown)
+    entries = [(kind.letter, kind.role, kind.words, False) for kind in kinds]
+    if any(flight.is_reply and not flight.is_refusal for flight in flown):
+        entries.append(("+", "grey", Words("yes", "同意"), True))
+    if any(flight.is_refusal for flight in flown):
+        entries.append(("−", "bad", Words("no", "拒绝"), True))
+    canvas.letters(entries)
+
+
+# -- commits ---------------------------------------------------------------------------------------
+
+
+def commit_timeline(
+    trace: Trace,
+    *,
+    ax: Axes | None = None,
+    start_ms: float = 0,
+    end_ms: float | None = None,
+    language: str | None = None,
+    theme: Theme = "light",
+) -> Axes:
+    """Plot each server's commit index over time; the line is thick and colored while the server
+    leads.
+
+    The lines are slightly offset, so that servers with the same commit index remain visible.
+
+    Raises:
+        NoFramesError: the run was recorded without frames.
+    """
+    group = names(trace)
+    canvas = Canvas.over_time(
+        trace, ax, start_ms, end_ms, lanes=7, has_numbers=True, language=language, theme=theme
+    )
+    top = max(committed(step, name) for step in trace for name in group)
+    canvas.counts(top, Words("commit index", "提交索引"))
+    offsets = {
+        name: ((len(group) - 1) / 2 - place) * 2.4 / canvas.points_per_y
+        for place, name in enumerate(group)
+    }
+    for name, offset in offsets.items():
+        _stairs(canvas, trace, name, offset)
+    last = trace.at(min(canvas.end_us, trace.duration_us))
+    canvas.end_labels([(committed(last, name) + offset, name) for name, offset in offsets.items()])
+    _moments(canvas, trace, offsets)
+    return canvas.finish(
+        sentences.of_commits(trace, start_us=canvas.start_us, end_us=canvas.end_us)
+    )
+
+
+def committed(step: Step, name: str) -> int:
+    """Return a server's commit index after a step."""
+    return frame_of(step)["nodes"][name]["commit_index"] if step.frame is not None else 0
+
+
+def _stairs(canvas: Canvas, trace: Trace, name: str, offset: float) -> None:
+    """Draw one server's line, with a gap while it is down and a thick part while it leads."""
+    before: tuple[float, float] | None = None
+    for span, (index, stood) in canvas.visible(
+        spans(trace, name, lambda node: (node["commit_index"], state(node)))
+    ):
+        start, end = canvas.clip(span)
+        if stood.status == "stopped":
+            before = None
+            continue
+        leads = stood.role == "leader"
+        role, width = (term_role(stood.term), 4.0) if leads else ("muted", 1.3)
+        canvas.stair(before, (start, end), index + offset, role=role, width=width)
+        before = end, index + offset
+
+
+def _moments(canvas: Canvas, trace: Trace, offsets: dict[str, float]) -> None:
+    """Mark faults and new leaders on the line of their server, and name each leader."""
+
+    def height(step: Step) -> float | None:
+        name = step.actor
+        return committed(step, name) + offsets[name] if name in offsets else None
+
+    _incidents(canvas, trace, height)
+    for step in trace.where("become_leader"):
+        if canvas.shows(step.time_us):
+            canvas.rule(step.time_ms, Words(f"{step.actor} leads", f"{step.actor} 当选"))

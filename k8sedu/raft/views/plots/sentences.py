@@ -1,0 +1,158 @@
+"""Chart titles: one sentence per chart on what to see, computed from its run.
+
+A fixed title would be wrong for half of the runs.
+
+Left out: details; the captions of the player explain individual steps.
+"""
+
+from __future__ import annotations
+
+from collections.abc import Sequence
+from statistics import median
+
+from k8sedu.language import Words, inflected, plural
+from k8sedu.raft.frames import frame_of
+from k8sedu.raft.papers.curves import Curve
+from k8sedu.raft.views.plots.spans import Flight, Reign, framed, names, reigns
+from k8sedu.stage.svg import milliseconds
+from k8sedu.trace import Trace
+
+
+def of_terms(trace: Trace, *, start_us: int = 0, end_us: int | None = None) -> Words:
+    """Describe the leaders between two times, including one that already leads at the start."""
+    last_us = trace.duration_us if end_us is None else min(end_us, trace.duration_us)
+    leaders = [
+        reign
+        for reign in reigns(trace)
+        if reign.start_us <= last_us
+        and (reign.start_us >= start_us or _leads(trace, reign, start_us))
+    ]
+    if not leaders:
+        return _leaderless(start_us, last_us)
+    first, last = leaders[0], leaders[-1]
+    if len(leaders) == 1:
+        return _only(trace, first, last_us)
+    if len(leaders) <= 4:
+        later = leaders[1:]
+        return Words(
+            f"{first.leader} leads term {first.term}, "
+            + ", ".join(f"then {reign.leader} term {reign.term}" for reign in later),
+            f"{first.leader} 领导任期 {first.term}，"
+            + "，".join(f"其后 {reign.leader} 领导任期 {reign.term}" for reign in later),
+        )
+    return Words(
+        f"Leadership changes {len(leaders) - 1} times, from {first.leader} in term {first.term} to"
+        f" {last.leader} in term {last.term}",
+        f"领导权更替 {len(leaders) - 1} 次：从任期 {first.term} 的 {first.leader} 到任期"
+        f" {last.term} 的 {last.leader}",
+    )
+
+
+def _leads(trace: Trace, reign: Reign, time_us: int) -> bool:
+    node = frame_of(trace.at(time_us))["nodes"][reign.leader]
+    return (node["role"], node["term"]) == ("leader", reign.term) and node["status"] != "stopped"
+
+
+def _leaderless(start_us: int, end_us: int) -> Words:
+    start_ms, end_ms = milliseconds(start_us), milliseconds(end_us)
+    if start_us:
+        return Words(
+            f"No server leads from {start_ms} to {end_ms} ms",
+            f"{start_ms} 到 {end_ms} ms 没有领导者",
+        )
+    return Words(f"No server becomes leader within {end_ms} ms", f"{end_ms} ms 内无人当选领导者")
+
+
+def _only(trace: Trace, reign: Reign, end_us: int) -> Words:
+    """Describe the only leader of a chart, and what has become of it."""
+    status = frame_of(trace.at(end_us))["nodes"][reign.leader]["status"]
+    if not _leads(trace, reign, end_us):
+        fate = Words("and no leader follows it", "其后再无领导者")
+    elif status == "paused":
+        fate = Words("and is then paused", "其后被暂停")
+    else:
+        fate = Words("and remains leader", "此后一直是领导者")
+    at_ms = milliseconds(reign.start_us)
+    return Words(
+        f"{reign.leader} wins term {reign.term} after {at_ms} ms, {fate.en}",
+        f"{reign.leader} 在 {at_ms} ms 时赢得任期 {reign.term}，{fate.zh}",
+    )
+
+
+def of_messages(flown: Sequence[Flight]) -> Words:
+    """Describe the number of messages, their typical latency, and the number of lost ones."""
+    if not flown:
+        return Words("No messages are sent", "没有发送消息")
+    lost = sum(flight.is_lost for flight in flown)
+    arrived = [flight.end_us - flight.sent_us for flight in flown if not flight.is_lost]
+    took_ms = f"{median(arrived) / 1000:.1f}" if arrived else ""
+    count = plural(len(flown), "message")
+    english = f"{count}, typically {took_ms} ms in flight" if arrived else count
+    chinese = (
+        f"{len(flown)} 条消息，途中通常耗时 {took_ms} ms" if arrived else f"{len(flown)} 条消息"
+    )
+    if not lost:
+        return Words(f"{english}; none lost", f"{chinese}；无一丢失")
+    return Words(
+        f"{english}; {lost} {inflected(lost, 'is', 'are')} lost", f"{chinese}；丢失 {lost} 条"
+    )
+
+
+def of_commits(trace: Trace, *, start_us: int = 0, end_us: int | None = None) -> Words:
+    """Describe how many entries were committed between two times, and how much later the followers
+    learned of these commits.
+    """
+    last_us = trace.duration_us if end_us is None else end_us
+    known = {
+        index: times
+        for index, times in _known_us(trace).items()
+        if start_us <= min(times) <= last_us
+    }
+    if not known:
+        return Words("Nothing is committed", "没有条目被提交")
+    lags = [
+        time_us - min(times)
+        for times in known.values()
+        for time_us in times
+        if time_us > min(times)
+    ]
+    count = f"{len(known)} {inflected(len(known), 'entry is', 'entries are')} committed"
+    if not lags:
+        return Words(count, f"提交了 {len(known)} 个条目")
+    lag_ms = milliseconds(median(lags))
+    return Words(
+        f"{count}; the leader knows first, followers typically {lag_ms} ms later",
+        f"提交了 {len(known)} 个条目；领导者最先知道，跟随者通常晚 {lag_ms} ms",
+    )
+
+
+def _known_us(trace: Trace) -> dict[int, list[int]]:
+    """Return, for each log index, the times at which the servers learned that its entry was
+    committed.
+    """
+    reached = dict.fromkeys(names(trace), 0)
+    known: dict[int, list[int]] = {}
+    for step in framed(trace):
+        nodes = frame_of(step)["nodes"]
+        for name, top in reached.items():
+            now = nodes[name]["commit_index"]
+            for index in range(top + 1, now + 1):
+                known.setdefault(index, []).append(step.time_us)
+            reached[name] = max(top, now)
+    return known
+
+
+def of_elections(curves: Sequence[Curve]) -> Words:
+    """Compare the median elections of the fastest and the slowest range of timeouts."""
+    known = [curve for curve in curves if curve.median_ms is not None]
+    if not known:
+        return Words("No election completes", "没有一次选举完成")
+    fast, slow = (pick(known, key=lambda curve: curve.median_ms or 0.0) for pick in (min, max))
+    fast_ms, slow_ms = (milliseconds((curve.median_ms or 0.0) * 1000) for curve in (fast, slow))
+    english = f"Median election: {fast_ms} ms with timeouts {fast.name}"
+    chinese = f"超时为 {fast.name} ms 时，半数选举在 {fast_ms} ms 内结束"
+    if fast is slow:
+        return Words(english, chinese)
+    return Words(
+        f"{english}, {slow_ms} ms with {slow.name}", f"{chinese}；{slow.name} ms 时需 {slow_ms} ms"
+    )
