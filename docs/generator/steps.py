@@ -11,7 +11,8 @@ from generator.markdown import prose, spans, table
 from k8sedu import borg, docker, etcd, kube, mesos, protocol, raft, swarm
 from k8sedu.borg.views import captions as borg_captions
 from k8sedu.docker.views import captions as docker_captions
-from k8sedu.etcd.views import member_captions, story_captions
+from k8sedu.etcd.views.member import captions as member_captions
+from k8sedu.etcd.views.trees import captions as story_captions
 from k8sedu.kube import apiserver, kubelet, proxy, scheduler
 from k8sedu.kube.proxy.views import run as proxy_captions
 from k8sedu.kube.scheduler.views import run_words

@@ -16,8 +16,8 @@ from k8sedu.etcd.lab.leases import opened
 from k8sedu.etcd.lab.store import SCENES
 from k8sedu.etcd.sim.replay import run_commands
 from k8sedu.etcd.views.api_scene import Call, Card, api_scene
-from k8sedu.etcd.views.member_ways import A_WRITE
-from k8sedu.etcd.views.term_scene import term_revision_scene
+from k8sedu.etcd.views.member.ways import A_WRITE
+from k8sedu.etcd.views.term_revision.scene import term_revision_scene
 from k8sedu.language import Words
 from k8sedu.stage import charts
 from k8sedu.stage.svg import still

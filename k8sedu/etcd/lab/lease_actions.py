@@ -17,8 +17,8 @@ from typing import Any, NamedTuple
 
 from k8sedu.errors import K8sEduError
 from k8sedu.etcd.commands import words_of
-from k8sedu.etcd.views.lease_moments import SECOND_US, Held, Moment
-from k8sedu.etcd.views.lease_scene import Window
+from k8sedu.etcd.views.lease.moments import SECOND_US, Held, Moment
+from k8sedu.etcd.views.lease.scene import Window
 from k8sedu.sim import faults as make
 from k8sedu.sim.faults import Fault
 from k8sedu.stage.document import Document

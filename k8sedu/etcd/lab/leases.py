@@ -40,8 +40,8 @@ from k8sedu.etcd.lab.lease_plans import (
 from k8sedu.etcd.lab.lease_stops import last_stop, next_stop
 from k8sedu.etcd.run_frames import ClusterFrame
 from k8sedu.etcd.sim import RERUNS, Clients, fork, rerun, scenario_of, simulate
-from k8sedu.etcd.views.lease_film import LiveFilm
-from k8sedu.etcd.views.lease_moments import counting
+from k8sedu.etcd.views.lease.film import LiveFilm
+from k8sedu.etcd.views.lease.moments import counting
 from k8sedu.language import Words
 from k8sedu.sim import faults as make
 from k8sedu.sim.faults import Fault

@@ -32,8 +32,8 @@ from k8sedu.etcd.frames import readable, store_frame
 from k8sedu.etcd.run_frames import ReplayFrame
 from k8sedu.etcd.serving.gateway import Gateway
 from k8sedu.etcd.serving.remote import File, Remote
-from k8sedu.etcd.views.tree_moments import Moment, at_rest, changed
-from k8sedu.etcd.views.two_trees import Painter
+from k8sedu.etcd.views.trees.moments import Moment, at_rest, changed
+from k8sedu.etcd.views.trees.scene import Painter
 from k8sedu.language import Words
 from k8sedu.stage.document import Document, Frame, LazyFrames
 from k8sedu.stage.forms import PAGE, PHONE

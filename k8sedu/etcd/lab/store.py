@@ -16,10 +16,10 @@ from dataclasses import replace
 from k8sedu.errors import K8sEduError
 from k8sedu.etcd.commands import CommandError, commands_in, words_of
 from k8sedu.etcd.sim.replay import Replay
-from k8sedu.etcd.views.story_captions import told as told_of
-from k8sedu.etcd.views.story_film import OPEN, Story
-from k8sedu.etcd.views.tree_generations import AT
-from k8sedu.etcd.views.tree_moments import Moment
+from k8sedu.etcd.views.trees.captions import told as told_of
+from k8sedu.etcd.views.trees.film import OPEN, Story
+from k8sedu.etcd.views.trees.generations import AT
+from k8sedu.etcd.views.trees.moments import Moment
 from k8sedu.language import Words, plural
 from k8sedu.stage.document import Button, Choice, Control, Document, Prompt, Slider
 from k8sedu.stage.explore import Event, Explorer, opens, told

@@ -17,10 +17,10 @@ from typing import NamedTuple
 
 from k8sedu.errors import K8sEduError
 from k8sedu.etcd.sim import RERUNS, Clients, fork, rerun, scenario_of, simulate
-from k8sedu.etcd.views.term_course import Course
-from k8sedu.etcd.views.term_drawing import menu_of
-from k8sedu.etcd.views.term_film import LiveFilm
-from k8sedu.etcd.views.term_moments import Standing
+from k8sedu.etcd.views.term_revision.course import Course
+from k8sedu.etcd.views.term_revision.drawing import menu_of
+from k8sedu.etcd.views.term_revision.film import LiveFilm
+from k8sedu.etcd.views.term_revision.moments import Standing
 from k8sedu.language import Words
 from k8sedu.sim.faults import Fault
 from k8sedu.sim.grammar import format_ms

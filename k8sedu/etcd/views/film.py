@@ -11,13 +11,13 @@ from collections.abc import Callable, Sequence
 from typing import Any, Literal, TypeAlias
 
 from k8sedu.errors import K8sEduError, choices
-from k8sedu.etcd.views.lease_film import lease_film
-from k8sedu.etcd.views.member_film import member_film
-from k8sedu.etcd.views.members_film import members_film
-from k8sedu.etcd.views.story_film import story_film
-from k8sedu.etcd.views.term_film import term_film
-from k8sedu.etcd.views.txn_film import txn_film
-from k8sedu.etcd.views.wal_film import wal_film
+from k8sedu.etcd.views.lease.film import lease_film
+from k8sedu.etcd.views.member.cluster_film import members_film
+from k8sedu.etcd.views.member.film import member_film
+from k8sedu.etcd.views.term_revision.film import term_film
+from k8sedu.etcd.views.trees.film import story_film
+from k8sedu.etcd.views.txn.film import txn_film
+from k8sedu.etcd.views.wal.film import wal_film
 from k8sedu.language import Words
 from k8sedu.stage.document import Document
 from k8sedu.stage.player import Player

@@ -9,7 +9,7 @@ from k8sedu.etcd.lab import LeaseLaboratory
 from k8sedu.etcd.lab.lease_actions import ACTIONS, Crosses
 from k8sedu.etcd.lab.lease_plans import MENUS, SCENES, controls
 from k8sedu.etcd.lab.leases import LaboratoryError, leader_at
-from k8sedu.etcd.views.lease_film import LiveFilm
+from k8sedu.etcd.views.lease.film import LiveFilm
 from k8sedu.language import Words
 from k8sedu.sim.faults import FaultError
 from k8sedu.stage.document import Button, Frame

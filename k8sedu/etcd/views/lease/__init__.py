@@ -1,0 +1,1 @@
+"""The picture of lease expiry. Start with `film`; `charts` has the matplotlib charts."""

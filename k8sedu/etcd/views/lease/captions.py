@@ -1,0 +1,421 @@
+"""The words of the lease picture: a headline for the run so far, and a sentence for each moment.
+
+The bold beginning of a sentence stands alone on a slide.
+"""
+
+from __future__ import annotations
+
+from collections.abc import Callable
+
+from k8sedu.etcd.views.leadership import KINDS
+from k8sedu.etcd.views.lease.moments import Held, Moment
+from k8sedu.language import Words, plural
+from k8sedu.stage.axis import duration
+
+LETTERS = 24
+"""The length at which a key or a command is shortened in a sentence."""
+
+
+def caption(moment: Moment) -> Words:
+    """Return what happens at a moment, and why."""
+    if moment.former and not moment.leader:
+        return _leader_lost(moment)
+    return SENTENCES.get(moment.kind, _fault)(moment)
+
+
+def headline(moment: Moment, earlier: Words | None) -> Words | None:
+    """Return the latest turning point up to a moment, given that up to the moment before. None
+    means that `state` says enough.
+    """
+    kind, lease = moment.kind, short_id(moment.lease)
+    if kind == "lease_revoke":
+        return _end_headline(moment)
+    if kind == "lease_expired":
+        return Words(f"The TTL of lease {lease} has run out", f"租约 {lease} 的 TTL 已耗尽")
+    if kind == "lessor_promoted" and moment.leases:
+        return _reset_headline(moment)
+    if kind == "lease_grant":
+        ttl_s = moment.leases[moment.lease].ttl_s
+        return Words(
+            f"Lease {lease} was granted with a TTL of {ttl_s} s",
+            f"已发放租约 {lease}，TTL 为 {ttl_s} 秒",
+        )
+    if moment.leader != moment.former or kind == "entries_lost":
+        return None
+    was, held = moment.before.get(moment.lease), moment.leases.get(moment.lease)
+    if was is not None and held is not None and held.renewal != was.renewal:
+        return None
+    return earlier
+
+
+def state(moment: Moment) -> Words:
+    """Return a headline that describes the leases as they are."""
+    leases = moment.leases
+    if not leases:
+        return Words("etcd holds no lease", "etcd 中没有租约（lease）")
+    if not moment.leader:
+        return Words("With no leader, no lease counts down", "没有领导者，租约就不倒计时")
+    silent = _first_silent(moment)
+    if silent is not None:
+        return _silence(silent)
+    if len(leases) == 1:
+        lease = short_id(next(iter(leases)))
+        return Words(f"KeepAlives renew lease {lease}", f"KeepAlive 不断为租约 {lease} 续约")
+    count = len(leases)
+    return Words(f"KeepAlives renew {count} leases", f"KeepAlive 不断为 {count} 个租约续约")
+
+
+def key_count(count: int) -> Words:
+    """Return a number of keys.
+
+    >>> key_count(1).en, key_count(3).en
+    ('1 key', '3 keys')
+    """
+    return Words(plural(count, "key"), f"{count} 个键")
+
+
+def _said(bold: tuple[str, str], why: tuple[str, str]) -> Words:
+    return Words(f"**{bold[0]}:** {why[0]}.", f"**{bold[1]}：**{why[1]}。")
+
+
+def _short(text: str) -> str:
+    """Shorten a user's text. Its asterisks must not begin a bold part."""
+    text = text.replace("*", "∗")
+    return text if len(text) <= LETTERS else f"{text[:8]}…{text[9 - LETTERS :]}"
+
+
+def short_id(lease: int) -> str:
+    """Shorten the ID of a lease, which can have 19 digits."""
+    return str(lease) if len(str(lease)) <= 5 else f"…{str(lease)[-3:]}"
+
+
+# -- headlines -------------------------------------------------------------------------------------
+
+
+def _end_headline(m: Moment) -> Words:
+    lease, count = short_id(m.lease), len(m.changes)
+    en, zh = ("expired", "已到期") if m.is_expiry else ("was revoked", "已被撤销")
+    was = m.before[m.lease]
+    if m.is_expiry and was.was_reset and was.has_expired:
+        return Words(
+            f"Lease {lease} expired late: a new leader had reset its TTL",
+            f"租约 {lease} 推迟到期：新领导者重置过它的 TTL",
+        )
+    if not m.detail["changed"]:
+        return Words(f"Lease {lease} {en} with no keys attached", f"租约 {lease} {zh}，上面没有键")
+    if not count:  # a run without frames does not tell which keys they were
+        return Words(
+            f"Lease {lease} {en}, and its keys were deleted", f"租约 {lease} {zh}，它的键被删除"
+        )
+    if count == 1:
+        return Words(
+            f"Lease {lease} {en}, and its key was deleted", f"租约 {lease} {zh}，它的键被删除"
+        )
+    return Words(
+        f"Lease {lease} {en}: one revision deleted its {count} keys",
+        f"租约 {lease} {zh}：一个版本号删除了它的 {count} 个键",
+    )
+
+
+def _reset_headline(m: Moment) -> Words:
+    if any(held.checkpoint_s for held in m.leases.values()):
+        return Words(
+            f"The new leader {m.actor} counts from the last checkpoint",
+            f"新领导者 {m.actor} 从最近的检查点开始倒计时",
+        )
+    return Words(
+        f"The new leader {m.actor} gave every lease its full TTL again",
+        f"新领导者 {m.actor} 为每个租约重新给足了 TTL",
+    )
+
+
+def _first_silent(m: Moment) -> Held | None:
+    """Return the lease that expires first among those that no client renews."""
+    silent = (held for held in m.leases.values() if held.renewal != "renewed")
+    return min(silent, key=lambda held: held.expiry_us or 0, default=None)
+
+
+def _silence(held: Held) -> Words:
+    lease, client = short_id(held.lease), held.client
+    if held.renewal == "unwanted":
+        return Words(f"No client is renewing lease {lease}", f"没有客户端为租约 {lease} 续约")
+    en, zh = {
+        "stopped": ("has crashed", "已崩溃"),
+        "paused": ("is paused", "已暂停"),
+        "cut": ("is cut off", "被隔离"),
+    }[held.renewal]
+    return Words(
+        f"{client} {en}, so lease {lease} is not renewed", f"{client} {zh}，租约 {lease} 无人续约"
+    )
+
+
+# -- time that passes ------------------------------------------------------------------------------
+
+
+def _tick(m: Moment) -> Words:
+    if not m.leases:
+        return _said(
+            ("There is no lease", "当前没有租约"),
+            ("a key without a lease stays until a client deletes it", "没有租约的键不会自动消失"),
+        )
+    if not m.leader:
+        return _said(
+            ("There is no leader", "没有领导者"),
+            ("no member counts down, so no lease can expire", "没有成员倒计时，租约不会到期"),
+        )
+    held = _first_silent(m)
+    if held is None or held.expiry_us is None:
+        return _said(
+            (f"Only the leader {m.leader} counts down", f"只有领导者 {m.leader} 在倒计时"),
+            (
+                "each KeepAlive restores the full TTL of its lease",
+                "每个 KeepAlive 都会恢复完整的 TTL",
+            ),
+        )
+    return _running_out(held, held.expiry_us, m.time_us)
+
+
+def _running_out(held: Held, expiry_us: int, now_us: int) -> Words:
+    lease, due = short_id(held.lease), duration(expiry_us)
+    if expiry_us <= now_us:
+        return _said(
+            (f"Lease {lease} has expired", f"租约 {lease} 已到期"),
+            ("it remains until its revocation is committed", "撤销请求提交之后，它才会消失"),
+        )
+    return _said(
+        (f"Lease {lease} is due to expire at {due}", f"租约 {lease} 预计在 {due} 到期"),
+        ("without a KeepAlive, its TTL keeps falling", "没有 KeepAlive，TTL 就一直减少"),
+    )
+
+
+def _expired(m: Moment) -> Words:
+    lease = short_id(m.lease)
+    return _said(
+        (f"The TTL of lease {lease} reaches 0", f"租约 {lease} 的 TTL 降到 0"),
+        (
+            f"{m.leader} looks for expired leases every 500 ms",
+            f"{m.leader} 每 500 毫秒查找一次到期的租约",
+        ),
+    )
+
+
+def _old_deadline(m: Moment) -> Words:
+    lease = short_id(m.lease)
+    return _said(
+        (f"Lease {lease} outlives its old deadline", f"租约 {lease} 过了原定的到期时间，仍然有效"),
+        ("only the former leader knew that deadline", "只有原来的领导者知道这个时间"),
+    )
+
+
+# -- clients ---------------------------------------------------------------------------------------
+
+
+def _grant(m: Moment) -> Words:
+    lease, ttl_s, asked_s = short_id(m.lease), m.leases[m.lease].ttl_s, m.detail["ttl_s"]
+    bold = (
+        f"Lease {lease} is granted with a TTL of {ttl_s} s",
+        f"发放租约 {lease}，TTL 为 {ttl_s} 秒",
+    )
+    if asked_s != ttl_s:
+        return _said(bold, (f"{asked_s} s is below the minimum", f"请求的 {asked_s} 秒低于最小值"))
+    return _said(bold, ("only the leader counts it down", "只有领导者为它倒计时"))
+
+
+def _keys_change(m: Moment) -> Words:
+    last, revision = m.changes[-1], m.detail["revision"]
+    key, lease = _short(last.key), short_id(last.lease)
+    if len({change.key for change in m.changes}) > 1:
+        count = len({change.key for change in m.changes})
+        return _said(
+            (f"{count} keys join or leave a lease", f"{count} 个键绑定或脱离租约"),
+            (f"one request changes them in revision {revision}", f"同属版本号 {revision}"),
+        )
+    if last.how == "deleted":
+        return _said(
+            (f"A client deletes {key}", f"客户端删除 {key}"),
+            (f"lease {lease} remains", f"租约 {lease} 仍然存在"),
+        )
+    if last.how == "detached":
+        return _said(
+            (f"{key} is detached from lease {lease}", f"{key} 脱离租约 {lease}"),
+            ("it was put without a lease, so it stays", "写入时没有带租约，所以它会一直保留"),
+        )
+    if len(m.changes) > 1:
+        return _said(
+            (f"{key} moves to lease {lease}", f"{key} 改绑到租约 {lease}"),
+            ("a key belongs to at most one lease", "一个键最多属于一个租约"),
+        )
+    return _said(
+        (f"{key} is attached to lease {lease}", f"{key} 绑定到租约 {lease}"),
+        ("the key lives as long as the lease", "租约存在多久，键就存在多久"),
+    )
+
+
+def _kept(m: Moment) -> Words:
+    lease, ttl_s = short_id(m.lease), m.detail["ttl_s"]
+    sender = f" from {m.detail['client']}" if m.detail["client"] else ""
+    return _said(
+        (
+            f"A KeepAlive{sender} renews lease {lease}",
+            f"{m.detail['client'] or '客户端'} 的 KeepAlive 为租约 {lease} 续约",
+        ),
+        (f"the TTL is {ttl_s} s again, with no log entry", f"TTL 回到 {ttl_s} 秒，不写日志"),
+    )
+
+
+def _lost(m: Moment) -> Words:
+    lease = short_id(m.lease)
+    why = "it does not reach the leader", "它没有到达领导者"
+    if not m.leader:
+        why = "only a leader can renew a lease", "只有领导者能续约"
+    return _said(
+        (
+            f"A KeepAlive from {m.actor} fails to renew lease {lease}",
+            f"{m.actor} 的 KeepAlive 没能为租约 {lease} 续约",
+        ),
+        why,
+    )
+
+
+def _given_up(m: Moment) -> Words:
+    lease = short_id(m.lease)
+    return _said(
+        (f"{m.actor} stops renewing lease {lease}", f"{m.actor} 不再为租约 {lease} 续约"),
+        ("the lease lasts until its TTL runs out", "租约会保留到 TTL 耗尽"),
+    )
+
+
+def _learned(m: Moment) -> Words:
+    lease = short_id(m.lease)
+    return _said(
+        (f"{m.actor} learns that lease {lease} is gone", f"{m.actor} 得知租约 {lease} 已失效"),
+        ("its KeepAlive is answered with a TTL of 0", "它的 KeepAlive 得到的答复是 TTL 为 0"),
+    )
+
+
+def _failed(m: Moment) -> Words:
+    command = _short(m.detail["command"])
+    reason = m.detail.get("error") or m.detail.get("why")
+    if not reason:
+        return _said(
+            (f"“{command}” gets no answer", f"“{command}”没有得到答复"),
+            ("it may or may not have taken effect", "无法确定它是否已生效"),
+        )
+    return _said((f"“{command}” is rejected", f"“{command}”被拒绝"), (reason, reason))
+
+
+def _revoked(m: Moment) -> Words:
+    lease, count, revision = short_id(m.lease), len(m.changes), m.detail["revision"]
+    why = "a client has revoked the lease", "客户端撤销了这个租约"
+    if m.is_expiry:
+        why = "the leader has revoked the expired lease", "领导者撤销了到期的租约"
+    if not count:
+        return _said(
+            (f"Lease {lease} ends with no new revision", f"租约 {lease} 结束，版本号不变"), why
+        )
+    keys = "the key" if count == 1 else f"all {count} keys"
+    return _said(
+        (
+            f"Revision {revision} deletes {keys} of lease {lease}",
+            f"版本号 {revision} 删除租约 {lease} 上的 {count} 个键",
+        ),
+        why,
+    )
+
+
+# -- members ---------------------------------------------------------------------------------------
+
+
+def _promoted(m: Moment) -> Words:
+    if not m.leases:
+        return _said(
+            (f"{m.actor} becomes the leader", f"{m.actor} 成为领导者"),
+            ("only the leader counts leases down", "只有领导者为租约倒计时"),
+        )
+    bold = f"The new leader {m.actor} resets every TTL", f"新领导者 {m.actor} 重置所有 TTL"
+    if any(held.checkpoint_s for held in m.leases.values()):
+        return _said(
+            bold, ("it starts from a checkpoint where there is one", "有检查点的从检查点算起")
+        )
+    return _said(bold, ("it does not know how much time was left", "它不知道原来还剩多少时间"))
+
+
+def _leader_lost(m: Moment) -> Words:
+    who = m.former
+    if m.kind == "crash":
+        return _said(
+            (f"The leader {who} crashes", f"领导者 {who} 崩溃"),
+            (
+                "the deadlines were only in its memory, so the countdown stops",
+                "到期时间只在它的内存里，倒计时随之停止",
+            ),
+        )
+    en, zh = ("is paused", "暂停") if m.kind == "pause" else ("steps down", "退位")
+    return _said(
+        (f"The leader {who} {en}", f"领导者 {who} {zh}"),
+        ("no lease can expire until there is a leader again", "再次有领导者之前，租约不会到期"),
+    )
+
+
+def _checkpoint(m: Moment) -> Words:
+    lease, left_s = short_id(m.lease), m.detail["remaining_s"]
+    return _said(
+        (
+            f"A checkpoint logs {left_s} s for lease {lease}",
+            f"检查点记下租约 {lease} 还剩 {left_s} 秒",
+        ),
+        ("a new leader starts from the last checkpoint", "新领导者会从最近的检查点算起"),
+    )
+
+
+def _fault(m: Moment) -> Words:
+    en, zh = (text.format(n=m.actor) for text in KINDS[m.kind].caption)
+    if not en.startswith(m.actor or " "):
+        en = en[:1].upper() + en[1:]
+    return _said((en, zh), _consequence(m))
+
+
+def _consequence(m: Moment) -> tuple[str, str]:
+    """Return what a fault means for leases, if it does not end the leadership."""
+    if m.lease:
+        lease = short_id(m.lease)
+        return (
+            f"etcd only sees that KeepAlives for lease {lease} no longer arrive",
+            f"etcd 只会发现租约 {lease} 的 KeepAlive 不再到来",
+        )
+    if m.kind == "client_restart":
+        return "it must renew its leases or ask for new ones", "它必须续约，或者申请新的租约"
+    if not m.leader:
+        return "there is no leader, so no lease counts down", "没有领导者，租约不倒计时"
+    if not m.former:
+        return "it still has its old deadlines", "它仍然记得原来的到期时间"
+    return f"{m.leader} keeps counting down", f"{m.leader} 继续倒计时"
+
+
+SENTENCES: dict[str, Callable[[Moment], Words]] = {
+    "start": _tick,
+    "tick": _tick,
+    "end": _tick,
+    "lease_grant": _grant,
+    "put": _keys_change,
+    "delete_range": _keys_change,
+    "txn": _keys_change,
+    "keep_alive": _kept,
+    "keep_alive_lost": _lost,
+    "renewal_ends": _given_up,
+    "lease_lost": _learned,
+    "request_failed": _failed,
+    "lease_expired": _expired,
+    "old_deadline": _old_deadline,
+    "lease_revoke": _revoked,
+    "lease_checkpoint": _checkpoint,
+    "lessor_promoted": _promoted,
+    "entries_lost": lambda m: _said(
+        (f"{m.actor} has different leases", f"{m.actor} 上的租约与之前不同"),
+        ("committed entries were lost", "已提交的日志条目丢失了"),
+    ),
+    "violation": lambda m: _said(
+        ("An invariant is violated", "违反了不变式"), (m.detail["invariant"], m.detail["invariant"])
+    ),
+}
+"""Kind of moment → its caption. All other kinds are faults."""

@@ -1,0 +1,154 @@
+"""Charts of leases: countdowns over time, and the savings from attaching many keys to one lease.
+
+Left out: leases on members other than the leader, which do not count down.
+"""
+
+from __future__ import annotations
+
+from collections.abc import Iterable, Iterator
+from typing import Any, NamedTuple
+
+from matplotlib.axes import Axes
+
+from k8sedu.etcd.parameters import Parameters
+from k8sedu.etcd.views.lease.film import whole_scene
+from k8sedu.etcd.views.lease.moments import APPLIED, SECOND_US
+from k8sedu.language import Words, plural
+from k8sedu.stage import charts
+from k8sedu.stage.figure import figure
+from k8sedu.stage.theme import Theme, colour
+from k8sedu.trace import Step, Trace
+
+ROLES = ("blue", "orange", "green", "purple", "sky")
+
+
+class Countdown(NamedTuple):
+    """A lease from one renewal to the next, with the remaining time at the start."""
+
+    lease: int
+    start_us: int
+    end_us: int
+    ttl_us: int
+
+
+def countdowns(trace: Trace) -> tuple[Countdown, ...]:
+    """Return every countdown of every lease, in order of time. A run without frames has them, too.
+
+    A countdown lasts until the next one begins, also through a time without a leader. That of a
+    new leader is longer than the TTL by the election timeout.
+    """
+    result: list[Countdown] = []
+    running: dict[int, tuple[int, int]] = {}
+    ttls_s: dict[int, int] = {}
+    checkpoints_s: dict[int, int] = {}
+    settings = trace.parameters
+    election_us = Parameters.thaw(settings).config.election_ticks_min * settings["tick_us"]
+    for step in _lease_steps(trace):
+        lease, starts = step.detail.get("lease", 0), {}
+        if step.kind == "lease_checkpoint":
+            checkpoints_s[lease] = step.detail["remaining_s"]
+        elif step.kind == "lessor_promoted":
+            for each in running:
+                starts[each] = (checkpoints_s.get(each) or ttls_s[each]) * SECOND_US + election_us
+        elif step.kind == "lease_revoke" and lease in running:
+            result.append(_end(lease, running, step.time_us))
+            del running[lease]
+        elif step.kind == "lease_grant" or (lease in running and step.detail.get("ttl_s")):
+            ttls_s[lease] = max(step.detail["ttl_s"], settings["min_ttl_s"])
+            checkpoints_s.pop(lease, None)
+            starts[lease] = ttls_s[lease] * SECOND_US
+        result += [_end(each, running, step.time_us) for each in starts if each in running]
+        running |= {each: (step.time_us, ttl_us) for each, ttl_us in starts.items()}
+    result += [_end(lease, running, trace.duration_us) for lease in running]
+    return tuple(sorted(result, key=lambda countdown: (countdown.start_us, countdown.lease)))
+
+
+def _lease_steps(trace: Trace) -> Iterator[Step]:
+    """Yield the steps that start or end countdowns; of a log entry, only the first application."""
+    applied = 0
+    for step in trace:
+        if step.kind in ("keep_alive", "lessor_promoted"):
+            yield step
+        elif step.kind in APPLIED and step.detail["index"] > applied:
+            applied = step.detail["index"]
+            if step.kind.startswith("lease_") and "error" not in step.detail:
+                yield step
+
+
+def _end(lease: int, running: dict[int, tuple[int, int]], end_us: int) -> Countdown:
+    start_us, ttl_us = running[lease]
+    return Countdown(lease, start_us, end_us, ttl_us)
+
+
+def lease_timeline(
+    trace: Trace, *, ax: Axes | None = None, language: str | None = None, theme: Theme = "light"
+) -> Axes:
+    """Plot the remaining TTL of each lease over the whole run, with its keys, the leaders and the
+    faults. It is the picture of `play(trace, "leases")`, and x is the time in microseconds.
+
+    Raises:
+        LeaseFilmError: the trace is not from a cluster.
+    """
+    scene = whole_scene(trace)
+    return figure(scene, trace.duration_us, ax=ax, theme=theme, language=language)
+
+
+def _who(row: Any) -> Words:
+    return Words(
+        f"{plural(row.leases, 'lease')}, {row.keys} keys",
+        f"{row.leases} 个租约，{row.keys} 个键",
+    )
+
+
+def _saving(rows: list[Any]) -> Words:
+    """Return the title, which compares the lowest cost with the highest."""
+    if len(rows) < 2:
+        return Words(
+            "The cost of keep-alives depends on the number of leases, not keys",
+            "续约按租约计，不按键计",
+        )
+    few, many = min(rows, key=lambda row: row.renewals), max(rows, key=lambda row: row.renewals)
+    return Words(
+        f"{few.keys} keys cost {few.renewals} keep-alives on {plural(few.leases, 'lease')},"
+        f" {many.renewals} on {many.leases}",
+        f"{few.keys} 个键：{few.leases} 个租约续约 {few.renewals} 次，{many.leases} 个租约"
+        f" {many.renewals} 次",
+    )
+
+
+def keep_alive_bars(
+    costs: Iterable[Any],
+    *,
+    ax: Axes | None = None,
+    language: str | None = None,
+    theme: Theme = "light",
+) -> Axes:
+    """Plot the cost of keeping keys alive: keep-alives for one lease with all keys, and for one
+    lease per key.
+
+    `costs` is the result of `etcd.sim.experiments.keep_alive_cost`; each row has the numbers of
+    leases, keys and renewals.
+    """
+    rows = list(costs)
+    axes = charts.axes(ax, title=_saving(rows).in_(language), size=(7.6, 2.4), theme=theme)
+    with charts.style(theme):
+        places = range(len(rows))
+        axes.barh(
+            places,
+            [row.renewals for row in rows],
+            color=[colour(role, theme) for role in ROLES[: len(rows)]],
+            height=0.55,
+        )
+        for place, row in zip(places, rows, strict=True):
+            axes.text(
+                row.renewals,
+                place,
+                f" {row.renewals}",
+                va="center",
+                fontsize=11,
+                color=colour("ink", theme),
+            )
+        axes.set_yticks(places, [_who(row).in_(language) for row in rows])
+        axes.invert_yaxis()
+    axes.set_xlabel(Words("keep-alives", "续约次数").in_(language))
+    return axes

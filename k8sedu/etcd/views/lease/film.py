@@ -1,0 +1,337 @@
+"""The animation of leases: TTLs that are renewed, reset by a new leader, or run out.
+
+A short run is one window of time. In a long run, each window repeats the second half of the one
+before, so the cause of an expiry is still in the picture when the keys go.
+
+Left out: steps for the KeepAlives of leases without a lane.
+"""
+
+from __future__ import annotations
+
+from bisect import bisect_left, bisect_right
+from collections.abc import Callable, Iterator, Sequence
+from dataclasses import replace
+from operator import attrgetter
+from typing import Literal, NamedTuple
+
+from k8sedu.errors import K8sEduError
+from k8sedu.etcd.views.leadership import KINDS, Leadership
+from k8sedu.etcd.views.lease.captions import caption, headline, state
+from k8sedu.etcd.views.lease.moments import ANSWER_US, SECOND_US, Moment, moments
+from k8sedu.etcd.views.lease.outline import outlined
+from k8sedu.etcd.views.lease.scene import Window
+from k8sedu.etcd.views.source import scenario_text
+from k8sedu.language import Words
+from k8sedu.stage.document import Document, Frame, Jump, LazyFrames, Legend, Mark
+from k8sedu.stage.forms import PAGE, PHONE, SLIDE, Form
+from k8sedu.stage.frame_progress import with_progress
+from k8sedu.stage.lecture import MOST_STEPS, Ranking, beginning, lecture, most_telling
+from k8sedu.stage.scene import Handle, Scene
+from k8sedu.stage.splice import continued
+from k8sedu.trace import Trace
+
+FAULTS = frozenset(KINDS)
+TITLE = Words(
+    "Leases: keys that exist while a client renews them", "租约：客户端持续续约，键才存在"
+)
+TICKS, TICKS_PER_TTL = 36, 15
+"""The length of a window in ticks. A tick is a second, or more if a TTL would be too many ticks."""
+TALL_PHONE = PHONE._replace(height=560.0)
+_TIME = attrgetter("time_us")
+
+Handles = Callable[[Window, Moment], Handle | None]
+"""A function that returns the handle with which the reader of a lab moves a fault."""
+
+
+class LeaseFilmError(K8sEduError, ValueError):
+    """The run cannot be shown as a lease film."""
+
+
+class Reading(NamedTuple):
+    """What the picture needs to know about a run."""
+
+    moments: tuple[Moment, ...]
+    leaders: Leadership
+    tick_us: int
+
+    @classmethod
+    def of(cls, trace: Trace) -> Reading:
+        """Read a whole run.
+
+        Raises:
+            LeaseFilmError: the trace is not from a cluster, or has no frames.
+        """
+        if trace.system != "etcd" or trace[0].frame is None:
+            raise LeaseFilmError(
+                f"got a trace of {trace.system!r}, expected a trace from etcd.simulate with frames."
+            )
+        tick_us = _tick_us(trace)
+        return cls(moments(trace, tick_us=tick_us), Leadership.of(trace), tick_us)
+
+    def between(self, start_us: int, end_us: int) -> list[Moment]:
+        """Return the moments of a period. The first one is the state just before it."""
+        first = max(bisect_left(self.moments, start_us, key=_TIME), 1)
+        shown = self.moments[first : bisect_right(self.moments, end_us, key=_TIME)]
+        found = [_still(self.moments[first - 1], start_us, "start"), *shown]
+        end_us = min(end_us, self.leaders.end_us)
+        if found[-1].kind not in ("end", "violation"):
+            found.append(_still(found[-1], end_us, "end"))
+        return found
+
+
+def lease_film(
+    trace: Trace,
+    *,
+    title: str | Words | None = None,
+    language: str | None = None,
+    theme: Literal["auto", "light", "dark"] = "auto",
+    start_ms: float | None = None,
+    end_ms: float | None = None,
+    is_live: bool = False,
+) -> Document:
+    """Return the leases of a cluster's run as a document for the stage.
+
+    Raises:
+        LeaseFilmError: the trace is not from a cluster, has no frames, or nothing happens in the
+            time range.
+    """
+    reading = Reading.of(trace)
+    start_us = max(round((start_ms or 0) * 1000), 0)
+    end_us = trace.duration_us if end_ms is None else min(round(end_ms * 1000), trace.duration_us)
+    if start_us > end_us:
+        raise LeaseFilmError(
+            f"nothing happens from {start_ms} to {end_ms} ms; choose a time range within the run."
+        )
+    film = _Film(reading, start_us, end_us, is_live=is_live)
+    return replace(
+        film.document(trace),
+        title=title or TITLE,
+        language=language,
+        theme=theme,
+        lecture=None if is_live else lecture(title or TITLE, film.slides()),
+    )
+
+
+def whole_scene(trace: Trace) -> Scene:
+    """Return the picture at the end of a run, with the whole run in one window."""
+    if trace.system == "etcd" and trace[0].frame is None:
+        trace = outlined(trace)
+    reading = Reading.of(trace)
+    shown = reading.between(0, trace.duration_us)
+    window = Window(shown, trace.duration_us, reading.leaders, PAGE)
+    return window.scene(shown[-1], title=_titles(shown)[-1], caption=caption(shown[-1]))
+
+
+class LiveFilm(NamedTuple):
+    """The film of a lab, which is continued after each action instead of being drawn again."""
+
+    reading: Reading
+    document: Document
+
+    @classmethod
+    def of(cls, trace: Trace, handles: Handles) -> LiveFilm:
+        """Draw a whole run."""
+        reading = Reading.of(trace)
+        film = _Film(reading, 0, trace.duration_us, is_live=True, handles=handles)
+        return cls(reading, film.document(trace))
+
+    def forked(self, trace: Trace, fork_us: int, handles: Handles) -> LiveFilm:
+        """Return the film of a run that is the same as this one before a time."""
+        old = self.reading
+        if _tick_us(trace) != old.tick_us:
+            return self.of(trace, handles)
+        # Whether a KeepAlive is lost depends on what follows it.
+        fork_us = min(fork_us, old.leaders.end_us, trace.duration_us) - ANSWER_US
+        known = old.moments[: bisect_left(old.moments, fork_us, key=_TIME)]
+        reading = Reading(
+            moments(trace, tick_us=old.tick_us, known=known),
+            old.leaders.forked(trace, max(fork_us, 0)),
+            old.tick_us,
+        )
+        film = _Film(reading, 0, trace.duration_us, is_live=True, handles=handles, from_us=fork_us)
+        rest = film.document(trace)
+        kept = self.document.steps_before(rest.frames[0].time_us)
+        return LiveFilm(reading, continued(self.document, rest, kept=kept))
+
+
+class _Step(NamedTuple):
+    """A frame before it is drawn in a form."""
+
+    window: int
+    moment: Moment
+    title: Words
+
+
+class _Film:
+    """The windows and steps of a period, from the window that is current at `from_us`."""
+
+    def __init__(
+        self,
+        reading: Reading,
+        start_us: int,
+        end_us: int,
+        *,
+        is_live: bool,
+        handles: Handles | None = None,
+        from_us: int = 0,
+    ) -> None:
+        self.reading, self.is_live, self.handles = reading, is_live, handles
+        self.periods: list[tuple[list[Moment], int]] = []
+        self.windows: dict[tuple[int, str], Window] = {}
+        self.steps: list[_Step] = []
+        half_us = TICKS * reading.tick_us // 2
+        first, last = (max((each - start_us - 1) // half_us - 1, 0) for each in (from_us, end_us))
+        for number in range(first, last + 1):
+            low_us = start_us + number * half_us
+            high_us = low_us + 2 * half_us if last else end_us
+            self.periods.append((reading.between(low_us, min(high_us, end_us)), high_us))
+            self._choose(low_us + half_us if number else -1, is_last=number == last)
+
+    def document(self, trace: Trace) -> Document:
+        """Return the film for a page and a phone."""
+        shown = [step.moment for step in self.steps]
+        return Document(
+            title=TITLE,
+            frames=with_progress(self._frames(PAGE), len(shown)),
+            phone=LazyFrames(len(shown), lambda: self._frames(TALL_PHONE), shown[-1].time_us),
+            marks=tuple(_marks(shown)),
+            jumps=_jumps(shown),
+            legend=LEGEND,
+            source=scenario_text(trace),
+            spotlight=False,
+            slowdown=0.4,
+        )
+
+    def slides(self) -> list[Frame]:
+        """Return the turning points for a slide. The last step says how the run has turned out."""
+        ranking = Ranking(RANKS, MOST_OF)
+        between = most_telling(
+            self.steps[1:-1], lambda step: ranking.of(_slide_kind(step.moment)), most=MOST_STEPS - 1
+        )
+        chosen = between if self.steps[0].moment.time_us == 0 else (self.steps[0], *between)
+        frames = [self._frame(step, SLIDE, beginning(caption(step.moment))) for step in chosen]
+        result = Words(f"**{self.steps[-1].title.en}.**", f"**{self.steps[-1].title.zh}。**")
+        return [*frames, self._frame(self.steps[-1], SLIDE, result)]
+
+    def _choose(self, after_us: int, *, is_last: bool) -> None:
+        """Add the steps of the newest window."""
+        number = len(self.periods) - 1
+        shown, chosen = self.periods[number][0], self._window(number, PAGE).chosen
+        for moment, title in zip(shown, _titles(shown), strict=True):
+            is_hidden = moment.kind in ROUTINE and moment.lease not in chosen
+            is_over = moment.kind == "end"
+            if (is_last if is_over else moment.time_us > after_us) and not is_hidden:
+                self.steps.append(_Step(number, moment, title))
+
+    def _window(self, number: int, form: Form) -> Window:
+        if (number, form.name) not in self.windows:
+            shown, end_us = self.periods[number]
+            window = Window(shown, end_us, self.reading.leaders, form, is_live=self.is_live)
+            self.windows[number, form.name] = window
+        return self.windows[number, form.name]
+
+    def _frames(self, form: Form) -> Iterator[Frame]:
+        grips = [list(self._grips(number, form)) for number in range(len(self.periods))]
+        for step in self.steps:
+            frame = self._frame(step, form, caption(step.moment))
+            is_borrowed = step.moment.lease not in (0, *self._window(step.window, form).chosen)
+            handles = [grip for index, grip in grips[step.window] if index <= step.moment.step]
+            if handles and not is_borrowed:
+                frame = frame._replace(scene=replace(frame.scene, handles=tuple(handles)))
+            yield frame
+
+    def _grips(self, number: int, form: Form) -> Iterator[tuple[int, Handle]]:
+        """Yield the handles of a window, each with the step from which it is there."""
+        for moment in self.periods[number][0] if self.handles else ():
+            handle = self.handles and self.handles(self._window(number, form), moment)
+            if handle:
+                yield moment.step, handle
+
+    def _frame(self, step: _Step, form: Form, words: Words) -> Frame:
+        m = step.moment
+        scene = self._window(step.window, form).scene(m, title=step.title, caption=words)
+        return Frame(m.time_us, m.kind, m.actor, scene)
+
+
+def _tick_us(trace: Trace) -> int:
+    """Return a whole number of seconds with which a window is long enough for the longest TTL."""
+    ttl_s = max((step.detail["ttl_s"] for step in trace.where("lease_grant")), default=0)
+    return max(-(-ttl_s // TICKS_PER_TTL), 1) * SECOND_US
+
+
+def _still(m: Moment, time_us: int, kind: str) -> Moment:
+    """Return the state after a moment at a later time, as a moment at which nothing happens."""
+    return m._replace(
+        time_us=time_us, kind=kind, actor="", lease=0, former=m.leader, before=m.leases, changes=()
+    )
+
+
+def _titles(shown: Sequence[Moment]) -> list[Words]:
+    titles, news = [], None
+    for moment in shown:
+        news = headline(moment, news)
+        titles.append(news or state(moment))
+    return titles
+
+
+def _slide_kind(m: Moment) -> str:
+    """Return the kind by which a moment competes for a place on a slide."""
+    if m.former and not m.leader:
+        return "leader_lost"
+    if m.kind in KINDS:
+        return "client_lost" if m.lease else "fault"
+    return "" if m.kind == "lessor_promoted" and not m.leases else m.kind
+
+
+def _marks(shown: Sequence[Moment]) -> Iterator[Mark]:
+    for m in shown:
+        icon = KINDS[m.kind].icon if m.kind in KINDS else ICONS.get(m.kind)
+        if icon:
+            label = Words(*(text.strip("*.。") for text in beginning(caption(m))))
+            yield Mark(m.time_us, icon, label)
+
+
+def _jumps(shown: Sequence[Moment]) -> tuple[Jump, ...]:
+    def places(*kinds: str) -> tuple[int, ...]:
+        return tuple(place for place, moment in enumerate(shown) if moment.kind in kinds)
+
+    ends = places("lease_expired", "lease_revoke")
+    return (
+        Jump(Words("next KeepAlive", "下次续约"), places("keep_alive"), Words("KeepAlive", "续约")),
+        Jump(Words("next lease expiry", "下个租约结束"), ends, Words("end", "结束")),
+        Jump(Words("next fault", "下个故障"), places(*KINDS), Words("fault", "故障")),
+    )
+
+
+ROUTINE = ("keep_alive", "keep_alive_lost", "old_deadline")
+"""The kinds of moments that are no step if their lease has no lane."""
+ICONS = {"lessor_promoted": "crown", "lease_expired": "clock", "old_deadline": "flag"}
+RANKS = {
+    "lease_revoke": 0,
+    "lessor_promoted": 0,
+    "leader_lost": 0,
+    "client_lost": 0,
+    "renewal_ends": 0,
+    "violation": 0,
+    "lease_expired": 1,
+    "keep_alive": 1,
+    "old_deadline": 1,
+    "lease_lost": 1,
+    "lease_grant": 2,
+    "txn": 3,
+    "lease_checkpoint": 3,
+    "put": 4,
+    "fault": 4,
+}
+MOST_OF = {"keep_alive": 1, "lease_grant": 1, "put": 1, "old_deadline": 1}
+
+LEGEND = (
+    Legend(Words("a KeepAlive renews the lease", "KeepAlive 为租约续约"), icon="dot", role="green"),
+    Legend(Words("a new leader resets the TTL", "新领导者重置 TTL"), icon="arrow", role="purple"),
+    Legend(
+        Words("dashed: the countdown of a former leader", "虚线：原领导者的倒计时"), hollow=True
+    ),
+    Legend(Words("bar: a key of the lease", "横条：租约上的一个键"), icon="key", role="sky"),
+    Legend(Words("crashed or deleted", "崩溃或被删除"), icon="cross", role="bad", hollow=True),
+)
+"""The legend of the film."""

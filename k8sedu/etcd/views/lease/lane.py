@@ -1,0 +1,499 @@
+"""The lane of one lease: its remaining TTL as a sawtooth, and its keys as bars below it.
+
+A KeepAlive is a green dot, and the reset by a new leader a thick purple arrow. The countdown of a
+former leader continues as a dashed line, with no area under it: no member counts it.
+
+Left out: the names of keys on a slide.
+"""
+
+from __future__ import annotations
+
+from collections.abc import Iterator, Sequence
+from dataclasses import replace
+from itertools import pairwise
+from typing import NamedTuple
+
+from k8sedu.etcd.store.lease import SPREAD_FROM
+from k8sedu.etcd.views.leadership import KINDS, REPAIRS
+from k8sedu.etcd.views.lease.lives import Life, Slope, Spell
+from k8sedu.etcd.views.lease.moments import SECOND_US, Moment
+from k8sedu.language import Words
+from k8sedu.stage.axis import NOTES, TimeAxis, duration, since
+from k8sedu.stage.box import Box
+from k8sedu.stage.forms import LETTER
+from k8sedu.stage.notes import BEFORE, Notes, Spot
+from k8sedu.stage.outlines import fixed
+from k8sedu.stage.shapes import Circle, Group, Icon, Label, Line, Path, Rect, Shape
+from k8sedu.stage.signs import Point, thread
+from k8sedu.stage.text_metrics import widest
+
+LINE = 16.0
+"""The distance between two lines of a label."""
+DOT = 4.5
+RED, PURPLE, GREEN = "text:vermillion", "text:purple", "text:green"
+
+
+class Slot(NamedTuple):
+    """The room of a lane from top to bottom: labels, the plot, and `rows` of keys."""
+
+    top: float
+    peak: float
+    zero: float
+    rows: int
+    pitch: float
+    bottom: float
+    is_first: bool = True
+    is_last: bool = True
+
+    def row_y(self, row: float) -> float:
+        """Return the middle of a row of keys."""
+        return self.zero + 6 + (row + 0.5) * self.pitch
+
+
+class _Notes(Notes):
+    """Labels that no line crosses."""
+
+    def __init__(self, area: Box) -> None:
+        super().__init__(area)
+        self.lines: list[tuple[Point, Point]] = []
+
+    def is_free(self, box: Box) -> bool:
+        """Return whether a box touches no label and no line."""
+        return super().is_free(box) and not any(_crosses(*line, box) for line in self.lines)
+
+
+def _crosses(start: Point, end: Point, box: Box) -> bool:
+    """Return whether a line that runs to the right or straight up or down touches a box."""
+    left, right = max(start[0], box.x - 2), min(end[0], box.x + box.w + 2)
+    if left > right:
+        return False
+    heights = [start[1], end[1]]
+    if end[0] > start[0]:
+        slope = (end[1] - start[1]) / (end[0] - start[0])
+        heights = [start[1] + slope * (x - start[0]) for x in (left, right)]
+    return min(heights) <= box.y + box.h + 1 and max(heights) >= box.y - 1
+
+
+class Lane:
+    """The shapes of one life in a slot.
+
+    Attributes:
+        shapes: what the playhead uncovers, and the marks and labels above it.
+        places: the step and kind of a moment → the place of its mark.
+        faults: the steps of the faults that the lane marks.
+    """
+
+    def __init__(
+        self, life: Life, slot: Slot, axis: TimeAxis, scale_us: int, gaps: Sequence[Box]
+    ) -> None:
+        """Draw a lane whose plot is `scale_us` high. `gaps` are the periods without a leader."""
+        self.life, self.slot, self.axis, self.scale_us = life, slot, axis, scale_us
+        self.places: dict[tuple[int, str], Point] = {}
+        self.faults: set[int] = set()
+        self._own, self._gaps = f"lane/{life.lease}", gaps
+        self._notes = _Notes(
+            Box(axis.left + 2, slot.top, axis.right - axis.left - 2, slot.bottom - slot.top)
+        )
+        self._marks: list[Shape] = []
+        self._labels: list[Label] = []
+        ground = (*self._sawtooth(), *self._ghosts(), *self._bars())
+        self._mark_all()
+        self._explain_all()
+        self.shapes = (
+            Group(self._own, 0, 0, ground, layer=1),
+            Group(f"{self._own}/notes", 0, 0, (*self._marks, *self._labels), layer=NOTES),
+        )
+
+    def y(self, left_us: float) -> float:
+        """Return the height of a remaining TTL."""
+        return self.slot.zero - (self.slot.zero - self.slot.peak) * min(left_us / self.scale_us, 1)
+
+    def named_keys(self) -> list[str]:
+        """Return the keys with a row of their own. All others share the last row."""
+        keys = list(self.life.keys)
+        return keys if len(keys) <= self.slot.rows else keys[: self.slot.rows - 1]
+
+    # -- below the curtain -------------------------------------------------------------------------
+
+    def _points(self, slope: Slope) -> list[Point]:
+        zero_us = min(max(slope.expiry_us, slope.start_us), slope.end_us)
+        times = dict.fromkeys((slope.start_us, zero_us, slope.end_us))
+        right = self.axis.right - 1.5  # the round end of a line must stay behind the curtain
+        return [(min(self.axis.x(each), right), self.y(slope.left_us(each))) for each in times]
+
+    def _sawtooth(self) -> Iterator[Shape]:
+        runs: list[list[Point]] = []
+        for number, slope in enumerate(self.life.slopes):
+            if not number or slope.start_us != self.life.slopes[number - 1].end_us:
+                runs.append([])
+            runs[-1] += self._points(slope)
+        for number, run in enumerate(runs):
+            self._notes.lines += pairwise(run)
+            area = [(run[0][0], self.slot.zero), *run, (run[-1][0], self.slot.zero)]
+            yield Path(f"{self._own}/area/{number}", _outline(area) + "Z", fill="wash:blue")
+            yield Path(f"{self._own}/ttl/{number}", _outline(run), stroke="ink", width=2)
+
+    def _ghosts(self) -> Iterator[Shape]:
+        for number, ghost in enumerate(self.life.ghosts):
+            start, *_, end = self._points(ghost) * 2
+            self._notes.lines.append((start, end))
+            yield Line(f"{self._own}/old/{number}", *start, *end, stroke="muted", dashed=True)
+
+    def _bars(self) -> Iterator[Shape]:
+        named, keys = self.named_keys(), self.life.keys
+        rows = [keys[key] for key in named]
+        if len(named) < len(keys):
+            rows.append(_merged([spell for key in list(keys)[len(named) :] for spell in keys[key]]))
+        high = min(self.slot.pitch - 3, 11)
+        for row, spells in enumerate(rows):
+            y, label = self.slot.row_y(row), named[row] if row < len(named) else None
+            for number, spell in enumerate(spells):
+                name, left = f"{self._own}/key/{row}/{number}", self.axis.x(spell.start_us)
+                box = Box(left, y - high / 2, max(self.axis.x(spell.end_us) - left, 1), high)
+                self._notes.keep_clear(box)
+                if spell.how:
+                    self._end_bar(f"{name}/{spell.how}", spell, y)
+                yield Rect(name, *box, r=3, fill="sky", label=label)
+
+    # -- marks -------------------------------------------------------------------------------------
+
+    def _end_bar(self, name: str, spell: Spell, y: float) -> None:
+        size = min(self.slot.pitch + 3, 15)
+        x = min(self.axis.x(spell.end_us) + size / 2, self.axis.right - size / 2)
+        icon, role = ("cross", "vermillion") if spell.how == "deleted" else ("arrow", "muted")
+        self._notes.keep_clear(Box(x - size / 2, y - size / 2, size, size))
+        shown = since(spell.end_us)
+        self._marks.append(Icon(name, x, y, icon, size=size, fill=role, opacity=shown))
+
+    def _mark_all(self) -> None:
+        last_dot = -DOT
+        for m in self.life.moments:
+            x, is_own = self.axis.x(m.time_us), m.lease == self.life.lease
+            if m.kind == "keep_alive" and is_own:
+                at = x, self.y(m.detail["ttl_s"] * SECOND_US)
+                self.places[m.step, m.kind] = at
+                if x - last_dot >= DOT:  # closer dots would be one smear
+                    self._dot(m, at, fill="green", stroke="paper", width=1)
+                    last_dot = x
+            elif m.kind == "lessor_promoted":
+                self._arrow(m)
+            elif self._is_about_client(m):
+                self._fault(m)
+            elif is_own and m.kind in DOTS and not self._is_first_grant(m):
+                fill, stroke = DOTS[m.kind]
+                self._dot(m, (x, self._level(m)), fill=fill, stroke=stroke, width=1.5)
+
+    def _is_first_grant(self, m: Moment) -> bool:
+        """Return whether a moment begins the lane, which needs no mark."""
+        return m.kind == "lease_grant" and m.time_us == self.life.since_us
+
+    def _level(self, m: Moment) -> float:
+        """Return the height at which a moment is marked."""
+        held = m.leases.get(self.life.lease) or m.before.get(self.life.lease)
+        if held is None or m.kind in ("old_deadline", "lease_expired", "lease_lost"):
+            return self.slot.zero
+        if m.kind in ("lease_revoke", "lease_checkpoint"):
+            return self.y(max((held.expiry_us or 0) - m.time_us, 0))
+        return self.y(held.ttl_s * SECOND_US)
+
+    def _dot(self, m: Moment, at: Point, *, fill: str, stroke: str, width: float) -> None:
+        if m.is_expiry and at[1] == self.slot.zero:
+            return  # the dot of the expiry is next to it
+        self.places[m.step, m.kind] = at
+        self._notes.keep_clear(Box(at[0] - DOT, at[1] - DOT, 2 * DOT, 2 * DOT))
+        name, shown = f"{self._own}/{m.kind}/{m.time_us}/{m.step}", since(m.time_us)
+        self._marks.append(
+            Circle(name, *at, DOT, fill=fill, stroke=stroke, width=width, opacity=shown)
+        )
+
+    def _arrow(self, m: Moment) -> None:
+        held = m.leases[self.life.lease]
+        if held.expiry_us is None:
+            return
+        x, tip = self.axis.x(m.time_us), self.y(held.expiry_us - m.time_us) - 2
+        # Just after a KeepAlive the jump is tiny, and the arrow must still look like one.
+        foot = max(self.y(max((held.old_expiry_us or 0) - m.time_us, 0)), tip + 18)
+        self.places[m.step, m.kind] = x, tip
+        self._notes.keep_clear(Box(x - 3, tip, 6, foot - tip))
+        name = f"{self._own}/reset/{m.time_us}"
+        points = [(x, foot), (x, tip)]
+        self._marks.append(thread(name, points, role=PURPLE, width=4, opacity=since(m.time_us)))
+
+    def _is_about_client(self, m: Moment) -> bool:
+        """Return whether a fault or its repair concerns the client of this lease."""
+        was, held = m.before.get(self.life.lease), m.leases.get(self.life.lease)
+        if m.kind not in KINDS or was is None or held is None:
+            return False
+        is_cut = (was.renewal == "cut") != (held.renewal == "cut")
+        return is_cut or (m.kind.startswith("client_") and m.actor == held.client)
+
+    def _fault(self, m: Moment) -> None:
+        at = self.places[m.step, m.kind] = self.axis.x(m.time_us), self._level(m)
+        self.faults.add(m.step)
+        self._notes.keep_clear(Box(at[0] - 7, at[1] - 7, 14, 14))
+        self._marks.append(
+            Icon(
+                f"fault/{m.time_us}/{m.step}/{self.life.lease}",
+                *at,
+                KINDS[m.kind].icon or "bolt",
+                size=18,
+                fill="green" if m.kind in REPAIRS else "vermillion",
+                opacity=since(m.time_us),
+                label=self._fault_words(m),
+            )
+        )
+
+    def _fault_words(self, m: Moment) -> Words:
+        client = m.leases[self.life.lease].client
+        en, zh = VERBS[m.kind]
+        return Words(f"{client} {en}", f"{client} {zh}")
+
+    # -- labels, the most important first ----------------------------------------------------------
+
+    def _explain_all(self) -> None:
+        for m in self.life.ends:
+            self._explain_end(m)
+        marked = [m for m in self.life.moments if (m.step, m.kind) in self.places]
+        marked = [m for m in marked if m.lease == self.life.lease or m.kind not in NAMES]
+        for m in marked:
+            if m.kind == "lease_expired":
+                self._explain_deadline(m, weight=600)
+        for m in marked:
+            if m.kind == "lessor_promoted":
+                self._explain_reset(m)
+            elif m.kind in KINDS:
+                role = GREEN if m.kind in REPAIRS else RED
+                self._near(m, [[self._fault_words(m)]], role, weight=600)
+        self._name_routine(marked)
+        self._explain_detached()
+        if self.slot.is_last:
+            self._explain_gaps()
+            self._explain_rhythm()
+
+    def _name_routine(self, marked: Sequence[Moment]) -> None:
+        """Name each kind of routine mark once, where there is room, and every old deadline."""
+        for kind, (words, role) in NAMES.items():
+            for m in [m for m in marked if m.kind == kind][:6]:
+                if kind == "old_deadline":
+                    self._explain_deadline(m, weight=400)
+                elif kind != "lease_expired" and self._near(m, [[words]], role, weight=400):
+                    break
+
+    def _explain_deadline(self, m: Moment, *, weight: int) -> None:
+        """Name the point at which a countdown reaches zero, with its time."""
+        (words, role), time = NAMES[m.kind], duration(m.time_us)
+        joined = Words(f"{words.en} at {time}", f"{time} {words.zh}")
+        last = time if m.kind == "lease_expired" else words
+        self._near(m, [[words, time], [joined], [last]], role, weight=weight)
+
+    def _explain_gaps(self) -> None:
+        """Say beside each gap for how long no member has counted."""
+        starts = {after.start_us: before.end_us for before, after in pairwise(self.life.slopes)}
+        for m in self.life.moments:
+            if m.leader and not m.former and m.time_us in starts and m.lease == 0:
+                length = duration(m.time_us - starts[m.time_us])
+                words = Words(f"no leader for {length}", f"{length} 内没有领导者")
+                spot = Spot(self.axis.x(m.time_us) + 5, self.slot.zero - 12)
+                is_whole = starts[m.time_us] > self.life.since_us
+                self._write(m, "gap", [[words]], [spot] * is_whole, RED, weight=400)
+
+    def _explain_rhythm(self) -> None:
+        """Say how often the client renews the lease, once three KeepAlives have come evenly."""
+        kept = [
+            m for m in self.life.moments if (m.kind, m.lease) == ("keep_alive", self.life.lease)
+        ]
+        for first, second, third in zip(kept, kept[1:], kept[2:], strict=False):
+            every = duration(round(third.time_us - second.time_us, -5))
+            if every == duration(round(second.time_us - first.time_us, -5)):
+                words = Words(f"renewed every {every}", f"每 {every} 续约一次")
+                spot = Spot(self.axis.x(first.time_us), self.slot.zero - 12)
+                self._write(third, "rhythm", [[words]], [spot], GREEN, weight=400)
+                return
+
+    def _explain_detached(self) -> None:
+        """Name the arrows at the ends of bars whose keys still exist."""
+        rows = {key: row for row, key in enumerate(self.named_keys())}
+        for m in self.life.moments:
+            for lease, key, how in m.changes:
+                if (lease, how) == (self.life.lease, "detached") and key in rows:
+                    spot = Spot(self.axis.x(m.time_us) + 20, self.slot.row_y(rows[key]))
+                    words = (
+                        Words("moves", "改绑") if m.lease != lease else Words("detached", "已解绑")
+                    )
+                    self._write(m, f"detached/{rows[key]}", [[words]], [spot], "muted", weight=400)
+
+    def _explain_end(self, m: Moment) -> None:
+        if not m.detail["changed"]:
+            return
+        revision, slot = m.detail["revision"], self.slot
+        jump = f"{revision - 1} → {revision}"
+        wordings = [
+            Words(f"deleted in one revision: {jump}", f"在同一个版本号中删除：{jump}"),
+            Words(f"revision {jump}", f"版本号 {jump}"),
+        ]
+        x, y = self.axis.x(m.time_us), slot.row_y(slot.rows - 0.5) + 9
+        spots = [Spot(x - 4, y, "end"), Spot(x + 4, y), Spot(self.axis.left + 4, y)]
+        self._write(m, "deleted", [[each] for each in wordings], spots, RED, weight=600)
+
+    def _explain_reset(self, m: Moment) -> None:
+        held = m.leases[self.life.lease]
+        extra_us = (held.expiry_us or 0) - m.time_us - (held.checkpoint_s or held.ttl_s) * SECOND_US
+        extra = duration(round(extra_us, -4))
+        en, zh = ("checkpoint", "检查点") if held.checkpoint_s else ("TTL", "TTL")
+        level = Words(f"to {en} + {extra}", f"到 {zh} + {extra}")
+        why = Words(f"{level.en} (election timeout)", f"{level.zh}（选举超时）")
+        if len(m.leases) >= SPREAD_FROM:  # so many leases are also spread over time
+            why = level
+        reset = Words("Reset by the new leader", "新领导者重置")
+        joined = Words(f"Reset {level.en}", f"重置{level.zh}")
+        short = Words("reset", "重置")
+        wordings = [[reset, why], [reset, level], [joined], [short, level], [short]]
+        if not (self.slot.is_first or held.checkpoint_s):
+            wordings = [[Words("reset too", "同样重置")], wordings[-1]]
+        self._near(m, wordings, PURPLE, weight=600)
+
+    def _near(
+        self, m: Moment, wordings: Sequence[Sequence[str | Words]], role: str, *, weight: int
+    ) -> bool:
+        """Write a label beside the mark of a moment; return whether it had room."""
+        x, y = self.places[m.step, m.kind]
+        offers = ABOVE if y == self.slot.zero else AROUND
+        if m.kind == "lease_expired":  # the playhead stops just after it, and must not cut it
+            # A steep line leaves room only high above the dot, or under itself.
+            high = (Spot(-4, -rise, "end") for rise in range(14, 141, 7))
+            under = (Spot(-back, -9, "end") for back in range(16, 81, 8))
+            offers = (*high, *under, *offers)
+        spots = [spot._replace(x=x + spot.x, y=y + spot.y) for spot in offers]
+        # Below the sawtooth, this label would seem to name a green dot.
+        lowest = y + 1 if m.kind == "keep_alive_lost" else self.slot.zero - 7
+        spots = [spot for spot in spots if self.slot.top < spot.y < lowest]
+        return self._write(m, m.kind, wordings, spots, role, weight=weight)
+
+    def _write(
+        self,
+        m: Moment,
+        what: str,
+        wordings: Sequence[Sequence[str | Words]],
+        spots: Sequence[Spot],
+        role: str,
+        *,
+        weight: int,
+    ) -> bool:
+        """Write the first wording that has room. A wording has one or two lines, of which the last
+        is at the spot, and only the first has the weight.
+        """
+        for lines in wordings:
+            for spot in spots:
+                placed = list(_lines(lines, spot, weight))
+                if all(self._notes.is_free(box) for _, box in placed):
+                    self._keep(m, what, placed, role)
+                    if what == "lease_expired" and spot.y < self.slot.zero - 20:
+                        self._stem(m, spot.y)
+                    return True
+        return False
+
+    def _stem(self, m: Moment, y: float) -> None:
+        """Connect the dot of an expiry with its label."""
+        x, name = self.axis.x(m.time_us), f"{self._own}/stem/{m.time_us}"
+        shown = since(m.time_us)
+        self._marks.append(
+            Line(name, x, y - LINE, x, self.slot.zero, stroke="vermillion", width=1, opacity=shown)
+        )
+
+    def _keep(self, m: Moment, what: str, placed: Sequence[tuple[Label, Box]], role: str) -> None:
+        for number, (label, box) in enumerate(placed):
+            self._notes.keep_clear(box)
+            is_on_gap = any(gap.x < box.x + box.w and box.x < gap.x + gap.w for gap in self._gaps)
+            self._labels.append(
+                replace(
+                    label,
+                    id=f"{self._own}/{what}/{m.time_us}/{m.step}/text/{number}",
+                    fill=role,
+                    halo="wash:vermillion" if is_on_gap else None,
+                    opacity=since(m.time_us),
+                )
+            )
+
+
+def _lines(lines: Sequence[str | Words], spot: Spot, weight: int) -> Iterator[tuple[Label, Box]]:
+    for number, text in enumerate(lines):
+        own_weight = 400 if number else weight
+        wide, y = widest(text, weight=own_weight), spot.y - LINE * (len(lines) - 1 - number)
+        box = Box(spot.x - wide * BEFORE[spot.anchor], y - LETTER / 2, wide, LETTER)
+        yield Label("", spot.x, y, text, anchor=spot.anchor, weight=own_weight), box
+
+
+def _outline(points: Sequence[Point]) -> str:
+    return "M" + "L".join(f"{fixed(x)},{fixed(y)}" for x, y in points)
+
+
+def _merged(spells: Sequence[Spell]) -> list[Spell]:
+    """Return the periods in which at least one of several keys is attached."""
+    merged: list[Spell] = []
+    for spell in sorted(spells):
+        if not merged or spell.start_us > merged[-1].end_us:
+            merged.append(spell)
+        elif spell.end_us > merged[-1].end_us:
+            merged[-1] = spell._replace(start_us=merged[-1].start_us)
+    return merged
+
+
+DOTS = {
+    "lease_expired": ("vermillion", "vermillion"),
+    "lease_revoke": ("vermillion", "vermillion"),
+    "old_deadline": ("paper", "muted"),
+    "keep_alive_lost": ("paper", "vermillion"),
+    "renewal_ends": ("muted", "paper"),
+    "lease_checkpoint": ("blue", "paper"),
+    "lease_lost": ("ink", "paper"),
+    "lease_grant": ("blue", "paper"),
+}
+"""Kind of moment → the fill and the outline of its dot."""
+NAMES = {
+    "lease_expired": (Words("expires", "到期"), RED),
+    "lease_revoke": (Words("revoked", "被撤销"), RED),
+    "lease_grant": (Words("new grant", "重新发放"), "text:blue"),
+    "old_deadline": (Words("old deadline", "原到期时间"), "muted"),
+    "renewal_ends": (Words("KeepAlives stop", "停止续约"), "muted"),
+    "lease_lost": (Words("client finds out", "客户端得知"), "ink"),
+    "keep_alive": (Words("KeepAlive", "KeepAlive 续约"), GREEN),
+    "keep_alive_lost": (Words("lost KeepAlive", "续约失败"), RED),
+    "lease_checkpoint": (Words("checkpoint", "检查点"), "text:blue"),
+}
+"""Kind of moment → the label of its dot and the color, the most important first."""
+VERBS = {
+    "client_crash": ("crashes", "崩溃"),
+    "client_restart": ("restarts", "重启"),
+    "client_pause": ("pauses", "暂停"),
+    "client_resume": ("resumes", "恢复"),
+    "partition": ("is cut off", "被隔离"),
+    "heal": ("reconnects", "恢复连接"),
+}
+ABOVE = tuple(
+    spot._replace(y=-rise)
+    for rise in (14, 9, 28, 42)
+    for spot in (
+        Spot(4, 0),
+        Spot(-4, 0, "end"),
+        Spot(0, 0, "middle"),
+        Spot(16, 0),
+        Spot(-40, 0, "end"),
+    )
+)
+"""The places of a label, relative to a mark at a TTL of zero."""
+AROUND = (
+    Spot(12, 0),
+    Spot(8, -14),
+    Spot(24, 0),
+    Spot(40, 2),
+    Spot(-8, -14, "end"),
+    Spot(0, -15, "middle"),
+    Spot(8, -24),
+    Spot(-8, -24, "end"),
+    Spot(-12, 0, "end"),
+    Spot(10, 22),
+    Spot(10, 38),
+    Spot(-10, 38, "end"),
+    Spot(10, 54),
+)
+"""The places of a label, relative to any other mark."""

@@ -1,0 +1,128 @@
+"""The life of one lease within a window of time: its countdowns, lost deadlines, and keys.
+
+Left out: geometry; see `lease_lane`.
+"""
+
+from __future__ import annotations
+
+from collections.abc import Sequence
+from dataclasses import dataclass, field
+from typing import NamedTuple
+
+from k8sedu.etcd.views.leadership import KINDS
+from k8sedu.etcd.views.lease.moments import SECOND_US, Held, Moment
+
+
+class Slope(NamedTuple):
+    """A period in which a TTL falls toward one deadline."""
+
+    start_us: int
+    end_us: int
+    expiry_us: int
+
+    def left_us(self, time_us: int) -> int:
+        """Return the remaining TTL at a time.
+
+        >>> Slope(0, 9, expiry_us=5).left_us(2), Slope(0, 9, expiry_us=5).left_us(7)
+        (3, 0)
+        """
+        return max(self.expiry_us - time_us, 0)
+
+
+class Spell(NamedTuple):
+    """A period in which a key is attached. `how` it ends is empty if it does not."""
+
+    start_us: int
+    end_us: int
+    how: str = ""
+
+
+@dataclass
+class Life:
+    """Everything that happens to one lease ID in a window."""
+
+    lease: int
+    since_us: int
+    ttl_s: int = 0
+    moments: list[Moment] = field(default_factory=list)
+    """The moments that are about this lease or about all leases."""
+    slopes: list[Slope] = field(default_factory=list)
+    ghosts: list[Slope] = field(default_factory=list)
+    """The slopes that former leaders would have counted."""
+    keys: dict[str, list[Spell]] = field(default_factory=dict)
+    """The spells of each key, in the order in which the keys were attached."""
+
+    @property
+    def peak_us(self) -> int:
+        """The highest remaining TTL."""
+        starts = (slope.left_us(slope.start_us) for slope in self.slopes)
+        return max([self.ttl_s * SECOND_US, *starts])
+
+    @property
+    def ends(self) -> list[Moment]:
+        """The moments at which the lease expired or was revoked."""
+        return [
+            moment
+            for moment in self.moments
+            if moment.kind == "lease_revoke" and moment.lease == self.lease
+        ]
+
+
+def lives(shown: Sequence[Moment]) -> dict[int, Life]:
+    """Return the lives of all leases, in the order of their grants. The first moment is the state
+    at the start of the window, and the last one that at its end.
+    """
+    first, end_us = shown[0], shown[-1].time_us
+    found: dict[int, Life] = {}
+    for held in first.leases.values():
+        life = found[held.lease] = Life(held.lease, first.time_us)
+        life.keys = {key: [Spell(first.time_us, end_us)] for key in held.keys}
+        _follow(life, first, None, end_us)
+    for moment in shown[1:]:
+        if moment.kind == "lease_lost" and moment.lease in found.keys() - moment.leases.keys():
+            found[moment.lease].moments.append(moment)
+        for lease in _concerned(moment):
+            life = found.setdefault(lease, Life(lease, moment.time_us))
+            life.moments.append(moment)
+            _follow(life, moment, moment.before.get(lease), end_us)
+        for lease, key, how in moment.changes:
+            spells = found[lease].keys.setdefault(key, [])
+            if how == "attached":
+                spells.append(Spell(moment.time_us, end_us))
+            else:
+                spells[-1] = spells[-1]._replace(end_us=moment.time_us, how=how)
+    return found
+
+
+def _concerned(moment: Moment) -> list[int]:
+    """Return the leases whose lanes may show a moment."""
+    if moment.kind in KINDS:
+        return list(moment.leases)
+    before, after = moment.before, moment.leases
+    changed = [
+        lease for lease in after if after[lease] is not before.get(lease) or lease == moment.lease
+    ]
+    return [*changed, *sorted(before.keys() - after.keys())]
+
+
+def _follow(life: Life, moment: Moment, was: Held | None, end_us: int) -> None:
+    """End the slopes that a moment ends, and begin new ones."""
+    now_us, held = moment.time_us, moment.leases.get(life.lease)
+    life.ttl_s = max(life.ttl_s, held.ttl_s if held else 0)
+    expiry_us = held.expiry_us if held else None
+    is_open = bool(life.slopes) and was is not None and life.slopes[-1].end_us == end_us
+    if not is_open or life.slopes[-1].expiry_us != expiry_us:
+        if is_open:
+            life.slopes[-1] = life.slopes[-1]._replace(end_us=now_us)
+        if expiry_us is not None:
+            life.slopes.append(Slope(now_us, end_us, expiry_us))
+    old_us, was_old_us = (each.old_expiry_us if each else None for each in (held, was))
+    if old_us == was_old_us:
+        return
+    if was_old_us is not None and moment.kind != "old_deadline":
+        # The deadline never mattered, so its line only bridges the gap.
+        ghost = life.ghosts[-1]
+        resets = (slope.start_us for slope in life.slopes if slope.start_us >= ghost.start_us)
+        life.ghosts[-1] = ghost._replace(end_us=next(resets, now_us))
+    if old_us is not None:
+        life.ghosts.append(Slope(now_us, min(old_us, end_us), old_us))

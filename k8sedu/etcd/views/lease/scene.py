@@ -1,0 +1,425 @@
+"""The picture of leases in one window of time: the leader's band, and a lane for each lease.
+
+All lanes have one scale, unless a TTL is too short to be seen on it. If there are more leases than
+lanes, those that end or lose their client are shown, and the others are counted. A lease without a
+lane borrows the last one for a step that is about it.
+
+Left out: Raft's messages; see the view `members`.
+"""
+
+from __future__ import annotations
+
+from bisect import bisect_right
+from collections.abc import Iterator, Sequence
+from itertools import islice
+from typing import NamedTuple
+
+from k8sedu.etcd.views.key_labels import key_text
+from k8sedu.etcd.views.leader_band import leader_band
+from k8sedu.etcd.views.leadership import KINDS, Leadership
+from k8sedu.etcd.views.lease.captions import key_count, short_id
+from k8sedu.etcd.views.lease.lane import Lane, Slot
+from k8sedu.etcd.views.lease.lives import Life, lives
+from k8sedu.etcd.views.lease.moments import SECOND_US, Held, Moment
+from k8sedu.language import Words, inflected
+from k8sedu.stage import axis as time_axis
+from k8sedu.stage.axis import NOTES, TimeAxis, since
+from k8sedu.stage.box import Box
+from k8sedu.stage.forms import LETTER, Form
+from k8sedu.stage.motion import Countdown, Text
+from k8sedu.stage.scene import Scene
+from k8sedu.stage.shapes import Circle, Detail, Group, Label, Line, Rect, Shape
+from k8sedu.stage.text_metrics import BOLD, text_width, widest
+from k8sedu.stage.text_styles import body_right, bold_text, muted_right, muted_text
+
+BAND, FOOT = 24.0, 18.0
+"""The heights of the leader's band, and of the line that says in which revision keys went."""
+FLATTEST = 6
+"""A lease whose TTL is this many times shorter than the longest gets a scale of its own."""
+CHIPS = 5
+"""The number of members that a lab shows as buttons."""
+
+
+class Measures(NamedTuple):
+    """What differs between the forms of the picture."""
+
+    left: float
+    top: float
+    head: float
+    """The room above a plot."""
+    pitch: float
+    """The height of a row of keys."""
+    rows: tuple[int, ...]
+    """The rows of keys in all lanes together, with one lane, with two, and so on."""
+
+
+MEASURES = {
+    "page": Measures(left=140, top=28, head=26, pitch=17, rows=(8, 7, 6)),
+    "slide": Measures(left=140, top=25, head=18, pitch=9, rows=(6, 6)),
+    "phone": Measures(left=76, top=52, head=46, pitch=17, rows=(8, 7, 5)),
+}
+
+
+class Window:
+    """The drawing of a period in one form. Its frames share all shapes that do not change."""
+
+    def __init__(
+        self,
+        shown: Sequence[Moment],
+        end_us: int,
+        leaders: Leadership,
+        form: Form,
+        *,
+        is_live: bool = False,
+    ) -> None:
+        """Draw the moments from the first one to a time, which may be after the last one."""
+        self.form, self.is_live, self.measures = form, is_live, MEASURES[form.name]
+        bottom = form.height - time_axis.HEIGHT
+        left, right = self.measures.left, form.width - 8
+        self.axis = TimeAxis(shown[0].time_us, end_us, left, right, 0, bottom)
+        self.lives = lives(shown)
+        self.chosen = _chosen(self.lives, len(self.measures.rows))
+        self._slots = list(self._divided())
+        self._scale_us = max((life.peak_us for life in self.lives.values()), default=0)
+        self._gaps = [
+            Box(self.axis.x(reign.start_us), 0, self.axis.x(end) - self.axis.x(reign.start_us), 0)
+            for reign, end in leaders.spans(self.axis.start_us, end_us)
+            if reign.is_gap
+        ]
+        self._lanes: dict[int, tuple[Lane, Group]] = {}
+        self._heads: dict[tuple[object, ...], tuple[Shape, ...]] = {}
+        self._leaders = leaders
+        self._bands: dict[frozenset[int], tuple[Group, Group]] = {}
+        self._ruler = (*self.axis.shapes(), *self._names())
+
+    def scene(self, m: Moment, *, title: Words, caption: Words) -> Scene:
+        """Return the picture at a moment of the window."""
+        leases = list(self.chosen)
+        if m.lease in self.lives and m.lease not in leases:
+            leases[-1] = m.lease
+        lanes = [self._lane(lease) for lease in leases]
+        shapes: list[Shape] = [*self._band([lane for lane, _ in lanes]), *self._ruler]
+        clients: set[str] = set()
+        for lane, frame in lanes:
+            shapes += (*lane.shapes, frame, *self._head(lane, m, clients))
+            if m.lease == lane.life.lease and (place := lane.places.get((m.step, m.kind))):
+                shapes.append(_ring(m, place))
+        shapes += self._hidden(len(m.leases.keys() - leases))
+        if self.is_live:
+            shapes += self._members(m)
+        return self.form.scene(shapes, title=title, caption=caption, axis=self.axis)
+
+    def faults(self, m: Moment) -> list[str]:
+        """Return the ids of the marks of a fault, as they are while no lane is borrowed."""
+        own = f"fault/{m.time_us}/{m.step}"
+        lanes = [lease for lease in self.chosen if m.step in self._lane(lease)[0].faults]
+        return [f"{own}/{lease}" for lease in lanes] or [own]
+
+    # -- once for each window ----------------------------------------------------------------------
+
+    def _divided(self) -> Iterator[Slot]:
+        """Divide the height among the lanes. Their plots are equally high."""
+        shown, measures = [self.lives[lease] for lease in self.chosen], self.measures
+        if not shown:
+            return
+        wanted = [len(life.keys) for life in shown]
+        feet = [FOOT if life.ends else 2.0 for life in shown]
+        if len(self.lives) > len(shown):  # any lease may borrow the last lane
+            wanted[-1], feet[-1] = max(wanted[-1], 1), FOOT
+        rows = _shared_out(wanted, measures.rows[len(shown) - 1])
+        below = [6 + count * measures.pitch + foot for count, foot in zip(rows, feet, strict=True)]
+        top = measures.top + 6 * self.is_live  # room for the members' buttons
+        plot = (self.axis.bottom - top - sum(below)) / len(shown) - measures.head
+        for place, (count, rest) in enumerate(zip(rows, below, strict=True)):
+            zero = top + measures.head + plot
+            yield Slot(
+                top,
+                zero - plot,
+                zero,
+                count,
+                measures.pitch,
+                zero + rest,
+                is_first=not place,
+                is_last=place == len(rows) - 1,
+            )
+            top = zero + rest
+
+    def _lane(self, lease: int) -> tuple[Lane, Group]:
+        if lease not in self._lanes:
+            life = self.lives[lease]
+            slot = self._slots[self.chosen.index(lease) if lease in self.chosen else -1]
+            if self.form.name == "phone":  # the lease's name is above its plot
+                slot = slot._replace(top=slot.top + 22)
+            is_flat = life.peak_us * FLATTEST < self._scale_us
+            scale_us = life.peak_us if is_flat else self._scale_us
+            lane = Lane(life, slot, self.axis, scale_us, self._gaps)
+            parts = (*self._scale(lane), *self._key_names(lane))
+            self._lanes[lease] = lane, Group(f"lane/{lease}/frame", 0, 0, parts, layer=NOTES)
+        return self._lanes[lease]
+
+    def _band(self, lanes: Sequence[Lane]) -> tuple[Group, Group]:
+        """Return the band, with the faults that no lane shows."""
+        marked = frozenset(step for lane in lanes for step in lane.faults)
+        if marked not in self._bands:
+            incidents = self._leaders.between(self.axis.start_us, self.axis.end_us)
+            others = [incident for incident in incidents if incident.step not in marked]
+            self._bands[marked] = leader_band(
+                self._leaders, self.axis, height=BAND, incidents=others, has_terms=False
+            )
+        return self._bands[marked]
+
+    def _names(self) -> Iterator[Shape]:
+        axis, leader = self.axis, Words("etcd leader", "etcd 领导者")
+        if self.form.name == "phone":
+            leader = Words("leader", "领导者")
+        yield bold_text("name/leader", 0, BAND / 2, leader, size=14)
+        if self.lives:
+            return
+        top, zero = self.measures.top + self.measures.head, axis.bottom - 60
+        yield Line("empty/scale", axis.left, top, axis.left, zero, stroke="grey", width=1)
+        yield Line("empty/zero", axis.left, zero, axis.right, zero, stroke="grey", layer=NOTES)
+        yield muted_right("empty/ttl", axis.left - 8, top + 8, "TTL")
+        text = Words("no lease in this period", "这段时间没有租约")
+        middle = (axis.left + axis.right) / 2, (top + zero) / 2
+        yield Label("empty", *middle, text, size=15, fill="muted", halo="paper", layer=NOTES)
+
+    def _scale(self, lane: Lane) -> Iterator[Shape]:
+        """Draw the two axes of a plot, with ticks at zero and at the lease's TTL."""
+        slot, left, own = lane.slot, self.axis.left, f"lane/{lane.life.lease}/scale"
+        yield Line(
+            f"{own}/zero", left, slot.zero, self.axis.right, slot.zero, stroke="grey", width=1
+        )
+        yield Line(own, left, slot.peak, left, slot.zero, stroke="grey", width=1)
+        ttl_s = lane.life.ttl_s
+        y = lane.y(ttl_s * SECOND_US)
+        yield Line(f"{own}/tick", left - 3, y, left, y, stroke="grey", width=1)
+        yield muted_right(f"{own}/ttl", left - 6, min(y, slot.zero - 18), _seconds(ttl_s))
+        yield muted_right(f"{own}/0", left - 6, slot.zero - 3, "0 s")
+
+    def _key_names(self, lane: Lane) -> Iterator[Shape]:
+        if self.form.name == "slide":
+            return
+        right, own = self.axis.left - 6, f"lane/{lane.life.lease}/key"
+        for row, key in enumerate(lane.named_keys()):
+            y, shown = lane.slot.row_y(row), since(lane.life.keys[key][0].start_us)
+            name = key_text(key, right * BOLD, LETTER)
+            yield body_right(f"{own}/{row}/name", right, y, name, opacity=shown)
+            if not row and text_width(name) < right - 40:
+                word = Words("keys", "键")
+                yield muted_text(f"{own}s", 0, y, word, opacity=shown)
+
+    # -- at each moment ----------------------------------------------------------------------------
+
+    def _head(self, lane: Lane, m: Moment, clients: set[str]) -> tuple[Shape, ...]:
+        """Return the name of a lane with its current values. `clients` already have a button."""
+        life = lane.life
+        held, end = m.leases.get(life.lease), None
+        if held is None:
+            end = next((each for each in reversed(life.ends) if each.step <= m.step), None)
+            if end is None:
+                return ()
+            held = end.before[life.lease]
+        holder = m.frame["clients"].get(held.client)
+        client = holder["status"] if holder else ""
+        is_repeated = held.client in clients
+        clients.add(held.client)
+        key = (
+            held,
+            end and end.step,
+            client == "stopped",
+            is_repeated,
+            _attached(life, m.time_us, 0),
+        )
+        if key not in self._heads:
+            self._heads[key] = (
+                self._lease_name(lane, held, is_alive=end is None),
+                *self._client(lane, held, client, is_repeated=is_repeated),
+                *self._remaining(lane, held, end),
+                *self._key_count(lane, m.time_us),
+            )
+        return self._heads[key]
+
+    def _lease_name(self, lane: Lane, held: Held, *, is_alive: bool) -> Group:
+        is_phone, own = self.form.name == "phone", f"lease/{held.lease}"
+        room = self.axis.left - 8 - text_width(_seconds(lane.life.ttl_s))
+        number = short_id(held.lease)
+        name = Words(f"Lease {number}", f"租约 {number}")
+        size = 15 if is_phone or widest(name, 15, weight=600) <= room else LETTER
+        parts = (bold_text(f"{own}/name", 0, 0, name, size=size),)
+        return Group(
+            own,
+            0,
+            lane.slot.top - 10 if is_phone else lane.slot.peak + 2,
+            parts,
+            layer=NOTES,
+            label=Words(f"lease {held.lease}", f"租约 {held.lease}"),
+            details=_details(held) if is_alive else (),
+            menu="lease" if self.is_live and is_alive else None,
+        )
+
+    def _client(self, lane: Lane, held: Held, status: str, *, is_repeated: bool) -> Iterator[Shape]:
+        if not held.client:
+            return
+        name, is_stopped = held.client, status == "stopped"
+        own = f"client/{name}/{held.lease}" if is_repeated else f"client/{name}"
+        label = Words(f"client {name}", f"客户端 {name}")
+        if is_stopped:
+            label = Words(f"{label.en}, crashed", f"{label.zh}，已崩溃")
+        text = Words(f"client {name}", f"客户端 {name}")
+        at = (
+            (108.0, lane.slot.top - 10) if self.form.name == "phone" else (0.0, lane.slot.peak + 22)
+        )
+        if self.is_live:
+            menu = "stopped-client" if is_stopped else "client"
+            yield _chip(own, at, text, label=label, menu=menu, is_stopped=is_stopped)
+        else:
+            text = Words(f"of {text.en}", text.zh)
+            yield muted_text(own, *at, text, halo=self._halo(), layer=NOTES)
+
+    def _halo(self) -> str | None:
+        """On a phone, a lane's name is written across the gaps."""
+        return "paper" if self.form.name == "phone" else None
+
+    def _remaining(self, lane: Lane, held: Held, end: Moment | None) -> Iterator[Shape]:
+        own, slot = f"lease/{held.lease}", lane.slot
+        is_tall = slot.zero - slot.peak >= 72 and self.form.name != "phone"
+        text: Text = Words("on hold", "暂停计时")
+        role = "text:vermillion"
+        if end is not None:
+            text = Words("expired", "已到期") if end.is_expiry else Words("revoked", "已撤销")
+        elif held.expiry_us is not None:
+            form = Words("{} s", "{} 秒") if is_tall else Words("{} s left", "剩 {} 秒")
+            text, role = Countdown(held.expiry_us, form, SECOND_US), "ink"
+        x, y, anchor = 0.0, slot.peak + 42, "start"
+        if self.form.name == "phone":
+            x, y, anchor = self.axis.right, slot.top - 10, "end"
+        elif is_tall:
+            name = Words("remaining TTL", "剩余 TTL")
+            yield muted_text(f"{own}/what", 0, y + 4, name)
+            y += 22
+        size = 15 if is_tall and held.ttl_s < 10**6 else LETTER
+        style = {"size": size, "weight": 600, "anchor": anchor, "fill": role, "halo": self._halo()}
+        yield Label(f"{own}/rest", x, y, text, layer=NOTES, **style)  # type: ignore[arg-type]  # fields of a label
+
+    def _key_count(self, lane: Lane, now_us: int) -> Iterator[Shape]:
+        """Write how many keys without a name have been attached so far."""
+        count, slot = _folded(lane, now_us), lane.slot
+        y, text = slot.row_y(slot.rows - 1), key_count(count)
+        if self.form.name == "slide":
+            count = _attached(lane.life, now_us, 0)
+            y, text = max(slot.row_y((slot.rows - 1) / 2), slot.zero + 12), key_count(count)
+        elif slot.rows > 1:
+            text = Words(f"+{count} more", f"另有 {count} 个")
+        if count:
+            yield body_right(f"lease/{lane.life.lease}/more", self.axis.left - 6, y, text)
+
+    def _hidden(self, count: int) -> Iterator[Shape]:
+        if count:
+            more = "" if self.form.name == "phone" else " more"
+            text = Words(f"+{count}{more} {inflected(count, 'lease')}", f"+{count} 个租约")
+            x, y = 0.0, self.axis.bottom + 15
+            if self.form.name == "phone":
+                x, y = self.axis.right - widest(text, weight=600), BAND + 14
+            yield bold_text("leases/more", x, y, text, halo=self._halo(), layer=NOTES)
+
+    def _members(self, m: Moment) -> Iterator[Shape]:
+        """Draw the members as buttons. Of many, the leader and the stopped ones come first."""
+        nodes = m.frame["nodes"]
+        first = sorted(nodes, key=lambda name: name != m.leader and nodes[name]["status"] == "up")
+        x = 0.0
+        for name in (name for name in nodes if name in first[:CHIPS]):
+            is_stopped = nodes[name]["status"] == "stopped"
+            label = Words(f"member {name}", f"成员 {name}")
+            if is_stopped:
+                label = Words(f"{label.en}, crashed", f"{label.zh}，已崩溃")
+            menu = "stopped-member" if is_stopped else "member"
+            yield _chip(
+                f"member/{name}",
+                (x, BAND + 12),
+                name,
+                label=label,
+                menu=menu,
+                is_stopped=is_stopped,
+            )
+            x += widest(name) + 11
+
+
+def _chosen(found: dict[int, Life], most: int) -> list[int]:
+    """Return the leases that get a lane, in the order of their grants."""
+
+    def dullness(life: Life) -> tuple[bool, bool, bool]:
+        is_hit = any(m.kind in KINDS and m.lease == life.lease for m in life.moments)
+        return not life.ends, not is_hit, not life.keys
+
+    first = set(sorted(found, key=lambda lease: dullness(found[lease]))[:most])
+    return [lease for lease in found if lease in first]
+
+
+def _shared_out(wanted: Sequence[int], total: int) -> list[int]:
+    """Divide rows evenly, but give no lane more than it wants.
+
+    >>> _shared_out([30, 1, 4], 6)
+    [3, 1, 2]
+    """
+    turns = (place for row in range(total) for place, count in enumerate(wanted) if count > row)
+    given = list(islice(turns, total))
+    return [given.count(place) for place in range(len(wanted))]
+
+
+def _attached(life: Life, now_us: int, skipped: int) -> int:
+    """Return how many keys have been attached up to a time, apart from the first ones."""
+    spells = list(life.keys.values())
+    return max(bisect_right(spells, now_us, key=lambda each: each[0].start_us) - skipped, 0)
+
+
+def _folded(lane: Lane, now_us: int) -> int:
+    return _attached(lane.life, now_us, len(lane.named_keys()))
+
+
+def _ring(m: Moment, place: tuple[float, float]) -> Circle:
+    """Draw the ring around the mark that appears in this step."""
+    return Circle(f"now/{m.step}/{m.kind}", *place, 10, stroke="orange", width=2.5, layer=NOTES)
+
+
+def _chip(
+    name: str,
+    at: tuple[float, float],
+    text: str | Words,
+    *,
+    label: Words,
+    menu: str,
+    is_stopped: bool,
+) -> Group:
+    wide, role = widest(text) + 8, "vermillion" if is_stopped else "grey"
+    parts = (
+        Rect(
+            f"{name}/box",
+            0.5,
+            -9,
+            wide,
+            18,
+            r=5,
+            fill="card",
+            stroke=role,
+            width=1,
+            dashed=is_stopped,
+        ),
+        Label(f"{name}/name", wide / 2, 0, text, fill="text:vermillion" if is_stopped else "ink"),
+    )
+    return Group(name, *at, parts, layer=NOTES, label=label, menu=menu)
+
+
+def _details(held: Held) -> tuple[Detail, ...]:
+    keys = ", ".join(held.keys[:20]) + (", …" if len(held.keys) > 20 else "")
+    return (("TTL", f"{held.ttl_s} s"), (key_count(len(held.keys)), keys or "–"))
+
+
+def _seconds(ttl_s: int) -> str:
+    """Format a TTL with at most three digits.
+
+    >>> _seconds(600), _seconds(86_400), _seconds(9_000_000_000)
+    ('600 s', '24 h', '285 y')
+    """
+    units = ((1, "s"), (60, "min"), (3_600, "h"), (86_400, "d"), (31_557_600, "y"))
+    size, unit = next(each for each in units if ttl_s < 1_000 * each[0])
+    return f"{round(ttl_s / size)} {unit}"

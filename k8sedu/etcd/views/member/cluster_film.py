@@ -1,0 +1,93 @@
+"""The film of an etcd cluster: Raft's film, with the revision of each member next to it and its
+leases in its details.
+
+Left out: the trees of a member. They are in the trace's frames:
+`two_trees(step.frame.nodes["n1"].store)`.
+"""
+
+from __future__ import annotations
+
+from typing import Literal, cast
+
+from k8sedu.etcd.run_frames import MemberFrame
+from k8sedu.etcd.views.member import request_captions
+from k8sedu.etcd.views.member.captions import sentence
+from k8sedu.etcd.views.source import scenario_text
+from k8sedu.language import Words, plural
+from k8sedu.raft.frames import NodeFrame
+from k8sedu.raft.views.election.events import Event
+from k8sedu.raft.views.election.extras import Extras
+from k8sedu.raft.views.election.film import film
+from k8sedu.raft.views.moment import Moment
+from k8sedu.raft.views.narration.captions import CAPTIONS
+from k8sedu.raft.views.narration.log_captions import committed
+from k8sedu.stage.document import Document
+from k8sedu.stage.shapes import Detail
+from k8sedu.trace import Trace
+
+WRITES = frozenset({"put", "delete_range", "txn", "lease_revoke", "compact"})
+
+
+def members_film(
+    trace: Trace,
+    *,
+    title: str | Words | None = None,
+    language: str | None = None,
+    theme: Literal["auto", "light", "dark"] = "auto",
+    start_ms: float | None = None,
+    end_ms: float | None = None,
+) -> Document:
+    """Return a cluster's run as a document for the stage.
+
+    Raises:
+        FramesError: the run was recorded with frames=False, or nothing happens in the time range.
+    """
+    size = trace.parameters.get("size", 0)
+    name = title or Words(f"etcd with {plural(size, 'member')}", f"{size} 个成员的 etcd")
+    jump = Words("next applied write", "下个已应用的写入"), Words("write", "写入"), WRITES
+    return film(
+        trace,
+        title=name,
+        language=language,
+        theme=theme,
+        start_ms=start_ms,
+        end_ms=end_ms,
+        source=scenario_text(trace),
+        extras=Extras(_revision, _details, _caption, jump),
+    )
+
+
+def _revision(server: NodeFrame) -> str:
+    node = cast("MemberFrame", server)
+    return f"revision {node['revision']}"
+
+
+def _details(server: NodeFrame) -> Detail:
+    node = cast("MemberFrame", server)
+    count = len(node["leases"])
+    if not count:
+        return "revision", str(node["revision"])
+    counts = (
+        ("counting down here", "在此倒计时")
+        if node["is_primary"]
+        else ("not counting down here", "不在此倒计时")
+    )
+    some = plural(count, "lease")
+    return "revision", Words(
+        f"{node['revision']}; {some}, {counts[0]}",
+        f"{node['revision']}；{count} 个租约，{counts[1]}",
+    )
+
+
+def _caption(event: Event, said: Words) -> Words:
+    """Join Raft's caption and etcd's; use only etcd's if Raft has none, or only a caption about
+    requests.
+    """
+    more = sentence(event.steps)
+    if more is None:
+        return said
+    if event.step.kind not in CAPTIONS or event.step.kind in request_captions.SENTENCES:
+        return more
+    if event.step.kind == "commit":  # etcd's caption explains what the entries do
+        said = committed(Moment.of(event.step, event.before, event.last.frame))
+    return Words(f"{said.en} {more.en.replace('**', '')}", f"{said.zh} {more.zh.replace('**', '')}")

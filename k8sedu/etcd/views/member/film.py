@@ -1,0 +1,170 @@
+"""A film of one member: the path of a request, the contents of its disk, and what remains after a
+crash.
+
+Each step inside the member is a separate frame, while the film of all members combines the steps of
+one moment.
+
+Left out: heartbeats, votes, and the steps of other members.
+"""
+
+from __future__ import annotations
+
+from collections.abc import Iterator
+from typing import Literal
+
+from k8sedu.errors import K8sEduError
+from k8sedu.etcd.run_frames import cluster_frame_of
+from k8sedu.etcd.views.member.lecture import member_lecture
+from k8sedu.etcd.views.member.scene import member_scene
+from k8sedu.etcd.views.member.ways import APPLIED, Way, way_of
+from k8sedu.etcd.views.source import scenario_text
+from k8sedu.language import Words
+from k8sedu.stage.document import Band, Document, Frame, Jump, Legend, Mark
+from k8sedu.stage.frame_progress import with_progress
+from k8sedu.trace import Step, Trace
+
+
+class MemberFilmError(K8sEduError, ValueError):
+    """The run cannot be shown as a film of one member."""
+
+
+def member_film(
+    trace: Trace,
+    member: str = "n1",
+    *,
+    title: str | Words | None = None,
+    language: str | None = None,
+    theme: Literal["auto", "light", "dark"] = "auto",
+    start_ms: float | None = None,
+    end_ms: float | None = None,
+) -> Document:
+    """Return the inside of a member as a document for the stage.
+
+    Raises:
+        MemberFilmError: the trace is not from a cluster, has no frames or no such member, or
+            nothing happens in the time range.
+    """
+    if trace.system != "etcd" or trace[0].frame is None:
+        raise MemberFilmError(
+            f"got a trace of {trace.system!r}, expected a trace from etcd.simulate with frames."
+        )
+    names = tuple(cluster_frame_of(trace[0])["nodes"])
+    if member not in names:
+        raise MemberFilmError(f"unknown member {member!r}, expected one of {', '.join(names)}.")
+    low, high = (start_ms or 0) * 1000, float("inf") if end_ms is None else end_ms * 1000
+    shown = [
+        (step, way)
+        for step in trace
+        if low <= step.time_us <= high and (way := way_of(step, member)) is not None
+    ]
+    if not shown:
+        raise MemberFilmError(f"nothing happens inside {member} from {start_ms} to {end_ms} ms.")
+    frames = with_progress(_frames(shown, member), len(shown))
+    end_us = frames[-1].time_us + 1
+    name = title or Words(
+        f"Inside {member}: the path of a write", f"{member} 的内部：一次写入的路径"
+    )
+    return Document(
+        title=name,
+        frames=frames,
+        bands=_bands(shown, member, end_us),
+        marks=_marks(shown),
+        jumps=_jumps(frames),
+        legend=LEGEND,
+        source=scenario_text(trace),
+        pace="step",
+        end_us=end_us,
+        language=language,
+        theme=theme,
+        lecture=member_lecture(shown, name),
+    )
+
+
+def _frames(shown: list[tuple[Step, Way]], member: str) -> Iterator[Frame]:
+    for step, way in shown:
+        frame = cluster_frame_of(step)
+        node = frame["nodes"][member]
+        client = step.actor if step.kind == "client_reply" else str(step.detail.get("client", ""))
+        scene = member_scene(
+            frame,
+            member,
+            way.hops,
+            client=client if any("client" in hop for hop in way.hops) else "",
+            caption=way.said,
+            subtitle=f"term {node['term']} · revision {node['revision']}",
+        )
+        yield Frame(step.time_us, step.kind, step.actor, scene)
+
+
+def _bands(shown: list[tuple[Step, Way]], member: str, end_us: int) -> tuple[Band, ...]:
+    """Return the bands of the member's status and role."""
+    bands: list[tuple[int, int, str]] = []
+    for step, _ in shown:
+        node = cluster_frame_of(step)["nodes"][member]
+        standing = (node["term"], node["role"] if node["status"] == "up" else "stopped")
+        if not bands or bands[-1][1:] != standing:
+            bands.append((step.time_us, *standing))
+    ends = [*(start for start, *_ in bands[1:]), end_us]
+    return tuple(
+        Band(
+            start, max(end, start), _standing(term, role), _role(term, role), faint=role != "leader"
+        )
+        for (start, term, role), end in zip(bands, ends, strict=True)
+    )
+
+
+def _role(term: int, role: str) -> str:
+    return f"term-{term}" if term and role != "stopped" else "grey"
+
+
+def _standing(term: int, role: str) -> Words | str:
+    if role == "stopped":
+        return Words("stopped", "已停止")
+    return f"{role.replace('_', ' ')} · term {term}"
+
+
+def _marks(shown: list[tuple[Step, Way]]) -> tuple[Mark, ...]:
+    looks = {
+        "crash": ("cross", Words("crash", "崩溃")),
+        "restart": ("restart", Words("restarts", "重新启动")),
+        "become_leader": ("crown", Words("becomes leader", "成为领导者")),
+        "snapshot": ("snapshot", Words("snapshot", "快照")),
+    }
+    return tuple(Mark(step.time_us, *looks[step.kind]) for step, _ in shown if step.kind in looks)
+
+
+def _jumps(frames: tuple[Frame, ...]) -> tuple[Jump, ...]:
+    wanted = (
+        (
+            Words("next request", "下个请求"),
+            Words("request", "请求"),
+            frozenset({"receive_client_request"}),
+        ),
+        (Words("next applied entry", "下个应用的条目"), Words("applied", "应用"), APPLIED),
+        (Words("next fault", "下个故障"), Words("fault", "故障"), frozenset({"crash", "restart"})),
+    )
+    jumps = (
+        (label, short, tuple(n for n, frame in enumerate(frames) if frame.kind in kinds))
+        for label, short, kinds in wanted
+    )
+    return tuple(Jump(label, steps, short) for label, short, steps in jumps if steps)
+
+
+LEGEND = (
+    Legend(
+        Words("arrow: the current step, numbered as in the list", "箭头：当前步骤，编号见列表"),
+        letter="1",
+        role="blue",
+    ),
+    Legend(
+        Words(
+            "an entry in the colour of its term; dashed: not committed",
+            "条目，颜色表示任期；虚线：未提交",
+        ),
+        role="blue",
+        hollow=True,
+    ),
+    Legend(Words("on disk: survives a crash", "在磁盘上：崩溃后仍在"), icon="disk", role="ink"),
+    Legend(Words("leader", "领导者"), icon="crown", role="ink"),
+)
+"""The legend of the film."""

@@ -1,0 +1,69 @@
+"""The inside of one member, large enough for the last row of a lecture hall: its memory above a
+line, its disk below.
+
+Left out: leases, and steps that repeat an earlier one.
+"""
+
+from __future__ import annotations
+
+from collections.abc import Iterator, Sequence
+
+from k8sedu.etcd.views.member.ways import Way
+from k8sedu.language import Words
+from k8sedu.stage.document import Document, Frame
+from k8sedu.stage.lecture import (
+    SMALLEST,
+    beginning,
+    each_kind_once,
+    lecture,
+    most_telling,
+    part,
+    picture,
+)
+from k8sedu.stage.shapes import Line, Shape
+from k8sedu.stage.text_styles import muted_right
+from k8sedu.trace import Step
+
+PLACES = {
+    "client": (120.0, 150.0, Words("client", "客户端")),
+    "api": (380.0, 150.0, Words("API", "API")),
+    "raft": (640.0, 150.0, Words("Raft", "Raft")),
+    "store": (900.0, 150.0, Words("store", "存储")),
+    "hub": (1150.0, 150.0, Words("watches", "watch")),
+    "peers": (250.0, 430.0, Words("other members", "其他成员")),
+    "wal": (640.0, 430.0, Words("log file", "日志文件")),
+    "db": (900.0, 430.0, Words("database", "数据库")),
+    "snap": (1150.0, 430.0, Words("snapshot", "快照")),
+}
+"""The parts of a member and its surroundings, with their places."""
+FLOOR_Y = 290.0
+
+
+def member_lecture(shown: Sequence[tuple[Step, Way]], title: str | Words) -> Document:
+    """Return the inside of a member for a slide."""
+    ranks = each_kind_once([step.kind for step, _ in shown])
+    chosen = most_telling(range(len(shown)), lambda number: ranks[number])
+    frames = []
+    for number in chosen:
+        step, way = shown[number]
+        scene = picture(tuple(_picture(way, is_up=step.kind != "crash")), beginning(way.said))
+        frames.append(Frame(step.time_us, step.kind, step.actor, scene))
+    return lecture(title, frames)
+
+
+def _picture(way: Way, *, is_up: bool) -> Iterator[Shape]:
+    """Draw the parts, and the path of this step. A crash empties the memory."""
+    yield Line("floor", 510, FLOOR_Y, 1250, FLOOR_Y, stroke="muted", width=2)
+    for number, (text, y) in enumerate(
+        ((Words("memory", "内存"), FLOOR_Y - 24), (Words("disk", "磁盘"), FLOOR_Y + 26))
+    ):
+        yield muted_right(f"floor/{number}", 1250, y, text, size=SMALLEST)
+    hops = [tuple(hop.split(">")) for hop in way.hops]
+    lit = {name for hop in hops for name in hop}
+    for start, end in hops:
+        if start in PLACES and end in PLACES:
+            ends = (*PLACES[start][:2], *PLACES[end][:2])
+            yield Line(f"way/{start}/{end}", *ends, stroke="orange", width=8)
+    for name, (x, y, text) in PLACES.items():
+        if is_up or y > FLOOR_Y or name == "client":
+            yield part(name, (x, y), text, w=260 if name == "peers" else 200, is_lit=name in lit)

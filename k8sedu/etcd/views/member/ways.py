@@ -1,0 +1,224 @@
+"""The path of each step through a member, with its caption.
+
+A path is a sequence of hops between the parts in `member_scene`, each with its stage of a write; 0
+for none. The film and the figure use the same captions. Steps that are not in `WAYS` (such as
+heartbeats and single acknowledgments) are not shown.
+
+Source: etcd 3.5, server/etcdserver/raft.go (start: save, then send, then apply), v3_server.go,
+server/storage/mvcc/watchable_store.go.
+"""
+
+from __future__ import annotations
+
+from collections.abc import Callable, Mapping
+from typing import NamedTuple
+
+from k8sedu.etcd.views.member.captions import SENTENCES as TOLD
+from k8sedu.language import Words
+from k8sedu.trace import Frozen, Step
+
+APPLIED = frozenset(
+    {
+        "put",
+        "delete_range",
+        "txn",
+        "compact",
+        "lease_grant",
+        "lease_revoke",
+        "lease_checkpoint",
+        "empty_entry",
+    }
+)
+STAGES = (
+    Words("the API accepts a request", "API 接收请求"),
+    Words("Raft turns it into a log entry", "Raft 把它变成日志条目"),
+    Words("it is flushed to the WAL", "写入 WAL 并落盘"),
+    Words("a majority has it: committed", "多数成员已存储：已提交"),
+    Words("the store applies it", "存储应用它"),
+    Words("the client receives the response", "答复客户端"),
+    Words("watches receive the change", "通知 watch"),
+)
+"""The stages of a write, starting at 1."""
+Hops = Mapping[str, int]
+A_WRITE: Hops = {
+    "client>api": 1,
+    "api>raft": 2,
+    "raft>wal": 3,
+    "raft>peers": 0,
+    "peers>raft": 4,
+    "raft>store": 5,
+    "api>client": 6,
+    "store>hub": 7,
+}
+"""The whole path of a write on the leader, for the figure."""
+
+
+class Way(NamedTuple):
+    """The path of a step inside the member, and its caption."""
+
+    hops: Hops
+    said: Words
+
+
+Found = Callable[[Step, Frozen], Way | None]
+
+
+def way_of(step: Step, name: str) -> Way | None:
+    """Return the path of a step in this member; None if the step is not shown."""
+    if step.kind == "client_reply" and step.detail.get("member") == name:
+        return Way({"api>client": 6}, TOLD["client_reply"](step.actor, step.detail))
+    if step.kind in ("start", "end"):
+        return Way(
+            {},
+            Words(
+                "**The inside of one member.** Above the line is its memory; below it is its disk.",
+                "**一个成员的内部。** 线以上是内存，线以下是磁盘。",
+            ),
+        )
+    if step.actor != name or step.kind not in WAYS:
+        return None
+    return WAYS[step.kind](step, step.detail)
+
+
+def _request(step: Step, d: Frozen) -> Way:
+    caption = TOLD["receive_client_request"](step.actor, d)
+    line = str(d["command"])
+    if d.get("accepted") is False:
+        return Way({"client>api": 0}, caption)
+    if "index" in d:
+        explanation = Words(
+            f"**{step.actor} is leader: {line} becomes entry {d['index']}.** It does not count"
+            " until it is in the WAL.",
+            f"**{step.actor} 是领导者：{line} 成为第 {d['index']} 条日志。** 先写进 WAL，才算数。",
+        )
+        return Way({"client>api": 1, "api>raft": 2, "raft>wal": 3, "raft>peers": 0}, explanation)
+    if line.startswith("keep_alive"):
+        return Way({"client>api": 0, "api>lessor": 0}, caption)
+    if line == "progress" or line.startswith(("watch ", "bye")):
+        return Way({"client>api": 0, "api>hub": 0}, caption)
+    if line.endswith(" serializable"):
+        return Way({"client>api": 0}, caption)
+    return Way(
+        {"client>api": int("to" in d), "api>raft": 2 * int("to" in d), "raft>peers": 0}, caption
+    )
+
+
+def _proposal(step: Step, d: Frozen) -> Way:
+    hops: Hops = (
+        {"peers>raft": 0}
+        if d.get("accepted") is False
+        else {"peers>raft": 2, "raft>wal": 3, "raft>peers": 0}
+    )
+    return Way(hops, TOLD["receive_propose"](step.actor, d))
+
+
+def _append(step: Step, d: Frozen) -> Way | None:
+    if not d.get("entries"):
+        return None
+    caption = Words(
+        f"**{step.actor} receives {_count(d['entries'])} from {d['sender']}.** It flushes them to"
+        " the WAL before it acknowledges them.",
+        f"**{d['sender']} 发来 {d['entries']} 条日志。** {step.actor} 先写入 WAL 并落盘，然后才确认。",
+    )
+    return Way({"peers>raft": 2, "raft>wal": 3, "raft>peers": 0}, caption)
+
+
+def _count(entries: int) -> str:
+    return "an entry" if entries == 1 else f"{entries} entries"
+
+
+def _commit(_: Step, d: Frozen) -> Way:
+    index = d["index"]
+    by = (
+        ("a majority has it on disk", "多数成员的磁盘上都有")
+        if d["by"] == "majority"
+        else ("the leader has confirmed it", "领导者已确认")
+    )
+    text = Words(
+        f"**Entry {index} is committed:** {by[0]}. It can now be applied, and will never be lost.",
+        f"**第 {index} 条已提交：** {by[1]}。现在可以应用，永远不会丢失。",
+    )
+    return Way({"peers>raft": 4}, text)
+
+
+def _applied(step: Step, d: Frozen) -> Way:
+    caption = TOLD[step.kind](step.actor, d)
+    text = Words(
+        f"{caption.en} It reaches the database within a tenth of a second.",
+        f"{caption.zh} 十分之一秒内写入数据库。",
+    )
+    return Way(
+        {"raft>lessor" if step.kind in ("lease_grant", "lease_checkpoint") else "raft>store": 5},
+        text,
+    )
+
+
+def _news(step: Step, d: Frozen) -> Way:
+    return Way(
+        {"store>hub": 7, "hub>api": 0, "api>client": 0}, TOLD["watch_response"](step.actor, d)
+    )
+
+
+def _restart(step: Step, d: Frozen) -> Way:
+    caption = Words(
+        f"**{step.actor} starts from its disk.** The database includes entry"
+        f" {d['consistent_index']}; the WAL has the rest.",
+        f"**{step.actor} 从磁盘启动。** 数据库到第 {d['consistent_index']} 条，其余在 WAL 中。",
+    )
+    return Way({"db>store": 0, "wal>raft": 0}, caption)
+
+
+def _snapshot(step: Step, d: Frozen) -> Way:
+    caption = Words(
+        f"**{step.actor} writes a snapshot** up to entry {d['index']}: the log before it can be"
+        " deleted.",
+        f"**{step.actor} 写快照**，到第 {d['index']} 条为止：之前的日志可以删除。",
+    )
+    return Way({"store>snap": 0}, caption)
+
+
+def _simply(*hops: str) -> Found:
+    return lambda step, d: Way(dict.fromkeys(hops, 0), TOLD[step.kind](step.actor, d))
+
+
+def _crash(step: Step, _: Frozen) -> Way:
+    return Way(
+        {},
+        Words(
+            f"**{step.actor} crashes.** Everything above the line is lost; it will restart from the"
+            " data below.",
+            f"**{step.actor} 崩溃。** 线以上的内容全部丢失；重启时从线以下的数据恢复。",
+        ),
+    )
+
+
+def _leader(step: Step, d: Frozen) -> Way:
+    return Way(
+        {},
+        Words(
+            f"**{step.actor} is leader in term {d['term']}.** From now on, it proposes entries and"
+            " counts down leases.",
+            f"**{step.actor} 在任期 {d['term']} 成为领导者。** 从现在起由它提出条目，并为租约倒计时。",
+        ),
+    )
+
+
+WAYS: dict[str, Found] = {
+    "receive_client_request": _request,
+    "receive_propose": _proposal,
+    "receive_append_entries": _append,
+    "commit": _commit,
+    **dict.fromkeys(sorted(APPLIED), _applied),
+    "entries_skipped": _simply(),
+    "watch_response": _news,
+    "keep_alive": _simply("api>lessor"),
+    "lease_expired": _simply("lessor>raft"),
+    "lessor_promoted": _simply(),
+    "lessor_demoted": _simply(),
+    "snapshot": _snapshot,
+    "snapshot_installed": _simply("peers>raft", "raft>store"),
+    "restart": _restart,
+    "crash": _crash,
+    "become_leader": _leader,
+}
+"""Kind of step → the function that returns its path."""

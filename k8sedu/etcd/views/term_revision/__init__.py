@@ -1,0 +1,1 @@
+"""The picture of term and revision. Start with `film`; `timelines` has the charts."""

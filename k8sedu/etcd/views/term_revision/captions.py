@@ -1,0 +1,377 @@
+"""The headline and the sentence of each step in the picture of terms and revisions."""
+
+from __future__ import annotations
+
+from collections.abc import Callable
+from typing import NamedTuple
+
+from k8sedu.etcd.views.term_revision.course import Beat
+from k8sedu.etcd.views.term_revision.moments import Moment
+from k8sedu.etcd.views.term_revision.notes import (
+    ABSENCES,
+    command_of,
+    has_waited,
+    no_revision,
+    obstacle_words,
+    short,
+)
+from k8sedu.language import Words, plural
+from k8sedu.stage.axis import duration
+
+THREE_NUMBERS = Words(
+    "The term counts elections, the log index counts entries, the revision counts changes.",
+    "任期随选举增加，日志索引随条目增加，版本号随数据的改动增加。",
+)
+TWO_NUMBERS = Words(
+    "The term counts elections, and the revision counts changes to the data.",
+    "任期随选举增加，版本号随数据的改动增加。",
+)
+
+
+class Said(NamedTuple):
+    """What has happened, and why."""
+
+    headline: Words
+    sentence: Words
+
+
+def said(beat: Beat) -> Said:
+    """Return the headline and the sentence of a step."""
+    return TELLERS.get(beat.kind, _other_fault)(beat)
+
+
+def _state(beat: Beat) -> Said:
+    who, term, revision = beat.reign.leader, beat.reign.term, beat.moment.entry.revision
+    if beat.reign.is_gap:
+        en, zh = f"No leader, and the revision is {revision}", f"没有领导者，版本号是 {revision}"
+    else:
+        en = f"{who} leads in term {term}, at revision {revision}"
+        zh = f"{who} 是任期 {term} 的领导者，版本号是 {revision}"
+    is_stuck = beat.moment.has_quorum is False
+    return Said(Words(en, zh), _head_count(beat.moment) if is_stuck else THREE_NUMBERS)
+
+
+def _head_count(moment: Moment) -> Words:
+    """Say how many members take part, and what follows from that."""
+    up, size = sum(each.status == "up" for each in moment.members), len(moment.members)
+    en, zh = f"Members running: {up} of {size}", f"{size} 个成员中有 {up} 个在运行"
+    if moment.has_quorum is None:
+        return Words(f"{en}.", f"{zh}。")
+    if moment.has_quorum:
+        return Words(f"{en}, enough for a quorum.", f"{zh}，够法定人数。")
+    if 2 * up > size:
+        return Words(
+            "No majority of running members can reach each other, so nothing can be committed.",
+            "运行中且互相连通的成员不过半，无法提交任何条目。",
+        )
+    return Words(
+        f"{en}. Without a quorum, nothing can be committed.",
+        f"{zh}，不足法定人数，无法提交任何条目。",
+    )
+
+
+def _summary(beat: Beat) -> Said:
+    assert beat.former is not None
+    first, last, revision = beat.former.term, beat.reign.term, beat.moment.entry.revision
+    sentence = _state(beat).sentence if beat.moment.members else TWO_NUMBERS
+    if beat.moment.kind == "violation":
+        en, zh = "The run ends here: an invariant is violated", "运行到此结束：违反了不变量"
+    elif beat.moment.fell_us >= 0:
+        en, zh = (
+            "Committed entries were lost, so the revision fell",
+            "已提交的条目丢失，版本号因此回退",
+        )
+    elif first < last:
+        en = f"From term {first} to term {last}, the revision never falls"
+        zh = f"从任期 {first} 到任期 {last}，版本号从不回退"
+    elif last and not (beat.reign.is_gap and beat.moment.members):
+        en, zh = (
+            f"In term {last}, the revision reaches {revision}",
+            f"任期 {last} 内，版本号到达 {revision}",
+        )
+    else:
+        en, zh = _state(beat).headline
+    return Said(Words(en, zh), sentence)
+
+
+def _entry(beat: Beat) -> Said:
+    entry = beat.moment.entry
+    index, revision, what = entry.number, entry.revision, command_of(entry)
+    if beat.moment.fell_us == entry.time_us:
+        return Said(
+            Words(f"The revision falls to {revision}", f"版本号回退到 {revision}"),
+            Words(
+                "This leader lacks entries that had been committed.",
+                "这位领导者缺少一些已经提交的条目。",
+            ),
+        )
+    if len(beat.entries) > 1:
+        return _batch(beat)
+    if not entry.is_change:
+        why = no_revision(entry)
+        return Said(
+            Words(
+                f"Entry {index} makes no revision: it stays at {revision}",
+                f"条目 {index} 不产生版本号，仍是 {revision}",
+            ),
+            Words(
+                f"The log index grows, but the data stays the same ({why.en}).",
+                f"日志索引增加了，但数据没有变（{why.zh}）。",
+            ),
+        )
+    headline = Words(f"{what.en} makes revision {revision}", f"{what.zh} 产生版本号 {revision}")
+    return Said(headline, _commit(beat.moment))
+
+
+def _batch(beat: Beat) -> Said:
+    """Describe entries that are committed together."""
+    first, last = beat.entries[0].entry, beat.entries[-1].entry
+    changes = [each for each in beat.entries if each.entry.is_change]
+    en, zh = f"Entries {first.number} to {last.number}", f"条目 {first.number} 到 {last.number}"
+    before, after = last.revision - len(changes), last.revision
+    headline = Words(
+        f"{en} raise the revision from {before} to {after}",
+        f"{zh} 使版本号从 {before} 增加到 {after}",
+    )
+    if not changes:
+        headline = Words(f"{en} leave the revision at {after}", f"{zh} 之后，版本号仍是 {after}")
+    if late := [each for each in changes if each.late]:
+        return Said(headline, _commit(late[0]))
+    idle = [each.entry for each in beat.entries if not each.entry.is_change]
+    if len(idle) == 1:
+        index, why = idle[0].number, no_revision(idle[0])
+        en = f"They are committed together. Entry {index} makes no revision ({why.en})."
+        return Said(headline, Words(en, f"它们一起提交。条目 {index} 不产生版本号（{why.zh}）。"))
+    count = len(beat.entries)
+    en = f"They are committed together. Entries that change the data: {len(changes)} of {count}."
+    return Said(
+        headline, Words(en, f"这 {count} 个条目一起提交，其中 {len(changes)} 个改动了数据。")
+    )
+
+
+def _commit(moment: Moment) -> Words:
+    """Say what is remarkable about an entry that changes data."""
+    entry, write, late = moment.entry, moment.write, moment.late
+    index = entry.number
+    if late is not None and late.is_applied:
+        return Words(
+            f"The client retried “{short(late)}”, so entry {index} applies the same write again.",
+            f"客户端重试过“{short(late)}”，所以条目 {index} 把同一次写入又执行了一遍。",
+        )
+    if late is not None:
+        return Words(
+            f"“{short(late)}” was never confirmed, but still takes effect as entry {index}.",
+            f"“{short(late)}”一直未得到确认，但它仍作为条目 {index} 生效了。",
+        )
+    if write is not None and has_waited(write, entry.time_us):
+        span = duration(entry.time_us - write.sent_us)
+        if count := len(write.retries_us):
+            timeouts = plural(count, "client timeout")
+            return Words(
+                f"After {span} and {timeouts}, the write is committed as entry {index}.",
+                f"等待 {span}、客户端超时 {count} 次后，这次写入作为条目 {index} 提交。",
+            )
+        return Words(
+            f"After {span}, the write is committed as entry {index}, and the revision continues.",
+            f"等待 {span} 后，这次写入作为条目 {index} 提交，版本号继续增加。",
+        )
+    away = [each for each in moment.members if each.state != "up" and each.applied < index]
+    if len(away) == 1:
+        (en, zh), who, revision = ABSENCES[away[0].state], away[0].name, away[0].revision
+        return Words(
+            f"A quorum commits entry {index}, while {who} is {en} and stays at revision {revision}.",
+            f"多数派提交了条目 {index}；{who} {zh}，停在版本号 {revision}。",
+        )
+    if away:
+        return Words(
+            f"A quorum commits entry {index}, while {len(away)} members fall behind.",
+            f"多数派提交了条目 {index}，另有 {len(away)} 个成员落后。",
+        )
+    return Words(
+        f"Entry {index} is committed and changes the data, so the revision grows by one.",
+        f"条目 {index} 已提交并改动了数据，所以版本号加一。",
+    )
+
+
+def _waits(beat: Beat) -> Said:
+    write = beat.moment.write
+    assert write is not None
+    obstacle, what = write.obstacles[-1], short(write, 150)
+    sentence = obstacle_words(obstacle, beat.reign)[0]
+    if beat.moment.has_quorum is False and obstacle.kind != "quorum":
+        # No other member could help, so this is the reason that matters.
+        sentence = _head_count(beat.moment)
+    return Said(Words(f"“{what}” has to wait", f"“{what}”只能等待"), sentence)
+
+
+def _retry(beat: Beat) -> Said:
+    write = beat.moment.write
+    assert write is not None
+    what, span = short(write, 150), duration(beat.time_us - write.sent_us)
+    en = f"With no answer after {span}, its own timeout makes it try {write.member}"
+    zh = f"等了 {span} 仍没有应答，客户端超时，改试 {write.member}"
+    member = beat.moment.member(write.member)
+    if member is not None and member.state != "up":
+        absence = ABSENCES[member.state]
+        en, zh = f"{en}, which is {absence.en}", f"{zh}，但该成员{absence.zh}"
+    who = write.client
+    headline = Words(f"Client {who} retries “{what}”", f"客户端 {who} 重试“{what}”")
+    is_stuck = beat.moment.has_quorum is False
+    return Said(headline, _head_count(beat.moment) if is_stuck else Words(f"{en}.", f"{zh}。"))
+
+
+def _failed(beat: Beat) -> Said:
+    write = beat.moment.write
+    assert write is not None
+    what = short(write, 150)
+    if write.client:
+        sentence = Words(
+            f"{write.client} stops waiting. If a leader has the write, it may still take effect.",
+            f"{write.client} 不再等待。如果领导者已收到这次写入，它仍可能生效。",
+        )
+    else:
+        sentence = Words(
+            "No leader has committed it, and no client retries it.",
+            "没有领导者提交它，也没有客户端重试。",
+        )
+    return Said(Words(f"“{what}” is not confirmed", f"“{what}”未得到确认"), sentence)
+
+
+def _caught_up(beat: Beat) -> Said:
+    member, missed = beat.moment.member(beat.actor), beat.moment.missed
+    assert member is not None
+    assert missed is not None
+    who, first, last = member.name, missed[1] + 1, member.applied
+    en, zh = (f"entries {first} to {last}", f"条目 {first} 到 {last}")
+    if first >= last:
+        en, zh = f"entry {last}", f"条目 {last}"
+    headline = Words(
+        f"{who} catches up, from revision {missed[0]} to {member.revision}",
+        f"{who} 追了上来，版本号从 {missed[0]} 到 {member.revision}",
+    )
+    if missed[0] == member.revision:
+        headline = Words(
+            f"{who} catches up, still at revision {missed[0]}",
+            f"{who} 追了上来，版本号仍是 {missed[0]}",
+        )
+    return Said(
+        headline,
+        Words(
+            f"It had missed {en}, and now has the same data as the leader.",
+            f"它错过了{zh}，现在数据与领导者一致。",
+        ),
+    )
+
+
+def _elected(beat: Beat) -> Said:
+    who, term, revision = beat.actor, beat.reign.term, beat.moment.entry.revision
+    headline = Words(f"{who} is elected in term {term}", f"{who} 在任期 {term} 当选")
+    gap = beat.former
+    if gap is None or not gap.is_gap or gap.cause == "start":
+        en = (
+            f"An election raises the term. It changes no data, so the revision stays at {revision}."
+        )
+        return Said(
+            headline, Words(en, f"选举使任期增加，但不改动数据，所以版本号仍是 {revision}。")
+        )
+    span = duration(beat.time_us - gap.start_us)
+    en = f"After {span} without a leader, the term has grown, and the revision is still {revision}."
+    return Said(
+        headline, Words(en, f"经过 {span} 没有领导者的时间，任期增加了，版本号仍是 {revision}。")
+    )
+
+
+def _stepped_down(beat: Beat) -> Said:
+    who, member = beat.actor, beat.moment.member(beat.actor)
+    headline = Words(f"{who} steps down: there is no leader", f"{who} 退位，没有领导者")
+    if beat.moment.has_quorum is not False and not (member and member.is_cut):
+        return Said(headline, _NO_WRITES)
+    en = "It cannot reach a quorum. No write is committed until a majority elects a leader."
+    return Said(headline, Words(en, "它凑不齐法定人数。在多数派选出领导者之前，写入都无法提交。"))
+
+
+_NO_WRITES = Words(
+    "No new write can be committed until a majority elects a leader.",
+    "在多数派选出领导者之前，新的写入都无法提交。",
+)
+
+
+def _stopped(beat: Beat) -> Said:
+    assert beat.incident is not None
+    en, zh = beat.incident.text
+    if beat.reign.step != beat.step or beat.former is None or not beat.former.leader:
+        return Said(beat.incident.text, _head_count(beat.moment))
+    is_stuck = beat.moment.has_quorum is False
+    sentence = _head_count(beat.moment) if is_stuck else _NO_WRITES
+    return Said(Words(f"The leader {en}", f"领导者 {zh}"), sentence)
+
+
+def _started(beat: Beat) -> Said:
+    member = beat.moment.member(beat.actor)
+    assert beat.incident is not None
+    assert member is not None
+    (en, zh), behind = beat.incident.text, beat.moment.entry.revision - member.revision
+    headline = Words(f"{en} at revision {member.revision}", f"{zh}，版本号是 {member.revision}")
+    if beat.reign.is_gap or beat.moment.has_quorum is False:
+        return Said(headline, _head_count(beat.moment))
+    if behind <= 0:
+        return Said(headline, Words("It has not missed any revision.", "它没有错过任何版本。"))
+    count = plural(behind, "revision")
+    en = f"It is {count} behind, until a leader sends it the missing entries."
+    return Said(headline, Words(en, f"它落后 {behind} 个版本，要等领导者发来缺少的条目。"))
+
+
+def _network(beat: Beat) -> Said:
+    headline, leader = _headline(beat), beat.moment.member(beat.reign.leader)
+    if beat.moment.has_quorum is False:
+        return Said(headline, _head_count(beat.moment))
+    if leader is not None and leader.is_cut:
+        en = f"{leader.name} still acts as the leader, but cannot commit without a quorum."
+        zh = f"{leader.name} 仍以领导者自居，但凑不齐法定人数，无法提交。"
+    elif beat.kind == "heal":
+        en = "A member catches up as soon as a leader reaches it."
+        zh = "只要领导者能联系上，成员就会追上来。"
+    else:
+        en = "A member that the leader cannot reach gets no new entries, so it falls behind."
+        zh = "领导者联系不上的成员收不到新条目，于是逐渐落后。"
+    return Said(headline, Words(en, zh))
+
+
+def _headline(beat: Beat) -> Words:
+    """Return the text of a fault with a capital letter, unless it begins with a name."""
+    assert beat.incident is not None, beat.kind
+    en, zh = beat.incident.text
+    is_name = any(letter.isdigit() for letter in en.partition(" ")[0])
+    return Words(en if is_name else en.capitalize(), zh)
+
+
+def _other_fault(beat: Beat) -> Said:
+    revision = beat.moment.entry.revision
+    return Said(
+        _headline(beat),
+        Words(
+            f"The revision is {revision}. Only a committed change raises it.",
+            f"版本号是 {revision}。只有已提交的改动才会使它增加。",
+        ),
+    )
+
+
+TELLERS: dict[str, Callable[[Beat], Said]] = {
+    "start": _state,
+    "window": _state,
+    "end": _summary,
+    "entry": _entry,
+    "waits": _waits,
+    "retry": _retry,
+    "failed": _failed,
+    "caught_up": _caught_up,
+    "become_leader": _elected,
+    "become_follower": _stepped_down,
+    "crash": _stopped,
+    "pause": _stopped,
+    "restart": _started,
+    "resume": _started,
+    "partition": _network,
+    "heal": _network,
+}
+"""Kind of step → the function that describes it."""

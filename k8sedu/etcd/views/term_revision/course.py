@@ -1,0 +1,196 @@
+"""All that the picture of terms and revisions shows of a run, and the steps of its animation."""
+
+from __future__ import annotations
+
+from bisect import bisect_left, bisect_right
+from collections.abc import Iterator, Sequence
+from itertools import groupby
+from operator import attrgetter
+from typing import NamedTuple
+
+from k8sedu.etcd.views.leadership import KINDS, UNNAMED, Incident, Leadership, Reign
+from k8sedu.etcd.views.term_revision.moments import Entry, Moment, Standing, moments_after
+from k8sedu.language import Words
+from k8sedu.trace import Trace
+
+TOLD = frozenset({"caught_up", "waits", "retry", "failed"})
+"""The kinds of moments that are steps of the animation, besides entries, faults and elections."""
+NETWORK = {
+    "partition": ("is cut off", "are cut off", "被隔离"),
+    "heal": ("is reconnected", "are reconnected", "恢复连接"),
+}
+"""Kind of incident → what it does to one member, to several, and in Chinese."""
+SETTLE_US = 50_000
+"""How long the step of an entry waits for the followers to apply it, too."""
+
+_TIME, _STEP = attrgetter("time_us"), attrgetter("step")
+
+
+class Beat(NamedTuple):
+    """One step of the animation, with the state after it.
+
+    `kind` is that of a `Moment` or an `Incident`, the cause of a `Reign`, start, window or end.
+    """
+
+    time_us: int
+    step: int
+    kind: str
+    actor: str
+    moment: Moment
+    reign: Reign
+    incident: Incident | None = None
+    former: Reign | None = None
+    """The reign or gap before the step; at the end, the first reign of the animation."""
+    entries: tuple[Moment, ...] = ()
+    """The entries of this step. Those of one instant share a step, as they share a place."""
+
+    @property
+    def is_change(self) -> bool:
+        """Whether the step makes a revision."""
+        return any(each.entry.is_change for each in self.entries)
+
+
+class Course(NamedTuple):
+    """The leaders and the moments of a run. The first moment is the state before the run."""
+
+    leaders: Leadership
+    moments: tuple[Moment, ...]
+
+    @classmethod
+    def of(cls, trace: Trace) -> Course:
+        """Read a run of `etcd.simulate`."""
+        size = trace.parameters["size"] + trace.parameters.get("spares", 0)
+        members = tuple(Standing(f"n{number + 1}") for number in range(size))
+        first = Moment(time_us=-1, members=members)
+        return cls(Leadership.of(trace), (first, *moments_after(first, trace)))
+
+    @classmethod
+    def recorded(cls, responses: Sequence[tuple[int, int, int]]) -> Course:
+        """Read the time, term and revision of a real cluster's responses. They name no members,
+        writes or log indexes, and show an election only as a silence before a new term.
+        """
+        start_us, term, revision = responses[0] if responses else (0, 0, 1)
+        moments = [Moment(start_us - 1, entry=Entry(start_us - 1, term, 0, revision))]
+        reigns = [Reign(start_us, UNNAMED if term else "", term, "start", elections=1)]
+        for step, (time_us, term, revision) in enumerate(responses):
+            last, reign = moments[-1], reigns[-1]
+            if term > reign.term:
+                reigns.append(reign._replace(start_us=last.time_us, leader="", cause="silence"))
+                reigns.append(
+                    Reign(time_us, UNNAMED, term, "become_leader", "", reign.elections + 1)
+                )
+            entry = Entry(
+                time_us, term, step + 1, revision, revision != last.entry.revision or not step
+            )
+            fell_us = time_us if revision < last.entry.revision else last.fell_us
+            moments.append(Moment(time_us, step, "entry", entry=entry, fell_us=fell_us))
+        return cls(Leadership(tuple(reigns), (), max(moments[-1].time_us, 0)), tuple(moments))
+
+    def forked(self, trace: Trace, fork_us: int) -> Course:
+        """Return the course of a run that is the same as this one before a time. Only the steps
+        from that time on are read.
+        """
+        fork_us = min(fork_us, self.leaders.end_us)
+        kept = self.moments[: bisect_left(self.moments, fork_us, key=_TIME)]
+        rest = moments_after(kept[-1], trace.between(fork_us, trace.duration_us + 1))
+        return Course(self.leaders.forked(trace, fork_us), kept + tuple(rest))
+
+    @property
+    def names(self) -> tuple[str, ...]:
+        """The names of the members."""
+        return tuple(member.name for member in self.moments[0].members)
+
+    def at(self, time_us: float) -> Moment:
+        """Return the last moment up to a time."""
+        return self.moments[max(bisect_right(self.moments, time_us, key=_TIME) - 1, 0)]
+
+    def between(self, start_us: int, end_us: int) -> tuple[Moment, ...]:
+        """Return the moments of a period, including both ends."""
+        first = bisect_left(self.moments, start_us, key=_TIME)
+        return self.moments[first : bisect_right(self.moments, end_us, key=_TIME)]
+
+    def incidents(self, start_us: int, end_us: int) -> Iterator[Incident]:
+        """Yield the faults of a period. Changes to the network at one instant become one incident
+        for each member that they cut off or reconnect, if there is any.
+        """
+        for time_us, same in groupby(self.leaders.between(start_us, end_us), key=_TIME):
+            found = list(same)
+            network = [each for each in found if each.kind in NETWORK]
+            pairs = zip(self.at(time_us - 1).members, self.at(time_us).members, strict=True)
+            changed = [now for before, now in pairs if now.is_cut != before.is_cut]
+            yield from (each for each in found if each.kind not in NETWORK or not changed)
+            for member in sorted(changed, key=attrgetter("is_cut")):
+                yield _of_members(
+                    network[-1], "partition" if member.is_cut else "heal", [member.name]
+                )
+
+    def beats(self, start_us: int, end_us: int) -> list[Beat]:
+        """Return the steps of a period, including both ends."""
+        beats = sorted(
+            self._beats(start_us, end_us), key=lambda beat: (beat.step, beat.kind == "failed")
+        )
+        limits = [*(beat.time_us - 1 for beat in beats[1:]), end_us]
+        return list(map(self._settled, beats, limits))
+
+    def opening(self, kind: str, time_us: int) -> Beat:
+        """Return the step that shows the state just before a time."""
+        moment = self.at(time_us - 1)
+        return Beat(time_us, moment.step, kind, "", moment, self.leaders.at(time_us - 1))
+
+    def ending(self, start_us: int, end_us: int) -> Beat:
+        """Return the step that sums up a period."""
+        moment, reigns = self.at(end_us), self.leaders.reigns
+        last, first = self.leaders.at(end_us), self.leaders.at(start_us)
+        if not first.term and last.term:
+            first = reigns[1]
+        return Beat(end_us, moment.step, "end", "", moment, last, former=first)
+
+    def _beats(self, start_us: int, end_us: int) -> Iterator[Beat]:
+        for _, same in groupby(self.incidents(start_us, end_us), key=attrgetter("step", "kind")):
+            incident, *more = same
+            if more:
+                names = [each.actor for each in (incident, *more)]
+                incident = _of_members(incident, incident.kind, names)
+            yield self._beat(*incident[:4])._replace(incident=incident)
+        for reign, _ in self.leaders.spans(start_us, end_us):
+            if reign.cause.startswith("become_") and reign.start_us >= start_us:
+                actor = reign.leader or reign.former
+                yield self._beat(reign.start_us, reign.step, reign.cause, actor)
+        moments = self.between(start_us, end_us)
+        for moment in moments:
+            if moment.kind in TOLD:
+                yield Beat(*moment[:4], moment, self._reign(moment.step))
+        for _, batch in groupby((each for each in moments if each.kind == "entry"), key=_TIME):
+            entries = tuple(batch)
+            last = entries[-1]
+            yield Beat(*last[:4], last, self._reign(last.step), entries=entries)
+
+    def _settled(self, beat: Beat, limit_us: int) -> Beat:
+        """Move an entry's step to when the followers have it, which is a few milliseconds later."""
+        if beat.kind != "entry":
+            return beat
+        for later in self.between(beat.time_us, min(beat.time_us + SETTLE_US, limit_us)):
+            if later.step > beat.step and later.members != beat.moment.members:
+                moment = beat.moment._replace(members=later.members)
+                beat = beat._replace(time_us=later.time_us, moment=moment)
+        return beat
+
+    def _beat(self, time_us: int, step: int, kind: str, actor: str) -> Beat:
+        moment = self.moments[bisect_right(self.moments, step, key=_STEP) - 1]
+        return Beat(
+            time_us, step, kind, actor, moment, self._reign(step), None, self._reign(step - 1)
+        )
+
+    def _reign(self, step: int) -> Reign:
+        return self.leaders.reigns[bisect_right(self.leaders.reigns, step, key=_STEP) - 1]
+
+
+def _of_members(incident: Incident, kind: str, names: Sequence[str]) -> Incident:
+    """Return a change to the network as what it does to some members."""
+    one, several, zh = NETWORK[kind]
+    who = Words(", ".join(names), "、".join(names))
+    if len(names) > 4:
+        who = Words(f"{len(names)} members", f"{len(names)} 个成员")
+    text = Words(f"{who.en} {several if names[1:] else one}", f"{who.zh} {zh}".replace("员 ", "员"))
+    actor = "" if names[1:] else names[0]
+    return incident._replace(kind=kind, actor=actor, text=text, icon=KINDS[kind].icon or "bolt")

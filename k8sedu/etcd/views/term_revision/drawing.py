@@ -1,0 +1,216 @@
+"""The picture of term, revision and log index: one drawing for a page, a slide and a phone.
+
+A window of time is drawn once. A step adds only the current values, the members' names and
+revisions, and a ring around the entry that it is about.
+
+Source: etcd documentation, "Data model" and "API guarantees".
+Left out: reads, which change none of the three numbers.
+"""
+
+from __future__ import annotations
+
+from collections.abc import Iterator, Sequence
+from dataclasses import replace
+from functools import lru_cache
+
+from k8sedu.etcd.views.leader_band import leader_band
+from k8sedu.etcd.views.leadership import Incident
+from k8sedu.etcd.views.term_revision.course import NETWORK, Beat, Course
+from k8sedu.etcd.views.term_revision.layout import Sheet, axis_of, head_width
+from k8sedu.etcd.views.term_revision.members import Lane
+from k8sedu.etcd.views.term_revision.moments import STATUS, Standing
+from k8sedu.etcd.views.term_revision.staircase import Staircase
+from k8sedu.etcd.views.term_revision.writes import draw_waits, draw_writes
+from k8sedu.language import Words
+from k8sedu.stage.axis import NOTES, PLAYHEAD
+from k8sedu.stage.box import Box
+from k8sedu.stage.forms import Form
+from k8sedu.stage.scene import Scene
+from k8sedu.stage.shapes import Circle, Group, Label, Rect, Shape
+from k8sedu.stage.text_metrics import widest
+from k8sedu.stage.text_styles import body_text, muted_text
+
+NAMES = {
+    "term": Words("term", "任期"),
+    "revision": Words("revision", "版本号"),
+    "index": Words("log index", "日志索引"),
+}
+WRITES, LOG = Words("writes", "写入"), Words("log", "日志")
+MEMBERS = (Words("revision", "各成员的"), Words("per member", "版本号"))
+ALL_MEMBERS = Words("revision of each member", "各成员的版本号")
+STATES = {
+    "up": Words("is running", "正在运行"),
+    "stopped": Words("is down", "已停止"),
+    "paused": Words("is paused", "已暂停"),
+    "cut": Words("is cut off", "已被隔离"),
+}
+
+
+class Drawing:
+    """One window of a run on one paper."""
+
+    def __init__(
+        self,
+        course: Course,
+        form: Form,
+        period: tuple[int, int],
+        *,
+        lanes: Sequence[str] | None = None,
+        is_live: bool = False,
+    ) -> None:
+        """Draw a period, with lanes for some members, by default all. In a lab, `is_live` gives
+        their names a menu.
+        """
+        self.form, self.is_live = form, is_live
+        names = course.names if lanes is None else lanes
+        highest = max(
+            each.entry.revision for each in (course.at(period[0]), *course.between(*period))
+        )
+        self.axis = axis_of(form, *period, margin=head_width(max(highest, 99)) + 4 if names else 0)
+        self.sheet = Sheet(course, form, self.axis, names)
+        self.lanes = {name: Lane(self.sheet, name) for name in names}
+        self.stairs = Staircase(self.sheet)
+        self.shapes = tuple(self._window())
+
+    def scene(self, beat: Beat, *, title: str | Words = "", caption: str | Words = "") -> Scene:
+        """Return the picture of one step."""
+        shapes = (*self.shapes, *self._values(beat), *self._members(beat), *self._ring(beat))
+        return self.form.scene(shapes, title=title, caption=caption, axis=self.axis)
+
+    def _window(self) -> Iterator[Shape]:
+        sheet, leaders = self.sheet, self.sheet.course.leaders
+        incidents = list(sheet.course.incidents(self.axis.start_us, sheet.end_us))
+        names = tuple(self._row_names())
+        self._draw_rows()
+        for name, lane in self.lanes.items():
+            lane.draw([each for each in incidents if self._has_lane(each) and each.actor == name])
+        yield from leader_band(
+            leaders,
+            self.axis,
+            height=sheet.rows.band,
+            incidents={each.id: each for each in incidents if self._is_on_band(each)}.values(),
+            wash_bottom=min(sheet.rows.log + 17, self.axis.bottom),
+        )
+        yield Group("lanes", 0, 0, tuple(sheet.under), layer=1)
+        yield Group("notes", 0, 0, (*names, *sheet.over), layer=NOTES)
+        yield from self.axis.shapes()
+
+    def _draw_rows(self) -> None:
+        """Draw writes and revisions. Earlier notes have the first choice of room."""
+        self.stairs.draw()
+        if self.sheet.has_log:
+            draw_waits(self.sheet)
+            draw_writes(self.sheet)
+        self.stairs.number()
+        self.stairs.measure_gaps()
+        self.stairs.explain()
+
+    def _is_on_band(self, incident: Incident) -> bool:
+        """Return whether a fault belongs on the band: a follower's own lane shows its faults."""
+        leader = self.sheet.course.leaders.at(incident.time_us - 1).leader
+        return not self._has_lane(incident) or (incident.actor == leader and not incident.is_repair)
+
+    def _has_lane(self, incident: Incident) -> bool:
+        return incident.kind in (*STATUS, *NETWORK) and incident.actor in self.lanes
+
+    def _row_names(self) -> Iterator[Shape]:
+        sheet, rows = self.sheet, self.sheet.rows
+        lanes = list(rows.lanes.values())
+        if not sheet.has_log:
+            return
+        if self.form.name == "phone":
+            yield _aside("row/log", rows.log, LOG)
+            yield _aside("row/members", lanes[0].y - 13, ALL_MEMBERS)
+            return
+        yield body_text("row/writes", 0, rows.writes, WRITES, weight=700, size=14)
+        if not lanes:
+            return
+        middle, size = (lanes[0].level + lanes[-1].level) / 2, len(sheet.course.names)
+        some = (
+            NAMES["revision"],
+            Words(f"{len(lanes)} of {size} shown", f"{size} 个中的 {len(lanes)} 个"),
+        )
+        for number, text in enumerate(MEMBERS if len(lanes) == size else some):
+            yield _aside(f"row/members/{number}", middle + 16 * number - 8, text)
+
+    def _values(self, beat: Beat) -> Iterator[Shape]:
+        """Draw the three current values. Those that this step changes are orange."""
+        rows, entry = self.sheet.rows, beat.moment.entry
+        is_entry = beat.kind == "entry"
+        values = [
+            ("term", beat.reign.term, self.axis.top + rows.band / 2, beat.kind == "become_leader"),
+            ("revision", entry.revision, (rows.top + rows.base) / 2, beat.is_change),
+            ("index", entry.number, rows.log, is_entry),
+        ]
+        for place, (name, value, y, is_new) in enumerate(values[: 2 + self.sheet.has_log]):
+            at = (place * self.form.width / 3, 22.0) if self.form.name == "phone" else (0.0, y)
+            yield _value(name, value, at, self.form.name, is_new=is_new)
+
+    def _members(self, beat: Beat) -> Iterator[Shape]:
+        for member in beat.moment.members:
+            if lane := self.sheet.rows.lanes.get(member.name):
+                plain = Standing(member.name, member.status, is_cut=member.is_cut)
+                yield _member(plain, lane, is_live=self.is_live)
+                yield self.lanes[member.name].head(beat)
+
+    def _ring(self, beat: Beat) -> Iterator[Shape]:
+        """Mark the entry of this step, above the playhead."""
+        if beat.kind != "entry":
+            return
+        entry = beat.moment.entry
+        own, top = f"acts/{entry.number}", PLAYHEAD + 1
+        yield Circle(own, *self.stairs.point(entry), 8, stroke="orange", width=3, layer=top)
+        if chip := self.stairs.chips.get((entry.term, entry.number)):
+            box, index = (replace(part, id=f"acts/{part.id}") for part in chip.shapes)
+            parts = (replace(box, stroke="orange", width=3), index)
+            yield replace(chip, id=f"acts/{chip.id}", shapes=parts, layer=top)
+
+
+def _aside(name: str, y: float, text: Words) -> Label:
+    return muted_text(name, 0, y, text)
+
+
+@lru_cache(maxsize=64)
+def _value(name: str, value: int, at: tuple[float, float], form: str, *, is_new: bool) -> Group:
+    is_phone = form == "phone"
+    text = str(value) if value or name != "term" else "–"
+    words = NAMES[name]
+    begins = widest(words, 14, weight=700)
+    room = (120 if is_phone else 128) - begins - 6
+    size = min(22.0 if form == "slide" else 20.0, max(13.0, room / widest(text, 1, weight=700)))
+    number = Label(
+        f"now/{name}",
+        begins + 6 if is_phone else 128,
+        0,
+        text,
+        size=size,
+        weight=700,
+        anchor="start" if is_phone else "end",
+        fill="text:orange" if is_new else "ink",
+    )
+    title = body_text(f"row/{name}", 0, 0, words, weight=700, size=14)
+    return Group(f"value/{name}", *at, (title, number), layer=NOTES)
+
+
+@lru_cache(maxsize=64)
+def _member(member: Standing, lane: Box, *, is_live: bool) -> Group:
+    own, state = f"member/{member.name}", STATES[member.state]
+    ink = "ink" if member.state == "up" else "text:bad"
+    parts: list[Shape] = [Label(f"{own}/name", 0, 0, member.name, weight=700, fill=ink)]
+    if is_live:
+        button = (-15, -lane.h / 2, 30, lane.h)
+        parts.insert(0, Rect(f"{own}/button", *button, r=6, fill="card", stroke="grey", width=1))
+    return Group(
+        own,
+        lane.x - 18,
+        lane.level,
+        tuple(parts),
+        layer=NOTES,
+        label=Words(f"{member.name} {state.en}", f"{member.name} {state.zh}"),
+        menu=menu_of(member.status, is_cut=member.is_cut) if is_live else None,
+    )
+
+
+def menu_of(status: str, *, is_cut: bool) -> str:
+    """Return the name of the menu of a member in this state."""
+    return f"{status}, cut" if is_cut else status

@@ -1,0 +1,279 @@
+"""The animation of term, revision and log index for any run of a cluster.
+
+A run with few entries is one window of time. A longer one has several, and each begins with the end
+of the one before, so that a crash stays in view until the election after it. Windows depend only on
+the past, so a lab draws only those from its fork on.
+"""
+
+from __future__ import annotations
+
+from bisect import bisect_left
+from collections.abc import Iterator, Sequence
+from dataclasses import replace
+from operator import attrgetter
+from typing import Literal, NamedTuple
+
+from k8sedu.errors import K8sEduError
+from k8sedu.etcd.parameters import Parameters
+from k8sedu.etcd.views.leadership import KINDS
+from k8sedu.etcd.views.source import scenario_text
+from k8sedu.etcd.views.term_revision.captions import said
+from k8sedu.etcd.views.term_revision.course import Beat, Course
+from k8sedu.etcd.views.term_revision.drawing import Drawing
+from k8sedu.language import Words
+from k8sedu.stage.document import Document, Frame, LazyFrames, Legend, Mark
+from k8sedu.stage.forms import PAGE, PHONE, SLIDE, Form
+from k8sedu.stage.lecture import MOST_STEPS, Ranking, lecture, most_telling
+from k8sedu.stage.motion import number_at
+from k8sedu.stage.scene import Scene
+from k8sedu.stage.shapes import Group, Shape
+from k8sedu.stage.splice import continued
+from k8sedu.trace import Trace
+
+TITLE = Words("Term, revision and log index", "任期、版本号与日志索引")
+ENTRIES = 20
+"""The number of entries that a window has room for."""
+OVERLAP = 0.4, 0.8
+"""The least and the greatest share of a window that the next one repeats."""
+SLOWDOWN = 1.2
+SLIDE_LANES = 3
+RANKS = {"crash": 0, "pause": 0, "partition": 0, "become_leader": 0, "continues": 1, "caught_up": 3}
+RANKS |= {"change": 1, "waits": 3, "no change": 4, "become_follower": 4, "restart": 5, "heal": 5}
+"""Kind of step → its rank on a slide."""
+LEGEND = (
+    Legend(Words("an entry that makes a revision", "产生版本号的条目"), role="ink"),
+    Legend(Words("an entry that changes no data", "不改动数据的条目"), role="ink", hollow=True),
+    Legend(Words("a write that waits", "等待中的写入"), role="orange"),
+    Legend(
+        Words("a fault, or a write that failed", "故障，或失败的写入"), icon="cross", role="bad"
+    ),
+    Legend(Words("this member leads", "该成员是领导者"), icon="crown", role="ink"),
+    Legend(
+        Words("cut off by a partition", "被网络分区隔离"), icon=KINDS["partition"].icon, role="bad"
+    ),
+    Legend(Words("reconnected", "恢复连接"), icon=KINDS["heal"].icon, role="good"),
+    Legend(Words("starts again", "重新启动"), icon=KINDS["restart"].icon, role="good"),
+)
+
+
+class PeriodError(K8sEduError, ValueError):
+    """Raised if the chosen period is not part of the run."""
+
+
+class Window(NamedTuple):
+    """A period on the time axis. Its steps begin at `opens_us`; what is earlier is repeated."""
+
+    opens_us: int
+    start_us: int
+    end_us: int
+
+
+def term_film(
+    trace: Trace,
+    *,
+    title: str | Words | None = None,
+    language: str | None = None,
+    theme: Literal["auto", "light", "dark"] = "auto",
+    start_ms: float | None = None,
+    end_ms: float | None = None,
+) -> Document:
+    """Return the animation of term, revision and log index for a run of `etcd.simulate`.
+
+    >>> from k8sedu import etcd
+    >>> run = etcd.simulate(clients=1, faults=["at 0 timeout n1", "at 3000 crash n1"])
+    >>> term_film(run).frames[-1].scene.title.en
+    'From term 1 to term 2, the revision never falls'
+
+    Raises:
+        PeriodError: the time range is empty.
+    """
+    course = Course.of(trace)
+    start_us = max(round((start_ms or 0) * 1000), 0)
+    end_us = trace.duration_us if end_ms is None else min(round(end_ms * 1000), trace.duration_us)
+    if start_us >= end_us:
+        raise PeriodError(
+            f"the time range is {start_us / 1000:g} to {end_us / 1000:g} ms, expected a part of"
+            f" the run, which lasts {trace.duration_us / 1000:g} ms."
+        )
+    course = course._replace(leaders=course.leaders.recolored(start_us)._replace(end_us=end_us))
+    first = Window(start_us, start_us, start_us + _span_us(trace, course, start_us))
+    windows = _windows(course, first)
+    # The last window is full, too.
+    back_us = windows[-1].end_us - end_us
+    windows[-1] = Window(windows[-1].opens_us, windows[-1].start_us - back_us, end_us)
+    return replace(
+        _film(course, windows, start_us),
+        title=title or TITLE,
+        language=language,
+        theme=theme,
+        source=scenario_text(trace),
+        lecture=lecture(title or TITLE, _slides(course, start_us)),
+    )
+
+
+def overview(course: Course, *, caption: str | Words = "") -> Scene:
+    """Return the whole run as one picture, for a figure."""
+    start_us, end_us = min(course.leaders.reigns[0].start_us, 0), course.leaders.end_us
+    beat = course.ending(start_us, end_us)
+    headline, sentence = said(beat)
+    drawing = Drawing(course, PAGE, (start_us, max(end_us, start_us + 1)))
+    scene = drawing.scene(beat, title=headline, caption=caption or sentence)
+    # A still has no playhead, so everything is visible whichever time it is drawn for.
+    return replace(scene, shapes=tuple(_at_rest(scene.shapes, drawing.axis.end_us)))
+
+
+class LiveFilm(NamedTuple):
+    """The animation of a lab, with what is needed to continue it after a fork."""
+
+    course: Course
+    windows: tuple[Window, ...]
+    film: Document
+
+    @classmethod
+    def of(cls, trace: Trace, *, start_us: int, span_us: int) -> LiveFilm:
+        """Draw a run from a time on, in windows of one length."""
+        course = Course.of(trace)
+        course = course._replace(leaders=course.leaders.recolored(start_us))
+        windows = _windows(course, Window(start_us, start_us, start_us + span_us))
+        return cls(course, tuple(windows), _film(course, windows, start_us, is_live=True))
+
+    def forked(self, trace: Trace, fork_us: int) -> LiveFilm:
+        """Draw a run that is the same as this one before a time, from that time's window on."""
+        fork_us = min(fork_us, self.course.leaders.end_us)
+        course = self.course.forked(trace, fork_us)
+        place = max(bisect_left(self.windows, fork_us, key=attrgetter("opens_us")) - 1, 0)
+        windows = _windows(course, self.windows[place])
+        rest = _film(course, windows, self.windows[0].start_us, is_live=True)
+        film = continued(self.film, rest, kept=self.film.steps_before(windows[0].opens_us))
+        return LiveFilm(course, (*self.windows[:place], *windows), film)
+
+
+def _at_rest(shapes: tuple[Shape, ...], time_us: int) -> Iterator[Shape]:
+    """Yield the shapes that are visible at the end of a window, without curtain and playhead."""
+    for shape in shapes:
+        if shape.id in ("axis/ahead", "axis/playhead") or not number_at(shape.opacity, time_us):
+            continue
+        if isinstance(shape, Group):
+            parts = tuple(_at_rest(shape.shapes, time_us))
+            yield replace(shape, x=number_at(shape.x, time_us), opacity=1.0, shapes=parts)
+        else:
+            yield replace(shape, opacity=1.0)
+
+
+def _span_us(trace: Trace, course: Course, start_us: int) -> int:
+    """Return the length of a window. However busy the run is, it has room for an election."""
+    whole_us = course.leaders.end_us - start_us
+    count = sum(each.kind == "entry" for each in course.between(start_us, course.leaders.end_us))
+    parameters = Parameters.thaw(trace.parameters)
+    least_us = 5 * parameters.config.election_ticks_min * parameters.tick_us
+    span_us = max(whole_us * ENTRIES // max(count, 1), least_us)
+    return whole_us if whole_us < 1.2 * span_us else span_us
+
+
+def _windows(course: Course, first: Window) -> list[Window]:
+    """Return a window and all that follow it."""
+    windows, span_us = [first], first.end_us - first.start_us
+    while (opens_us := windows[-1].end_us) < course.leaders.end_us:
+        wanted_us = opens_us - _cause_us(course, opens_us, span_us) + span_us // 16
+        back_us = round(min(max(wanted_us, OVERLAP[0] * span_us), OVERLAP[1] * span_us))
+        windows.append(Window(opens_us, opens_us - back_us, opens_us - back_us + span_us))
+    return windows
+
+
+def _cause_us(course: Course, opens_us: int, span_us: int) -> int:
+    """Return the earliest time that explains the state in which a window opens."""
+    reign, moment = course.leaders.at(opens_us - 1), course.at(opens_us - 1)
+    causes = [write.sent_us for write in moment.waiting] + [reign.start_us] * reign.is_gap
+    recent = course.leaders.between(opens_us - 3 * span_us // 4, opens_us - 1)
+    # A member that is still away needs its fault in view when it catches up.
+    is_away = any(member.status != "up" or member.is_cut for member in moment.members)
+    causes += [each.time_us for each in (recent if is_away else recent[-1:])]
+    return min(causes, default=opens_us)
+
+
+def _film(
+    course: Course, windows: Sequence[Window], start_us: int, *, is_live: bool = False
+) -> Document:
+    """Draw the windows up to the end of an animation that begins at `start_us`."""
+    end_us = course.leaders.end_us
+    ends = [*(window.opens_us - 1 for window in windows[1:]), end_us]
+    beats = [
+        [
+            course.opening("start" if window.opens_us == start_us else "window", window.opens_us),
+            *course.beats(window.opens_us, last_us),
+        ]
+        for window, last_us in zip(windows, ends, strict=True)
+    ]
+    beats[-1].append(course.ending(start_us, end_us))
+
+    def frames(form: Form) -> Iterator[Frame]:
+        for window, some in zip(windows, beats, strict=True):
+            drawing = Drawing(course, form, window[1:], is_live=is_live)
+            for beat in some:
+                headline, sentence = said(beat)
+                yield _frame(beat, drawing.scene(beat, title=headline, caption=sentence))
+
+    page = tuple(frames(PAGE))
+    return Document(
+        title=TITLE,
+        frames=page,
+        phone=LazyFrames(len(page), lambda: frames(PHONE), end_us),
+        marks=tuple(mark for some in beats for beat in some for mark in _marks(beat)),
+        legend=LEGEND,
+        spotlight=False,
+        slowdown=SLOWDOWN,
+    )
+
+
+def _frame(beat: Beat, scene: Scene) -> Frame:
+    return Frame(beat.time_us, _kind(beat), beat.actor, scene)
+
+
+def _kind(beat: Beat) -> str:
+    if beat.kind != "entry":
+        return beat.kind
+    return "change" if beat.is_change else "no change"
+
+
+def _marks(beat: Beat) -> Iterator[Mark]:
+    if beat.incident is not None:
+        yield Mark(beat.time_us, beat.incident.icon, beat.incident.text)
+    elif beat.kind in ("become_leader", "caught_up"):
+        icon = "crown" if beat.kind == "become_leader" else "check"
+        yield Mark(beat.time_us, icon, said(beat).headline)
+
+
+def _slides(course: Course, start_us: int) -> list[Frame]:
+    """Draw the most telling steps in one window. If not all members can have a lane, those that
+    fail or lead come first.
+    """
+    end_us = course.leaders.end_us
+    wanted = [each.actor for each in course.incidents(start_us, end_us)]
+    wanted += [reign.leader for reign, _ in course.leaders.spans(start_us, end_us)]
+    ranked = [name for name in dict.fromkeys((*wanted, *course.names)) if name in course.names]
+    lanes = [name for name in course.names if name in ranked[:SLIDE_LANES]]
+    drawing = Drawing(course, SLIDE, (start_us, end_us), lanes=lanes)
+    frames = []
+    for beat in (
+        course.opening("start", start_us),
+        *_most_telling(course.beats(start_us, end_us)),
+        course.ending(start_us, end_us),
+    ):
+        caption = Words(*(f"**{text}**" for text in said(beat).headline))
+        frames.append(_frame(beat, drawing.scene(beat, caption=caption)))
+    return frames
+
+
+def _most_telling(beats: Sequence[Beat]) -> list[Beat]:
+    ranking = Ranking(RANKS, {"change": 1, "no change": 1, "waits": 1})
+    ranks, is_new_leader = [], False
+    for beat in beats:
+        kind = _kind(beat)
+        if kind == "become_leader":
+            is_new_leader = bool(beat.reign.former)
+            kind = kind if is_new_leader else "first leader"
+        elif kind == "change" and is_new_leader:
+            kind, is_new_leader = "continues", False
+        ranks.append(ranking.of(kind))
+    places = most_telling(range(len(beats)), ranks.__getitem__, most=MOST_STEPS - 2)
+    return [beats[place] for place in places]

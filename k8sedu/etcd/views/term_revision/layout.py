@@ -1,0 +1,128 @@
+"""One window of a run, and where the rows of the picture of terms and revisions are."""
+
+from __future__ import annotations
+
+from collections.abc import Iterable, Sequence
+from typing import Any, NamedTuple
+
+from k8sedu.etcd.views.term_revision.course import Course
+from k8sedu.language import Words
+from k8sedu.stage import axis as axes
+from k8sedu.stage.axis import TimeAxis, since
+from k8sedu.stage.box import Box
+from k8sedu.stage.forms import LETTER, Form
+from k8sedu.stage.motion import Ramp
+from k8sedu.stage.notes import BEFORE, Notes, Spot
+from k8sedu.stage.shapes import Label, Shape
+from k8sedu.stage.text_metrics import widest
+
+LINE = 16.0
+"""The distance between two lines of a note."""
+AHEAD = 180.0
+"""How far a note may stick out ahead of the playhead."""
+
+
+class Rows(NamedTuple):
+    """The heights of the rows. `writes` and `log` are centers; `top` and `base` are the highest and
+    the lowest possible step of the staircase.
+    """
+
+    band: float
+    writes: float
+    top: float
+    base: float
+    log: float
+    lanes: dict[str, Box]
+
+    @classmethod
+    def of(cls, form: Form, axis: TimeAxis, names: Sequence[str], *, has_log: bool) -> Rows:
+        """Place the rows, with one lane for each name."""
+        is_phone, is_slide = form.name == "phone", form.name == "slide"
+        pitch = min(21.0 if is_slide else 32.0, 162 / max(len(names), 1))
+        first = axis.bottom - pitch * len(names)
+        high = pitch - (7 if pitch > 28 else 2)
+        lanes = {
+            name: Box(axis.left, first + pitch * place, axis.right - axis.left, high)
+            for place, name in enumerate(names)
+        }
+        # On a phone, the title of the lanes stands above them.
+        log = first - (17 if is_slide else 30) - 16 * is_phone
+        band = 28.0 if is_slide else 26.0
+        if not has_log:
+            return cls(band, 0, axis.top + band + 30, axis.bottom - 44, axis.bottom, lanes)
+        writes = axis.top + band + 33
+        return cls(band, writes, writes + 32, log - 26, log, lanes)
+
+
+def head_width(revision: int) -> float:
+    """Return the width of the box with a member's current revision."""
+    return max(widest(str(revision), weight=700) + 8, 22)
+
+
+def axis_of(form: Form, start_us: int, end_us: int, *, margin: float) -> TimeAxis:
+    """Return the time axis of a window on a paper, with a margin to its right."""
+    left, top = (34.0, 48.0) if form.name == "phone" else (136.0, 2.0)
+    return TimeAxis(start_us, end_us, left, form.width - margin, top, form.height - axes.HEIGHT)
+
+
+class Sheet:
+    """One window while it is drawn: the shapes below the curtain, and those above it."""
+
+    def __init__(self, course: Course, form: Form, axis: TimeAxis, names: Sequence[str]) -> None:
+        """Begin an empty window with lanes for these members."""
+        self.course, self.form, self.axis = course, form, axis
+        self.has_log = bool(course.names)
+        self.rows = Rows.of(form, axis, names, has_log=self.has_log)
+        self.end_us = min(axis.end_us, course.leaders.end_us)
+        self.first = course.at(axis.start_us - 1)
+        self.moments = course.between(axis.start_us, self.end_us)
+        self.under: list[Shape] = []
+        self.over: list[Shape] = []
+        top = axis.top + self.rows.band
+        self.notes = Notes(Box(axis.left, top, axis.right - axis.left, self.rows.log - top))
+
+    def shown(self, time_us: int, right: float) -> Ramp:
+        """Return the opacity of something that is true from a time on, and that waits until the
+        playhead has reached `right`.
+        """
+        return since(max(time_us, min(self.axis.time_at(right), self.end_us)))
+
+    def write(
+        self,
+        name: str,
+        lines: Sequence[str | Words],
+        spots: Iterable[Spot],
+        time_us: int,
+        **style: Any,
+    ) -> Box | None:
+        """Write a note of one or more lines at the first spot that has room; return its box."""
+        for spot in spots:
+            box = box_of(lines, spot, style.get("size", LETTER), style.get("weight", 400))
+            if not self.notes.is_free(box) or not _is_within(box, spot.within):
+                continue
+            self.notes.keep_clear(box)
+            style["opacity"] = self.shown(time_us, box.x + box.w - AHEAD)
+            for number, line in enumerate(lines):
+                own = f"{name}/{number}" if number else name
+                y = spot.y + LINE * number
+                self.over.append(Label(own, spot.x, y, line, anchor=spot.anchor, **style))
+            return box
+        return None
+
+
+def box_of(
+    lines: Sequence[str | Words], spot: Spot, size: float = LETTER, weight: int = 400
+) -> Box:
+    """Return the room that a note takes at a spot."""
+    wide = max(widest(line, size, weight=weight) for line in lines)
+    high = size + LINE * (len(lines) - 1)
+    return Box(spot.x - wide * BEFORE[spot.anchor], spot.y - size / 2, wide, high)
+
+
+def link(index: int) -> str:
+    """Return the end of the ids of all shapes that belong to a log entry."""
+    return f"#entry-{index}" if index else ""
+
+
+def _is_within(box: Box, outer: Box | None) -> bool:
+    return outer is None or (outer.x <= box.x and box.x + box.w <= outer.x + outer.w)

@@ -1,0 +1,219 @@
+"""One lane for each member: its revision over time, when it is away, and how it catches up."""
+
+from __future__ import annotations
+
+from bisect import bisect_right
+from collections.abc import Iterator, Sequence
+from itertools import groupby
+from typing import NamedTuple
+
+from k8sedu.etcd.views.leadership import Incident, Reign
+from k8sedu.etcd.views.riders import rider, riding, until
+from k8sedu.etcd.views.term_revision import notes as words
+from k8sedu.etcd.views.term_revision.course import Beat
+from k8sedu.etcd.views.term_revision.layout import Sheet, head_width, link
+from k8sedu.etcd.views.term_revision.moments import Standing
+from k8sedu.stage.axis import PLAYHEAD, since
+from k8sedu.stage.box import Box
+from k8sedu.stage.motion import Ramp
+from k8sedu.stage.notes import Notes, Spot
+from k8sedu.stage.shapes import Group, Icon, Label, Rect
+from k8sedu.stage.text_metrics import widest
+
+SIGN = 20.0
+
+
+class Cell(NamedTuple):
+    """A period in which a member's state and revision stay the same."""
+
+    start_us: int
+    state: str
+    revision: int
+    source: int
+    role: str
+    """The color of its term if the member leads; otherwise empty."""
+    last: int = 0
+    """The last revision of a shared cell."""
+
+
+class Lane:
+    """The lane of one member in one window."""
+
+    def __init__(self, sheet: Sheet, name: str) -> None:
+        """Begin the lane of the member with this name."""
+        self.sheet, self.name, self.box = sheet, name, sheet.rows.lanes[name]
+        self.notes = Notes(self.box)
+        self._crowned = ""
+        self._place = sheet.course.names.index(name)
+        states = groupby(self._states(), key=lambda cell: cell[1:])
+        self._changes = [next(same) for _, same in states]
+        self._times = [cell.start_us for cell in self._changes]
+        self._heads: dict[tuple[Cell, int], Group] = {}
+
+    def draw(self, incidents: Sequence[Incident]) -> None:
+        """Draw the lane, with the member's own faults."""
+        for incident in incidents:
+            self._sign(incident)
+        cells = list(self._cells())
+        for cell, end_us in cells:
+            self._cell(cell, end_us)
+        for moment in self.sheet.moments:
+            if moment.actor == self.name and moment.kind == "caught_up":
+                self._catch_up(moment.time_us, cells)
+        self.sheet.over.extend(self.notes.labels)
+
+    def head(self, beat: Beat) -> Group:
+        """Return the member's revision after a step, in a box that rides with the playhead until
+        the revision changes.
+        """
+        place = bisect_right(self._times, beat.time_us)
+        start_us = self._times[max(place - 1, 0)]
+        key = self._state(start_us, beat.moment.members[self._place], beat.reign), place
+        if key not in self._heads:
+            self._heads[key] = self._head(*key)
+        return self._heads[key]
+
+    def _head(self, cell: Cell, following: int) -> Group:
+        own, wide, high = f"head/{self.name}", head_width(cell.revision), self.box.h
+        fill, ink = _colors(cell)
+        rim = None if cell.state == "up" else "bad"
+        parts = (
+            Rect(f"{own}/box", 0, -high / 2, wide, high, r=3, fill=fill, stroke=rim, width=1),
+            Label(f"{own}/revision", wide / 2, 0, str(cell.revision), weight=700, fill=ink),
+        )
+        return Group(
+            own,
+            self._riding(cell, 3),
+            self.box.level,
+            parts,
+            layer=PLAYHEAD,
+            opacity=until(self._times[following]) if following < len(self._times) else 1.0,
+            label=words.cell_tip(self.name, cell.revision, cell.revision),
+        )
+
+    def _riding(self, cell: Cell, ahead: float) -> Ramp:
+        """Return an x ahead of the playhead, and of the sign with which an absence begins."""
+        axis = self.sheet.axis
+        has_sign = cell.state != "up" and cell.start_us > axis.start_us
+        return riding(axis, ahead, axis.x(cell.start_us) + SIGN - 2 if has_sign else 0)
+
+    def _cells(self) -> Iterator[tuple[Cell, int]]:
+        """Yield the cells that are wide enough to be seen, each with its end. Neighbors that have
+        no room for their numbers share a cell.
+        """
+        axis, cells = self.sheet.axis, self._changes
+        ends = [*self._times[1:], self.sheet.end_us]
+
+        def kind(each: tuple[Cell, int]) -> object:
+            cell, end_us = each
+            is_narrow = axis.x(end_us) - axis.x(cell.start_us) < widest(str(cell.revision)) + 6
+            return cell.role if is_narrow and cell.state == "up" else cell
+
+        for _, same in groupby(zip(cells, ends, strict=True), key=kind):
+            shared = list(same)
+            first, (last, end_us) = shared[0][0], shared[-1]
+            if axis.x(end_us) - axis.x(first.start_us) >= 3:
+                yield first._replace(last=last.revision), end_us
+
+    def _states(self) -> Iterator[Cell]:
+        sheet, leaders = self.sheet, self.sheet.course.leaders
+        start_us = sheet.axis.start_us
+        changes = {start_us: sheet.first.members[self._place]}
+        for reign, _ in leaders.spans(start_us, sheet.end_us):
+            time_us = max(reign.start_us, start_us)
+            changes[time_us] = sheet.course.at(time_us).members[self._place]
+        changes |= {moment.time_us: moment.members[self._place] for moment in sheet.moments}
+        for time_us in sorted(changes):
+            yield self._state(time_us, changes[time_us], leaders.at(time_us))
+
+    def _state(self, time_us: int, member: Standing, reign: Reign) -> Cell:
+        role = reign.role if reign.leader == self.name and member.state == "up" else ""
+        return Cell(time_us, member.state, member.revision, member.source, role)
+
+    def _area(self, start_us: int, end_us: int) -> Box:
+        left, right = self.sheet.axis.x(start_us), self.sheet.axis.x(end_us)
+        return Box(left + 1, self.box.y, max(right - left - 2, 1), self.box.h)
+
+    def _cell(self, cell: Cell, end_us: int) -> None:
+        sheet, box = self.sheet, self._area(cell.start_us, end_us)
+        own, tip = (
+            f"lane/{self.name}/{cell.start_us}",
+            words.cell_tip(self.name, cell.revision, cell.last),
+        )
+        if cell.state != "up":
+            sheet.under.append(
+                Rect(own, *box, r=3, fill="paper", stroke="grey", width=1, dashed=True, label=tip)
+            )
+            self._absence(own, cell, end_us)
+            return
+        fill, ink = _colors(cell)
+        sheet.under.append(Rect(own + link(cell.source), *box, r=3, fill=fill, label=tip))
+        if cell.last != cell.revision:
+            inner = box._replace(x=box.x + 2, w=box.w - 4)
+            spots = [Spot(box.x + box.w - dx, box.level, "end", inner) for dx in (6, 2.1)]
+            texts = [f"{cell.revision} … {cell.last}", str(cell.last)]
+            self.notes.write(f"{own}/revisions", texts, spots, fill=ink, opacity=since(end_us))
+            return
+        text = str(cell.revision)
+        wide = widest(text)
+        x = box.x + min(7, max((box.w - wide) / 2, 2))
+        shown = sheet.shown(cell.start_us, x + wide)
+        spots = [Spot(x, box.level, within=box._replace(w=box.w - 2))]
+        self.notes.write(f"{own}/revision", [text], spots, fill=ink, opacity=shown)
+        if cell.role not in ("", self._crowned) and box.w >= wide + 28:
+            self._crowned = cell.role
+            at, shown = (x + wide + 12, box.level), sheet.shown(cell.start_us, x + wide + 19)
+            sheet.over.append(Icon(f"{own}/crown", *at, "crown", size=13, fill=ink, opacity=shown))
+
+    def _absence(self, own: str, cell: Cell, end_us: int) -> None:
+        """Say why the member is away: beside its head at first, and then in the cell."""
+        sheet, box = self.sheet, self._area(cell.start_us, end_us)
+        spots = [Spot(box.x + dx, box.level, within=box) for dx in (7, SIGN + 4)]
+        for text in words.absence(cell.state, cell.revision):
+            shown = sheet.shown(cell.start_us, box.x + SIGN + 4 + widest(text))
+            if self.notes.write(f"{own}/away", [text], spots, fill="text:bad", opacity=shown):
+                end_us = min(shown.start_us, end_us)
+                break
+        at = self._riding(cell, head_width(cell.revision) + 8), box.level
+        texts, period = [words.ABSENCES[cell.state]], (cell.start_us, end_us)
+        sheet.over.extend(rider(f"{own}/now", texts, sheet.axis, at, period, fill="text:bad"))
+
+    def _sign(self, incident: Incident) -> None:
+        """Draw a fault just inside the period that it begins or ends."""
+        axis = self.sheet.axis
+        x = axis.x(incident.time_us) + (-SIGN if incident.is_repair else SIGN) / 2
+        if incident.is_repair and not self.notes.is_free(Box(x - 4, self.box.level, 8, 1)):
+            x += SIGN + 4  # a short absence has room only for the sign that begins it
+        x = min(max(x, axis.left + 8), axis.right - 8)
+        self.notes.keep_clear(Box(x - 7, self.box.y, 14, self.box.h))
+        sign = Icon(
+            f"{incident.id}/{self.name}",
+            x,
+            self.box.level,
+            incident.icon,
+            size=14,
+            fill="good" if incident.is_repair else "bad",
+            opacity=since(incident.time_us),
+            label=incident.text,
+        )
+        self.sheet.over.append(sign)
+
+    def _catch_up(self, time_us: int, cells: list[tuple[Cell, int]]) -> None:
+        """Point at the place where the member has caught up, from the cell before it."""
+        x = self.sheet.axis.x(time_us)
+        boxes = [self._area(cell.start_us, end_us) for cell, end_us in cells if not cell.role]
+        spots = [
+            Spot(box.x + box.w - dx, box.level, "end", box)
+            for box in boxes
+            if x - SIGN <= box.x + box.w <= x
+            for dx in (4, SIGN + 1)
+        ]
+        name, shown = f"lane/{self.name}/{time_us}/back", since(time_us)
+        self.notes.write(name, [words.CATCHES_UP], spots, opacity=shown)
+
+
+def _colors(cell: Cell) -> tuple[str, str]:
+    """Return the ground of a cell, and the color of its number."""
+    if cell.state != "up":
+        return "paper", "text:bad"
+    return (cell.role, f"on:{cell.role}") if cell.role else ("tint:grey", "ink")

@@ -1,0 +1,252 @@
+"""The staircase of revisions, the log entries below it, and the notes that explain them.
+
+Where entries are too close to tell apart, the staircase stays exact, and only some of them get a
+dot and a number.
+"""
+
+from __future__ import annotations
+
+import math
+from bisect import bisect_right
+from collections.abc import Iterator
+from itertools import pairwise
+
+from k8sedu.etcd.views.leadership import Reign
+from k8sedu.etcd.views.term_revision import notes as words
+from k8sedu.etcd.views.term_revision.layout import LINE, Sheet, box_of, link
+from k8sedu.etcd.views.term_revision.moments import Entry
+from k8sedu.language import Words
+from k8sedu.stage.axis import duration, since
+from k8sedu.stage.box import Box
+from k8sedu.stage.notes import Spot
+from k8sedu.stage.outlines import fixed
+from k8sedu.stage.shapes import Circle, Group, Label, Line, Path, Rect
+from k8sedu.stage.text_metrics import widest
+
+RISE = 30.0
+"""The greatest height of one step."""
+DOT_ROOM = 7.0
+CHIP = 24.0
+"""The height of an entry's box, and its least width."""
+
+
+class Staircase:
+    """The revisions of one window."""
+
+    def __init__(self, sheet: Sheet) -> None:
+        """Choose the scale for the revisions of the window."""
+        self.sheet = sheet
+        self.entries = [each.entry for each in sheet.moments if each.kind == "entry"]
+        self.steps = [sheet.first.entry, *self.entries]
+        revisions = [entry.revision for entry in self.steps]
+        self.lowest = min(revisions)
+        room = sheet.rows.base - sheet.rows.top
+        self.rise = min(RISE, room / max(max(revisions) - self.lowest, 1))
+        self.is_crowded = len(self.entries) * (CHIP + 4) > sheet.axis.right - sheet.axis.left
+        self.dotted = list(self._apart())
+        self.chips: dict[tuple[int, int], Group] = {}
+        """Term and index → the box of an entry that has room for one."""
+
+    def point(self, entry: Entry) -> tuple[float, float]:
+        """Return the place of an entry on the staircase."""
+        y = self.sheet.rows.base - self.rise * (entry.revision - self.lowest)
+        return self.sheet.axis.x(entry.time_us), y
+
+    def draw(self) -> None:
+        """Draw the line, its dots and the log entries."""
+        sheet = self.sheet
+        corners = list(self._corners())
+        way = "".join(f"H{fixed(x)}V{fixed(y)}" for x, y in corners[1:])
+        start = f"M{fixed(corners[0][0])},{fixed(corners[0][1])}"
+        sheet.under.append(Path("stairs", start + way, stroke="ink", width=2.2, layer=1))
+        for (x, y), (next_x, next_y) in pairwise(corners):
+            sheet.notes.keep_clear(Box(x + 2, y - 2, max(next_x - x - 4, 0), 4))
+            sheet.notes.keep_clear(Box(next_x, min(y, next_y) - 2, 0, abs(next_y - y) + 4))
+        for entry in self.dotted:
+            x, y = self.point(entry)
+            sheet.notes.keep_clear(Box(x - 3, y - 4, 6, 8))
+            sheet.over.append(self._dot(entry))
+        if sheet.has_log:
+            self._chips()
+
+    def number(self) -> None:
+        """Write the revisions beside their steps, where there is room."""
+        sheet = self.sheet
+        size = 16 if sheet.form.name == "slide" else 14
+        changes = [self.steps[0], *(entry for entry in self.entries if entry.is_change)]
+        ends = [*(self.point(entry)[0] for entry in changes[1:]), math.inf]
+        for entry, end in reversed(list(zip(changes, ends, strict=True))):
+            (x, y), text = self.point(entry), str(entry.revision)
+            # Of several revisions at one instant, only the last has a step to stand on.
+            if end - x < (widest(text, size) + 8 if self.is_crowded else 2):
+                continue
+            spots = [Spot(x + 7, y - 13), Spot(x - 7, y - 12, "end")]
+            name = f"revision/{entry.time_us}/{text}"
+            time_us = max(entry.time_us, sheet.axis.start_us)
+            sheet.write(
+                name, [text], spots[: 2 if entry.term else 1], time_us, weight=700, size=size
+            )
+
+    def measure_gaps(self) -> None:
+        """Say how long each gap between two leaders lasted, and name the terms without one."""
+        spans = self.sheet.course.leaders.spans(self.sheet.axis.start_us, self.sheet.end_us)
+        for (gap, _), (reign, _) in pairwise(spans):
+            if gap.is_gap and gap.cause != "start":
+                self._measure(gap, reign)
+
+    def explain(self) -> None:
+        """Say why entries made no revision, once for each reason."""
+        if self.is_crowded and self.sheet.form.name != "page":
+            return
+        told: set[str] = set()
+        # At the left edge, a note has little room, so later entries are preferred.
+        edge = self.sheet.axis.left + CHIP
+        for entry in sorted(self.dotted, key=lambda entry: self.point(entry)[0] < edge):
+            if not entry.is_change and entry.kind not in told and self._explain(entry):
+                told.add(entry.kind)
+
+    def _apart(self) -> Iterator[Entry]:
+        """Yield the entries that are far enough from the one before to get a dot."""
+        last = (-DOT_ROOM, 0.0)
+        for entry in self.entries:
+            x, y = self.point(entry)
+            if max(x - last[0], abs(y - last[1])) >= DOT_ROOM or not self.is_crowded:
+                last = x, y
+                yield entry
+
+    def _corners(self) -> Iterator[tuple[float, float]]:
+        """Yield the upper corners of the steps, at most one for each pixel."""
+        points = [self.point(self.steps[0])]
+        points += [self.point(b) for a, b in pairwise(self.steps) if a.revision != b.revision]
+        yield points[0]
+        yield from {round(x): (x, y) for x, y in points[1:]}.values()
+        # The round end of the line must not stick out behind the curtain.
+        yield min(self.sheet.axis.x(self.sheet.end_us), self.sheet.axis.right - 2), points[-1][1]
+
+    def _dot(self, entry: Entry) -> Circle:
+        radius = (4.0 if entry.is_change else 5.5) * (0.65 if self.is_crowded else 1)
+        return Circle(
+            self._id("step", entry),
+            *self.point(entry),
+            radius,
+            fill="ink" if entry.is_change else "paper",
+            stroke="ink",
+            opacity=since(entry.time_us),
+            label=words.entry_tip(entry, has_log=self.sheet.has_log),
+        )
+
+    def _id(self, part: str, entry: Entry) -> str:
+        return f"{part}/{entry.term}{link(entry.number)}"
+
+    def _chips(self) -> None:
+        """Draw the entries as boxes. One that follows closely moves aside, or becomes a stroke."""
+        sheet, axis = self.sheet, self.sheet.axis
+        free, y = axis.left + 1, sheet.rows.log
+        sheet.notes.keep_clear(Box(axis.left, y - CHIP / 2, axis.right - axis.left, CHIP))
+        places = [axis.x(entry.time_us) for entry in self.dotted]
+        for number, entry in enumerate(self.dotted):
+            x, wide = axis.x(entry.time_us), max(widest(str(entry.number), weight=700) + 9, CHIP)
+            # Entries of one instant line up before it, so that the latest is at the playhead.
+            later = 0 if self.is_crowded else bisect_right(places, x + 1) - number - 1
+            wanted = x - later * (wide + 2)
+            middle = min(max(wanted, free + wide / 2), axis.right - wide / 2 - 1)
+            reach = 6 if self.is_crowded else wide + 4
+            role = sheet.course.leaders.role_of(entry.term)
+            if middle - wanted > reach or middle - wide / 2 < free - 0.5:
+                stroke = (x - 1, y - 7, 2, 14)
+                sheet.under.append(Rect(self._id("entry", entry), *stroke, fill=role))
+                continue
+            free = middle + wide / 2 + (8 if self.is_crowded else 2)
+            self.chips[entry.term, entry.number] = chip = self._chip(entry, middle, wide, role)
+            sheet.over.append(chip)
+            top = self.point(entry)[1] if self.is_crowded else sheet.rows.writes
+            way = f"M{fixed(x)},{fixed(top)}V{fixed(y - 22)}L{fixed(middle)},{fixed(y - CHIP / 2)}"
+            guide = self._id("guide", entry)
+            sheet.under.append(Path(guide, way, stroke="tint:grey", width=1, dashed=True))
+
+    def _chip(self, entry: Entry, x: float, wide: float, role: str) -> Group:
+        own = f"entry/{entry.term}/{entry.number}"
+        fill, ink = (role, f"on:{role}") if entry.is_change else ("paper", f"text:{role}")
+        parts = (
+            Rect(f"{own}/box", -wide / 2, -CHIP / 2, wide, CHIP, r=6, fill=fill, stroke=role),
+            Label(f"{own}/index", 0, 0, str(entry.number), weight=700, fill=ink),
+        )
+        return Group(
+            self._id("entry", entry),
+            x,
+            self.sheet.rows.log,
+            parts,
+            opacity=since(entry.time_us),
+            label=words.entry_tip(entry, has_log=True),
+        )
+
+    def _measure(self, gap: Reign, reign: Reign) -> None:
+        sheet, own = self.sheet, f"gap/{gap.start_us}"
+        left, right = sheet.axis.x(gap.start_us), sheet.axis.x(reign.start_us)
+        middle, level = (left + right) / 2, self.point(sheet.course.at(gap.start_us).entry)[1]
+        if right - left >= 24:
+            self._span(f"{own}/arrow", Box(left + 2, level + 11, right - left - 4, 0), reign)
+        wordings = [words.gap_note(gap, reign)] * (right - left >= 30)
+        wordings += [[duration(reign.start_us - gap.start_us)]] * (right - left >= 8)
+        for lines in wordings:
+            high = LINE * (len(lines) - 1)
+            heights = (level + 24, level - 14 - high, level - 32 - high)
+            # A note that is wider than its gap must not cross the line of the fault.
+            x = max(middle, left + 3 + max(map(widest, lines)) / 2)
+            spots = [Spot(x, y, "middle") for y in heights]
+            if box := sheet.write(f"{own}/length", lines, spots, reign.start_us, fill="text:bad"):
+                sheet.notes.keep_clear(box._replace(y=box.y - 5, h=box.h + 10))
+                break
+        if reign.term > gap.term + 1:
+            spots = [Spot(middle, level + down, "middle") for down in (42, 60, -48, -66, -84)]
+            text = [words.lost_terms(gap, reign)]
+            sheet.write(f"{own}/terms", text, spots, reign.start_us, fill="muted")
+
+    def _span(self, name: str, box: Box, reign: Reign) -> None:
+        """Draw an arrow with two heads across a gap."""
+        way = f"M5,-3l-5,3l5,3M0,0H{fixed(box.w)}m-5,-3l5,3l-5,3"
+        shown = since(reign.start_us)
+        self.sheet.over.append(Path(name, way, x=box.x, y=box.y, stroke="bad", opacity=shown))
+        self.sheet.notes.keep_clear(Box(box.x, box.y - 3, box.w, 6))
+
+    def _explain(self, entry: Entry) -> bool:
+        sheet, (x, y) = self.sheet, self.point(entry)
+        reason = words.no_revision(entry)
+        wordings = [[words.joined(reason, ":"), words.NO_REVISION], [reason]]
+        wordings += [[words.EMPTY]] * (entry.kind == "empty_entry")
+        if sheet.form.name == "phone":
+            wordings = wordings[-1:]
+        for lines in wordings:
+            high = LINE * (len(lines) - 1)
+            below = [Spot(x + dx, y + down) for down in (22, 40, 58) for dx in (14, 36)]
+            above = [
+                Spot(x + dx, y - up - high, "end") for dx in (-8, 30) for up in (30, 48, 66, 84)
+            ]
+            right = [Spot(x + dx, y - up - high) for up in (34, 56, 78, 100) for dx in (10, -2)]
+            # A note that ends before its entry is never crossed by the playhead.
+            if any(self._point_at(entry, lines, spot) for spot in (*above, *below, *right)):
+                return True
+        return False
+
+    def _point_at(self, entry: Entry, lines: list[Words], spot: Spot) -> bool:
+        """Write a note with a line to its entry, if both have room at this spot."""
+        sheet, (x, y), box = self.sheet, self.point(entry), box_of(lines, spot)
+        if not sheet.notes.is_free(box):
+            return False
+        own, side = f"why/{entry.term}/{entry.number}", 1 if box.y > y else -1
+        to_x = min(max(x - 10, box.x - 2), box.x + box.w - 4)
+        to_y = box.y + 2 if box.y > y else box.y + box.h + 2
+        way = [
+            Box(x + (to_x - x) * (far - 7) / (abs(to_y - y) - 7), y + side * far, 0, 0)
+            for far in range(12, int(abs(to_y - y)), 6)
+        ]
+        if not all(map(sheet.notes.is_free, way)):
+            return False
+        # The halo hides the line of a fault where the note crosses it.
+        ground = sheet.course.leaders.at(sheet.axis.time_at(box.x + box.w / 2)).role
+        sheet.write(own, lines, [spot], entry.time_us, fill="muted", halo=f"wash:{ground}")
+        for taken in (*way, box._replace(y=box.y - 5, h=box.h + 10)):
+            sheet.notes.keep_clear(taken)
+        pointer, shown = (x, y + side * 7, to_x, to_y), sheet.over[-1].opacity
+        sheet.over.append(Line(f"{own}/line", *pointer, stroke="grey", width=1, opacity=shown))
+        return True

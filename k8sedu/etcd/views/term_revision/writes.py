@@ -1,0 +1,235 @@
+"""The row of writes: a dot for each, and a bar with the reason for one that has to wait.
+
+Waits that overlap share a bar. A note stays on the bar that it is about, or is left out.
+"""
+
+from __future__ import annotations
+
+import math
+from collections.abc import Iterator, Sequence
+from itertools import pairwise
+from typing import Any, NamedTuple
+
+from k8sedu.etcd.views.riders import during
+from k8sedu.etcd.views.term_revision import notes as words
+from k8sedu.etcd.views.term_revision.layout import Sheet, link
+from k8sedu.etcd.views.term_revision.moments import Moment, Obstacle, Write
+from k8sedu.language import Words
+from k8sedu.stage.axis import since
+from k8sedu.stage.box import Box
+from k8sedu.stage.notes import GAP, Spot
+from k8sedu.stage.shapes import Circle, Icon, Label, Rect, Shape
+from k8sedu.stage.text_metrics import widest
+
+BAR = 10.0
+DOT_ROOM, NAME_ROOM = 4.0, 14.0
+"""How far a write must be from its neighbors to get a dot, and a name."""
+OVERHANG = 32.0
+"""How far a note may reach beyond the ends of its bar."""
+APART = 5.0
+"""The extra room on both sides of a reason."""
+SEVERAL = Words("writes wait", "写入等待")
+
+
+class Wait(NamedTuple):
+    """A write, and the moment at which it is applied or given up, if that is in the window."""
+
+    write: Write
+    end: Moment | None
+
+
+class Stall(NamedTuple):
+    """Waits that overlap, and the two ends of their bar."""
+
+    waits: list[Wait]
+    left: float
+    right: float
+
+
+def draw_waits(sheet: Sheet) -> None:
+    """Draw the writes that wait, with their reasons. They come before all other notes."""
+    y = sheet.rows.writes
+    sheet.notes.keep_clear(Box(sheet.axis.left, y - 6, sheet.axis.right - sheet.axis.left, 12))
+    stalls = _stalls(sheet)
+    middles = [(one.right + other.left) / 2 for one, other in pairwise(stalls)]
+    borders = [sheet.axis.left + 2, *middles, sheet.axis.right]
+    dots = [sheet.axis.x(end.time_us) for _, end in _waits(sheet) if end is not None]
+    for stall, (first, last) in zip(stalls, pairwise(borders), strict=False):
+        for wait in stall.waits:
+            _bar(sheet, wait)
+        left, right = max(first, stall.left - OVERHANG), min(last, stall.right + OVERHANG)
+        _reasons(sheet, stall, (left, right))
+        # Above another write's dot, the title would be taken for that write's name.
+        left = max([left, *(x + 6 for x in dots if x < stall.left)])
+        right = min([right, *(x - 6 for x in dots if x > stall.right + 1)])
+        _title(sheet, stall, (left, right))
+
+
+def draw_writes(sheet: Sheet) -> None:
+    """Draw the end of each write: a dot if it was applied, and a cross if it was given up."""
+    y, free = sheet.rows.writes, 0.0
+    ended = [(write, end) for write, end in _waits(sheet) if end is not None]
+    places = [-math.inf, *(sheet.axis.x(end.time_us) for _, end in ended), math.inf]
+    for (write, end), before, x, after in zip(ended, places, places[1:], places[2:], strict=False):
+        is_long = words.has_waited(write, end.time_us)
+        if x >= free or is_long:
+            sheet.over.append(_end(write, end, (x, y)))
+            free = x + DOT_ROOM
+        # A name above a cluster of dots would not say which of them it means.
+        is_clear = min(x - before, after - x) >= NAME_ROOM
+        is_wanted = sheet.form.name != "slide" or not end.entry.is_change
+        if is_clear and is_wanted and not is_long:
+            _name(sheet, write, end, min(x - before, after - x))
+
+
+def _name(sheet: Sheet, write: Write, end: Moment, room: float) -> None:
+    """Name a write above its dot. In little room, `delete` is shortened as in etcdctl."""
+    name = words.short(write)
+    if widest(name) + 8 > room:
+        name = name.replace("delete ", "del ", 1)
+    half = widest(name) / 2 + 1
+    x = min(max(sheet.axis.x(end.time_us), sheet.axis.left + half), sheet.axis.right - half)
+    spots = [Spot(x + dx, sheet.rows.writes - 18, "middle") for dx in (0, -4, 4)]
+    if box := sheet.write(f"write/{write.step}/text", [name], spots, end.time_us):
+        sheet.notes.keep_clear(box._replace(w=box.w + 4))
+
+
+def _end(write: Write, end: Moment, at: tuple[float, float]) -> Shape:
+    own, shown = f"write/{write.step}", since(end.time_us)
+    if end.kind == "failed":
+        tip = words.failure(write)
+        return Icon(f"{own}/failed", *at, "cross", fill="bad", opacity=shown, label=tip)
+    own += link(end.entry.number)
+    return Circle(own, *at, 4.5, fill="ink", opacity=shown, label=write.command)
+
+
+def _waits(sheet: Sheet) -> Iterator[Wait]:
+    for moment in sheet.moments:
+        if moment.write is not None and moment.kind in ("entry", "failed"):
+            yield Wait(moment.write, moment)
+    yield from (Wait(write, None) for write in sheet.course.at(sheet.end_us).waiting)
+
+
+def _stalls(sheet: Sheet) -> list[Stall]:
+    stalls: list[Stall] = []
+    for wait in sorted(_waits(sheet), key=lambda wait: wait.write.step):
+        end_us = wait.end.time_us if wait.end else sheet.end_us
+        if not words.has_waited(wait.write, end_us):
+            continue
+        left, right = sheet.axis.x(wait.write.sent_us), sheet.axis.x(end_us)
+        if stalls and left < stalls[-1].right:
+            stalls[-1].waits.append(wait)
+            stalls[-1] = stalls[-1]._replace(right=max(right, stalls[-1].right))
+        else:
+            stalls.append(Stall([wait], left, right))
+    return stalls
+
+
+def _bar(sheet: Sheet, wait: Wait) -> None:
+    write, end = wait
+    left = sheet.axis.x(write.sent_us)
+    right = sheet.axis.x(end.time_us if end else sheet.end_us)
+    own, y = f"wait/{write.step}", sheet.rows.writes
+    tail = link(end.entry.number) if end and end.kind == "entry" else ""
+    bar = (left, y - BAR / 2, right - left, BAR)
+    sheet.under.append(Rect(own + tail, *bar, r=BAR / 2, fill="orange", label=write.command))
+    for time_us in filter(sheet.axis.holds, write.retries_us):
+        notch = (sheet.axis.x(time_us) - 1, y - BAR / 2, 2, BAR)
+        sheet.under.append(Rect(f"{own}/retry/{time_us}", *notch, fill="paper", layer=1))
+
+
+def _title(sheet: Sheet, stall: Stall, room: tuple[float, float]) -> None:
+    """Say above a bar what waits, and once that is over, for how long."""
+    own, y = f"wait/{stall.waits[0].write.step}/title", sheet.rows.writes - 18
+    style: dict[str, Any] = {"anchor": "start", "fill": "text:orange", "weight": 700}
+    for stages in _titles(stall):
+        wide = max(widest(text, weight=700) for _, text in stages)
+        x = _slid(min(stall.left, (stall.left + stall.right - wide) / 2), wide, room)
+        if x is None or not sheet.notes.is_free(box := Box(x, y - 6.5, wide, 13)):
+            continue
+        sheet.notes.keep_clear(box._replace(x=x - 3, w=wide + 6))
+        for number, ((start_us, text), (end_us, _)) in enumerate(pairwise(stages)):
+            label = Label(f"{own}/{number}", x, y, text, **style)
+            sheet.over.append(during(label, start_us, end_us))
+        start_us, text = stages[-1]
+        sheet.over.append(Label(own, x, y, text, opacity=since(start_us), **style))
+        return
+
+
+def _titles(stall: Stall) -> Iterator[list[tuple[int, Words]]]:
+    """Yield the wordings of a title, the longest first, as texts with the times they begin."""
+    first, *others = (wait.write for wait in stall.waits)
+    name = words.short(first)
+    several = [(write.sent_us, SEVERAL) for write in others[:1]]
+    beginnings = [
+        [(first.sent_us, text), *several] for text in (words.waiting(name), Words(name, name))
+    ]
+    ends = [(end.time_us, write.sent_us) for write, end in stall.waits if end is not None]
+    if len(ends) < len(stall.waits):
+        yield from beginnings
+        return
+    longest_us = max(end_us - sent_us for end_us, sent_us in ends)
+    for text in words.waited(name, len(ends), longest_us):
+        yield from ([*beginning, (max(ends)[0], text)] for beginning in beginnings)
+
+
+def _reasons(sheet: Sheet, stall: Stall, room: tuple[float, float]) -> None:
+    """Say below a bar what stops its writes, and what their clients do about it."""
+    y, own = sheet.rows.writes + 18, f"wait/{stall.waits[0].write.step}"
+    inside = room[0], stall.right
+    obstacles = sorted({each for wait in stall.waits for each in wait.write.obstacles})
+    for number, obstacle in enumerate(obstacles):
+        wordings = words.obstacle_words(obstacle, sheet.course.leaders.at(obstacle.time_us))[1:]
+        if later := obstacles[number + 1 : number + 2]:
+            # A wording that leaves room for the next reason comes first.
+            free = sheet.axis.x(later[0].time_us) - sheet.axis.x(obstacle.time_us) - APART - GAP
+            wordings = [*(text for text in wordings if widest(text) <= free), *wordings]
+        # A later reason moves back under the bar; the first one may be longer than the bar.
+        valid = _valid(sheet, obstacle, inside if number else room)
+        _note(sheet, f"{own}/why/{number}", wordings, (obstacle.time_us, y), valid)
+    if sheet.form.name == "slide":
+        return
+    for write, end in stall.waits:
+        own = f"wait/{write.step}"
+        if end is not None and end.kind == "failed":
+            _note(sheet, f"{own}/over", [words.GIVEN_UP], (end.time_us, y + 16), inside)
+        elif write.retries_us and len(stall.waits) == 1:
+            spots = [Spot(stall.left, y + 16, within=Box(room[0], 0, room[1] - room[0], 0))]
+            time_us = write.retries_us[0]
+            # The playhead pauses at the end of the bar, and would cut a longer wording.
+            wide = stall.right - stall.left
+            wordings = [text for text in words.retried(write) if widest(text) < wide]
+            for text in (*wordings, words.RETRIED):
+                if sheet.write(f"{own}/again", [text], spots, time_us, fill="text:orange"):
+                    break
+
+
+def _valid(sheet: Sheet, obstacle: Obstacle, room: tuple[float, float]) -> tuple[float, float]:
+    """Return the room of a reason. One about the leader stays below its part of the band."""
+    if obstacle.kind != "held":
+        return room
+    reign, end_us = sheet.course.leaders.spans(obstacle.time_us, obstacle.time_us)[-1]
+    return max(room[0], sheet.axis.x(reign.start_us)), min(room[1], sheet.axis.x(end_us))
+
+
+def _note(
+    sheet: Sheet,
+    name: str,
+    wordings: Sequence[Words],
+    at: tuple[int, float],
+    room: tuple[float, float],
+) -> None:
+    """Write a note at a time and a height, or as little before it as its room demands."""
+    time_us, y = at
+    for text in wordings:
+        x = _slid(sheet.axis.x(time_us), widest(text), room)
+        if x is not None and (
+            box := sheet.write(name, [text], [Spot(x, y)], time_us, fill="text:orange")
+        ):
+            sheet.notes.keep_clear(box._replace(x=box.x - APART, w=box.w + 2 * APART))
+            return
+
+
+def _slid(x: float, wide: float, room: tuple[float, float]) -> float | None:
+    """Return the place nearest to `x` at which something fits between two edges, if any."""
+    return min(max(x, room[0]), room[1] - wide - 1) if wide + 1 <= room[1] - room[0] else None

@@ -1,0 +1,1 @@
+"""The picture of etcd's two trees, the key index and the backend. Start with `scene`."""

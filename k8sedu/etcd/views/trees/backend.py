@@ -1,0 +1,416 @@
+"""The lower tree, the backend: branch pages, leaf pages with their records, and the answer. This is
+the third step of the thread.
+
+A hole is a gap in the revisions, not an empty place on the disk. Leaves have no links between
+them, as in bbolt.
+
+Left out: branch pages that are far from the path, and the middle levels of a deep tree. A short
+line above a leaf stands for the link from a folded branch page.
+"""
+
+from __future__ import annotations
+
+from collections.abc import Iterator, Sequence
+from functools import lru_cache
+from itertools import groupby
+from typing import NamedTuple
+
+from k8sedu.etcd.views.key_labels import key_text, printable, value_text, within
+from k8sedu.etcd.views.trees.captions import answer_texts, state_texts, step_names
+from k8sedu.etcd.views.trees.layout import Areas, Column, around, value_size
+from k8sedu.etcd.views.trees.moments import RECORD, Moment
+from k8sedu.etcd.views.trees.search import Record, Records, Slot, revision_of
+from k8sedu.etcd.views.trees.sheet import LINKS, MARKS, NODES, Sheet
+from k8sedu.language import Words
+from k8sedu.stage.box import Box
+from k8sedu.stage.notes import Spot
+from k8sedu.stage.shapes import Detail, Group, Icon, Label, Path, Rect, Shape
+from k8sedu.stage.signs import Point
+from k8sedu.stage.text_metrics import text_width
+
+MORE = 38.0
+"""The width of the count of a branch page's folded links."""
+
+
+class Branch(NamedTuple):
+    """A branch page as it is drawn: each link is a child with its first revision."""
+
+    name: str
+    links: tuple[tuple[str, str], ...]
+    folded: tuple[int, int]
+    cell: float
+    box: Box
+
+    def port(self, child: str) -> float | None:
+        """Return the x coordinate of the link to a child, if that link is shown."""
+        for place, (name, _) in enumerate(self.links):
+            if name == child:
+                return self.box.x + MORE * bool(self.folded[0]) + self.cell * (place + 0.5)
+        return None
+
+
+class Backend:
+    """The backend of one moment. `shapes` is what is drawn."""
+
+    def __init__(
+        self, moment: Moment, columns: Sequence[Column], records: Records, areas: Areas
+    ) -> None:
+        """Prepare an empty backend. `records` are those of `moment.frame`."""
+        self.moment, self.records, self.areas = moment, records, areas
+        newest = moment.frame["revision"]
+        self.columns = [column for column in columns if column.slot.first.main <= newest]
+        self.pending = [column for column in columns if column.slot.first.main > newest]
+        self.sheet = Sheet(areas, areas.backend)
+        self.shapes = self.sheet.shapes
+        self.leaves: dict[str, Box] = {}
+        self.branches: list[Branch] = []
+        # On a phone, the branch pages are below the title, not beside it.
+        self._left = 12 if areas.form.name == "phone" else areas.gutter
+
+    def draw(self, start: Point | None) -> None:
+        """Draw the backend. `start` is the point at which the thread leaves the strip."""
+        self._draw_leaves()
+        self._draw_slots()
+        filled = [column for column in self.columns if column.slot.record]
+        aim = next((each for each in filled if each.slot.first == self.moment.anchor), None)
+        is_walked = self.moment.reached >= RECORD and start is not None and aim is not None
+        if filled:
+            self._draw_branches(aim or filled[-1], is_walked=is_walked)
+        if is_walked and start and aim:
+            self._draw_thread(start, aim)
+        self._write_notes(aim if is_walked else None, len(filled))
+
+    # -- leaves ------------------------------------------------------------------------------------
+
+    def _draw_leaves(self) -> None:
+        row = self.areas.leaves
+        coming = self.pending if self.moment.kind == "index_change" else []
+        coming = [column for column in coming if column.slot.page in self.records.pages["pages"]]
+        for name, group in groupby([*self.columns, *coming], key=lambda column: column.slot.page):
+            own = list(group)
+            if name and not all(column.is_fold for column in own):
+                width = own[-1].x + own[-1].w - own[0].x + 13
+                self.leaves[name] = Box(own[0].x - 6.5, row.y, width, row.h)
+        if not self.columns:
+            box = Box(self.areas.gutter + 8, row.y, 120, row.h)
+            if self.pending:
+                box = box._replace(x=self.pending[0].x - 6.5, w=self.pending[0].w + 13)
+            self.leaves[self.records.pages["root"]] = box
+            if self.moment.kind != "index_change":
+                text = Words("empty", "空页")
+                label = Label("page/empty", box.middle, box.level, text, fill="muted", layer=MARKS)
+                self.shapes.append(label)
+        self.shapes += [_leaf(name, box) for name, box in self.leaves.items()]
+        self.sheet.notes.keep_clear(row)
+
+    def _draw_slots(self) -> None:
+        moment, row, folder = self.moment, self.areas.leaves, self.moment.folder
+        touched = {record.revision for record in moment.records}
+        for column in self.columns:
+            slot, box = column.slot, Box(column.x, row.y + 5, column.w, row.h - 10)
+            if column.is_fold:
+                self.shapes.append(_fold(slot, self.records.count(slot.first, slot.last), box))
+            elif slot.record is None:
+                is_new = slot.first in touched
+                self.shapes.append(_hole(slot, box, self.areas.size, is_new=is_new))
+            else:
+                look = self._look(slot.record, is_touched=slot.first in touched)
+                sizes = self.areas.size, value_size(self.areas)
+                names = self.records.name(slot.first), within(folder, slot.record.key)
+                self.shapes.append(_record(slot.record, slot.page, names, box, look, sizes=sizes))
+        for column in self.pending if moment.kind == "index_change" else ():
+            place = (column.x, row.y + 5, column.w, row.h - 10)
+            own = f"pending/{column.slot.first}"
+            self.shapes.append(Rect(own, *place, r=5, stroke="orange", dashed=True, layer=NODES))
+
+    def _look(self, record: Record, *, is_touched: bool) -> str:
+        moment = self.moment
+        if is_touched and moment.kind == "index_compact":
+            return "doomed"
+        if is_touched and moment.reached >= RECORD:
+            return "lit"
+        return "own" if record.key == moment.key and moment.kind != "ask" else "plain"
+
+    # -- branches ----------------------------------------------------------------------------------
+
+    def _draw_branches(self, aim: Column, *, is_walked: bool) -> None:
+        """Draw the branch pages on the path to a record above it, and their siblings beside."""
+        path = self.records.path(aim.slot.page)
+        depths = list(range(len(path) - 1))
+        if not depths:
+            return
+        most = len(self.areas.branch_rows)
+        depths = [*depths[: most - 1], depths[-1]] if len(depths) > most else depths
+        x = aim.middle
+        for depth, row in reversed(
+            list(zip(depths, self.areas.branch_rows[len(depths) - 1], strict=True))
+        ):
+            branch = self._branch(path[depth], path[depth + 1], x, row)
+            self.branches.insert(0, branch)
+            x = branch.port(path[depth + 1]) or x
+        drawn = [*self.branches, *(self._siblings() if len(depths) == len(path) - 1 else ())]
+        for branch in drawn:
+            lit = path[path.index(branch.name) + 1] if is_walked and branch.name in path else ""
+            self.shapes.append(_branch_shape(branch, lit))
+            self.sheet.notes.keep_clear(branch.box)
+        self._draw_links(drawn, path if is_walked else [])
+
+    def _branch(self, name: str, child: str, x: float, row: tuple[float, float]) -> Branch:
+        """Place a branch page so that its link to a child is at x, if there is room."""
+        page = self.records.pages["pages"][name]
+        center, count = page["children"].index(child), len(page["children"])
+        near = range(max(center - 6, 0), min(center + 7, count))
+        firsts = {place: self._first(page["keys"][place]) for place in near}
+        cell = int(text_width(f"from {max(firsts.values(), key=len)}", 13)) + 14
+        left, right = self._left, self.areas.backend.w - 12
+        room = min(right - left, 380)
+        shown = around(center, [cell] * count, room if count * cell <= room else room - 2 * MORE)
+        links = tuple((page["children"][at], firsts[at]) for at in shown)
+        folded = shown.start, count - shown.stop
+        width = cell * len(shown) + MORE * sum(map(bool, folded))
+        x -= MORE * bool(folded[0]) + cell * (center - shown.start + 0.5)
+        box = Box(max(min(x, right - width), left), row[0], width, row[1])
+        return Branch(name, links, folded, cell, box)
+
+    def _first(self, text: str) -> str:
+        return self.records.name(revision_of(text))
+
+    def _siblings(self) -> Iterator[Branch]:
+        """Yield the parents of the other leaves, as far as they fit beside the one on the path."""
+        own = self.branches[-1]
+        taken = [own]
+        for leaf, box in self.leaves.items():
+            parent = self.records.parents[leaf]
+            if all(parent != branch.name for branch in taken):
+                branch = self._branch(parent, leaf, box.middle, (own.box.y, own.box.h))
+                if revision_of(branch.links[0][1]) < revision_of(own.links[0][1]):
+                    x = min(branch.box.x, own.box.x - branch.box.w - 16)
+                else:
+                    x = max(branch.box.x, own.box.x + own.box.w + 16)
+                end = x + branch.box.w
+                is_free = all(end < each.box.x or each.box.x + each.box.w < x for each in taken)
+                if is_free and self._left <= x and end <= self.areas.backend.w - 12:
+                    taken.append(branch._replace(box=branch.box._replace(x=x)))
+                    yield taken[-1]
+
+    def _draw_links(self, drawn: Sequence[Branch], walked: Sequence[str]) -> None:
+        parents = {branch.name: branch for branch in drawn}
+        children = {**self.leaves, **{branch.name: branch.box for branch in drawn}}
+        for name, box in children.items():
+            if name not in self.records.parents or (name in walked and name in self.leaves):
+                continue
+            parent = parents.get(self.records.parents[name])
+            x = parent.port(name) if parent else None
+            if parent is None or x is None:
+                stub = Path(f"page-link/{name}", "M0,0v-6", x=box.middle, y=box.y, stroke="grey")
+                self.shapes.append(stub)
+                self.sheet.keep_clear_of([(box.middle, box.y - 6), (box.middle, box.y)])
+            elif name not in walked:
+                end = min(max(x, box.x + 26), box.x + box.w - 26), box.y
+                self.sheet.link(f"page-link/{name}", (x, parent.box.y + parent.box.h), end, "grey")
+
+    def _draw_thread(self, start: Point, aim: Column) -> None:
+        """Lead the thread through the branch pages to the record, around the backend's title."""
+        areas, sheet = self.areas, self.sheet
+        path = self.records.path(aim.slot.page)
+        ports = [branch.port(path[path.index(branch.name) + 1]) or 0 for branch in self.branches]
+        x = ports[0] if ports else max(aim.middle, areas.gutter + 8)
+        turn, top = areas.backend.y - 4, areas.leaves.y
+        points = [start, (start[0], turn), (x, turn)]
+        if self.branches:
+            sheet.thread("thread/revision", [*points, (x, self.branches[0].box.y - 1)])
+            upper, lower = self.branches[0], self.branches[-1]
+            if upper is not lower:
+                ends = (x, upper.box.y + upper.box.h), (ports[-1], lower.box.y)
+                sheet.link("thread/branch", *ends, "orange", dashed=len(path) > 3)
+            x = ports[-1]
+            points = [(x, lower.box.y + lower.box.h + 2)]
+        turn = top - (7 if areas.form.name == "slide" else 11)
+        points += [(x, turn), (aim.middle, turn), (aim.middle, top + 5)]
+        sheet.thread("thread/record", points)
+
+    # -- notes -------------------------------------------------------------------------------------
+
+    def _write_notes(self, aim: Column | None, shown: int) -> None:
+        areas, sheet = self.areas, self.sheet
+        top, right = areas.backend.y, areas.backend.w - 12
+        sheet.write(
+            "backend/title",
+            [Words("Backend", "后端")],
+            [Spot(14, top + 16), Spot(right, top + 16, "end")],
+            size=15,
+            weight=600,
+        )
+        branch = self.branches[0].box if self.branches else None
+        if aim is not None:
+            box = branch or Box(max(aim.middle, areas.gutter + 8), top + 8, 0, 28)
+            spots = [Spot(box.x + box.w + 14, box.level), Spot(box.x - 14, box.level, "end")]
+            spots += [Spot(right, top + 16, "end"), Spot(areas.gutter + 20, top + 16)]
+            sheet.sign("step/3", step_names(self.moment)[RECORD], spots, number=RECORD)
+        count = len(self.records.revisions)
+        about = [Words("B+tree, on disk", "B+ 树，在磁盘上")]
+        folded = Words(f"{shown} of {count} records", f"{count} 条记录中的 {shown} 条")
+        above = areas.leaves.y - 10
+        spots = [Spot(14, above), Spot(right, above, "end"), Spot(right, top + 16, "end")]
+        if areas.form.name == "page":
+            about.append(Words("revision → key, value", "版本号 → 键、值"))
+            for number, text in enumerate(about):
+                line = [Spot(14, top + 35 + 17 * number)]
+                sheet.write(f"backend/about/{number}", [text], line, fill="muted")
+        elif shown == count:
+            line = [Spot(14, top + 33), Spot(areas.gutter + 4, top + 16)]
+            sheet.write("backend/about/0", about, line, fill="muted")
+        if shown < count:
+            sheet.write("backend/folded", [folded], spots, fill="muted")
+        if areas.form.name == "page":
+            self._name_pages()
+
+    def _name_pages(self) -> None:
+        last = list(self.leaves.values())[-1:]
+        spots = [Spot(box.x + box.w, box.y - 10, "end") for box in last]
+        leaves = Words("leaf pages" if len(self.leaves) > 1 else "leaf page", "叶子页")
+        self.sheet.write("backend/leaves", [leaves], spots, fill="muted")
+        for box in [branch.box for branch in self.branches[:1]]:
+            beside = [Spot(box.x - 10, box.level, "end"), Spot(box.x + box.w + 10, box.level)]
+            self.sheet.write(
+                "backend/branch", [Words("branch page", "分支页")], beside, fill="muted"
+            )
+
+
+def footer(moment: Moment, records: Records, areas: Areas, note: Words | None) -> list[Shape]:
+    """Write the answer at the end of a request, and the note or else the state of the store."""
+    sheet = Sheet(areas, areas.backend)
+    y = areas.leaves.y + areas.leaves.h + (12 if areas.form.name == "slide" else 17)
+    spots = [Spot(areas.backend.w - 14, y, "end")]
+    if moment.kind == "refused":
+        sheet.sign("answer", answer_texts(moment), spots, icon="cross")
+    elif moment.kind == "answer":
+        texts = answer_texts(moment)
+        sheet.write("answer", texts, spots, size=areas.size, weight=600, fill="text:orange")
+    wordings = [note] if note else state_texts(moment, records)
+    sheet.write("backend/state", wordings, [Spot(14, y), Spot(14, y + 22)], fill="muted")
+    return sheet.shapes
+
+
+@lru_cache(maxsize=256)
+def _leaf(name: str, box: Box) -> Rect:
+    label = Words(f"leaf page {name}", f"叶子页 {name}")
+    return Rect(
+        f"page/{name}", *box, r=8, fill="paper", stroke="grey", width=1.2, layer=LINKS, label=label
+    )
+
+
+@lru_cache(maxsize=256)
+def _branch_shape(branch: Branch, lit: str) -> Group:
+    own, (_, _, width, height) = f"page/{branch.name}", branch.box
+    parts: list[Shape] = [
+        Rect(f"{own}/box", 0, 0, width, height, r=6, fill="paper", stroke="grey", width=1.2)
+    ]
+    left = MORE * bool(branch.folded[0])
+    edges = [left + branch.cell * place for place in range(len(branch.links) + 1)]
+    if lines := "".join(f"M{x:.0f},1V{height - 1:.0f}" for x in edges if 0 < x < width):
+        parts.append(Path(f"{own}/lines", lines, stroke="line", width=1))
+    # The player stacks ids in one order for all steps, so this must precede every label.
+    if (middle := branch.port(lit)) is not None:
+        cell = (middle - branch.box.x - branch.cell / 2, 0, branch.cell, height)
+        parts.append(Rect(f"{own}/lit", *cell, r=6, fill="tint:orange", stroke="orange", width=2.5))
+    for (child, first), x in zip(branch.links, edges, strict=False):
+        text = Words(f"from {first}", f"自 {first}")
+        parts.append(Label(f"{own}/to/{child}", x + branch.cell / 2, height / 2, text))
+    for side, count, x in zip(("left", "right"), branch.folded, (0, width - MORE), strict=True):
+        if count:
+            parts.append(
+                Label(f"{own}/{side}", x + MORE / 2, height / 2, f"+{count}", fill="muted")
+            )
+    label = Words(f"branch page {branch.name}", f"分支页 {branch.name}")
+    return Group(own, branch.box.x, branch.box.y, tuple(parts), layer=NODES, label=label)
+
+
+RECORDS = {
+    "plain": ("wash:grey", None, "ink"),
+    "own": ("tint:blue", None, "ink"),
+    "lit": ("orange", None, "on:orange"),
+    "doomed": ("wash:orange", "orange", "muted"),
+}
+"""Look of a record → its fill, its outline, and its letters."""
+
+
+def _lines(box: Box) -> tuple[float, float, float]:
+    """Return the y coordinates of the three lines of a slot."""
+    pitch = min(20, box.h / 3 - 1)
+    return box.h / 2 - pitch, box.h / 2, box.h / 2 + pitch
+
+
+@lru_cache(maxsize=1024)
+def _record(
+    record: Record,
+    page: str,
+    names: tuple[str, str],
+    box: Box,
+    look: str,
+    *,
+    sizes: tuple[float, float],
+) -> Group:
+    own, x = f"record/{record.revision}", box.w / 2
+    name, key = names
+    fill, stroke, ink = RECORDS[look]
+    first, second, third = _lines(box)
+    parts: list[Shape] = [
+        Rect(own, 0, 0, box.w, box.h, r=5, fill=fill, stroke=stroke, dashed=bool(stroke)),
+        Label(f"{own}/revision", x, first, name, size=sizes[0], weight=600, fill=ink),
+        Label(f"{own}/key", x, second, key_text(key, box.w - 4, 13), fill=ink),
+    ]
+    if record.is_tombstone:
+        parts.append(Icon(f"{own}/tombstone", x, third, "tombstone", size=15, fill=ink))
+    else:
+        value = value_text(record.value, box.w - 4, sizes[1])
+        weight = 600 if look == "lit" else 400
+        parts.append(Label(f"{own}/value", x, third, value, size=sizes[1], weight=weight, fill=ink))
+    return Group(
+        f"slot/{record.revision}#{record.revision}",
+        box.x,
+        box.y,
+        tuple(parts),
+        layer=NODES,
+        label=Words(f"record {name}", f"记录 {name}"),
+        details=tuple(_details(record, page)),
+    )
+
+
+def _details(record: Record, page: str) -> Iterator[Detail]:
+    yield Words("key", "键"), printable(record.key)
+    tombstone = Words("none: a tombstone", "无：墓碑")
+    value = record.value if len(record.value) <= 200 else f"{record.value[:200]}…"
+    yield Words("value", "值"), tombstone if record.is_tombstone else printable(value)
+    if record.lease:
+        yield Words("lease", "租约"), str(record.lease)
+    yield Words("page", "页"), page
+
+
+@lru_cache(maxsize=256)
+def _hole(slot: Slot, box: Box, size: float, *, is_new: bool) -> Group:
+    own, x = f"record/{slot.first}", box.w / 2
+    first, second, third = _lines(box)
+    name = str(slot.first) if slot.first.sub else str(slot.first.main)
+    parts: list[Shape] = [
+        Rect(own, 0, 0, box.w, box.h, r=5, stroke="orange" if is_new else "grey", dashed=True),
+        Label(f"{own}/revision", x, first, name, size=size, fill="muted"),
+    ]
+    if slot.last != slot.first:
+        parts.append(Label(f"{own}/last", x, second, f"–{slot.last.main}", fill="muted"))
+    else:
+        third = (second + third) / 2
+    parts.append(Label(f"{own}/hole", x, third, Words("hole", "空洞"), fill="muted"))
+    return Group(f"slot/{slot.first}#{slot.first}", box.x, box.y, tuple(parts), layer=NODES)
+
+
+@lru_cache(maxsize=256)
+def _fold(slot: Slot, count: int, box: Box) -> Group:
+    own = f"fold/{slot.first}"
+    dots = "M-7,0h0.1M0,0h0.1M7,0h0.1"
+    parts: list[Shape] = [Path(f"{own}/dots", dots, stroke="muted", width=3)]
+    if count:
+        parts.append(Label(f"{own}/count", 0, 17, f"+{count}", fill="muted"))
+    span = f"{slot.first.main}–{slot.last.main}"
+    label = Words(f"revisions {span} are not shown", f"未显示版本号 {span}")
+    return Group(own, box.middle, box.level - 8, tuple(parts), layer=NODES, label=label)

@@ -1,0 +1,590 @@
+"""The words of the two trees: what has happened at a step and why, and the labels of the thread."""
+
+from __future__ import annotations
+
+from collections.abc import Callable, Iterator
+from typing import NamedTuple
+
+from k8sedu.etcd.errors import CompactedError, FutureRevisionError
+from k8sedu.etcd.revision import Revision
+from k8sedu.etcd.run_frames import replay_frame_of
+from k8sedu.etcd.txn_trace import Comparison, taken
+from k8sedu.etcd.views.key_labels import (
+    command_text,
+    key_label,
+    key_text,
+    printable,
+    value_text,
+)
+from k8sedu.etcd.views.trees.moments import KEY, RECORD, REVISION, Moment, moment_of
+from k8sedu.etcd.views.trees.search import KeyHistory, Records
+from k8sedu.etcd.views.txn.rows import compare_text, met_text
+from k8sedu.language import Words, both, joined, plural
+from k8sedu.stage.text_metrics import fit, text_width
+from k8sedu.trace import Step
+
+SLIDE_LETTERS = 66
+NOTHING = Words("", "")
+
+
+class Told(NamedTuple):
+    """What has happened, a sentence that says why, and a few words that say why on a slide."""
+
+    title: Words
+    caption: Words
+    brief: Words = NOTHING
+
+    @property
+    def on_a_slide(self) -> Words:
+        """One line: the title, and the brief reason if it fits."""
+        title, brief = self.title, self.brief
+        if brief.en and len(title.en) + len(brief.en) + 3 <= SLIDE_LETTERS:
+            return Words(f"**{title.en}:** {brief.en}.", f"**{title.zh}：**{brief.zh}。")
+        short = title.en if len(title.en) < SLIDE_LETTERS else f"{title.en[: SLIDE_LETTERS - 2]}…"
+        return Words(f"**{short}.**", f"**{title.zh}。**")
+
+
+def told(moment: Moment) -> Told:
+    """Return the title and the caption of a moment."""
+    return SENTENCES[moment.kind](moment)
+
+
+def caption(step: Step) -> Words:
+    """Return the title and the caption of a step as one text.
+
+    >>> from k8sedu import etcd
+    >>> caption(etcd.run_commands("put a 1")[-1]).en
+    '**Revision 2 sets a to 1.** Nothing is overwritten: each change is a new record.'
+    """
+    title, why, _ = told(moment_of(replay_frame_of(step), step.kind, step.detail))
+    return Words(f"**{title.en}.** {why.en}", f"**{title.zh}。**{why.zh}")
+
+
+def key_name(key: str) -> str:
+    """Return a key as it appears in a sentence."""
+    return key_text(key, 230, 13)
+
+
+def _value(value: str) -> str:
+    return value_text(value, 120, 13)
+
+
+def _name(revision: Revision | None) -> str:
+    assert revision is not None
+    return str(revision) if revision.sub else str(revision.main)
+
+
+# -- titles and captions ---------------------------------------------------------------------------
+
+
+def _start(moment: Moment) -> Told:
+    revision, keys = moment.frame["revision"], len(moment.frame["keys"])
+    if revision == 1:
+        return Told(
+            Words("An empty store is at revision 1", "空存储的版本号是 1"),
+            Words("Each change will get the next revision.", "之后的每次修改都得到下一个版本号。"),
+        )
+    return Told(
+        Words(f"The store is at revision {revision}", f"存储的版本号是 {revision}"),
+        Words(
+            f"The key index has {plural(keys, 'key')}, and the backend has their records.",
+            f"键索引中有 {keys} 个键，后端保存它们的记录。",
+        ),
+    )
+
+
+ASKED = {
+    "get": Words(
+        "The backend is sorted by revision, so a read asks the key index first.",
+        "后端按版本号排序，所以读请求要先查键索引。",
+    ),
+    "put": Words(
+        "A put changes both trees: first the key index, then the backend.",
+        "put 会修改两棵树：先改键索引，再改后端。",
+    ),
+    "delete": Words(
+        "Deleting a key is a write, too: it adds a tombstone.",
+        "删除键也是写入：它会添加一个墓碑（tombstone）。",
+    ),
+    "txn": Words(
+        "A transaction checks its conditions, and then runs one branch as a whole.",
+        "事务先检查条件，再完整地执行其中一个分支。",
+    ),
+    "compact": Words(
+        "The client no longer needs to read anything before this revision.",
+        "客户端不再需要读取这个版本号之前的内容。",
+    ),
+    "watch": Words(
+        "A watch follows the backend, where changes are in the order of their revisions.",
+        "监视（watch）沿着后端读取，那里的修改按版本号排列。",
+    ),
+    "revoke": Words(
+        "Revoking a lease deletes all keys that are attached to it.",
+        "撤销租约（lease）会删除绑定在它上面的所有键。",
+    ),
+}
+"""Command → what to expect from it."""
+NO_KEY = Words("This request is not about a key.", "这个请求不涉及键。")
+
+
+def _ask(moment: Moment) -> Told:
+    texts = [printable(moment.command[:99]), command_text(moment.command, moment.folder, 130)]
+    command = value_text(texts[text_width(texts[0]) > 330], 380, 13)
+    title = Words(f"A client sends: {command}", f"客户端发送：{command}")
+    return Told(title, ASKED.get(moment.verb, NO_KEY))
+
+
+def _index_walk(moment: Moment) -> Told:
+    key = key_name(moment.key)
+    if moment.is_range:
+        return Told(
+            Words("The key index finds the start of the range", "键索引找到范围的起点"),
+            Words(
+                "Keys are sorted, so the keys of a range are next to each other.",
+                "键是有序的，所以同一范围内的键彼此相邻。",
+            ),
+        )
+    if moment.key not in moment.frame["keys"]:
+        return Told(
+            Words(f"{key} is not in the key index", f"键索引中没有 {key}"),
+            Words(
+                "The search ends at the leaf where the key would be.",
+                "查找停在这个键应在的叶子节点。",
+            ),
+        )
+    return Told(
+        Words(f"The key index finds {key}", f"键索引找到 {key}"),
+        Words(
+            "The index holds no values, only the revisions at which each key changed.",
+            "索引不保存值，只保存每个键发生修改的版本号。",
+        ),
+        Words("it holds revisions, not values", "其中只有版本号，没有值"),
+    )
+
+
+def _key_found(moment: Moment) -> Told:
+    at, count = moment.read_at, len(moment.records)
+    if count > 1:
+        return Told(
+            Words(
+                f"{count} keys of the range exist at revision {at}",
+                f"在版本号 {at}，范围内有 {count} 个键",
+            ),
+            Words(
+                f"For each key, the index picks the newest revision up to {at}.",
+                f"索引为每个键选出不大于 {at} 的最新版本号。",
+            ),
+        )
+    key, found = key_name(moment.key), _name(moment.anchor)
+    return Told(
+        Words(f"The index picks revision {found}", f"索引选出版本号 {found}"),
+        Words(
+            f"Revision {found} is the last change of {key} up to revision {at}.",
+            f"截至版本号 {at}，{key} 的最后一次修改是版本号 {found}。",
+        ),
+        Words(f"the newest one up to {at}", f"不大于 {at} 的最新一个"),
+    )
+
+
+def _why_missing(moment: Moment) -> Words:
+    if moment.is_range:
+        return Words("no key in the range has a value then", "范围内的键当时都没有值")
+    if moment.anchor is not None:
+        found = _name(moment.anchor)
+        return Words(f"the key was deleted at {found}", f"这个键在版本号 {found} 被删除")
+    history = KeyHistory(moment.frame, moment.key)
+    if history:
+        first = _name(history[0])
+        return Words(
+            f"its first revision in the index is {first}", f"它在索引中的第一个版本号是 {first}"
+        )
+    return Words("the key is not in the index", "索引中没有这个键")
+
+
+def _key_missing(moment: Moment) -> Told:
+    at, why = moment.read_at, _why_missing(moment)
+    title = Words(f"The index has no revision up to {at}", f"索引中没有不大于 {at} 的版本号")
+    if moment.is_range:
+        title = Words(f"The range is empty at revision {at}", f"在版本号 {at}，这个范围是空的")
+    elif moment.anchor is not None:
+        title = Words(
+            f"The newest revision up to {at} is a tombstone", f"不大于 {at} 的最新版本号是墓碑"
+        )
+    return Told(title, Words(f"There is nothing to read: {why.en}.", f"没有可读的内容：{why.zh}。"))
+
+
+def _store_walk(moment: Moment) -> Told:
+    found, count = _name(moment.anchor), len(moment.records)
+    title = Words(
+        f"The backend reads the record of revision {found}", f"后端读出版本号 {found} 的记录"
+    )
+    if count > 1:
+        title = Words(f"The backend reads {count} records", f"后端读出 {count} 条记录")
+    why = Words(
+        "The backend is sorted by revision, so an old record is as easy to find as a new one.",
+        "后端按版本号排序，所以旧记录和新记录一样容易找到。",
+    )
+    return Told(title, why)
+
+
+def _index_change(moment: Moment) -> Told:
+    main, key = moment.frame["revision"] + 1, key_name(moment.key)
+    title = Words(f"The index adds revision {main} to {key}", f"索引为 {key} 添加版本号 {main}")
+    history = KeyHistory(moment.frame, moment.key)
+    why = Words(
+        "The older revisions of the key stay in the index.", "这个键较早的版本号仍留在索引中。"
+    )
+    if len(moment.records) > 1:
+        count = len(moment.records)
+        title = Words(f"{count} changes share revision {main}", f"{count} 个修改共用版本号 {main}")
+        why = Words(
+            f"One request makes one revision, so sub-revisions order them: {main}.0, {main}.1.",
+            f"一个请求只产生一个版本号，修改的顺序由子版本号表示：{main}.0、{main}.1。",
+        )
+    elif history and history.is_tombstone(len(history) - 1):
+        why = Words(
+            "This revision is a tombstone, which ends the generation.",
+            "这个版本号是墓碑，它结束了这一代。",
+        )
+    elif len(history) < 2 or history.is_tombstone(len(history) - 2):
+        why = Words(
+            "The key did not exist, so this revision starts a generation.",
+            "这个键原本不存在，所以这个版本号开始新的一代（generation）。",
+        )
+    if moment.risen:
+        risen = key_label(moment.folder, moment.risen[-1])
+        why = Words(
+            f"The node was full, so it splits, and its middle key {risen} moves up.",
+            f"节点已满，于是分裂，中间的键 {risen} 上移一层。",
+        )
+        return Told(title, why, Words("a full node splits", "已满的节点分裂"))
+    return Told(title, why)
+
+
+def _pages_append(moment: Moment) -> Told:
+    main, count = moment.frame["revision"], len(moment.records)
+    title = Words(f"The backend appends record {main}", f"后端追加记录 {main}")
+    if count > 1:
+        title = Words(f"The backend appends {count} records", f"后端追加 {count} 条记录")
+    why = Words(
+        "A new revision is always the largest, so it goes to the end of the last page.",
+        "新的版本号总是最大的，所以写在最后一页的末尾。",
+    )
+    if moment.detail.get("splits"):
+        why = Words(
+            "The last page is full and stays as it is; a new page starts beside it.",
+            "最后一页已满，保持不变；旁边开始新的一页。",
+        )
+    return Told(title, why)
+
+
+def _index_compact(moment: Moment) -> Told:
+    at = moment.at
+    return Told(
+        Words(f"Compaction at {at} starts in the key index", f"压缩到 {at}：先处理键索引"),
+        Words(
+            f"Each key keeps its value at revision {at} and all later revisions.",
+            f"每个键保留它在版本号 {at} 的值，以及之后的所有版本号。",
+        ),
+    )
+
+
+def _pages_compact(moment: Moment) -> Told:
+    count = moment.detail.get("removed", 0)
+    title = Words(f"The backend removes {plural(count, 'record')}", f"后端删除 {count} 条记录")
+    if not count:
+        why = Words(
+            f"A read at revision {moment.at} or later can still need every record.",
+            f"读取版本号 {moment.at} 及之后的内容时，每条记录都还可能用到。",
+        )
+        return Told(Words("The backend removes no record", "后端没有删除任何记录"), why)
+    why = Words(
+        "Holes remain in the revisions; the other records keep their numbers.",
+        "版本号中留下空洞，其余记录的编号不变。",
+    )
+    return Told(title, why)
+
+
+def _has_succeeded(moment: Moment) -> bool:
+    account = moment.frame["txn"]
+    return account is not None and bool(account["txn"]["succeeded"])
+
+
+def _compare(moment: Moment) -> Told:
+    if _has_succeeded(moment):
+        title = Words("The condition is true, so “then” runs", "条件成立，执行 then 分支")
+    else:
+        title = Words("The condition is false, so “else” runs", "条件不成立，执行 else 分支")
+    if moment.condition is None:
+        title = Words("There is no condition, so “then” runs", "没有条件，执行 then 分支")
+    why = Words(
+        "All conditions are checked before anything is written.", "先检查全部条件，然后才会写入。"
+    )
+    return Told(title, why)
+
+
+def _answer(moment: Moment) -> Told:
+    if moment.verb == "get":
+        return _read(moment)
+    if moment.verb == "compact":
+        return _compacted(moment)
+    if moment.is_write:
+        return _written(moment)
+    revision = moment.frame["revision"]
+    stays = Words(f"the revision stays {revision}", f"版本号仍是 {revision}")
+    title = Words("No key changes", "没有键发生变化")
+    if moment.verb == "delete":
+        title = Words("There is nothing to delete", "没有可删除的键")
+    elif moment.verb == "txn" and not _has_succeeded(moment):
+        title = Words("The condition is false", "条件不成立")
+        stays = Words(f"nothing is written, {stays.en}", f"没有写入，{stays.zh}")
+        why = Words(
+            f"The “else” branch changes no key, so the revision stays {revision}.",
+            f"else 分支没有修改任何键，所以版本号仍是 {revision}。",
+        )
+        return Told(title, why, stays)
+    why = Words(
+        f"Only a change makes a revision, so {stays.en}.",
+        f"只有修改才产生版本号，所以 {stays.zh}。",
+    )
+    return Told(title, why, stays)
+
+
+def _read(moment: Moment) -> Told:
+    at, key, count = moment.read_at, key_name(moment.key), len(moment.records)
+    if moment.is_range:
+        return Told(
+            Words(
+                f"At revision {at}, the range has {plural(count, 'key')}",
+                f"在版本号 {at}，范围内有 {count} 个键",
+            ),
+            Words(
+                "A range read sees all its keys at the same revision.",
+                "范围读取看到的所有键都处于同一个版本号。",
+            ),
+        )
+    if not count:
+        why = _why_missing(moment)
+        return Told(
+            Words(f"At revision {at}, {key} does not exist", f"在版本号 {at}，{key} 不存在"),
+            Words(
+                f"The read never reaches the disk: {why.en}.", f"这次读取没有访问磁盘：{why.zh}。"
+            ),
+            why,
+        )
+    value, written = _value(moment.records[0].value), moment.records[0].revision.main
+    return Told(
+        Words(f"At revision {at}, {key} is {value}", f"在版本号 {at}，{key} 的值是 {value}"),
+        Words(
+            f"One read walks two trees, and finds the value that was written at revision {written}.",
+            f"一次读取经过两棵树，找到在版本号 {written} 写入的值。",
+        ),
+        Words(f"written at {written}", f"写于版本号 {written}"),
+    )
+
+
+def _written(moment: Moment) -> Told:
+    main, key, count = moment.frame["revision"], key_name(moment.key), len(moment.records)
+    if count > 1:
+        return Told(
+            Words(f"Revision {main} makes {count} changes", f"版本号 {main} 包含 {count} 个修改"),
+            Words(
+                "They share one revision, so a reader sees all of them or none.",
+                "它们共用一个版本号，所以读者要么全部看到，要么全都看不到。",
+            ),
+            Words("one request, one revision", "一个请求，一个版本号"),
+        )
+    if moment.records[0].is_tombstone:
+        return Told(
+            Words(f"Revision {main} deletes {key}", f"版本号 {main} 删除了 {key}"),
+            Words(
+                "The tombstone is a record, too, and earlier values can still be read.",
+                "墓碑也是一条记录，更早的值仍然可以读取。",
+            ),
+            Words("it adds a tombstone", "添加一个墓碑"),
+        )
+    value = _value(moment.records[0].value)
+    brief = Words("nothing is overwritten", "没有覆盖任何内容")
+    if moment.condition is not None and moment.condition["holds"]:
+        brief = Words("the condition is true", "条件成立")
+    return Told(
+        Words(f"Revision {main} sets {key} to {value}", f"版本号 {main} 把 {key} 设为 {value}"),
+        Words(
+            "Nothing is overwritten: each change is a new record.",
+            "没有覆盖任何内容：每次修改都是一条新记录。",
+        ),
+        brief,
+    )
+
+
+def _compacted(moment: Moment) -> Told:
+    at = moment.frame["compact_revision"]
+    return Told(
+        Words(f"The store is compacted at revision {at}", f"存储已压缩到版本号 {at}"),
+        Words(
+            f"Reads at revision {at} or later return what they did before; earlier reads fail.",
+            f"读取版本号 {at} 及之后的内容，结果不变；读取更早的内容会失败。",
+        ),
+        Words(f"what {at} can see stays", f"{at} 能看到的都保留"),
+    )
+
+
+def _refused(moment: Moment) -> Told:
+    message, frame = moment.detail["message"], moment.frame
+    compacted, revision = frame["compact_revision"], frame["revision"]
+    why = Words(f"Nothing changes: {message}.", f"没有任何变化：{message}。")
+    title = Words("etcd rejects the request", "etcd 拒绝了请求")
+    brief = Words(_error(moment), _error(moment))
+    if message == CompactedError().message:
+        why = Words(
+            f"The store is compacted at revision {compacted}, so the history before it is gone.",
+            f"存储已压缩到版本号 {compacted}，在它之前的历史已经不存在。",
+        )
+        brief = Words(
+            f"the history before {compacted} is compacted", f"{compacted} 之前的历史已被压缩"
+        )
+    elif message == FutureRevisionError().message:
+        why = Words(f"The store is only at revision {revision}.", f"存储的版本号才到 {revision}。")
+    return Told(title, why, brief)
+
+
+SENTENCES: dict[str, Callable[[Moment], Told]] = {
+    "start": _start,
+    "ask": _ask,
+    "index_walk": _index_walk,
+    "key_found": _key_found,
+    "key_missing": _key_missing,
+    "store_walk": _store_walk,
+    "index_change": _index_change,
+    "pages_append": _pages_append,
+    "index_compact": _index_compact,
+    "pages_compact": _pages_compact,
+    "compare": _compare,
+    "answer": _answer,
+    "refused": _refused,
+}
+"""Kind of step → its words."""
+
+
+# -- labels ----------------------------------------------------------------------------------------
+
+STAGES = {
+    "index_walk": Words("1 find the key", "1 查找键"),
+    "key_found": Words("2 pick a revision", "2 选出版本号"),
+    "key_missing": Words("2 pick a revision", "2 选出版本号"),
+    "index_change": Words("2 add a revision", "2 添加版本号"),
+    "store_walk": Words("3 read the record", "3 读取记录"),
+    "pages_append": Words("3 append a record", "3 追加记录"),
+    "index_compact": Words("key index", "键索引"),
+    "pages_compact": Words("backend", "后端"),
+    "compare": Words("compare", "比较"),
+    "answer": Words("answer", "答复"),
+    "refused": Words("answer", "答复"),
+}
+"""Kind of step → its name on the scrubber."""
+
+
+def stage_names(moment: Moment) -> tuple[str | Words, ...]:
+    """Return the names of the steps of a request. The first one is its verb."""
+    return tuple(STAGES.get(kind, moment.verb) for kind in moment.stages)
+
+
+def step_names(moment: Moment) -> dict[int, list[Words]]:
+    """Return the labels of the three steps of the thread, each with shorter wordings after it."""
+    names = {KEY: [Words("find the key", "查找键"), Words("key", "键")]}
+    if moment.is_write:
+        names[REVISION] = [Words("add a revision", "添加版本号"), Words("add", "添加")]
+        names[RECORD] = [Words("append a record", "追加记录"), Words("append", "追加")]
+        return names
+    at = moment.read_at
+    names[REVISION] = [
+        Words(f"take its newest revision up to {at}", f"取不大于 {at} 的最新版本号"),
+        Words("pick a revision", "选出版本号"),
+        Words("pick", "选出"),
+    ]
+    names[RECORD] = [Words("read the record", "读取记录"), Words("read", "读取")]
+    return names
+
+
+def request_texts(moment: Moment) -> Iterator[str | Words]:
+    """Yield the request for its pill, in ever shorter wordings. A transaction shows the branch
+    that runs, once known.
+    """
+    command, folder = moment.command, moment.folder
+    account, summary = moment.frame.get("txn"), None
+    if account and account["txn"]["succeeded"] is not None:
+        branch = "then" if account["txn"]["succeeded"] else "else"
+        texts = [operation["text"] for operation in taken(account["txn"])]
+        command = f"{branch} {' and '.join(texts) or '(nothing)'}"
+        count = len(texts)
+        summary = Words(f"{branch}: {plural(count, 'operation')}", f"{branch}：{count} 个操作")
+    elif moment.verb == "txn":
+        summary = Words("txn if … then …", "txn if … then …")
+    elif moment.verb == "get" and moment.at and not moment.is_range:
+        key = key_label(folder, moment.key)
+        yield Words(f"get {key} at revision {moment.at}", f"get {key} at {moment.at}")
+    yield from (command_text(command, folder, width) for width in (200, 130, 100, 76))
+    yield summary or command_text(command, folder, 56)
+
+
+def condition_texts(row: Comparison, folder: str) -> list[str | Words]:
+    """Return a comparison with the value that it saw, and shorter wordings."""
+    text, met = fit(command_text(compare_text(row), folder, 100), 260), met_text(row)
+    en, zh = both(met)
+    return [
+        Words(f"if {text} (found: {_value(en)})", f"if {text}（实际：{_value(zh)}）"),
+        f"if {text}",
+        Words("true", "成立") if row["holds"] else Words("false", "不成立"),
+    ]
+
+
+def _error(moment: Moment) -> str:
+    """Return etcd's message without the names of the packages that it comes from."""
+    return str(moment.detail["message"]).removeprefix("etcdserver: ").removeprefix("mvcc: ")
+
+
+def answer_texts(moment: Moment) -> list[str | Words]:
+    """Return the answer to a request for the last line of the picture, and shorter wordings."""
+    if moment.kind == "refused":
+        return [_error(moment), Words("rejected", "被拒绝")]
+    records = moment.records
+    is_read = moment.verb == "get" or (moment.verb == "txn" and records and not moment.is_write)
+    if not is_read:
+        revision = moment.frame["revision"]
+        return [Words(f"answer: revision {revision}", f"答复：版本号 {revision}")]
+    if not records:
+        return [Words("answer: no such key", "答复：没有这个键")]
+    count = Words(f"answer: {plural(len(records), 'key')}", f"答复：{len(records)} 个键")
+    if len(records) > 1:
+        return [count]
+    key, value = key_label(moment.folder, records[0].key), _value(records[0].value)
+    return [
+        Words(f"answer: {key} = {value}", f"答复：{key} = {value}"),
+        Words(f"answer: {value}", f"答复：{value}"),
+    ]
+
+
+def state_texts(moment: Moment, records: Records) -> list[Words]:
+    """Return the store's revision and what compaction has removed, and shorter wordings."""
+    at, revision = moment.frame["compact_revision"], moment.frame["revision"]
+    if at < 1:
+        return [Words(f"The store is at revision {revision}", f"存储的版本号是 {revision}")]
+    short = [
+        Words(f"Revision {revision}, compacted at {at}", f"版本号 {revision}，已压缩到 {at}"),
+        Words(f"Compacted at {at}", f"已压缩到 {at}"),
+    ]
+    if len(records.slots) - len(records.revisions) not in (1, 2, 3) or at > 40:
+        return short
+    holes = [slot for slot in records.slots[:60] if slot.record is None]
+    names = [_name(slot.first) + f"–{slot.last.main}" * (slot.last != slot.first) for slot in holes]
+    if not names:
+        return short
+    listed = joined(names)
+    noun = "revision" if len(holes) == 1 and holes[0].first == holes[0].last else "revisions"
+    return [
+        Words(
+            f"Compaction up to {at} removed {noun} {listed.en}, no longer needed",
+            f"压缩到 {at} 时删除了版本 {listed.zh}：之后的读取用不到",
+        ),
+        *short,
+    ]

@@ -1,0 +1,138 @@
+"""The film of a run on one store: the two trees, step by step."""
+
+from __future__ import annotations
+
+from bisect import bisect_left
+from collections.abc import Iterator, Sequence
+from dataclasses import replace
+from typing import Literal, NamedTuple
+
+from k8sedu.errors import K8sEduError
+from k8sedu.etcd.views.trees.index import KEY_MENU
+from k8sedu.etcd.views.trees.lecture import slides
+from k8sedu.etcd.views.trees.moments import ENDS, Moment, moments_of
+from k8sedu.etcd.views.trees.scene import Painter
+from k8sedu.language import Words
+from k8sedu.stage.document import Action, Control, Document, Frame, Jump, LazyFrames, Legend
+from k8sedu.stage.forms import PAGE, PHONE
+from k8sedu.stage.splice import continued
+from k8sedu.trace import Step, Trace
+
+TITLE = Words("Two trees: where a value is stored", "两棵树：值存放在哪里")
+STEP_US = 1_000_000
+OPEN = "open"
+"""The action of a click on a key."""
+LEGEND = (
+    Legend(Words("a key in the index, with its revisions", "索引中的键及其版本号"), role="blue"),
+    Legend(Words("a record in a page of the backend", "后端某一页中的记录"), role="grey"),
+    Legend(Words("the path of the current request", "当前请求经过的路径"), role="orange"),
+    Legend(Words("a tombstone: the key was deleted", "墓碑：键已被删除"), icon="tombstone"),
+    Legend(Words("a hole left by compaction (dashed)", "压缩留下的空洞（虚线）"), hollow=True),
+)
+"""The legend of the film."""
+
+
+class StoryError(K8sEduError, ValueError):
+    """The trace is not from `etcd.run_commands`."""
+
+
+def story_film(
+    trace: Trace,
+    *,
+    title: str | Words | None = None,
+    language: str | None = None,
+    theme: Literal["auto", "light", "dark"] = "auto",
+    after: int = 0,
+    controls: tuple[Control, ...] = (),
+) -> Document:
+    """Return a run on one store as a document for the stage. The film begins after `after` requests
+    have been answered.
+
+    Raises:
+        StoryError: the trace is not from `etcd.run_commands`.
+    """
+    if trace.system != "etcd-store" or trace[0].frame is None:
+        raise StoryError(
+            f"got a trace of {trace.system!r}, expected a trace from etcd.run_commands."
+        )
+    answers = [0, *(step.index for step in trace if step.kind in ENDS)]
+    if not 0 <= after < len(answers):
+        raise StoryError(f"got after={after}, expected a number from 0 to {len(answers) - 1}.")
+    steps = trace[answers[after] :]
+    moments = list(moments_of(trace.steps))[answers[after] :]
+    film = _film(trace, steps, moments, Painters(Painter(PAGE), Painter(PHONE)))
+    return replace(
+        _with_useful_jumps(film),
+        title=title or TITLE,
+        language=language,
+        theme=theme,
+        controls=controls,
+        lecture=None if controls else slides(steps, moments, title or TITLE),
+    )
+
+
+class Painters(NamedTuple):
+    """The painters of a film, for a page and for a phone."""
+
+    page: Painter
+    phone: Painter
+
+
+class Story(NamedTuple):
+    """The film of a lab, with the run that it shows and a moment for each step."""
+
+    trace: Trace
+    moments: tuple[Moment, ...]
+    film: Document
+    painters: Painters
+
+    @classmethod
+    def of(cls, trace: Trace) -> Story:
+        """Draw a whole run, with keys to click and a handle to drag."""
+        painters = Painters(Painter(PAGE, is_live=True), Painter(PHONE, is_live=True))
+        moments = tuple(moments_of(trace.steps))
+        film = _with_useful_jumps(_film(trace, trace.steps, moments, painters))
+        return cls(trace, moments, film, painters)
+
+    def followed_by(self, trace: Trace) -> Story:
+        """Return the story of another run. The steps that both runs share are not drawn again."""
+        old = self.trace
+        if trace is old:
+            return self
+        both = range(min(len(old), len(trace)))
+        kept = bisect_left(both, 1, key=lambda index: old[index] is not trace[index])
+        if kept == len(trace):  # the rest of a film needs a frame
+            kept -= len(self.moments[kept - 1].stages) or 1
+        if not kept:
+            return Story.of(trace)
+        steps = trace[kept:]
+        moments = tuple(moments_of(steps, self.moments[kept - 1].removed))
+        film = continued(self.film, _film(trace, steps, moments, self.painters), kept=kept)
+        return Story(trace, self.moments[:kept] + moments, _with_useful_jumps(film), self.painters)
+
+
+def _film(
+    trace: Trace, steps: Sequence[Step], moments: Sequence[Moment], painters: Painters
+) -> Document:
+    def frames(painter: Painter) -> Iterator[Frame]:
+        for step, moment in zip(steps, moments, strict=True):
+            yield Frame(step.time_us, step.kind, step.actor, painter.scene(moment))
+
+    asks = tuple(number for number, step in enumerate(steps) if step.kind == "ask")
+    splits = tuple(number for number, step in enumerate(steps) if step.detail.get("splits"))
+    return Document(
+        title=TITLE,
+        frames=tuple(frames(painters.page)),
+        phone=LazyFrames(len(steps), lambda: frames(painters.phone), steps[-1].time_us),
+        jumps=(Jump(Words("request", "请求"), asks), Jump(Words("split", "分裂"), splits)),
+        legend=LEGEND,
+        menus={KEY_MENU: (Action(OPEN, ""),)} if painters.page.is_live else {},
+        source="\n".join(trace.parameters["lines"]),
+        pace="step",
+        spotlight=False,
+        end_us=steps[-1].time_us + STEP_US,
+    )
+
+
+def _with_useful_jumps(film: Document) -> Document:
+    return replace(film, jumps=tuple(jump for jump in film.jumps if jump.steps))

@@ -1,0 +1,299 @@
+"""The strip between the two trees: the revisions of one key, by generation, and the one that a
+request picks. This is the second step of the thread.
+
+Each revision stands above its record. So the strip has the columns of the backend, and counts the
+key's revisions where the backend is folded.
+
+Left out: compacted revisions of a real file, which no longer knows their keys.
+"""
+
+from __future__ import annotations
+
+from collections.abc import Sequence
+from functools import lru_cache
+from typing import NamedTuple
+
+from k8sedu.etcd.revision import Revision
+from k8sedu.etcd.views.key_labels import key_label
+from k8sedu.etcd.views.trees.captions import condition_texts, step_names
+from k8sedu.etcd.views.trees.layout import Areas, Column
+from k8sedu.etcd.views.trees.moments import ENDS, RECORD, REVISION, Moment
+from k8sedu.etcd.views.trees.search import KeyHistory, Records
+from k8sedu.etcd.views.trees.sheet import LINKS, MARKS, NODES, Sheet
+from k8sedu.language import Words
+from k8sedu.stage.box import Box
+from k8sedu.stage.notes import Spot
+from k8sedu.stage.scene import Handle
+from k8sedu.stage.shapes import Anchor, Group, Label, Line, Rect, Shape
+from k8sedu.stage.signs import Point
+from k8sedu.stage.text_metrics import widest
+
+AT = "at"
+"""The id of the handle, and of the control that it sets."""
+RADIUS = 14.0
+SHIFTS: tuple[tuple[float, Anchor], ...] = (
+    (0, "middle"),
+    (-14, "start"),
+    (14, "end"),
+    (9, "start"),
+    (-9, "end"),
+)
+"""The places of a label below a revision. The last two leave room for the thread."""
+
+
+class Mark(NamedTuple):
+    """The key's revisions in one column, by their numbers in its history."""
+
+    column: Column
+    numbers: range
+
+
+class Strip:
+    """The strip of one moment.
+
+    Attributes:
+        shapes: what is drawn.
+        handles: the handle of a lab, if the strip has one.
+        picked: the point at which the thread leaves for the backend.
+    """
+
+    def __init__(
+        self, moment: Moment, columns: Sequence[Column], records: Records, areas: Areas
+    ) -> None:
+        """Prepare an empty strip. `records` are those of `moment.final`."""
+        self.moment, self.records, self.box = moment, records, areas.strip
+        self.history = KeyHistory(moment.frame, moment.key)
+        newest = max(moment.frame["revision"], self.history[-1].main if self.history else 0)
+        self.columns = [column for column in columns if column.slot.first.main <= newest]
+        self.sheet = Sheet(areas, areas.strip)
+        self.shapes = self.sheet.shapes
+        self.handles: tuple[Handle, ...] = ()
+        self.picked: Point | None = None
+        is_slide = areas.form.name == "slide"
+        self.header_y = self.box.y + (13 if is_slide else 18)
+        self.label_y = self.box.y + self.box.h - (9 if is_slide else 14)
+        self.y = self.label_y - (24 if is_slide else 28)
+        self._labels: list[tuple[str, list[Words], list[Spot], str]] = []
+
+    def draw(self, start: Point | None, *, is_live: bool) -> None:
+        """Draw the strip. `start` is the point at which the thread leaves the index."""
+        moment = self.moment
+        is_open = moment.kind != "ask" and bool(moment.key)
+        if is_open:
+            self._draw_revisions()
+            self._draw_compacted()
+        has_handle = is_live and moment.kind in (*ENDS, "start") and bool(moment.key)
+        if moment.kind != "ask" and (moment.verb in ("get", "compact") or has_handle):
+            self._draw_limit(has_handle=has_handle and moment.verb != "compact")
+        if start is not None:
+            self._draw_thread(start)
+        self._write_header(is_open=is_open)
+        for name, wordings, spots, fill in self._labels:
+            if label := self.sheet.write(name, wordings, spots, fill=fill):
+                self.sheet.keep_apart(label)
+
+    def _draw_revisions(self) -> None:
+        moment, history = self.moment, self.history
+        marks = [
+            Mark(column, numbers)
+            for column in self.columns
+            if (numbers := history.between(column.slot.first, column.slot.last))
+        ]
+        for column, numbers in marks:
+            at = column.middle, self.y
+            if column.is_fold:
+                self._add(_dot(f"folded/{numbers.start}", f"+{len(numbers)}", at, "folded", 13))
+                continue
+            revision = history[numbers.start]
+            is_picked = moment.reached >= REVISION and revision == self._aim()
+            look = "picked" if is_picked else "plain"
+            if history.is_tombstone(numbers.start):
+                look = f"{look} tombstone"
+                self._label_tombstone(revision, column.middle, is_first=is_picked)
+            name = self.records.name(revision)
+            size = min(self.sheet.areas.size, 15 if len(name) > 2 else 17)
+            self._add(_dot(f"revision/{revision}#{revision}", name, at, look, size))
+            self.picked = at if is_picked else self.picked
+        self._draw_generations(marks)
+
+    def _aim(self) -> Revision | None:
+        """Return the revision that the thread leads to. A comparison sees the state before."""
+        if self.moment.kind == "compare":
+            return self.history.newest(self.moment.frame["revision"])
+        return self.moment.anchor
+
+    def _add(self, dot: Group) -> None:
+        self.shapes.append(dot)
+        assert isinstance(dot.x, float | int)
+        self.sheet.notes.keep_clear(Box(dot.x - RADIUS, self.y - RADIUS, 2 * RADIUS, 2 * RADIUS))
+
+    def _spots(self, *places: float) -> list[Spot]:
+        return [Spot(x + shift, self.label_y, anchor) for x in places for shift, anchor in SHIFTS]
+
+    def _label_tombstone(self, revision: Revision, x: float, *, is_first: bool) -> None:
+        wordings = [Words("tombstone: deleted", "墓碑：已删除"), Words("tombstone", "墓碑")]
+        if len(self.columns) < 8 or self.sheet.areas.form.name != "page":
+            del wordings[0]  # the generations need the room for their names
+        label = (f"tombstone/{revision}", wordings, self._spots(x), "ink")
+        self._labels.insert(0 if is_first else len(self._labels), label)
+
+    def _draw_generations(self, marks: Sequence[Mark]) -> None:
+        history = self.history
+        shown = {history.generation(mark.numbers[0]) for mark in marks if not mark.column.is_fold}
+        for generation in sorted(shown):
+            own = [
+                mark
+                for mark in marks
+                if history.generation(mark.numbers[0])
+                <= generation
+                <= history.generation(mark.numbers[-1])
+            ]
+            left, right = own[0].column.middle, own[-1].column.middle
+            is_alive = generation == history.generation(len(history) - 1)
+            is_alive = is_alive and not history.is_tombstone(len(history) - 1)
+            if is_alive:
+                right = min(self.columns[-1].middle + 30, self.box.x + self.box.w - 12)
+            # Two generations can meet in one fold.
+            before = 0 if own[0].column.is_fold else 21
+            after = 8 if is_alive else 21 * (not own[-1].column.is_fold)
+            band = Box(left - before, self.y - 17, right - left + before + after, 34)
+            self.shapes += _band(generation, band, (left, right), is_alive=is_alive)
+            words = [
+                Words(f"{en} {generation}", f"第 {generation} 代") for en in ("generation", "gen.")
+            ]
+            spots = [Spot(band.x + 6, self.label_y), Spot(band.x + band.w, self.label_y, "end")]
+            spots += self._spots(left)
+            self._labels.append((f"generation/{generation}/name", words, spots, "text:blue"))
+
+    def _draw_compacted(self) -> None:
+        removed = self.moment.removed.get(self.moment.key, ())[-12:]
+        places = []
+        for column in self.columns:
+            own = [each for each in removed if column.slot.first <= each <= column.slot.last]
+            if own and not column.is_fold:
+                name = self.records.name(own[-1])
+                at = column.middle, self.y
+                self._add(_dot(f"revision/{own[-1]}#{own[-1]}", name, at, "compacted", 13))
+                places.append(column.middle)
+        if places:
+            spots = self._spots((places[0] + places[-1]) / 2, places[0])
+            self._labels.append(("compacted", [Words("compacted", "已压缩")], spots, "muted"))
+
+    def _stops(self) -> dict[int, float]:
+        """Return the x coordinate of each revision that has a column, and of the request's."""
+        at = self.moment.read_at
+        stops = {1: self.columns[0].x - 12 if self.columns else self.box.middle}
+        for column in self.columns:
+            first, last = column.slot.first.main, column.slot.last.main
+            if first <= at <= last:
+                stops[at] = column.middle
+            elif not column.is_fold:
+                stops[last] = column.middle
+        stops.setdefault(at, max(stops.values()) + 44)
+        return stops
+
+    def _draw_limit(self, *, has_handle: bool) -> None:
+        """Draw the line up to which a read looks, or up to which a compaction removes."""
+        at, stops = self.moment.read_at, self._stops()
+        text = Words(f"at {at}", f"截至 {at}")
+        half = widest(text, weight=600) / 2 + 9
+        left, right = self.box.x + half + 2, self.box.x + self.box.w - half - 2
+        x, y = min(max(stops[at], left), right), self.y - (30 if self.box.h < 90 else 36)
+        is_refused = self.moment.kind == "refused"
+        role = "vermillion" if is_refused else "ink"
+        parts = (
+            Rect(f"{AT}/box", -half, -10, 2 * half, 20, r=10, fill="paper", stroke=role),
+            Label(f"{AT}/text", 0, 0, text, weight=600),
+        )
+        label = Words(f"read at revision {at}", f"读取版本号 {at}") if has_handle else None
+        self.shapes.append(Group(AT, x, y, parts, layer=MARKS, label=label))
+        line_x = min(max(stops[at], left - half + 6), right + half - 6)
+        line = Line(f"{AT}/line", line_x, y + 10, line_x, self.y + 20, stroke=role, layer=NODES)
+        self.shapes.append(line)
+        self.sheet.notes.keep_clear(Box(x - half, y - 10, 2 * half, 20))
+        if self.moment.reached >= REVISION and self.moment.anchor is None:
+            self.picked = x, y  # the key has no revision up to here
+        if has_handle:
+            places = ((stops[main], main) for main in sorted(stops))
+            self.handles = (Handle(AT, AT, tuple(places), at),)
+
+    def _draw_thread(self, start: Point) -> None:
+        top, height = self.sheet.areas.index_rows[-1][-1]
+        turn = (top + height + self.box.y) / 2
+        if self.picked is None:
+            self.sheet.thread("thread/key", [start, (start[0], self.box.y)], is_arrow=False)
+            return
+        x, y = self.picked
+        points = [start, (start[0], turn), (x, turn), (x, y)]
+        self.sheet.thread("thread/key", points, is_arrow=False)
+        if self.moment.reached >= RECORD:
+            self.sheet.keep_clear_of([(x, y), (x, self.box.y + self.box.h)])
+
+    def _write_header(self, *, is_open: bool) -> None:
+        moment, sheet = self.moment, self.sheet
+        spots = [Spot(self.box.x + 10, self.header_y)]
+        spots.append(Spot(self.box.x + self.box.w - 10, self.header_y, "end"))
+        if self.picked:
+            spots += [Spot(self.picked[0] + shift, self.header_y) for shift in (10, 42)]
+        name, condition = key_label(moment.folder, moment.key), moment.condition
+        if is_open and not self.history and not moment.removed.get(moment.key):
+            absent = Words(f"{name} is not in the index", f"索引中没有 {name}")
+            places = [Spot(self.box.middle, self.y, "middle"), Spot(self.box.x + 12, self.y)]
+            sheet.write("strip/absent", [absent], places, fill="muted")
+        if condition is not None and condition["holds"] is not None:
+            mark = "check" if condition["holds"] else "cross"
+            sheet.sign(
+                "condition",
+                condition_texts(condition, moment.folder),
+                spots,
+                number=REVISION,
+                icon=mark,
+            )
+        elif moment.reached >= REVISION:
+            sheet.sign("step/2", step_names(moment)[REVISION], spots, number=REVISION)
+        elif is_open:
+            own = Words(f"revisions of {name}", f"{name} 的版本号")
+            sheet.write("strip/title", [own, name], spots, fill="muted")
+        else:
+            what = Words("the revisions of one key", "某个键的版本号")
+            sheet.write("strip/title", [what], spots, fill="muted")
+
+
+@lru_cache(maxsize=256)
+def _band(generation: int, box: Box, ends: Point, *, is_alive: bool) -> tuple[Shape, ...]:
+    own, y = f"generation/{generation}", box.level
+    band = Rect(own, *box, r=17, fill="tint:blue", opacity=0.55, layer=LINKS)
+    line = Line(
+        f"{own}/line", ends[0], y, ends[1], y, stroke="text:blue", arrow=is_alive, layer=LINKS
+    )
+    return band, line
+
+
+DOTS = {
+    "plain": ("blue", None, "on:blue"),
+    "picked": ("orange", None, "on:orange"),
+    "plain tombstone": ("ink", None, "card"),
+    "picked tombstone": ("ink", "orange", "card"),
+    "compacted": ("paper", "grey", "muted"),
+    "folded": ("paper", "tint:blue", "text:blue"),
+}
+"""Look of a revision → its fill, its outline, and its letters."""
+
+
+@lru_cache(maxsize=1024)
+def _dot(name: str, text: str, at: Point, look: str, size: float) -> Group:
+    own = name.partition("#")[0]
+    fill, stroke, ink = DOTS[look]
+    half = max(RADIUS, widest(text, size, weight=600) / 2 + 3)
+    parts: list[Shape] = []
+    if look.endswith("tombstone"):
+        if stroke:
+            ring = (-half - 4, -RADIUS - 4, 2 * half + 8, 2 * RADIUS + 8)
+            parts.append(Rect(f"{own}/ring", *ring, r=9, fill=stroke))
+        parts.append(Rect(f"{own}/foot", -half, 0, 2 * half, RADIUS, fill=fill))
+        stroke = None
+    disc = (-half, -RADIUS, 2 * half, 2 * RADIUS)
+    is_dashed = look == "compacted"
+    parts.append(Rect(f"{own}/disc", *disc, r=RADIUS, fill=fill, stroke=stroke, dashed=is_dashed))
+    parts.append(Label(f"{own}/text", 0, 0, text, size=size, weight=600, fill=ink))
+    return Group(name, *at, tuple(parts), layer=MARKS)

@@ -1,0 +1,446 @@
+"""The upper tree, the key index, with the request and the first step of its thread.
+
+Inner nodes of a B-tree contain keys, too. From such a key, the thread runs down between its two
+subtrees, where no node can be.
+
+Left out: nodes that are far from the path, and the middle levels of a deep tree. A short line under
+a node stands for a folded child, and a note counts the keys that are shown.
+"""
+
+from __future__ import annotations
+
+from collections.abc import Sequence
+from functools import lru_cache
+from typing import NamedTuple
+
+from k8sedu.etcd.frames import IndexNodeFrame
+from k8sedu.etcd.views.key_labels import bold_width, key_label, key_text, printable, within
+from k8sedu.etcd.views.trees.captions import request_texts, step_names
+from k8sedu.etcd.views.trees.layout import Areas, around, edges_of, spread
+from k8sedu.etcd.views.trees.moments import KEY, REVISION, Moment
+from k8sedu.etcd.views.trees.search import key_path
+from k8sedu.etcd.views.trees.sheet import MARKS, NODES, Sheet
+from k8sedu.language import Words
+from k8sedu.stage.box import Box
+from k8sedu.stage.notes import Spot
+from k8sedu.stage.shapes import Group, Label, Path, Rect, Shape
+from k8sedu.stage.signs import Point, pill, pill_width
+from k8sedu.stage.text_metrics import BOLD, fit, text_width
+
+GAP = 18.0
+"""The distance between two nodes, which leaves room for the thread."""
+TALL = 34.0
+"""A node of this height has room for the revisions of its keys."""
+MORE = 38.0
+"""The width of the count of a node's folded keys."""
+REQUEST = {"page": 270, "slide": 250, "phone": 220}
+"""Name of a form → the greatest width of the request."""
+KEY_MENU = "key"
+Lives = tuple[tuple[str, ...], ...]
+
+
+class Node(NamedTuple):
+    """A node as it is drawn: `shown` are the positions of its keys, and `edges` their borders."""
+
+    name: str
+    node: IndexNodeFrame
+    shown: range
+    edges: list[float]
+    box: Box
+
+    def port(self, place: int) -> float:
+        """Return the x coordinate at which the link to a child starts."""
+        x = self.edges[min(max(place - self.shown.start, 0), len(self.edges) - 1)]
+        return min(max(x, self.box.x + 8), self.box.x + self.box.w - 8)
+
+    def cell(self, place: int) -> Box:
+        """Return the box of a key."""
+        left, right = self.edges[place - self.shown.start : place - self.shown.start + 2]
+        return Box(left, self.box.y, right - left, self.box.h)
+
+    def moved(self, x: float) -> Node:
+        """Return the node with its left edge at x."""
+        edges = [edge + x - self.box.x for edge in self.edges]
+        return self._replace(edges=edges, box=self.box._replace(x=x))
+
+
+class IndexLayout:
+    """The nodes that are shown around the path to a key."""
+
+    def __init__(self, moment: Moment, areas: Areas) -> None:
+        """Choose the nodes row by row from the root, then place them from the leaves up."""
+        frame, key = moment.frame, moment.key
+        self.areas, self.nodes = areas, frame["index"]["nodes"]
+        self.folder = moment.folder
+        self.path = key_path(frame, key)
+        self.is_found = key in frame["keys"]
+        self._chain = self._down_to_a_leaf()
+        self.depths = _depths(len(self._chain), len(self.path), len(areas.index_rows))
+        self._rows = areas.index_rows[len(self.depths) - 1]
+        self.is_beside = self._rows[0][0] < areas.request_y
+        """Whether the root is in one line with the request."""
+        self._request_width = request_width(moment, areas)
+        self.rows: list[list[Node]] = []
+        for number in range(len(self.depths)):
+            self.rows.append(self._row(number))
+        self.placed: dict[str, Node] = {}
+        for number in reversed(range(len(self.rows))):
+            self._place(number)
+
+    def _down_to_a_leaf(self) -> list[tuple[str, int]]:
+        chain = list(self.path)
+        while children := self.nodes[chain[-1][0]]["children"]:
+            child = children[chain[-1][1]]
+            chain.append((child, len(self.nodes[child]["keys"])))
+        return chain
+
+    def _limits(self, number: int) -> tuple[float, float]:
+        left = 8 if self.areas.form.name == "phone" else self.areas.gutter
+        right = self.areas.key_index.w - 8
+        return left, right - (self._request_width + 30 if self.is_beside and not number else 0)
+
+    def _row(self, number: int) -> list[Node]:
+        depth = self.depths[number]
+        name, place = self._chain[depth]
+        names = [name]
+        if number and self.depths[number - 1] == depth - 1:
+            names = [child for node in self.rows[-1] for child in _shown_children(node)]
+        elif number:
+            parent, position = self._chain[depth - 1]
+            names = list(self.nodes[parent]["children"][max(position - 4, 0) : position + 5])
+        center = names.index(name)
+        # If levels are folded anyway, more neighbors would only distract from the path.
+        reach = 4 if len(self.depths) == len(self._chain) else 1
+        names = names[max(center - reach, 0) : center + reach + 1]
+        center = names.index(name)
+        left, right = self._limits(number)
+        row = [self._node(each, place if each == name else 0, number) for each in names]
+        fitting = around(center, [node.box.w + GAP for node in row], right - left + GAP)
+        return row[fitting.start : fitting.stop]
+
+    def _node(self, name: str, place: int, number: int) -> Node:
+        node, (top, height) = self.nodes[name], self._rows[number]
+        left, right = self._limits(number)
+        count = len(node["keys"])
+        if not count:
+            return Node(name, node, range(0), [0, 120], Box(0, top, 120, height))
+        center = min(place, count - 1)
+        start = max(center - 10, 0)
+        near = zip(node["keys"][start : center + 11], node["lives"][start:], strict=False)
+        widths = [
+            _cell_width(within(self.folder, key), lives, height, self.areas.size)
+            for key, lives in near
+        ]
+        is_whole = len(widths) == count and sum(widths) <= right - left
+        fitting = around(center - start, widths, right - left - (0 if is_whole else 2 * MORE))
+        shown = range(start + fitting.start, start + fitting.stop)
+        edges = edges_of(MORE if shown.start else 0, widths[fitting.start : fitting.stop])
+        width = edges[-1] + (MORE if shown.stop < count else 0)
+        return Node(name, node, shown, edges, Box(0, top, width, height))
+
+    def _place(self, number: int) -> None:
+        """Center each node above its children, or else its row in the picture."""
+        row, (left, right) = self.rows[number], self._limits(number)
+        widths = [node.box.w + GAP for node in row]
+        middle = (self._limits(1)[0] / 2 + self.areas.key_index.w) / 2
+        wanted = edges_of(middle - (sum(widths) - GAP) / 2, widths)[:-1]
+        for position, node in enumerate(row):
+            below = [self.placed[name].box for name in _shown_children(node) if name in self.placed]
+            if below:
+                wanted[position] = (below[0].middle + below[-1].middle - node.box.w) / 2
+        edges = spread(wanted, widths, left, right + GAP)
+        self.rows[number] = [node.moved(round(x)) for node, x in zip(row, edges, strict=True)]
+        self.placed |= {node.name: node for node in self.rows[number]}
+
+
+def _depths(levels: int, walked: int, most: int) -> list[int]:
+    """Return the levels to show: always the root, and the level at which the search ends."""
+    if walked <= most:
+        return list(range(min(levels, most)))
+    return [0, *range(walked - most + 1, walked)]
+
+
+def _shown_children(node: Node) -> Sequence[str]:
+    children: Sequence[str] = node.node["children"]
+    return children[node.shown.start : node.shown.stop + 1]
+
+
+def _revisions_text(lives: Lives) -> str:
+    """Return the newest revisions of a key, as many as a cell has room for."""
+    newest = [text.removesuffix("t") for life in lives[-6:] for text in life[-5:]][-5:]
+    if len(newest) < 5 and len(", ".join(newest)) <= 13:
+        return ", ".join(newest)
+    last_two = ", ".join(newest[-2:])
+    return f"… {last_two if len(newest) > 2 and len(last_two) <= 10 else newest[-1]}"
+
+
+def _cell_width(key: str, lives: Lives, height: float, size: float) -> float:
+    name = bold_width(key_text(key, 8.5 * size, size), size)
+    revisions = text_width(_revisions_text(lives), 13) if height >= TALL else 0
+    return int(max(name, revisions, 38)) + 13
+
+
+# -- shapes ----------------------------------------------------------------------------------------
+
+
+def request_width(moment: Moment, areas: Areas) -> float:
+    """Return the room for the request. That of a transaction changes from step to step."""
+    is_changing = moment.verb == "txn"
+    return REQUEST[areas.form.name] if is_changing else pill_width(_request_text(moment, areas))
+
+
+def _request_text(moment: Moment, areas: Areas) -> str | Words:
+    most = REQUEST[areas.form.name]
+    for text in request_texts(moment):
+        if pill_width(text) <= most:
+            return text
+    return fit(text, (most - 22) / BOLD)
+
+
+def draw_index(
+    moment: Moment, layout: IndexLayout, *, is_live: bool
+) -> tuple[list[Shape], Point | None]:
+    """Return the shapes of the key index, and the point at which the thread leaves it."""
+    areas = layout.areas
+    sheet = Sheet(areas, areas.key_index._replace(h=areas.strip.y - 8))
+    walked = {name for name, _ in layout.path} if moment.reached else set()
+    lit = {moment.key} if moment.reached else set()
+    if moment.reached >= REVISION:
+        lit |= {record.key for record in moment.records}
+    for node in layout.placed.values():
+        _draw_node(sheet, node, moment, lit, is_walked=node.name in walked, is_live=is_live)
+        _draw_links(sheet, layout, node, walked)
+    _draw_skipped_levels(sheet, layout, is_walked=bool(walked))
+    if moment.command:
+        _draw_request(sheet, layout, moment)
+    leaves_at = _draw_way_out(sheet, layout) if moment.reached and layout.is_found else None
+    _write_notes(sheet, layout, moment)
+    return sheet.shapes, leaves_at
+
+
+def _draw_node(
+    sheet: Sheet, node: Node, moment: Moment, lit: set[str], *, is_walked: bool, is_live: bool
+) -> None:
+    keys, box = node.node["keys"], node.box
+    folder = moment.folder
+    folded = (node.shown.start, len(keys) - node.shown.stop)
+    sheet.shapes.append(_frame(node.name, box, tuple(node.edges), folded, is_walked=is_walked))
+    sheet.notes.keep_clear(box)
+    if not keys:
+        empty = Words("no keys", "没有键")
+        sheet.shapes.append(
+            Label("index/empty", box.middle, box.level, empty, fill="muted", layer=MARKS)
+        )
+    for place in node.shown:
+        key = keys[place]
+        look = "risen" if key in moment.risen else "plain"
+        lives = node.node["lives"][place]
+        sheet.shapes.append(
+            _cell(
+                key,
+                within(folder, key),
+                tuple(life[-9:] for life in lives[-7:]),
+                node.cell(place),
+                "lit" if key in lit else look,
+                size=sheet.areas.size,
+                menu=KEY_MENU if is_live else None,
+            )
+        )
+
+
+@lru_cache(maxsize=256)
+def _frame(
+    name: str, box: Box, edges: tuple[float, ...], folded: tuple[int, int], *, is_walked: bool
+) -> Group:
+    """Draw the outline of a node, the lines between its keys, and the counts of folded keys."""
+    own, stroke = f"node/{name}", "orange" if is_walked else "text:blue"
+    parts: list[Shape] = [
+        Rect(f"{own}/box", 0, 0, box.w, box.h, r=6, fill="paper", stroke=stroke, width=1.4)
+    ]
+    inner = [edge - box.x for edge in edges if 1 < edge - box.x < box.w - 1]
+    if inner:
+        lines = "".join(f"M{x:.0f},1V{box.h - 1:.0f}" for x in inner)
+        parts.append(Path(f"{own}/lines", lines, stroke="tint:blue", width=1))
+    for side, count, x in zip(("left", "right"), folded, (MORE / 2, box.w - MORE / 2), strict=True):
+        if count:
+            parts.append(Label(f"{own}/{side}", x, box.h / 2, f"+{count}", fill="muted"))
+    return Group(own, box.x, box.y, tuple(parts), layer=NODES)
+
+
+CELLS = {"plain": ("paper", None), "lit": ("tint:orange", "orange"), "risen": ("tint:blue", "blue")}
+"""Look of a key → its fill and its outline."""
+
+
+@lru_cache(maxsize=1024)
+def _cell(
+    key: str, short: str, lives: Lives, box: Box, look: str, *, size: float, menu: str | None
+) -> Group:
+    """Draw a key with its revisions. Its id stays, so it glides to its new node in a split."""
+    fill, stroke = CELLS[look]
+    inset = 2 if look == "plain" else 0
+    inside = (inset, inset, box.w - 2 * inset, box.h - 2 * inset)
+    is_tall = box.h >= TALL
+    name = key_text(short, min(box.w - 12, 8.5 * size), size)
+    parts: list[Shape] = [
+        Rect(f"key-box/{key}", *inside, r=6, fill=fill, stroke=stroke, width=2.5),
+        Label(f"key-name/{key}", box.w / 2, box.h / 2 - 8 * is_tall, name, size=size, weight=600),
+    ]
+    if is_tall:
+        ink = "muted" if look == "plain" else "ink"
+        revisions = _revisions_text(lives)
+        parts.append(Label(f"key-revisions/{key}", box.w / 2, box.h / 2 + 9, revisions, fill=ink))
+    newest = ", ".join(text for life in lives for text in life).split(", ")[-6:]
+    latest = (
+        Words("latest revisions (t: tombstone)", "最近的版本号（t：墓碑）"),
+        ", ".join(newest),
+    )
+    return Group(
+        f"key/{key}",
+        box.x,
+        box.y,
+        tuple(parts),
+        layer=MARKS,
+        label=Words(f"key {printable(key)}", f"键 {printable(key)}"),
+        details=() if menu else ((Words("key", "键"), printable(key)), latest),
+        menu=menu,
+    )
+
+
+def _entry(layout: IndexLayout, node: Node) -> Point:
+    """Return the point at which the thread enters a node: above the key, or above its place."""
+    place = dict(layout.path)[node.name]
+    is_holder = layout.is_found and node.name == layout.path[-1][0]
+    return node.cell(place).middle if is_holder else node.port(place), node.box.y
+
+
+def _draw_links(sheet: Sheet, layout: IndexLayout, node: Node, walked: set[str]) -> None:
+    bottom, stubs = node.box.y + node.box.h, []
+    for place, name in enumerate(_shown_children(node), start=node.shown.start):
+        child, start = layout.placed.get(name), (node.port(place), bottom)
+        if child is None:
+            stubs.append(f"M{start[0]:.0f},{bottom:.0f}v6")
+        elif name in walked:
+            sheet.link(f"link/{name}", start, _entry(layout, child), "orange")
+        else:
+            sheet.link(f"link/{name}", start, (child.box.middle, child.box.y), "text:blue")
+    if stubs:
+        folded = Path(f"node/{node.name}/folded", "".join(stubs), stroke="text:blue", width=1.3)
+        sheet.shapes.append(folded)
+
+
+def _draw_skipped_levels(sheet: Sheet, layout: IndexLayout, *, is_walked: bool) -> None:
+    if len(layout.depths) < 2 or layout.depths[1] == 1:
+        return
+    root, below = layout.rows[0][0], layout.placed[layout.path[layout.depths[1]][0]]
+    start = root.port(layout.path[0][1]), root.box.y + root.box.h
+    role = "orange" if is_walked else "text:blue"
+    sheet.link("link/skipped", start, _entry(layout, below), role, dashed=True)
+
+
+def _draw_request(sheet: Sheet, layout: IndexLayout, moment: Moment) -> None:
+    areas, root = layout.areas, layout.rows[0][0].box
+    text = _request_text(moment, areas)
+    wide = pill_width(text)
+    y = root.level if layout.is_beside else areas.request_y
+    box = Box(areas.key_index.w - 12 - wide, y - 13, wide, 26)
+    label = printable(moment.command)
+    sheet.shapes.append(pill("request", (box.middle, y), text, layer=MARKS, label=label))
+    sheet.notes.keep_clear(box)
+    if not moment.reached:
+        return
+    x, top = _entry(layout, layout.rows[0][0])
+    if layout.is_beside:
+        points = [(box.x, y), (root.x + root.w + 2, y)]
+    elif x < box.x - 12 and areas.form.name != "phone":
+        points = [(box.x, y), (x, y), (x, top - 1)]
+    else:
+        start = x if box.x + 8 <= x <= box.x + box.w - 8 else box.middle
+        turn = min(y + 21, top - 9)
+        points = [(start, y), (start, turn), (x, turn), (x, top - 1)]
+    sheet.thread("thread/request", points)
+
+
+def _draw_way_out(sheet: Sheet, layout: IndexLayout) -> Point:
+    """Draw the thread from the key past the rows below it, and return its end."""
+    name, place = layout.path[-1]
+    holder = layout.placed[name]
+    key = holder.node["keys"][place]
+    point = holder.cell(place).middle, holder.box.y + holder.box.h
+    for number, row in enumerate(layout.rows):
+        top, height = row[0].box.y, row[0].box.h
+        if top > holder.box.y:
+            smaller = [node.box for node in row if node.node["keys"][0] < key]
+            x = (smaller[-1].x + smaller[-1].w if smaller else row[0].box.x - GAP) + GAP / 2
+            larger = [node.box.x for node in row if node.box.x > x]
+            x = min(max(point[0], x), larger[0] - GAP / 2 if larger else layout.areas.key_index.w)
+            x = min(max(x, 4), layout.areas.key_index.w - 4)
+            sheet.link(f"thread/past/{number}", point, (x, top), "orange")
+            sheet.link(f"thread/beside/{number}", (x, top), (x, top + height), "orange")
+            point = x, top + height
+    return point
+
+
+# -- notes -----------------------------------------------------------------------------------------
+
+
+def _write_notes(sheet: Sheet, layout: IndexLayout, moment: Moment) -> None:
+    form = layout.areas.form.name
+    title = [Words("Key index", "键索引")]
+    sheet.write("index/title", title, [Spot(14, 18)], size=15, weight=600, fill="text:blue")
+    lines = [Spot(112, 18)] if form == "phone" else [Spot(14, y) for y in (37, 54, 71)]
+    if moment.reached >= KEY:
+        y = {"page": 98, "slide": 66, "phone": 46}[form]
+        sheet.sign("step/1", step_names(moment)[KEY], [Spot(14, y)], number=KEY)
+    for number, text in enumerate(_about(layout, moment)):
+        sheet.write(f"index/about/{number}", [text], lines[number : number + 1], fill="muted")
+    for key in moment.risen[-1:]:
+        _write_split(sheet, layout, key)
+    if moment.reached and len(layout.path) > 1 and not moment.risen:
+        _write_comparison(sheet, layout, moment.key)
+
+
+def _about(layout: IndexLayout, moment: Moment) -> list[Words]:
+    """Return the lines under the title. What is folded comes first if room is short."""
+    lines = [
+        Words("B-tree, in memory", "B 树，在内存中"),
+        Words("key → its revisions", "键 → 版本号"),
+    ]
+    shown = sum(len(node.shown) for node in layout.placed.values())
+    count = len(moment.frame["keys"])
+    folded = (
+        [Words(f"{shown} of {count} keys", f"{count} 个键中的 {shown} 个")] if shown < count else []
+    )
+    if layout.areas.form.name == "page":
+        return lines + folded
+    return (folded or lines)[:1]
+
+
+def _beside(box: Box) -> list[Spot]:
+    levels = (box.y + box.h - 7, box.y + 7)
+    return [Spot(box.x - 12, y, "end") for y in levels] + [
+        Spot(box.x + box.w + 12, y) for y in levels
+    ]
+
+
+def _write_split(sheet: Sheet, layout: IndexLayout, key: str) -> None:
+    name = key_label(layout.folder, key)
+    wordings = [
+        Words(f"split: {name} moves up", f"分裂：{name} 上移"),
+        Words("split", "分裂"),
+    ]
+    for node in layout.placed.values():
+        if key in node.node["keys"]:
+            sheet.write("index/split", wordings, _beside(node.box), fill="text:blue", weight=600)
+
+
+def _write_comparison(sheet: Sheet, layout: IndexLayout, key: str) -> None:
+    """Say why the search leaves the root where it does."""
+    root, place = layout.rows[0][0], layout.path[0][1]
+    keys = root.node["keys"]
+    name = key_label(layout.folder, key)
+    other = key_label(layout.folder, keys[min(place, len(keys) - 1)])
+    if place < len(keys):
+        text = Words(f"{name} sorts before {other}", f"{name} 排在 {other} 之前")
+    else:
+        text = Words(f"{name} sorts after {other}", f"{name} 排在 {other} 之后")
+    sheet.write("index/why", [text], _beside(root.box), fill="text:orange")

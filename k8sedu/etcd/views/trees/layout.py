@@ -1,0 +1,271 @@
+"""Where the parts of the two trees are: the areas of each form, the nodes, and the records.
+
+A tree of any size is folded around the request. The index shows the path to the key, and as many
+neighbors as fit. The backend shows the request's record first, then the key's other records, then
+their neighbors. What is folded is counted.
+
+Left out: shapes. `tree_index`, `tree_generations` and `tree_backend` draw them.
+"""
+
+from __future__ import annotations
+
+from bisect import bisect_left
+from collections.abc import Iterable, Iterator, Sequence
+from itertools import accumulate
+from typing import NamedTuple
+
+from k8sedu.etcd.revision import Revision
+from k8sedu.etcd.views.key_labels import bold_width, within
+from k8sedu.etcd.views.trees.moments import Moment
+from k8sedu.etcd.views.trees.search import KeyHistory, Records, Slot
+from k8sedu.stage.box import Box
+from k8sedu.stage.forms import PAGE, PHONE, SLIDE, Form
+from k8sedu.stage.text_metrics import text_width
+
+LETTERS = 14
+SLOT_GAP, PAGE_GAP, FOLD = 5.0, 18.0, 34.0
+Rows = tuple[tuple[float, float], ...]
+"""The top and the height of each row of a tree."""
+
+
+class Areas(NamedTuple):
+    """The places of the parts in one form.
+
+    Args:
+        size: the size of names and values.
+        gutter: the room on the left for the names of the two trees.
+        index_rows, branch_rows: the rows of a tree with one level, with two levels, and so on.
+        slot_widths: the least and the greatest width of a record.
+    """
+
+    form: Form
+    size: float
+    gutter: float
+    key_index: Box
+    index_rows: tuple[Rows, ...]
+    request_y: float
+    strip: Box
+    backend: Box
+    branch_rows: tuple[Rows, ...]
+    leaves: Box
+    slot_widths: tuple[float, float]
+
+
+AREAS = {
+    "page": Areas(
+        form=PAGE,
+        size=14,
+        gutter=164,
+        key_index=Box(0, 0, 752, 240),
+        index_rows=(((66, 42),), ((10, 40), (76, 40)), ((8, 22), (45, 22), (81, 37))),
+        request_y=30,
+        strip=Box(12, 134, 728, 98),
+        backend=Box(0, 248, 752, 196),
+        branch_rows=(((264, 28),), ((256, 21), (288, 21))),
+        leaves=Box(12, 330, 728, 80),
+        slot_widths=(52, 104),
+    ),
+    "slide": Areas(
+        form=SLIDE,
+        size=17,
+        gutter=136,
+        key_index=Box(0, 0, 692, 168),
+        index_rows=(((38, 40),), ((5, 27), (50, 28))),
+        request_y=19,
+        strip=Box(8, 90, 676, 73),
+        backend=Box(0, 173, 692, 129),
+        branch_rows=(((180, 20),),),
+        leaves=Box(8, 215, 676, 64),
+        slot_widths=(70, 112),
+    ),
+    "phone": Areas(
+        form=PHONE._replace(height=570.0),
+        size=14,
+        gutter=90,
+        key_index=Box(0, 0, 366, 322),
+        index_rows=(((112, 42),), ((80, 40), (146, 40)), ((76, 22), (113, 22), (150, 37))),
+        request_y=46,
+        strip=Box(6, 204, 354, 112),
+        backend=Box(0, 330, 366, 240),
+        branch_rows=(((372, 28),), ((360, 21), (392, 21))),
+        leaves=Box(6, 434, 354, 80),
+        slot_widths=(46, 92),
+    ),
+}
+"""Name of a form → its areas."""
+
+
+def tail(text: str, width: float, size: float = LETTERS) -> str:
+    """Cut off the beginning of a label that is too long. For keys, see `key_labels`.
+
+    >>> tail("/registry/pods/web-7", 90)
+    '…ods/web-7'
+    """
+    if text_width(text, size) <= width:
+        return text
+    while text and text_width("…" + text, size) > width:
+        text = text[1:]
+    return "…" + text
+
+
+# -- rows of boxes ---------------------------------------------------------------------------------
+
+
+def around(center: int, widths: Sequence[float], room: float) -> range:
+    """Return the neighbors of `center` that fit into `room` together with it.
+
+    >>> around(4, [10] * 5, 35)
+    range(2, 5)
+    """
+    start, stop = center, center + 1
+    room -= widths[center]
+    while True:
+        shown = stop - start
+        if stop < len(widths) and widths[stop] <= room:
+            room -= widths[stop]
+            stop += 1
+        if start > 0 and widths[start - 1] <= room:
+            start -= 1
+            room -= widths[start]
+        if stop - start == shown:
+            return range(start, stop)
+
+
+def spread(
+    wanted: Sequence[float], widths: Sequence[float], left: float, right: float
+) -> list[float]:
+    """Return left edges near the wanted ones, so that boxes stay in order and within limits.
+
+    >>> spread([0, 5, 95], [10, 10, 10], 0, 100)
+    [0, 10, 90]
+    """
+    edges = []
+    after = sum(widths)
+    for x, width in zip(wanted, widths, strict=True):
+        edges.append(max(min(x, right - after), left))
+        left = edges[-1] + width
+        after -= width
+    return edges
+
+
+def edges_of(left: float, widths: Iterable[float]) -> list[float]:
+    """Return the edges of cells that touch each other, including the two outer ones."""
+    return list(accumulate(widths, initial=left))
+
+
+# -- the records -----------------------------------------------------------------------------------
+
+
+class Column(NamedTuple):
+    """The place of a slot, or of a fold that stands for several slots. A revision of the key is
+    drawn in the same column as its record.
+    """
+
+    x: float
+    w: float
+    slot: Slot
+    is_fold: bool
+
+    @property
+    def middle(self) -> float:
+        """The x coordinate of the column's center."""
+        return self.x + self.w / 2
+
+
+def columns(moment: Moment, records: Records, areas: Areas) -> list[Column]:
+    """Choose the slots that fit, and place them. `records` are those of `moment.final`."""
+    slots = records.slots
+    if not slots:
+        return []
+    focus = moment.anchor or Revision(moment.read_at, 2**62)
+    center = records.place(focus)
+    width = _slot_width(slots[max(center - 8, 0) : center + 9], moment.folder, areas)
+    chosen = list(range(len(slots))) if len(slots) * width < areas.leaves.w else []
+    if not chosen or _width(slots, chosen, width) > areas.leaves.w:
+        chosen = _chosen(slots, _wanted(moment, records, center), width, areas.leaves.w)
+    parts = list(_parts(slots, chosen))
+    right = areas.leaves.x + areas.leaves.w
+    x = min(areas.gutter + 8, right - _width(slots, chosen, width)) + 6.5
+    placed = []
+    for number, (slot, is_fold) in enumerate(parts):
+        if number:
+            x += _gap(parts[number - 1][0], slot)
+        placed.append(Column(x, FOLD if is_fold else width, slot, is_fold))
+        x += placed[-1].w
+    return placed
+
+
+def _slot_width(near: Sequence[Slot], folder: str, areas: Areas) -> float:
+    least, most = areas.slot_widths
+    # Few records fill the width, which leaves room for the labels of their revisions.
+    room = areas.leaves.w - (0 if areas.form.name == "phone" else areas.gutter)
+    needed = [least, room // len(near) - PAGE_GAP]
+    for slot in near:
+        if slot.record:
+            needed.append(bold_width(within(folder, slot.record.key), 13) + 4)
+            needed.append(bold_width(slot.record.value, value_size(areas)) + 4)
+    return min(max(needed), most)
+
+
+def value_size(areas: Areas) -> float:
+    """Return the size of a record's value: large on a slide, where the value is the point."""
+    return areas.size if areas.form.name == "slide" else 13
+
+
+def _wanted(moment: Moment, records: Records, center: int) -> Iterator[int]:
+    """Yield numbers of slots, the most important first."""
+    yield center
+    if moment.verb != "compact":  # scattered holes would crowd out the records between them
+        yield from (records.place(record.revision) for record in moment.records[1:5])
+    history = KeyHistory(moment.final, moment.key)
+    own = len(history.between(Revision(0), records.slots[center].last)) - 1
+    for numbers in ((own + 1, own - 1), (own - 2, own + 2)):
+        yield from (records.place(history[each]) for each in numbers if 0 <= each < len(history))
+        yield records.place(Revision(moment.read_at, 2**62))
+    for distance in range(1, 14):
+        near = (center - distance, center + distance)
+        yield from (place for place in near if 0 <= place < len(records.slots))
+
+
+def _chosen(slots: Sequence[Slot], wanted: Iterable[int], width: float, room: float) -> list[int]:
+    chosen: list[int] = []
+    misses = 0
+    for place in dict.fromkeys(wanted):
+        position = bisect_left(chosen, place)
+        chosen.insert(position, place)
+        # A slot adds at most itself, a fold and three gaps, so a short row needs no measuring.
+        is_short = len(chosen) * (width + FOLD + 2 * PAGE_GAP + 2 * SLOT_GAP) + FOLD + 13 < room
+        if not is_short and _width(slots, chosen, width) > room:
+            del chosen[position]
+            misses += 1
+        if misses > 4:
+            break
+    return chosen
+
+
+def _parts(slots: Sequence[Slot], chosen: Sequence[int]) -> Iterator[tuple[Slot, bool]]:
+    """Yield the chosen slots and the folds between them, each with whether it is a fold."""
+    start = 0
+    for place in (*chosen, len(slots)):
+        if place > start:
+            first, last = slots[start], slots[place - 1]
+            yield Slot(first.first, last.last, first.page if first.page == last.page else ""), True
+        if place < len(slots):
+            yield slots[place], False
+        start = place + 1
+
+
+def _width(slots: Sequence[Slot], chosen: Sequence[int], width: float) -> float:
+    total, previous = 13.0, None
+    for slot, is_fold in _parts(slots, chosen):
+        total += FOLD if is_fold else width
+        total += _gap(previous, slot) if previous else 0
+        previous = slot
+    return total
+
+
+def _gap(left: Slot, right: Slot) -> float:
+    """Return the distance between two columns, which includes the edges of their pages."""
+    if left.page == right.page:
+        return SLOT_GAP
+    return SLOT_GAP + (PAGE_GAP if left.page and right.page else PAGE_GAP / 3)

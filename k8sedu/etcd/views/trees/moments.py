@@ -1,0 +1,254 @@
+"""What the two trees show at one step of a request: its key, and how far the thread has come.
+
+All steps of a request are about the same key and the same part of the backend. So the picture
+stays in place while the thread grows.
+
+Left out: shapes and words; see `two_trees` and `story_captions`.
+"""
+
+from __future__ import annotations
+
+from collections.abc import Iterator, Mapping, Sequence
+from typing import NamedTuple, cast
+
+from k8sedu.etcd.commands import parse
+from k8sedu.etcd.frames import EMPTY, readable
+from k8sedu.etcd.revision import Revision
+from k8sedu.etcd.run_frames import ReplayFrame, replay_frame_of
+from k8sedu.etcd.txn_trace import Comparison, operations
+from k8sedu.etcd.views.key_labels import shared_folder
+from k8sedu.etcd.views.trees.search import KeyHistory, Record, newest_record, record_at, revision_of
+from k8sedu.trace import Frozen, Step
+
+KEY, REVISION, RECORD = 1, 2, 3
+"""The three steps of the thread."""
+REACHED = {
+    "index_walk": KEY,
+    "compare": REVISION,
+    "key_found": REVISION,
+    "key_missing": REVISION,
+    "index_change": REVISION,
+    "store_walk": RECORD,
+    "pages_append": RECORD,
+}
+"""Kind of step → how far the thread has come. Other steps leave it as it is."""
+ENDS = ("answer", "refused")
+
+
+class Moment(NamedTuple):
+    """One step of a request to a store.
+
+    Args:
+        frame: the store at this step.
+        final: the store after the request has written its records. The picture has room for them.
+        key: the key whose revisions are shown; for a range or a transaction, the first one.
+        at: the revision of a read or a compaction; 0 if the request names none.
+        anchor: the revision of `key` that the thread leads to.
+        reached: how far the thread has come: 0, `KEY`, `REVISION` or `RECORD`.
+        records: the records that the request reads, writes or removes.
+        removed: key → its revisions that compactions have removed, as far as the run shows them.
+        risen: the keys that a split has moved up in this step.
+        stages: the kinds of all steps of the request.
+    """
+
+    frame: ReplayFrame
+    final: ReplayFrame
+    kind: str = "start"
+    detail: Frozen = EMPTY
+    command: str = ""
+    key: str = ""
+    at: int = 0
+    is_range: bool = False
+    anchor: Revision | None = None
+    reached: int = 0
+    records: tuple[Record, ...] = ()
+    removed: Mapping[str, tuple[Revision, ...]] = EMPTY
+    risen: tuple[str, ...] = ()
+    stages: tuple[str, ...] = ()
+
+    @property
+    def verb(self) -> str:
+        """The first word of the command."""
+        return self.command.split(maxsplit=1)[0] if self.command else ""
+
+    @property
+    def is_write(self) -> bool:
+        """Whether the request appends records."""
+        return "pages_append" in self.stages
+
+    @property
+    def read_at(self) -> int:
+        """The revision that a read sees."""
+        return self.at or int(self.frame["revision"])
+
+    @property
+    def folder(self) -> str:
+        """The beginning that labels leave out, because all keys share it."""
+        return shared_folder(self.final)
+
+    @property
+    def condition(self) -> Comparison | None:
+        """The comparison that decides a transaction: the first false one, or else the first."""
+        account = self.frame.get("txn")
+        rows = account["txn"]["compare"] if account else ()
+        return min(rows, key=lambda row: bool(row["holds"]), default=None)
+
+
+def at_rest(frame: ReplayFrame) -> Moment:
+    """Return a store without a request. It shows the key that was written last."""
+    newest = newest_record(frame)
+    if newest is None:
+        return Moment(frame, frame)
+    return Moment(frame, frame, key=newest.key, anchor=newest.revision)
+
+
+def changed(before: ReplayFrame, after: ReplayFrame, key: str = "") -> Moment:
+    """Return a store after a request whose steps are not known, with the records that are new."""
+    records = _only_in(after, before) if after["revision"] > before["revision"] else ()
+    if records:
+        return Moment(
+            after,
+            after,
+            kind="pages_append",
+            key=records[0].key,
+            anchor=records[0].revision,
+            reached=RECORD,
+            records=records,
+            stages=("pages_append",),
+        )
+    if key in after["keys"]:
+        return Moment(after, after, key=key, anchor=KeyHistory(after, key)[-1])
+    return at_rest(after)
+
+
+def moment_of(frame: ReplayFrame, kind: str = "", detail: Frozen = EMPTY) -> Moment:
+    """Return the moment of a single frame. Without `kind`, its `walk` tells how far it is."""
+    walk = frame.get("walk")
+    if not walk or not (walk["command"] or walk["revisions"]):
+        return at_rest(frame)
+    fields = {
+        "index_walk": walk["nodes"],
+        "key_found": walk["revisions"],
+        "store_walk": walk["pages"],
+    }
+    kinds = ["ask", *(name for name, path in fields.items() if path)]
+    is_stored = bool(walk["revisions"]) and _main(walk["revisions"][0]) <= frame["revision"]
+    if is_stored and not walk["command"].startswith("get"):
+        kinds[-1] = "pages_append"
+    frozen = cast("Frozen", frame)
+    steps = [Step(0, 0, name, "store", detail, frozen) for name in (*kinds, kind) if name]
+    return list(_of_request(steps, EMPTY))[-1]
+
+
+def moments_of(
+    steps: Sequence[Step], removed: Mapping[str, tuple[Revision, ...]] = EMPTY
+) -> Iterator[Moment]:
+    """Yield a moment for each step. `removed` is that of the moment before the first step."""
+    starts = [number for number, step in enumerate(steps) if step.kind == "ask" and number]
+    for start, end in zip([0, *starts], [*starts, len(steps)], strict=True):
+        for moment in _of_request(steps[start:end], removed):
+            yield moment
+        removed = moment.removed
+
+
+def _of_request(
+    steps: Sequence[Step], removed: Mapping[str, tuple[Revision, ...]]
+) -> Iterator[Moment]:
+    before = replay_frame_of(steps[0])
+    if steps[0].kind != "ask":
+        yield from (at_rest(replay_frame_of(step)) for step in steps)
+        return
+    moment = _subject(steps)._replace(removed=removed)
+    for step in steps:
+        frame = replay_frame_of(step)
+        reached = REACHED.get(step.kind, moment.reached)
+        if step.kind == "answer" and moment.verb == "txn" and moment.records:
+            reached = RECORD  # the reads of a transaction have no steps of their own
+        if step.kind in ("index_compact", "pages_compact") and moment.removed is removed:
+            moment = moment._replace(removed=_with(removed, moment.records))
+        is_split = step.kind == "index_change" and step.detail.get("splits")
+        moment = moment._replace(
+            frame=frame,
+            final=moment.final if moment.is_write else frame,
+            kind=step.kind,
+            detail=step.detail,
+            reached=reached if moment.key else 0,
+            risen=_risen(before, frame) if is_split else (),
+        )
+        yield moment
+
+
+def _subject(steps: Sequence[Step]) -> Moment:
+    """Return what all steps of a request have in common."""
+    before, final = replay_frame_of(steps[0]), replay_frame_of(steps[-1])
+    command = final["walk"]["command"]
+    request = parse(command) if command else None
+    moment = Moment(
+        final,
+        final,
+        command=command,
+        key=readable(getattr(request, "key", b"")) or final["walk"]["key"],
+        at=max(getattr(request, "revision", 0), 0),
+        is_range=bool(getattr(request, "range_end", b"")),
+        stages=tuple(step.kind for step in steps),
+    )
+    if moment.verb == "compact":
+        records = _only_in(before, final)
+    else:
+        revisions = [
+            text for text in final["walk"]["revisions"] if _main(text) <= final["revision"]
+        ]
+        records = tuple(record_at(final, revision_of(text)) for text in revisions) or _read(final)
+    if records:
+        return moment._replace(key=records[0].key, anchor=records[0].revision, records=records)
+    key = moment.condition["key"] if moment.condition else moment.key
+    return moment._replace(key=key, anchor=KeyHistory(final, key).newest(moment.read_at))
+
+
+def _main(text: str) -> int:
+    return revision_of(text).main
+
+
+def _read(frame: ReplayFrame) -> tuple[Record, ...]:
+    """Return the records that a transaction without writes has read."""
+    account = frame.get("txn")
+    answers = [operation["answer"] for operation in operations(account["txn"])] if account else []
+    found = [
+        KeyHistory(frame, key).newest(main)
+        for answer in answers
+        if answer
+        for key, _, main in answer.get("kvs", ())
+    ]
+    return tuple(record_at(frame, revision) for revision in dict.fromkeys(found) if revision)
+
+
+def _only_in(one: ReplayFrame, other: ReplayFrame) -> tuple[Record, ...]:
+    """Return the records that one frame has and the other does not, in order."""
+    rows = _rows(one) - _rows(other)
+    return tuple(sorted(Record(revision_of(row[0]), *row[1:]) for row in rows))
+
+
+def _rows(frame: ReplayFrame) -> set[tuple[str, str, str, bool, int]]:
+    return {row for page in frame["pages"]["pages"].values() for row in page["records"]}
+
+
+def _with(
+    removed: Mapping[str, tuple[Revision, ...]], records: Sequence[Record]
+) -> Mapping[str, tuple[Revision, ...]]:
+    more = dict(removed)
+    for record in records:
+        more[record.key] = (*more.get(record.key, ()), record.revision)
+    return more
+
+
+def _risen(before: ReplayFrame, after: ReplayFrame) -> tuple[str, ...]:
+    """Return the keys that splits have moved up. Each is to the left of the link to a new node."""
+    nodes = after["index"]["nodes"]
+    new = nodes.keys() - before["index"]["nodes"].keys()
+    return tuple(
+        key
+        for node in nodes.values()
+        if not new.isdisjoint(node["children"])
+        for key, child in zip(node["keys"], node["children"][1:], strict=True)
+        if child in new
+    )

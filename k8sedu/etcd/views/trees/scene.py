@@ -1,0 +1,140 @@
+"""Both trees of etcd, and one orange thread through them: from the key to a revision to its record.
+
+The blue key index is above, the gray backend below. The strip between them opens one key: its
+revisions by generation, each above its record. This one drawing serves a page, a slide and a phone,
+for the model and for the file of a real member.
+
+Left out: most keys of a real node, which has up to 63, and most records of a real page. They are
+folded and counted.
+"""
+
+from __future__ import annotations
+
+from dataclasses import replace
+from typing import cast
+
+from k8sedu.etcd.run_frames import ReplayFrame
+from k8sedu.etcd.views.trees.backend import Backend, footer
+from k8sedu.etcd.views.trees.captions import stage_names, told
+from k8sedu.etcd.views.trees.generations import Strip
+from k8sedu.etcd.views.trees.index import IndexLayout, draw_index, request_width
+from k8sedu.etcd.views.trees.layout import AREAS, Column, columns
+from k8sedu.etcd.views.trees.moments import RECORD, REVISION, Moment, moment_of
+from k8sedu.etcd.views.trees.search import Records
+from k8sedu.language import Words
+from k8sedu.stage.forms import PAGE, Form
+from k8sedu.stage.scene import Scene
+from k8sedu.stage.shapes import Rect, Shape
+from k8sedu.stage.signs import Point
+from k8sedu.trace import Frozen
+
+NO_WALK = Frozen(command="", key="", nodes=(), revisions=(), pages=())
+
+
+def two_trees(
+    frame: Frozen,
+    *,
+    caption: str | Words = "",
+    subtitle: str | Words | None = None,
+    form: Form = PAGE,
+) -> Scene:
+    """Draw one moment of a store.
+
+    `frame` is the frame of a store from `etcd.frames.store_frame`, for the model or a real member;
+    if it has a `walk`, the thread of its request is shown. `form` is the paper, see
+    `k8sedu.stage.forms`.
+
+    >>> from k8sedu import etcd
+    >>> scene = two_trees(etcd.run_commands(["put a 1", "put a 2", "get a at 2"])[-1].frame)
+    >>> scene.find("record/2.0").fill
+    'orange'
+    """
+    scene = Painter(form).picture(moment_of(cast("ReplayFrame", frame)))
+    return replace(scene, caption=caption, subtitle=subtitle or "")
+
+
+class Painter:
+    """Draws the moments of a run in one form. What a step does not change is not computed again.
+
+    Args:
+        form: the paper.
+        is_live: whether keys can be clicked and the revision of a read can be dragged.
+    """
+
+    def __init__(self, form: Form, *, is_live: bool = False) -> None:
+        """Begin with nothing drawn."""
+        self.areas, self.is_live = AREAS[form.name], is_live
+        areas = self.areas
+        self._ground = (
+            Rect("index", *areas.key_index, r=10, fill="wash:blue", layer=-2),
+            Rect("backend", *areas.backend, r=10, fill="wash:grey", layer=-2),
+            Rect("strip", *areas.strip, r=8, fill="paper", stroke="tint:blue", layer=-1),
+        )
+        self._known: list[tuple[int, Records]] = []
+        self._layout: tuple[object, IndexLayout] | None = None
+        self._index: tuple[object, list[Shape], Point | None] | None = None
+        self._backend: tuple[object, list[Shape]] | None = None
+        self._columns: tuple[object, list[Column]] | None = None
+
+    def scene(self, moment: Moment) -> Scene:
+        """Draw a moment with its title, its caption, and the names of its request's steps."""
+        words, names = told(moment), stage_names(moment)
+        return replace(
+            self.picture(moment),
+            title=words.title,
+            caption=words.caption,
+            stages=names,
+            stage=moment.stages.index(moment.kind) if names else 0,
+        )
+
+    def picture(self, moment: Moment, *, note: Words | None = None) -> Scene:
+        """Draw only the stage. `note` replaces the line about the store's state."""
+        now, final = self._records(moment.frame), self._records(moment.final)
+        placed = self._placed(moment, final)
+        index, start = self._drawn_index(moment)
+        strip = Strip(moment, placed, final, self.areas)
+        strip.draw(start, is_live=self.is_live)
+        backend = self._drawn_backend(moment, placed, now, strip.picked)
+        last_line = footer(moment, now, self.areas, note)
+        return self.areas.form.scene(
+            (*self._ground, *index, *strip.shapes, *backend, *last_line),
+            handles=strip.handles,
+        )
+
+    def _records(self, frame: ReplayFrame) -> Records:
+        for revision, records in self._known:
+            if records.pages is frame["pages"] and revision == frame["revision"]:
+                return records
+        records = Records(frame, self._known[-1][1] if self._known else None)
+        self._known = [*self._known[-1:], (frame["revision"], records)]
+        return records
+
+    def _placed(self, moment: Moment, records: Records) -> list[Column]:
+        subject = (records, moment.key, moment.at, moment.anchor, moment.records, moment.is_write)
+        if self._columns is None or self._columns[0] != subject:
+            self._columns = subject, columns(moment, records, self.areas)
+        return self._columns[1]
+
+    def _drawn_backend(
+        self, moment: Moment, placed: list[Column], records: Records, start: Point | None
+    ) -> list[Shape]:
+        phase = moment.kind if moment.kind in ("ask", "index_change", "index_compact") else ""
+        request = moment.key, moment.anchor, moment.records, moment.is_write
+        state = (records, placed, request, phase, moment.reached >= RECORD and start)
+        if self._backend is None or self._backend[0] != state:
+            backend = Backend(moment, placed, records, self.areas)
+            backend.draw(start)
+            self._backend = state, backend.shapes
+        return self._backend[1]
+
+    def _drawn_index(self, moment: Moment) -> tuple[list[Shape], Point | None]:
+        subject = moment.key, moment.folder, request_width(moment, self.areas)
+        nodes = moment.frame["index"]["nodes"]
+        if not self._layout or self._layout[1].nodes is not nodes or self._layout[0] != subject:
+            self._layout = subject, IndexLayout(moment, self.areas)
+        layout = self._layout[1]
+        progress = min(moment.reached, REVISION), moment.risen, moment.records
+        state = (layout, moment.command, moment.frame.get("txn"), progress)
+        if self._index is None or self._index[0] != state:
+            self._index = (state, *draw_index(moment, layout, is_live=self.is_live))
+        return self._index[1], self._index[2]

@@ -1,0 +1,124 @@
+"""The sheet on which the three parts of the two trees are drawn, with the thread that joins them.
+
+Nodes and the thread take their places first. Labels then go where there is room, so the thread
+never runs through a label, wherever the run puts its key and its record.
+"""
+
+from __future__ import annotations
+
+from collections.abc import Sequence
+from functools import lru_cache
+from itertools import pairwise
+from typing import Any
+
+from k8sedu.etcd.views.trees.layout import Areas
+from k8sedu.language import Words
+from k8sedu.stage.box import Box
+from k8sedu.stage.notes import BEFORE, Notes, Spot
+from k8sedu.stage.shapes import Icon, Label, Path, Shape
+from k8sedu.stage.signs import Point, numbered, thread
+from k8sedu.stage.text_metrics import widest
+from k8sedu.stage.text_styles import body_text
+
+LINKS, NODES, THREAD, MARKS = 1, 2, 3, 4
+"""The layers, from the bottom up."""
+THICK = 4.0
+APART = 8.0
+
+
+class Sheet:
+    """The shapes of one part of the picture, and the room that they take."""
+
+    def __init__(self, areas: Areas, area: Box) -> None:
+        """Begin with nothing in an area."""
+        self.areas = areas
+        self.shapes: list[Shape] = []
+        self.notes = Notes(Box(area.x + 4, area.y, area.w - 8, area.h))
+
+    def thread(self, name: str, points: Sequence[Point], *, is_arrow: bool = True) -> None:
+        """Draw a piece of the thread with right angles."""
+        self.shapes.append(_thread(name, tuple(points), is_arrow=is_arrow))
+        self.keep_clear_of(points)
+
+    def keep_clear_of(self, points: Sequence[Point]) -> None:
+        """Keep labels away from a line through points."""
+        for (x1, y1), (x2, y2) in pairwise(points):
+            box = Box(min(x1, x2) - 4, min(y1, y2) - 2, abs(x2 - x1) + 8, abs(y2 - y1) + 4)
+            self.notes.keep_clear(box)
+
+    def link(self, name: str, start: Point, end: Point, role: str, *, dashed: bool = False) -> None:
+        """Draw a link from a node down to its child. An orange link is part of the thread."""
+        self.shapes.append(_link(name, start, end, role, dashed=dashed))
+        self.keep_clear_of([(start[0], start[1] + 3), (end[0], end[1] - 3)])
+
+    def write(
+        self, name: str, wordings: Sequence[str | Words], spots: Sequence[Spot], **style: Any
+    ) -> Label | None:
+        """Write the first wording that has room at one of the spots."""
+        label = self.notes.write(name, wordings, spots, layer=MARKS, **style)
+        if label:
+            self.shapes.append(label)
+        return label
+
+    def keep_apart(self, label: Label) -> None:
+        """Keep later labels so far from one on their line that they do not read as one phrase."""
+        assert isinstance(label.x, float | int)
+        assert isinstance(label.y, float | int)
+        assert isinstance(label.text, str | Words)
+        wide = widest(label.text)
+        left = label.x - wide * BEFORE[label.anchor]
+        self.notes.keep_clear(Box(left - APART, label.y - 1, wide + 2 * APART, 2))
+
+    def sign(
+        self,
+        name: str,
+        wordings: Sequence[str | Words],
+        spots: Sequence[Spot],
+        *,
+        number: int = 0,
+        icon: str = "",
+    ) -> None:
+        """Write a text after the number of a step, the icon "check" or "cross", or both."""
+        for text in (*wordings, ""):
+            wide = widest(text) + 24 * (bool(number) + bool(icon)) + 2
+            for spot in spots:
+                box = Box(spot.x - (wide if spot.anchor == "end" else 0), spot.y - 10, wide, 20)
+                if self.notes.is_free(box):
+                    self.notes.keep_clear(box)
+                    self.shapes += _sign(name, text, (box.x + 10, spot.y), number, icon)
+                    return
+
+
+@lru_cache(maxsize=256)
+def _sign(name: str, text: str | Words, at: Point, number: int, icon: str) -> tuple[Shape, ...]:
+    if not icon:
+        return (numbered(name, at, number, text),)
+    parts: list[Shape] = [numbered(name, at, number)] if number else []
+    x, y = at[0] + 24 * len(parts), at[1]
+    role = "green" if icon == "check" else "vermillion"
+    parts.append(Icon(f"{name}/icon", x, y, icon, size=15, fill=role, layer=MARKS))
+    if text:
+        ink = f"text:{role}"
+        parts.append(body_text(f"{name}/text", x + 14, y, text, fill=ink, layer=MARKS))
+    return tuple(parts)
+
+
+@lru_cache(maxsize=256)
+def _thread(name: str, points: tuple[Point, ...], *, is_arrow: bool) -> Shape:
+    return thread(name, points, width=THICK, is_arrow=is_arrow, layer=THREAD)
+
+
+@lru_cache(maxsize=1024)
+def _link(name: str, start: Point, end: Point, role: str, *, dashed: bool) -> Path:
+    wide, high = end[0] - start[0], end[1] - start[1]
+    is_thread = role == "orange"
+    return Path(
+        name,
+        f"M0,0C0,{0.75 * high:.1f} {wide:.1f},{0.25 * high:.1f} {wide:.1f},{high:.1f}",
+        x=start[0],
+        y=start[1],
+        stroke=role,
+        width=THICK if is_thread else 1.3,
+        dashed=dashed,
+        layer=THREAD if is_thread else LINKS,
+    )

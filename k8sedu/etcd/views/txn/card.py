@@ -1,0 +1,369 @@
+"""A transaction as a card: if, then, else, and the values that its comparisons saw.
+
+At the top are the comparisons, each with the expected value, the actual value and the revision that
+wrote it; a check mark or a cross shows whether it holds. All comparisons see the same revision of
+the store, including nested ones, so the choice of the branch is consistent. Below are both
+branches: the one that runs is highlighted, with a result after each operation; the other one is
+dashed and pale. At the bottom is the revision change.
+
+Left out: the results that the other branch would have had.
+"""
+
+from __future__ import annotations
+
+from collections.abc import Iterator
+from typing import NamedTuple, cast
+
+from k8sedu.etcd.txn_trace import Account, Comparison, operations
+from k8sedu.etcd.views.txn.rows import Row, branch_rows, keys_text, met_text, since_text
+from k8sedu.language import Words
+from k8sedu.stage.named_box import TextRow, named_box
+from k8sedu.stage.scene import Scene
+from k8sedu.stage.shapes import Icon, Line, Path, Rect, Shape
+from k8sedu.stage.text_metrics import fit, text_width
+from k8sedu.stage.text_styles import body_text, bold_right, bold_text, muted_text
+from k8sedu.trace import Frozen
+
+WIDTH = 904.0
+ROW = 27.0
+HEAD = 38.0
+FORK = 46.0
+"""Distance between the comparisons and the branches."""
+FOOT = 46.0
+LETTERS = 13.0
+BRANCH = 436.0
+"""Width of a branch."""
+COLUMNS = {"key": 24.0, "target": 262.0, "wanted": 420.0, "met": 530.0, "since": 690.0}
+INDENT = 18.0
+
+
+class Progress(NamedTuple):
+    """The progress of a transaction."""
+
+    compared: int
+    """Number of evaluated comparisons."""
+    is_chosen: bool
+    done: int
+    """Number of completed operations."""
+    is_over: bool
+
+
+def whole(account: Account) -> Progress:
+    """Return the progress of a finished transaction."""
+    node = account["txn"]
+    is_chosen = node["succeeded"] is not None
+    is_over = account["after"] is not None
+    done = sum(1 for _ in operations(node)) if is_over and not account["error"] else 0
+    return Progress(len(node["compare"]) if is_chosen else 0, is_chosen, done, is_over)
+
+
+def card_height(account: Account) -> float:
+    """Return the height of this transaction's card."""
+    compare, rows = _compare_height(account), _branch_height(account)
+    return compare + FORK + rows + FOOT
+
+
+def txn_card(
+    account: Frozen | Account,
+    progress: Progress | None = None,
+    *,
+    caption: str | Words = "",
+    subtitle: str | Words = "",
+    height: float | None = None,
+) -> Scene:
+    """Draw a transaction.
+
+    Args:
+        account: the result of `etcd.txn_account`, or the account in the detail of a `txn` step.
+        progress: the progress to show; by default, the finished transaction.
+        caption: the text below.
+        subtitle: shown beside the title.
+        height: height of the image, for several cards of the same size.
+
+    >>> from k8sedu import etcd
+    >>> account = etcd.txn_account(
+    ...     etcd.Store(), etcd.commands.parse("txn if version a = 0 then put a 1")
+    ... )
+    >>> txn_card(account).find("then").stroke
+    'orange'
+    """
+    account = cast("Account", account)
+    now = progress or whole(account)
+    top = _compare_height(account) + FORK
+    shapes = (
+        *_comparisons(account, now),
+        *_forks(account, now),
+        *_branch(account, now, "then", 8, top),
+        *_branch(account, now, "otherwise", WIDTH - 8 - BRANCH, top),
+        *_foot(account, now, top + _branch_height(account) + FOOT / 2),
+    )
+    return Scene(
+        shapes=shapes,
+        caption=caption or summary(account),
+        subtitle=subtitle,
+        width=WIDTH,
+        height=height or card_height(account),
+        card_width=0,
+    )
+
+
+def summary(account: Account) -> Words:
+    """Describe a finished transaction in one sentence."""
+    before, after = account["revision"], account["after"]
+    if account["error"]:
+        return Words(
+            f"**Rejected:** {account['error']}. Nothing was written.",
+            f"**被拒绝：** {account['error']}。什么都没有写入。",
+        )
+    if account["txn"]["succeeded"] is None or after is None:
+        return Words("**A transaction:** if, then, else.", "**一个事务：** if、then、else。")
+    way = (
+        ("Every comparison holds", "全部比较成立")
+        if account["txn"]["succeeded"]
+        else ("A comparison fails", "有比较不成立")
+    )
+    branch = "then" if account["txn"]["succeeded"] else "else"
+    if after == before:
+        return Words(
+            f"**{way[0]}**, so {branch} runs; it writes nothing, and the revision stays {after}.",
+            f"**{way[1]}**，执行 {branch}；没有写入，版本号仍是 {after}。",
+        )
+    return Words(
+        f"**{way[0]}**, so {branch} runs; all its writes have the same revision, {after}.",
+        f"**{way[1]}**，执行 {branch}；所有写入属于同一个版本号：{after}。",
+    )
+
+
+# -- if --------------------------------------------------------------------------------------------
+
+
+def _compare_height(account: Account) -> float:
+    return HEAD + 22 + ROW * max(len(account["txn"]["compare"]), 1) + 8
+
+
+def _comparisons(account: Account, now: Progress) -> Iterator[Shape]:
+    node, height = account["txn"], _compare_height(account)
+    yield Rect("if", 8, 0, WIDTH - 16, height - 1, r=8, fill="card", stroke="line")
+    yield bold_text("if/head", 24, 20, "if", size=15)
+    if account["revision"] is not None and (now.compared or now.is_chosen):
+        revision = account["revision"]
+        text = Words(
+            f"every comparison sees the store at revision {revision}",
+            f"所有比较看到的都是版本号为 {revision} 的存储",
+        )
+        yield muted_text("if/view", 48, 20, text)
+    if now.is_chosen:
+        yield from _verdict("if/verdict", WIDTH - 40, 20, holds=node["succeeded"])
+        words = (
+            Words("all hold", "全部成立")
+            if node["succeeded"]
+            else Words("not all hold", "并非全部成立")
+        )
+        yield bold_right("if/verdict/text", WIDTH - 56, 20, words)
+    yield from _heads()
+    if not node["compare"]:
+        text = Words("no comparisons: “then” always runs", "没有比较：总是执行 then")
+        yield muted_text("if/none", 24, HEAD + 22 + ROW / 2, text)
+    for place, row in enumerate(node["compare"]):
+        yield from _comparison(
+            row,
+            place,
+            is_answered=place < now.compared,
+            is_next=place == now.compared - 1 and not now.is_chosen,
+        )
+
+
+def _heads() -> Iterator[Shape]:
+    names = {
+        "key": Words("key", "键"),
+        "target": Words("compared", "比较项"),
+        "wanted": Words("expected", "期望"),
+        "met": Words("found", "实际"),
+        "since": Words("written at", "写于"),
+    }
+    for name, words in names.items():
+        yield muted_text(f"if/column/{name}", COLUMNS[name], HEAD + 10, words, size=12)
+    yield Line("if/rule", 24, HEAD + 20, WIDTH - 24, HEAD + 20, width=1)
+
+
+def _comparison(
+    row: Comparison, place: int, *, is_answered: bool, is_next: bool
+) -> Iterator[Shape]:
+    own, y = f"if/{place}", HEAD + 22 + ROW * place + ROW / 2
+    if is_next:
+        yield Rect(f"{own}/mark", 14, y - ROW / 2 + 1, WIDTH - 28, ROW - 2, r=5, fill="tint:orange")
+    ink = "ink" if is_answered else "muted"
+    cells: dict[str, Words | str] = {
+        "key": fit(keys_text(row), 228),
+        "target": row["target"],
+        "wanted": f"{row['sign']} {row['wanted']}",
+    }
+    if is_answered:
+        cells |= {"met": met_text(row), "since": since_text(row)}
+    for name, text in cells.items():
+        room = {"wanted": 104.0, "met": 154.0, "since": 140.0}.get(name, 240.0)
+        weight = 600 if name == "met" else 400
+        yield body_text(
+            f"{own}/{name}",
+            COLUMNS[name],
+            y,
+            fit(text, room),
+            weight=weight,
+            fill=ink,
+            size=LETTERS,
+        )
+    if is_answered:
+        yield from _verdict(f"{own}/verdict", WIDTH - 40, y, holds=row["holds"])
+
+
+def _verdict(own: str, x: float, y: float, *, holds: bool | None) -> Iterator[Shape]:
+    """Draw a check mark or a cross, which are readable without color."""
+    yield Icon(own, x, y, "check" if holds else "cross", size=17, fill="good" if holds else "bad")
+
+
+# -- then, else ------------------------------------------------------------------------------------
+
+
+def _forks(account: Account, now: Progress) -> Iterator[Shape]:
+    top = _compare_height(account)
+    words = {"then": Words("all hold", "全部成立"), "otherwise": Words("otherwise", "否则")}
+    for name, middle in (("then", 8 + BRANCH / 2), ("otherwise", WIDTH - 8 - BRANCH / 2)):
+        runs = now.is_chosen and account["txn"]["succeeded"] == (name == "then")
+        end = top + FORK - (3 if runs else 1)
+        if runs:
+            yield Line(
+                f"{name}/way",
+                middle,
+                top + 1,
+                middle,
+                end,
+                stroke="orange",
+                width=3,
+                arrow=True,
+                layer=1,
+            )
+        else:
+            yield Path(
+                f"{name}/way", f"M0,0V{end - top:.1f}", x=middle, y=top, stroke="grey", dashed=True
+            )
+        yield muted_text(f"{name}/when", middle + 12, top + FORK / 2 - 1, words[name], size=12)
+
+
+def _branch_height(account: Account) -> float:
+    rows = max(
+        len(branch_rows(account["txn"], "then")), len(branch_rows(account["txn"], "otherwise")), 1
+    )
+    return HEAD + ROW * rows + 10
+
+
+def _branch(account: Account, now: Progress, name: str, x: float, top: float) -> Iterator[Shape]:
+    node, lines = account["txn"], list[TextRow]()
+    runs = node["succeeded"] == (name == "then") if now.is_chosen else None
+    ink = "muted" if runs is False else "ink"
+    if runs is not None:
+        words, weight = (
+            (Words("runs", "执行"), 600) if runs else (Words("does not run", "不执行"), 400)
+        )
+        lines.append(TextRow("taken", words, 20, right=16, weight=weight, fill=ink))
+    rows = branch_rows(node, "then" if name == "then" else "otherwise")
+    if not rows:
+        nothing = Words("nothing", "无操作")
+        lines.append(TextRow("none", nothing, HEAD + ROW / 2, left=16, fill="muted"))
+    stroke, width = ("orange", 2.5) if runs else ("line" if runs is None else "grey", 1.5)
+    place = x, top, BRANCH, _branch_height(account)
+    yield from named_box(
+        Rect(name, *place, r=8, fill="card", stroke=stroke, width=width, dashed=runs is False),
+        TextRow(
+            "head", "then" if name == "then" else "else", 20, left=16, weight=600, size=15, fill=ink
+        ),
+        *lines,
+    )
+    for number, row in enumerate(rows):
+        yield from _row(row, x, top + HEAD + ROW * number + ROW / 2, now)
+
+
+def _row(row: Row, x: float, y: float, now: Progress) -> Iterator[Shape]:
+    left = x + 16 + INDENT * row.depth
+    is_known = now.is_chosen and row.runs is not None
+    ink = "muted" if is_known and not row.runs else "ink"
+    if row.depth:
+        yield Line(
+            f"{row.path}/bar",
+            left - 9,
+            y - ROW / 2,
+            left - 9,
+            y + ROW / 2,
+            stroke="orange" if is_known and row.runs else "grey",
+        )
+    is_last = row.what == "operation" and 0 <= row.number == now.done - 1 and not now.is_over
+    if is_last:
+        yield Rect(
+            f"{row.path}/mark",
+            left - 6,
+            y - ROW / 2 + 1,
+            x + BRANCH - 8 - left,
+            ROW - 2,
+            r=5,
+            fill="tint:orange",
+        )
+    text = f"if {row.text}" if row.what == "if" else row.text
+    answer = _shown_answer(row, now)
+    room = (
+        BRANCH
+        - 32
+        - INDENT * row.depth
+        - (max(_width(answer), 20) + 12 if answer or row.what == "if" else 0)
+    )
+    weight = 600 if row.what in ("then", "else") else 400
+    yield body_text(row.path, left, y, fit(text, room), fill=ink, weight=weight, size=LETTERS)
+    has_verdict = row.what == "if" and now.is_chosen and row.holds is not None
+    if has_verdict:
+        assert row.holds is not None
+        yield from _verdict(f"{row.path}/verdict", x + BRANCH - 24, y, holds=row.holds)
+    if answer:
+        right = x + BRANCH - (40 if has_verdict else 16)
+        yield bold_right(f"{row.path}/answer", right, y, answer, fill=ink, size=LETTERS)
+
+
+def _shown_answer(row: Row, now: Progress) -> Words | str:
+    if row.what == "if":
+        return row.answer if now.is_chosen else ""
+    is_done = row.what == "operation" and 0 <= row.number < now.done
+    return fit(row.answer, 190) if is_done else ""
+
+
+def _width(text: Words | str) -> float:
+    texts = text if isinstance(text, Words) else (text,)
+    return max(text_width(text, LETTERS) for text in texts) + 20
+
+
+# -- the revision ----------------------------------------------------------------------------------
+
+
+def _foot(account: Account, now: Progress, y: float) -> Iterator[Shape]:
+    if account["revision"] is None or not (now.compared or now.is_chosen):
+        return
+    yield muted_text("revision/what", 8, y, "revision")
+    yield from _pill("revision/before", 78, y, account["revision"], is_new=False)
+    if not now.is_over or account["after"] is None:
+        return
+    if account["after"] != account["revision"]:
+        yield Line("revision/way", 136, y, 166, y, stroke="orange", width=2, arrow=True)
+        yield from _pill("revision/after", 172, y, account["after"], is_new=True)
+        yield muted_text(
+            "revision/why", 236, y, Words("one transaction, one revision", "一个事务，一个版本号")
+        )
+    else:
+        yield muted_text(
+            "revision/why",
+            142,
+            y,
+            Words("nothing was written: no new revision", "没有写入：版本号不变"),
+        )
+
+
+def _pill(own: str, x: float, y: float, revision: int, *, is_new: bool) -> Iterator[Shape]:
+    fill, stroke = ("orange", "orange") if is_new else ("card", "grey")
+    weight, ink = (600, "on:orange") if is_new else (400, "ink")
+    pill = Rect(own, x, y - 12, 52, 24, r=12, fill=fill, stroke=stroke)
+    return named_box(pill, TextRow("text", str(revision), weight=weight, fill=ink))

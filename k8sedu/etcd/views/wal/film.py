@@ -1,0 +1,310 @@
+"""The write-ahead log as a film: a run with writes and torn records, or a whole log that is read
+record by record, as at startup.
+"""
+
+from __future__ import annotations
+
+from collections.abc import Callable, Iterator, Sequence
+from itertools import zip_longest
+from typing import Any, Literal, TypeAlias
+
+from k8sedu.errors import K8sEduError
+from k8sedu.etcd.inspection.wal_analysis import Piece, take_apart
+from k8sedu.etcd.run_frames import wal_frame_of
+from k8sedu.etcd.views.wal.lecture import wal_lecture
+from k8sedu.etcd.views.wal.scene import log_scene
+from k8sedu.etcd.views.wal.words import kind_words, says
+from k8sedu.language import Words
+from k8sedu.stage.document import Band, Document, Frame, Jump, Legend, Mark
+from k8sedu.trace import Step, Trace
+
+STEP_US = 1_000_000
+SYSTEM = "etcd-wal"
+
+Source: TypeAlias = Trace | Sequence[tuple[str, bytes]]
+"""A trace of `etcd.write_log`, or the segments of any log: name and bytes of each, oldest first.
+"""
+
+
+Shown: TypeAlias = tuple[Frame, tuple[Piece, ...], Piece]
+"""A frame, the records of the log at that step, and the current one."""
+
+
+class LogFilmError(K8sEduError, ValueError):
+    """The source is not a log."""
+
+
+def wal_film(
+    source: Source,
+    *,
+    title: str | Words | None = None,
+    language: str | None = None,
+    theme: Literal["auto", "light", "dark"] = "auto",
+    first: int = 0,
+    last: int | None = None,
+    last_index: int = 0,
+) -> Document:
+    """Return a log as a document for the stage.
+
+    Args:
+        source: a trace, each of whose steps is shown, or segments, which are read record by record.
+        title: the title of the film.
+        language: the initial language, "en" or "zh".
+        theme: the initial theme.
+        first: the number of the first record to read.
+        last: the number of the last record to read; by default, the last one in the log.
+        last_index: the last entry before the first of the segments.
+
+    Raises:
+        LogFilmError: the trace is not from a log, or the records do not exist.
+        WalError: the log is damaged, and not just by an interrupted write.
+    """
+    if isinstance(source, Trace):
+        if source.system != SYSTEM or source[0].frame is None:
+            raise LogFilmError(
+                f"got a trace of {source.system!r}, expected a trace from etcd.write_log."
+            )
+        steps = [_told(step, after) for step, after in zip_longest(source, source[1:])]
+        name = title or Words(
+            "A write-ahead log: written, torn, repaired", "预写日志：写入、撕裂、修复"
+        )
+        lines = "\n".join(source.parameters["lines"])
+    else:
+        pieces = take_apart(source, last_index=last_index)
+        steps = list(_read(source, pieces, first, len(pieces) if last is None else last + 1))
+        name, lines = (
+            title or Words("A write-ahead log, read record by record", "逐条读取预写日志"),
+            "",
+        )
+    frames = tuple(frame for frame, _, _ in steps)
+    if not frames:
+        raise LogFilmError(f"there are no records from {first} to {last}.")
+    end_us = frames[-1].time_us + STEP_US
+    return Document(
+        title=name,
+        frames=frames,
+        bands=_bands(frames, end_us),
+        marks=_marks(frames),
+        jumps=_jumps(frames),
+        legend=LEGEND,
+        source=lines,
+        pace="step",
+        end_us=end_us,
+        language=language,
+        theme=theme,
+        lecture=wal_lecture(steps, name),
+    )
+
+
+# -- a story ---------------------------------------------------------------------------------------
+
+
+def _told(step: Step, after: Step | None) -> Shown:
+    frame = wal_frame_of(step)
+    segments = [(name, bytes.fromhex(digits)) for name, digits in frame["segments"]]
+    pieces = take_apart(segments)
+    # A scenario first appends the record that it then tears, but that write never completes.
+    is_interrupted = step.kind == "append" and after is not None and after.kind == "tear"
+    caption = (_interrupted if is_interrupted else TOLD[step.kind])(step.detail)
+    scene = log_scene(segments, pieces, pieces[frame["selected"]], caption=caption)
+    return Frame(step.time_us, step.kind, step.actor, scene), pieces, pieces[frame["selected"]]
+
+
+def _appended(d: Any) -> Words:
+    size, index = d["bytes"], d["index"]
+    if d["replaced"]:
+        en = (
+            f"A new leader's entry {index} (term {d['term']}) is appended after the old one."
+            " Nothing is erased: "
+        )
+        zh = f"新领导者的条目 {index}（任期 {d['term']}）写在旧条目之后。什么也不擦除："
+        return Words(
+            f"**Overwritten by appending.** {en}a reader drops the old entry {index} and all"
+            " entries after it.",
+            f"**以追加来覆盖。** {zh}读取时丢弃旧的条目 {index} 及其后的所有条目。",
+        )
+    return Words(
+        f"**Entry {index} is appended:** {size} bytes, flushed by fsync. Only now can it be"
+        " acknowledged.",
+        f"**追加条目 {index}：** {size} 字节，由 fsync 落盘。此后才可以确认。",
+    )
+
+
+def _interrupted(d: Any) -> Words:
+    return Words(
+        f"**Entry {d['index']} is being written:** {d['bytes']} bytes. It cannot be acknowledged"
+        " until fsync returns.",
+        f"**正在写入条目 {d['index']}：** {d['bytes']} 字节。fsync 返回之前不能确认。",
+    )
+
+
+def _stated(d: Any) -> Words:
+    if d["sync"]:
+        return Words(
+            f"**The hard state: term {d['term']}, vote {d['vote']}.** Flushed before the vote is"
+            " sent, so that the member cannot vote twice.",
+            f"**硬状态：任期 {d['term']}，投票给 {d['vote']}。** 落盘之后才发出投票，因此不会投两次。",
+        )
+    return Words(
+        f"**Commit index {d['commit']} is written without a flush:** if it is lost, the leader"
+        " sends it again.",
+        f"**记下提交索引 {d['commit']}，不刷盘：** 丢了也没关系，领导者会再次告知。",
+    )
+
+
+TOLD: dict[str, Callable[[Any], Words]] = {
+    "start": lambda _: Words(
+        "**A new log starts** with an initial checksum, the member's metadata, and an empty"
+        " snapshot.",
+        "**新日志的开头：** 初始校验和、成员的元数据、一个空快照。",
+    ),
+    "append": _appended,
+    "state": _stated,
+    "mark": lambda d: Words(
+        f"**A snapshot up to entry {d['index']} is on disk.** A restart no longer needs the entries"
+        " before it.",
+        f"**到条目 {d['index']} 为止的快照已落盘。** 从此启动时不再需要它之前的条目。",
+    ),
+    "cut": lambda d: Words(
+        f"**A new segment starts, for entries from {d['first_index']}.** It repeats the checksum,"
+        " metadata and state.",
+        f"**开始新的段，存放自 {d['first_index']} 起的条目。** 它重复校验和、元数据与状态，"
+        "旧段因而可以删除。",
+    ),
+    "tear": lambda d: Words(
+        f"**The power fails during a write:** {d['bytes']} of {d['of']} bytes are on disk. fsync"
+        " did not return, so the entry was not acknowledged.",
+        f"**写到一半断电：** {d['of']} 字节中只有 {d['bytes']} 字节在磁盘上。fsync 没有返回，"
+        "所以条目未被确认。",
+    ),
+    "repair": lambda d: Words(
+        f"**The restarted member removes {d['bytes']} bytes** and continues after the last complete"
+        f" record, with {d['entries']} entries.",
+        f"**下次启动切掉 {d['bytes']} 字节，** 从最后一条完整记录之后继续，共有 {d['entries']}"
+        " 个条目。",
+    ),
+}
+"""Kind of step → its caption."""
+
+
+# -- reading ---------------------------------------------------------------------------------------
+
+
+def _read(
+    segments: Sequence[tuple[str, bytes]], pieces: tuple[Piece, ...], first: int, end: int
+) -> Iterator[Shown]:
+    for number, piece in enumerate(pieces[max(first, 0) : max(end, 0)]):
+        scene = log_scene(segments, pieces, piece, caption=_reads(piece))
+        kind = "torn" if piece.status == "torn" else piece.kind
+        yield Frame(number * STEP_US, kind, "log", scene), pieces, piece
+
+
+def _reads(piece: Piece) -> Words:
+    """Return the caption for reading a record at startup."""
+    if piece.status == "torn":
+        return Words(
+            f"**Torn:** {len(piece.raw)} of {piece.promised_bytes} bytes. It was never"
+            " acknowledged, so a restart removes it.",
+            f"**残缺：** {piece.promised_bytes} 字节中只有 {len(piece.raw)} 字节。它从未被确认，启动时切掉。",
+        )
+    kind, text = kind_words(piece), says(piece)
+    if piece.kind == "crc":
+        return Words(
+            f"**The checksum continues:** {text.en}. So a replaced segment would be detected.",
+            f"**校验和延续：** {text.zh}。因此段不能被替换。",
+        )
+    if piece.status == "overwritten":
+        by = piece.overwritten_by
+        return Words(
+            f"**Read and then dropped:** {text.en}. Record {by} replaces it.",
+            f"**读入之后又丢弃：** {text.zh}。被记录 {by} 取代。",
+        )
+    return Words(
+        f"**{kind.en.capitalize()}:** {text.en}. Its checksum covers all previous records.",
+        f"**{kind.zh}：** {text.zh}。校验和覆盖之前的一切。",
+    )
+
+
+# -- around the picture ----------------------------------------------------------------------------
+
+
+def _segment_of(frame: Frame) -> str:
+    """Return the segment of the selected record, which is bold."""
+    return next(
+        shape.id.split("/")[1]
+        for shape in frame.scene.shapes
+        if shape.id.startswith("segment/")
+        and shape.id.endswith("/name")
+        and getattr(shape, "weight", 0) == 600
+    )
+
+
+def _bands(frames: tuple[Frame, ...], end_us: int) -> tuple[Band, ...]:
+    starts: list[tuple[int, str]] = []
+    for frame in frames:
+        name = _segment_of(frame)
+        if not starts or starts[-1][1] != name:
+            starts.append((frame.time_us, name))
+    ends = [time_us for time_us, _ in starts[1:]] + [end_us]
+    return tuple(
+        Band(
+            time_us,
+            stop_us,
+            Words(f"segment {number}", f"段 {number}"),
+            ("blue", "sky")[number % 2],
+            faint=number % 2 == 1,
+        )
+        for number, ((time_us, _), stop_us) in enumerate(zip(starts, ends, strict=True))
+    )
+
+
+def _marks(frames: tuple[Frame, ...]) -> tuple[Mark, ...]:
+    looks = {
+        "tear": ("bolt", Words("the power fails", "断电")),
+        "torn": ("cross", Words("torn", "残缺")),
+        "repair": ("heal", Words("repaired", "修复")),
+        "mark": ("snapshot", Words("snapshot", "快照")),
+        "snapshot": ("snapshot", Words("snapshot", "快照")),
+    }
+    return tuple(Mark(frame.time_us, *looks[frame.kind]) for frame in frames if frame.kind in looks)
+
+
+def _jumps(frames: tuple[Frame, ...]) -> tuple[Jump, ...]:
+    wanted = (
+        (Words("next entry", "下一个条目"), Words("entry", "条目"), ("append", "entry")),
+        (
+            Words("next damage or repair", "下一次损坏或修复"),
+            Words("damage", "损坏"),
+            ("tear", "torn", "repair"),
+        ),
+    )
+    buttons = (
+        (label, short, tuple(n for n, frame in enumerate(frames) if frame.kind in kinds))
+        for label, short, kinds in wanted
+    )
+    return tuple(Jump(label, steps, short) for label, short, steps in buttons if steps)
+
+
+LEGEND = (
+    Legend(Words("an entry, in the colour of its term", "条目，颜色表示其任期"), role="blue"),
+    Legend(
+        Words("checksum, metadata, state, snapshot", "校验和、元数据、状态、快照"),
+        role="grey",
+        hollow=True,
+    ),
+    Legend(
+        Words("struck out: overwritten by a later entry", "划掉：被后来的条目覆盖"),
+        icon="minus",
+        role="ink",
+    ),
+    Legend(
+        Words("torn (hatched, dashed): removed by a repair", "残缺（斜线、虚线）：修复时切掉"),
+        icon="cross",
+        role="bad",
+        hollow=True,
+    ),
+    Legend(
+        Words("the chain of cumulative checksums", "逐条累计的校验和之链"), icon="dot", role="ink"
+    ),
+)
+"""The legend of the film."""

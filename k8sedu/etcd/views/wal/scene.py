@@ -1,0 +1,395 @@
+"""The write-ahead log as a picture: segments at the top, records as rows, and below them the bytes
+of the selected record.
+
+The chain at the right edge is the cumulative checksum: each link continues the link above, even
+across segments. A record that a later leader overwrote is struck out, but it is still in the file.
+A
+torn tail is hatched and dashed: it shows the existing bytes, the missing ones, and the part that a
+repair removes.
+
+Left out: records far from the selected one, which are only counted.
+"""
+
+from __future__ import annotations
+
+from collections.abc import Iterator, Sequence
+from dataclasses import replace
+
+from k8sedu.etcd.inspection.wal_analysis import Piece, take_apart
+from k8sedu.etcd.views.wal.hex_dump import HEX_HEIGHT, hex_strip
+from k8sedu.etcd.views.wal.words import kind_words, part_rows, says
+from k8sedu.language import Words, separated
+from k8sedu.stage.named_box import TextRow, named_box
+from k8sedu.stage.scene import Scene
+from k8sedu.stage.shapes import Circle, Icon, Label, Line, Path, Rect, Shape
+from k8sedu.stage.text_metrics import fit, text_width
+from k8sedu.stage.text_styles import body_right, body_text, bold_text, muted_right, muted_text
+
+WIDTH = 590.0
+SEGMENTS_TOP = 18.0
+BAR = 18.0
+HEAD = 74.0
+"""The y position of the heading."""
+ROWS_TOP = 88.0
+ROW = 24.0
+ROWS = 7
+HEX_TOP = ROWS_TOP + ROW * ROWS + 14
+HEIGHT = HEX_TOP + HEX_HEIGHT
+CARD_HEIGHT = 150.0
+SEGMENTS = 4
+"""Maximum number of segments; older ones are only counted."""
+LETTERS = 13.0
+CHAIN_X = 580.0
+
+
+def wal_bytes(
+    segments: Sequence[tuple[str, bytes]],
+    selected: int | None = None,
+    *,
+    caption: str | Words = "",
+    subtitle: str | Words | None = None,
+    last_index: int = 0,
+) -> Scene:
+    """Draw a log: its records, and the bytes of one of them.
+
+    Args:
+        segments: the name and bytes of each segment, oldest first, from the model or a real member.
+        selected: the number of the record whose bytes are shown; by default, the last one.
+        caption: the text below.
+        subtitle: shown beside the title.
+        last_index: the last entry before the first of these segments, which follows from its name.
+
+    >>> from k8sedu.etcd.disk.wal import Encoder
+    >>> wal_bytes([("0.wal", Encoder().start(b"n1"))]).find("record/2").label
+    'record 2: snapshot'
+
+    Raises:
+        WalError: the log is damaged, and not just by an interrupted write.
+        IndexError: the record does not exist.
+    """
+    pieces = take_apart(segments, last_index=last_index)
+    return log_scene(
+        segments,
+        pieces,
+        pieces[-1 if selected is None else selected],
+        caption=caption,
+        subtitle=subtitle,
+    )
+
+
+def log_scene(
+    segments: Sequence[tuple[str, bytes]],
+    pieces: tuple[Piece, ...],
+    chosen: Piece,
+    *,
+    caption: str | Words = "",
+    subtitle: str | Words | None = None,
+) -> Scene:
+    """Draw a log whose records are already analyzed."""
+    shapes = (
+        *_bars(segments, pieces, chosen),
+        *_rows(pieces, chosen),
+        *hex_strip(chosen, top=HEX_TOP, width=WIDTH),
+    )
+    if subtitle is None:
+        size = sum(len(data) for _, data in segments)
+        subtitle = Words(
+            f"{len(pieces)} records · {size} bytes", f"{len(pieces)} 条记录 · {size} 字节"
+        )
+    return Scene(
+        shapes=shapes,
+        card=tuple(_checksum(chosen)),
+        card_height=CARD_HEIGHT,
+        caption=caption,
+        subtitle=subtitle,
+        width=WIDTH,
+        height=HEIGHT,
+        focus=f"record/{chosen.number}",
+    )
+
+
+def role_of(piece: Piece) -> str:
+    """Return the color of a record; an entry has the color of its term."""
+    if piece.status == "torn":
+        return "bad"
+    return f"term-{max(int(piece.field('Term') or 1), 1)}" if piece.kind == "entry" else "grey"
+
+
+# -- segments --------------------------------------------------------------------------------------
+
+
+def _bars(
+    segments: Sequence[tuple[str, bytes]], pieces: tuple[Piece, ...], chosen: Piece
+) -> Iterator[Shape]:
+    """Draw each segment as a bar to scale, with its records."""
+    place = [name for name, _ in segments].index(chosen.segment)
+    first = min(
+        max(
+            place - SEGMENTS + 1,
+            len(segments) - SEGMENTS if place >= len(segments) - SEGMENTS else 0,
+            0,
+        ),
+        place,
+    )
+    shown = segments[first : first + SEGMENTS]
+    width = (WIDTH - 10 * (len(shown) - 1)) / len(shown)
+    for number, (name, data) in enumerate(shown):
+        x = number * (width + 10)
+        weight = 600 if name == chosen.segment else 400
+        own = [piece for piece in pieces if piece.segment == name]
+        size = (
+            max(len(data), *(piece.offset + piece.promised_bytes for piece in own), 1)
+            if own
+            else max(len(data), 1)
+        )
+        yield body_text(
+            f"segment/{name}/name",
+            x,
+            SEGMENTS_TOP - 10,
+            _segment_words(name, first + number, width),
+            size=LETTERS,
+            weight=weight,
+            fill="ink" if weight == 600 else "muted",
+        )
+        yield Rect(f"segment/{name}", x, SEGMENTS_TOP, width, BAR, r=3, fill="card", stroke="line")
+        yield from _blocks(own, chosen, x, width / size)
+    if first:
+        text = Words(f"{first} older", f"更早 {first} 个")
+        yield muted_right("segment/older", WIDTH, SEGMENTS_TOP + BAR + 12, text, size=LETTERS)
+
+
+def _segment_words(name: str, number: int, width: float) -> Words:
+    """Shorten a segment's name, which has sixteen digits for its number and sixteen for its first
+    entry.
+    """
+    stem, _, first = name.removesuffix(".wal").partition("-")
+    if len(stem) == 16 and first:
+        index = int(first, 16)
+        pair = Words(
+            f"segment {int(stem, 16)}, starting at entry {index}",
+            f"段 {int(stem, 16)}，自条目 {index} 起",
+        )
+    else:
+        pair = Words(f"segment {number}: {name}", f"段 {number}：{name}")
+    return fit(pair, width, LETTERS)
+
+
+def _blocks(own: list[Piece], chosen: Piece, x: float, scale: float) -> Iterator[Shape]:
+    for piece in own:
+        left, width = x + piece.offset * scale, max(piece.promised_bytes * scale - 1, 0.75)
+        is_chosen, is_torn = piece.number == chosen.number, piece.status == "torn"
+        fill = None if is_torn else f"tint:{role_of(piece)}" if piece.status == "counts" else "card"
+        stroke, line = ("ink", 2) if is_chosen else (role_of(piece), 0.75)
+        yield Rect(
+            f"block/{piece.number}",
+            left,
+            SEGMENTS_TOP + 2,
+            width,
+            BAR - 4,
+            fill=fill,
+            stroke=stroke,
+            width=line,
+            dashed=is_torn,
+            layer=int(is_chosen),
+        )
+        if is_torn:
+            there = max(width * len(piece.raw) / piece.promised_bytes, 1)
+            yield Path(
+                "torn/block",
+                hatch(there, BAR - 4, 5),
+                x=left,
+                y=SEGMENTS_TOP + 2,
+                stroke="bad",
+                width=1,
+            )
+        if is_chosen:
+            middle = left + width / 2
+            yield Path(
+                "chosen", f"M{middle - 5:.1f} 0l5-7 5 7Z", y=SEGMENTS_TOP + BAR + 10, fill="ink"
+            )
+
+
+def hatch(width: float, height: float, gap: float) -> str:
+    """Return diagonal lines that fill a box, as a path from its upper left corner.
+
+    >>> hatch(10, 5, 5)
+    'M0.0 5.0L5.0 0.0M5.0 5.0L10.0 0.0'
+    """
+    strokes = []
+    x = 0.0
+    while x < width:
+        reach = min(height, width - x)
+        strokes.append(f"M{x:.1f} {height:.1f}L{x + reach:.1f} {height - reach:.1f}")
+        x += gap
+    return "".join(strokes)
+
+
+# -- records ---------------------------------------------------------------------------------------
+
+
+def _rows(pieces: tuple[Piece, ...], chosen: Piece) -> Iterator[Shape]:
+    """Draw the records around the selected one."""
+    first = min(max(chosen.number - ROWS // 2, 0), max(len(pieces) - ROWS, 0))
+    shown = pieces[first : first + ROWS]
+    yield from _head(first, len(pieces) - first - len(shown))
+    for row, piece in enumerate(shown):
+        yield from _row(
+            piece, ROWS_TOP + ROW * row, is_chosen=piece.number == chosen.number, is_first=row == 0
+        )
+
+
+def _head(before: int, behind: int) -> Iterator[Shape]:
+    heads = (
+        ("offset", 56.0, Words("offset", "偏移"), "end"),
+        ("kind", 64.0, Words("record", "记录"), "start"),
+        ("says", 138.0, Words("content", "内容"), "start"),
+        ("size", 486.0, Words("bytes", "字节"), "end"),
+        ("crc", 562.0, Words("CRC so far", "累计 CRC"), "end"),
+    )
+    for name, x, text, anchor in heads:
+        yield Label(
+            f"head/{name}",
+            x,
+            HEAD,
+            text,
+            anchor="start" if anchor == "start" else "end",
+            size=LETTERS,
+            fill="muted",
+        )
+    hidden = (
+        (before, Words(f"{before} above", f"上方 {before} 条")),
+        (
+            behind,
+            Words(f"{behind} below", f"下方 {behind} 条"),
+        ),
+    )
+    parts = [words for count, words in hidden if count]
+    if parts:
+        text = separated(parts)
+        yield muted_text("head/more", 242, HEAD, text, size=LETTERS)
+
+
+def _row(piece: Piece, y: float, *, is_chosen: bool, is_first: bool) -> Iterator[Shape]:
+    own, middle = f"record/{piece.number}", y + ROW / 2
+    is_torn, is_old = piece.status == "torn", piece.status == "overwritten"
+    role, ink = role_of(piece), "muted" if is_old else "ink"
+    yield Rect(
+        own,
+        0,
+        y + 1,
+        WIDTH - 22,
+        ROW - 2,
+        r=4,
+        fill="tint:yellow" if is_chosen else "paper",
+        stroke="bad" if is_torn else None,
+        dashed=is_torn,
+        label=f"record {piece.number}: {piece.kind or 'torn'}",
+        details=part_rows(piece),
+    )
+    if is_torn:
+        share = len(piece.raw) / piece.promised_bytes
+        yield Path(
+            "torn/row",
+            hatch((WIDTH - 22) * share, ROW - 2, 9),
+            x=0,
+            y=y + 1,
+            stroke="tint:bad",
+            width=1.5,
+        )
+    yield body_right(
+        f"{own}/offset",
+        56,
+        middle,
+        str(piece.offset),
+        size=LETTERS,
+        fill="ink" if is_chosen else "muted",
+    )
+    yield Rect(
+        f"{own}/kind",
+        64,
+        y + 3,
+        68,
+        ROW - 6,
+        r=4,
+        stroke=role,
+        dashed=is_torn,
+        fill=f"tint:{role}" if piece.kind == "entry" and piece.status == "counts" else "paper",
+    )
+    yield Label(f"{own}/kind/text", 98, middle, kind_words(piece), size=LETTERS, fill=ink)
+    text = says(piece)
+    shown = fit(text, 322, LETTERS)
+    yield body_text(
+        f"{own}/says", 138, middle, shown, size=LETTERS, fill=ink, halo="paper" if is_torn else None
+    )
+    if is_old:
+        reach = 140 + max(text_width(label, LETTERS) for label in shown)
+        yield Line(f"{own}/struck", 136, middle, reach, middle, stroke="ink", width=1.2, layer=1)
+    size = f"{len(piece.raw)}/{piece.promised_bytes}" if is_torn else str(len(piece.raw))
+    yield body_right(f"{own}/size", 486, middle, size, size=LETTERS, fill=ink)
+    yield from _link(piece, own, middle, is_first=is_first)
+
+
+def _link(piece: Piece, own: str, middle: float, *, is_first: bool) -> Iterator[Shape]:
+    """Draw the cumulative checksum, and the link to the record above."""
+    is_torn = piece.status == "torn"
+    if not is_first:
+        role = "bad" if is_torn else "ink"
+        yield Line(
+            f"{own}/chain",
+            CHAIN_X,
+            middle - ROW + 4.5,
+            CHAIN_X,
+            middle - 4.5,
+            stroke=role,
+            dashed=is_torn,
+            width=1.5,
+        )
+    if is_torn:
+        yield body_right(
+            f"{own}/crc", 562, middle, Words("torn off", "将被移除"), size=LETTERS, halo="paper"
+        )
+        yield Icon(f"{own}/broken", CHAIN_X, middle, "cross", size=12, fill="bad")
+        return
+    yield body_right(f"{own}/crc", 562, middle, f"{piece.crc:08x}", size=LETTERS)
+    yield Circle(
+        f"{own}/ring",
+        CHAIN_X,
+        middle,
+        4.5,
+        fill="paper" if piece.kind == "crc" else "ink",
+        stroke="ink",
+        width=1.5,
+    )
+
+
+# -- the card --------------------------------------------------------------------------------------
+
+
+def _checksum(chosen: Piece) -> Iterator[Shape]:
+    """Draw the parts of the selected record's checksum."""
+    is_torn = chosen.status == "torn"
+    if is_torn:
+        warning = Words("incomplete data", "数据不完整")
+    elif chosen.kind == "crc":
+        warning = Words("no data: no change", "无数据，只负责传递")
+    else:
+        warning = Words(f"+ {len(chosen.data)} bytes of data", f"+ {len(chosen.data)} 字节数据")
+    verdict = Words("as written", "与写入一致")
+    icon, role = "check", "good"
+    if is_torn:
+        verdict, icon, role = Words("cannot match", "不可能正确"), "cross", "bad"
+    head = Words("The checksum is cumulative", "校验和逐条累计")
+    yield bold_text("sum/head", 18, 24, head)
+    yield from named_box(
+        Rect("sum/before", 18, 40, 130, 30, r=6, fill="paper", stroke="grey"),
+        TextRow("text", f"{chosen.crc_before:08x}"),
+    )
+    before = Words("all previous records", "之前所有记录")
+    yield muted_text("sum/before/what", 158, 55, before, size=LETTERS)
+    yield Line("sum/way", 83, 71, 83, 107, stroke="ink", arrow=True)
+    yield body_text("sum/data", 98, 89, warning, size=LETTERS)
+    after = Rect("sum/after", 18, 108, 130, 30, r=6, fill="paper", stroke=role, width=2)
+    text = TextRow("text", "?" if is_torn else f"{chosen.crc:08x}", weight=600)
+    yield from named_box(replace(after, dashed=is_torn), text)
+    yield Icon("sum/verdict", 166, 123, icon, size=16, fill=role)
+    yield muted_text("sum/verdict/text", 180, 123, verdict, size=LETTERS)
