@@ -178,7 +178,7 @@ VIOLATIONS: list[tuple[Law, dict[str, str]]] = [
     (
         folders.upward_imports_in_packages,
         {
-            "kube__kubelet__shell__tools": "from k8sedu.kube.kubelet.image_servers import netexec",
+            "kube__kubelet__shell__tools": "from k8sedu.kube.images.image_servers import netexec",
             "kube__kubelet__image_servers__netexec": "",
         },
     ),

@@ -106,7 +106,7 @@ KEYWORDS = {
         "Prober.may_ask": {"found": "container_status"},
         "Prober.meet": {"found": "container_status"},
     },
-    "k8sedu.kube.kubelet.shell.running": {"Frame": {"private": "skippable"}},
+    "k8sedu.kube.images.shell.running": {"Frame": {"private": "skippable"}},
     "k8sedu.kube.kubelet.usage": {"with_disk": {"found": "pod_usage"}},
     "k8sedu.kube.kubelet.views.troubles": {
         "answered": {"told": "context"},
@@ -197,7 +197,7 @@ MEMBERS = {
             "usage": "eviction.usage()",
         }
     },
-    "k8sedu.kube.kubelet.shell.running": {
+    "k8sedu.kube.images.shell.running": {
         "Frame": {"private": "skippable"},
         "Script": {
             "behind_ms": "clock.background_ms",

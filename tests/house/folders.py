@@ -16,7 +16,7 @@ KUBE = (
     {"validation"},
     {"apiserver"},
     {"controllers"},
-    {"kubelet"},
+    {"kubelet", "images"},
     {"proxy", "scheduler"},
     {"rest", "kubectl"},
     {"faults", "sim"},
@@ -26,7 +26,7 @@ KUBE = (
 """The folders of `kube`. A file imports from its own row and from the rows above it."""
 
 ORDERS = {
-    "k8sedu.kube.kubelet": ("known_images", "shell", "image_servers"),
+    "k8sedu.kube.images": ("known_images", "shell", "image_servers"),
     "k8sedu.raft": (
         "algorithm",
         "papers",

@@ -15,8 +15,8 @@ from compat.breaks import has_member
 
 from k8sedu import kube
 from k8sedu.kube.api.objects import Pod, ReplicaSet
+from k8sedu.kube.images.shell.running import Script
 from k8sedu.kube.kubelet.pod_workers import PodWorkers
-from k8sedu.kube.kubelet.shell.running import Script
 from k8sedu.kube.kubelet.sim.node_run import NodeRun
 from k8sedu.kube.kubelet.words import Scenario
 from k8sedu.kube.kubelet.worker import PodWorker

@@ -16,17 +16,17 @@ from typing import Any, NamedTuple, TypeAlias
 
 from k8sedu.kube.api.objects.pod import Container, Pod
 from k8sedu.kube.api.pod_resources import is_sidecar
+from k8sedu.kube.images.known_images.files import log_files
+from k8sedu.kube.images.shell.installed import lacks, not_found
+from k8sedu.kube.images.shell.nginx import rejected_configuration
+from k8sedu.kube.images.shell.redirection import write
+from k8sedu.kube.images.shell.running import Script, finish
+from k8sedu.kube.images.shell.script_output import readable
+from k8sedu.kube.images.shell.shell import Inside, Output
 from k8sedu.kube.kubelet.behavior import Behavior, Hook, Run
 from k8sedu.kube.kubelet.configuration import MissingError, expanded
 from k8sedu.kube.kubelet.guesses import Guesses
-from k8sedu.kube.kubelet.known_images.files import log_files
 from k8sedu.kube.kubelet.registry import knows_files, knows_image, software
-from k8sedu.kube.kubelet.shell.installed import lacks, not_found
-from k8sedu.kube.kubelet.shell.nginx import rejected_configuration
-from k8sedu.kube.kubelet.shell.redirection import write
-from k8sedu.kube.kubelet.shell.running import Script, finish
-from k8sedu.kube.kubelet.shell.script_output import readable
-from k8sedu.kube.kubelet.shell.shell import Inside, Output
 from k8sedu.kube.kubelet.volumes import Files, ReadOnlyError, Site
 
 Look: TypeAlias = Callable[[Container, str], Inside]

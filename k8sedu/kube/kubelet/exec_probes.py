@@ -6,9 +6,9 @@ import re
 from collections.abc import Iterator, Sequence
 
 from k8sedu.kube.api.objects.pod import Container
+from k8sedu.kube.images.shell.installed import CLIENTS
+from k8sedu.kube.images.shell.notices import is_absent
 from k8sedu.kube.kubelet.registry import knows_files, knows_image
-from k8sedu.kube.kubelet.shell.installed import CLIENTS
-from k8sedu.kube.kubelet.shell.notices import is_absent
 
 NOT_EVALUATED = "cannot evaluate the {} probe, and assumes that it succeeds"
 KNOWN_PATHS = re.compile(r"^/bin/(?=(sh|bash|cat)$)|/usr/share/nginx/html")

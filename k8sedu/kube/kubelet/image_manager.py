@@ -14,8 +14,8 @@ from __future__ import annotations
 from k8sedu.kube.api.objects.pod import Container, Pod
 from k8sedu.kube.api.times import duration_text
 from k8sedu.kube.controllers.runtime.backoff import Backoff
+from k8sedu.kube.images.known_images.tags import name_problem
 from k8sedu.kube.kubelet.container_status import Failure
-from k8sedu.kube.kubelet.known_images.tags import name_problem
 from k8sedu.kube.kubelet.records import Call, ContainerEvent
 from k8sedu.kube.kubelet.runtime import ContainerRuntime
 

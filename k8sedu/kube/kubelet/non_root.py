@@ -7,7 +7,7 @@ Left out: the users of images other than the official ones below, which are assu
 from __future__ import annotations
 
 from k8sedu.kube.api.objects.pod import Container, Pod
-from k8sedu.kube.kubelet.known_images.systems import security_of
+from k8sedu.kube.images.known_images.systems import security_of
 from k8sedu.kube.kubelet.registry import LANGUAGES, SYSTEMS, short_name
 
 OFFICIAL = ("", "library/", "docker.io/", "docker.io/library/")

@@ -21,6 +21,8 @@ from typing import NamedTuple
 from k8sedu.kube.api.objects.cluster import Node
 from k8sedu.kube.api.objects.pod import Pod, PodStatus
 from k8sedu.kube.api.quantity import Quantity
+from k8sedu.kube.images.known_images.http import HttpRequest, HttpResponse
+from k8sedu.kube.images.shell.shell import Output
 from k8sedu.kube.kubelet.admission import failed_predicate, unsupported_setting
 from k8sedu.kube.kubelet.allocation_manager import AllocationManager
 from k8sedu.kube.kubelet.behavior import Behavior
@@ -29,7 +31,6 @@ from k8sedu.kube.kubelet.disk import NodeDisk
 from k8sedu.kube.kubelet.eviction import EvictionManager
 from k8sedu.kube.kubelet.eviction_monitor import EvictionMonitor
 from k8sedu.kube.kubelet.image_gc import ImageRecords
-from k8sedu.kube.kubelet.known_images.http import HttpRequest, HttpResponse
 from k8sedu.kube.kubelet.memory import NodeMemory
 from k8sedu.kube.kubelet.messages import FAILED_PREDICATES, NODE_HAD_CONDITION
 from k8sedu.kube.kubelet.phase import FINISHED
@@ -39,7 +40,6 @@ from k8sedu.kube.kubelet.records import Call, ContainerEvent, Reported
 from k8sedu.kube.kubelet.resizing import resize_event, with_resources_of
 from k8sedu.kube.kubelet.runtime import ContainerRuntime
 from k8sedu.kube.kubelet.server import Fetch, execute, inside
-from k8sedu.kube.kubelet.shell.shell import Output
 from k8sedu.kube.kubelet.thresholds import EvictionSettings
 from k8sedu.kube.kubelet.volumes import Files
 from k8sedu.kube.kubelet.words import Scenario

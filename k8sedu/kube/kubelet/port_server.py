@@ -12,16 +12,16 @@ from __future__ import annotations
 from typing import NamedTuple
 
 from k8sedu.kube.api.objects.pod import HttpGet
+from k8sedu.kube.images.image_servers import netexec
+from k8sedu.kube.images.image_servers.servers import SERVERS, Server, Words, server_of
+from k8sedu.kube.images.known_images.http import HttpRequest, HttpResponse
+from k8sedu.kube.images.shell import redis
+from k8sedu.kube.images.shell.shell import Inside
 from k8sedu.kube.kubelet.behavior import ANY_PORT
-from k8sedu.kube.kubelet.image_servers import netexec
-from k8sedu.kube.kubelet.image_servers.servers import SERVERS, Server, Words, server_of
-from k8sedu.kube.kubelet.known_images.http import HttpRequest, HttpResponse
 from k8sedu.kube.kubelet.observed import ContainerRecord
 from k8sedu.kube.kubelet.program_settings import undeclared_ports
 from k8sedu.kube.kubelet.runtime import End
 from k8sedu.kube.kubelet.server import Fetch, inside
-from k8sedu.kube.kubelet.shell import redis
-from k8sedu.kube.kubelet.shell.shell import Inside
 from k8sedu.kube.kubelet.worker import PodWorker
 
 MOST_REDIRECTS = 10

@@ -29,11 +29,11 @@ from k8sedu.kube.api.objects.pod import (
     PodStatus,
     Probe,
 )
+from k8sedu.kube.images.known_images.http import FIRST_ERROR
+from k8sedu.kube.images.known_images.protocols import LOOPBACK, protocol_error
 from k8sedu.kube.kubelet.behavior import Answer, ProbeKind
 from k8sedu.kube.kubelet.configuration import MissingError, expanded
 from k8sedu.kube.kubelet.exec_probes import NOT_EVALUATED
-from k8sedu.kube.kubelet.known_images.http import FIRST_ERROR
-from k8sedu.kube.kubelet.known_images.protocols import LOOPBACK, protocol_error
 from k8sedu.kube.kubelet.restarts import restarts_after
 from k8sedu.kube.kubelet.runtime import ContainerRuntime
 

@@ -20,21 +20,21 @@ from k8sedu.kube.api.objects.pod import Container, Pod
 from k8sedu.kube.api.pod_resources import is_sidecar
 from k8sedu.kube.api.times import duration_text
 from k8sedu.kube.controllers.runtime.backoff import Backoff
+from k8sedu.kube.images.known_images.systems import image_variables
+from k8sedu.kube.images.known_images.users import account_of
+from k8sedu.kube.images.shell.installed import start_problem
 from k8sedu.kube.kubelet.actions import Actions
 from k8sedu.kube.kubelet.configuration import MissingError, service_variables, variables
 from k8sedu.kube.kubelet.container_status import Failure
 from k8sedu.kube.kubelet.ephemeral import all_containers
 from k8sedu.kube.kubelet.image_manager import ImageManager
 from k8sedu.kube.kubelet.killing import Killing, Order, grace_of, turns
-from k8sedu.kube.kubelet.known_images.systems import image_variables
-from k8sedu.kube.kubelet.known_images.users import account_of
 from k8sedu.kube.kubelet.messages import START_FAILED
 from k8sedu.kube.kubelet.mounting import runtime_problem
 from k8sedu.kube.kubelet.non_root import root_problem
 from k8sedu.kube.kubelet.observed import Observed
 from k8sedu.kube.kubelet.records import Call, ContainerEvent
 from k8sedu.kube.kubelet.runtime import ContainerRuntime
-from k8sedu.kube.kubelet.shell.installed import start_problem
 from k8sedu.kube.kubelet.start_errors import path_problem, sandbox_problem
 from k8sedu.kube.kubelet.volumes import Site, with_sub_paths
 

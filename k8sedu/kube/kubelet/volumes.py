@@ -31,11 +31,11 @@ from k8sedu.errors import K8sEduError
 from k8sedu.kube.api.fields import EMPTY
 from k8sedu.kube.api.objects.pod import Container, Pod, Volume, VolumeMount
 from k8sedu.kube.api.objects.service import Service
+from k8sedu.kube.images.known_images.files import host_files, image_files
+from k8sedu.kube.images.known_images.systems import security_of, system_of, user_of
+from k8sedu.kube.images.known_images.users import account_of
 from k8sedu.kube.kubelet import configuration
 from k8sedu.kube.kubelet.configuration import Known, MissingError
-from k8sedu.kube.kubelet.known_images.files import host_files, image_files
-from k8sedu.kube.kubelet.known_images.systems import security_of, system_of, user_of
-from k8sedu.kube.kubelet.known_images.users import account_of
 from k8sedu.kube.kubelet.non_root import is_official
 from k8sedu.kube.kubelet.registry import SYSTEMS, short_name
 

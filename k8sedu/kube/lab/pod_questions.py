@@ -19,14 +19,14 @@ from k8sedu.kube.api.objects.pod import Container, PodStatus
 from k8sedu.kube.apiserver.server import ApiServer
 from k8sedu.kube.controllers.nodes.node_health import silenced
 from k8sedu.kube.controllers.runtime.events import EventRecorder
+from k8sedu.kube.images.shell.programs import behavior_of
+from k8sedu.kube.images.shell.shell import Inside, Output
 from k8sedu.kube.kubectl import Kubectl, Result
 from k8sedu.kube.kubectl.command import words_of
 from k8sedu.kube.kubelet.behavior import Behavior
 from k8sedu.kube.kubelet.commands import Commands
 from k8sedu.kube.kubelet.configuration import variables
 from k8sedu.kube.kubelet.metrics_server import MetricsServer
-from k8sedu.kube.kubelet.shell.programs import behavior_of
-from k8sedu.kube.kubelet.shell.shell import Inside, Output
 from k8sedu.kube.kubelet.sim.manifest import read_pods
 from k8sedu.kube.kubelet.volumes import Site
 from k8sedu.kube.kubelet.words import read_scenario

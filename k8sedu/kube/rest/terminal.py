@@ -17,10 +17,9 @@ from collections.abc import Callable
 from posixpath import normpath
 from typing import Any
 
-from k8sedu.kube.kubelet.guesses import as_notice
-from k8sedu.kube.kubelet.shell.interactive import is_interactive, program_of, prompt_of_client
-from k8sedu.kube.kubelet.shell.running import ASSIGNMENT
-from k8sedu.kube.kubelet.shell.script import (
+from k8sedu.kube.images.shell.interactive import is_interactive, program_of, prompt_of_client
+from k8sedu.kube.images.shell.running import ASSIGNMENT
+from k8sedu.kube.images.shell.script import (
     Command,
     Define,
     Do,
@@ -29,7 +28,8 @@ from k8sedu.kube.kubelet.shell.script import (
     ScriptError,
     read_script,
 )
-from k8sedu.kube.kubelet.shell.shell import Output
+from k8sedu.kube.images.shell.shell import Output
+from k8sedu.kube.kubelet.guesses import as_notice
 from k8sedu.limits import EXEC_INPUT, MIB
 
 OUT, ERR, STATUS = 1, 2, 3

@@ -5,11 +5,11 @@ from __future__ import annotations
 import re
 from collections.abc import Iterator
 
-from k8sedu.kube.kubelet.image_servers.servers import SERVERS, server_of
+from k8sedu.kube.images.image_servers.servers import SERVERS, server_of
+from k8sedu.kube.images.shell import nginx, redis
 from k8sedu.kube.kubelet.port_server import listener
 from k8sedu.kube.kubelet.registry import is_placeholder
 from k8sedu.kube.kubelet.server import inside
-from k8sedu.kube.kubelet.shell import nginx, redis
 from k8sedu.kube.kubelet.worker import PodWorker
 
 

@@ -6,17 +6,20 @@ from __future__ import annotations
 
 from k8sedu.kube.api.objects.pod import Container, Exec, Pod, PodStatus, Probe
 from k8sedu.kube.api.pod_resources import is_sidecar
-from k8sedu.kube.kubelet.behavior import Answer, Behavior, Run
-from k8sedu.kube.kubelet.ephemeral import all_containers, debuggers
-from k8sedu.kube.kubelet.exec_probes import probe_guesses
-from k8sedu.kube.kubelet.known_images.doubts import doubts
-from k8sedu.kube.kubelet.known_images.failed_starts import (
+from k8sedu.kube.images.known_images.doubts import doubts
+from k8sedu.kube.images.known_images.failed_starts import (
     failed_start,
     failed_workers,
     goes_to_background,
 )
-from k8sedu.kube.kubelet.known_images.first_lines import first_lines
-from k8sedu.kube.kubelet.known_images.tags import image_problem, name_problem
+from k8sedu.kube.images.known_images.first_lines import first_lines
+from k8sedu.kube.images.known_images.tags import image_problem, name_problem
+from k8sedu.kube.images.shell.installed import start_problem
+from k8sedu.kube.images.shell.notices import script_guesses
+from k8sedu.kube.images.shell.programs import behavior_of, is_prompt
+from k8sedu.kube.kubelet.behavior import Answer, Behavior, Run
+from k8sedu.kube.kubelet.ephemeral import all_containers, debuggers
+from k8sedu.kube.kubelet.exec_probes import probe_guesses
 from k8sedu.kube.kubelet.non_root import root_problem
 from k8sedu.kube.kubelet.registry import (
     MISSING,
@@ -30,9 +33,6 @@ from k8sedu.kube.kubelet.registry import (
 )
 from k8sedu.kube.kubelet.resizing import TYPES
 from k8sedu.kube.kubelet.runtime import ContainerRuntime
-from k8sedu.kube.kubelet.shell.installed import start_problem
-from k8sedu.kube.kubelet.shell.notices import script_guesses
-from k8sedu.kube.kubelet.shell.programs import behavior_of, is_prompt
 from k8sedu.kube.kubelet.start_errors import entrypoint_error, path_problem, sandbox_problem
 from k8sedu.kube.kubelet.words import Scenario
 from k8sedu.kube.sim.settings import Settings

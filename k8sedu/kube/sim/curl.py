@@ -27,11 +27,10 @@ from k8sedu.kube.apiserver.services.resolver import (
     depends_on_address,
     resolver_of,
 )
-from k8sedu.kube.kubelet.behavior import ANY_PORT
-from k8sedu.kube.kubelet.known_images.files import NGINX_PAGE, PAGE
-from k8sedu.kube.kubelet.known_images.http import NO_REPLY, HttpRequest, HttpResponse, is_loopback
-from k8sedu.kube.kubelet.shell.shell import Output
-from k8sedu.kube.kubelet.shell.web_clients import (
+from k8sedu.kube.images.known_images.files import NGINX_PAGE, PAGE
+from k8sedu.kube.images.known_images.http import NO_REPLY, HttpRequest, HttpResponse, is_loopback
+from k8sedu.kube.images.shell.shell import Output
+from k8sedu.kube.images.shell.web_clients import (
     MOST_REDIRECTS,
     Call,
     call_notices,
@@ -41,6 +40,7 @@ from k8sedu.kube.kubelet.shell.web_clients import (
     with_progress,
     written_out,
 )
+from k8sedu.kube.kubelet.behavior import ANY_PORT
 from k8sedu.kube.kubelet.worker import PodWorker
 from k8sedu.kube.sim.clients import ClientContext
 from k8sedu.kube.sim.connection_notices import connection_notices, lacks_tls

@@ -15,15 +15,15 @@ from k8sedu.kube.api.errors import ApiError
 from k8sedu.kube.api.objects import Node, Pod
 from k8sedu.kube.api.pod_resources import whole
 from k8sedu.kube.controllers.runtime.ownership import FINISHED
+from k8sedu.kube.images.known_images.http import HttpRequest, HttpResponse
+from k8sedu.kube.images.shell.shell import Output
 from k8sedu.kube.kubelet.admission import asked_by
 from k8sedu.kube.kubelet.ephemeral import images_of
-from k8sedu.kube.kubelet.known_images.http import HttpRequest, HttpResponse
 from k8sedu.kube.kubelet.pod_workers import Happening, PodWorkers
 from k8sedu.kube.kubelet.port_server import converse, is_open, is_private
 from k8sedu.kube.kubelet.records import ContainerEvent, Released, Reported
 from k8sedu.kube.kubelet.runtime import ContainerRuntime
 from k8sedu.kube.kubelet.server import Fetch
-from k8sedu.kube.kubelet.shell.shell import Output
 from k8sedu.kube.kubelet.static_pods import is_mirror
 from k8sedu.kube.kubelet.words import Scenario
 from k8sedu.kube.kubelet.worker import RESYNC_MS, RETRY_MS, PodWorker

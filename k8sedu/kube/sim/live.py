@@ -27,8 +27,8 @@ from k8sedu.kube.apiserver.capacity import Capacity
 from k8sedu.kube.apiserver.server import ApiServer
 from k8sedu.kube.controllers.custom.controller import Controller
 from k8sedu.kube.controllers.runtime.events import AggregateRecord, EventSeries
+from k8sedu.kube.images.shell.shell import Output
 from k8sedu.kube.kubectl import Kubectl, Result
-from k8sedu.kube.kubelet.shell.shell import Output
 from k8sedu.kube.kubelet.static_pods import read_copy
 from k8sedu.kube.rest.messages import Answer, Request, Stream, Upgrade
 from k8sedu.kube.rest.sessions import line_of

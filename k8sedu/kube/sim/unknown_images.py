@@ -12,10 +12,11 @@ import re
 
 from k8sedu.kube.api.objects.pod import Container, Pod
 from k8sedu.kube.api.pod_resources import is_sidecar
+from k8sedu.kube.images.image_servers.servers import server_in
+from k8sedu.kube.images.known_images.entrypoints import command_line
+from k8sedu.kube.images.known_images.tags import NEWEST
+from k8sedu.kube.images.shell.programs import PROGRAMS
 from k8sedu.kube.kubelet.behavior import Behavior
-from k8sedu.kube.kubelet.image_servers.servers import server_in
-from k8sedu.kube.kubelet.known_images.entrypoints import command_line
-from k8sedu.kube.kubelet.known_images.tags import NEWEST
 from k8sedu.kube.kubelet.registry import (
     LANGUAGES,
     SYSTEMS,
@@ -25,7 +26,6 @@ from k8sedu.kube.kubelet.registry import (
     knows_image,
     short_name,
 )
-from k8sedu.kube.kubelet.shell.programs import PROGRAMS
 
 HOOK = "helm.sh/hook"
 ENDLESS = re.compile(

@@ -6,7 +6,7 @@ import json
 
 import pytest
 
-from k8sedu.kube.kubelet.shell.ignored_options import CHECKED, ignored_options
+from k8sedu.kube.images.shell.ignored_options import CHECKED, ignored_options
 from tests.kube.sim.test_container_behavior import ASLEEP, EMPTY_DIR, Served, mounted, pod
 
 FULL_NAME = "web.default.svc.cluster.local"

@@ -17,8 +17,8 @@ from k8sedu.errors import K8sEduError
 from k8sedu.etcd.disk.snapshot import SnapshotPolicy
 from k8sedu.kube.api.objects.job_policies import SuccessPolicyRule
 from k8sedu.kube.controllers.jobs.indexes import is_met
+from k8sedu.kube.images.shell import running, script_output, script_words
 from k8sedu.kube.kubelet import commands
-from k8sedu.kube.kubelet.shell import running, script_output, script_words
 from k8sedu.kube.rest.messages import Answer, Request
 from k8sedu.kube.sim import pod_addresses
 from k8sedu.kube.sim.live import LiveCluster

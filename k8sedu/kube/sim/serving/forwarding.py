@@ -12,8 +12,8 @@ from __future__ import annotations
 import re
 
 from k8sedu.kube.api.objects import Pod
+from k8sedu.kube.images.known_images.http import HttpRequest, HttpResponse
 from k8sedu.kube.kubelet.guesses import as_notice
-from k8sedu.kube.kubelet.known_images.http import HttpRequest, HttpResponse
 from k8sedu.kube.sim.curl import Curl, Reached
 
 HEAD = re.compile(rb"([A-Z]+) (\S+) HTTP/1\.[01]\r?\n")

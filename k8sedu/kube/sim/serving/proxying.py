@@ -18,7 +18,7 @@ from collections.abc import Callable
 
 from k8sedu.kube.api.errors import ApiError, BadRequestError
 from k8sedu.kube.api.objects import Pod, Service
-from k8sedu.kube.kubelet.known_images.http import HTML, HttpRequest
+from k8sedu.kube.images.known_images.http import HTML, HttpRequest
 from k8sedu.kube.rest.messages import PREFIX, Answer, Request, refusal
 from k8sedu.kube.sim.curl import CLIENT_PORT, OUTSIDE_IP, SILENT, Curl, Reached
 

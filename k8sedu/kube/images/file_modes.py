@@ -1,0 +1,229 @@
+"""The modes and owners of files, as `ls -l`, `stat` and `chmod` show and change them.
+
+A file in a volume from a ConfigMap or Secret has the mode that the volume specifies. Every user can
+write to the folder of an `emptyDir`. If the Pod has an `fsGroup`, the kubelet makes that group the
+owner of the files in its volumes.
+
+Source: Kubernetes documentation, "Configure a Security Context for a Pod or Container"; kubernetes
+1.35, pkg/volume/volume_linux.go (SetVolumeOwnership), pkg/volume/util/atomic_writer.go.
+Left out: permissions outside of served clusters.
+"""
+
+from __future__ import annotations
+
+from collections.abc import Iterator, Mapping
+from typing import Any
+
+from k8sedu.kube.api.times import to_ms
+from k8sedu.kube.images.known_images.files import image_files
+from k8sedu.kube.images.known_images.systems import has_capability, security_of, user_of
+from k8sedu.kube.images.known_images.users import account_of
+from k8sedu.kube.kubelet.volumes import (
+    FROM_KUBELET,
+    Files,
+    Site,
+    Spot,
+    is_plain,
+    knows_user,
+    place_of,
+    spot_of,
+)
+
+FOLDER, FILE = 0o755, 0o644
+OPEN, STICKY, GROUP = 0o777, 0o1000, 0o2000
+"""Every user can write to the folder of a volume; only the owner of a file in `/tmp` can remove it;
+new files in a folder belong to the folder's group.
+"""
+LETTERS = "rwxrwxrwx"
+READ, WRITE, RUN = 4, 2, 1
+SPECIAL_FOLDERS = {"/root": 0o700, **dict.fromkeys(("/dev/shm", "/tmp", "/var/tmp"), OPEN | STICKY)}
+"""Folder of an image or a node → its mode, if that is not the usual one."""
+
+
+def mode_of(files: Files, site: Site, path: str, *, is_folder: bool) -> int:
+    """Return the mode of a file or folder that exists.
+
+    >>> from k8sedu.kube.api.objects.pod import Pod
+    >>> volume = {"name": "v", "secret": {"secretName": "s", "defaultMode": 0o400}}
+    >>> mounts = [{"name": "v", "mountPath": "/etc/key"}]
+    >>> pod = Pod.of({"spec": {"volumes": [volume], "containers": [{"volumeMounts": mounts}]}})
+    >>> site = Site(pod, pod.spec.containers[0], "1")
+    >>> [
+    ...     text_of(mode_of(Files(), site, path, is_folder=False))
+    ...     for path in ("/etc/key/password", "/etc/hosts")
+    ... ]
+    ['-r--------', '-rw-r--r--']
+    """
+    spot = spot_of(site, path.rstrip("/") or "/")
+    is_shared = files.shared_group(site, spot) is not None
+    if _is_from_objects(site, spot) and not is_folder:
+        is_private = _is_token(spot) and (is_shared or _common_user(site) is not None)
+        return (0o600 if is_private else _asked(spot)) | 0o440 * is_shared
+    mode = files.modes.get((spot.place, spot.path))
+    if mode is None:
+        mode = _folder_mode(files, site, spot, path) | GROUP * is_shared if is_folder else FILE
+    if is_shared and _is_inherited(files, site, spot):
+        return mode | (GROUP | 0o770 if is_folder else 0o660)
+    return mode
+
+
+def _is_inherited(files: Files, site: Site, spot: Spot) -> bool:
+    """Return whether a file was on a claim before this Pod, so that `fsGroup` was applied to it."""
+    since = site.pod.metadata.creation_timestamp
+    if spot.place.scope != "claim" or not since:
+        return False
+    times = (files.times.get((spot.place, path)) for path in (spot.path, f"{spot.path}/"))
+    # A timestamp has whole seconds.
+    return any(time_ms is not None and time_ms < to_ms(since) + 1000 for time_ms in times)
+
+
+def _folder_mode(files: Files, site: Site, spot: Spot, path: str) -> int:
+    on_node = files.node_folder(spot.place)
+    if spot.volume is None or on_node:
+        return SPECIAL_FOLDERS.get(on_node.rstrip("/") + spot.path, FOLDER)
+    if not _is_mount(site, path):
+        return FOLDER
+    return OPEN | STICKY if files.is_detailed and is_in_memory(site, spot) else OPEN
+
+
+def _is_mount(site: Site, path: str) -> bool:
+    mounts = site.container.volume_mounts
+    return any(mount.mount_path.rstrip("/") == path.rstrip("/") for mount in mounts)
+
+
+def _is_from_objects(site: Site, spot: Spot) -> bool:
+    return spot.volume is not None and place_of(spot.volume, site.pod).scope == "object"
+
+
+def is_in_memory(site: Site, spot: Spot) -> bool:
+    """Return whether a volume is a tmpfs. The kubelet keeps the files of a ConfigMap on disk, and
+    those of other objects in memory.
+    """
+    is_config_map = spot.volume is not None and "configMap" in spot.volume.document()
+    return spot.place.in_memory or (_is_from_objects(site, spot) and not is_config_map)
+
+
+def _is_token(spot: Spot) -> bool:
+    source = spot.volume.document() if spot.volume is not None else {}
+    parts = (source.get("projected") or {}).get("sources") or ()
+    tokens = filter(None, (part.get("serviceAccountToken") for part in parts))
+    return any(token.get("path") == spot.path.strip("/") for token in tokens)
+
+
+def _common_user(site: Site) -> int | None:
+    """Return the `runAsUser` that all containers of a Pod share. This user owns the Pod's token."""
+    containers = (*site.pod.spec.init_containers, *site.pod.spec.containers)
+    users = {security_of(site.pod, container).get("runAsUser") for container in containers}
+    return users.pop() if len(users) == 1 else None
+
+
+def is_allowed(site: Site, capability: str) -> bool:
+    """Return whether a process has one of the default capabilities. Only root gets them."""
+    return not user_of(site.pod, site.container) and has_capability(site.container, capability)
+
+
+def permits(files: Files, site: Site, path: str, access: int, *, is_folder: bool) -> bool:
+    """Return whether the mode of a file lets the container's user `READ`, `WRITE` or `RUN` it."""
+    mode = mode_of(files, site, path, is_folder=is_folder)
+    if is_allowed(site, "DAC_OVERRIDE"):
+        return access != RUN or is_folder or bool(mode & 0o111)
+    account = account_of(site.pod, site.container)
+    user, group = owner_of(site, path, files)
+    if user == account.user:
+        return bool(mode >> 6 & access)
+    shift = 3 if group in account.groups else 0
+    return bool(mode >> shift & access)
+
+
+def is_known(files: Files, site: Site, path: str) -> bool:
+    """Return whether the container's user and the owner of a file are more than guesses."""
+    spot = spot_of(site, path.rstrip("/"))
+    if not files.is_detailed or not knows_user(site):
+        return False
+    if (spot.place, spot.path) in files.owners or _is_from_objects(site, spot):
+        return True
+    if spot.volume is None:
+        return is_plain(site.container.image)
+    return _is_mount(site, path) and not files.node_folder(spot.place)
+
+
+def may_run(files: Files, site: Site, path: str) -> bool:
+    """Return whether the mode of a file lets a container run it."""
+    if is_known(files, site, path):
+        return permits(files, site, path, RUN, is_folder=False)
+    is_object = _is_from_objects(site, spot_of(site, path))
+    return not is_object or bool(mode_of(files, site, path, is_folder=False) & 0o111)
+
+
+def _asked(spot: Spot) -> int:
+    """Return the mode that a volume from API objects specifies for its files."""
+    source = spot.volume.document() if spot.volume is not None else {}
+    default, modes = FILE, dict[str, int]()
+    for part in _parts(source):
+        default = part.get("defaultMode") or default
+        modes |= {item["path"]: item["mode"] for item in part.get("items") or () if "mode" in item}
+    return modes.get(spot.path.strip("/"), default)
+
+
+def _parts(source: Mapping[str, Any]) -> Iterator[Mapping[str, Any]]:
+    for kind in ("configMap", "secret", "downwardAPI", "projected"):
+        if part := source.get(kind):
+            yield part
+            for inner in part.get("sources") or ():
+                yield from _parts(inner)
+
+
+def owner_of(site: Site, path: str, files: Files | None = None) -> tuple[int, int]:
+    """Return the IDs of the user and group that own a file. If `files` has no record of a file that
+    a container has written, the guess is the user of this container.
+    """
+    files = files or Files()
+    spot = spot_of(site, path.rstrip("/"))
+    shared = files.shared_group(site, spot)
+    if owner := files.owners.get((spot.place, spot.path)):
+        is_changed = shared is not None and _is_inherited(files, site, spot)
+        return (owner[0], shared or 0) if is_changed else owner
+    if _is_token(spot):
+        return _common_user(site) or 0, shared or 0
+    is_in_image = spot.volume is None and (
+        is_plain(site.container.image) or path in {*image_files(site.container), *FROM_KUBELET}
+    )
+    if is_in_image or _is_mount(site, path) or _is_from_objects(site, spot):
+        return 0, shared or 0
+    account = account_of(site.pod, site.container)
+    return account.user, account.group if shared is None else shared
+
+
+def text_of(mode: int, kind: str = "-") -> str:
+    """Return a mode as `ls -l` shows it.
+
+    >>> text_of(0o640), text_of(0o1777, "d"), text_of(0o2775, "d")
+    ('-rw-r-----', 'drwxrwxrwt', 'drwxrwsr-x')
+    """
+    letters = [letter if mode & 0o400 >> place else "-" for place, letter in enumerate(LETTERS)]
+    if mode & GROUP:
+        letters[5] = "s" if letters[5] == "x" else "S"
+    if mode & STICKY:
+        letters[8] = "t" if letters[8] == "x" else "T"
+    return kind + "".join(letters)
+
+
+def changed_mode(mode: int, word: str) -> int | None:
+    """Return the mode after `chmod WORD`, or None if the word is not valid.
+
+    >>> [oct(changed_mode(0o644, word)) for word in ("600", "+x", "u+x,go-r", "a=r")]
+    ['0o600', '0o755', '0o700', '0o444']
+    """
+    if word.isdecimal() and len(word) <= 4 and not set(word) & set("89"):
+        return int(word, 8)
+    for part in word.split(","):
+        sign = next((letter for letter in part if letter in "+-="), "")
+        who, _, what = part.partition(sign) if sign else ("", "", "")
+        if not sign or set(who) - set("ugoa") or set(what) - set("rwxXst"):
+            return None
+        bits = sum({"r": 4, "w": 2, "x": 1, "X": 1}.get(letter, 0) for letter in set(what))
+        groups = "ugo" if not who or "a" in who else who
+        mask = sum(bits << {"u": 6, "g": 3, "o": 0}[group] for group in groups)
+        whole = sum(7 << {"u": 6, "g": 3, "o": 0}[group] for group in groups)
+        mode = mode | mask if sign == "+" else mode & ~mask if sign == "-" else mode & ~whole | mask
+    return mode

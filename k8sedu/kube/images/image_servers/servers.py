@@ -1,0 +1,275 @@
+"""The servers that this simulation knows: on which ports they listen, and what they answer.
+
+`port_server` has the rule for all other programs.
+
+Source: the documentation of each image.
+"""
+
+from __future__ import annotations
+
+import json
+import re
+from collections.abc import Callable, Mapping
+from itertools import pairwise, takewhile
+from typing import NamedTuple, TypeAlias
+
+from k8sedu.kube.api.objects.pod import Container
+from k8sedu.kube.images.image_servers import guestbook, netexec
+from k8sedu.kube.images.known_images.entrypoints import ENTRYPOINTS, command_line
+from k8sedu.kube.images.known_images.http import (
+    HTML,
+    JSON,
+    TEXT,
+    HttpRequest,
+    HttpResponse,
+    is_loopback,
+)
+from k8sedu.kube.images.shell import nginx
+from k8sedu.kube.images.shell.agnhost import PORTS
+from k8sedu.kube.images.shell.builtin_commands import SHELLS
+from k8sedu.kube.images.shell.installed import SERVER_PROGRAMS
+from k8sedu.kube.images.shell.shell import Inside
+from k8sedu.kube.kubelet.registry import is_rebuilt, software
+
+Words: TypeAlias = tuple[str, ...]
+Ports: TypeAlias = Callable[[Inside, Words], tuple[int, ...]]
+Respond: TypeAlias = Callable[[Inside, Words, HttpRequest, int], HttpResponse]
+
+
+def _binds_loopback(_: Inside, words: Words, port: int) -> bool:
+    """Return whether a server's options name only loopback addresses, as `--bind 127.0.0.1` and
+    `-listen=127.0.0.1:80` do.
+    """
+    parts = [part for word in words for part in word.split("=")]
+    hosts = [part.rpartition(":")[0] for part in parts if part.endswith(f":{port}")]
+    for place, part in enumerate(parts):
+        if part in {"--bind", "--bind-address", "--bind_ip"}:
+            hosts += takewhile(lambda word: not word.startswith("-"), parts[place + 1 :])
+    return bool(hosts) and all(map(is_loopback, hosts))
+
+
+class Server(NamedTuple):
+    """A program that listens on ports."""
+
+    ports: Ports
+    respond: Respond | None = None
+    """The function that answers an HTTP request, or None if the server does not use HTTP."""
+    is_private: Callable[[Inside, Words, int], bool] = _binds_loopback
+    """Returns whether the server listens on a port only at a loopback address."""
+
+
+def _option(words: Words, name: str, default: int) -> int:
+    """Return the number after an option, as in `--port 80` or `--port=:80`."""
+    joined = {word.partition("=")[0]: word.partition("=")[2] for word in words if "=" in word}
+    values = joined | dict(pairwise(words))
+    text = next((values[form] for form in (f"--{name}", f"-{name}") if form in values), "")
+    port = text.rpartition(":")[2]
+    return int(port) if port.isdecimal() and len(port) < 6 else default
+
+
+def _on(port: int, *options: str) -> Ports:
+    """Return a function that finds the port in the server's options or in the variable PORT."""
+
+    def ports(inside: Inside, words: Words) -> tuple[int, ...]:
+        variable = inside.environment.get("PORT", "")
+        usual = int(variable) if variable.isdecimal() and port == HELLO else port
+        for name in options:
+            usual = _option(words, name, usual)
+        return (usual,)
+
+    return ports
+
+
+def _declared(inside: Inside, _: Words) -> tuple[int, ...]:
+    """Return the container ports in the manifest."""
+    ports = tuple(port.container_port for port in inside.site.container.ports)
+    return ports or (HELLO,)
+
+
+RECEIVED = "/proc/1/received"
+"""The file in which the simulation keeps the messages of `agnhost nettest`."""
+GUESTBOOK = (
+    "<html>\n<head><title>Guestbook</title></head>\n<body><h1>Guestbook</h1></body>\n</html>\n"
+)
+"""The page of the guestbook in PHP, without its scripts."""
+HELLO = 8080
+"""The port of the small servers in tutorials."""
+
+
+# -- agnhost ---------------------------------------------------------------------------------------
+
+
+def _agnhost_ports(inside: Inside, words: Words) -> tuple[int, ...]:
+    role = words[1] if len(words) > 1 else ""
+    if role == "porter":
+        names = (name.rpartition("_")[2] for name in inside.environment if "SERVE_" in name)
+        return tuple(int(name) for name in names if name.isdecimal())
+    if role not in PORTS and role != "liveness":
+        return ()
+    name = "port" if role in {"serve-hostname", "test-webserver"} else "http-port"
+    return (_option(words, name, PORTS.get(role, HELLO)),)
+
+
+def _agnhost(inside: Inside, words: Words, request: HttpRequest, port: int) -> HttpResponse:
+    role = words[1] if len(words) > 1 else ""
+    if role == "serve-hostname":
+        return HttpResponse(netexec.hostname(inside))
+    if role == "porter":
+        variables = inside.environment
+        text = variables.get(f"SERVE_PORT_{port}", variables.get(f"SERVE_TLS_PORT_{port}", ""))
+        if "--json-response" in words:
+            answer = {"Method": request.method, "Body": text}
+            return HttpResponse(json.dumps(answer, separators=(",", ":")), kind=JSON)
+        return HttpResponse(text, kind=HTML if text.startswith("<") else TEXT)
+    if role == "guestbook":
+        options = {word[2:].partition("=")[0]: word.partition("=")[2] for word in words[2:]}
+        options |= {name[2:]: value for name, value in pairwise(words) if "=" not in name}
+        return guestbook.answer(inside, options, request)
+    if role == "nettest":
+        return _nettest(inside, request)
+    if role == "test-webserver":
+        return _files(inside, "", request)
+    return netexec.answer(inside, request)
+
+
+def _nettest(inside: Inside, request: HttpRequest) -> HttpResponse:
+    """Count the messages from each sender (`/write`), and return the numbers (`/read`)."""
+    received: dict[str, int] = json.loads(inside.read(RECEIVED) or "{}")
+    if request.path == "/write":
+        match = re.search(r'"Source"\s*:\s*"([^"]*)"', request.body)
+        source = match[1] if match is not None else "unknown"
+        received[source] = received.get(source, 0) + 1
+        inside.files.write(inside.site, RECEIVED, json.dumps(received))
+        return HttpResponse()
+    state = {"Hostname": netexec.hostname(inside), "Received": received, "Errors": None}
+    return HttpResponse(json.dumps(state), kind=JSON)
+
+
+# -- files, and servers that say hello -------------------------------------------------------------
+
+
+def _files(inside: Inside, root: str, request: HttpRequest) -> HttpResponse:
+    """Return a file, or a list of the files in a folder."""
+    path = f"{root.rstrip('/')}{request.path}"
+    if not inside.has_folder(path):
+        text = inside.read(path)
+        return HttpResponse("404 page not found\n", 404) if text is None else HttpResponse(text)
+    page = inside.read(f"{path.rstrip('/')}/index.html")
+    links = "".join(f'<a href="{name}">{name}</a>\n' for name in inside.names(path))
+    return HttpResponse(page if page is not None else f"<pre>\n{links}</pre>\n", 200, HTML)
+
+
+def _httpd(inside: Inside, words: Words, request: HttpRequest, _: int) -> HttpResponse:
+    """Answer as the `httpd` of BusyBox does, which lists no folders."""
+    root = dict(pairwise(words)).get("-h", inside.site.container.working_dir or "/")
+    path = root.rstrip("/") + request.path
+    text = inside.read(f"{path.rstrip('/')}/index.html" if inside.has_folder(path) else path)
+    if text is None:
+        return HttpResponse("<HTML><BODY><H1>404 Not Found</H1></BODY></HTML>\n", 404, HTML)
+    return HttpResponse(text, kind=HTML)
+
+
+def _hello(inside: Inside, _: Words, __: HttpRequest, ___: int) -> HttpResponse:
+    version = inside.site.container.image.rpartition(":")[2].partition(".")[0]
+    return HttpResponse(
+        f"Hello, world!\nVersion: {version}.0.0\nHostname: {netexec.hostname(inside)}\n"
+    )
+
+
+def _bootcamp(inside: Inside, _: Words, __: HttpRequest, ___: int) -> HttpResponse:
+    version = inside.site.container.image.rpartition(":v")[2]
+    return HttpResponse(
+        f"Hello Kubernetes bootcamp! | Running on: {netexec.hostname(inside)} | v={version}\n"
+    )
+
+
+def _simple(inside: Inside, _: Words, __: HttpRequest, ___: int) -> HttpResponse:
+    return HttpResponse(f"Hello world from {netexec.hostname(inside)} and version 2.0")
+
+
+def _whoami(inside: Inside, _: Words, request: HttpRequest, __: int) -> HttpResponse:
+    headers = "".join(f"{name.title()}: {value}\n" for name, value in request.headers.items())
+    return HttpResponse(
+        f"Hostname: {netexec.hostname(inside)}\nIP: 127.0.0.1\nIP: {inside.address}\n"
+        f"RemoteAddr: {request.client}\n{request.method} {request.target} HTTP/1.1\n"
+        f"Host: {request.host}\n{headers}\n"
+    )
+
+
+def _echoserver(inside: Inside, _: Words, request: HttpRequest, port: int) -> HttpResponse:
+    """Return the request as text, with the address from which it came."""
+    headers = "".join(f"\t{name}={value}\n" for name, value in sorted(request.headers.items()))
+    return HttpResponse(
+        f"\n\nHostname: {netexec.hostname(inside)}\n\nPod Information:\n"
+        "\t-no pod information available-\n\nRequest Information:\n"
+        f"\tclient_address={request.client.partition(':')[0]}\n\tmethod={request.method}\n"
+        f"\treal path={request.target}\n\trequest_uri=http://{request.host}:{port}{request.target}\n"
+        f"\nRequest Headers:\n{headers}\thost={request.host}\n\n"
+        f"Request Body:\n\t{request.body or '-no body in request-'}\n\n"
+    )
+
+
+def _http_echo(_: Inside, words: Words, __: HttpRequest, ___: int) -> HttpResponse:
+    text = next((match[1] for word in words if (match := re.match("--?text=(.*)", word))), "")
+    return HttpResponse(f"{text or dict(pairwise(words)).get('-text', '')}\n")
+
+
+SERVERS: Mapping[str, Server] = {
+    **{name: Server(_on(port, "p", "port")) for name, port in SERVER_PROGRAMS.items()},
+    "agnhost": Server(_agnhost_ports, _agnhost),
+    "echoserver": Server(_on(HELLO), _echoserver),
+    "gb-frontend": Server(_on(80), lambda *_: HttpResponse(GUESTBOOK, kind=HTML)),
+    "hello-app": Server(_on(HELLO), _hello),
+    "hello-go-gke": Server(_on(80), lambda *_: HttpResponse('{"message":"Hello"}\n', kind=JSON)),
+    "hpa-example": Server(_on(80), lambda *_: HttpResponse("OK!", kind=HTML)),
+    "http-echo": Server(_on(5678, "listen"), _http_echo),
+    "httpd": Server(_on(80, "p"), _httpd),
+    "httpd-foreground": Server(
+        _on(SERVER_PROGRAMS["httpd-foreground"]),
+        lambda inside, _, asked, __: _files(inside, "/usr/local/apache2/htdocs", asked),
+    ),
+    "kube-proxy": Server(lambda *_: (10249, 10256)),
+    "kubernetes-bootcamp": Server(_on(HELLO), _bootcamp),
+    "nginx": Server(
+        lambda inside, _: nginx.ports(inside),
+        lambda inside, _, asked, port: nginx.answer(inside, asked, port),
+        lambda inside, _, port: nginx.is_private(inside, port),
+    ),
+    "serve_hostname": Server(_on(9376), lambda inside, *_: HttpResponse(netexec.hostname(inside))),
+    "simpleapp": Server(_declared, _simple),
+    "whoami": Server(_on(80, "port"), _whoami),
+}
+"""Program → its server."""
+IMAGES = {"mariadb": "mysqld", "mongo": "mongod", "mysql": "mysqld"}
+"""Image → its program, if that has a different name."""
+
+
+def server_of(inside: Inside) -> tuple[Server, Words] | None:
+    """Return the server that a container runs, with its command, or None if it is not known.
+
+    >>> from k8sedu.kube.api.objects.pod import Container, Pod
+    >>> from k8sedu.kube.kubelet.volumes import Files, Site
+    >>> web = Container(image="agnhost:2.53", args=("netexec", "--http-port=80"))
+    >>> inside = Inside(Site(Pod(), web, "1"), Files(), {"HOSTNAME": "web-1"})
+    >>> server, words = server_of(inside)
+    >>> server.ports(inside, words), words
+    ((80,), ('/agnhost', 'netexec', '--http-port=80'))
+    """
+    return server_in(inside.site.container)
+
+
+def server_in(container: Container) -> tuple[Server, Words] | None:
+    """Return the server that a manifest starts, with its command, or None if it is not known."""
+    words, image = command_line(container), software(container.image)
+    program = words[0].rpartition("/")[2] if words else IMAGES.get(image, image)
+    if program in SHELLS and image in SERVERS and not container.command:
+        program = image
+    elif program in SHELLS and image in ENTRYPOINTS:  # a script that starts the image's own program
+        usual = ENTRYPOINTS[image].arguments or ENTRYPOINTS[image].program
+        is_started = any(usual[0].lstrip("/") in word for word in words[1:])
+        words = usual if is_started else words
+        program = words[0].rpartition("/")[2]
+    if program == "nginx" and is_rebuilt(container.image):
+        return None
+    server = SERVERS.get(program)
+    return None if server is None else (server, words)

@@ -1,0 +1,241 @@
+"""The parts of a manifest that can make a real container fail, but that the simulation cannot
+judge. The container starts, and each doubt is reported as a guess.
+
+`failed_starts` has the mistakes whose effect is known.
+"""
+
+from __future__ import annotations
+
+import re
+from collections.abc import Iterator, Mapping
+
+from k8sedu.kube.api.objects.pod import Container, Pod
+from k8sedu.kube.api.quantity import Quantity
+from k8sedu.kube.images.known_images.entrypoints import ENTRYPOINTS, command_line
+from k8sedu.kube.images.known_images.failed_starts import (
+    PASSWORDS,
+    goes_to_background,
+    lacks_password,
+)
+from k8sedu.kube.images.known_images.files import NGINX_LOGS, image_files
+from k8sedu.kube.images.known_images.protocols import LOOPBACK, has_default_protocol
+from k8sedu.kube.images.known_images.systems import security_of
+from k8sedu.kube.images.known_images.tags import NEWEST
+from k8sedu.kube.kubelet.non_root import is_official
+from k8sedu.kube.kubelet.registry import SERVERS, is_rebuilt, knows_image, short_name, software
+
+EXISTING = {"BlockDevice", "CharDevice", "Directory", "File", "Socket"}
+"""The types of `hostPath` volumes that a kubelet mounts only if the node has the path."""
+PROTOCOLS: Mapping[str, set[str]] = {
+    **{name: {"HTTP"} for name in ("httpd", "nginx")},
+    **{name: set() for name in ("mariadb", "memcached", "mysql", "postgres", "redis")},
+}
+"""Server → the protocols of probes that it answers, apart from TCP."""
+PROGRAM_FOLDERS = {"/bin", "/lib", "/usr", "/usr/bin"}
+PUBLIC = (
+    "docker.io",
+    "ecr.aws",
+    "gcr.io",
+    "ghcr.io",
+    "k8s.io",
+    "microsoft.com",
+    "pkg.dev",
+    "quay.io",
+)
+"""How the names of the large public registries end."""
+LARGE = {"cassandra", "elasticsearch", "kafka", "mariadb", "mongo", "mysql", "tomcat"}
+LARGE_BYTES, SMALL_BYTES = 512 * 2**20, 16 * 2**20
+"""The estimated memory limits below which these servers, and all others, may not start."""
+FILLING = re.compile(r"/dev/(zero|u?random)|\b(dd|fallocate|stress-ng) ")
+"""Matches the commands with which tutorials fill the memory or the disk."""
+TEXT_BYTES = 2**20
+"""The storage limit up to which the ordinary output of a script may exceed it."""
+RUNTIME_BYTES = 6 * 2**20
+"""The estimated memory that the runtime needs to start any process."""
+STARTS_NGINX = re.compile(
+    r"(?:^|[;&|]|-\w*c |exec |\.sh )\s*(?:/usr/sbin/)?nginx(?= -[cegp]| *$| *[;&|])", re.MULTILINE
+)
+"""Matches a command or a script up to the options with which it starts the server nginx."""
+FOREGROUND = re.compile(r""" -g (['"]?)daemon off;\1(?! -)""")
+
+
+def doubts(pod: Pod, container: Container) -> Iterator[str]:
+    """Yield the guesses that let a container start, as sentences without their subject.
+
+    >>> list(doubts(Pod(), Container(image="httpd", security_context={"runAsUser": 1000})))
+    ['does not know whether "httpd" works without root, and assumes that it does']
+    >>> list(doubts(Pod(), Container(image="httpd")))
+    []
+    """
+    yield from _about_image(pod, container)
+    yield from _about_node(pod, container)
+    yield from _about_mounts(pod, container)
+    yield from _about_input(container)
+    yield from _about_usage(pod, container)
+    yield from _about_hosts(container)
+    yield from _about_script_ports(container)
+    yield from _about_nginx_command(pod, container)
+    is_usual = not container.command or command_line(container) == ENTRYPOINTS["nginx"].arguments
+    is_server = software(container.image) in SERVERS - {"pause"} and is_usual
+    is_server = is_server and not is_rebuilt(container.image)
+    yield from _about_memory(container, is_server=is_server)
+    if is_server:
+        yield from _about_restrictions(pod, container)
+        yield from _about_configuration(container)
+        yield from _about_probes(container)
+        if pod.spec.host_network and not container.ports:
+            yield "assumes that the port of this server is free on the node"
+
+
+def _about_image(pod: Pod, container: Container) -> Iterator[str]:
+    image, name = container.image, short_name(container.image)
+    asked = security_of(pod, container)
+    if asked.get("runAsNonRoot") and asked.get("runAsUser") is None:
+        yield f'does not know the user of "{image}", and assumes that it passes runAsNonRoot'
+    if "/" not in image and name not in NEWEST and name.startswith(tuple(NEWEST)):
+        yield f'assumes that you have built "{image}"; a real node would look for it on Docker Hub'
+    host = image.partition("/")[0] if "/" in image else ""
+    if container.image_pull_policy == "Never":
+        yield f'assumes that the node has "{image}"; otherwise, it would report ErrImageNeverPull'
+    elif "." in host and not host.endswith(PUBLIC):
+        yield f'assumes that {host} has "{image}", and checks no imagePullSecrets'
+    elif "." not in host and name in SERVERS and knows_image(image) and not is_official(image):
+        yield f'assumes that "{image}" exists and behaves like the official image "{name}"'
+
+
+def _about_nginx_command(pod: Pod, container: Container) -> Iterator[str]:
+    """Yield a guess for each possible cause of failure if a manifest starts nginx in its own way.
+    Only the image's usual command is checked for these.
+    """
+    words = command_line(container)
+    if software(container.image) != "nginx" or words == ENTRYPOINTS["nginx"].arguments:
+        return
+    script = " ".join(words)
+    start = STARTS_NGINX.search(script)
+    if start is None or goes_to_background(container):
+        return
+    if not FOREGROUND.match(script, start.end()):
+        yield 'runs nginx as if its only option were -g "daemon off;"; the real one may exit'
+    places = (script, *(mount.mount_path for mount in container.volume_mounts))
+    if any("/etc/nginx" in place for place in places):
+        yield "does not check the configuration of nginx with this command; a mistake would stop it"
+    asked = security_of(pod, container)
+    is_dropped = (asked.get("capabilities") or {}).get("drop")
+    if is_dropped or asked.get("runAsUser") or asked.get("readOnlyRootFilesystem"):
+        yield "assumes that the securityContext lets this command start nginx"
+
+
+def _about_mounts(pod: Pod, container: Container) -> Iterator[str]:
+    """Yield a guess for each volume that hides what a container needs to start."""
+    on_node = {volume.name for volume in pod.spec.volumes if volume.host_path}
+    for mount in container.volume_mounts if knows_image(container.image) else ():
+        path = mount.mount_path.rstrip("/")
+        is_folder = not (mount.sub_path or mount.sub_path_expr or mount.name in on_node)
+        if is_folder and path in image_files(container):
+            yield f'mounts a folder over the file "{path}"; a real container needs subPath to start'
+        elif is_folder and path in PROGRAM_FOLDERS:
+            yield f'keeps the programs of the image, although a volume hides "{path}"'
+
+
+def _about_input(container: Container) -> Iterator[str]:
+    script = " ".join((*container.command, *container.args))
+    if container.document().get("stdin") and re.search(r"\bread\b|\bcat$", script):
+        yield "passes no input to the command of a container, unless it is an interactive shell"
+
+
+def _about_usage(pod: Pod, container: Container) -> Iterator[str]:
+    """Yield a guess if a command seems to be written to exceed a limit."""
+    script = " ".join((*container.command, *container.args))
+    is_filling = FILLING.search(script) is not None
+    limits = container.resources.limits
+    if is_filling and "memory" in limits:
+        yield "does not measure the memory of this command; above its limit, it would be OOMKilled"
+    given = [(volume.empty_dir or {}).get("sizeLimit") for volume in pod.spec.volumes]
+    sizes = [
+        Quantity(str(size)).value for size in (*given, limits.get("ephemeral-storage")) if size
+    ]
+    if sizes and (is_filling or (">" in script and min(sizes) <= TEXT_BYTES)):
+        yield "does not measure the files of this command; above a limit, the Pod would be evicted"
+
+
+def _about_script_ports(container: Container) -> Iterator[str]:
+    """Yield a guess if a probe connects to a port that a BusyBox server is not given."""
+    script = " ".join((*container.command, *container.args))
+    given = re.findall(r"\b(?:httpd|nc) [^;&|]*?-[a-z]*p ?(\d+)\b", script)
+    for probe in (container.startup_probe, container.readiness_probe, container.liveness_probe):
+        port = probe.tcp_socket.port if probe and probe.tcp_socket else None
+        if given and isinstance(port, int) and str(port) not in given:
+            yield f"may let a probe reach port {port}, although the command names port {given[0]}"
+
+
+def _about_hosts(container: Container) -> Iterator[str]:
+    for probe in (container.startup_probe, container.readiness_probe, container.liveness_probe):
+        handler = None if probe is None else probe.http_get or probe.tcp_socket
+        if handler is not None and handler.host and handler.host not in LOOPBACK:
+            yield f'probes the Pod itself; a real kubelet connects from the node to "{handler.host}"'
+
+
+def _about_memory(container: Container, *, is_server: bool) -> Iterator[str]:
+    limit = container.resources.limits.get("memory")
+    enough = LARGE_BYTES if short_name(container.image) in LARGE else SMALL_BYTES
+    if limit is not None and 0 < limit.value < (enough if is_server else RUNTIME_BYTES):
+        yield f'assumes that "{container.image}" fits into {limit}; it may really be OOMKilled'
+
+
+def _about_probes(container: Container) -> Iterator[str]:
+    """Yield a guess if a probe speaks another protocol than the server does by default."""
+    if has_default_protocol(container):
+        return  # such a probe fails
+    name = software(container.image)
+    probes = (container.startup_probe, container.readiness_probe, container.liveness_probe)
+    protocols: set[str] = {
+        probe.http_get.scheme or "HTTP" for probe in probes if probe and probe.http_get
+    }
+    protocols |= {"gRPC" for probe in probes if probe and probe.grpc}
+    for protocol in sorted(protocols - PROTOCOLS.get(name, protocols)):
+        yield f"lets {name} answer {protocol} probes, which the real image does not by default"
+
+
+def _about_node(pod: Pod, container: Container) -> Iterator[str]:
+    mounted = {mount.name for mount in container.volume_mounts}
+    paths = [
+        f'"{volume.host_path["path"]}"'
+        for volume in pod.spec.volumes
+        if volume.name in mounted and volume.host_path and volume.host_path.get("type") in EXISTING
+    ]
+    if paths:
+        yield f"does not know the files of a node, and assumes that it has {', '.join(paths)}"
+
+
+def _about_restrictions(pod: Pod, container: Container) -> Iterator[str]:
+    if short_name(container.image) == "nginx" and is_official(container.image):
+        return  # the effects on nginx are known
+    asked = security_of(pod, container)
+    if short_name(container.image) == "nginx-unprivileged":
+        if any(mount.mount_path.rstrip("/") == "/tmp" for mount in container.volume_mounts):
+            return  # it writes only there
+        asked = {"readOnlyRootFilesystem": asked.get("readOnlyRootFilesystem")}
+    is_root = not asked.get("runAsUser")
+    is_dropped = bool((asked.get("capabilities") or {}).get("drop"))
+    restrictions = {
+        "without root": not is_root,
+        "without the dropped capabilities": is_root and is_dropped,
+        "with a read-only root file system": asked.get("readOnlyRootFilesystem"),
+    }
+    if how := " and ".join(words for words, applies in restrictions.items() if applies):
+        yield f'does not know whether "{container.image}" works {how}, and assumes that it does'
+
+
+def _about_configuration(container: Container) -> Iterator[str]:
+    name = software(container.image)
+    folders = [mount.mount_path.rstrip("/") for mount in container.volume_mounts]
+    if name == "nginx" and any(folder.startswith("/etc/nginx") for folder in folders):
+        yield (
+            "follows only listen, root, index, return and proxy_pass in the configuration of nginx,"
+            " and assumes that the other directives are valid"
+        )
+    if lacks_password(container):
+        how = f"assumes that envFrom sets {PASSWORDS[name][0]}"
+        yield f"{how}; without it, the real image exits with an error on a new volume"
+    if name == "nginx" and "/var/log" in folders and NGINX_LOGS not in folders:
+        yield f"starts nginx although a volume hides {NGINX_LOGS}; the real one needs that folder"

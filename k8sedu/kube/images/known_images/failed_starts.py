@@ -1,0 +1,198 @@
+"""The mistakes in a manifest that make a well-known server exit at once, and what it prints then.
+
+    image: mysql        or mariadb or postgres, without a variable for the password
+    image: nginx        without root or CHOWN, with a read-only root file system, or twice in a Pod
+    any image           with a memory limit such as `256m`, does not even start
+
+A line can contain a time, in the format of `date`.
+
+Source: the entry points of the official images.
+Left out: a real database whose volume is already initialized needs no password.
+"""
+
+from __future__ import annotations
+
+from collections.abc import Mapping
+
+from k8sedu.kube.api.objects.pod import Container, Pod
+from k8sedu.kube.images.known_images.entrypoints import ENTRYPOINTS, command_line
+from k8sedu.kube.images.known_images.first_lines import CACHE, NO_ROOT, needs_root
+from k8sedu.kube.images.known_images.systems import has_capability, user_of
+from k8sedu.kube.kubelet.non_root import is_official
+from k8sedu.kube.kubelet.registry import short_name
+
+FEWEST_BYTES = 2**20
+"""A smaller memory limit is a mistake in the unit, such as `256m`, and too small for runc."""
+NGINX = "%Y/%m/%d %T [emerg] 1#1:"
+FORBIDDEN = "failed (1: Operation not permitted)"
+MYSQL = ("MYSQL_ROOT_PASSWORD", "MYSQL_ALLOW_EMPTY_PASSWORD", "MYSQL_RANDOM_ROOT_PASSWORD")
+MARIADB = (
+    "MARIADB_ROOT_PASSWORD",
+    "MARIADB_ROOT_PASSWORD_HASH",
+    "MARIADB_ALLOW_EMPTY_ROOT_PASSWORD",
+    "MARIADB_RANDOM_ROOT_PASSWORD",
+)
+PASSWORDS = {
+    "mariadb": (*MARIADB, *MYSQL),
+    "mysql": MYSQL,
+    "postgres": ("POSTGRES_PASSWORD", "POSTGRES_HOST_AUTH_METHOD"),
+}
+"""Image → the variables of which it needs one."""
+DATABASE_PROGRAMS = {"mariadbd", "mysqld", "postgres"}
+NO_PASSWORD = (
+    "[ERROR] [Entrypoint]: Database is uninitialized and password option is not specified",
+    "    Set one of these variables: {}",
+)
+NO_POSTGRES_PASSWORD = (
+    "Error: Database is uninitialized and superuser password is not specified.",
+    "       Set one of these variables: {}",
+)
+IN_USE: Mapping[str, tuple[int, tuple[str, ...]]] = {
+    "httpd": (
+        80,
+        ("(98)Address already in use: AH00072: make_sock: could not bind to address 0.0.0.0:80",),
+    ),
+    "nginx": (
+        80,
+        (
+            f"{NGINX} bind() to 0.0.0.0:80 failed (98: Address already in use)",
+            f"{NGINX} still could not bind()",
+        ),
+    ),
+    "redis": (
+        6379,
+        ("Could not create server TCP listening socket *:6379: bind: Address already in use",),
+    ),
+}
+"""Image → its port, and its log if that port is taken."""
+PID_FILE = "/run/nginx.pid"
+
+
+def failed_start(pod: Pod, container: Container) -> tuple[str, ...]:
+    """Return the log of a server that exits at once; no lines if it starts.
+
+    >>> web, second = Container(name="a", image="nginx"), Container(name="b", image="nginx")
+    >>> pod = Pod.of({"spec": {"containers": [web.document(), second.document()]}})
+    >>> [len(failed_start(pod, each)) for each in (web, second, Container(image="mysql:8"))]
+    [0, 2, 2]
+    >>> context = {"runAsUser": 1000, "readOnlyRootFilesystem": True}
+    >>> failed_start(pod, Container(image="nginx", security_context=context))[-1][-27:]
+    '(30: Read-only file system)'
+    """
+    words = command_line(container)
+    if words == ("nginx", "-g", "daemon off"):
+        return (f'{NGINX} unexpected end of parameter, expecting ";" in command line',)
+    if needs_root(pod, container):
+        # Linux reports a read-only file system before it checks permissions.
+        return NO_ROOT[:1] + (_read_only(container) or NO_ROOT[1:])
+    if _is_root_nginx(pod, container) and not has_capability(container, "CHOWN"):
+        failure = f'chown("{CACHE}/client_temp", 101) {FORBIDDEN}'
+        return _read_only(container) or (f"{NGINX} {failure}", f"nginx: [emerg] {failure}")
+    name = short_name(container.image)
+    if not is_official(container.image):
+        return ()
+    if lacks_password(container) and not container.env_from:
+        lines = NO_POSTGRES_PASSWORD if name == "postgres" else NO_PASSWORD
+        return tuple(line.format(", ".join(PASSWORDS[name])) for line in lines)
+    if name == "nginx" and words == ENTRYPOINTS[name].arguments:
+        return _read_only(container) or _without_pid_file(pod, container) or _taken(pod, container)
+    return _taken(pod, container)
+
+
+def _taken(pod: Pod, container: Container) -> tuple[str, ...]:
+    """Return the log of a server whose port an earlier container of its Pod has taken."""
+    port = _usual_port(container)
+    rivals = [each.name for each in pod.spec.containers if port and _usual_port(each) == port]
+    return IN_USE[short_name(container.image)][1] if container.name in rivals[1:] else ()
+
+
+def goes_to_background(container: Container) -> bool:
+    """Return whether a container ends at once, because its command starts nginx as a daemon.
+
+    >>> commands = (("nginx",), ("nginx", "-g", "daemon off;"))
+    >>> [goes_to_background(Container(image="nginx", command=words)) for words in commands]
+    [True, False]
+    """
+    words = [word.rpartition("/")[2] for word in command_line(container)]
+    is_nginx = short_name(container.image) == "nginx" and is_official(container.image)
+    return is_nginx and words == ["nginx"] and not _is_configured(container)
+
+
+def failed_workers(pod: Pod, container: Container) -> tuple[str, ...]:
+    """Return the log of an nginx whose workers exit because they cannot switch to their user. Its
+    master process keeps running and the port stays open, but no request is answered.
+    """
+    calls = [call for call in ("setgid", "setuid") if not has_capability(container, call.upper())]
+    if not calls or not _is_root_nginx(pod, container):
+        return ()
+    return (
+        f"%Y/%m/%d %T [emerg] 29#29: {calls[0]}(101) {FORBIDDEN}",
+        "%Y/%m/%d %T [alert] 1#1: worker process 29 exited with fatal code 2 and cannot be"
+        " respawned",
+    )
+
+
+def _is_root_nginx(pod: Pod, container: Container) -> bool:
+    """Return whether a container starts the server of the official nginx image as root."""
+    is_nginx = short_name(container.image) == "nginx" and is_official(container.image)
+    words = command_line(container)
+    is_server = is_nginx and words[0].endswith("nginx") and "-v" not in words
+    return is_server and user_of(pod, container) == 0
+
+
+def _read_only(container: Container) -> tuple[str, ...]:
+    """Return the log of an nginx that cannot write to its cache; no lines if it can."""
+    is_read_only = (container.security_context or {}).get("readOnlyRootFilesystem")
+    has_cache = any(CACHE.startswith(each.mount_path) for each in container.volume_mounts)
+    if has_cache or not is_read_only:
+        return ()
+    return (f'{NGINX} mkdir() "{CACHE}/client_temp" failed (30: Read-only file system)',)
+
+
+def _without_pid_file(pod: Pod, container: Container) -> tuple[str, ...]:
+    """Return the log of an nginx that cannot write its PID file; no lines if it can, or if its own
+    `nginx.conf` may name another file.
+    """
+    mounts = {mount.mount_path.rstrip("/") for mount in container.volume_mounts}
+    is_mounted = any(path in {"/run", "/var/run"} or path.endswith(".pid") for path in mounts)
+    if is_mounted or mounts & {"/etc/nginx", "/etc/nginx/nginx.conf"}:
+        return ()
+    if (container.security_context or {}).get("readOnlyRootFilesystem"):
+        return (f'{NGINX} open() "{PID_FILE}" failed (30: Read-only file system)',)
+    if user_of(pod, container):
+        return (f'{NGINX} open() "{PID_FILE}" failed (13: Permission denied)',)
+    return ()
+
+
+def lacks_memory(container: Container) -> bool:
+    """Return whether a container's memory limit is too small to start any program."""
+    limit = container.resources.limits.get("memory")
+    return limit is not None and 0 < limit.value < FEWEST_BYTES
+
+
+def lacks_password(container: Container) -> bool:
+    """Return whether an official database starts without a variable in `env` that it needs."""
+    names = PASSWORDS.get(short_name(container.image))
+    if names is None or container.command or not is_official(container.image):
+        return False
+    given = {
+        variable.name.removesuffix("_FILE")
+        for variable in container.env
+        if variable.value or variable.value_from is not None
+    }
+    runs_client = container.args and not container.args[0].startswith("-")
+    runs_client = runs_client and container.args[0] not in DATABASE_PROGRAMS
+    return not (runs_client or given.intersection(names))
+
+
+def _usual_port(container: Container) -> int:
+    """Return the port of a server that runs with the configuration of its image, or else 0."""
+    name = short_name(container.image)
+    is_changed = container.command or container.args or _is_configured(container)
+    is_usual = name in IN_USE and is_official(container.image) and not is_changed
+    return IN_USE[name][0] if is_usual else 0
+
+
+def _is_configured(container: Container) -> bool:
+    folders = ("/etc/nginx", "/usr/local/apache2/conf")
+    return any(mount.mount_path.startswith(folders) for mount in container.volume_mounts)

@@ -1,0 +1,41 @@
+"""The user and the groups of a container's processes.
+
+The `securityContext` gives numbers. The container runtime looks them up in the image's
+`/etc/passwd`, which adds a home folder and, unless `runAsGroup` is set, the primary group.
+
+Source: Kubernetes documentation, "Configure a Security Context for a Pod or Container".
+Left out: supplementary groups from the image's `/etc/group`.
+"""
+
+from __future__ import annotations
+
+from typing import NamedTuple
+
+from k8sedu.kube.api.objects.pod import Container, Pod
+from k8sedu.kube.images.known_images.files import image_files
+from k8sedu.kube.images.known_images.systems import security_of
+
+
+class Account(NamedTuple):
+    """The identity of a process."""
+
+    user: int
+    group: int
+    groups: tuple[int, ...]
+    """All groups in ascending order, including the primary one."""
+    home: str = "/"
+
+
+def account_of(pod: Pod, container: Container) -> Account:
+    """Return the identity of a container's processes.
+
+    >>> account_of(Pod(), Container(image="nginx", security_context={"runAsUser": 101}))
+    Account(user=101, group=101, groups=(101,), home='/nonexistent')
+    """
+    asked = security_of(pod, container)
+    user = int(asked.get("runAsUser") or 0)
+    rows = (line.split(":") for line in image_files(container)["/etc/passwd"].splitlines())
+    usual, home = next(((row[3], row[5]) for row in rows if row[2] == str(user)), ("0", "/"))
+    group = int(usual if asked.get("runAsGroup") is None else asked["runAsGroup"])
+    groups = {group, asked.get("fsGroup"), *(asked.get("supplementalGroups") or ())}
+    return Account(user, group, tuple(sorted(each for each in groups if each is not None)), home)

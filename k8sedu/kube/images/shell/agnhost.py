@@ -1,0 +1,200 @@
+r"""`agnhost`, the test image of Kubernetes, which has a program for each task: `mounttest` shows
+what a volume looks like from inside, `netexec` is a web server, and `pause` does nothing.
+
+    args: [mounttest, --fs_type=/cache, --file_mode=/etc/key/password]
+
+Source: kubernetes, test/images/agnhost/README.md.
+Left out: the programs that are not in `COMMANDS` or `SERVERS`.
+"""
+
+from __future__ import annotations
+
+from collections.abc import Callable, Mapping
+from typing import TypeAlias
+
+from k8sedu.kube.api.times import TimeError, duration_ms
+from k8sedu.kube.images.file_modes import mode_of, owner_of, text_of
+from k8sedu.kube.images.shell.builtin_commands import Interpreter
+from k8sedu.kube.images.shell.shell import Inside, Output
+from k8sedu.kube.kubelet.volumes import ReadOnlyError, spot_of
+
+Options: TypeAlias = Mapping[str, str]
+PORTS = {
+    "guestbook": 80,
+    "netexec": 8080,
+    "nettest": 8080,
+    "serve-hostname": 9376,
+    "test-webserver": 80,
+}
+"""Web server → its usual port."""
+SERVERS = {*PORTS, "pause", "porter"}
+NEW_FILE = "mount-tester new file\n"
+LOOK_S, LOOPS_S = 2, 180
+"""The interval in seconds at which `--file_content_in_loop` reads the file, and the total time for
+which it does so.
+"""
+LINES, LASTS_S = 10, 1
+
+
+def options_of(words: list[str]) -> dict[str, str]:
+    """Map the name of each option to its value.
+
+    >>> options_of(["--file_mode=/a", "--retry_time", "3", "--quiet"])
+    {'file_mode': '/a', 'retry_time': '3', 'quiet': ''}
+    """
+    options, name = dict[str, str](), ""
+    for word in words:
+        if word.startswith("--"):
+            name, _, options[name] = word[2:].partition("=")
+        elif name and not options[name]:
+            options[name] = word
+    return {name: value for name, value in options.items() if name}
+
+
+# -- mounttest -------------------------------------------------------------------------------------
+
+
+def _mount_type(inside: Inside, path: str) -> str:
+    spot = spot_of(inside.site, inside.path(path).rstrip("/"))
+    in_memory = spot.place.in_memory or spot.place.scope == "object"
+    return f'mount type of "{path}": {"tmpfs" if in_memory else "61267"}'
+
+
+def _mode(inside: Inside, path: str, *, is_whole: bool) -> str | None:
+    is_folder = inside.read(path) is None
+    if is_folder and not inside.has_folder(path):
+        return None
+    mode = mode_of(inside.files, inside.site, inside.path(path), is_folder=is_folder)
+    if not is_whole:
+        return f'perms of file "{path}": {text_of(mode & 0o777)}'
+    kind = "d" * is_folder + "g" * bool(mode & 0o2000) + "t" * bool(mode & 0o1000)
+    return f'mode of file "{path}": {text_of(mode & 0o777, kind or "-")}'
+
+
+def _owner(inside: Inside, path: str) -> str | None:
+    user, group = owner_of(inside.site, inside.path(path))
+    return f'owner UID of "{path}": {user}\nowner GID of "{path}": {group}'
+
+
+def _content(inside: Inside, path: str) -> str | None:
+    text = inside.read(path)
+    return None if text is None else f'content of file "{path}": {text}'
+
+
+def _new_file(inside: Inside, path: str, mode: int) -> str | None:
+    whole = inside.path(path)
+    try:
+        inside.files.write(inside.site, whole, NEW_FILE)
+    except ReadOnlyError:
+        return None
+    spot = spot_of(inside.site, whole)
+    inside.files.modes[spot.place, spot.path] = mode
+    return _content(inside, path)
+
+
+CHECKS: Mapping[str, Callable[[Inside, str], str | None]] = {
+    "fs_type": _mount_type,
+    "new_file_0644": lambda inside, path: _new_file(inside, path, 0o644),
+    "new_file_0666": lambda inside, path: _new_file(inside, path, 0o666),
+    "new_file_0660": lambda inside, path: _new_file(inside, path, 0o660),
+    "new_file_0777": lambda inside, path: _new_file(inside, path, 0o777),
+    "file_mode": lambda inside, path: _mode(inside, path, is_whole=True),
+    "file_perm": lambda inside, path: _mode(inside, path, is_whole=False),
+    "file_owner": _owner,
+    "file_content": _content,
+}
+"""Option → the function that returns its output, in the order in which mounttest runs them."""
+
+
+def _mounttest(script: Interpreter, inside: Inside, words: list[str]) -> Output:
+    options, text, failures = options_of(words), "", 0
+    for name, check in CHECKS.items():
+        if options.get(name):
+            line = check(inside, options[name])
+            failures += line is None
+            problem = f'error from Stat("{options[name]}"): no such file or directory'
+            text += f"{problem if line is None else line}\n"
+    if path := options.get("file_content_in_loop"):
+        _read_in_loop(script, path, options)
+    return Output(text, code=int(bool(failures)))
+
+
+def _read_in_loop(script: Interpreter, path: str, options: Options) -> None:
+    """Read a file repeatedly, for as long as the options specify."""
+    time = options.get("retry_time", "")
+    rounds = (int(time) if time.isdecimal() else LOOPS_S) // LOOK_S
+    ends = options.get("break_on_expected_content", "true") != "false"
+    script.stack.insert(
+        f"for round in $(seq {rounds}); do agnhost read {path}{' && exit 0' * ends};"
+        f" sleep {LOOK_S}; done; exit {int(ends)}"
+    )
+
+
+def _read(_: Interpreter, inside: Inside, words: list[str]) -> Output:
+    """Read a file once. The command succeeds only if mounttest has written the file."""
+    line = _content(inside, words[0]) if words else ""
+    if line is None:
+        problem = f"open {words[0]}: no such file or directory"
+        return Output(f"Error reading file {words[0]}: {problem}, retrying\n", code=1)
+    return Output(f"{line}\n", code=int(inside.read(words[0]) != NEW_FILE))
+
+
+# -- other programs --------------------------------------------------------------------------------
+
+
+def _generate_logs(script: Interpreter, _: Inside, words: list[str]) -> Output:
+    """Print a number of lines about requests that never happened."""
+    options = options_of(words)
+    try:
+        lines = max(1, int(options.get("log-lines-total") or LINES))
+        seconds = duration_ms(options.get("run-duration") or f"{LASTS_S}s") / 1000
+    except (TimeError, ValueError):
+        return Output(error="Error: invalid argument for a flag\n", code=1)
+    script.stack.insert(
+        f"for line in $(seq 0 {lines - 1}); do agnhost log $line; sleep {seconds / lines:.3f}; done"
+    )
+    return Output()
+
+
+def _log(_: Interpreter, __: Inside, words: list[str]) -> Output:
+    number = int(words[0]) if words and words[0].isdecimal() else 0
+    method, pod = ("GET", "PUT", "POST")[number % 3], f"{number * 7919 % 46656:04x}"
+    return Output(
+        f"logs_generator.go:76] {number} {method} /api/v1/namespaces/default/pods/{pod}"
+        f" {200 + number * 31 % 400}\n"
+    )
+
+
+def _new_privileges(_: Interpreter, inside: Inside, __: list[str]) -> Output:
+    """Print the ID of the user that a program with the setuid bit runs as."""
+    pod, own = inside.site.pod.spec.security_context, inside.site.container.security_context
+    asked = {**(pod or {}), **(own or {})}
+    user = asked.get("runAsUser") or 0
+    return Output(
+        f"Effective uid: {user if asked.get('allowPrivilegeEscalation') is False else 0}\n"
+    )
+
+
+COMMANDS: Mapping[str, Callable[[Interpreter, Inside, list[str]], Output]] = {
+    "etc-hosts": lambda _, inside, __: Output(inside.read("/etc/hosts") or ""),
+    "log": _log,
+    "logs-generator": _generate_logs,
+    "mounttest": _mounttest,
+    "nonewprivs": _new_privileges,
+    "read": _read,
+}
+
+
+def run_agnhost(script: Interpreter, inside: Inside, words: list[str]) -> Output | None:
+    """Run `agnhost`, with its name as the first word. Return None for a server, which runs until it
+    is stopped.
+    """
+    command = words[1] if len(words) > 1 else "pause"
+    if command == "entrypoint-tester":
+        return Output(f"[{' '.join(words)}]\n")
+    if command in SERVERS:
+        return None
+    run = COMMANDS.get(command)
+    if run is None:
+        return Output(error=f'Error: unknown command "{command}" for "app"\n', code=1)
+    return run(script, inside, words[2:])

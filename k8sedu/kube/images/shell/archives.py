@@ -1,0 +1,139 @@
+"""`tar`, with which `kubectl cp` copies files into a container and out of it.
+
+    tar cf - /data | …        … | tar xf - -C /tmp
+
+Source: tar(1); kubernetes, staging/src/k8s.io/kubectl/pkg/cmd/cp/cp.go.
+Left out: compression, links, owners and times.
+"""
+
+from __future__ import annotations
+
+from collections.abc import Iterator
+from io import BytesIO
+from tarfile import BLOCKSIZE, DIRTYPE, ReadError, TarError, TarFile, TarInfo
+
+from k8sedu.kube.images.file_modes import mode_of
+from k8sedu.kube.images.shell.entries import link_target
+from k8sedu.kube.images.shell.shell import MISSING, Inside, Output, check_write
+from k8sedu.kube.kubelet.volumes import ReadOnlyError, spot_of
+
+LINKS = (
+    'this simulation packs the files of a ConfigMap or Secret; a real "tar" packs the links to'
+    " them, which kubectl cp skips"
+)
+
+
+def tar(inside: Inside, words: list[str]) -> Output:
+    """Create, list or extract an archive."""
+    letters, archive, folder, paths = _arguments(words)
+    if inside.files.is_detailed and not (inside.has_folder(folder) or inside.may_have(folder)):
+        error = f"tar: can't change directory to '{folder}': {MISSING}\n"
+        return Output(error=error, code=2 if inside.is_gnu else 1)
+    if folder and archive != "-":
+        archive = inside.path(archive)  # -C applies only to the members
+    inside = inside._replace(folder=inside.path(folder)) if folder else inside
+    if "c" in letters:
+        return _create(inside, archive, paths)
+    text = inside.given if archive == "-" else inside.read(archive)
+    if text is None:
+        return Output(error=f"tar: can't open '{archive}': No such file or directory\n", code=1)
+    try:
+        contents = list(_members(text.encode(errors="surrogateescape")))
+    except (TarError, ValueError):
+        return Output(error="tar: invalid tar magic\n", code=1)
+    if "t" in letters:
+        return Output("".join(f"{member.name}{'/' * member.isdir()}\n" for member, _ in contents))
+    return _extract(inside, contents)
+
+
+def _arguments(words: list[str]) -> tuple[str, str, str, list[str]]:
+    """Return the letters of the options, the archive, the folder, and the other words.
+
+    >>> _arguments(["xmf", "-", "-C", "/tmp"]), _arguments(["-czf", "/a.tar", "data"])
+    (('xmf', '-', '/tmp', []), ('czf', '/a.tar', '', ['data']))
+    """
+    letters, archive, folder, paths, left = "", "-", "", list[str](), list(words)
+    is_first = True
+    while left:
+        word = left.pop(0)
+        if word in {"-C", "--directory"}:
+            folder = left.pop(0) if left else ""
+        elif word.startswith("--"):
+            continue
+        elif (word.startswith("-") and word != "-") or is_first:
+            letters += word.removeprefix("-")
+            archive = left.pop(0) if word.endswith("f") and left else archive
+        else:
+            paths.append(word)
+        is_first = False
+    return letters, archive, folder, paths
+
+
+def _create(inside: Inside, archive: str, paths: list[str]) -> Output:
+    blocks, errors = list[bytes](), list[str]()
+    for path in paths:
+        if inside.read(path) is None and not inside.has_folder(path):
+            errors.append(f"tar: {path}: {inside.why(path)}\n")
+            continue
+        for name in inside.walk(path.rstrip("/") or "/"):
+            if inside.tell is not None and link_target(inside, name):
+                inside.tell(LINKS)
+            content = inside.content(name)
+            member = TarInfo(name.lstrip("/"))
+            member.mode = mode_of(
+                inside.files, inside.site, inside.path(name), is_folder=content is None
+            )
+            if content is None:
+                member.type = DIRTYPE
+            data = (content or "").encode(errors="surrogateescape")
+            member.size = len(data)
+            blocks += [member.tobuf(encoding="utf-8"), data, bytes(-len(data) % BLOCKSIZE)]
+    text = b"".join([*blocks, bytes(2 * BLOCKSIZE)]).decode(errors="surrogateescape")
+    code = int(bool(errors))
+    if archive == "-":
+        return Output(text, "".join(errors), code)
+    check_write(inside, archive)
+    inside.files.write(inside.site, inside.path(archive), text)
+    return Output(error="".join(errors), code=code)
+
+
+def _members(data: bytes) -> Iterator[tuple[TarInfo, bytes | None]]:
+    """Yield the members of an archive, each with its content if it is an ordinary file.
+
+    Raises:
+        TarError: the archive is damaged or incomplete.
+    """
+    if not data:
+        return
+    with TarFile(fileobj=BytesIO(data), encoding="utf-8") as archive:
+        for member in archive:
+            is_plain = member.isfile() and not member.issparse()
+            file = archive.extractfile(member) if is_plain else None
+            yield member, file.read() if file else None
+        # tarfile takes a damaged header for the end of the archive.
+        if data[archive.offset : archive.offset + BLOCKSIZE].strip(b"\0"):
+            raise ReadError("damaged header")
+
+
+def _extract(inside: Inside, contents: list[tuple[TarInfo, bytes | None]]) -> Output:
+    skipped = list[str]()
+    for member, data in contents:
+        path = inside.path(member.name)
+        if data is None and not member.isdir():
+            skipped.append(
+                f"tar: skipping '{member.name}': this simulation has only ordinary files and"
+                " folders\n"
+            )
+            continue
+        try:
+            if data is not None and inside.has_folder(f"{path}/.."):
+                check_write(inside, path)
+            if data is not None:
+                inside.files.write(inside.site, path, data.decode(errors="surrogateescape"))
+                spot = spot_of(inside.site, path)
+                inside.files.modes[spot.place, spot.path] = member.mode & 0o777
+            elif not inside.has_folder(path):
+                inside.files.write(inside.site, f"{path.rstrip('/')}/", "")
+        except ReadOnlyError as error:
+            return Output(error=f"tar: can't open '{member.name}': {error.why}\n", code=1)
+    return Output(error="".join(skipped))

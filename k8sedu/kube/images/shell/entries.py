@@ -1,0 +1,108 @@
+"""What a folder knows about each of its entries: the kind, the mode, the owner and the size.
+
+The only links are those in a volume from API objects. The kubelet writes each version of the files
+to a new folder, and then switches one link, so that all files change at once:
+
+    color -> ..data/color        ..data -> ..2026_01_01_12_00_00.1234567890
+
+Source: kubernetes 1.35, pkg/volume/util/atomic_writer.go.
+Left out: a new name for that folder after an update.
+"""
+
+from __future__ import annotations
+
+from collections.abc import Iterator
+from typing import Literal, NamedTuple
+
+from k8sedu.kube.api.times import as_date_form, to_ms
+from k8sedu.kube.images.file_modes import OPEN, mode_of, owner_of
+from k8sedu.kube.images.shell.shell import DEPTH, Inside
+from k8sedu.kube.kubelet.volumes import VERSION, spot_of
+
+CURRENT = "..data"
+BLOCK_BYTES = 4096
+
+
+class Entry(NamedTuple):
+    """A file (`-`), a folder (`d`) or a link (`l`)."""
+
+    kind: Literal["-", "d", "l"]
+    mode: int
+    user: int
+    group: int
+    size_bytes: int
+
+
+def has_times(inside: Inside) -> bool:
+    """Return whether files have modification times, as they do in a served cluster."""
+    return inside.files.is_detailed
+
+
+def entry_of(inside: Inside, word: str, *, follows: bool = True) -> Entry | None:
+    """Return the entry at a path, or None if there is none. `follows` looks behind a link."""
+    text = inside.content(word)
+    if not word or (text is None and not inside.has_folder(word)):
+        return None
+    path = inside.path(word)
+    user, group = owner_of(inside.site, path, inside.files)
+    if not follows and (target := link_target(inside, word)):
+        return Entry("l", OPEN, user, group, len(target))
+    mode = mode_of(inside.files, inside.site, path, is_folder=text is None)
+    if text is None:
+        return Entry("d", mode, user, group, BLOCK_BYTES)
+    return Entry("-", mode, user, group, len(text.encode(errors="surrogateescape")))
+
+
+def written_ms(inside: Inside, word: str) -> int:
+    """Return the time when a file was last written, or else when the Pod was created."""
+    spot = spot_of(inside.site, inside.path(word).rstrip("/"))
+    since = inside.site.pod.metadata.creation_timestamp
+    times = inside.files.times
+    folder_ms = times.get((spot.place, f"{spot.path}/"), to_ms(since) if since else 0)
+    return times.get((spot.place, spot.path), folder_ms)
+
+
+def _version(inside: Inside, folder: str) -> str:
+    """Return the name of the folder with the real files, if this is a volume from API objects."""
+    spot = spot_of(inside.site, folder)
+    is_top = spot.place.scope == "object" and not spot.path and not VERSION.search(folder)
+    if not is_top or not has_times(inside):
+        return ""
+    time_ms = written_ms(inside, folder) + inside.files.clock_ms
+    return as_date_form("..%Y_%m_%d_%H_%M_%S.1234567890", time_ms)
+
+
+def link_target(inside: Inside, word: str) -> str:
+    """Return where an existing entry points, or an empty string if it is not a link."""
+    folder, _, name = inside.path(word).rpartition("/")
+    version = _version(inside, folder)
+    if not version or name in {"", version} or word.rpartition("/")[2] in {".", ".."}:
+        return ""
+    return version if name == CURRENT else f"{CURRENT}/{name}"
+
+
+def real_path(inside: Inside, word: str) -> str:
+    """Return the absolute path without links."""
+    path = ""
+    for name in filter(None, inside.path(word).split("/")):
+        target = link_target(inside, f"{path}/{name}")
+        path += f"/{target.replace(CURRENT, _version(inside, path), 1) or name}"
+    return path or "/"
+
+
+def all_names(inside: Inside, word: str) -> list[str]:
+    """Return the names in a folder, including the kubelet's own."""
+    version = _version(inside, inside.path(word).rstrip("/"))
+    return [version, CURRENT] * bool(version) + inside.names(word)
+
+
+def tree(
+    inside: Inside, word: str, depth: int = DEPTH, *, follows: bool = False
+) -> Iterator[tuple[str, Entry]]:
+    """Yield the path and the entry of a file, or of a folder and everything in it."""
+    entry = entry_of(inside, word, follows=follows)
+    if entry is None:
+        return
+    yield word, entry
+    for name in all_names(inside, word) if depth and entry.kind == "d" else ():
+        yield from tree(inside, f"{word.rstrip('/')}/{name}", depth - 1, follows=follows)

@@ -1,0 +1,348 @@
+"""The commands that create, copy, remove and hand over files.
+
+    mkdir -p /data/logs        cp /config/* /data        chown -R 1000 /data
+
+Each command reports the files that it cannot change, and continues with the others.
+
+Source: what BusyBox 1.37 and the GNU coreutils print.
+Left out: the umask, which is always 022.
+"""
+
+from __future__ import annotations
+
+from collections.abc import Callable, Iterable, Mapping
+from functools import partial
+from itertools import accumulate
+
+from k8sedu.kube.images.file_modes import (
+    OPEN,
+    STICKY,
+    WRITE,
+    changed_mode,
+    is_allowed,
+    is_known,
+)
+from k8sedu.kube.images.known_images.users import account_of
+from k8sedu.kube.images.shell.entries import Entry, entry_of, link_target
+from k8sedu.kube.images.shell.listing_tools import printed
+from k8sedu.kube.images.shell.shell import MISSING, Inside, Output, check_write
+from k8sedu.kube.images.shell.text_tools import options
+from k8sedu.kube.images.shell.user_tools import GROUPS, USERS, number_of
+from k8sedu.kube.kubelet.volumes import (
+    DeniedError,
+    FolderError,
+    ReadOnlyError,
+    check_mount,
+    spot_of,
+)
+
+REFUSALS: Mapping[str, tuple[str, str]] = {
+    "chmod": ("{}", "changing permissions of '{}'"),
+    "chown": ("{}", "changing ownership of '{}'"),
+    "cp": ("can't create '{}'", "cannot create regular file '{}'"),
+    "mkdir": ("can't create directory '{}'", "cannot create directory '{}'"),
+    "mv": ("can't rename '{}'", "cannot move '{}'"),
+    "rm": ("can't remove '{}'", "cannot remove '{}'"),
+    "sed": ("can't create temp file '{}XXXXXX'", "couldn't open temporary file {}XXXXXX"),
+    "sort": ("can't open '{}'", "open failed: {}"),
+    "tar": ("can't open '{}'", "{}: Cannot open"),
+    "touch": ("{}", "cannot touch '{}'"),
+}
+"""Program → how BusyBox and GNU name a file that it may not change. Others print only the path."""
+UMASK = 0o022
+FORBIDDEN = "Operation not permitted"
+
+
+def refusal(name: str, inside: Inside, words: Iterable[str], error: ReadOnlyError) -> str:
+    """Return the message of a program that cannot change a file."""
+    form = REFUSALS.get(name, ("{}", "{}"))[inside.is_gnu]
+    return f"{name}: {form.format(inside.as_typed(error.path, words))}: {error.why}"
+
+
+def _each(
+    name: str, inside: Inside, paths: list[str], change: Callable[[str], str | None]
+) -> Output:
+    """Change each file. `change` raises an error, or returns a complaint in its own words."""
+    errors = [] if paths else [f"{name}: missing operand"]
+    for path in paths:
+        try:
+            if complaint := change(path):
+                errors.append(f"{name}: {complaint}")
+        except ReadOnlyError as error:
+            errors.append(refusal(name, inside, paths, error))
+    return printed([], errors)
+
+
+def _write(inside: Inside, word: str, text: str) -> None:
+    if inside.content(word) is None and (word.endswith("/") or inside.has_folder(word)):
+        raise FolderError(path=word)
+    check_write(inside, word)
+    inside.files.write(inside.site, inside.path(word), text)
+
+
+def _make_folder(inside: Inside, word: str) -> None:
+    if inside.content(word.rstrip("/")) is not None:
+        raise ReadOnlyError(path=word, why="Not a directory")
+    if not inside.has_folder(word):
+        check_write(inside, word)
+        inside.files.write(inside.site, f"{inside.path(word).rstrip('/')}/", "")
+
+
+def _set(inside: Inside, word: str, mode: int, owner: tuple[int, int] | None = None) -> None:
+    spot = spot_of(inside.site, inside.path(word).rstrip("/"))
+    inside.files.modes[spot.place, spot.path] = mode
+    if owner is not None:
+        inside.files.owners[spot.place, spot.path] = owner
+
+
+def _owns(inside: Inside, entry: Entry) -> bool:
+    pod, container, _ = inside.site
+    return entry.user == account_of(pod, container).user or is_allowed(inside.site, "FOWNER")
+
+
+# -- creating and removing -------------------------------------------------------------------------
+
+
+def _touch(inside: Inside, words: list[str]) -> Output:
+    def touch(path: str) -> None:
+        if inside.content(path) is not None or not inside.has_folder(path):
+            _write(inside, path, inside.content(path) or "")
+
+    return _each("touch", inside, options(words)[1], touch)
+
+
+def _tee(inside: Inside, words: list[str]) -> Output:
+    letters, paths = options(words)
+
+    def save(path: str) -> None:
+        before = (inside.content(path) or "") if "a" in letters else ""
+        _write(inside, path, before + inside.given)
+
+    return (_each("tee", inside, paths, save) if paths else Output())._replace(text=inside.given)
+
+
+def _mkdir(inside: Inside, words: list[str]) -> Output:
+    letters, paths = options(words)
+    has_mode = len(paths) > 1 and any(word[:1] == "-" and word[-1] == "m" for word in words)
+    mode = changed_mode(OPEN, paths[0]) if has_mode else None
+
+    def make(path: str) -> None:
+        if inside.content(path) is not None or ("p" not in letters and inside.has_folder(path)):
+            raise ReadOnlyError(path=path, why="File exists")
+        parents = accumulate(f"{name}/" for name in path.rstrip("/").split("/")[:-1])
+        for parent in parents if "p" in letters else ():
+            _make_folder(inside, (inside.is_gnu and parent.rstrip("/")) or parent)
+        _make_folder(inside, path)
+        if mode is not None:
+            _set(inside, path, mode)
+
+    return _each("mkdir", inside, paths[mode is not None :], make)
+
+
+def _rm(inside: Inside, words: list[str]) -> Output:
+    letters, paths = options(words)
+
+    def remove(path: str) -> str | None:
+        entry = entry_of(inside, path) if inside.path(path).strip("/") else None
+        if entry is None:
+            if "f" not in letters:
+                raise ReadOnlyError(path=path, why=MISSING)
+        elif entry.kind != "d" or "r" in letters.lower():
+            _remove(inside, path)
+        elif inside.is_gnu:
+            raise FolderError(path=path)
+        else:
+            return f"'{path}' is a directory"
+        return None
+
+    return _each("rm", inside, paths, remove) if paths or "f" not in letters else Output()
+
+
+def _remove(inside: Inside, word: str) -> None:
+    for path in reversed(list(inside.walk(inside.path(word).rstrip("/")))):
+        _check_removal(inside, path)
+        inside.files.remove(inside.site, path + "/" * (inside.content(path) is None))
+
+
+def _check_removal(inside: Inside, word: str) -> None:
+    """Raise an error unless the user may remove an entry. This depends on its folder's mode."""
+    path = inside.path(word).rstrip("/")
+    mounted = (mount.mount_path.rstrip("/") for mount in inside.site.container.volume_mounts)
+    if inside.files.is_detailed and path in mounted:
+        raise ReadOnlyError(path=path, why="Device or resource busy")
+    check_mount(inside.site, path)
+    if not inside.may(f"{path}/..", WRITE):
+        raise DeniedError(path=path)
+    entry, folder = entry_of(inside, path), entry_of(inside, f"{path}/..")
+    is_guarded = folder and folder.mode & STICKY and not _owns(inside, folder)
+    if is_guarded and entry and not _owns(inside, entry):
+        _forbid(inside, path)
+
+
+def _forbid(inside: Inside, word: str) -> None:
+    """Refuse a change, unless the owner of the file or the container's user is only a guess."""
+    if is_known(inside.files, inside.site, inside.path(word)):
+        raise ReadOnlyError(path=word, why=FORBIDDEN)
+    inside.tell_unchecked(word)
+
+
+# -- copying ---------------------------------------------------------------------------------------
+
+
+def _transfer(name: str, inside: Inside, words: list[str]) -> Output:
+    """Run `cp` or `mv`."""
+    letters, paths = options(words)
+    if len(paths) < 2:
+        return Output(error=f"{name}: missing file operand\n", code=1)
+    *sources, into = paths
+    letters += "a" * (name == "mv")
+    is_folder = len(sources) > 1 or (inside.content(into) is None and inside.has_folder(into))
+
+    def transfer(source: str) -> str | None:
+        to = f"{into.rstrip('/')}/{source.rstrip('/').rpartition('/')[2]}" if is_folder else into
+        if complaint := _obstacle(name, inside, (source, to), letters):
+            return complaint
+        if name == "mv":
+            _check_removal(inside, source)
+        _copy(inside, (source, to), letters)
+        if name == "mv":
+            _remove(inside, source)
+        return None
+
+    return _each(name, inside, sources, transfer)
+
+
+def _obstacle(name: str, inside: Inside, route: tuple[str, str], letters: str) -> str:
+    """Return why a file cannot be copied or moved at all, or an empty string."""
+    source, to = route
+    entry = entry_of(inside, source)
+    start, end = (f"{inside.path(word).rstrip('/')}/" for word in route)
+    if entry is None:
+        verb = "can't stat" if name == "cp" else "can't rename"
+        verb = "cannot stat" if inside.is_gnu else verb
+        return f"{verb} '{source}': {MISSING}"
+    if entry.kind == "d" and not set("rRa") & set(letters):
+        return f"{'-r not specified; ' * inside.is_gnu}omitting directory '{source}'"
+    if start == end:
+        return f"'{source}' and '{to}' are the same file"
+    if end.startswith(start):
+        return f"cannot put '{source}' into itself"
+    for path in inside.walk(source) if name == "cp" else ():
+        if inside.read(path) != inside.content(path):
+            what = f"cannot open '{path}' for reading" if inside.is_gnu else f"can't open '{path}'"
+            return f"{what}: Permission denied"
+    return ""
+
+
+def _copy(inside: Inside, route: tuple[str, str], letters: str) -> None:
+    source, to = route
+    keeps_links = bool(set("rRa") & set(letters)) and "L" not in letters
+    if keeps_links and inside.tell is not None and link_target(inside, source):
+        inside.tell(
+            'this simulation copies the files of a ConfigMap or Secret; without -L, a real "cp -r"'
+            " copies only the links to them, which then lead nowhere"
+        )
+    copies = []
+    top = inside.path(source).rstrip("/")
+    for path in list(inside.walk(top)):
+        target = to + path[len(top) :]
+        if entry := entry_of(inside, path):
+            copies.append((target, entry, entry_of(inside, target) is None))
+        if (text := inside.content(path)) is None:
+            _make_folder(inside, target)
+        else:
+            # BusyBox, like `mv` and `cp -f`, replaces a file that it may not write.
+            replaces = not inside.is_gnu or bool(set("af") & set(letters))
+            if replaces and inside.content(target) is not None and not inside.may(target, WRITE):
+                _remove(inside, target)
+            _write(inside, target, text)
+    # Modes come last, because the mode of a folder may forbid writing to it.
+    for target, entry, is_new in copies:
+        if set("ap") & set(letters):
+            _preserve(inside, target, entry, is_new=is_new)
+        elif is_new:
+            _set(inside, target, entry.mode & OPEN & ~UMASK)
+
+
+def _preserve(inside: Inside, target: str, original: Entry, *, is_new: bool) -> None:
+    """Give a copy the mode and the owner of its original, as far as the user may."""
+    entry = entry_of(inside, target)
+    if is_new or inside.tell is None or entry is None or _owns(inside, entry):
+        owner = (original.user, original.group) if is_allowed(inside.site, "CHOWN") else None
+        _set(inside, target, original.mode, owner)
+    else:
+        inside.tell(
+            f'this simulation keeps the mode of "{inside.path(target)}", which belongs to another'
+            f' user; a real "cp" with -a or -p reports "{FORBIDDEN}", and may fail'
+        )
+
+
+# -- modes and owners ------------------------------------------------------------------------------
+
+
+def _change_entries(
+    name: str, inside: Inside, words: list[str], change: Callable[[str, Entry], None]
+) -> Output:
+    """Change the entries that `words` name, and with `-R` everything in them."""
+    letters, tops = options(words)
+
+    def visit(path: str) -> str | None:
+        entry = entry_of(inside, path)
+        if entry is None and name == "chown" and inside.may_have(path):
+            return None  # the real image may have this file, so the script continues
+        if entry is None:
+            return f"cannot access '{path}': {MISSING}" if inside.is_gnu else f"{path}: {MISSING}"
+        check_mount(inside.site, inside.path(path))
+        change(path, entry)
+        return None
+
+    paths = [path for top in tops for path in inside.walk(top)] if "R" in letters else tops
+    return _each(name, inside, paths, visit)
+
+
+def _chmod(inside: Inside, words: list[str]) -> Output:
+    asked, *paths = [word for word in words if word not in {"-R", "-v", "-f"}] or [""]
+    if paths and changed_mode(0, asked) is None:
+        return Output(error=f"chmod: invalid mode '{asked}'\n", code=1)
+
+    def change(path: str, entry: Entry) -> None:
+        if not _owns(inside, entry):
+            _forbid(inside, path)
+        _set(inside, path, changed_mode(entry.mode, asked) or 0)
+
+    return _change_entries("chmod", inside, ["-R"] * ("-R" in words) + paths, change)
+
+
+def _chown(inside: Inside, words: list[str]) -> Output:
+    if not inside.files.is_detailed:
+        return Output()
+    letters, plain = options(words)
+    asked, *paths = plain or [""]
+    user_name, _, group_name = asked.partition(":")
+    user, group = number_of(inside, USERS, user_name), number_of(inside, GROUPS, group_name)
+    if (user_name and user is None) or (group_name and group is None):
+        notice = f'this simulation does not know "{asked}", and skips "chown"; a real one may fail'
+        return Output(notices=(notice,))
+    account = account_of(inside.site.pod, inside.site.container)
+
+    def change(path: str, entry: Entry) -> None:
+        new = (entry.user if user is None else user, entry.group if group is None else group)
+        is_own = new[0] == entry.user == account.user and new[1] in {entry.group, *account.groups}
+        if not is_own and not is_allowed(inside.site, "CHOWN"):
+            _forbid(inside, path)
+        _set(inside, path, entry.mode, new)
+
+    return _change_entries("chown", inside, ["-R"] * ("R" in letters) + paths, change)
+
+
+FILE_TOOLS: Mapping[str, Callable[[Inside, list[str]], Output]] = {
+    "chmod": _chmod,
+    "chown": _chown,
+    "cp": partial(_transfer, "cp"),
+    "mkdir": _mkdir,
+    "mv": partial(_transfer, "mv"),
+    "rm": _rm,
+    "tee": _tee,
+    "touch": _touch,
+}
+"""Name → the function that runs it."""

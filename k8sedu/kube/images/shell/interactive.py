@@ -1,0 +1,45 @@
+"""Programs that show a prompt when they run in a terminal: shells, and the clients of databases."""
+
+from __future__ import annotations
+
+from k8sedu.kube.images.shell.builtin_commands import SHELLS
+
+CLIENTS = {"mysql": "mysql> ", "redis-cli": "{host}:{port}> "}
+"""Client → its prompt."""
+VALUES = {"-h", "-p", "-a", "-n", "-u", "--user", "--pass", "--host", "--port"}
+"""Options of database clients that take a value."""
+REDIS = "6379"
+
+
+def program_of(words: list[str]) -> str:
+    """Return the name of the program without its folder."""
+    return words[0].rpartition("/")[2] if words else ""
+
+
+def is_interactive(words: list[str]) -> bool:
+    """Return whether a command shows a prompt in a terminal.
+
+    >>> [
+    ...     is_interactive(text.split())
+    ...     for text in ("/bin/bash", "sh -c ls", "redis-cli -h cache", "redis-cli get a", "ls")
+    ... ]
+    [True, False, True, False, False]
+    """
+    program = program_of(words)
+    if program in SHELLS:
+        return all(word in {"-l", "-i", "--login"} for word in words[1:])
+    left = words[1:]
+    while program in CLIENTS and left and left[0].startswith("-") and left[0] != "-e":
+        left = left[2:] if left[0] in VALUES else left[1:]
+    return program in CLIENTS and not left
+
+
+def prompt_of_client(words: list[str]) -> str:
+    """Return the prompt of a database client, or an empty string for other programs.
+
+    >>> prompt_of_client(["redis-cli", "-h", "cache"]), prompt_of_client(["sh"])
+    ('cache:6379> ', '')
+    """
+    options = dict(zip(words, [*words[1:], ""], strict=True))
+    host, port = options.get("-h", "127.0.0.1"), options.get("-p", REDIS)
+    return CLIENTS.get(program_of(words), "").format(host=host, port=port)

@@ -1,0 +1,258 @@
+"""The commands that describe files without changing them.
+
+    ls -l /data        stat -L -c %a /etc/key/password        find /data -type f
+
+Source: what BusyBox 1.37 and the GNU coreutils print.
+Left out: inodes and link counts. `ls -l` always has the column widths of BusyBox.
+"""
+
+from __future__ import annotations
+
+import re
+from collections.abc import Callable, Iterator, Mapping
+from fnmatch import fnmatchcase
+from itertools import pairwise, takewhile
+
+from k8sedu.kube.api.times import as_date_form
+from k8sedu.kube.images.file_modes import READ, text_of
+from k8sedu.kube.images.known_images.systems import security_of
+from k8sedu.kube.images.shell.entries import (
+    BLOCK_BYTES,
+    Entry,
+    all_names,
+    entry_of,
+    has_times,
+    link_target,
+    real_path,
+    tree,
+    written_ms,
+)
+from k8sedu.kube.images.shell.shell import DEPTH, MISSING, Inside, Output
+from k8sedu.kube.images.shell.text_tools import options
+from k8sedu.kube.images.shell.user_tools import GROUPS, USERS, name_of
+from k8sedu.kube.kubelet.volumes import spot_of
+
+TERMINAL_WIDTH = 80
+KINDS = {"-": "regular file", "d": "directory", "l": "symbolic link"}
+FIELD = re.compile(r"%(.)")
+
+
+def printed(lines: list[str], errors: list[str], code: int = 1) -> Output:
+    """Return the result of a command that exits with `code` if it has errors."""
+    text, error = ("".join(f"{line}\n" for line in part) for part in (lines, errors))
+    return Output(text, error, code if errors else 0)
+
+
+def short_size(size_bytes: int) -> str:
+    """Return a size as the option `-h` shows it.
+
+    >>> short_size(615), short_size(4096), short_size(64 * 2**20)
+    ('615', '4.0K', '64.0M')
+    """
+    for unit, amount in (("G", 2**30), ("M", 2**20), ("K", 2**10)):
+        if size_bytes >= amount:
+            return f"{size_bytes / amount:.1f}{unit}"
+    return str(size_bytes)
+
+
+def _missing(inside: Inside, form: str, gnu_form: str, paths: list[str]) -> list[str]:
+    """Return an error for each path that does not exist."""
+    chosen = gnu_form if inside.is_gnu else form
+    return [f"{chosen.format(path)}: {MISSING}" for path in paths if not entry_of(inside, path)]
+
+
+# -- ls --------------------------------------------------------------------------------------------
+
+
+def _ls(inside: Inside, words: list[str]) -> Output:
+    letters, paths = options(words)
+    letters += "l" * ("n" in letters)
+    errors = _missing(inside, "ls: {}", "ls: cannot access '{}'", paths)
+    follows = "L" in letters or "l" not in letters
+    entries = {path: entry_of(inside, path, follows=follows) for path in sorted(paths or ["."])}
+    kinds = {path: entry.kind for path, entry in entries.items() if entry}
+    folders = [path for path, kind in kinds.items() if kind == "d" and "d" not in letters]
+    lines = _rows(inside, {path: path for path in kinds if path not in folders}, letters)
+    for folder in _with_subfolders(inside, folders, letters):
+        if not inside.may(folder, READ):
+            verb = "cannot open directory" if inside.is_gnu else "can't open"
+            errors.append(f"ls: {verb} '{folder}': Permission denied")
+            continue
+        lines += [""] * (bool(lines) and has_times(inside))
+        lines += [f"{folder}:"] * (len(paths) > 1 or "R" in letters)
+        lines += _listing(inside, folder, letters)
+    return printed(lines, errors, 2 if inside.is_gnu else 1)
+
+
+def _with_subfolders(inside: Inside, folders: list[str], letters: str) -> Iterator[str]:
+    for folder in folders:
+        yield folder
+        top = f"{folder.rstrip('/')}/"
+        for path, entry in tree(inside, top, follows="L" in letters) if "R" in letters else ():
+            is_shown = "a" in letters.lower() or "/." not in path[len(top) - 1 :]
+            if entry.kind == "d" and path != top and is_shown:
+                yield path
+
+
+def _listing(inside: Inside, folder: str, letters: str) -> list[str]:
+    names = [".", ".."] * ("a" in letters and has_times(inside)) + all_names(inside, folder)
+    paths = {name: f"{folder}/{name}" for name in names if "a" in letters.lower() or name[0] != "."}
+    rows = _rows(inside, paths, letters)
+    if "l" not in letters or not has_times(inside):
+        return rows
+    kib = sum(_kib(entry_of(inside, path, follows="L" in letters)) for path in paths.values())
+    return [f"total {kib}{'K' * ('h' in letters and kib > 0)}", *rows]
+
+
+def _rows(inside: Inside, paths: Mapping[str, str], letters: str) -> list[str]:
+    """Return the lines for some entries. `paths` maps the name of each to its path."""
+    names = list(paths)
+    if "t" in letters:
+        names.sort(key=lambda name: -written_ms(inside, paths[name]))
+    if "r" in letters:
+        names.reverse()
+    if "l" in letters:
+        return [line for name in names if (line := _long(inside, paths[name], name, letters))]
+    is_wide = inside.is_terminal and "TERM" in inside.environment and "1" not in letters
+    return in_columns(names) if is_wide else names
+
+
+def in_columns(names: list[str]) -> list[str]:
+    """Return the lines in which `ls` shows names on a terminal, sorted from top to bottom.
+
+    >>> in_columns(["bin", "dev", "etc"]), len(in_columns(["a" * 30] * 3))
+    (['bin  dev  etc'], 2)
+    """
+    width = max(map(len, names), default=0) + 2
+    count = -(-len(names) // max(TERMINAL_WIDTH // width, 1))
+    rows = (names[place::count] for place in range(count))
+    return ["".join(name.ljust(width) for name in row).rstrip() for row in rows]
+
+
+def _long(inside: Inside, path: str, name: str, letters: str) -> str:
+    """Return the line of `ls -l`."""
+    entry = entry_of(inside, path, follows="L" in letters)
+    if entry is None:
+        return ""
+    form = f"{text_of(entry.mode, entry.kind)}    {2 if entry.kind == 'd' else 1}"
+    if not has_times(inside):
+        return f"{form} {_plain_owners(inside, path)} {entry.size_bytes:9} {name}"
+    user, group = (
+        number if "n" in letters else name_of(inside, table, number) or number
+        for table, number in ((USERS, entry.user), (GROUPS, entry.group))
+    )
+    size = short_size(entry.size_bytes) if "h" in letters else entry.size_bytes
+    when = as_date_form("%b %e %H:%M", written_ms(inside, path))
+    arrow = f" -> {link_target(inside, path)}" if entry.kind == "l" else ""
+    return f"{form} {user:<8} {group:<8} {size:>9} {when} {name}{arrow}"
+
+
+def _plain_owners(inside: Inside, path: str) -> str:
+    """Return the user and group of a file in a cluster that is not served. The format must not
+    change, because recorded runs contain it.
+    """
+    pod, container, _ = inside.site
+    scope = spot_of(inside.site, inside.path(path)).place.scope
+    asked = security_of(pod, container) if scope in {"container", "pod"} else {}
+    group = (scope == "pod" and asked.get("fsGroup")) or asked.get("runAsGroup")
+    return f"{asked.get('runAsUser') or 'root':<8} {group or 'root':<8}"
+
+
+# -- stat, find, du, readlink ----------------------------------------------------------------------
+
+
+def _stat(inside: Inside, words: list[str]) -> Output:
+    form, others = _format(words)
+    letters, paths = options(others)
+    entries = ((path, entry_of(inside, path, follows="L" in letters)) for path in paths)
+    lines = [_described(inside, path, entry, form) for path, entry in entries if entry]
+    errors = _missing(inside, "stat: can't stat '{}'", "stat: cannot statx '{}'", paths)
+    unknown = [letter for letter in FIELD.findall(form) if letter not in "aAnsFugUG%"]
+    notices = tuple(f'this simulation ignores %{letter} in "stat"' for letter in unknown)
+    return printed(lines, errors)._replace(notices=notices)
+
+
+def _format(words: list[str]) -> tuple[str, list[str]]:
+    """Return the format of `stat`, and the other words."""
+    form, others, left = "", list[str](), iter(words)
+    for word in left:
+        if found := re.fullmatch(r"-(L?)c(.*)", word, re.DOTALL):
+            form = found[2] or next(left, "")
+            others += ["-L"] * bool(found[1])
+        else:
+            others.append(word)
+    return form, others
+
+
+def _described(inside: Inside, path: str, entry: Entry, form: str) -> str:
+    fields = {
+        "a": f"{entry.mode:o}",
+        "A": text_of(entry.mode, entry.kind),
+        "n": path,
+        "s": str(entry.size_bytes),
+        "F": KINDS[entry.kind] if entry.size_bytes else "regular empty file",
+        "u": str(entry.user),
+        "g": str(entry.group),
+        "U": name_of(inside, USERS, entry.user) or "UNKNOWN",
+        "G": name_of(inside, GROUPS, entry.group) or "UNKNOWN",
+        "%": "%",
+    }
+    usual = f"  File: %n\n  Size: %s\t%F\nAccess: ({entry.mode:04o}/%A)  Uid: (%u)   Gid: (%g)"
+    return FIELD.sub(lambda found: fields.get(found[1], found[0]), form or usual)
+
+
+def _find(inside: Inside, words: list[str]) -> Output:
+    """List files. Only `-L`, `-maxdepth`, `-name`, `-type` and `!` are supported."""
+    plain = [word for word in words if word != "-L"]
+    places = list(takewhile(lambda word: not word.startswith(("-", "!", "(")), plain)) or ["."]
+    depth = dict(pairwise(words)).get("-maxdepth", "")
+    most = min(int(depth[:9]), DEPTH) if depth.isdecimal() else DEPTH
+    lines = [
+        path
+        for place in places
+        for path, entry in tree(inside, place, most, follows="-L" in words)
+        if all(_conditions(path, entry, words))
+    ]
+    return printed(lines, _missing(inside, "find: {}", "find: '{}'", places))
+
+
+def _conditions(path: str, entry: Entry, words: list[str]) -> Iterator[bool]:
+    facts = {"-name": path.rstrip("/").rpartition("/")[2], "-type": entry.kind.replace("-", "f")}
+    for before, (option, value) in zip(["", *words], pairwise(words), strict=False):
+        if option in facts:
+            yield fnmatchcase(facts[option], value) is not (before in {"!", "-not"})
+
+
+def _kib(entry: Entry | None) -> int:
+    """Return the disk space of an entry."""
+    return -(-entry.size_bytes // BLOCK_BYTES) * 4 if entry and entry.kind != "l" else 0
+
+
+def _du(inside: Inside, words: list[str]) -> Output:
+    letters, paths = options(words)
+    lines = []
+    for top in paths or ["."]:
+        for path, entry in reversed(list(tree(inside, top, 0 if "s" in letters else DEPTH))):
+            if path == top or entry.kind == "d":
+                kib = sum(_kib(inner) for _, inner in tree(inside, path))
+                lines.append(f"{short_size(1024 * kib) if 'h' in letters else kib}\t{path}")
+    return printed(lines, _missing(inside, "du: {}", "du: cannot access '{}'", paths))
+
+
+def _readlink(inside: Inside, words: list[str]) -> Output:
+    letters, paths = options(words)
+    if "f" in letters:
+        return printed([real_path(inside, path) for path in paths], [])
+    targets = [link_target(inside, path) if entry_of(inside, path) else "" for path in paths]
+    return printed(list(filter(None, targets)), [])._replace(code=int(not all(targets)))
+
+
+LISTING_TOOLS: Mapping[str, Callable[[Inside, list[str]], Output]] = {
+    "du": _du,
+    "find": _find,
+    "ls": _ls,
+    "readlink": _readlink,
+    "realpath": lambda inside, words: _readlink(inside, ["-f", *words]),
+    "stat": _stat,
+}
+"""Name → the function that runs it."""

@@ -1,0 +1,434 @@
+"""The web server nginx: it serves files, and follows the parts of its configuration that tutorials
+change: `listen`, `root`, `index`, `return` and `proxy_pass`.
+
+Source: nginx.org, "ngx_http_core_module", "ngx_http_rewrite_module" and "ngx_http_proxy_module".
+Left out: all other directives, TLS, variables, and locations with regular expressions. A client
+gets a notice if its site uses them.
+"""
+
+from __future__ import annotations
+
+import re
+from collections.abc import Iterator
+from contextlib import suppress
+from functools import lru_cache
+from posixpath import normpath
+from typing import NamedTuple, TypeAlias
+
+from k8sedu.kube.api.times import as_date_form
+from k8sedu.kube.images.file_modes import READ, is_known, mode_of, owner_of
+from k8sedu.kube.images.known_images.entrypoints import ENTRYPOINTS, command_line
+from k8sedu.kube.images.known_images.files import NGINX_LOGS, image_files, log_files
+from k8sedu.kube.images.known_images.http import (
+    HTML,
+    NO_REPLY,
+    STATUS,
+    HttpRequest,
+    HttpResponse,
+    is_loopback,
+)
+from k8sedu.kube.images.known_images.systems import nginx_version, user_of
+from k8sedu.kube.images.shell.nginx_check import (
+    MAIN,
+    MIME_TYPES,
+    MOST_LEVELS,
+    TOKEN,
+    Check,
+    absolute,
+    included,
+)
+from k8sedu.kube.images.shell.redirection import write
+from k8sedu.kube.images.shell.shell import Inside, Output
+from k8sedu.kube.kubelet.registry import is_rebuilt
+from k8sedu.kube.kubelet.volumes import ReadOnlyError
+
+Directive: TypeAlias = "tuple[tuple[str, ...], tuple[Directive, ...]]"
+"""The words of a directive, and the directives in its block."""
+ESCAPES = {"n": "\n", "r": "\r", "t": "\t", '"': '"', "'": "'", "\\": "\\"}
+UNDERSTOOD = re.compile(
+    r"(default_type|index|location|proxy_pass|return|root|upstream) .*|server \S+"
+    r"|(keepalive_timeout|log_format|sendfile|server_name|tcp_nodelay|tcp_nopush) .*"
+    r"|listen \S+( default_server| ssl)*|error_page( 50\d)+ /50x.html"
+    rf"|access_log (off|/dev/stdout|{NGINX_LOGS}/access.log)( main)?|include {MIME_TYPES}"
+    rf"|error_log (/dev/stderr|stderr|{NGINX_LOGS}/error.log)( error| warn| notice)?",
+    re.DOTALL,
+)
+"""The directives that are followed, or that do not change what a single site serves."""
+SITES = "/etc/nginx/conf.d"
+TEMPLATES = "/etc/nginx/templates"
+REDIRECTS = {301, 302, 303, 307, 308}
+WORKER = 101
+"""The user and group `nginx`."""
+CLOSE = 444
+"""The code with which `return` closes the connection."""
+REASONS = {302: "Moved Temporarily", 405: "Not Allowed", 503: "Service Temporarily Unavailable"}
+ROOT, PORT = "/usr/share/nginx/html", 80
+KINDS = {
+    "css": "text/css",
+    "htm": HTML,
+    "html": HTML,
+    "js": "application/javascript",
+    "json": "application/json",
+    "txt": "text/plain",
+    "xml": "text/xml",
+}
+
+
+class Site(NamedTuple):
+    """A `server` block, preceded by the directives that it inherits."""
+
+    ports: tuple[int, ...] = (PORT,)
+    directives: tuple[Directive, ...] = ()
+
+
+@lru_cache(maxsize=100)
+def read_configuration(text: str) -> tuple[Directive, ...]:
+    """Parse a configuration file.
+
+    >>> read_configuration("server { listen 8080; } # mine")
+    ((('server',), ((('listen', '8080'), ()),)),)
+    """
+    tokens = (
+        (found[3] or "", _unescape(found[1] or found[2] or found[4] or ""))
+        for found in TOKEN.finditer(text)
+        if not found[0].startswith("#")
+    )
+    return tuple(_block(tokens))
+
+
+def _unescape(word: str) -> str:
+    return re.sub(r"\\(.)", lambda found: ESCAPES.get(found[1], found[0]), word)
+
+
+def _block(tokens: Iterator[tuple[str, str]]) -> Iterator[Directive]:
+    words: tuple[str, ...] = ()
+    for sign, word in tokens:
+        if sign == "}":
+            return
+        if sign:
+            yield words, tuple(_block(tokens)) if sign == "{" else ()
+            words = ()
+        else:
+            words = (*words, word)
+
+
+def sites(inside: Inside) -> tuple[Site, ...]:
+    """Return the sites in the configuration of a container."""
+    main = tuple(_expanded(inside, read_configuration(inside.read(MAIN) or ""), (MAIN,)))
+    whole = next((block for words, block in main if words == ("http",)), ())
+    shared = tuple(directive for directive in whole if directive[0] != ("server",))
+    return tuple(
+        Site(tuple(_ports(block)) or (PORT,), (*shared, *block))
+        for words, block in whole
+        if words == ("server",)
+    )
+
+
+def _expanded(
+    inside: Inside, block: tuple[Directive, ...], files: tuple[str, ...]
+) -> Iterator[Directive]:
+    """Replace each `include` with its directives. `files` are the files that are being read."""
+    for words, inner in block:
+        if words[:1] != ("include",):
+            yield words, inner and tuple(_expanded(inside, inner, files))
+            continue
+        for path in included(inside, words[-1]):
+            is_skipped = path == MIME_TYPES or path in files or len(files) > MOST_LEVELS
+            text = None if is_skipped else inside.read(path)
+            if text is None:
+                yield ("include", path), ()
+            else:
+                yield from _expanded(inside, read_configuration(text), (*files, path))
+
+
+def _ports(block: tuple[Directive, ...]) -> Iterator[int]:
+    for words, _ in block:
+        if words[:1] == ("listen",) and len(words) > 1:
+            port = words[1].rpartition(":")[2]
+            yield int(port) if port.isdecimal() and len(port) < 6 else PORT
+
+
+def ports(inside: Inside) -> tuple[int, ...]:
+    """Return the ports on which nginx listens."""
+    return tuple(port for site in sites(inside) for port in site.ports)
+
+
+def is_private(inside: Inside, port: int) -> bool:
+    """Return whether nginx listens on a port only at a loopback address, or only with IPv6."""
+    hosts = [
+        "*" if "ipv6only=off" in words else words[1].rpartition(":")[0] or words[1]
+        for site in sites(inside)
+        for words, _ in site.directives
+        if port in _ports(((words, ()),))
+    ]
+    is_default = port == PORT and any(not any(_ports(site.directives)) for site in sites(inside))
+    return (
+        bool(hosts)
+        and not is_default
+        and all(is_loopback(host) or host == "[::]" for host in hosts)
+    )
+
+
+def simplifications(inside: Inside, port: int) -> Iterator[str]:
+    """Yield what the response on a port leaves out, as sentences without their subject."""
+    listening = [site for site in sites(inside) if port in site.ports]
+    if inside.names(TEMPLATES):
+        yield f"ignores the files in {TEMPLATES}"
+    if len(listening) > 1:
+        yield f"ignores server_name, and lets the first server block of nginx answer on port {port}"
+    for site in listening[:1]:
+        if ignored := ", ".join(dict.fromkeys(_ignored(site.directives))):
+            yield f"ignores {ignored} in the configuration of nginx"
+        if is_private(inside, port) and (("listen", f"[::]:{port}"), ()) in site.directives:
+            yield "treats 127.0.0.1 and ::1 alike, although nginx listens with IPv6"
+        if has_tls(inside, port):
+            yield f"ignores ssl on port {port}; a real nginx answers plain HTTP with status 400"
+
+
+def has_tls(inside: Inside, port: int) -> bool:
+    """Return whether nginx expects TLS on a port."""
+    return any(
+        "ssl" in words and port in _ports(((words, ()),))
+        for site in sites(inside)
+        for words, _ in site.directives
+    )
+
+
+def _ignored(block: tuple[Directive, ...]) -> Iterator[str]:
+    for words, inner in block:
+        name = words[0] if words else "location"
+        if name == "location" and {"~", "~*"}.intersection(words):
+            yield "regular expressions"
+        elif not UNDERSTOOD.fullmatch(" ".join(words)):
+            yield name
+            continue
+        elif name != "log_format" and any("$" in word for word in words):
+            yield "variables"
+        elif name == "upstream" and len(inner) > 1:
+            yield "all but the first server of an upstream"
+        yield from _ignored(inner)
+
+
+def answer(inside: Inside, request: HttpRequest, port: int) -> HttpResponse:
+    """Return the response to a request, with the lines for the log."""
+    site = next((site for site in sites(inside) if port in site.ports), Site())
+    exchange = _Exchange(inside, request, site, port)
+    response = exchange.respond()
+    head = (
+        ("Server", f"nginx/{_version(inside)}"),
+        ("Date", as_date_form("%a, %d %b %Y %H:%M:%S GMT", inside.now_ms)),
+        ("Connection", "keep-alive"),
+    )
+    return response._replace(
+        log=(*exchange.log_errors(response.log), *exchange.access_log(response)),
+        headers=(*head, *response.headers),
+        reason=REASONS.get(response.status, ""),
+    )
+
+
+def _version(inside: Inside) -> str:
+    return nginx_version(inside.site.container.image)
+
+
+def _worker_may_read(inside: Inside, path: str) -> bool:
+    """Return whether nginx can serve a file. If it starts as root, its workers switch to their own
+    user, and lose the group that `fsGroup` has added.
+    """
+    site = inside.site
+    keeps_root = any(
+        words[:2] == ("user", "root") for words, _ in read_configuration(inside.read(MAIN) or "")
+    )
+    if keeps_root or user_of(site.pod, site.container) or not is_known(inside.files, site, path):
+        return inside.may(path, READ)
+    user, group = owner_of(site, path, inside.files)
+    shift = 3 if group == WORKER else 0
+    if user == WORKER:
+        shift = 6
+    return bool(mode_of(inside.files, site, path, is_folder=False) >> shift & READ)
+
+
+def _location(outer: tuple[Directive, ...], path: str) -> tuple[tuple[Directive, ...], str]:
+    """Return the directives of the location that matches best, and its path."""
+    matching = [
+        (words, block)
+        for words, block in outer
+        if words[:1] == ("location",)
+        and (path == words[-1] if "=" in words else path.startswith(words[-1]))
+    ]
+    if not matching:
+        return (), ""
+    words, block = max(matching, key=lambda each: ("=" in each[0], len(each[0][-1])))
+    nested, place = _location(block, path)
+    if not place:
+        return block, words[-1]
+    inherited = (each for each in block if each[0][:1] not in {("return",), ("proxy_pass",)})
+    return (*inherited, *nested), place
+
+
+class _Exchange:
+    """A request, with the directives that apply to it."""
+
+    def __init__(self, inside: Inside, request: HttpRequest, site: Site, port: int) -> None:
+        self.inside = inside
+        self.request = request
+        self.site = site
+        self.port = port
+        self.path = normpath(request.path).rstrip("/") + "/" * request.path.endswith("/") or "/"
+        block, self.place = _location(site.directives, self.path)
+        # A `return` in the server block runs before any location is chosen.
+        early = [each for each in site.directives if each[0][:1] == ("return",)]
+        directives = (*site.directives, *block, *early[:1])
+        self.known = {words[0]: words[1:] for words, _ in directives if len(words) > 1}
+        self.client = request.client.rpartition(":")[0]
+        self.line = f"{request.method} {request.target} HTTP/1.1"
+
+    def respond(self) -> HttpResponse:
+        """Return the response. Its log holds only the cause of an error."""
+        if "return" in self.known:
+            return self._return(*self.known["return"][:2])
+        if "proxy_pass" in self.known:
+            return self._proxy(self.known["proxy_pass"][0])
+        if self.request.method not in {"GET", "HEAD", "POST"}:
+            return self._page(405)
+        path = absolute(self.known.get("root", ("html",))[0]).rstrip("/") + self.path
+        return self._index(path) if path.endswith("/") else self._file(path)
+
+    def _return(self, code: str, text: str | None = None) -> HttpResponse:
+        if not re.fullmatch(r"\d{1,3}", code):
+            return self._redirect(302, code)
+        if text is None:
+            return self._page(NO_REPLY if int(code) == CLOSE else int(code))
+        if int(code) in REDIRECTS:
+            return self._redirect(int(code), text)
+        return HttpResponse(text, int(code), self._kind(self.path))
+
+    def _redirect(self, status: int, target: str) -> HttpResponse:
+        if target.startswith("/"):  # nginx names its own port, not that of the Service
+            port = "" if self.port == PORT else f":{self.port}"
+            host = self.request.host.partition(":")[0] or self.inside.address
+            target = f"http://{host}{port}{target}"
+        return self._page(status)._replace(headers=(("Location", target),))
+
+    def _upstream(self, url: str) -> str:
+        """Return the URL to which `proxy_pass` sends the request."""
+        scheme, _, rest = url.partition("://")
+        host, slash, path = rest.partition("/")
+        group = dict(self.site.directives).get(("upstream", host), ())
+        host = next((words[1] for words, _ in group if words[1:] and words[0] == "server"), host)
+        target = self.request.target[len(self.place) :] if slash else self.request.target
+        return f"{scheme}://{host}{slash}{path}{target}"
+
+    def _proxy(self, url: str) -> HttpResponse:
+        if self.inside.fetch is None:  # probes are evaluated without a network
+            if self.inside.tell is not None:
+                self.inside.tell(f'this simulation assumes that "{url}" answers a forwarded probe')
+            return HttpResponse()
+        request = self.request
+        words = ["curl", "-sik", "-X", request.method, self._upstream(url)]
+        words += [f"-H{name}: {value}" for name, value in request.headers.items() if name != "host"]
+        output = self.inside.fetch([*words, "--data-raw", request.body], "")
+        if output.code and output.takes_ms:
+            cause = "upstream timed out (110: Connection timed out)"
+            return self._page(504, f"{cause} while connecting to upstream")
+        if output.code:
+            cause = "connect() failed (111: Connection refused)"
+            return self._page(502, f"{cause} while connecting to upstream")
+        head, _, body = output.text.partition("\n\n")
+        headers = dict(re.findall(r"\n([\w-]+): (.*)", head))
+        moved = (("Location", headers["Location"]),) if "Location" in headers else ()
+        return HttpResponse(body, int(head.split()[1]), headers.get("Content-Type", HTML), moved)
+
+    def _index(self, folder: str) -> HttpResponse:
+        paths = [folder + name for name in self.known.get("index", ("index.html",))]
+        for path in paths:
+            if self.inside.content(path) is not None:
+                return self._file(path)
+        if self.inside.has_folder(folder) and self.inside.content(folder.rstrip("/")) is None:
+            return self._page(403, f'directory index of "{folder}" is forbidden')
+        return self._page(404, f'"{paths[0]}" is not found (2: No such file or directory)')
+
+    def _file(self, path: str) -> HttpResponse:
+        text = self.inside.content(path)
+        if text is None and self.inside.has_folder(path):
+            return self._redirect(301, f"{self.path}/")
+        if text is None:
+            return self._page(404, f'open() "{path}" failed (2: No such file or directory)')
+        if not _worker_may_read(self.inside, path):
+            return self._page(403, f'open() "{path}" failed (13: Permission denied)')
+        if self.request.method == "POST":
+            return self._page(405)
+        return HttpResponse(text, 200, self._kind(path))
+
+    def _kind(self, path: str) -> str:
+        return KINDS.get(
+            path.rpartition(".")[2], self.known.get("default_type", ("text/plain",))[0]
+        )
+
+    def _page(self, status: int, *causes: str) -> HttpResponse:
+        """Return the built-in page for a status."""
+        reasons = STATUS if status in REDIRECTS else STATUS | REASONS
+        what = f"{status} {reasons.get(status, '')}".strip()
+        page = (
+            f"<html>\n<head><title>{what}</title></head>\n<body>\n<center><h1>{what}</h1></center>\n"
+            f"<hr><center>nginx/{_version(self.inside)}</center>\n</body>\n</html>\n"
+        )
+        return HttpResponse(page if status >= min(REDIRECTS) else "", status, HTML, log=causes)
+
+    def log_errors(self, causes: tuple[str, ...]) -> Iterator[str]:
+        """Yield the lines of the error log, or write them to its file if a volume holds it."""
+        for cause in causes if self.client else ():
+            line = (
+                f"{as_date_form('%Y/%m/%d %T', self.inside.now_ms)} [error] 29#29: *1 {cause},"
+                f" client: {self.client}, server: {self.known.get('server_name', ('',))[0]},"
+                f' request: "{self.line}", host: "{self.request.host}"'
+            )
+            if files := log_files(self.inside.site.container):
+                with suppress(ReadOnlyError):
+                    write(self.inside, files[1], f"{line}\n", appends=True)
+            else:
+                yield line
+
+    def access_log(self, response: HttpResponse) -> Iterator[str]:
+        """Yield the line of the access log, unless that log is turned off."""
+        if self.known.get("access_log") == ("off",):
+            return
+        time = as_date_form("%d/%b/%Y:%H:%M:%S %z", self.inside.now_ms)
+        body = "" if self.request.method == "HEAD" else response.body
+        size = len(body.encode(errors="surrogateescape"))
+        names = ("referer", "user-agent", "x-forwarded-for")
+        headers = " ".join(f'"{self.request.headers.get(name, "-")}"' for name in names)
+        yield f'{self.client} - - [{time}] "{self.line}" {response.status or CLOSE} {size} {headers}'
+
+
+def rejected_configuration(inside: Inside) -> tuple[str, ...]:
+    """Return the log of an nginx that exits because of its mounted configuration, or else no lines.
+    A line can contain a time, in the format of `date`.
+    """
+    container = inside.site.container
+    if not any(mount.mount_path.startswith("/etc/nginx") for mount in container.volume_mounts):
+        return ()
+    is_usual = command_line(container) == ENTRYPOINTS["nginx"].arguments
+    is_modeled = MAIN in image_files(container) and not is_rebuilt(container.image)
+    if not is_usual or not is_modeled or inside.names(TEMPLATES):
+        return ()
+    problem = Check(inside).problem
+    return (f"%Y/%m/%d %T [emerg] 1#1: {problem}", f"nginx: [emerg] {problem}") if problem else ()
+
+
+def command(inside: Inside, words: list[str]) -> Output | None:
+    """Run `nginx -v`, `nginx -t` or `nginx -s reload`. Return None for the server itself."""
+    if "-v" in words or "-V" in words:
+        return Output(error=f"nginx version: nginx/{_version(inside)}\n")
+    is_test = "-t" in words
+    if not is_test and words != ["-s", "reload"]:
+        return None
+    check = Check(inside)
+    is_modeled = inside.read(MAIN) is not None and "-c" not in words
+    verdict = f"nginx: configuration file {MAIN} test"
+    if check.problem and is_modeled:
+        error = f"nginx: [emerg] {check.problem}\n" + f"{verdict} failed\n" * is_test
+        return Output(error=error, code=1)
+    unchecked = ", ".join(dict.fromkeys(check.unchecked)) if is_modeled else "anything"
+    notice = f"this simulation does not check {unchecked} in the configuration of nginx"
+    error = f"nginx: the configuration file {MAIN} syntax is ok\n{verdict} is successful\n"
+    return Output(error=error * is_test, notices=(notice,) * bool(unchecked))

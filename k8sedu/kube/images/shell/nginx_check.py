@@ -1,0 +1,185 @@
+"""The mistakes in a configuration that keep nginx from starting, as `nginx -t` reports them.
+
+A mistake is reported only if it is certain. A directive that is not in `RULES` may be a typo or
+one of several hundred valid ones, so it is listed as unchecked.
+
+Source: nginx.org, "Alphabetical index of directives"; tests/conformance/k8s/node/network.txt.
+"""
+
+from __future__ import annotations
+
+import re
+from collections.abc import Iterator
+from fnmatch import fnmatchcase
+from typing import NamedTuple
+
+from k8sedu.kube.images.shell.shell import Inside
+from k8sedu.kube.kubelet.volumes import spot_of
+
+TOKEN = re.compile(
+    r"""#[^\n]*|"((?:[^"\\]|\\.)*)"|'((?:[^'\\]|\\.)*)'|([{};])|((?:\$\{|\\.|[^\s{;])+)"""
+)
+MAIN = "/etc/nginx/nginx.conf"
+MIME_TYPES = "/etc/nginx/mime.types"
+MOST_LEVELS = 8
+"""The depth to which blocks and included files are followed."""
+
+
+class Rule(NamedTuple):
+    """The blocks in which a directive is allowed, and its largest number of arguments."""
+
+    contexts: tuple[str, ...] = ("http", "server", "location")
+    most: int = 1
+
+
+MANY = 999
+RULES = {
+    "access_log": Rule(most=MANY),
+    "default_type": Rule(),
+    "error_log": Rule(("main", "http", "server", "location"), MANY),
+    "error_page": Rule(most=MANY),
+    "events": Rule(("main",), 0),
+    "http": Rule(("main",), 0),
+    "include": Rule(("main", "events", "http", "server", "location")),
+    "index": Rule(most=MANY),
+    "keepalive_timeout": Rule(most=2),
+    "listen": Rule(("server",), MANY),
+    "location": Rule(("server", "location"), 2),
+    "log_format": Rule(("http",), MANY),
+    "pid": Rule(("main",)),
+    "proxy_pass": Rule(("location",)),
+    "return": Rule(("server", "location"), 2),
+    "root": Rule(),
+    "sendfile": Rule(),
+    "server": Rule(("http", "upstream"), MANY),
+    "server_name": Rule(("server",), MANY),
+    "upstream": Rule(("http",)),
+    "user": Rule(("main",), 2),
+    "worker_connections": Rule(("events",)),
+    "worker_processes": Rule(("main",)),
+}
+BLOCKS = {"events", "http", "location", "server", "upstream"}
+ONCE = {"default_type", "events", "http", "pid", "proxy_pass", "root", "user", "worker_processes"}
+
+
+def absolute(path: str) -> str:
+    """Return the file that a path in the configuration refers to."""
+    return path if path.startswith("/") else f"/etc/nginx/{path}"
+
+
+def included(inside: Inside, pattern: str) -> list[str]:
+    """Return the paths of the files that an `include` names."""
+    folder, _, name = absolute(pattern).rpartition("/")
+    if "*" not in name:
+        return [absolute(pattern)]
+    visible = (each for each in sorted(inside.names(folder)) if not each.startswith("."))
+    return [f"{folder}/{each}" for each in visible if fnmatchcase(each, name)]
+
+
+def _statements(text: str) -> Iterator[tuple[list[str], str, int]]:
+    """Yield the words before each sign, the sign, and its line. The last sign is empty."""
+    words: list[str] = []
+    for found in TOKEN.finditer(text):
+        if found[3]:
+            yield words, found[3], text.count("\n", 0, found.start()) + 1
+            words = []
+        elif not found[0].startswith("#"):
+            words.append(found[1] or found[2] or found[4] or "")
+    yield words, "", text.count("\n") + 1
+
+
+def _syntax_problem(words: list[str], sign: str, *, is_in_block: bool) -> str:
+    if not sign and words:
+        return 'unexpected end of file, expecting ";" or "}"'
+    if not sign:
+        return 'unexpected end of file, expecting "}"' if is_in_block else ""
+    is_expected = is_in_block and not words if sign == "}" else bool(words)
+    return "" if is_expected else f'unexpected "{sign}"'
+
+
+def _directive_problem(words: list[str], sign: str, context: str) -> str:
+    name, *values = words
+    is_block = name in BLOCKS and context != "upstream"
+    if context not in RULES[name].contexts and name != "include":
+        return f'"{name}" directive is not allowed here'
+    if is_block != (sign == "{"):
+        fault = 'has no opening "{"' if is_block else 'is not terminated by ";"'
+        return f'directive "{name}" {fault}'
+    most = 0 if name == "server" and is_block else RULES[name].most
+    if not min(most, 1) <= len(values) <= most:
+        return f'invalid number of arguments in "{name}" directive'
+    if name == "listen" and (swallowed := [word for word in values[1:] if word in RULES]):
+        return f'invalid parameter "{swallowed[0]}"'
+    if name == "proxy_pass" and not re.match(r"(?i)https?://|.*\$", values[0]):
+        return "invalid URL prefix"
+    return ""
+
+
+def _repetition(words: list[str], earlier: list[list[str]]) -> str:
+    if words[0] in ONCE and any(other[0] == words[0] for other in earlier):
+        return f'"{words[0]}" directive is duplicate'
+    if words[0] == "location" and words in earlier and words[1][:1] not in "~@":
+        return f'duplicate location "{words[-1]}"'
+    return ""
+
+
+class Check:
+    """One pass over the configuration of a container."""
+
+    def __init__(self, inside: Inside) -> None:
+        self.inside = inside
+        self.unchecked: list[str] = []
+        """The directives and files about which nothing is known."""
+        self._seen: list[tuple[list[str], str]] = []
+        self.problem = next(filter(None, self._problems()), "")
+        """The first mistake, or an empty string."""
+
+    def _problems(self) -> Iterator[str]:
+        """Yield the result of each test. Each test relies on the success of the earlier ones."""
+        yield from self._file(MAIN, "main", ())
+        upstreams = {words[1] for words, _ in self._seen if words[0] == "upstream"}
+        for words, where in self._seen:
+            found = re.match(r"(?:proxy_pass https?://|server )([\w.-]+)[^$]*$", " ".join(words))
+            is_name = found is not None and found[1] not in {*upstreams, "unix"}
+            if found and is_name and "resolve" not in words and not self._resolves(found[1]):
+                host = words[1] if words[0] == "server" else found[1]
+                yield f'host not found in upstream "{host}"{where}'
+        if not any(words == ["events"] for words, _ in self._seen):
+            yield 'no "events" section in configuration'
+
+    def _resolves(self, host: str) -> bool:
+        is_local = host in (self.inside.read("/etc/hosts") or "").split()
+        if is_local or host.replace(".", "").isdecimal() or self.inside.fetch is None:
+            return True
+        return " A " in self.inside.fetch(["dig", host, "A"], "").text
+
+    def _file(self, path: str, context: str, includes: tuple[str, ...]) -> Iterator[str]:
+        text = self.inside.content(path)
+        if text is not None and len(set(includes)) == len(includes) < MOST_LEVELS:
+            yield from self._text(text, path, context, includes)
+        elif text is None and spot_of(self.inside.site, path).volume is not None:
+            yield f'open() "{path}" failed (2: No such file or directory){"".join(includes[-1:])}'
+        elif path != MIME_TYPES:
+            self.unchecked.append(path)
+
+    def _text(self, text: str, path: str, context: str, includes: tuple[str, ...]) -> Iterator[str]:
+        blocks: list[tuple[str, list[list[str]]]] = [(context, [])]
+        for words, sign, line in _statements(text):
+            where = f" in {path}:{line}"
+            context, earlier = blocks[-1]
+            is_known = bool(context and words) and words[0] in RULES
+            problem = _syntax_problem(words, sign, is_in_block=len(blocks) > 1)
+            if is_known and not problem:
+                problem = _directive_problem(words, sign, context) or _repetition(words, earlier)
+                earlier.append(words)
+                self._seen.append((words, where))
+            elif context and path != MIME_TYPES:
+                self.unchecked += words[:1]
+            yield problem and problem + where
+            if sign == "{":  # the block of an unknown directive has rules of its own
+                blocks.append((words[0] if is_known else "", []))
+            elif sign == "}":
+                blocks.pop()
+            elif is_known and words[0] == "include":
+                for other in included(self.inside, words[1]):
+                    yield from self._file(other, context, (*includes, where))

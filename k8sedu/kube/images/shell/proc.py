@@ -1,0 +1,147 @@
+"""The files in `/proc` that tutorials look at: the mounts of a container, and the capabilities of
+its processes. Its limits are in `/sys`.
+
+Source: proc(5), capabilities(7); the masks in kubernetes.io, "Configure a Security Context for a
+Pod or Container".
+Left out: all other files in `/proc`.
+"""
+
+from __future__ import annotations
+
+from collections.abc import Iterator, Mapping
+from typing import NamedTuple
+
+from k8sedu.kube.api.objects.pod import Container, Pod, Volume
+from k8sedu.kube.api.quantity import Quantity
+from k8sedu.kube.apiserver.admission_plugins.pod_security import CAPABILITIES as BASELINE
+from k8sedu.kube.images.file_modes import is_in_memory
+from k8sedu.kube.images.known_images.systems import security_of
+from k8sedu.kube.images.known_images.users import account_of
+from k8sedu.kube.kubelet.volumes import Site, spot_of
+
+DISK_KIB, MEMORY_KIB = 100 * 2**20, 8 * 2**20
+"""The disk space and the memory of each simulated node, in KiB."""
+CAPABILITIES = (
+    "CHOWN", "DAC_OVERRIDE", "DAC_READ_SEARCH", "FOWNER", "FSETID", "KILL", "SETGID", "SETUID",
+    "SETPCAP", "LINUX_IMMUTABLE", "NET_BIND_SERVICE", "NET_BROADCAST", "NET_ADMIN", "NET_RAW",
+    "IPC_LOCK", "IPC_OWNER", "SYS_MODULE", "SYS_RAWIO", "SYS_CHROOT", "SYS_PTRACE", "SYS_PACCT",
+    "SYS_ADMIN", "SYS_BOOT", "SYS_NICE", "SYS_RESOURCE", "SYS_TIME", "SYS_TTY_CONFIG", "MKNOD",
+    "LEASE", "AUDIT_WRITE", "AUDIT_CONTROL", "SETFCAP", "MAC_OVERRIDE", "MAC_ADMIN", "SYSLOG",
+    "WAKE_ALARM", "BLOCK_SUSPEND", "AUDIT_READ", "PERFMON", "BPF", "CHECKPOINT_RESTORE",
+)  # fmt: skip
+"""The capabilities of Linux, in the order of their bits."""
+FILTERED = 2
+"""The seccomp mode of a process that has a profile."""
+USUAL = BASELINE | {"NET_RAW"}
+"""The capabilities of a container by default."""
+
+
+class Mount(NamedTuple):
+    """A file system in a container."""
+
+    device: str
+    path: str
+    kib: int
+    is_read_only: bool = False
+
+    @property
+    def options(self) -> str:
+        """The mount options."""
+        return "ro,relatime" if self.is_read_only else "rw,relatime"
+
+    @property
+    def kind(self) -> str:
+        """The type of the file system."""
+        return "ext4" if self.device.startswith("/dev/") else self.device.replace("shm", "tmpfs")
+
+
+def mounts(site: Site) -> Iterator[Mount]:
+    """Yield the file systems of a container."""
+    security = site.container.security_context or {}
+    yield Mount("overlay", "/", DISK_KIB, bool(security.get("readOnlyRootFilesystem")))
+    yield Mount("tmpfs", "/dev", 64 * 2**10)
+    for mount in site.container.volume_mounts:
+        spot = spot_of(site, mount.mount_path.rstrip("/"))
+        if is_in_memory(site, spot):
+            yield Mount("tmpfs", mount.mount_path, _memory_kib(spot.volume), not spot.is_writable)
+        else:
+            yield Mount("/dev/sda1", mount.mount_path, DISK_KIB, not spot.is_writable)
+    yield Mount("/dev/sda1", "/etc/hosts", DISK_KIB)
+    if all(mount.mount_path != "/dev/shm" for mount in site.container.volume_mounts):
+        yield Mount("shm", "/dev/shm", 64 * 2**10)
+
+
+def _memory_kib(volume: Volume | None) -> int:
+    limit = (volume.empty_dir or {}).get("sizeLimit") if volume is not None else None
+    return Quantity(str(limit or 0)).value // 1024 or MEMORY_KIB
+
+
+def capabilities(container: Container) -> int:
+    """Return the capabilities of a container as bits.
+
+    >>> security = {"capabilities": {"add": ["NET_ADMIN", "SYS_TIME"]}}
+    >>> [f"{capabilities(each):x}" for each in (Container(), Container(security_context=security))]
+    ['a80425fb', 'aa0435fb']
+    """
+    security = container.security_context or {}
+    asked = security.get("capabilities") or {}
+    # The container runtime ignores the case of these names. With the prefix CAP_, it ignores them.
+    dropped = {name.upper() for name in asked.get("drop") or ()}
+    added = {name.upper() for name in asked.get("add") or ()}
+    first = set(CAPABILITIES) if "ALL" in added else USUAL
+    names = (added if "ALL" in dropped else added | first) - dropped
+    if security.get("privileged"):
+        names = set(CAPABILITIES)
+    return sum(1 << bit for bit, name in enumerate(CAPABILITIES) if name in names)
+
+
+def limits(container: Container) -> dict[str, str]:
+    """Return the files of a container's control group that show its limits.
+
+    >>> files = limits(Container.of({"resources": {"limits": {"cpu": "700m"}}}))
+    >>> [text.strip() for text in files.values()]
+    ['70000 100000', 'max']
+    """
+    cpu, memory = (container.resources.limits.get(name) for name in ("cpu", "memory"))
+    return {
+        "/sys/fs/cgroup/cpu.max": f"{100 * cpu.milli_value if cpu else 'max'} 100000\n",
+        "/sys/fs/cgroup/memory.max": f"{memory.value if memory else 'max'}\n",
+    }
+
+
+def status(pod: Pod, container: Container, *, pid: int, name: str) -> str:
+    """Return the file `status` of a process."""
+    bits = capabilities(container)
+    user, group, groups, _ = account_of(pod, container)
+    security = security_of(pod, container)
+    profile = (security.get("seccompProfile") or {}).get("type", "Unconfined")
+    is_filtered = profile != "Unconfined" and not security.get("privileged")
+    own = 0 if user else bits
+    sets = {"Inh": 0, "Prm": own, "Eff": own, "Bnd": bits, "Amb": 0}
+    return (
+        f"Name:\t{name}\nState:\tS (sleeping)\nPid:\t{pid}\nPPid:\t0\n"
+        f"Uid:\t{user}\t{user}\t{user}\t{user}\n"
+        f"Gid:\t{group}\t{group}\t{group}\t{group}\nGroups:\t{' '.join(map(str, groups))}\n"
+        + "".join(f"Cap{kind}:\t{value:016x}\n" for kind, value in sets.items())
+        + f"NoNewPrivs:\t{int(security.get('allowPrivilegeEscalation') is False)}\n"
+        + f"Seccomp:\t{FILTERED if is_filtered else 0}\n"
+    )
+
+
+def file(site: Site, path: str, processes: Mapping[int, str]) -> str | None:
+    """Return the content of a file in `/proc`, or None if it does not exist. `processes` maps each
+    process ID to its command.
+    """
+    pid, _, name = path.removeprefix("/proc/").replace("self/", "1/").rpartition("/")
+    if name == "mounts" and pid in {"", "1"}:
+        rows = (
+            f"{mount.device} {mount.path} {mount.kind} {mount.options}" for mount in mounts(site)
+        )
+        return "".join(f"{row} 0 0\n" for row in rows)
+    command = processes.get(int(pid)) if pid.isdecimal() and len(pid) < 9 else None
+    if command is None or name not in {"cmdline", "status"}:
+        return None
+    if name == "cmdline":
+        return command
+    program = command.partition(" ")[0].rstrip(":")
+    return status(site.pod, site.container, pid=int(pid), name=program)

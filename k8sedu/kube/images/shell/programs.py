@@ -1,0 +1,200 @@
+"""The behavior of a container, derived from its command or its image. A scenario can override it.
+
+Most Pods in tutorials run a line of shell, such as `echo starting; sleep 5; exit 1`. The simulation
+executes such scripts (`running`). It also has the programs that tutorials use: one computes π in a
+Job, one exceeds its memory or CPU limit, and one is a server that becomes unhealthy after ten
+seconds. Any other program in a manifest is assumed to run forever.
+
+Source: Kubernetes documentation, "Define a Command and Arguments for a Container", "Assign Memory
+Resources to Containers and Pods", "Configure Liveness, Readiness and Startup Probes"; stress(1).
+"""
+
+from __future__ import annotations
+
+import re
+from collections.abc import Callable, Mapping
+from itertools import count, pairwise
+from typing import TypeAlias
+
+from k8sedu.kube.api.objects.pod import Container
+from k8sedu.kube.api.quantity import Quantity, QuantityError
+from k8sedu.kube.api.times import TimeError, duration_ms
+from k8sedu.kube.images.known_images.entrypoints import DEFAULT_SHELLS, command_line
+from k8sedu.kube.images.shell.builtin_commands import BUILTINS
+from k8sedu.kube.images.shell.installed import BRIEF, CLIENTS, LASTING
+from k8sedu.kube.images.shell.interactive import is_interactive
+from k8sedu.kube.images.shell.tools import TOOLS
+from k8sedu.kube.kubelet.behavior import Answer, Behavior, Run
+from k8sedu.kube.kubelet.registry import knows_image, short_name
+
+Words: TypeAlias = tuple[str, ...]
+INTERPRETERS = {"node", "perl", "php", "python", "python3", "ruby"}
+"""The simulation does not execute programs in these languages, and adds a remark about this."""
+OWN_PROGRAM = {"agnhost"}
+"""Images whose own program the simulation executes."""
+BPI = re.compile(r"print bpi\((\d{1,4})\)")
+"""The Perl code that computes π."""
+HELLO = (
+    "",
+    "Hello from Docker!",
+    "This message shows that your installation appears to be working correctly.",
+    "",
+)
+FALLS_ILL_MS = 10_000
+MOST_CPUS = 1_000
+
+
+def behavior_of(container: Container) -> Behavior | None:
+    """Return the behavior derived from a container's command, or None if it is not known.
+
+    >>> behavior_of(
+    ...     Container(name="app", command=("sh", "-c", "echo starting; sleep 5; exit 1"))
+    ... ).command[-1]
+    'echo starting; sleep 5; exit 1'
+    >>> behavior_of(Container(name="web", command=("nginx", "-g", "daemon off;")))
+    >>> behavior_of(Container(name="web", image="agnhost:2.40", args=("liveness",))).answer(
+    ...     "liveness", 10_000
+    ... )
+    False
+    """
+    words = (*container.command, *container.args)
+    image = short_name(container.image)
+    if not container.command and image in OWN_PROGRAM and words[-1:] != ("liveness",):
+        return Behavior(command=command_line(container))
+    if not container.command and image == "curl" and words and not _is_installed(words[0]):
+        return Behavior(command=("curl", *words))
+    name = words[0].rpartition("/")[2] if container.command else image
+    if name in PROGRAMS and (behavior := PROGRAMS[name](words)) is not None:
+        return behavior
+    if is_prompt(container):
+        return None
+    if not words:
+        return Behavior(command=("sh",)) if image in DEFAULT_SHELLS else None
+    if _is_subcommand(container):
+        return None
+    name = words[0].rpartition("/")[2]
+    is_mounted = any(
+        words[0].startswith(f"{mount.mount_path.rstrip('/')}/") for mount in container.volume_mounts
+    )
+    is_known = (
+        is_mounted or _is_installed(name) or name in INTERPRETERS or name.startswith("agnhost")
+    )
+    return Behavior(command=words) if is_known else None
+
+
+def _is_subcommand(container: Container) -> bool:
+    """Return whether the first argument is meant for the entrypoint of an unknown image, although a
+    system program that does nothing here has the same name.
+
+    >>> [
+    ...     _is_subcommand(Container(image=name, args=("patch",)))
+    ...     for name in ("shop/certs", "alpine")
+    ... ]
+    [True, False]
+    """
+    if container.command or knows_image(container.image) or container.args[0] in TOOLS:
+        return False
+    return container.args[0] in BRIEF or container.args[0] in LASTING
+
+
+def _is_installed(name: str) -> bool:
+    """Return whether this simulation knows a program."""
+    return any(name in group for group in (BUILTINS, TOOLS, CLIENTS, BRIEF, LASTING))
+
+
+def is_prompt(container: Container) -> bool:
+    """Return whether the container's program shows a prompt, as the shell of `kubectl run -it`
+    does. It runs until you type `exit`.
+
+    >>> [
+    ...     is_prompt(Container.of({"image": image, "stdin": True}))
+    ...     for image in ("busybox:1.28", "nginx")
+    ... ]
+    [True, False]
+    """
+    words = (*container.command, *container.args)
+    has_shell = short_name(container.image) in DEFAULT_SHELLS
+    is_shell = is_interactive(list(words)) if words else has_shell
+    return is_shell and any(container.document().get(key) for key in ("stdin", "tty"))
+
+
+# -- programs that tutorials use -------------------------------------------------------------------
+
+
+def _perl(words: Words) -> Behavior | None:
+    asked = BPI.search(words[-1]) if words else None
+    return Behavior(runs=(Run(0),), prints=((0, pi(int(asked[1]))),)) if asked is not None else None
+
+
+def _agnhost(words: Words) -> Behavior | None:
+    """Simulate `agnhost liveness`, which is healthy for ten seconds and then returns the status
+    500.
+    """
+    if words[-1:] != ("liveness",):
+        return None
+    moments: tuple[tuple[int, Answer], ...] = ((0, True), (FALLS_ILL_MS, False))
+    return Behavior(
+        answers=dict.fromkeys(("startup", "readiness", "liveness"), moments),
+        error_status=500,
+        port=8080,
+    )
+
+
+def _stress(words: Words) -> Behavior | None:
+    """Simulate `stress`, which uses the amounts of memory and CPU in its arguments."""
+    options = {name.lstrip("-"): value for name, value in pairwise(words) if name.startswith("-")}
+    try:
+        processes, bytes_per_process = (
+            int(options.get("vm", options.get("m", "0"))),
+            _bytes(options.get("vm-bytes", "256M")),
+        )
+        cpus = int(options.get("cpus", options.get("cpu", options.get("c", "0"))))
+        time = options.get("timeout", options.get("t", ""))
+        runs = (Run(duration_ms(time + "s" * time.isdecimal())),) if time else (Run(),)
+        memory = processes * bytes_per_process + _bytes(options.get("mem-total", "0"))
+    except (ValueError, QuantityError, TimeError):
+        return None
+    busy = cpus + (0 if "vm-hang" in options else processes)
+    return Behavior(runs=runs, memory_bytes=memory, cpu_milli=1_000 * min(busy, MOST_CPUS))
+
+
+def _bytes(text: str) -> int:
+    """Convert a size as `stress` does, with powers of two, so that 150M means 150 Mi."""
+    return Quantity(f"{text}i" if text[-1:] in {"M", "G"} else text.replace("K", "Ki")).value
+
+
+def _hello(_: Words) -> Behavior:
+    """Simulate `docker run hello-world`."""
+    return Behavior(runs=(Run(0),), prints=tuple((0, line) for line in HELLO))
+
+
+PROGRAMS: Mapping[str, Callable[[Words], Behavior | None]] = {
+    "agnhost": _agnhost,
+    "hello-world": _hello,
+    "perl": _perl,
+    "stress": _stress,
+}
+"""Program, or image with this program → the function that parses its arguments."""
+
+
+def pi(digits: int) -> str:
+    """Return π to this number of digits, using Machin's formula: π/4 = 4 arctan(1/5) -
+    arctan(1/239).
+
+    >>> pi(20)
+    '3.1415926535897932385'
+    """
+    unit = 10 ** (digits + 10)
+    rounded = 4 * (4 * _arctan(5, unit) - _arctan(239, unit)) + 5 * 10**10
+    return f"3.{str(rounded)[1:digits]}"
+
+
+def _arctan(inverse: int, one: int) -> int:
+    """Return the arc tangent of 1 / inverse, in units of 1 / one."""
+    power, total = one // inverse, 0
+    for odd in count(1, 2):
+        if not power:
+            break
+        total += power // odd if odd % 4 == 1 else -(power // odd)
+        power //= inverse * inverse
+    return total

@@ -1,0 +1,167 @@
+"""Redirection of a command's output with `>`, `>>`, `2>&1` and `/dev/null`. The rest goes to the
+log of the container.
+
+    echo done > /data/state          nginx -t > /dev/null 2>&1          echo "no database" >&2
+
+Source: POSIX, "Shell Command Language", 2.7.
+Left out: descriptors beyond 0, 1 and 2.
+"""
+
+from __future__ import annotations
+
+import re
+from collections.abc import Iterable
+
+from k8sedu.kube.images.known_images.systems import system_of
+from k8sedu.kube.images.shell.nslookup import nslookup
+from k8sedu.kube.images.shell.shell import Inside, Output, check_write
+from k8sedu.kube.images.shell.web_clients import END_OF_PAGE, not_saved, read_call, wrong_authority
+from k8sedu.kube.kubelet.volumes import FolderError, ReadOnlyError, spot_of
+from k8sedu.limits import EXEC_INPUT, MIB
+
+OUT, ERROR, NOWHERE = "&1", "&2", ""
+DEVICES = {
+    "/dev/null": NOWHERE,
+    "/dev/stdout": OUT,
+    "/proc/1/fd/1": OUT,
+    "/proc/self/fd/1": OUT,
+    "/dev/stderr": ERROR,
+    "/proc/1/fd/2": ERROR,
+    "/proc/self/fd/2": ERROR,
+}
+CLIENT_MS = 10
+"""The minimum duration of a request to another program."""
+MOST_BYTES = 1_000_000
+"""The size up to which appending makes a file grow. After that, the oldest bytes are dropped."""
+
+
+def send(said: Output, files: Iterable[tuple[str, str]], inside: Inside) -> Output:
+    """Write the output of a command to its files. Return the rest, which goes to the log.
+
+    >>> from k8sedu.kube.kubelet.volumes import Files, Site
+    >>> from k8sedu.kube.api.objects.pod import Container, Pod
+    >>> inside = Inside(Site(Pod(), Container(), "1"), Files(), {})
+    >>> (
+    ...     send(Output("text", "error"), [(">", "/log"), ("2>&1", "")], inside)[:2],
+    ...     inside.read("/log"),
+    ... )
+    (('', ''), 'texterror')
+    >>> send(Output("text", "error"), [(">&2", ""), ("2>", "/dev/null")], inside)[:2]
+    ('', 'text')
+
+    Raises:
+        ReadOnlyError: a file is in a read-only volume.
+    """
+    to = {"1": OUT, "2": ERROR}
+    for sign, path in files:
+        which = "12" if sign[0] == "&" else sign[0] if sign[0] in "12" else "1"
+        if ">&" in sign:
+            to[which] = to[sign[-1]]
+        elif sign[0] != "<":
+            to.update(dict.fromkeys(which, DEVICES.get(path, path)))
+            write(inside, path, "", appends=">>" in sign)
+    kept = {OUT: "", ERROR: "", NOWHERE: ""}
+    is_shown = to["2"] == ERROR
+    moved = "" if is_shown else said.preface
+    for place, text in ((to["2"], moved), (to["1"], said.text), (to["2"], said.error)):
+        if place in kept:
+            kept[place] += text
+        else:
+            write(inside, place, text, appends=True)
+    return said._replace(
+        text=kept[OUT], error=kept[ERROR], preface=said.preface if is_shown else ""
+    )
+
+
+def opened(files: Iterable[tuple[str, str]], inside: Inside) -> tuple[tuple[str, str], ...]:
+    """Open the files of a loop or a function. Return the same redirections in append mode (`>>`),
+    for the commands in the body.
+
+    Raises:
+        ReadOnlyError: a file is in a read-only volume.
+    """
+    files = [(sign, path and inside.path(path)) for sign, path in files if sign[0] != "<"]
+    send(Output(), files, inside)
+    return tuple((re.sub(">+$", ">>", sign), path) for sign, path in files)
+
+
+def page_file(words: list[str]) -> str:
+    """Return the file to which `curl` or `wget` writes a page, or an empty string if it prints the
+    page.
+
+    >>> [
+    ...     page_file(text.split())
+    ...     for text in (
+    ...         "wget -qO- web",
+    ...         "wget -O /a web",
+    ...         "wget web/b.txt -T 2",
+    ...         "curl -so /c web",
+    ...         "curl web",
+    ...     )
+    ... ]
+    ['', '/a', 'b.txt', '/c', '']
+    """
+    if "--spider" in words:
+        return ""
+    sign = {"wget": "O", "curl": "o"}.get(words[0], "")
+    for word, after in zip(words[1:], [*words[2:], ""], strict=False) if sign else ():
+        if match := re.fullmatch(rf"-\w*{sign}(.*)|--output(?:-document)?(?:=(.*))?", word):
+            return (match[1] or match[2] or after).removeprefix("-")
+    if words[0] == "wget" or re.search(r" -\w*O", " ".join(words)):
+        call = read_call(words) if sign else None
+        return (call.request.path.rpartition("/")[2] or "index.html") if call else ""
+    return ""
+
+
+def _keeps_old_page(words: list[str], inside: Inside) -> bool:
+    """Return whether a client refuses to replace its file. BusyBox's `wget` replaces only a file
+    that `-O` names, and continues one with `-c`.
+    """
+    is_busybox = system_of(inside.site.container.image) in {"alpine", "busybox"}
+    call = read_call(words) if words[0] == "wget" and is_busybox else None
+    if call is None or {"output-document", "c", "continue"} & set(call.options):
+        return False
+    return inside.read(page_file(words)) is not None
+
+
+def write(inside: Inside, path: str, text: str, *, appends: bool) -> None:
+    """Write or append to a file.
+
+    Raises:
+        ReadOnlyError: the file is in a read-only volume, or the path names a folder.
+    """
+    if path not in DEVICES:
+        # A hostPath volume can be a single file of the node.
+        is_on_node = spot_of(inside.site, inside.path(path)).place.scope == "node"
+        if not is_on_node and inside.read(path) is None and inside.has_folder(path):
+            name = inside.site.container.name
+            raise FolderError(f"{name} writes to the folder {path}", path=inside.path(path))
+        check_write(inside, path)
+        before = (inside.read(path) or "") if appends else ""
+        # A file that a user sends in one piece stays whole, and so does what they add to it.
+        is_sent = max(len(before), len(text)) > MOST_BYTES
+        most = EXEC_INPUT.most * MIB if is_sent else MOST_BYTES
+        inside.files.write(inside.site, inside.path(path), (before + text)[-most:])
+
+
+def fetched(words: list[str], inside: Inside) -> Output:
+    """Send a request to another program. Return the response, or write it to a file if the
+    arguments request this.
+    """
+    own = wrong_authority(words, inside) or nslookup(words, inside)
+    output = own or (
+        inside.fetch(words, inside.given)
+        if inside.fetch is not None
+        else Output(error=f"{words[0]}: bad address '{words[-1]}'\n", code=1)
+    )
+    output, path = output._replace(takes_ms=max(output.takes_ms or 0, CLIENT_MS)), page_file(words)
+    if path and not output.code:
+        if _keeps_old_page(words, inside):
+            return not_saved(words[0], output, path, "File exists")
+        page, _, rest = output.text.partition(END_OF_PAGE)
+        try:
+            write(inside, path, page, appends=False)
+        except ReadOnlyError as error:
+            return not_saved(words[0], output, path, error.why)
+        output = output._replace(text=rest)
+    return output

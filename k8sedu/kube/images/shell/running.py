@@ -1,0 +1,585 @@
+"""A running script, with its current position and the time when it continues.
+
+    touch /tmp/healthy; sleep 30; rm -f /tmp/healthy; sleep 600
+
+The script pauses while `sleep` runs. The simulation reads `next_ms` and calls `go_on` at that time.
+This executes everything up to the next pause at once.
+
+Other files have the state that outlasts a command: the running shells (`call_stack`), the time
+(`script_clock`), the output (`script_output`), `signals`, and programs that this simulation does
+not support (`unknown_programs`).
+
+Source: POSIX, "Shell Command Language"; what BusyBox's shell prints.
+"""
+
+from __future__ import annotations
+
+import re
+from functools import partial
+from shlex import join
+from typing import Literal, TypeAlias
+
+from k8sedu.kube.images.file_modes import may_run
+from k8sedu.kube.images.shell import nginx
+from k8sedu.kube.images.shell.agnhost import run_agnhost
+from k8sedu.kube.images.shell.builtin_commands import (
+    run_builtin,
+    run_file,
+    timed_out,
+)
+from k8sedu.kube.images.shell.call_stack import CallStack, Frame, Input
+from k8sedu.kube.images.shell.expansion import (
+    Scope,
+    calculate,
+    document_of,
+    text_of,
+)
+from k8sedu.kube.images.shell.installed import CLIENTS, SERVER_PROGRAMS, lacks
+from k8sedu.kube.images.shell.notices import tell_differences
+from k8sedu.kube.images.shell.redirection import fetched, opened, send
+from k8sedu.kube.images.shell.script import (
+    HERE,
+    TRUE,
+    Command,
+    Do,
+    ScriptError,
+    UnknownFormError,
+    read_script,
+)
+from k8sedu.kube.images.shell.script_clock import MOST_AT_ONCE_STEPS, ScriptClock
+from k8sedu.kube.images.shell.script_dialects import NO_FILE
+from k8sedu.kube.images.shell.script_output import ScriptOutput, check_growth, follow_notices
+from k8sedu.kube.images.shell.script_words import ASSIGNMENT as ASSIGNMENT  # noqa: PLC0414 (its public place)
+from k8sedu.kube.images.shell.script_words import (
+    LONGEST,
+    assignments,
+    is_path,
+    literal,
+    needs_subshell,
+    special_value,
+    steer,
+    words_of,
+)
+from k8sedu.kube.images.shell.shell import Inside, Output
+from k8sedu.kube.images.shell.signals import Signals
+from k8sedu.kube.images.shell.system_tools import ping
+from k8sedu.kube.images.shell.text_tools import PIPED_ONCE, options, stops_reading
+from k8sedu.kube.images.shell.tools import TOOLS, run_tool
+from k8sedu.kube.images.shell.unknown_files import excused
+from k8sedu.kube.images.shell.unknown_programs import NOT_FOUND, UnknownPrograms
+from k8sedu.kube.kubelet.volumes import ReadOnlyError
+
+AT_ONCE_MS = 60_000
+"""The maximum simulated time of a command that has to finish at once."""
+Position: TypeAlias = Literal["alone", "early", "last", "behind"]
+"""The position of a command in its pipe, or that it runs alone in the background."""
+JOBS_END = "sh: in this simulation, commands in the background (&) end with the command line\n"
+ENDS_PING = re.compile(r"-[4nq]*[cw]|--line")
+MOST_JOBS = 50
+"""The maximum number of loops, groups and functions in the background."""
+
+
+class Script:
+    """One run of a command, which may be a whole script.
+
+    >>> from k8sedu.kube.kubelet.volumes import Files, Site
+    >>> from k8sedu.kube.api.objects.pod import Container, Pod
+    >>> inside = Inside(Site(Pod(), Container(name="app"), "1"), Files(), {"HOSTNAME": "web"})
+    >>> script = Script(["sh", "-c", "for i in 1 2; do echo $i; sleep 5; done; exit 3"])
+    >>> while script.next_ms is not None:
+    ...     script.go_on(inside._replace(now_ms=script.next_ms))
+    ...     print(script.now_ms, script.text.split(), script.exit_code)
+    0 ['1'] None
+    5000 ['1', '2'] None
+    10000 ['1', '2'] 3
+
+    Args:
+        words: the command.
+        now_ms: the time when it begins.
+        works_ms: how long an unknown program runs, or None if it runs forever.
+        is_main: whether it is the container's own program. Any other script fails at an unknown
+            command.
+    """
+
+    def __init__(
+        self,
+        words: list[str],
+        *,
+        now_ms: int = 0,
+        works_ms: int | None = None,
+        is_main: bool = True,
+    ) -> None:
+        self.words = words
+        self.stack, self.signals = CallStack(), Signals()
+        self.clock, self.output = ScriptClock(now_ms), ScriptOutput()
+        self.unknown = UnknownPrograms(works_ms=works_ms, is_main=is_main)
+        self.input = Input()
+        """The standard input of the current command."""
+        self.exit_code: int | None = None
+        """The exit code, or None while the script is running."""
+        self.killed = ""
+        """The container whose process the script has killed."""
+        self.jobs: list[Script] = []
+        """The loops, groups and functions that run in the background."""
+        self._may_fork = True
+        self._inner_code = 0
+        """The exit code of the latest `$(…)`, which is also that of an assignment."""
+
+    @property
+    def now_ms(self) -> int:
+        """The simulated time that the script has reached."""
+        return self.clock.now_ms
+
+    @property
+    def next_ms(self) -> int | None:
+        """The time when the script continues, or None if it does not continue by itself."""
+        if not self.jobs:
+            return self.clock.next_ms
+        times = (self.clock.next_ms, *(job.next_ms for job in self.jobs))
+        return min((time_ms for time_ms in times if time_ms is not None), default=None)
+
+    @property
+    def text(self) -> str:
+        """The complete output, without errors."""
+        return self.output.text
+
+    @property
+    def is_skippable(self) -> bool:
+        """Return whether the script can be skipped until its output is read."""
+        return self.stack.is_in_skippable_loop and not (self.signals.is_any_caught or self.jobs)
+
+    @property
+    def frame(self) -> Frame:
+        """The innermost shell."""
+        return self.stack.frame
+
+    # -- time --------------------------------------------------------------------------------------
+
+    def go_on(self, inside: Inside) -> None:
+        """Execute everything up to the next pause, also in the background."""
+        self.output.now_ms = inside.now_ms
+        if self.jobs:
+            self._run_jobs(inside)
+            if not self.output.follows and not _is_due(self.clock.next_ms, inside):
+                return
+        while (ends_ms := self.stack.ends_ms) is not None and ends_ms <= inside.now_ms:
+            self.output.follows, self.clock.next_ms = "", None
+            self.frame.at_exit = ""
+            self.leave(timed_out(inside))
+        if self.exit_code is None:
+            self._resume(inside)
+        if (ends_ms := self.stack.ends_ms) is not None:
+            self.clock.next_ms = min(self.clock.next_ms or ends_ms, ends_ms)
+
+    def _run_jobs(self, inside: Inside) -> None:
+        """Continue the jobs that are due. When the last one has ended, `wait` returns."""
+        for job in self.jobs:
+            if _is_due(job.next_ms, inside):
+                job.go_on(inside)
+            self.output.written += job.output.written
+            self.unknown.remarks += job.unknown.remarks
+            self.unknown.is_program |= job.unknown.is_program
+            self.unknown.server = job.unknown.server or self.unknown.server
+            job.output.written, job.unknown.remarks = [], []
+        self.jobs = [job for job in self.jobs if job.exit_code is None]
+        if not self.jobs and self.signals.is_waiting and self.clock.background_ms is not None:
+            self.clock.next_ms = max(inside.now_ms, self.clock.background_ms)
+
+    def _fork(self, frame: Frame) -> None:
+        """Run a frame in the background."""
+        if not self._may_fork or len(self.jobs) >= MOST_JOBS:
+            raise UnknownFormError("so many nested commands in the background (&)")
+        unknown = self.unknown
+        job = Script([], now_ms=self.now_ms, works_ms=unknown.works_ms, is_main=unknown.is_main)
+        job._may_fork = frame.is_part = False
+        job.stack.enter(frame)
+        self.jobs.append(job)
+
+    def _resume(self, inside: Inside) -> None:
+        self.clock.begin(inside.now_ms)
+        self.signals.is_waiting = False
+        if self.output.follows:
+            self.output.catch_up(inside)
+            return
+        if not self.stack.frames:
+            environment, given = inside.environment, Input(inside.given)
+            code = (Do((literal(self.words),)),)
+            self.stack.enter(Frame(code, dict(environment), set(environment), input=given))
+        while self.clock.count_step():
+            if self.exit_code is not None or not self._step(inside):
+                return
+        self.clock.work_on()
+
+    def stop(self) -> None:
+        """Stop the script, because its container has terminated."""
+        self.clock.next_ms, self.output.follows, self.jobs = None, "", []
+
+    def signal(self, name: str, now_ms: int) -> bool:
+        """Receive a signal. Return whether the script has a trap for it, which runs after the
+        current command.
+        """
+        is_caught = self.signals.catch(name)
+        if is_caught and self.signals.is_waiting:
+            self.clock.next_ms = now_ms
+        return is_caught
+
+    def exit(self, code: int) -> None:
+        """End the innermost shell."""
+        while self.frame.is_part:
+            self.stack.pop()
+        self.leave(code)
+
+    def leave(self, code: int) -> None:
+        """End the innermost frame. The enclosing one continues; if there is none, the script has
+        ended.
+        """
+        frame = self.frame
+        if frame.at_exit:
+            sets_code = f"(exit {code}) && :"  # for `$?` in the trap
+            frame.code = read_script(f"{sets_code}; eval {join([frame.at_exit])}; exit {code}")
+            frame.place, frame.at_exit = 0, ""
+            return
+        left = self.stack.pop()
+        code = code or left.pipe_code
+        if self.stack.frames:
+            self._judge(int(not code) if left.is_negated else code, is_tested=left.is_tested)
+        else:
+            if self.jobs and not self.unknown.is_main:
+                self.output.write(JOBS_END, is_error=True)
+            self.exit_code, self.jobs = code, []
+
+    def _step(self, inside: Inside) -> bool:
+        """Execute one instruction. Return whether the next one follows without a pause."""
+        try:
+            return self._next(inside)
+        except UnknownFormError as error:
+            if inside.tell is not None and not self.unknown.is_main:
+                inside.tell(f"this simulation does not support {error} in shell scripts")
+            return self._report(self._unknown(str(error)), TRUE, self.frame, inside)
+        except (ScriptError, RecursionError) as error:
+            failure = self.frame.dialect.fatal(error)
+            self._print(failure, inside)
+            self.exit(failure.code)
+            return True
+
+    def _next(self, inside: Inside) -> bool:
+        frame = self.frame
+        trap = self.signals.take()
+        if trap is not None:
+            self.stack.insert(trap)
+        elif frame.place >= len(frame.code):
+            self.leave(int(frame.variables.get("?", "0")))
+        else:
+            instruction = frame.code[frame.place]
+            frame.place += 1
+            if isinstance(instruction, Do):
+                output = self._pipe(instruction, inside)
+                return self._report(output, instruction, frame, inside)
+            place = frame.place
+            steer(frame, instruction, lambda: self.scope(inside))
+            if frame.place < place:  # the next round of a loop begins
+                self.clock.count_round()
+        return True
+
+    # -- commands ----------------------------------------------------------------------------------
+
+    def _report(self, output: Output, wanted: Do, frame: Frame, inside: Inside) -> bool:
+        """Print the output of a pipe that `frame` has run, and store its exit code. Return whether
+        the script continues without a pause.
+        """
+        self._print(output, inside)
+        if wanted.is_behind:
+            if self.stack.frames[-2:-1] == [frame]:
+                self._fork(self.stack.frames.pop())
+            self.clock.spend_in_background(output.takes_ms)
+            frame.variables["!"] = str(inside.unused_pid)
+            output = Output()
+        elif output.follows:
+            self.output.follow(output.follows, inside)
+        frames = self.stack.frames
+        if frames and frames[-1] is frame:
+            code = int(not output.code) if wanted.is_negated else output.code
+            self._judge(code, is_tested=wanted.is_tested)
+        elif len(frames) > 1 and frames[-2] is frame:  # the exit code comes from a nested frame
+            self.frame.is_negated, self.frame.is_tested = wanted.is_negated, wanted.is_tested
+            self.frame.stops_at_failure &= not (wanted.is_tested and self.frame.is_part)
+        return self.clock.spend(output.takes_ms)
+
+    def _print(self, output: Output, inside: Inside) -> None:
+        """Write to the files of the enclosing loops and functions, and print the rest."""
+        for frame in reversed(self.stack.frames):
+            output = send(output, frame.files, inside) if frame.files else output
+        self.output.write(output.preface, is_error=True)
+        self.output.write(output.text)
+        self.output.write(output.error, is_error=True)
+
+    def _pipe(self, wanted: Do, inside: Inside) -> Output:
+        """Pass the output of each command to the next one."""
+        commands = wanted.commands
+        is_terminal = inside.is_terminal and not any(frame.files for frame in self.stack.frames)
+        self.input = self.frame.input
+        if len(commands) == 1:
+            position: Position = "behind" if wanted.is_behind else "alone"
+            return self._command(commands[0], inside._replace(is_terminal=is_terminal), position)
+        frame, follows, failed = self.frame, "", 0
+        for place, command in enumerate(commands[:-1]):
+            given = len(self.input.text)
+            output = self._command(command, inside._replace(is_terminal=False), "early")
+            if place:  # the first command may print a file of any size
+                check_growth(len(output.text) - given)
+            self._print(Output(error=output.preface + output.error), inside)
+            self.input = Input(output.text)
+            failed = output.code or failed
+            if inside.is_served:  # recorded runs of other clusters keep their timing
+                self.clock.inner_ms += output.takes_ms or 0
+            follows = output.follows or ("" if stops_reading(command.words) else follows)
+        last = self._command(commands[-1], inside._replace(is_terminal=is_terminal), "last")
+        if failed and "pipefail" in frame.options:
+            last = last._replace(code=last.code or failed)
+            if self.frame is not frame:
+                self.frame.pipe_code = failed
+        if self.unknown.is_program and output.takes_ms is None and not follows:  # nginx | tee
+            return last if commands[0].words[:1] == ("yes",) else last._replace(takes_ms=None)
+        if not follows or stops_reading(commands[-1].words):
+            return last
+        tell_differences(["tail"], [], Output(notices=(PIPED_ONCE,)), inside)
+        return last._replace(code=0, takes_ms=None)
+
+    def _judge(self, code: int, *, is_tested: bool = False) -> None:
+        """Store the exit code of a command, and end the shell if `set -e` requires it."""
+        self.frame.variables["?"] = str(code)
+        if code and self.frame.stops_at_failure and not is_tested:
+            self.exit(code)
+
+    def _command(self, command: Command, inside: Inside, position: Position) -> Output:
+        """Expand the words of a command and run it."""
+        scope, frame = self.scope(inside), self.frame
+        self._inner_code = 0
+        given, raw = assignments(command.words, frame, scope)
+        if raw and raw[0].startswith("(("):
+            return Output(code=int(not calculate(raw[0][2:-2], scope)))
+        words = words_of(raw, scope)
+        self.clock.outermost.characters += sum(map(len, words)) + len(words)
+        environment = {
+            name: frame.variables[name] for name in frame.variables if name in frame.exported
+        } | given
+        there = inside._replace(
+            environment=environment, folder=frame.variables.get("PWD", inside.folder)
+        )
+        files = [
+            (sign, document_of(word, scope) if sign == HERE else text_of(word, scope))
+            for sign, word in command.files
+        ]
+        if missing := self._open_input(files, there):
+            return frame.dialect.failure("input", missing, there.why(missing))
+        if {(">", ""), (">>", "")}.intersection(files):
+            return frame.dialect.failure("output", "", NO_FILE)
+        is_sent = any(sign.startswith((">", "1>", "&>")) for sign, _ in files)
+        there = there._replace(given=self.input.text, is_terminal=there.is_terminal and not is_sent)
+        try:
+            if code := command.code or frame.functions.get(words[0] if words else ""):
+                inner = frame.inner(code, is_apart=command.is_apart or position != "alone")
+                inner.input, inner.files = self.input, opened(files, there)
+                if words:
+                    inner.call(words[1:], given)
+                return self._enter(inner, there, position)
+            if not words:
+                return send(Output(code=self._inner_code), files, there)
+            if position in {"early", "last"} and needs_subshell(words[0], there):
+                inner = frame.inner((Do((literal(words),)),), is_apart=True)
+                inner.input, inner.files = self.input, opened(files, there)
+                inner.variables |= given
+                inner.exported |= set(given)
+                return self._enter(inner, there, position)
+            return self._redirected(words, files, there, position)
+        except ReadOnlyError as error:
+            shell = frame.dialect._replace(program=frame.variables.get("0", "sh"))
+            culprit = there.as_typed(error.path, [word for _, word in files])
+            return shell.failure("output", culprit, error.why)
+
+    def _redirected(
+        self, words: list[str], files: list[tuple[str, str]], inside: Inside, position: Position
+    ) -> Output:
+        """Run a command with its redirections. As in a real shell, `>` empties its file first."""
+        depth = len(self.stack.frames)
+        appending = opened(files, inside) if files else ()
+        if words == ["exec"]:
+            self.stack.shell.files += appending
+            self.frame.input = self.input
+        output = self.run(words, inside)
+        if len(self.stack.frames) > depth:
+            self.frame.files = appending
+        self.clock.outermost.characters += len(output.text)
+        if output.follows:
+            output = follow_notices(output, files, is_behind=position == "behind")
+        tell_differences(words, files, output, inside)
+        return send(excused(output, words, inside, self.unknown), appending, inside)
+
+    def _open_input(self, files: list[tuple[str, str]], inside: Inside) -> str:
+        """Redirect the input of the current command. Return the name of a missing file, if any."""
+        for sign, word in files:
+            if sign[0] == "<":
+                text = inside.read(word) if sign == "<" else word + "\n" * (sign != HERE)
+                if text is None:
+                    return word or '""'
+                self.input = Input(text)
+        return ""
+
+    def _enter(self, frame: Frame, inside: Inside, position: Position) -> Output:
+        """Begin a function, a loop or a group. If a pipe needs its output, it finishes at once."""
+        if position != "early":
+            self.stack.enter(frame)
+            return Output()
+        output = self._at_once(frame, inside, is_main=self.unknown.is_main)
+        if output.takes_ms is None:
+            raise UnknownFormError("a pipe (|) after commands that run for more than a minute")
+        self.clock.inner_ms += output.takes_ms
+        return output._replace(takes_ms=0)
+
+    def _at_once(self, frame: Frame, inside: Inside, *, is_main: bool) -> Output:
+        """Run a frame to its end, and return all of its output."""
+        unknown = self.unknown
+        inner = Script([], works_ms=unknown.works_ms if is_main else None, is_main=is_main)
+        inner.clock, inner._may_fork = ScriptClock(inside.now_ms, self.clock), False
+        inner.stack.enter(frame)
+        output = finish(inner, inside)
+        unknown.remarks += inner.unknown.remarks
+        unknown.is_unsure = unknown.is_unsure or inner.unknown.is_unsure
+        return output
+
+    def run(self, words: list[str], inside: Inside) -> Output:
+        """Run one command with its arguments."""
+        name = words[0].rpartition("/")[2] if words else ":"
+        if words and lacks(inside.site.container, words[0]) and not is_path(words[0], inside):
+            return self._missing(words[0])
+        if (output := run_builtin(self, inside, words or [name])) is not None:
+            return output
+        if "-s" in words and words[-1] in {"quit", "stop"}:  # nginx -s quit
+            name, words = "killall", ["killall", name]
+        if (output := self._run_own_program(name, words, inside)) is not None:
+            return output
+        if name in TOOLS:
+            left = tuple(
+                process
+                for process in inside.processes
+                if not self.killed or process.container != self.killed
+            )
+            result = run_tool(name, inside._replace(processes=left), words[1:])
+            self.killed = result.killed or self.killed
+            return result
+        if name in CLIENTS and not (name == "nc" and "l" in options(words)[0]):
+            self.unknown.is_unsure |= not inside.is_served
+            return fetched([name, *words[1:]], inside)
+        if is_path(words[0], inside):
+            return self._run_file(words, inside)
+        return self._unknown(f'"{words[0]}"', words[0])
+
+    def _run_file(self, words: list[str], inside: Inside) -> Output:
+        """Run a file as a script."""
+        if inside.content(words[0]) is None:
+            return self.frame.dialect.failure("folder", words[0])
+        if not may_run(inside.files, inside.site, inside.path(words[0])):
+            return self.frame.dialect.failure("mode", words[0])
+        return run_file(self, inside, words)
+
+    def _run_own_program(self, name: str, words: list[str], inside: Inside) -> Output | None:
+        """Run a program of a well-known image. Return None for any other."""
+        if name.startswith("agnhost") and words[0].startswith(("/", "agnhost")):
+            output = run_agnhost(self, inside, words)
+            return self.unknown.serve(words) if output is None else output
+        if name == "which":
+            return self.unknown.where(inside.site.container, words[1:])
+        if name == "nginx" and (output := nginx.command(inside, words[1:])) is not None:
+            return output
+        if name == "ping" and words[1:] and not any(map(ENDS_PING.match, words)):
+            output = ping(inside, words[1:])
+            loop = f"for n in $(seq 0 999); do ping --line $n {join(words[-1:])}; sleep 1; done"
+            self.stack.insert(loop if not output.code else f"exit {output.code}")
+            return output
+        is_server = name in SERVER_PROGRAMS and self.unknown.is_main
+        return self.unknown.serve(words) if is_server and self.unknown.works_ms != 0 else None
+
+    def _missing(self, program: str) -> Output:
+        """Report that a program does not exist."""
+        if self.frame.dialect.name:
+            return self.frame.dialect.failure("path" if "/" in program else "program", program)
+        return self.unknown.missing(program, in_shell=len(self.stack.frames) > 1)
+
+    def _unknown(self, what: str, program: str = "") -> Output:
+        """Handle a program or a syntax that this simulation does not support."""
+        name = program.rpartition("/")[2]
+        output = self.unknown.run(what, name, in_shell=len(self.stack.frames) > 1)
+        return (
+            self._missing(program)
+            if output.code == NOT_FOUND and self.frame.dialect.name
+            else output
+        )
+
+    def scope(self, inside: Inside) -> Scope:
+        """Return the variables and files that words can refer to at this point."""
+        frame = self.frame
+
+        def at_once(text: str) -> str:
+            inner = frame.inner(read_script(text, frame.dialect.name), is_apart=True)
+            inner.stops_at_failure &= frame.dialect.name == "dash"
+            result = self._at_once(inner, inside._replace(is_terminal=False), is_main=False)
+            self.clock.inner_ms += AT_ONCE_MS if result.takes_ms is None else result.takes_ms
+            self._inner_code = result.code
+            self._print(Output(error=result.error), inside)
+            return result.text[:LONGEST]
+
+        def names(folder: str) -> list[str]:
+            return inside._replace(folder=frame.variables.get("PWD", inside.folder)).names(folder)
+
+        special = partial(special_value, frame, self.clock, inside)
+        is_strict = "nounset" in frame.options and inside.guesses is None
+        tell = inside.tell or (lambda _: None)
+        return Scope(frame.variables, at_once, names, frame.dialect.name, is_strict, special, tell)
+
+
+def _is_due(next_ms: int | None, inside: Inside) -> bool:
+    return next_ms is not None and next_ms <= inside.now_ms
+
+
+def finish(script: Script, inside: Inside) -> Output:
+    """Execute a script at once, and return how long it would have taken. A script that does not end
+    is stopped after a simulated minute, or sooner if it is busy.
+    """
+    begin_ms = inside.now_ms
+    while (
+        script.exit_code is None
+        and script.next_ms is not None
+        and script.next_ms - begin_ms <= AT_ONCE_MS
+        and script.clock.earlier_steps <= MOST_AT_ONCE_STEPS
+    ):
+        script.go_on(inside._replace(now_ms=script.next_ms))
+    takes_ms = None if script.exit_code is None else script.now_ms - begin_ms
+    return Output(
+        script.text,
+        script.output.errors,
+        script.exit_code or 0,
+        script.killed,
+        takes_ms,
+        pieces=tuple(script.output.written),
+        began_ms=begin_ms,
+    )
+
+
+def run(inside: Inside, words: list[str]) -> Output:
+    """Run a command in a container at once, as `kubectl exec` does.
+
+    >>> from k8sedu.kube.kubelet.volumes import Files, Site
+    >>> from k8sedu.kube.api.objects.pod import Container, Pod
+    >>> inside = Inside(Site(Pod(), Container(name="app"), "1"), Files(), {"HOSTNAME": "web"})
+    >>> run(inside, ["sh", "-c", "echo hello > /tmp/page && ls /tmp"]).text
+    'page'
+    >>> run(inside, ["cat", "/tmp/pag"]).error
+    "cat: can't open '/tmp/pag': No such file or directory"
+    """
+    script = Script(words, now_ms=inside.now_ms, is_main=False)
+    output = finish(script, inside)
+    if inside.is_served:
+        output = output._replace(notices=tuple(script.unknown.remarks))
+    return output._replace(
+        text=output.text.removesuffix("\n"), error=output.error.removesuffix("\n")
+    )

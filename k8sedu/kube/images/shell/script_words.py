@@ -1,0 +1,165 @@
+"""The steps of a script that run no program: assignments, the words of a command, and jumps.
+
+Source: POSIX, "Shell Command Language", 2.9.1 and 2.9.4.
+"""
+
+from __future__ import annotations
+
+import re
+from collections.abc import Callable, Sequence
+from fnmatch import fnmatchcase
+from hashlib import sha256
+from shlex import join
+
+from k8sedu.kube.images.shell.builtin_commands import BUILTINS
+from k8sedu.kube.images.shell.call_stack import Frame
+from k8sedu.kube.images.shell.expansion import Scope, expand, pattern_of, text_of
+from k8sedu.kube.images.shell.script import (
+    SMALL_SHELLS,
+    Choose,
+    Command,
+    Define,
+    Each,
+    EndLoop,
+    Fail,
+    Instruction,
+    Jump,
+    Match,
+    ScriptError,
+    Take,
+    tokens,
+)
+from k8sedu.kube.images.shell.script_clock import ScriptClock
+from k8sedu.kube.images.shell.shell import Inside
+
+ASSIGNMENT = re.compile(r"([A-Za-z_]\w*)(\+?)=(.*)", re.DOTALL)
+LONGEST = 100_000
+"""The maximum length of a variable's value."""
+MOST_WORDS = 200_000
+"""The maximum number of words in a command."""
+UNKNOWN_VARIABLES = re.compile(r"LINENO|PPID|EPOCH\w+")
+UNKNOWN_IN_BASH = re.compile(r"BASH\w*|E?UID|FUNCNAME|OSTYPE|PIPESTATUS|SECONDS|SHELL")
+ARRAYS = "this simulation keeps an array as one string, so its items cannot contain spaces"
+
+
+def steer(frame: Frame, instruction: Instruction, scope: Callable[[], Scope]) -> None:
+    """Execute an instruction that is not a command."""
+    match instruction:
+        case Jump() | EndLoop():
+            _jump(frame, instruction)
+        case Each(words):
+            frame.lists[frame.place] = [each for word in words for each in expand(word, scope())]
+            frame.variables["?"] = "0"
+        case Take(name, _) if frame.lists[frame.place - 1]:
+            frame.variables[name] = frame.lists[frame.place - 1].pop(0)
+        case Take(_, to):
+            frame.place = to
+        case Choose(word):
+            frame.chosen = text_of(word, scope())
+        case Match(patterns, to):
+            if not any(fnmatchcase(frame.chosen, pattern_of(each, scope())) for each in patterns):
+                frame.place = to
+        case Define(name, code):
+            frame.functions[name], frame.variables["?"] = code, "0"
+        case Fail(message):
+            raise ScriptError(message)
+
+
+def _jump(frame: Frame, jump: Jump | EndLoop) -> None:
+    code = frame.variables.get("?", "0")
+    if isinstance(jump, EndLoop):
+        frame.variables["?"] = frame.round_codes.pop(frame.place - 1, "0")
+    elif jump.when == "always":  # the end of a round, or `break`
+        frame.round_codes[max(frame.place, jump.to)] = code
+        frame.place = jump.to
+    elif (jump.when == "success") is (code == "0"):
+        frame.place = jump.to
+
+
+def assignments(
+    words: Sequence[str], frame: Frame, scope: Scope
+) -> tuple[dict[str, str], list[str]]:
+    """Return the variables that precede a command, and its other words. Without a command, the
+    variables are stored in the shell.
+    """
+    matches = []
+    for word in words:
+        match = ASSIGNMENT.fullmatch(word)
+        if match is None or (match[2] and scope.dialect in SMALL_SHELLS):
+            break
+        matches.append(match)
+    given: dict[str, str] = {}
+    rest = list(words[len(matches) :])
+    for found in matches:
+        (given if rest else frame.variables)[found[1]] = _assigned(found, scope)
+        if not rest and "allexport" in frame.options:
+            frame.exported.add(found[1])
+    return given, rest
+
+
+def words_of(raw: list[str], scope: Scope) -> list[str]:
+    """Expand the words of a command. The values after `export` and `local` are not split, and
+    neither are the words in `[[ … ]]`.
+    """
+    if raw[:1] == ["[["]:
+        return [
+            (pattern_of if before in {"=", "==", "!="} else text_of)(word, scope)
+            for before, word in zip(["", *raw], raw, strict=False)
+        ]
+    declares = raw[:1] in (["export"], ["local"])
+    words: list[str] = []
+    for word in raw:
+        match = ASSIGNMENT.fullmatch(word) if declares else None
+        words += [f"{match[1]}={_assigned(match, scope)}"] if match else expand(word, scope)
+    if len(words) > MOST_WORDS:
+        raise ScriptError(f"{words[0]}: Argument list too long")
+    return words
+
+
+def _assigned(assignment: re.Match[str], scope: Scope) -> str:
+    """Return the value to store in a variable. A list `(a b)` becomes a string with spaces."""
+    name, appends, word = assignment.groups()
+    old = scope.variables.get(name, "") if appends else ""
+    if not word.startswith("("):
+        return (old + text_of(word, scope))[:LONGEST]
+    scope.tell(ARRAYS)
+    items = [item for part in tokens(word[1:-1]) if part.strip() for item in expand(part, scope)]
+    return " ".join([*old.split(), *items])[:LONGEST]
+
+
+def special_value(frame: Frame, clock: ScriptClock, inside: Inside, name: str) -> str | None:
+    """Return a variable that the shell of a served cluster provides itself."""
+    if inside.tell is None:
+        return None
+    if name == "RANDOM" and frame.dialect.name != "dash":
+        clock.count_step()  # so that two numbers in one command differ
+        seed = (
+            inside.site.pod.name,
+            inside.site.container_id,
+            inside.now_ms,
+            clock.outermost.steps,
+        )
+        return str(int(sha256(repr(seed).encode()).hexdigest(), 16) % 2**15)
+    if UNKNOWN_VARIABLES.fullmatch(name) or (
+        frame.dialect.name == "bash" and UNKNOWN_IN_BASH.fullmatch(name)
+    ):
+        inside.tell(f"this simulation does not set the shell variable {name}")
+        return ""
+    if "nounset" in frame.options and inside.guesses is not None:
+        inside.tell('this simulation ignores "set -u", because the image may set more variables')
+    return None
+
+
+def literal(words: list[str]) -> Command:
+    """Return a command whose words are not expanded again."""
+    return Command(tuple(join([word]) for word in words))
+
+
+def needs_subshell(program: str, inside: Inside) -> bool:
+    """Return whether a command in a pipe could change this shell, or start another one."""
+    return program.rpartition("/")[2] in BUILTINS or is_path(program, inside)
+
+
+def is_path(program: str, inside: Inside) -> bool:
+    """Return whether a command names a file or folder that exists."""
+    return "/" in program and (inside.content(program) is not None or inside.has_folder(program))

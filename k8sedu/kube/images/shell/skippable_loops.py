@@ -1,0 +1,93 @@
+"""Loops that the simulation can skip, because they never end and have no effect until you read
+their output.
+
+    while true; do echo "$(date) still here"; sleep 1; done
+
+Most examples run such a loop in each container, with thousands of rounds in a simulated hour. So
+the simulation skips these rounds. When you read the log or a file of the Pod, or run a command
+there, the loops catch up first, and the result is the same as without skipping.
+
+Left out: more complex loops of this kind. They are executed round by round, which only takes
+longer.
+"""
+
+from __future__ import annotations
+
+import re
+from collections.abc import Sequence
+
+from k8sedu.kube.images.shell.script import Do, Instruction, Jump
+
+HARMLESS = {"echo", "printf", "date", "sleep", "true", ":"}
+"""Commands that send no requests and cannot end a script."""
+ENDLESS = {("true",), (":",)}
+ASKS = re.compile(r"`|\$\((?!\(|date\b)|\$\{")
+"""Parts of a word that run another command or could fail."""
+ASSIGNS = re.compile(r"[A-Za-z_]\w*=(?!\()")
+
+
+def skippable_loops(code: Sequence[Instruction]) -> tuple[range, ...]:
+    """Return the positions of the loops that can be skipped.
+
+    >>> from k8sedu.kube.images.shell.script import read_script
+    >>> [
+    ...     skippable_loops(read_script(text))
+    ...     for text in (
+    ...         "while true; do date; sleep 1; done",
+    ...         "while true; do cat /a; sleep 1; done",
+    ...     )
+    ... ]
+    [(range(0, 5),), ()]
+    """
+    ends = (
+        (place, instruction.to)
+        for place, instruction in enumerate(code)
+        if isinstance(instruction, Jump) and instruction.when == "always" and instruction.to < place
+    )
+    return tuple(
+        range(begin, end + 1) for end, begin in ends if _is_skippable(code[begin:end], begin, end)
+    )
+
+
+def _is_skippable(body: Sequence[Instruction], begin: int, end: int) -> bool:
+    first, leave = body[:2] if len(body) > 2 else (None, None)
+    if not (
+        isinstance(first, Do)
+        and isinstance(leave, Jump)
+        and leave.when == "failure"
+        and first.commands[0].words in ENDLESS
+    ):
+        return False
+    pauses = any(
+        isinstance(instruction, Do) and instruction.commands[0].words[:1] == ("sleep",)
+        for instruction in body
+    )
+    return pauses and all(
+        _is_harmless(instruction)
+        if isinstance(instruction, Do)
+        else _stays(instruction, begin, end)
+        for instruction in body[2:]
+    )
+
+
+def _stays(each: Instruction, begin: int, end: int) -> bool:
+    return isinstance(each, Jump) and begin <= each.to <= end
+
+
+def _is_harmless(wanted: Do) -> bool:
+    words = [
+        word
+        for command in wanted.commands
+        for word in (*command.words, *(path for _, path in command.files))
+    ]
+    known = all(
+        command.words and (command.words[0] in HARMLESS or ASSIGNS.match(command.words[0]))
+        for command in wanted.commands
+    )
+    reads = any(sign == "<" for command in wanted.commands for sign, _ in command.files)
+    return (
+        known
+        and not reads
+        and not wanted.is_behind
+        and not any(ASKS.search(word) for word in words)
+    )

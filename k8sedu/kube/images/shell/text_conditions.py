@@ -1,0 +1,106 @@
+"""The commands that compare strings and numbers: `test`, `[ … ]`, `[[ … ]]` and `expr`.
+
+Source: POSIX, "test" and "expr"; GNU Bash manual, "Conditional Constructs".
+"""
+
+from __future__ import annotations
+
+import operator
+import re
+from collections.abc import Callable
+from fnmatch import fnmatchcase
+from typing import NamedTuple
+
+from k8sedu.kube.images.shell.expansion import Scope, calculate
+from k8sedu.kube.images.shell.script import ScriptError, UnknownFormError
+from k8sedu.kube.images.shell.script_dialects import Dialect, FailureError
+from k8sedu.kube.images.shell.shell import Inside, Output
+from k8sedu.kube.images.shell.text_input import unsupported
+from k8sedu.kube.images.shell.text_tools import knows_pattern, pattern
+
+NUMBER = re.compile(r"\s*[-+]?\d{1,18}\s*")
+OF_NUMBERS = {"-eq", "-ne", "-lt", "-le", "-gt", "-ge"}
+OF_STRINGS = {"=": "eq", "==": "eq", "!=": "ne", "<": "lt", ">": "gt"}
+UNKNOWN = {"-G", "-N", "-ef", "-g", "-k", "-nt", "-ot", "-t", "-u", "-v"}
+ARITHMETIC = {"+", "-", "*", "/", "%", "(", ")", "<", "<=", ">", ">=", "!="}
+
+
+class Condition(NamedTuple):
+    """One of the commands `test`, `[` and `[[`.
+
+    >>> bracket = Condition("[", Dialect(), lambda *_: True)
+    >>> [bracket.run(text.split()).code for text in ("1 -lt 2 ]", "a = b ]", "a -lt 2 ]", "a")]
+    [0, 1, 2, 2]
+    """
+
+    name: str
+    dialect: Dialect
+    tests_word: Callable[[str, str], bool]
+    """Evaluates a test of one word, such as `-f`."""
+
+    def run(self, words: list[str]) -> Output:
+        """Exit with 0 if the condition holds, with 1 if not, and with 2 if it is malformed."""
+        if self.name != "test" and words[-1:] != ["]" * len(self.name)]:
+            return self.dialect.failure("bracket")
+        try:
+            return Output(code=int(not self._holds(words if self.name == "test" else words[:-1])))
+        except FailureError as error:
+            return self.dialect.fatal(error)
+        except UnknownFormError as error:
+            return unsupported(self.name, str(error), 2)
+
+    def _holds(self, words: list[str]) -> bool:
+        if len(words) < 2:
+            return any(words)
+        if len(words) == 3 and words[1] in {*OF_NUMBERS, *OF_STRINGS, "=~"}:
+            return self._compares(*words)
+        for signs, joins in ((("-o", "||"), any), (("-a", "&&"), all)):
+            for place, word in enumerate(words[1:-1], 1):
+                if word in signs and words[:place].count("(") == words[:place].count(")"):
+                    return joins(map(self._holds, (words[:place], words[place + 1 :])))
+        if words[0] == "!":
+            return not self._holds(words[1:])
+        if (words[0], words[-1]) == ("(", ")"):
+            return self._holds(words[1:-1])
+        if UNKNOWN.intersection(words[:2]):
+            raise UnknownFormError(" ".join(words))
+        if len(words) == 2 and re.fullmatch("-[A-Za-z]", words[0]):
+            return self.tests_word(*words) if words[1] else words[0] == "-z"
+        why = f"{words[0]}: unary operator expected" if len(words) == 2 else "too many arguments"
+        raise FailureError("operand", *words[:2], why)
+
+    def _compares(self, left: str, sign: str, right: str) -> bool:
+        if sign in OF_NUMBERS:
+            return bool(getattr(operator, sign[1:])(self._number(left), self._number(right)))
+        if (sign == "==" and self.dialect.name == "dash") or (sign == "=~" and self.name != "[["):
+            raise FailureError("operand", left, sign, f"{sign}: binary operator expected")
+        if sign == "=~":
+            if not knows_pattern(right):
+                raise UnknownFormError(right)
+            return pattern(right).search(left) is not None
+        if self.name == "[[" and "=" in sign:
+            return fnmatchcase(left, right) != (sign == "!=")
+        return bool(getattr(operator, OF_STRINGS[sign])(left, right))
+
+    def _number(self, word: str) -> int:
+        if NUMBER.fullmatch(word):
+            return int(word)
+        if self.name != "[[" or self.dialect.name == "ash":
+            raise FailureError("number", word)
+        if word:  # bash evaluates the word as an expression
+            raise UnknownFormError(word)
+        return 0
+
+
+def expr(_: Inside, words: list[str]) -> Output:
+    """Evaluate an expression such as `expr $i + 1`, which scripts used before `$((…))` existed."""
+    if len(words) == 1:
+        return Output(f"{words[0]}\n", code=int(words[0] in {"", "0"}))
+    if not words or not all(word in ARITHMETIC or NUMBER.fullmatch(word) for word in words):
+        return unsupported("expr", " ".join(words), 2)
+    text = " ".join(word if word in ARITHMETIC else str(int(word)) for word in words)
+    try:
+        value = calculate(text, Scope({}, run=str))
+    except ScriptError:
+        return Output(error="expr: syntax error\n", code=2)
+    return Output(f"{value}\n", code=int(not value))

@@ -1,0 +1,82 @@
+"""What all text programs share: their options, their input files, and the notice about an
+expression that this simulation does not support.
+
+Source: what BusyBox 1.37 and the programs of Debian 13 print.
+"""
+
+from __future__ import annotations
+
+from collections.abc import Iterator, Mapping
+
+from k8sedu.kube.images.shell.shell import Inside, Output
+
+BUSYBOX_CULPRITS: Mapping[str, str] = dict.fromkeys(
+    ("cat", "md5sum", "sha1sum", "sha256sum", "sha512sum", "tail", "uniq"), "can't open '{}'"
+)
+"""Program → how it names a file that it cannot read. The others print only the path."""
+GNU_CULPRITS: Mapping[str, str] = {
+    "head": "cannot open '{}' for reading",
+    "rev": "cannot open {}",
+    "sed": "can't read {}",
+    "sort": "cannot read: {}",
+    "tac": "failed to open '{}' for reading",
+    "tail": "cannot open '{}' for reading",
+}
+
+
+def each_option(words: list[str], letters: str) -> Iterator[tuple[str, str]]:
+    """Yield each option with its value. The options in `letters` have one, and any other word is
+    the value of an option without a name.
+
+    >>> list(each_option(["-ne", "p", "--", "-a"], "e"))
+    [('n', ''), ('e', 'p'), ('', '-a')]
+    """
+    left = iter(words)
+    for word in left:
+        if word == "--":
+            yield from (("", rest) for rest in left)
+        elif word.startswith("--"):
+            yield word.partition("=")[::2]
+        elif not word.startswith("-") or word == "-":
+            yield "", word
+        else:
+            for place, letter in enumerate(word[1:], 2):
+                if letter in letters:
+                    yield letter, word[place:] or next(left, "")
+                    break
+                yield letter, ""
+
+
+def values_in(words: list[str], letters: str, option: str = "") -> list[str]:
+    """Return all values of an option, or by default the words that belong to no option."""
+    return [value for name, value in each_option(words, letters) if name == option]
+
+
+def read_files(inside: Inside, name: str, paths: list[str]) -> tuple[list[tuple[str, str]], str]:
+    """Return the path and content of each readable file, and the errors about the others. Without
+    paths, the only file is the standard input.
+    """
+    files, errors = [], ""
+    culprit = (GNU_CULPRITS if inside.is_gnu else BUSYBOX_CULPRITS).get(name, "{}")
+    for path in paths or ["-"]:
+        text = inside.given if path in {"-", "/dev/stdin"} else inside.read(path)
+        if text is not None:
+            files.append((path, text))
+        elif name == "cat" and not inside.is_gnu and inside.has_folder(path):
+            errors += "cat: read error: Is a directory\n"
+        else:
+            errors += f"{name}: {culprit.format(path)}: {inside.why(path)}\n"
+    return files, errors
+
+
+def input_of(inside: Inside, name: str, paths: list[str]) -> tuple[str, str]:
+    """Return the content of the given files, or the input if no files are given, and any errors."""
+    files, errors = read_files(inside, name, paths)
+    return "".join(text for _, text in files), errors
+
+
+def unsupported(name: str, what: str, code: int = 1) -> Output:
+    """Fail because of this simulation's limits, with a notice that no redirection can hide."""
+    notice = f'this simulation does not understand "{what}" in "{name}", so the command fails here'
+    error = f"{name}: this simulation does not know {what!r}\n"
+    return Output(error=error, code=code, notices=(notice,))

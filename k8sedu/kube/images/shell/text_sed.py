@@ -1,0 +1,136 @@
+"""The commands `s`, `d` and `p` of `sed`. Any other program fails with a notice.
+
+    sed -i 's/listen 80;/listen 8080;/' default.conf          sed -n '/error/,$p' app.log
+
+Source: POSIX, "sed".
+"""
+
+from __future__ import annotations
+
+import re
+from dataclasses import dataclass
+
+from k8sedu.kube.images.shell.script_output import check_growth
+from k8sedu.kube.images.shell.shell import Inside, Output
+from k8sedu.kube.images.shell.text_input import each_option, read_files, unsupported, values_in
+from k8sedu.kube.images.shell.text_tools import knows_pattern, pattern
+
+ADDRESS = r"[1-9]\d{0,8}|\$|/(?:[^/\\]|\\.)+/"
+PART = r"(?:(?!(?P=sign))[^\\]|\\.)"
+COMMAND = re.compile(
+    rf"(?:(?P<first>{ADDRESS})(?:,(?P<last>{ADDRESS}))?)? *(?:(?P<letter>[dp])|"
+    rf"s(?P<sign>[^\\\w])(?P<old>{PART}+)(?P=sign)(?P<new>{PART}*)(?P=sign)(?P<flags>[gpiI]*))"
+    r" *(?:[;\n][;\s]*|\Z)"
+)
+
+
+@dataclass
+class _Step:
+    """One command, and whether its range of lines has begun."""
+
+    parts: re.Match[str]
+    is_extended: bool
+    is_in_range: bool = False
+
+    @property
+    def is_known(self) -> bool:
+        """Whether the patterns and the escape sequences are supported."""
+        parts = self.parts.groupdict("")
+        texts = (parts["old"], parts["first"][1:-1], parts["last"][1:-1])
+        groups = pattern(parts["old"], is_extended=self.is_extended).groups
+        escapes = set(re.findall(r"\\(?:([^\W_])|.)", parts["new"]))
+        return escapes <= {"", "n", "t", *map(str, range(groups + 1))} and all(
+            knows_pattern(text, is_extended=self.is_extended) for text in texts
+        )
+
+    def selects(self, line: str, number: int, *, is_last: bool) -> bool:
+        """Return whether the command applies to the next line."""
+
+        def is_at(address: str) -> bool:
+            if address[0] == "/":
+                return bool(pattern(address[1:-1], is_extended=self.is_extended).search(line))
+            return is_last if address == "$" else int(address) == number
+
+        first, last = self.parts.group("first", "last")
+        if not last:
+            return not first or is_at(first)
+        if last.isdecimal() and number > int(last):
+            return is_at(first)
+        was_in_range = self.is_in_range
+        self.is_in_range = not is_at(last) if was_in_range else is_at(first)
+        return was_in_range or self.is_in_range
+
+    def substitute(self, line: str) -> tuple[str, int]:
+        """Return the line after `s`, and the number of replacements."""
+        old, new, flags = self.parts.group("old", "new", "flags")
+        form = pattern(old, is_extended=self.is_extended, ignores_case="i" in flags.lower())
+        replacement = re.sub(r"\\(.)|&", _in_template, new)
+        count = 0 if "g" in flags else 1
+        # One substitution can square the length of a line, so its result is estimated first.
+        rest, matches = form.subn("", line, count=count)
+        check_growth(matches * len(new) + (replacement.count("\\g") - 1) * (len(line) - len(rest)))
+        # Unlike sed, Python also finds an empty match right after `.*` has taken the whole line.
+        return form.subn(replacement, line, count=1 if form.fullmatch(line) else count)
+
+
+def _in_template(special: re.Match[str]) -> str:
+    letter = special[1] or "0"
+    if letter.isdecimal():
+        return rf"\g<{letter}>"
+    return special[0] if letter in "nt\\" else letter
+
+
+def _steps(program: str, *, is_extended: bool) -> list[_Step]:
+    """Parse a program. Return no steps unless all of it is supported."""
+    steps, place = [], 0
+    while match := COMMAND.match(program, place):
+        steps.append(_Step(match, is_extended))
+        place = match.end()
+    return steps if place == len(program) and all(step.is_known for step in steps) else []
+
+
+def _edited(text: str, steps: list[_Step], *, is_quiet: bool) -> str:
+    lines, output, added = text.splitlines(), list[str](), -len(text)
+    shown: list[str] = []
+    for number, original in enumerate(lines, 1):
+        line, shown = original, []
+        for step in steps:
+            if not step.selects(line, number, is_last=number == len(lines)):
+                continue
+            if step.parts["letter"] == "d":
+                break
+            line, count = (line, 1) if step.parts["letter"] else step.substitute(line)
+            if count and "p" in (step.parts["letter"] or step.parts["flags"]):
+                shown.append(line)
+        else:
+            shown += [] if is_quiet else [line]
+        added += sum(map(len, shown)) + len(shown)
+        check_growth(added)
+        output += shown
+    result = "".join(f"{line}\n" for line in output)
+    return result[:-1] if shown and not text.endswith("\n") else result
+
+
+def sed(inside: Inside, words: list[str]) -> Output:
+    """Print the edited input, or with `-i` edit each file in place."""
+    suffix = next((word[2:] for word in words if word.startswith("-i")), "")
+    words = ["-i" if word.startswith("-i") else word for word in words]
+    given, paths = dict(each_option(words, "e")), values_in(words, "e")
+    program = "\n".join(values_in(words, "e", "e") or [paths.pop(0) if paths else ""]).strip()
+    is_extended = "E" in given or "r" in given
+    if not _steps(program, is_extended=is_extended):
+        return unsupported("sed", program)
+
+    def edit(text: str) -> str:
+        return _edited(text, _steps(program, is_extended=is_extended), is_quiet="n" in given)
+
+    files, errors = read_files(inside, "sed", paths)
+    failure = 2 if inside.is_gnu else 1
+    code = failure if errors else 0
+    if "i" not in given or not paths:
+        return Output(edit("".join(text for _, text in files)), errors, code)
+    for path, text in files:
+        inside.files.write(inside.site, inside.path(path), edit(text))
+        if suffix:
+            inside.files.write(inside.site, inside.path(path + suffix), text)
+    return Output(error=errors, code=code)

@@ -1,0 +1,363 @@
+r"""Commands that print and read text: `echo`, `cat`, `tail`, `grep` …
+
+    cat /var/log/app | grep -i error | wc -l
+
+They read the files in their arguments, or the output of the previous command if there are none.
+
+Source: what BusyBox prints; POSIX, "Utilities".
+Left out: most options, which are ignored.
+"""
+
+from __future__ import annotations
+
+import re
+from collections.abc import Callable, Mapping, Sequence
+from contextlib import suppress
+from itertools import groupby
+from posixpath import dirname
+
+from k8sedu.kube.images.shell.shell import Inside, Output
+from k8sedu.kube.images.shell.text_input import (
+    each_option,
+    input_of,
+    read_files,
+    unsupported,
+    values_in,
+)
+
+ESCAPES = {
+    "n": "\n",
+    "t": "\t",
+    "r": "\r",
+    "a": "\a",
+    "b": "\b",
+    "e": "\x1b",
+    "\\": "\\",
+    "f": "\f",
+    "v": "\v",
+}
+MOST = 100_000
+"""The maximum number of lines or characters that a command prints."""
+FIRST_ONLY = 'this simulation follows only the first file in "tail"'
+PIPED_ONCE = (
+    'this simulation passes at most the present lines of "tail -f" through a pipe, no later ones'
+)
+TAIL = 10
+MOST_REPEATS = 3
+CLASSES = {
+    "[:alnum:]": "0-9A-Za-z",
+    "[:alpha:]": "A-Za-z",
+    "[:blank:]": r"\t ",
+    "[:cntrl:]": r"\x00-\x1f\x7f",
+    "[:digit:]": "0-9",
+    "[:graph:]": "!-~",
+    "[:lower:]": "a-z",
+    "[:print:]": " -~",
+    "[:punct:]": r"!-/:-@\x5b-`\x7b-~",
+    "[:space:]": r"\t-\r ",
+    "[:upper:]": "A-Z",
+    "[:xdigit:]": "0-9A-Fa-f",
+}
+CONVERSION = re.compile(r"%(-?0?\d{0,5}(?:\.\d{1,2})?)(.?)", re.DOTALL)
+
+
+def options(words: list[str]) -> tuple[str, list[str]]:
+    """Return the letters of the options, and the remaining words.
+
+    >>> options(["-rf", "/data", "--verbose", "-v"])
+    ('rfv', ['/data'])
+    """
+    letters = "".join(
+        word[1:] for word in words if word.startswith("-") and not word.startswith("--")
+    )
+    return letters, [word for word in words if not word.startswith("-") or word == "-"]
+
+
+def unescaped(text: str) -> str:
+    r"""Replace escape sequences such as `\n`, as `echo -e` does.
+
+    >>> unescaped(r"a\tb\\n\q")
+    'a\tb\\n\\q'
+    """
+    return re.sub(r"\\(?:(0?[0-7]{1,3})|x([0-9a-fA-F]{1,2})|(.))", _character, text)
+
+
+def _character(escape: re.Match[str]) -> str:
+    if escape[3]:
+        return ESCAPES.get(escape[3], escape[0])
+    byte = int(escape[1], 8) if escape[1] else int(escape[2], 16)
+    return bytes([byte % 256]).decode(errors="surrogateescape")
+
+
+def _echo(_: Inside, words: list[str]) -> Output:
+    letters = ""
+    while words and re.fullmatch("-[neE]+", words[0]):
+        letters, words = letters + words[0][1:], words[1:]
+    text = " ".join(words)
+    return Output((unescaped(text) if "e" in letters else text) + "\n" * ("n" not in letters))
+
+
+def _printf(_: Inside, words: list[str]) -> Output:
+    """Print the arguments in a format, which is repeated until all arguments are used."""
+    words = words[words[:1] == ["--"] :]
+    if not words:
+        return Output(error="printf: missing operand\n", code=1)
+    if words[0] == "-v":
+        return unsupported("printf", "-v")
+    form, left, output = unescaped(words[0]), words[1:], ""
+    while True:
+        before = len(left)
+        try:
+            output += CONVERSION.sub(lambda found: _printed(found[1], found[2], left), form)
+        except ValueError:
+            return unsupported("printf", " ".join(words))
+        if not left or len(left) == before:
+            return Output(output)
+
+
+def _printed(width: str, sign: str, left: list[str]) -> str:
+    """Convert the next argument. An unknown conversion or a bad number raises a ValueError."""
+    if sign == "%":
+        return "%"
+    word = left.pop(0) if left else ""
+    if sign in {"s", "b", "c"}:
+        return f"%{width}s" % {"b": unescaped(word), "c": word[:1]}.get(sign, word)
+    if sign in {"d", "i", "o", "u", "x", "X"}:
+        return f"%{width}{sign}" % int(word or "0", 0)
+    if sign == "f":
+        return f"%{width}f" % float(word or "0")
+    raise ValueError(sign)
+
+
+def _reads(
+    name: str, change: Callable[[list[str], str], list[str]]
+) -> Callable[[Inside, list[str]], Output]:
+    """Return a command that prints its input lines changed by `change`, which also receives the
+    letters of the options.
+    """
+
+    def run(inside: Inside, words: list[str]) -> Output:
+        letters, paths = options(words)
+        text, missing = input_of(inside, name, paths)
+        return Output(
+            "".join(f"{line}\n" for line in change(text.splitlines(), letters)),
+            missing,
+            (2 if name == "sort" else 1) if missing else 0,
+        )
+
+    return run
+
+
+def _cat(inside: Inside, words: list[str]) -> Output:
+    text, missing = input_of(inside, "cat", options(words)[1])
+    return Output(text, missing, int(bool(missing)))
+
+
+def _ends(inside: Inside, name: str, words: list[str]) -> Output:
+    """Print the first or last lines (`-5`, `-n 5`, `-n+1`) or bytes (`-c 5`) of each file."""
+    given = dict(each_option(words, "cns"))
+    short = next((match[1] for word in words if (match := re.match(r"-(\d+)", word))), str(TAIL))
+    size = given.get("c", given.get("--bytes"))
+    count = given.get("n", short) if size is None else size
+    if not re.fullmatch(r"[-+]?\d{1,9}", count):
+        return unsupported(name, count)
+    paths = values_in(words, "cns")
+    files, missing = read_files(inside, name, paths)
+    parts = []
+    for path, text in files:
+        if size is None:
+            lines = text.splitlines(keepends=True)
+            part = "".join(lines[_end(name, count, len(lines))])
+        else:
+            data = text.encode(errors="surrogateescape")
+            part = data[_end(name, count, len(data))].decode(errors="surrogateescape")
+        parts.append(f"==> {path} <==\n{part}" if len(paths) > 1 else part)
+    return Output("\n".join(parts), missing, int(bool(missing)))
+
+
+def _end(name: str, count: str, length: int) -> slice:
+    if name == "head":
+        return slice(int(count))
+    return slice(max(0, int(count) - 1 if count[0] == "+" else length - abs(int(count))), None)
+
+
+def _tail(inside: Inside, words: list[str]) -> Output:
+    """Print the last lines. With `-f` or `-F`, print new lines as the file grows; only `-F` waits
+    for a file that does not exist yet.
+    """
+    output, paths = _ends(inside, "tail", words), values_in(words, "cns")
+    given = dict(each_option(words, "cns"))
+    follows = bool({"f", "F", "--follow"} & set(given))
+    if output.notices or not paths:
+        return output
+    if "F" not in given and output.code and not read_files(inside, "tail", paths)[0]:
+        last = "tail: no files remaining\n" * follows if inside.is_gnu else "tail: no files\n"
+        return output._replace(error=output.error + last)
+    if not follows:
+        return output
+    notices = (FIRST_ONLY,) * (len(paths) > 1)
+    return output._replace(code=0, takes_ms=None, follows=inside.path(paths[0]), notices=notices)
+
+
+def stops_reading(words: Sequence[str]) -> bool:
+    """Return whether a command may exit before the end of its input, which ends a pipe.
+
+    >>> [stops_reading(text.split()) for text in ("head -n 1", "grep -iq up", "grep up")]
+    [True, True, False]
+    """
+    letters = options(list(words[1:]))[0]
+    name = words[0] if words else ""
+    return name == "head" or (name == "grep" and ("q" in letters or "m" in letters))
+
+
+def _grep(inside: Inside, words: list[str]) -> Output:
+    given, paths = dict(each_option(words, "ABCem")), values_in(words, "ABCem")
+    if not paths and "e" not in given:
+        return Output(error="grep: missing pattern\n", code=2)
+    texts = values_in(words, "ABCem", "e") or [paths.pop(0)]
+    is_extended, is_text = "E" in given, "F" in given
+    if not is_text and not all(knows_pattern(text, is_extended=is_extended) for text in texts):
+        return unsupported("grep", " ".join(texts), 2)
+    forms = [
+        pattern(text, is_extended=is_extended, is_text=is_text, ignores_case="i" in given)
+        for text in texts
+    ]
+    files, missing = read_files(inside, "grep", paths)
+    output, is_found = "", False
+    for path, text in files:
+        lines = _matching(text, forms, is_inverted="v" in given)
+        is_found |= bool(lines)
+        label = f"{path}:" * (len(paths) > 1)
+        output += "".join(
+            f"{label}{line}\n" for line in ([str(len(lines))] if "c" in given else lines)
+        )
+    return Output("" if "q" in given else output, missing, 2 if missing else int(not is_found))
+
+
+def _matching(text: str, forms: list[re.Pattern[str]], *, is_inverted: bool) -> list[str]:
+    lines = text.splitlines()
+    return [line for line in lines if any(form.search(line) for form in forms) != is_inverted]
+
+
+def pattern(
+    text: str, *, is_extended: bool = True, is_text: bool = False, ignores_case: bool = False
+) -> re.Pattern[str]:
+    """Return the regular expression for a `grep` pattern. A pattern that is invalid or could take
+    too long is matched literally.
+
+    >>> (
+    ...     pattern("a|b").search("b") is None,
+    ...     pattern("a|b", is_extended=False).search("b") is None,
+    ...     pattern("(a+)+$").search("aaa") is None,
+    ... )
+    (False, True, True)
+    """
+    plain = None if is_text else _translated(text, is_extended=is_extended)
+    return re.compile(plain or re.escape(text), re.IGNORECASE if ignores_case else 0)
+
+
+def knows_pattern(text: str, *, is_extended: bool = True) -> bool:
+    r"""Return whether `pattern` treats this text as a real program does.
+
+    >>> [knows_pattern(text) for text in ("[[:digit:]]+", r"\d+", "(a+)+")]
+    [True, False, False]
+    """
+    return _translated(text, is_extended=is_extended) is not None
+
+
+def _translated(text: str, *, is_extended: bool) -> str | None:
+    """Return a POSIX expression in Python's syntax, or None if it is invalid, could take too long,
+    or means something else in Python.
+    """
+    plain = text if is_extended else re.sub(r"\\?[()+?{}|]", _swapped, text)
+    if not is_extended:  # `$` is an anchor only at the end, as in s/${NAME}/web/
+        plain = re.sub(r"(?<!\\)\$(?=[^|)])", r"\\$", plain)
+    bare = re.sub(r"\\[^dDAZ]", "x", plain)
+    if len(re.findall(r"[*+?{]", bare)) > MOST_REPEATS or re.search(r"\)[*+?{]|[(*+]\?|\\", bare):
+        return None
+    for name, letters in {**CLASSES, r"\<": r"\b", r"\>": r"\b"}.items():
+        plain = plain.replace(name, letters)
+    with suppress(re.error):
+        return re.compile(plain).pattern
+    return None
+
+
+def _swapped(found: re.Match[str]) -> str:
+    r"""Swap `\(` and `(`: in a basic expression, the first one begins a group."""
+    return found[0][1:] if len(found[0]) > 1 else f"\\{found[0]}"
+
+
+def _wc(inside: Inside, words: list[str]) -> Output:
+    letters, paths = options(words)
+    files, missing = read_files(inside, "wc", paths)
+    rows = [(f" {path}" * bool(paths), _counts(text)) for path, text in files]
+    total = {letter: sum(counts[letter] for _, counts in rows) for letter in "lwc"}
+    rows += [(" total", total)] * (len(paths) > 1)
+    shown = [letter for letter in total if letter in letters] or list(total)
+    width = len(str(total["c"])) if inside.is_gnu else 9
+    width = 0 if len(shown) == len(rows) == 1 else width
+    lines = (
+        " ".join(str(counts[each]).rjust(width) for each in shown) + label for label, counts in rows
+    )
+    return Output("".join(f"{line}\n" for line in lines), missing, int(bool(missing)))
+
+
+def _counts(text: str) -> dict[str, int]:
+    size = len(text.encode(errors="surrogateescape"))
+    return {"l": text.count("\n"), "w": len(text.split()), "c": size}
+
+
+def _basename(_: Inside, words: list[str]) -> Output:
+    if not 1 <= len(words) <= 2:
+        return Output(error="Usage: basename FILE [SUFFIX]\n", code=1)
+    name = words[0].rstrip("/").rpartition("/")[2] or words[0][:1]
+    return Output(f"{name.removesuffix(''.join(words[1:])) or name}\n")
+
+
+def _dirname(_: Inside, words: list[str]) -> Output:
+    if not words:
+        return Output(error="Usage: dirname FILENAME\n", code=1)
+    return Output(f"{dirname(words[0].rstrip('/') or words[0]) or '.'}\n")
+
+
+def _seq(_: Inside, words: list[str]) -> Output:
+    if not 1 <= len(words) <= 3 or any(re.fullmatch(r"-?\d{1,9}", word) is None for word in words):
+        return unsupported("seq", " ".join(words))
+    numbers = [int(word) for word in words]
+    first, step, last = (
+        numbers[0] if len(numbers) > 1 else 1,
+        numbers[1] if len(numbers) > 2 else 1,
+        numbers[-1],
+    )
+    sequence = range(first, last + (1 if step > 0 else -1), step or 1)
+    return Output("".join(f"{number}\n" for number in sequence[:MOST]))
+
+
+def _unlike(lines: list[str], letters: str) -> list[str]:
+    """Merge equal lines that follow each other, and with `-c` count them."""
+    return [
+        f"{len(list(run)):7} {line}" if "c" in letters else line for line, run in groupby(lines)
+    ]
+
+
+TEXT_TOOLS: Mapping[str, Callable[[Inside, list[str]], Output]] = {
+    "basename": _basename,
+    "cat": _cat,
+    "dirname": _dirname,
+    "echo": _echo,
+    "grep": _grep,
+    "head": lambda inside, words: _ends(inside, "head", words),
+    "printf": _printf,
+    "rev": _reads("rev", lambda lines, _: [line[::-1] for line in lines]),
+    "seq": _seq,
+    "sort": _reads(
+        "sort",
+        lambda lines, letters: sorted(
+            set(lines) if "u" in letters else lines, reverse="r" in letters
+        ),
+    ),
+    "tail": _tail,
+    "uniq": _reads("uniq", _unlike),
+    "wc": _wc,
+}
+"""Name → the function that runs it."""

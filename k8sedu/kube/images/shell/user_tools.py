@@ -1,0 +1,81 @@
+"""`id` and `whoami`, and the names of users and groups.
+
+Source: what BusyBox 1.37 and the GNU coreutils print.
+"""
+
+from __future__ import annotations
+
+from k8sedu.kube.images.known_images.users import Account, account_of
+from k8sedu.kube.images.shell.shell import Inside, Output
+from k8sedu.kube.images.shell.text_tools import options
+
+USERS, GROUPS = "/etc/passwd", "/etc/group"
+
+
+def _rows(inside: Inside, table: str) -> list[list[str]]:
+    rows = (line.split(":") for line in (inside.read(table) or "root:x:0:0").splitlines())
+    return [row for row in rows if len(row) > 3 and _is_id(row[2])]
+
+
+def _is_id(word: str) -> bool:
+    return word.isdecimal() and len(word) <= 10
+
+
+def name_of(inside: Inside, table: str, number: int) -> str:
+    """Return the name of an ID in `USERS` or `GROUPS`, or an empty string if it has none."""
+    return next((row[0] for row in _rows(inside, table) if int(row[2]) == number), "")
+
+
+def number_of(inside: Inside, table: str, word: str) -> int | None:
+    """Return the ID for a name or a number, or None if the name is unknown."""
+    named = (int(row[2]) for row in _rows(inside, table) if row[0] == word)
+    return int(word) if _is_id(word) else next(named, None)
+
+
+def _named_account(inside: Inside, name: str) -> Account | None:
+    rows = (row for row in _rows(inside, USERS) if name in {row[0], row[2]} and _is_id(row[3]))
+    return next((Account(int(row[2]), int(row[3]), (int(row[3]),)) for row in rows), None)
+
+
+def show_id(inside: Inside, words: list[str]) -> Output:
+    """Print the user (`-u`), the group (`-g`), all groups (`-G`), or everything."""
+    letters, names = options(words)
+    pod, container, _ = inside.site
+    account = _named_account(inside, names[0]) if names else account_of(pod, container)
+    if account is None:
+        why = f"'{names[0]}': no such user" if inside.is_gnu else f"unknown user {names[0]}"
+        return Output(error=f"id: {why}\n", code=1)
+    groups = tuple(dict.fromkeys((account.group, *account.groups)))
+    parts = {"u": (account.user,), "g": (account.group,), "G": groups}
+    asked = [letter for letter in parts if letter in letters]
+    if len(asked) > 1 or (not asked and {"n", "r"} & set(letters)):
+        return Output(error="Usage: id [-ugGnr] [USER]\n", code=1)
+    if not asked:
+        return _everything(inside, account._replace(groups=groups) if inside.is_gnu else account)
+    if "n" in letters:
+        return _names(inside, USERS if "u" in asked else GROUPS, parts[asked[0]])
+    return Output(f"{' '.join(map(str, parts[asked[0]]))}\n")
+
+
+def _everything(inside: Inside, account: Account) -> Output:
+    def shown(number: int, table: str = GROUPS) -> str:
+        name = name_of(inside, table, number)
+        return f"{number}({name})" if name else str(number)
+
+    groups = ",".join(map(shown, account.groups))
+    return Output(f"uid={shown(account.user, USERS)} gid={shown(account.group)} groups={groups}\n")
+
+
+def _names(inside: Inside, table: str, numbers: tuple[int, ...]) -> Output:
+    """Print the names of these IDs. An ID without a name stays a number."""
+    names = {number: name_of(inside, table, number) for number in numbers}
+    errors = "".join(f"id: unknown ID {number}\n" for number in numbers if not names[number])
+    text = " ".join(names[number] or str(number) for number in numbers)
+    return Output(f"{text}\n", errors, int(bool(errors)))
+
+
+def whoami(inside: Inside, _: list[str]) -> Output:
+    """Print the name of the user."""
+    output = show_id(inside, ["-un"])
+    why = "cannot find name for user ID" if inside.is_gnu else "unknown uid"
+    return Output(error=f"whoami: {why} {output.text}", code=1) if output.code else output

@@ -1,0 +1,362 @@
+"""The arguments of `curl` and `wget`, and what they print about a response.
+
+    curl -s -H 'Authorization: Bearer …' https://kubernetes.default.svc/api
+    wget -qO- --timeout=2 web:8080
+
+Source: curl(1); BusyBox, networking/wget.c.
+Left out: the progress meter of curl; several URLs in one command; uploads.
+"""
+
+from __future__ import annotations
+
+import json
+import re
+from typing import NamedTuple
+
+from k8sedu.kube.images.known_images.http import FIRST_ERROR, HttpRequest, HttpResponse
+from k8sedu.kube.images.shell.shell import Inside, Output
+
+URL = re.compile(r"(?:(https?)://)?(?:[^/@]*@)?([\w.-]+)(?::(\d{1,5}))?([/?]\S*)?", re.IGNORECASE)
+VALUES = {"curl": "AbcCdDeEFHKmoQrTuUwxXyYz", "wget": "OPTUYot"}
+"""Program → its short options that take a value."""
+LONG_VALUES = {
+    "cacert", "capath", "cert", "connect-timeout", "cookie", "data", "data-binary", "data-raw",
+    "data-urlencode", "form", "header", "interface", "key", "limit-rate", "max-redirs", "max-time", "noproxy", "output", "output-document",
+    "post-data", "post-file", "proxy", "request", "resolve", "retry", "retry-delay", "retry-max-time",
+    "timeout", "tries", "url", "user", "user-agent", "write-out",
+}  # fmt: skip
+"""The long options that take a value, which may be the next word."""
+NAMES = {
+    "A": "user-agent",
+    "E": "cert",
+    "F": "form",
+    "H": "header",
+    "I": "head",
+    "L": "location",
+    "O": "output-document",
+    "S": "show-error",
+    "T": "timeout",
+    "U": "user-agent",
+    "X": "request",
+    "d": "data",
+    "f": "fail",
+    "i": "include",
+    "k": "insecure",
+    "m": "max-time",
+    "o": "output",
+    "q": "quiet",
+    "s": "silent",
+    "u": "user",
+    "v": "verbose",
+    "w": "write-out",
+}
+"""Short option → its long name."""
+DATA = ("data", "data-raw", "data-binary", "data-urlencode", "post-data", "form")
+PORTS = {"http": 80, "https": 443}
+PROGRAMS = {"curl": "curl/8.14.1", "wget": "Wget"}
+LAST_PORT = 65_535
+TRY_HELP = "curl: try 'curl --help' or 'curl --manual' for more information\n"
+WRITTEN = {
+    "content_type",
+    "http_code",
+    "response_code",
+    "size_download",
+    "time_total",
+    "url_effective",
+}
+"""The variables of `--write-out` that have a value."""
+MOST_REDIRECTS = 10
+END_OF_PAGE = "\ud800"
+"""Separates the page, which goes to the file after `-o`, from what `--write-out` prints. No page
+contains this character.
+"""
+
+
+class Call(NamedTuple):
+    """A request, as the arguments describe it."""
+
+    program: str
+    scheme: str
+    host: str
+    port: int
+    request: HttpRequest
+    options: dict[str, list[str]]
+    """Long name of an option → its values."""
+
+    @property
+    def patience_ms(self) -> int | None:
+        """How long the client waits for a connection, or None for the default."""
+        for name in ("connect-timeout", "max-time", "timeout"):
+            for value in self.options.get(name, ()):
+                if re.fullmatch(r"\d{1,6}(\.\d+)?", value):
+                    return int(float(value) * 1000)
+        return None
+
+
+def read_call(words: list[str], *, redirected_to: str = "") -> Call | None:
+    """Parse the arguments of `curl` or `wget`. Return None if they have no URL.
+
+    >>> call = read_call("curl -sX POST -H a:b http://web:8080/page?x=1".split())
+    >>> call.host, call.port, call.request.method, call.request.target, call.request.headers["a"]
+    ('web', 8080, 'POST', '/page?x=1', 'b')
+    >>> read_call(["curl", "-k"])
+    """
+    program = words[0]
+    options, urls = _options(program, words[1:])
+    match = URL.fullmatch(redirected_to or next(iter([*urls, *options.get("url", [])]), ""))
+    if match is None or int(match[3] or 0) > LAST_PORT:
+        return None
+    scheme, host = (match[1] or "http").lower(), match[2]
+    port = int(match[3] or PORTS[scheme])
+    target = match[4] or "/"
+    headers = {"user-agent": PROGRAMS[program], "accept": "*/*"}
+    for line in options.get("header", ()):
+        name, _, value = line.partition(":")
+        headers[name.strip().lower()] = value.strip()
+    body = "&".join(text for name in DATA for text in options.get(name, ()))
+    body = "" if redirected_to else body
+    method = "HEAD" if "head" in options or "spider" in options else "POST" if body else "GET"
+    request = HttpRequest(
+        f"/{target.lstrip('/')}",
+        next(iter(options.get("request", ())), method),
+        host=f"{host}:{match[3]}" if match[3] else host,
+        headers=headers,
+        body=body,
+    )
+    return Call(program, scheme, host, port, request, options)
+
+
+def usage_error(words: list[str]) -> Output | None:
+    """Return the output of `curl` or `wget` if it rejects its arguments.
+
+    >>> [usage_error(text.split()).code for text in ("curl -m 2s web", "curl web:http", "wget")]
+    [2, 3, 1]
+    """
+    options, urls = _options(words[0], words[1:])
+    url = next(iter([*urls, *options.get("url", [])]), "")
+    if error := _wrong_option(words[0], options):
+        return error
+    if not url:
+        return Output(error=f"{words[0]}: no URL specified\n", code=2 if words[0] == "curl" else 1)
+    if read_call(words) is not None:
+        return None
+    output = _wrong_url(words[0], url)
+    return output._replace(error="") if _is_silent(options) else output
+
+
+def _is_silent(options: dict[str, list[str]]) -> bool:
+    return "silent" in options and "show-error" not in options
+
+
+def _wrong_option(program: str, options: dict[str, list[str]]) -> Output | None:
+    if program == "wget":
+        if "0" in options:  # a zero instead of the letter in `-O-`
+            return Output(error="wget: invalid option -- '0'\n", code=1)
+        wrong = [value for value in options.get("timeout", ()) if not value.isdecimal()]
+        return Output(error=f"wget: invalid number '{wrong[0]}'\n", code=1) if wrong else None
+    for name, option in (("max-time", "-m"), ("connect-timeout", "--connect-timeout")):
+        if not all(re.fullmatch(r"\d*\.?\d+", value) for value in options.get(name, ())):
+            error = f"curl: option {option}: expected a proper numerical parameter\n{TRY_HELP}"
+            return Output(error=error, code=2)
+    return None
+
+
+def _wrong_url(program: str, url: str) -> Output:
+    port = re.fullmatch(r"(?:https?://)?[\w.-]+:(\w+)(/\S*)?", url)
+    if port is None:
+        notice = "this simulation knows only HTTP and HTTPS URLs with a name or an IPv4 address"
+        return Output(error=f"{program}: unsupported URL '{url}'\n", code=1, notices=(notice,))
+    if program == "wget":
+        return Output(error=f"wget: bad port '{port[1]}'\n", code=1)
+    cause = f"Port number was not a decimal number between 0 and {LAST_PORT}"
+    return Output(error=f"curl: (3) URL rejected: {cause}\n", code=3)
+
+
+def call_notices(call: Call) -> tuple[str, ...]:
+    """Return a notice about the values of supported options that have no effect."""
+    variables = re.findall(r"%\{(\w+)\}", "".join(call.options.get("write-out", ())))
+    ignored = [f"%{{{name}}}" for name in variables if name not in WRITTEN]
+    values = (
+        value for name in ("data", "data-binary", "header") for value in call.options.get(name, ())
+    )
+    ignored += [f"the file {value}" for value in values if value.startswith("@")]
+    return (f'this simulation ignores {", ".join(ignored)} in "{call.program}"',) * bool(ignored)
+
+
+def wrong_authority(words: list[str], inside: Inside) -> Output | None:
+    """Return the output of `curl` if the file after `--cacert` does not exist."""
+    call = read_call(words) if words[0] == "curl" else None
+    if call is None or call.scheme != "https" or "insecure" in call.options or not inside.is_served:
+        return None
+    for path in call.options.get("cacert", ()):
+        # The image's own certificates are not among the modeled files.
+        if inside.read(path) is None and not path.startswith("/etc/ssl/"):
+            error = f"curl: (77) error setting certificate file: {path}\n"
+            return Output(error="" if _is_silent(call.options) else error, code=77)
+    return None
+
+
+def further_urls(words: list[str]) -> list[str]:
+    """Return the URLs after the first one. A command requests only the first.
+
+    >>> further_urls("curl -o a web http://db".split())
+    ['http://db']
+    """
+    if words[0] not in PROGRAMS:
+        return []
+    return _options(words[0], words[1:])[1][1:]
+
+
+def _options(program: str, words: list[str]) -> tuple[dict[str, list[str]], list[str]]:
+    """Return the options with their values, and the other words. A word after an unknown long
+    option may be its value, as in `--tls-max 1.2`, so such words come last.
+    """
+    options, plain, left = dict[str, list[str]](), list[str](), list(words)
+    doubtful: list[str] = []
+    while left:
+        word = left.pop(0)
+        if word.startswith("--"):
+            name, sign, value = word[2:].partition("=")
+            if not sign and name in LONG_VALUES and left:
+                value = left.pop(0)
+            elif not sign and name not in NAMES.values() and left and not left[0].startswith("-"):
+                doubtful.append(left.pop(0))
+            options.setdefault(name, []).append(value)
+        elif word.startswith("-") and len(word) > 1:
+            letters = word[1:]
+            while letters:
+                letter, letters = letters[0], letters[1:]
+                value = ""
+                if letter in VALUES[program]:
+                    value, letters = letters or (left.pop(0) if left else ""), ""
+                options.setdefault(NAMES.get(letter, letter), []).append(value)
+        else:
+            plain.append(word)
+    return options, [*plain, *sorted(doubtful, key=lambda word: "://" not in word)]
+
+
+def printed(call: Call, response: HttpResponse) -> tuple[str, str, int]:
+    r"""Return what the program prints about a response, its errors, and its exit code.
+
+    >>> call = read_call(["curl", "-sw", "%{http_code}\\n", "web"])
+    >>> printed(call, HttpResponse("hello\n", 404))
+    ('hello\n404\n', '', 0)
+    >>> printed(read_call(["wget", "-qO-", "web"]), HttpResponse("", 404))
+    ('', 'wget: server returned error: HTTP/1.1 404 Not Found\n', 1)
+    """
+    options, head = call.options, response.head.replace("\r\n", "\n")
+    if call.program == "wget":
+        # `-S` is short for `--server-response` here, and for `--show-error` in curl.
+        shows_head = "server-response" in options or "show-error" in options
+        if response.status >= FIRST_ERROR:
+            line = head.partition("\n")[0]
+            return "", f"  {line}\n" * shows_head + f"wget: server returned error: {line}\n", 1
+        shown = "".join(f"  {line}\n" for line in head.splitlines() if line)
+        return "" if "spider" in options else response.body, shown * shows_head, 0
+    if "fail" in options and response.status >= FIRST_ERROR:
+        error = f"curl: (22) The requested URL returned error: {response.status}\n"
+        return written_out(call, response), "" if _is_silent(options) else error, 22
+    text = "" if call.request.method == "HEAD" else response.body
+    text = head + text if "include" in options or "head" in options else text
+    written = written_out(call, response)
+    if options.get("output", ["-"])[0] != "-" and written:
+        written = f"{END_OF_PAGE}{written}"
+    return text + written, _conversation(call, response) * ("verbose" in options), 0
+
+
+def with_progress(call: Call, output: Output, address: str) -> Output:
+    r"""Add what BusyBox's `wget` reports about a connection, unless it is called with `-q`.
+
+    >>> output = with_progress(read_call(["wget", "-O-", "web"]), Output("hello\n"), "10.96.0.7")
+    >>> output.preface, output.error.splitlines()[-1]
+    ('Connecting to web (10.96.0.7:80)\nwriting to stdout\n', 'written to stdout')
+    """
+    if call.program != "wget" or not address:
+        return output
+    head = ""
+    if not output.code:  # the headers of `-S` come before the page
+        head = output.error
+        output = output._replace(preface=head, error="")
+    if "quiet" in call.options:
+        return output
+    preface = f"Connecting to {call.request.host} ({address}:{call.port})\n{head}"
+    if output.code:
+        return output._replace(preface=preface)
+    if "spider" in call.options:
+        return output._replace(preface=preface, error=f"{output.error}remote file exists\n")
+    file = next(iter(call.options.get("output-document", ())), "")
+    file = file or call.request.path.rpartition("/")[2] or "index.html"
+    size = len(output.text.encode(errors="surrogateescape"))
+    begins, ends = ("writing to stdout", "written to stdout")
+    if file != "-":
+        begins, ends = f"saving to '{file}'", f"'{file}' saved"
+    bar = f"{file.rpartition('/')[2]:<20.20} 100% |{'*' * 32}| {size:>5}  0:00:00 ETA"
+    return output._replace(preface=f"{preface}{begins}\n", error=f"{output.error}{bar}\n{ends}\n")
+
+
+def not_saved(program: str, output: Output, path: str, why: str) -> Output:
+    r"""Return the output of a program that has received a page, but cannot write it to its file.
+    The headers of the response have been printed by then.
+
+    >>> output = Output("page", "'a' saved\n")
+    >>> print(not_saved("wget", output, "a", "Read-only file system").error, end="")
+    wget: can't open 'a': Read-only file system
+    """
+    if program == "curl":
+        error = "curl: (23) Failure writing output to destination\n"
+        written = output.text.partition(END_OF_PAGE)[2]
+        return output._replace(text=written, error=output.error + error, code=23)
+    preface = "".join(
+        line for line in output.preface.splitlines(keepends=True) if not line.startswith("saving")
+    )
+    error = f"wget: can't open '{path}': {why}\n"
+    return output._replace(text="", error=error, preface=preface, code=1)
+
+
+def written_out(call: Call, response: HttpResponse | None, *, takes_ms: int = 0) -> str:
+    """Return the text that curl's `--write-out` prints, even if there is no response.
+
+    >>> written_out(read_call(["curl", "-w", "%{http_code}", "web"]), None)
+    '000'
+    """
+    form = "".join(call.options.get("write-out", ())) if call.program == "curl" else ""
+    response = response or HttpResponse("", 0, "")
+    known = {
+        "http_code": f"{response.status:03}",
+        "response_code": f"{response.status:03}",
+        "content_type": response.kind,
+        "size_download": str(len(response.body.encode(errors="surrogateescape"))),
+        "url_effective": f"{call.scheme}://{call.request.host}{call.request.target}",
+        "time_total": f"{(takes_ms + 2) / 1000:.3f}",
+    }
+    text = re.sub(r"%\{(\w+)\}", lambda found: known.get(found[1], ""), form)
+    return text.replace("\\n", "\n").replace("\\t", "\t")
+
+
+def _conversation(call: Call, response: HttpResponse) -> str:
+    """Return the lines of `curl -v`."""
+    request = call.request
+    asked = [f"{request.method} {request.target} HTTP/1.1"]
+    headers = {"host": request.host, **request.headers}
+    asked += [f"{name.title()}: {value}" for name, value in headers.items()]
+    lines = [
+        f"* Connected to {call.host} port {call.port}",
+        *(f"> {line}" for line in (*asked, "")),
+        *(f"< {line}" for line in response.head.replace("\r", "").split("\n")[:-1]),
+        f"* Connection #0 to host {call.host} left intact",
+    ]
+    return "".join(f"{line}\n" for line in lines)
+
+
+def refusal(message: str, reason: str, code: int) -> HttpResponse:
+    """Return an error of the API server."""
+    status = {
+        "kind": "Status",
+        "apiVersion": "v1",
+        "metadata": {},
+        "status": "Failure",
+        "message": message,
+        "reason": reason,
+        "code": code,
+    }
+    return HttpResponse(json.dumps(status, indent=2), code, "application/json")
