@@ -36,7 +36,7 @@ lab: $(VENV)/.lab ## Open the lessons in JupyterLab (LAB_FLAGS=--no-browser prin
 quick: $(VENV)/.test ## ruff, and the tests that your uncommitted change touches (SINCE=main: your whole branch)
 	$(BIN)/ruff format --check --quiet
 	$(BIN)/ruff check
-	@chosen=$$($(BIN)/python tests/house/touched.py $(SINCE)) || exit; \
+	@chosen=$$($(BIN)/python tests/support/affected_tests.py $(SINCE)) || exit; \
 	test -n "$$chosen" || { echo 'No test belongs to a changed file.'; exit; }; \
 	$(PYTEST) -q -m 'not slow and $(USUAL)' $(PYTEST_FLAGS) $$chosen || test $$? = 5 # 5: all of them are slow
 

@@ -19,8 +19,8 @@ from pathlib import Path
 from typing import Any
 
 import pytest
-from house import needs
 from hypothesis import HealthCheck, settings
+from support import needs
 
 CONFORMANCE = Path(os.environ.get("K8SEDU_CONFORMANCE") or Path(__file__).parent / "conformance")
 BESIDE = Path(__file__).parents[2] / "shared" / "conformance"

@@ -1,7 +1,7 @@
 """Apply the rules of the code to the package, and each rule to a planted violation, so that no rule
 is without effect.
 
-The rules themselves are in tests/house/; CONTRIBUTING.md gives the reason for each.
+The rules themselves are in tests/support/; CONTRIBUTING.md gives the reason for each.
 """
 
 from __future__ import annotations
@@ -18,8 +18,12 @@ from functools import reduce
 from pathlib import Path
 
 import pytest
-from house import circles, floors, folders, portability, purity, shape
-from house.source import SYSTEMS, Module, planted, read_package, walk
+from support import code_style as shape
+from support import folder_order as folders
+from support import import_cycles as circles
+from support import layers as floors
+from support import portability, purity
+from support.source import SYSTEMS, Module, planted, read_package, walk
 
 from k8sedu import K8sEduError
 

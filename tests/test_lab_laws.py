@@ -12,7 +12,7 @@ from functools import cache
 from typing import Any
 
 import pytest
-from house.laws import shown
+from support.picture_laws import shown
 
 from k8sedu.stage.document import Button, Choice, Slider, TextBox, Toggle
 from k8sedu.stage.explore import Event, Explorer

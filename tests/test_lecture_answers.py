@@ -9,9 +9,9 @@ import json
 from pathlib import Path
 
 import pytest
-from house.laws import broken, said
 from IPython.core.interactiveshell import InteractiveShell
 from IPython.utils.capture import capture_output
+from support.picture_laws import broken, said
 
 from k8sedu.stage import Player
 from k8sedu.stage.motion import text_at

@@ -7,7 +7,7 @@ import json
 from collections.abc import Iterator
 from pathlib import Path
 
-from house.laws import said, shown
+from support.picture_laws import said, shown
 
 from k8sedu.stage import Player
 from k8sedu.stage.document import Frame

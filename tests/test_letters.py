@@ -5,8 +5,8 @@ from __future__ import annotations
 from itertools import groupby
 
 import pytest
-from house.films import FILMS, film
-from house.letters import Eye, faults, letters, unreadable
+from support.films import FILMS, film
+from support.legibility import Eye, faults, letters, unreadable
 
 from k8sedu.language import Words
 from k8sedu.stage import Group, Label, Rect, Scene, Shape

@@ -12,9 +12,9 @@ from itertools import combinations
 
 import matplotlib.pyplot as plt
 import pytest
-from house import runs
-from house.laws import broken, said
 from matplotlib.text import Text
+from support import runs
+from support.picture_laws import broken, said
 
 from k8sedu import borg, docker, etcd, kube, mesos, raft, swarm, workload
 from k8sedu.kube import apiserver, kubelet, proxy

@@ -9,7 +9,7 @@ import sys
 from pathlib import Path
 
 import pytest
-from house.planted import BUGS
+from support.planted_bugs import BUGS
 
 ROOT = Path(__file__).parents[1]
 

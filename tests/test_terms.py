@@ -1,11 +1,11 @@
-"""The lessons teach the field's terms, in both languages; `tests/house/terms.py` has the rule."""
+"""The lessons teach the field's terms, in both languages; `tests/support/terms.py` has the rule."""
 
 from __future__ import annotations
 
 from pathlib import Path
 
 import pytest
-from house import terms
+from support import terms
 
 from k8sedu.course import glossary, source
 
@@ -24,7 +24,7 @@ def test_every_term_is_taught_or_a_known_gap() -> None:
         known = terms.known_gaps(subject)
         assert {name: lack for name, lack in lacks.items() if name not in known} == {}
         assert [name for name in known if name not in lacks] == [], (
-            f"run: python tests/house/terms.py {subject} --shorten"
+            f"run: python tests/support/terms.py {subject} --shorten"
         )
 
 

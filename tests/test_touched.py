@@ -6,18 +6,18 @@ import subprocess
 from pathlib import Path
 
 import pytest
-from house.touched import IMPORTERS, changed, touched
+from support.affected_tests import IMPORTERS, changed, touched
 
 FILES = {
     "k8sedu/raft/log.py": "",
     "k8sedu/raft/node.py": "",
     "k8sedu/course/sources/lease.md": "",
-    "tests/house/laws.py": "",
+    "tests/support/picture_laws.py": "",
     "tests/raft/test_log.py": "",
     "tests/raft/test_log_repair.py": "",
     "tests/raft/test_logic.py": "from k8sedu.raft.logic import x",
     "tests/etcd/test_store.py": "from k8sedu.raft import node, log",
-    "tests/etcd/test_views.py": "from house.laws import check",
+    "tests/etcd/test_views.py": "from support.picture_laws import check",
     "tests/lessons/test_lease.py": "",
     "tests/test_readme.py": "README.md",
 }
@@ -41,7 +41,7 @@ def root(tmp_path: Path) -> Path:
             ["node", "test_store", "test_log", "test_log_repair", "test_logic"],
         ),
         ("k8sedu/course/sources/lease.md", ["test_lease"]),
-        ("tests/house/laws.py", ["test_views"]),
+        ("tests/support/picture_laws.py", ["test_views"]),
         ("tests/raft/test_log.py", ["test_log"]),
         ("tests/raft/test_deleted.py", []),
         ("README.md", ["test_readme"]),

@@ -6,7 +6,7 @@ import io
 from typing import Any
 
 import pytest
-from house.printouts import election
+from support.documents import election
 from timing.clocks import in_units
 from timing.goals import Expect
 

@@ -11,7 +11,7 @@ from pathlib import Path
 from typing import Any
 
 import pytest
-from house.specimen import specimen
+from support.sample_film import specimen
 from timing.goals import Expect
 
 from k8sedu.stage import Player

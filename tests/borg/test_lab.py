@@ -5,7 +5,7 @@ from __future__ import annotations
 from typing import Any
 
 import pytest
-from house.laws import said
+from support.picture_laws import said
 
 from k8sedu.borg.lab import Laboratory, lab
 from k8sedu.stage.document import Frame

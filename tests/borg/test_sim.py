@@ -7,7 +7,7 @@ from __future__ import annotations
 from typing import Any
 
 import pytest
-from house.seeds import seeds
+from support.seeds import seeds
 
 from k8sedu.borg.cluster_state.quota import Grant
 from k8sedu.borg.invariants import BrokenPromiseError

@@ -9,8 +9,8 @@ from pathlib import Path
 from typing import Any
 
 import pytest
-from house.laws import said, shown
 from matplotlib import pyplot as plt
+from support.picture_laws import said, shown
 
 from k8sedu.borg import views
 from k8sedu.borg.master.polling import load, loads

@@ -6,7 +6,7 @@ from collections.abc import Callable
 from typing import Any
 
 import pytest
-from house.specimen import specimen
+from support.sample_film import specimen
 
 from browser.js_tools import js_tool
 from browser.lanes import lanes, operations

@@ -7,8 +7,8 @@ from pathlib import Path
 from typing import Any
 
 import pytest
-from house.printouts import election
-from house.specimen import specimen
+from support.documents import election
+from support.sample_film import specimen
 
 from browser.chromium import Watched
 from k8sedu.stage import Player

@@ -7,10 +7,10 @@ import io
 from typing import Any
 
 import pytest
-from house.films import film
-from house.relay import WIDTH, relay, share_unlike, step_in
-from house.specimen import specimen
 from PIL import Image
+from support.films import film
+from support.pixel_film import WIDTH, relay, share_unlike, step_in
+from support.sample_film import specimen
 
 from k8sedu.stage.export import Options, Pages, svg
 from k8sedu.stage.export.playback import Playback

@@ -21,7 +21,7 @@ from dataclasses import replace
 
 sys.path.append({str(Path(__file__).parents[1])!r})
 from k8sedu.stage import Explorer
-from house.specimen import specimen
+from support.sample_film import specimen
 
 asked = []
 

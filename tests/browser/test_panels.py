@@ -7,8 +7,8 @@ from dataclasses import replace
 from typing import Any
 
 import pytest
-from house.films import film as house_film
-from house.specimen import specimen
+from support.films import film as house_film
+from support.sample_film import specimen
 
 from browser.chromium import Watched
 from k8sedu import kube

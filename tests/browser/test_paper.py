@@ -9,9 +9,9 @@ from pathlib import Path
 from typing import Any
 
 import pytest
-from house.printouts import election, letters, pdf_texts, slide_texts, slides_of
-from house.specimen import specimen
 from PIL import Image
+from support.documents import election, letters, pdf_texts, slide_texts, slides_of
+from support.sample_film import specimen
 
 from k8sedu.slides.build import Order, inspect
 from k8sedu.slides.deck import html_of

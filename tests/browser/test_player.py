@@ -5,9 +5,9 @@ from pathlib import Path
 from typing import Any
 
 import pytest
-from house.films import FILMS
-from house.films import film as house_film
-from house.specimen import specimen
+from support.films import FILMS
+from support.films import film as house_film
+from support.sample_film import specimen
 
 from browser.chromium import Watched
 from browser.players import HOME, PLAYER, answer, at_rest, choose_option, go, index, live, playing

@@ -6,7 +6,7 @@ from pathlib import Path
 from typing import Any
 
 import pytest
-from house.specimen import specimen
+from support.sample_film import specimen
 
 from browser.chromium import Watched
 from browser.players import choose_option

@@ -6,7 +6,7 @@ from pathlib import Path
 import nbformat
 import pytest
 from click.testing import CliRunner
-from house import raft_states
+from support import raft_states
 
 from k8sedu import raft
 from k8sedu.cli import main

@@ -11,7 +11,7 @@ from contextlib import contextmanager
 from pathlib import Path
 
 import pytest
-from house import windows
+from support import windows
 
 pytestmark = pytest.mark.skipif(sys.platform != "linux", reason="the simulation needs Linux")
 

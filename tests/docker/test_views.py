@@ -7,7 +7,7 @@ from __future__ import annotations
 from pathlib import Path
 
 import pytest
-from house.letters import unreadable
+from support.legibility import unreadable
 
 from k8sedu import docker
 from k8sedu.docker.views.film import PortsError, film, kept

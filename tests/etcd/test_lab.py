@@ -3,7 +3,7 @@ from __future__ import annotations
 import urllib.request
 
 import pytest
-from house.laws import broken, said
+from support.picture_laws import broken, said
 
 from k8sedu import etcd
 from k8sedu.etcd.commands import CommandError

@@ -6,9 +6,9 @@ import json
 from random import Random
 
 import pytest
-from house.laws import broken, said
-from house.letters import Eye, letters
-from house.term_labels import untrue
+from support.legibility import Eye, letters
+from support.picture_laws import broken, said
+from support.term_labels import untrue
 
 from k8sedu import etcd
 from k8sedu.etcd.lab.terms import START_US, WINDOW_US, TermLabError, TermLaboratory

@@ -7,7 +7,7 @@ from __future__ import annotations
 from pathlib import Path
 
 import pytest
-from house.seeds import seeds
+from support.seeds import seeds
 
 from k8sedu import mesos
 from k8sedu.mesos.drf import fill

@@ -5,7 +5,7 @@ from __future__ import annotations
 import json
 
 import pytest
-from house.laws import broken, shown
+from support.picture_laws import broken, shown
 
 from k8sedu import protocol
 from k8sedu.errors import K8sEduError

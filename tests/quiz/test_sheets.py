@@ -9,7 +9,7 @@ from dataclasses import replace
 
 import matplotlib as mpl
 import pytest
-from house import quizzes
+from support import quizzes
 
 from k8sedu.language import LANGUAGES
 from k8sedu.quiz import sheets

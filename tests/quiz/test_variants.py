@@ -7,7 +7,7 @@ from itertools import islice
 from random import Random
 
 import pytest
-from house import quizzes
+from support import quizzes
 
 from k8sedu.language import Words
 from k8sedu.quiz.model import Choice, QuizError, Topic, UnsuitableError, Variant, question

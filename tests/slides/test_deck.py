@@ -4,7 +4,7 @@ import re
 from pathlib import Path
 
 import pytest
-from house.specimen import specimen
+from support.sample_film import specimen
 
 from k8sedu.slides.deck import html_of
 from k8sedu.slides.structure import Deck, deck_of

@@ -4,7 +4,7 @@ from pathlib import Path
 from types import SimpleNamespace
 from typing import Any
 
-from house.printouts import slide_texts, slides_of
+from support.documents import slide_texts, slides_of
 
 from k8sedu.slides import powerpoint
 from k8sedu.slides.structure import Deck, Slide

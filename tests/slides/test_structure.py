@@ -4,7 +4,7 @@ from pathlib import Path
 from typing import Any
 
 import pytest
-from house.specimen import specimen
+from support.sample_film import specimen
 
 from k8sedu.slides.structure import Deck, deck_of
 from k8sedu.stage import Player

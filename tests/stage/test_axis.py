@@ -5,9 +5,9 @@ from __future__ import annotations
 from itertools import pairwise
 
 import pytest
-from house.letters import Eye, faults
 from hypothesis import given
 from hypothesis import strategies as st
+from support.legibility import Eye, faults
 
 from k8sedu.stage.axis import TimeAxis
 from k8sedu.stage.forms import PAGE

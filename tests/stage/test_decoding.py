@@ -3,9 +3,9 @@ from __future__ import annotations
 import json
 
 import pytest
-from house import films
-from house.printouts import election
-from house.specimen import specimen
+from support import films
+from support.documents import election
+from support.sample_film import specimen
 
 from k8sedu.stage import Document
 from k8sedu.stage.decoding import decode

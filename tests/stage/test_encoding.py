@@ -6,7 +6,7 @@ import subprocess
 from typing import Any
 
 import pytest
-from house.specimen import specimen
+from support.sample_film import specimen
 
 from k8sedu import Words
 from k8sedu.stage import (

@@ -4,7 +4,7 @@ from dataclasses import replace
 from typing import Any
 
 import pytest
-from house.specimen import specimen
+from support.sample_film import specimen
 
 from k8sedu import K8sEduError, docker
 from k8sedu.stage import Explorer

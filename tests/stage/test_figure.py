@@ -4,7 +4,7 @@ from __future__ import annotations
 
 import matplotlib.pyplot as plt
 import pytest
-from house.specimen import specimen
+from support.sample_film import specimen
 
 from k8sedu.stage import Circle, Label, charts
 from k8sedu.stage.axis import TimeAxis, since

@@ -5,7 +5,7 @@ from __future__ import annotations
 from random import Random
 
 import pytest
-from house.letters import Eye, faults
+from support.legibility import Eye, faults
 
 from k8sedu.language import Words
 from k8sedu.stage.box import Box

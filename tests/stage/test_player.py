@@ -9,7 +9,7 @@ from pathlib import Path
 
 import comm
 import pytest
-from house.specimen import specimen
+from support.sample_film import specimen
 
 from k8sedu import etcd
 from k8sedu.stage import DocumentError, Player

@@ -3,7 +3,7 @@ from __future__ import annotations
 import xml.etree.ElementTree as ET
 
 import pytest
-from house.specimen import specimen
+from support.sample_film import specimen
 
 from k8sedu.stage import Scene, SceneError, film_strip, still
 from k8sedu.stage.theme import Theme

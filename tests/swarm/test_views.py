@@ -7,7 +7,7 @@ from __future__ import annotations
 from pathlib import Path
 
 import pytest
-from house.letters import unreadable
+from support.legibility import unreadable
 
 from k8sedu import swarm
 from k8sedu.language import Words

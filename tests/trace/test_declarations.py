@@ -11,7 +11,7 @@ from types import NoneType, UnionType
 from typing import Annotated, Any, Literal, NotRequired, Union, get_args, get_origin, get_type_hints
 
 import pytest
-from house import runs
+from support import runs
 
 import k8sedu
 from k8sedu.borg.frames import CellFrame

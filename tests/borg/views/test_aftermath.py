@@ -6,7 +6,7 @@ import re
 from random import Random
 
 import pytest
-from house.laws import said
+from support.picture_laws import said
 
 from k8sedu.borg.lab import MENUS, Laboratory, lab
 from k8sedu.stage.document import Frame

@@ -6,7 +6,7 @@ import re
 from random import Random
 
 import pytest
-from house.laws import broken, said, shown
+from support.picture_laws import broken, said, shown
 
 from k8sedu import borg
 from k8sedu.borg.cluster_state.bands import may_preempt

@@ -5,8 +5,8 @@ from __future__ import annotations
 from random import Random
 
 import pytest
-from house.laws import said, shown
-from house.sketches import FORMS, SEEDS, checked, text
+from support.picture_laws import said, shown
+from support.sketches import FORMS, SEEDS, checked, text
 
 from k8sedu.course import sketch
 

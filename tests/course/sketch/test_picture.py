@@ -6,7 +6,7 @@ import base64
 import re
 
 import pytest
-from house.sketches import checked
+from support.sketches import checked
 
 from k8sedu.course import sketch
 from k8sedu.stage.forms import LETTER

@@ -5,7 +5,7 @@ from pathlib import Path
 from typing import Any
 
 import pytest
-from house.seeds import seeds
+from support.seeds import seeds
 
 from k8sedu.etcd.api import (
     LeaseGrantRequest,

@@ -10,7 +10,7 @@ from functools import cache
 from pathlib import Path
 
 import pytest
-from house.seeds import seeds
+from support.seeds import seeds
 
 from k8sedu.etcd.sim import (
     Clients,

@@ -9,7 +9,7 @@ from functools import cache
 from itertools import pairwise
 
 import pytest
-from house.letters import unreadable
+from support.legibility import unreadable
 
 from k8sedu.kube import kubelet
 from k8sedu.kube.kubelet import story, views

@@ -3,7 +3,7 @@
 from __future__ import annotations
 
 import pytest
-from house.letters import unreadable
+from support.legibility import unreadable
 
 from k8sedu import kube
 from k8sedu.kube.views import cluster_scene, explain, film, play

@@ -5,7 +5,7 @@ from __future__ import annotations
 from itertools import groupby
 
 import pytest
-from house.letters import unreadable
+from support.legibility import unreadable
 
 from k8sedu.kube.views import play
 from k8sedu.stage import Document, Frame

@@ -6,7 +6,7 @@ import re
 from typing import Any
 
 import pytest
-from house.letters import Eye, faults
+from support.legibility import Eye, faults
 
 from k8sedu import kube
 from k8sedu.kube.views.cluster_beats import beats, said

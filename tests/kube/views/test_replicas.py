@@ -6,7 +6,7 @@ from __future__ import annotations
 
 from random import Random
 
-from house.letters import unreadable
+from support.legibility import unreadable
 
 from k8sedu.kube.sim.reconciliation import MOST, tell
 from k8sedu.kube.views.replicas import HEIGHT, WIDTH, caption, replicas_film, replicas_scene

@@ -8,7 +8,7 @@ from functools import cache
 from unittest.mock import patch
 
 import pytest
-from house.laws import broken, said, shown
+from support.picture_laws import broken, said, shown
 
 from k8sedu import protocol, raft
 from k8sedu.course.reference_raft import Server

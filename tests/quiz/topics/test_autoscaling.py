@@ -6,7 +6,7 @@ import re
 from fractions import Fraction
 from math import ceil
 
-from house import quizzes
+from support import quizzes
 
 from k8sedu.stage.shapes import Label
 

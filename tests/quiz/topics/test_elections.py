@@ -2,7 +2,7 @@
 
 from itertools import combinations
 
-from house import quizzes
+from support import quizzes
 
 
 def would_vote(voter, candidate):

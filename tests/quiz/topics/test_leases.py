@@ -2,7 +2,7 @@
 
 import re
 
-from house import quizzes
+from support import quizzes
 
 
 def numbers(text: str) -> list[int]:

@@ -2,7 +2,7 @@
 
 import re
 
-from house import quizzes
+from support import quizzes
 
 from k8sedu.quiz.model import Variant
 

@@ -6,7 +6,7 @@ import json
 from fractions import Fraction
 from math import ceil, floor
 
-from house import quizzes
+from support import quizzes
 
 from k8sedu import kube
 

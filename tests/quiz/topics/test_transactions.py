@@ -3,7 +3,7 @@
 import re
 from typing import NamedTuple
 
-from house import quizzes
+from support import quizzes
 
 from k8sedu.quiz.model import Variant
 

@@ -3,8 +3,8 @@
 import json
 
 import pytest
-from house import raft_states
 from hypothesis import given, settings
+from support import raft_states
 
 from k8sedu import raft
 from k8sedu.raft.situations.sheet import written

@@ -4,9 +4,9 @@ import pickle
 from itertools import combinations_with_replacement
 
 import pytest
-from house import raft_states
 from hypothesis import given, settings
 from hypothesis import strategies as st
+from support import raft_states
 
 from k8sedu import raft
 from k8sedu.language import speaking

@@ -1,7 +1,7 @@
 """The answers about a situation agree with the paper, the model, and a search of all futures."""
 
-from house import raft_states
 from hypothesis import example, given, settings
+from support import raft_states
 
 from k8sedu import raft
 from k8sedu.raft.papers.figures import FIGURE_8

@@ -1,9 +1,9 @@
 """A sheet is read as people type it, or refused with its line; it is never misread."""
 
 import pytest
-from house import raft_states
 from hypothesis import given, settings
 from hypothesis import strategies as st
+from support import raft_states
 
 from k8sedu import K8sEduError, raft
 from k8sedu.raft.papers.figures import FIGURE_7

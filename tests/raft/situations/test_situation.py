@@ -1,7 +1,7 @@
 """A situation can be given in several ways, and answers in both languages."""
 
 import pytest
-from house import raft_states
+from support import raft_states
 
 from k8sedu import K8sEduError, raft
 

@@ -8,7 +8,7 @@ from pathlib import Path
 from typing import Any
 
 import pytest
-from house.relay import relay
+from support.pixel_film import relay
 
 from k8sedu import K8sEduError, limits, mesos, raft
 from k8sedu.course.output_kinds import ANIMATION, PAGE

@@ -5,8 +5,8 @@ from __future__ import annotations
 import io
 
 import pytest
-from house.relay import WIDTH, middle_of, relay, share_unlike, step_in
 from PIL import Image, ImageColor, ImageSequence
+from support.pixel_film import WIDTH, middle_of, relay, share_unlike, step_in
 
 from k8sedu.stage import Document, Frame, Rect, Scene
 from k8sedu.stage.export import Options, Pages, gif, png

@@ -3,7 +3,7 @@
 from __future__ import annotations
 
 import pytest
-from house.relay import relay
+from support.pixel_film import relay
 
 from k8sedu.stage.charts import installed_cjk_font
 from k8sedu.stage.export import ExportError, Options, Pages, letters, png, svg

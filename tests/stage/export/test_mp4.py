@@ -8,8 +8,8 @@ import sys
 import av
 import numpy as np
 import pytest
-from house.relay import WIDTH, middle_of, relay, share_unlike, step_in
 from PIL import Image
+from support.pixel_film import WIDTH, middle_of, relay, share_unlike, step_in
 
 from k8sedu.stage.export import ExportError, Options, Pages, mp4
 from k8sedu.stage.export.playback import Playback

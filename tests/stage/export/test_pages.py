@@ -5,8 +5,8 @@ from __future__ import annotations
 from dataclasses import replace
 
 import pytest
-from house.films import film
-from house.relay import PLACES, relay
+from support.films import film
+from support.pixel_film import PLACES, relay
 
 from k8sedu.stage import Player, pacing
 from k8sedu.stage.charts import installed_cjk_font

@@ -4,7 +4,7 @@ from pathlib import Path
 
 import matplotlib as mpl
 import pytest
-from house.printouts import difference, election, letters, pdf_images, pdf_texts
+from support.documents import difference, election, letters, pdf_images, pdf_texts
 
 from k8sedu.stage.charts import cjk_font
 from k8sedu.stage.export import Options, Pages, pdf, save

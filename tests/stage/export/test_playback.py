@@ -5,8 +5,8 @@ from __future__ import annotations
 from dataclasses import replace
 from itertools import pairwise
 
-from house.relay import relay
-from house.specimen import specimen
+from support.pixel_film import relay
+from support.sample_film import specimen
 
 from k8sedu.stage import Circle, Document, Frame, Rect, Scene, Shape, pacing
 from k8sedu.stage.axis import TimeAxis

@@ -6,8 +6,8 @@ import io
 from typing import Any
 
 import pytest
-from house.relay import relay, step_in
 from PIL import Image
+from support.pixel_film import relay, step_in
 
 from k8sedu.stage.export import Options, Pages, png
 

@@ -7,7 +7,8 @@ from pathlib import Path
 from statistics import median
 
 import pytest
-from house.printouts import (
+from pptx import Presentation
+from support.documents import (
     difference,
     election,
     misordered,
@@ -16,8 +17,7 @@ from house.printouts import (
     slide_texts,
     slides_of,
 )
-from house.specimen import specimen
-from pptx import Presentation
+from support.sample_film import specimen
 
 from k8sedu.course.output_kinds import POWERPOINT
 from k8sedu.stage import Circle, Document, Frame, Label, Line, Scene

@@ -4,7 +4,7 @@ from __future__ import annotations
 
 from xml.etree import ElementTree as ET
 
-from house.relay import MARGIN, PLACES, relay
+from support.pixel_film import MARGIN, PLACES, relay
 
 from k8sedu.stage import Document, Frame, Label, Scene
 from k8sedu.stage.export import Options, Pages, svg

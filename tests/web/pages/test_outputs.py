@@ -1,7 +1,7 @@
 from __future__ import annotations
 
 import pytest
-from house.specimen import specimen
+from support.sample_film import specimen
 
 from k8sedu.raft.views import role_diagram
 from k8sedu.stage import Player

@@ -3,7 +3,7 @@ from __future__ import annotations
 import re
 from pathlib import Path
 
-from house.specimen import specimen
+from support.sample_film import specimen
 
 from k8sedu.course import sketch
 from k8sedu.raft.views import role_diagram

@@ -7,7 +7,7 @@ from itertools import pairwise
 from random import Random
 
 import pytest
-from house.laws import broken, said, shown
+from support.picture_laws import broken, said, shown
 
 from k8sedu import etcd
 from k8sedu.etcd.lab.lease_plans import SCENES

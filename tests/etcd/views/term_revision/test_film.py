@@ -8,8 +8,8 @@ from functools import cache
 from random import Random
 
 import pytest
-from house.laws import broken, said, shown
-from house.term_labels import untrue
+from support.picture_laws import broken, said, shown
+from support.term_labels import untrue
 
 from k8sedu import etcd
 from k8sedu.etcd.views.term_revision.film import PeriodError, term_film

@@ -7,7 +7,7 @@ import re
 from pathlib import Path
 
 import pytest
-from house.laws import broken, said
+from support.picture_laws import broken, said
 
 from k8sedu import etcd
 from k8sedu.etcd.views.term_revision.scene import term_revision_scene

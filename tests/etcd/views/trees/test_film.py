@@ -3,7 +3,7 @@
 from __future__ import annotations
 
 import pytest
-from house.laws import said
+from support.picture_laws import said
 
 from k8sedu import etcd
 from k8sedu.etcd.lab.store import SCENES

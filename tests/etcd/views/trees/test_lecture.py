@@ -2,7 +2,7 @@
 
 from __future__ import annotations
 
-from house.laws import said, shown
+from support.picture_laws import said, shown
 
 from k8sedu import etcd
 from k8sedu.etcd.views.trees.film import story_film

@@ -10,8 +10,8 @@ from pathlib import Path
 from random import Random
 
 import pytest
-from house.laws import broken, said, shown
-from house.letters import Eye, letters
+from support.legibility import Eye, letters
+from support.picture_laws import broken, said, shown
 
 from k8sedu import etcd
 from k8sedu.etcd import specimens

@@ -2,7 +2,7 @@
 
 from __future__ import annotations
 
-from house.laws import broken, said
+from support.picture_laws import broken, said
 
 from k8sedu import etcd
 from k8sedu.stage.motion import text_at

@@ -9,8 +9,8 @@ from random import Random
 from typing import Any
 
 import pytest
-from house.counts import undrawn_counts
-from house.laws import broken, said, shown
+from support.connection_counts import undrawn_counts
+from support.picture_laws import broken, said, shown
 
 from k8sedu.kube.proxy import MODES, compare_modes, simulate
 from k8sedu.kube.proxy.views import WalkError, film, play, table

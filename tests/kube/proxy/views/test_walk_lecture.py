@@ -5,7 +5,7 @@ from __future__ import annotations
 from random import Random
 
 import pytest
-from house.letters import unreadable
+from support.legibility import unreadable
 
 from k8sedu.kube.proxy import Packet, ProxyNode, Walk, route
 from k8sedu.kube.proxy.views import four_modes_film, packet_walk_film

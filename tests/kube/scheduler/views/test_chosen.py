@@ -3,7 +3,7 @@
 from __future__ import annotations
 
 import pytest
-from house.laws import said
+from support.picture_laws import said
 
 from k8sedu.kube import scheduler
 from k8sedu.kube.scheduler import builders

@@ -8,7 +8,7 @@ from pathlib import Path
 from random import Random
 
 import pytest
-from house.laws import broken, said, shown
+from support.picture_laws import broken, said, shown
 
 from k8sedu.kube import scheduler
 from k8sedu.kube.api.objects import Pod

@@ -5,7 +5,7 @@ deletes no Pod before the choice.
 from __future__ import annotations
 
 import pytest
-from house.laws import broken, said, shown
+from support.picture_laws import broken, said, shown
 
 from k8sedu.kube import scheduler
 from k8sedu.kube.scheduler import builders

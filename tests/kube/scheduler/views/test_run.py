@@ -11,7 +11,7 @@ from random import Random
 from typing import Any
 
 import pytest
-from house.laws import broken, said, shown
+from support.picture_laws import broken, said, shown
 
 from k8sedu.kube import scheduler
 from k8sedu.kube.scheduler import builders

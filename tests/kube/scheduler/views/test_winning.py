@@ -6,7 +6,7 @@ import re
 from random import Random
 
 import pytest
-from house.laws import broken, said
+from support.picture_laws import broken, said
 
 from k8sedu.kube import scheduler
 from k8sedu.kube.scheduler import builders

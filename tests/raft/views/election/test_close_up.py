@@ -5,8 +5,8 @@ from __future__ import annotations
 import random
 
 import pytest
-from house.laws import said, shown
-from house.letters import Eye, letters
+from support.legibility import Eye, letters
+from support.picture_laws import said, shown
 
 from k8sedu import raft
 from k8sedu.raft.views import film

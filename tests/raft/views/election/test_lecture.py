@@ -7,7 +7,7 @@ from itertools import groupby
 from pathlib import Path
 
 import pytest
-from house.laws import broken, said, shown
+from support.picture_laws import broken, said, shown
 
 from k8sedu import raft
 from k8sedu.raft.views import film

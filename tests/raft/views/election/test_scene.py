@@ -9,8 +9,8 @@ from functools import cache
 from itertools import combinations, pairwise
 
 import pytest
-from house.laws import broken, said, shown
-from house.letters import Eye, letters
+from support.legibility import Eye, letters
+from support.picture_laws import broken, said, shown
 
 from k8sedu import raft
 from k8sedu.raft.counterexamples.schedule_trace import retell

@@ -1,8 +1,8 @@
 """The figure of a situation shows what was given, legibly, and answers only on request."""
 
 import pytest
-from house import raft_states
-from house.letters import Eye, faults
+from support import raft_states
+from support.legibility import Eye, faults
 
 from k8sedu import raft
 from k8sedu.raft.views import film, situation_figure

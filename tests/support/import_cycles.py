@@ -8,7 +8,7 @@ from __future__ import annotations
 
 from collections.abc import Mapping
 
-from house.source import Module, resolve
+from support.source import Module, resolve
 
 
 def read_together(modules: Mapping[str, Module]) -> list[str]:

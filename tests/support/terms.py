@@ -1,4 +1,4 @@
-"""Find the terms that the lessons do not teach yet: `python tests/house/terms.py [SUBJECT...]`.
+"""Find the terms that the lessons do not teach yet: `python tests/support/terms.py [SUBJECT...]`.
 
 A term is taught if it is in the glossary, and if in each language a lesson about its subject
 introduces it and a later sentence uses it again. To introduce a term is to put exactly that term in

@@ -9,8 +9,8 @@ from __future__ import annotations
 import ast
 from collections.abc import Iterator, Mapping
 
-from house.floors import floor
-from house.source import Module, dotted, walk
+from support.layers import floor
+from support.source import Module, dotted, walk
 
 SEEDERS = {
     "k8sedu.homework.assignment.outline": "seeds the generator that an instructor's test uses",

@@ -8,8 +8,8 @@ from __future__ import annotations
 
 from collections.abc import Iterator, Mapping
 
-from house.floors import RESERVED
-from house.source import SYSTEMS, Import, Module, resolve
+from support.layers import RESERVED
+from support.source import SYSTEMS, Import, Module, resolve
 
 KUBE = (
     {"api"},

@@ -5,13 +5,13 @@ from __future__ import annotations
 import re
 from collections.abc import Iterator
 
-from house.laws import said, shown
-from house.letters import Eye, letters
 from k8sedu.stage.axis import duration
 from k8sedu.stage.document import Frame
 from k8sedu.stage.motion import number_at, text_at
 from k8sedu.stage.shapes import Rect
 from k8sedu.trace import Trace
+from support.legibility import Eye, letters
+from support.picture_laws import said, shown
 
 
 def untrue(frame: Frame, trace: Trace) -> Iterator[str]:

@@ -9,8 +9,8 @@ from __future__ import annotations
 import ast
 from collections.abc import Mapping
 
-from house.source import Module, dotted
-from house.windows import MISSING, MISSING_MODULES
+from support.source import Module, dotted
+from support.windows import MISSING, MISSING_MODULES
 
 MAY_DIFFER = {
     "k8sedu.host.operating_system": "the one place",

@@ -1,6 +1,6 @@
 """Choose the tests that a change touches: `make quick`.
 
-    python tests/house/touched.py [REVISION]
+    python tests/support/affected_tests.py [REVISION]
 
 prints one path per line, for the files that differ from a revision, by default the last commit. The
 choice goes by names and direct imports, so it can miss a test; `make test` does not choose.

@@ -5,9 +5,9 @@ from __future__ import annotations
 from itertools import combinations
 from random import Random
 
-from house.laws import said
-from house.letters import Eye, faults, letters
 from k8sedu.stage import Frame, Scene
+from support.legibility import Eye, faults, letters
+from support.picture_laws import said
 
 WORDS = ["Pod", "is evicted", "web-0", "租约到期", "KeepAlive", "n2", "waits for a quorum", "<b>"]
 FORMS = ("scene", "phone")

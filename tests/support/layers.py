@@ -9,9 +9,9 @@ from __future__ import annotations
 import sys
 from collections.abc import Mapping
 
-from house.source import SYSTEMS, Import, Module, resolve
 from k8sedu.loading.library import TEACHING_TOOLS
 from k8sedu.loading.renamed import current
+from support.source import SYSTEMS, Import, Module, resolve
 
 TOP = {*TEACHING_TOOLS, "__main__"}
 RESERVED = {"sim": "sim", "views": "views", "lab": "lab", "practice": "lab"}

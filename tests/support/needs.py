@@ -3,7 +3,7 @@
 A test says `@pytest.mark.needs("node")`, or uses one of the `FIXTURES`. It then belongs to
 `make slow`, and is skipped on a machine that lacks something.
 
-    python tests/house/needs.py
+    python tests/support/needs.py
 
 prints one line for each thing that is missing.
 """

@@ -7,7 +7,7 @@ import re
 from collections.abc import Iterator, Mapping
 from pathlib import Path
 
-from house.source import Module, statements, walk
+from support.source import Module, statements, walk
 
 FILE_LINES = 600
 FUNCTION_LINES = 80

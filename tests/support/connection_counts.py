@@ -4,9 +4,9 @@ from __future__ import annotations
 
 import re
 
-from house.laws import said
 from k8sedu.stage.document import Frame
 from k8sedu.stage.motion import text_at
+from support.picture_laws import said
 
 COUNTED = re.compile(r"(?<![\w.:/-])(\d+)(?: of (\d+))? (?:[a-z]+ )?(?:connection|request)")
 

@@ -10,10 +10,10 @@ from collections.abc import Iterator, Sequence
 from functools import cache
 from itertools import islice
 
-from house.letters import Eye, faults
 from k8sedu.language import LANGUAGES, Words, in_language
 from k8sedu.quiz.model import CHOICES, FIGURE_WIDTH, Question, Variant
 from k8sedu.quiz.variants import topic_named, variants_of
+from support.legibility import Eye, faults
 
 TALLEST = 300
 """The height of a figure in px that leaves room for the questions on one sheet."""

@@ -1,6 +1,6 @@
 """Make a Python on Linux behave as on Windows, in the ways that have broken k8sedu.
 
-    python tests/house/windows.py etcd serve --data data
+    python tests/support/windows.py etcd serve --data data
 
 This runs the command line of k8sedu. It changes the standard library, so it needs its own process.
 

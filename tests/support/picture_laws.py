@@ -9,7 +9,6 @@ from __future__ import annotations
 from collections.abc import Iterator, Sequence
 from itertools import groupby
 
-from house.letters import Box, Eye, faults, letters
 from k8sedu.language import Words
 from k8sedu.stage import Scene
 from k8sedu.stage.axis import CURTAIN
@@ -18,6 +17,7 @@ from k8sedu.stage.lecture import MOST_STEPS, SMALLEST, WIDTH
 from k8sedu.stage.motion import number_at, text_at
 from k8sedu.stage.scene import walk
 from k8sedu.stage.shapes import Arc, Circle, Group, Icon, Label, Line, Rect, Shape, Token
+from support.legibility import Box, Eye, faults, letters
 
 LONGEST = 66
 """Letters of a caption on one line of a slide."""
