@@ -1,4 +1,4 @@
-# For conda and for Binder: the same packages as the extra `lab`, from conda-forge. tests/test_environment.py keeps it in step.
+# For conda and for Binder: the same packages as the extra `lab`, from conda-forge. tests/project/test_environment.py keeps it in step.
 name: k8sedu
 channels:
   - conda-forge

@@ -56,7 +56,7 @@ jobs:
           PYTHONUTF8: "1" # for the files that tests read; the steps above run without it
         run: >-
           python -m pytest -n logical
-          tests/host/test_operating_system.py tests/host/test_installing.py tests/test_checkout.py
+          tests/host/test_operating_system.py tests/host/test_installing.py tests/project/test_checkout.py
           tests/cli/test_doctor.py tests/compat/test_files.py
           tests/trace tests/sim tests/raft tests/docker tests/mesos tests/swarm tests/borg
           tests/etcd/store/test_mvcc.py tests/etcd/store/test_lease.py tests/etcd/disk/test_wal.py

@@ -16,7 +16,7 @@ from k8sedu.kube.api.manifest import MOST_OBJECTS, ManifestError, load
 pytestmark = pytest.mark.bench
 
 IN_SMALL = None
-"""`tests/test_limits.py` and `test_manifest_limits.py` refuse the same input."""
+"""`tests/package/test_limits.py` and `test_manifest_limits.py` refuse the same input."""
 HUGE = 2_000_000_000
 DEEP = "[" * 100_000 + "]" * 100_000
 SCENARIOS = {

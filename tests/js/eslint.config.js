@@ -1,4 +1,4 @@
-// Rules for the player's modules, except the older ones in unchecked.json, and for this folder. tests/test_javascript.py applies them.
+// Rules for the player's modules, except the older ones in unchecked.json, and for this folder. tests/project/test_javascript.py applies them.
 
 import { readFileSync } from "node:fs";
 import { createRequire } from "node:module";

@@ -3,5 +3,5 @@ sentence per violation.
 
 Read in this order: `source` (a parsed module), `floors` (the direction of imports), `purity` (no
 clock and no input or output in a core), `shape` (size and documentation of a file).
-tests/test_architecture.py applies them to the package, and each of them to a planted violation.
+tests/project/test_architecture.py applies them to the package, and each of them to a planted violation.
 """

@@ -96,7 +96,9 @@ def test_the_manual_starts_with_a_split_vote(
     """Two candidates get two votes each, nobody leads their term, and the next term has a leader.
     The numbers of the steps are those that the manual uses.
     """
-    monkeypatch.setattr(Player, "save", lambda *_, **__: None)  # tests/test_readme.py saves them
+    monkeypatch.setattr(
+        Player, "save", lambda *_, **__: None
+    )  # tests/documentation/test_readme.py saves them
     names: dict[str, Any] = {}
     manual = MANUAL.read_text(encoding="utf-8")
     exec(manual.split("```python")[1].split("```")[0], names)

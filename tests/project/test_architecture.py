@@ -27,7 +27,7 @@ from support.source import SYSTEMS, Module, planted, read_package, walk
 
 from k8sedu import K8sEduError
 
-ROOT = Path(__file__).parent.parent
+ROOT = Path(__file__).parents[2]
 PROJECT = tomllib.loads((ROOT / "pyproject.toml").read_text())["project"]
 TESTS = {
     str(path.relative_to(ROOT)): path.read_text(encoding="utf-8")

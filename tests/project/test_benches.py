@@ -10,7 +10,7 @@ import pytest
 
 def test_a_bench_without_small_sizes_fails(tmp_path: Path) -> None:
     """For a file without small sizes, there is a test that fails and says what is missing."""
-    spec = spec_from_file_location("benches", Path(__file__).parent / "bench" / "conftest.py")
+    spec = spec_from_file_location("benches", Path(__file__).parents[1] / "bench" / "conftest.py")
     assert spec is not None
     assert spec.loader is not None
     benches = module_from_spec(spec)

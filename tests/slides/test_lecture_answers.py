@@ -16,7 +16,7 @@ from support.picture_laws import broken, said
 from k8sedu.stage import Player
 from k8sedu.stage.motion import text_at
 
-LECTURES = Path(__file__).parents[1] / "notebooks" / "lectures"
+LECTURES = Path(__file__).parents[2] / "notebooks" / "lectures"
 ANSWERS = {
     "etcd": {
         "is the old value gone": ("dinner = pizza", "soup"),

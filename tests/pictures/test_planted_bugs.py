@@ -11,7 +11,7 @@ from pathlib import Path
 import pytest
 from support.planted_bugs import BUGS
 
-ROOT = Path(__file__).parents[1]
+ROOT = Path(__file__).parents[2]
 
 
 @pytest.mark.parametrize("name", BUGS)

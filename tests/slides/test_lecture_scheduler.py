@@ -12,7 +12,7 @@ from support.picture_laws import said, shown
 from k8sedu.stage import Player
 from k8sedu.stage.document import Frame
 
-LECTURE = Path(__file__).parents[1] / "notebooks" / "lectures" / "scheduler.ipynb"
+LECTURE = Path(__file__).parents[2] / "notebooks" / "lectures" / "scheduler.ipynb"
 ANSWERS = {
     "to b2": {"caption": "web is bound to b2", "node/a1/verdict": "needs 0.5 cores, 0.2 free"},
     "The overworked one": {

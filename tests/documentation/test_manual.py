@@ -18,7 +18,7 @@ from k8sedu.sim.kinds import Kinds
 from k8sedu.sim.vocabulary import vocabulary_of
 from k8sedu.trace.step_kinds import KINDS
 
-ROOT = Path(__file__).parent.parent
+ROOT = Path(__file__).parents[2]
 DOCS = ROOT / "docs"
 PICTURE = re.compile(r"\b(Player|Explorer|Axes|Figure|Picture)\b")
 """Matches the result of a function that returns an animation, a lab, a chart or a diagram."""

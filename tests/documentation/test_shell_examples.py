@@ -20,7 +20,7 @@ from click.testing import CliRunner
 from k8sedu.cli import main
 from k8sedu.homework.marking.evidence import has_sandbox
 
-DOCS = Path(__file__).parent.parent / "docs"
+DOCS = Path(__file__).parents[2] / "docs"
 BLOCK = re.compile(
     r"([^\n]*)\n\n(`{3,})(\w*)\n(.*?)^\2(?=\n(?:\n```text\n(.*?)```)?)", re.DOTALL | re.MULTILINE
 )

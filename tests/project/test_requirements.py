@@ -18,7 +18,7 @@ import pytest
 from packaging.markers import Marker
 from packaging.requirements import Requirement
 
-ROOT = Path(__file__).parent.parent
+ROOT = Path(__file__).parents[2]
 PYPROJECT = tomllib.loads((ROOT / "pyproject.toml").read_text(encoding="utf-8"))
 EXTRAS = PYPROJECT["project"]["optional-dependencies"]
 FILES = {
@@ -229,7 +229,7 @@ def test_a_package_that_cannot_be_had_is_named(tmp_path: Path) -> None:
 
 TRIED_ON_THE_LOWEST = (
     *(
-        "tests/test_cli.py",
+        "tests/cli/test_main.py",
         "tests/stage/test_charts.py",
         "tests/stage/test_player.py",
         "tests/stage/test_explore.py",

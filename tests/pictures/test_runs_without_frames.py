@@ -15,7 +15,7 @@ import pytest
 from k8sedu import K8sEduError, kube
 from k8sedu.trace import NoFramesError, Trace
 
-STORED = Path(__file__).parent / "compat"
+STORED = Path(__file__).parents[1] / "compat"
 RUNS = {
     "docker": "0.1.0/traces/docker.jsonl",
     "raft": "0.1.0/traces/raft.jsonl",

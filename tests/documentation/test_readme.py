@@ -21,7 +21,7 @@ from k8sedu.cli import main
 from k8sedu.course.lesson_list import named
 from k8sedu.course.syllabus import HOMEWORK
 
-ROOT = Path(__file__).parent.parent
+ROOT = Path(__file__).parents[2]
 README = ROOT / "README.md"
 CHINESE_README = ROOT / "README.zh.md"
 DOCS = sorted((ROOT / "docs").glob("*.md"))

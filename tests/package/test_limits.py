@@ -27,7 +27,7 @@ from k8sedu.raft.drivers.group import Group
 from k8sedu.raft.sim import experiments, rerun
 from k8sedu.sim import Network, Recorder, recorder, scenario
 
-ROOT = Path(__file__).parent.parent
+ROOT = Path(__file__).parents[2]
 SPECIMENS = ROOT / "k8sedu" / "workload" / "specimens"
 POD = "{apiVersion: v1, kind: Pod, metadata: {name: a}, spec: {containers: [{name: a, image: a}]}}"
 HUGE = 2_000_000_000

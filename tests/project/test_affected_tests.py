@@ -19,7 +19,7 @@ FILES = {
     "tests/etcd/test_store.py": "from k8sedu.raft import node, log",
     "tests/etcd/test_views.py": "from support.picture_laws import check",
     "tests/lessons/test_lease.py": "",
-    "tests/test_readme.py": "README.md",
+    "tests/documentation/test_readme.py": "README.md",
 }
 
 

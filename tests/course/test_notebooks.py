@@ -27,7 +27,7 @@ from k8sedu.slides.structure import deck_of
 from k8sedu.stage.charts import CJK_FONTS, cjk_font
 from k8sedu.web.pages.notebook import Notebook, read
 
-ROOT = Path(__file__).parent.parent
+ROOT = Path(__file__).parents[2]
 NOTEBOOKS = ROOT / "notebooks"
 NAMES = source.names()
 EDITIONS = [(name, language) for name in NAMES for language in source.LANGUAGES]

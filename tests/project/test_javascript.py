@@ -11,7 +11,7 @@ from pathlib import Path
 import pytest
 from browser.js_tools import js_tool
 
-ROOT = Path(__file__).parents[1]
+ROOT = Path(__file__).parents[2]
 SETTINGS = ROOT / "tests/js"
 UNCHECKED = json.loads((SETTINGS / "unchecked.json").read_text(encoding="utf-8"))
 
