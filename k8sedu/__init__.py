@@ -15,7 +15,13 @@ Each system is a package that you can read as a lesson or import as a library:
 - `k8sedu.workload`: resources, jobs and machines in a format for all cluster managers
 - `k8sedu.trace`: a run as a value, which can be stepped, saved, forked and compared
 - `k8sedu.sim`: networks that lose messages, faults, seeds
-- `k8sedu.stage`: pictures as data, the player, charts
+
+These packages put the models to use:
+
+- `k8sedu.course`: the lessons, as notebooks
+- `k8sedu.stage`: step-through animations: pictures as data, the player, charts
+- `k8sedu.slides`: lecture slides; `k8sedu.web`: pages and the course site
+- `k8sedu.homework`: autograded homework; `k8sedu.quiz`: exam sheets
 
 Importing the package does not load any third-party module. Each subpackage loads on first use, so a
 small script starts fast.
@@ -33,9 +39,11 @@ if TYPE_CHECKING:
     from k8sedu import course as course
     from k8sedu import docker as docker
     from k8sedu import etcd as etcd
+    from k8sedu import homework as homework
     from k8sedu import kube as kube
     from k8sedu import mesos as mesos
     from k8sedu import protocol as protocol
+    from k8sedu import quiz as quiz
     from k8sedu import raft as raft
     from k8sedu import sim as sim
     from k8sedu import stage as stage

@@ -1,16 +1,12 @@
-"""The course: its syllabus, figures, slides and homework.
-
-This is the top layer, the only one in which code may run a simulation and pass the trace to a view.
+"""The course: its lessons, their questions and tasks, and its figures.
 
 Read in this order:
 
 1. `syllabus`: the lessons and their order; `sources/` has their text, `steps/` their questions
-2. `figures/`: the pictures of the course, redrawn by one command
-3. `pages/`: one notebook as HTML; `contents/`: its formulas, diagrams, charts and files
-4. `slides/`: decks; `website/`: the whole course as a site; `live/`: Python in its pages
-5. `homework/`: releasing and grading; `sandbox/`: where students' code runs
+2. `generate`: writes the notebooks; `reader/`: opens them in JupyterLab
+3. `figures/`: the pictures of the course, redrawn by one command
 
-`managers.compare` runs one workload under every cluster manager, and `quiz.make` writes a quiz.
+`managers.compare` runs one workload under every cluster manager.
 """
 
 from __future__ import annotations
@@ -20,8 +16,6 @@ from typing import TYPE_CHECKING
 from k8sedu.loading.lazy import attach
 
 if TYPE_CHECKING:
-    from k8sedu import homework as homework
-    from k8sedu import quiz as quiz
     from k8sedu.course import managers as managers
     from k8sedu.course import sketch as sketch
 

@@ -188,9 +188,9 @@ def cost_of_grading(source: Path, folder: Path) -> float:
 def test_a_class_is_graded_and_gets_feedback(expect: Expect, tmp_path: Path, name: str) -> None:
     """The benchmark grades 300 notebooks in the sandbox, and writes their feedback.
 
-    For homework with clusters, `tests.homework.varied` writes the answers: most are right, some have
-    a typical mistake, and each student writes them in a different way, with a different application
-    and different numbers.
+    For homework with clusters, `tests.homework.varied` writes the answers: most are right, some
+    have a typical mistake, and each student writes them in a different way, with a different
+    application and different numbers.
     """
 
     def measure() -> tuple[float, float]:

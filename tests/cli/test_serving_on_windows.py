@@ -1,4 +1,4 @@
-"""Tests for the commands on a simulated Windows (`house/windows.py`)."""
+"""Tests for the commands on a simulated Windows (`support/windows.py`)."""
 
 from __future__ import annotations
 

@@ -18,11 +18,7 @@ from functools import reduce
 from pathlib import Path
 
 import pytest
-from support import code_style as shape
-from support import folder_order as folders
-from support import import_cycles as circles
-from support import layers as floors
-from support import portability, purity
+from support import code_style, folder_order, import_cycles, layers, portability, purity
 from support.source import SYSTEMS, Module, planted, read_package, walk
 
 from k8sedu import K8sEduError
@@ -89,17 +85,17 @@ def foreign_imports(modules: dict[str, Module]) -> list[str]:
     """Return violations of the rule for third-party packages, with the requirements of this
     project.
     """
-    return floors.foreign_imports(modules, declared=DECLARED)
+    return layers.foreign_imports(modules, declared=DECLARED)
 
 
 LAWS: dict[str, Law] = {
-    "imports go down": floors.crossing_imports,
-    "folders of kube are in order": folders.upward_imports,
-    "folders of other packages are in order": folders.upward_imports_in_packages,
-    "the grader knows no system": folders.systems_in_the_grader,
-    "third-party packages stay on their floor": foreign_imports,
-    "no import cycle": floors.import_cycles,
-    "imports use today's paths": floors.older_paths,
+    "imports go down": layers.crossing_imports,
+    "folders of kube are in order": folder_order.upward_imports,
+    "folders of other packages are in order": folder_order.upward_imports_in_packages,
+    "the grader knows no system": folder_order.systems_in_the_grader,
+    "third-party packages stay on their layer": foreign_imports,
+    "no import cycle": layers.import_cycles,
+    "imports use today's paths": layers.older_paths,
     "cores and simulations import no world": purity.worldly_imports,
     "cores and simulations call no world": purity.worldly_calls,
     "chance is handed in": purity.own_chance,
@@ -107,9 +103,9 @@ LAWS: dict[str, Law] = {
     "the order of a set decides nothing": purity.set_order,
     "systems differ in one place": portability.system_differences,
     "text files name their encoding": portability.default_encodings,
-    "functions are short": shape.long_functions,
-    "names say what is inside": shape.empty_names,
-    "modules and public names are documented": shape.undocumented,
+    "functions are short": code_style.long_functions,
+    "names say what is inside": code_style.empty_names,
+    "modules and public names are documented": code_style.undocumented,
 }
 
 
@@ -120,74 +116,74 @@ def test_the_package_keeps_the_law(law: Law, package: dict[str, Module]) -> None
     assert not broken, "\n" + "\n".join(broken)
 
 
-LONG = "def f():\n" + "    x = 1\n" * shape.FUNCTION_LINES
+LONG = "def f():\n" + "    x = 1\n" * code_style.FUNCTION_LINES
 VIOLATIONS: list[tuple[Law, dict[str, str]]] = [
-    (floors.crossing_imports, {"raft__views": "from k8sedu.raft import sim", "raft__sim": ""}),
+    (layers.crossing_imports, {"raft__views": "from k8sedu.raft import sim", "raft__sim": ""}),
     (
-        floors.crossing_imports,
+        layers.crossing_imports,
         {
             "raft__views__scene": "def f():\n    from k8sedu.raft.sim.world import run",
             "raft__sim__world": "",
         },
     ),
-    (floors.crossing_imports, {"raft__sim": "import k8sedu.stage.scene", "stage__scene": ""}),
+    (layers.crossing_imports, {"raft__sim": "import k8sedu.stage.scene", "stage__scene": ""}),
     (
-        floors.crossing_imports,
+        layers.crossing_imports,
         {"raft__algorithm__node": "from k8sedu.sim.agenda import Agenda", "sim__agenda": ""},
     ),
     (
-        floors.crossing_imports,
+        layers.crossing_imports,
         {
             "raft__algorithm__node": "from k8sedu.etcd.store.mvcc import Store",
             "etcd__store__mvcc": "",
         },
     ),
     (
-        floors.crossing_imports,
+        layers.crossing_imports,
         {
             "stage__scene": "from k8sedu.raft.algorithm.node import Node",
             "raft__algorithm__node": "",
         },
     ),
-    (floors.crossing_imports, {"raft__algorithm__node": "from k8sedu.raft.gone import Node"}),
-    (floors.crossing_imports, {"raft__algorithm__node": "import k8sedu", "": ""}),
-    (floors.older_paths, {"raft__algorithm__node": "from k8sedu.course.redress import COLOUR"}),
+    (layers.crossing_imports, {"raft__algorithm__node": "from k8sedu.raft.gone import Node"}),
+    (layers.crossing_imports, {"raft__algorithm__node": "import k8sedu", "": ""}),
+    (layers.older_paths, {"raft__algorithm__node": "from k8sedu.course.redress import COLOUR"}),
     (
-        floors.crossing_imports,
+        layers.crossing_imports,
         {"etcd__lab": "from k8sedu.raft.sim import simulate", "raft__sim": ""},
     ),
     (
-        floors.crossing_imports,
+        layers.crossing_imports,
         {"etcd__lab__store": "from k8sedu.raft.lab import lab", "raft__lab": ""},
     ),
     (
-        floors.crossing_imports,
+        layers.crossing_imports,
         {"etcd__sim": "from k8sedu.etcd.lab import store", "etcd__lab__store": "", "etcd__lab": ""},
     ),
     (
-        floors.crossing_imports,
+        layers.crossing_imports,
         {"raft__sim": "from k8sedu.course.syllabus import LESSONS", "course__syllabus": ""},
     ),
     (
-        folders.upward_imports,
+        folder_order.upward_imports,
         {"kube__api__names": "from k8sedu.kube.rest import paths", "kube__rest__paths": ""},
     ),
     (
-        folders.upward_imports,
+        folder_order.upward_imports,
         {
             "kube__kubelet__node": "def f():\n    from k8sedu.kube.sim import run",
             "kube__sim__run": "",
         },
     ),
     (
-        folders.upward_imports_in_packages,
+        folder_order.upward_imports_in_packages,
         {
             "kube__kubelet__shell__tools": "from k8sedu.kube.images.image_servers import netexec",
             "kube__kubelet__image_servers__netexec": "",
         },
     ),
     (
-        folders.systems_in_the_grader,
+        folder_order.systems_in_the_grader,
         {"course__homework__marking__late": "import k8sedu.raft", "raft__": ""},
     ),
     (foreign_imports, {"raft__algorithm__node": "import simpy"}),
@@ -199,7 +195,7 @@ VIOLATIONS: list[tuple[Law, dict[str, str]]] = [
     (foreign_imports, {"kube__api__objects": "def f():\n    import yaml"}),
     (foreign_imports, {"course__slides": "import otter"}),
     (
-        floors.import_cycles,
+        layers.import_cycles,
         {"raft__a": "import k8sedu.raft.b", "raft__b": "def f():\n    from k8sedu.raft.a import g"},
     ),
     (purity.worldly_imports, {"raft__algorithm__node": "import time"}),
@@ -233,11 +229,11 @@ VIOLATIONS: list[tuple[Law, dict[str, str]]] = [
     (portability.default_encodings, {"cli__vote": "path.read_text()"}),
     (portability.default_encodings, {"cli__vote": "path.open('w')"}),
     (portability.default_encodings, {"cli__vote": "subprocess.run(call, text=True)"}),
-    (shape.long_functions, {"raft__algorithm__node": LONG}),
-    (shape.empty_names, {"raft__utils": "", "raft__": ""}),
-    (shape.undocumented, {"raft__algorithm__node": "x = 1"}),
+    (code_style.long_functions, {"raft__algorithm__node": LONG}),
+    (code_style.empty_names, {"raft__utils": "", "raft__": ""}),
+    (code_style.undocumented, {"raft__algorithm__node": "x = 1"}),
     (
-        shape.undocumented,
+        code_style.undocumented,
         {
             "raft__algorithm__node": (
                 "'''A node.'''\nclass Node:\n    '''One.'''\n    def step(self):\n        pass"
@@ -299,35 +295,43 @@ def test_no_modules_have_to_be_read_together(package: dict[str, Module]) -> None
     two = planted(
         raft__a="import k8sedu.raft.b", raft__b=typing_only, raft__c="import k8sedu.raft.a"
     )
-    assert circles.circles(two) == [["k8sedu.raft.a", "k8sedu.raft.b"]]
-    assert len(circles.read_together(two)) == 1
-    assert circles.read_together(package) == []
+    assert import_cycles.circles(two) == [["k8sedu.raft.a", "k8sedu.raft.b"]]
+    assert len(import_cycles.read_together(two)) == 1
+    assert import_cycles.read_together(package) == []
 
 
 def test_files_are_short(tmp_path: Path) -> None:
     """No file of the package or the tests is too long, including scripts and styles."""
-    (tmp_path / "long.js").write_text("x;\n" * shape.FILE_LINES)
-    assert len(shape.long_files([tmp_path])) == 1
-    assert shape.long_files([ROOT / "k8sedu", ROOT / "tests"]) == []
+    (tmp_path / "long.js").write_text("x;\n" * code_style.FILE_LINES)
+    assert len(code_style.long_files([tmp_path])) == 1
+    assert code_style.long_files([ROOT / "k8sedu", ROOT / "tests"]) == []
 
 
 def test_nine_of_ten_functions_are_short(package: dict[str, Module]) -> None:
     """Nine of ten functions have at most 25 lines."""
-    assert shape.usual_length(planted(raft__algorithm__node=LONG)) > shape.USUAL_FUNCTION_LINES
-    assert shape.usual_length(package) <= shape.USUAL_FUNCTION_LINES
+    assert (
+        code_style.usual_length(planted(raft__algorithm__node=LONG))
+        > code_style.USUAL_FUNCTION_LINES
+    )
+    assert code_style.usual_length(package) <= code_style.USUAL_FUNCTION_LINES
 
 
 @pytest.mark.parametrize(
     ("rule", "most", "wrong", "right"),
     [
-        (shape.packed_assignments, shape.PACKED_ASSIGNMENTS, "a, b = 1, 2", "a, b = b, a"),
         (
-            shape.nested_conditionals,
-            shape.NESTED_CONDITIONALS,
+            code_style.packed_assignments,
+            code_style.PACKED_ASSIGNMENTS,
+            "a, b = 1, 2",
+            "a, b = b, a",
+        ),
+        (
+            code_style.nested_conditionals,
+            code_style.NESTED_CONDITIONALS,
             "1 if a else 2 if b else 3",
             "1 if a else 2",
         ),
-        (shape.nested_f_strings, shape.NESTED_F_STRINGS, "f'{f\"{a}\"}'", "f'{a:>{b}}'"),
+        (code_style.nested_f_strings, code_style.NESTED_F_STRINGS, "f'{f\"{a}\"}'", "f'{a:>{b}}'"),
     ],
     ids=["one assignment per line", "no nested conditional", "no nested f-string"],
 )
@@ -343,13 +347,15 @@ def test_terse_code_does_not_grow(
 
 def test_every_test_states_a_law() -> None:
     """Each test has a docstring that says in a sentence what must hold."""
-    assert len(shape.undocumented_tests({"a": "def test_it():\n    assert True"})) == 1
-    assert shape.undocumented_tests(TESTS) == []
+    assert len(code_style.undocumented_tests({"a": "def test_it():\n    assert True"})) == 1
+    assert code_style.undocumented_tests(TESTS) == []
 
 
 def test_every_ignore_says_why(package: dict[str, Module]) -> None:
     """Each comment that disables a check gives the reason in the same line."""
-    assert shape.unreasoned_ignores({name: module.text for name, module in package.items()}) == []
+    assert (
+        code_style.unreasoned_ignores({name: module.text for name, module in package.items()}) == []
+    )
 
 
 @pytest.mark.parametrize(
@@ -359,11 +365,11 @@ def test_an_ignore_without_a_reason_is_caught(line: str) -> None:
     """A comment without a reason is reported, even if it names the rule; words after the rule count
     as a reason.
     """
-    assert len(shape.unreasoned_ignores({"a": line})) == 1
+    assert len(code_style.unreasoned_ignores({"a": line})) == 1
     reasoned = line.replace("qa: T201", "qa: T201 (asked for)").replace(
         "[misc]", "[misc]  # it ships no types"
     )
-    assert len(shape.unreasoned_ignores({"a": reasoned})) == (1 if reasoned == line else 0)
+    assert len(code_style.unreasoned_ignores({"a": reasoned})) == (1 if reasoned == line else 0)
 
 
 def test_every_ignored_rule_says_why() -> None:
@@ -392,30 +398,30 @@ def test_every_error_is_told_as_a_sentence(package: dict[str, Module]) -> None:
         and kind.__module__.startswith("k8sedu")
         and not issubclass(kind, Warning)
     ]
-    assert shape.stray_errors([KeyError], root=K8sEduError)
-    assert shape.stray_errors(kinds, root=K8sEduError) == []
+    assert code_style.stray_errors([KeyError], root=K8sEduError)
+    assert code_style.stray_errors(kinds, root=K8sEduError) == []
 
 
 def test_every_required_package_is_used(package: dict[str, Module]) -> None:
     """Users do not have to install a package that no file imports."""
     one = planted(raft__algorithm__node="import simpy")
-    assert floors.unused_packages(one, declared={"simpy", "dask"}) == [
+    assert layers.unused_packages(one, declared={"simpy", "dask"}) == [
         "pyproject.toml requires dask, which no file imports"
     ]
-    assert floors.unused_packages(package, declared=CORE_PACKAGES) == []
+    assert layers.unused_packages(package, declared=CORE_PACKAGES) == []
 
 
 def test_every_imported_package_is_declared(package: dict[str, Module]) -> None:
     """No file uses a package that is installed only because another package needs it."""
     assert (
         len(
-            floors.undeclared_packages(
+            layers.undeclared_packages(
                 planted(raft__views="import pandas, networkx"), declared={"pandas"}
             )
         )
         == 1
     )
-    assert floors.undeclared_packages(package, declared=DECLARED) == []
+    assert layers.undeclared_packages(package, declared=DECLARED) == []
 
 
 def test_every_edge_exists(package: dict[str, Module]) -> None:

@@ -9,8 +9,8 @@ import subprocess
 import sys
 from pathlib import Path
 
-import house
 import pytest
+import support
 
 SUITE = """
 import json, pytest
@@ -47,7 +47,7 @@ def outcome(tmp_path_factory: pytest.TempPathFactory) -> str:
     (tmp_path / "pytest.ini").write_text("[pytest]\nmarkers = conformance\n")
     call = [sys.executable, "-m", "pytest", "-v", "-rs", "-p", "no:cacheprovider", str(tmp_path)]
     environment = {**os.environ, "K8SEDU_CONFORMANCE": str(tmp_path / "data")}
-    environment["PYTHONPATH"] = str(Path(house.__file__).parents[1])
+    environment["PYTHONPATH"] = str(Path(support.__file__).parents[1])
     return subprocess.run(
         call,
         capture_output=True,

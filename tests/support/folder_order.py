@@ -1,6 +1,6 @@
 """The order of the folders inside a package, and the systems that the grader may import.
 
-`floors.py` separates cores, simulations and views. The folders of `kube` have an order, too;
+`layers.py` separates cores, simulations and views. The folders of `kube` have an order, too;
 CONTRIBUTING.md lists them in this order.
 """
 

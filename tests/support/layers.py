@@ -1,6 +1,6 @@
 """The direction of imports: they only go down, and simulations and views never import each other.
 
-The path of a file determines its floor. `sim`, `views` and `lab` are reserved names, and
+The path of a file determines its layer. `sim`, `views` and `lab` are reserved names, and
 `practice` counts as a lab; every other file of a system is a core.
 """
 
@@ -24,7 +24,7 @@ MAY_IMPORT = {
     "lab": {"pure", "core", "sim", "views", "lab"},
     "top": {"pure", "core", "sim", "views", "lab", "top"},
 }
-"""Floor → the floors that it may import."""
+"""Layer → the layers that it may import."""
 
 PACKAGES = {
     "pure": set(),
@@ -46,7 +46,7 @@ PACKAGES = {
     },
     "lab": set(),
 }
-"""Floor → the third-party packages that it may import; the top floor may import every package in
+"""Layer → the third-party packages that it may import; the top layer may import every package in
 pyproject.toml.
 """
 
@@ -106,8 +106,8 @@ COLUMNS = ("k8sedu.borg", "k8sedu.kube.scheduler", "k8sedu.workload.packing")
 """Cores that compute with thousands of nodes at once: these may use NumPy."""
 
 
-def floor(module: Module) -> str:
-    """Return the floor of a file."""
+def layer(module: Module) -> str:
+    """Return the layer of a file."""
     first = module.parts[0] if module.parts else "__init__"
     if first in TOP:
         return "top"
@@ -125,7 +125,7 @@ def floor(module: Module) -> str:
 def crossing_imports(modules: Mapping[str, Module]) -> list[str]:
     """Return imports of k8sedu's own modules that do not go down."""
     return [
-        f"{module.name}, line {found.line}: a {floor(module)} file imports {found.target}; {why}"
+        f"{module.name}, line {found.line}: a {layer(module)} file imports {found.target}; {why}"
         for module in modules.values()
         for found in module.imports
         if found.target.split(".")[0] == "k8sedu" and not _contents(module, found)
@@ -144,10 +144,10 @@ def _contents(module: Module, found: Import) -> bool:
 
 def _objection(module: Module, target: str, modules: Mapping[str, Module]) -> str | None:
     """Return why this import is not allowed, or None if it is."""
-    here = floor(module)
+    here = layer(module)
     if target == "k8sedu":
-        return None if here == "top" else "only the top floor imports the package's root"
-    there = floor(modules[target]) if target in modules else "missing"
+        return None if here == "top" else "only the top layer imports the package's root"
+    there = layer(modules[target]) if target in modules else "missing"
     if there not in MAY_IMPORT[here]:
         return f"that is a {there} file, expected one of {', '.join(sorted(MAY_IMPORT[here]))}"
     return None if here == "top" else _between_systems(module, modules[target])
@@ -160,7 +160,7 @@ def _between_systems(module: Module, target: Module) -> str | None:
         return f"{module.parts[0]} serves every system, so it must not import one"
     if SYSTEMS.index(target.system) > SYSTEMS.index(module.system):
         return f"{target.system} comes after {module.system} in the order of systems"
-    return "a lab imports its own system" if floor(module) == "lab" else None
+    return "a lab imports its own system" if layer(module) == "lab" else None
 
 
 def older_paths(modules: Mapping[str, Module]) -> list[str]:
@@ -174,14 +174,14 @@ def older_paths(modules: Mapping[str, Module]) -> list[str]:
 
 
 def foreign_imports(modules: Mapping[str, Module], *, declared: set[str]) -> list[str]:
-    """Return imports of third-party packages that the floor may not use.
+    """Return imports of third-party packages that the layer may not use.
 
     Args:
         modules: the package.
         declared: the import names of the packages in pyproject.toml.
     """
     return [
-        f"{module.name}, line {found.line}: a {floor(module)} file imports {package}"
+        f"{module.name}, line {found.line}: a {layer(module)} file imports {package}"
         for module in modules.values()
         for found in module.imports
         for package in [found.target.split(".")[0]]
@@ -192,7 +192,7 @@ def foreign_imports(modules: Mapping[str, Module], *, declared: set[str]) -> lis
 
 
 def _allowed(module: Module, declared: set[str]) -> set[str]:
-    here = floor(module)
+    here = layer(module)
     columns = {"numpy"} if module.name.startswith(COLUMNS) and here in {"core", "sim"} else set()
     parser = {PARSERS[module.name]} if module.name in PARSERS else set()
     return (declared if here == "top" else PACKAGES[here]) | columns | parser

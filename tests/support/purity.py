@@ -9,7 +9,7 @@ from __future__ import annotations
 import ast
 from collections.abc import Iterator, Mapping
 
-from support.layers import floor
+from support.layers import layer
 from support.source import Module, dotted, walk
 
 SEEDERS = {
@@ -166,7 +166,7 @@ def worldly_imports(modules: Mapping[str, Module]) -> list[str]:
     network or a disk.
     """
     return [
-        f"{module.name}, line {found.line}: a {floor(module)} file imports {found.target}, through"
+        f"{module.name}, line {found.line}: a {layer(module)} file imports {found.target}, through"
         " which the world comes in"
         for module in modules.values()
         if module.name not in EDGES
@@ -178,7 +178,7 @@ def worldly_imports(modules: Mapping[str, Module]) -> list[str]:
 
 
 def _barred(module: Module) -> set[str]:
-    return {"pure": WORLD, "core": WORLD, "sim": SIMULATED}.get(floor(module), set())
+    return {"pure": WORLD, "core": WORLD, "sim": SIMULATED}.get(layer(module), set())
 
 
 def worldly_calls(modules: Mapping[str, Module]) -> list[str]:
@@ -186,7 +186,7 @@ def worldly_calls(modules: Mapping[str, Module]) -> list[str]:
     return [
         f"{module.at(node)}: {node.func.id}(…) {CALLS[node.func.id]}"
         for module in modules.values()
-        if module.name not in EDGES and floor(module) in {"pure", "core", "sim"}
+        if module.name not in EDGES and layer(module) in {"pure", "core", "sim"}
         for node in _calls_outside_hash(module)
         if isinstance(node.func, ast.Name) and node.func.id in CALLS
     ]
@@ -240,7 +240,7 @@ def _last_name(node: ast.expr) -> str:
 
 
 def environment_reads(modules: Mapping[str, Module]) -> list[str]:
-    """Return reads of environment variables below the top floor: the same call must give the same
+    """Return reads of environment variables below the top layer: the same call must give the same
     result on every machine. Only the host names that a server accepts belong to the machine, and
     the real programs of a practice task inherit its environment.
     """
@@ -248,7 +248,7 @@ def environment_reads(modules: Mapping[str, Module]) -> list[str]:
     return [
         f"{module.at(node)}: {dotted(node)} makes the answer depend on the machine"
         for module in modules.values()
-        if floor(module) != "top" and module.name not in exempt
+        if layer(module) != "top" and module.name not in exempt
         for node in module.nodes
         if isinstance(node, ast.Attribute)
         and dotted(node) in {"os.environ", "os.getenv", "os.environb"}

@@ -1,8 +1,8 @@
 """The first screen of the site: a film in which a visitor can stop the leader, and three ways to
 begin.
 
-The film is a recorded run in acts (`k8sedu.raft.views.election.outages`), so the button has an immediate
-effect, even on a phone, and nothing has to be loaded.
+The film is a recorded run in acts (`k8sedu.raft.views.election.outages`), so the button has an
+immediate effect, even on a phone, and nothing has to be loaded.
 
 Left out: choosing which server to stop. The laboratory in the first lesson offers this choice.
 """
