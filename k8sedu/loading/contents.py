@@ -10,7 +10,7 @@ from __future__ import annotations
 import sys
 from collections.abc import Iterable, Iterator
 from importlib import import_module
-from types import CodeType, FunctionType, ModuleType
+from types import FunctionType, ModuleType
 
 from k8sedu.loading.suggestions import did_you_mean, no_attribute, suggests_keywords
 
@@ -20,30 +20,37 @@ TAKES_ANY_KEYWORD = 0x08
 """The flag of a function with `**keywords`, which `inspect` calls CO_VARKEYWORDS."""
 
 
-def imports(code: CodeType) -> Iterator[tuple[str, tuple[str, str]]]:
-    """Yield each name that `from module import name` binds, with the module and the name inside
-    that module. A name that is assigned an imported name, `paper = _figures`, has the same source.
-    """
-    from opcode import opname  # `dis` would take ten times as long, for each package
+def source_of(module: ModuleType) -> str | None:
+    """Return the source code of a module, or None if it is installed only as bytecode."""
+    get_source = getattr(getattr(module.__spec__, "loader", None), "get_source", None)
+    return get_source(module.__name__) if get_source else None
 
-    sources: dict[str, tuple[str, str]] = {}
-    source = None
-    module = ""
-    extended = 0
-    for operation, byte in zip(code.co_code[::2], code.co_code[1::2], strict=True):
-        kind, argument = opname[operation], extended | byte
-        extended = argument << 8 if kind == "EXTENDED_ARG" else 0
-        if kind == "IMPORT_NAME":
-            module = code.co_names[argument]
-        elif kind == "IMPORT_FROM":
-            source = (module, code.co_names[argument])
-        elif kind == "LOAD_NAME" and code.co_names[argument].startswith("_"):
-            source = sources.get(code.co_names[argument])
-        elif kind == "STORE_NAME" and source:
-            sources[code.co_names[argument]] = source
-            yield code.co_names[argument], source
-        if kind not in ("IMPORT_FROM", "LOAD_NAME", "EXTENDED_ARG"):
-            source = None
+
+def imported_names(source: str) -> dict[str, tuple[str, str]]:
+    """Map each global name that `from module import name` binds to the module and the name inside
+    that module. A name that is assigned a private imported name has the same origin.
+
+    >>> imported_names("from papers import figures as _figures; paper = _figures")["paper"]
+    ('papers', 'figures')
+    """
+    import ast  # `import k8sedu` alone does not need it
+
+    origins: dict[str, tuple[str, str]] = {}
+
+    def collect(statements: list[ast.stmt]) -> None:
+        for statement in statements:
+            match statement:
+                case ast.ImportFrom(module=str(module), names=aliases):
+                    for alias in aliases:
+                        origins[alias.asname or alias.name] = (module, alias.name)
+                case ast.Assign(targets=[ast.Name(name)], value=ast.Name(private)):
+                    if private.startswith("_") and private in origins:
+                        origins[name] = origins[private]
+                case ast.If() | ast.Try():
+                    collect([*statement.body, *statement.orelse])
+
+    collect(ast.parse(source).body)
+    return origins
 
 
 def special_names(module: str) -> list[str]:
@@ -63,9 +70,11 @@ def _own_names(module: ModuleType) -> list[str]:
     names = vars(module)
     if "__all__" in names:
         return list(names["__all__"])
-    get_code = getattr(module.__loader__, "get_code", None)
-    code = get_code(module.__name__) if get_code else None
-    imported = dict(imports(code)) if code else {}
+    if source := source_of(module):
+        imported = set(imported_names(source))
+    else:  # a live page has bytecode, but classes and functions know where they were defined
+        here = module.__name__
+        imported = {name for name in names if getattr(names[name], "__module__", here) != here}
     return [
         name
         for name, value in names.items()

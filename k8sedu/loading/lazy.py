@@ -9,12 +9,15 @@ table of contents. It imports its public names in a block that only type checker
 
     attach(__name__)
 
-Python compiles this block and skips it. `attach` finds the imports in the compiled code and runs
-each one when its name is first used (PEP 562). It needs no source, so a package also works in a zip
-file, frozen, and in a browser. The repeated name, `as simulate`, marks the name as public for type
-checkers. `__all__` is derived from the block. The modules from which the block imports are also
-attributes of the package (`k8sedu.errors`). To offer a module under another name, import it under a
-private name and assign it in the block: `paper = _figures`.
+Python skips this block. `attach` reads its imports with `ast`, and runs each one when its name is
+first used (PEP 562). Scientific Python's `lazy_loader` reads a stub file in the same way, but cores
+import only the standard library. An `__init__.py` must therefore be shipped as source, even where
+all other modules are bytecode.
+
+The repeated name, `as simulate`, marks the name as public for type checkers. `__all__` is derived
+from the block. The modules from which the block imports are also attributes of the package
+(`k8sedu.errors`). To offer a module under another name, import it under a private name and assign
+it in the block: `paper = _figures`.
 
 A function may share its module's name (`raft.lab(...)` is defined in `k8sedu/raft/lab.py`).
 Regardless of the order of imports, `raft.lab` is the function.
@@ -51,14 +54,13 @@ def attach(package: str, *own: str) -> None:
     AttributeError: module 'k8sedu.raft' has no attribute 'simulat'; did you mean 'simulate'?
     """
     module = sys.modules[package]
-    code = sys._getframe(1).f_code
     present = frozenset(vars(module))
 
     @cache
     def sources() -> dict[str, tuple[str, str]]:
         return {
             name: source
-            for name, source in contents.imports(code)
+            for name, source in _table_of_contents(module).items()
             if name not in present and not name.startswith("_")
         }
 
@@ -92,6 +94,14 @@ def public_names(package: ModuleType) -> list[str]:
     ['Master', 'Offer', 'delay', 'drf']
     """
     return list(package.__all__)
+
+
+def _table_of_contents(package: ModuleType) -> dict[str, tuple[str, str]]:
+    """Return the names that the `__init__.py` of a package imports, each with its origin."""
+    source = contents.source_of(package)
+    if source is None:
+        raise ImportError(f"got only the bytecode of {package.__name__}, expected its __init__.py")
+    return contents.imported_names(source)
 
 
 def _imported(package: str, module: str, name: str) -> object:

@@ -86,21 +86,29 @@ def test_an_unknown_name_is_an_attribute_error(package: ModuleType) -> None:
         _ = package.vews
 
 
-def test_no_source_is_needed(folder: Path) -> None:
-    """A package also works in a zip file that only contains bytecode."""
+def run_from_zip(folder: Path, code: str, *, as_source: str) -> str:
+    """Return what code prints if the package is in a zip file, as bytecode but for one file."""
     with zipfile.ZipFile(folder / "room.zip", "w") as archive:
         for file in (folder / "lazyroom").glob("*.py"):
-            compiled = py_compile.compile(str(file), str(file.with_suffix(".pyc")), doraise=True)
-            archive.write(str(compiled), f"lazyroom/{file.stem}.pyc")
-    code = f"import sys; sys.path.insert(0, {str(folder / 'room.zip')!r}); import lazyroom as room"
-    shown = subprocess.run(
-        [sys.executable, "-c", f"{code}; print(room.__file__, room.lab(), room.draw())"],
-        capture_output=True,
-        text=True,
-        check=True,
-    ).stdout
-    assert shown.split()[0].endswith("__init__.pyc")
-    assert shown.split()[1:] == ["live", "drawn"]
+            py_compile.compile(str(file), f"{file}c", doraise=True)
+            shipped = file if file.name == as_source else file.with_suffix(".pyc")
+            archive.write(shipped, f"lazyroom/{shipped.name}")
+    start = f"import sys; sys.path.insert(0, {str(folder / 'room.zip')!r}); import lazyroom as room"
+    command = [sys.executable, "-c", f"{start}; {code}"]
+    result = subprocess.run(command, capture_output=True, text=True, check=False)
+    return result.stdout + result.stderr
+
+
+def test_only_the_table_of_contents_needs_its_source(folder: Path) -> None:
+    """A package works as a live page ships it, and does not list what its modules import."""
+    (folder / "lazyroom" / "views.py").write_text("from json import loads\n" + FILES["views"])
+    code = "print(room.lab(), room.draw(), *(n for n in dir(room.views) if n[0] != '_'))"
+    assert run_from_zip(folder, code, as_source="__init__.py") == "live drawn Drawing draw other\n"
+
+
+def test_a_missing_source_is_named(folder: Path) -> None:
+    """Without its source, a package says so instead of appearing empty."""
+    assert "expected its __init__.py" in run_from_zip(folder, "room.lab", as_source="")
 
 
 def _blocks() -> Iterator[tuple[str, list[tuple[str, str]]]]:
@@ -132,7 +140,7 @@ def test_a_name_is_what_type_checkers_say(package: str, names: list[tuple[str, s
         expected = (
             importlib.import_module(f"{package}.{name}")
             if source == package
-            else getattr(importlib.import_module(source), name)
+            else getattr(__import__(source, fromlist=[name]), name)
         )
         assert getattr(module, name) is expected, name
 

@@ -30,6 +30,8 @@ def _loaded() -> Iterator[tuple[str, bytes]]:
     """Yield the file and the bytecode of each module that was loaded from source."""
     specs = (getattr(module, "__spec__", None) for module in sys.modules.values())
     for spec in {spec.name: spec for spec in specs if spec}.values():
+        if spec.name.partition(".")[0] == "k8sedu" and spec.submodule_search_locations:
+            continue  # a package reads its public names from its source (`loading/lazy.py`)
         if spec.origin is not None and spec.origin.endswith(".py"):
             code = spec.loader.get_code(spec.name)
             file = spec.name.replace(".", "/") + (
