@@ -21,18 +21,11 @@ import warnings
 from functools import lru_cache
 
 from k8sedu.homework.answers.names import names_of
+from k8sedu.homework.assignment.scopes import IMPORTS_CHECKS
 from k8sedu.homework.assignment.split import tree_of
 from k8sedu.homework.sandbox.inside import JUDGE
 from k8sedu.loading.library import TEACHING_TOOLS
 
-IMPORTS_CHECKS = re.compile(
-    r"^([^\S\n]*)(?:from|import)[^\S\n]+k8sedu"
-    r"(?:\.(?:course|homework|quiz|slides|web)\b"
-    r"|(?P<root>[^\S\n]+import)\b(?=(?:[^\n(#;]*|\s*\([^)]*)\b(?:homework|quiz|slides|web)\b))"
-    r"[^\n(]*(?:\([^)]*\))?",
-    re.MULTILINE,
-)
-"""Matches an import of the teaching tools, which do not exist in the sandbox."""
 IN_PRELUDE = ("check", "earned", "judge")
 HISTORY = re.compile(r"\b(?:get_ipython|IPython|In|Out|_\d+|_+|_i+\d*)\b")
 """Matches the names with which plain Python uses IPython."""

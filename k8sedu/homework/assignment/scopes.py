@@ -19,7 +19,6 @@ from collections.abc import Iterable, Iterator, Mapping, Sequence
 from types import CodeType
 from typing import NamedTuple
 
-from k8sedu.homework.answers.as_python import IMPORTS_CHECKS
 from k8sedu.homework.assignment.notebook import HIDDEN, Cell, inside_region
 from k8sedu.homework.assignment.rewriting import is_check, rewritten, visible_tree
 from k8sedu.homework.assignment.statements import (
@@ -42,6 +41,14 @@ VARYING = re.compile(
 LOADS_CODE = re.compile(r"\b(?:pickle|joblib|dill|shelve|marshal|runpy|torch\.load|\w+_pickle)\b")
 USES_FILES = re.compile(r"\b(?:open|load\w*|read\w*|exists|is_?file|Path|genfromtxt|imread|stat)\(")
 WRITTEN = re.compile(r"\s*%%(?:write)?file\s+(?:-\w\s+)?(\w+)\.py")
+IMPORTS_CHECKS = re.compile(
+    r"^([^\S\n]*)(?:from|import)[^\S\n]+k8sedu"
+    r"(?:\.(?:course|homework|quiz|slides|web)\b"
+    r"|(?P<root>[^\S\n]+import)\b(?=(?:[^\n(#;]*|\s*\([^)]*)\b(?:homework|quiz|slides|web)\b))"
+    r"[^\n(]*(?:\([^)]*\))?",
+    re.MULTILINE,
+)
+"""Matches an import of the teaching tools, which do not exist in the sandbox."""
 BUILTIN = frozenset(dir(builtins))
 
 
