@@ -127,8 +127,10 @@ class _Package(ModuleType):
 
     def __setattr__(self, name: str, value: object) -> None:
         path = f"{self.__name__}.{name}"
-        if isinstance(value, ModuleType) and value.__name__ == path:
-            self._present(name, value)
+        # After the import of an older path, the module's own name differs from `path`.
+        if isinstance(value, ModuleType) and value is sys.modules.get(path):
+            if value.__name__ == path:
+                self._present(name, value)
             module, original = self._sources().get(name, (self.__name__, name))
             if f"{module}.{original}" != path:
                 return
@@ -140,8 +142,20 @@ class _Package(ModuleType):
         """
         sources = self._sources()
         names = [original for source, original in sources.values() if source == loaded.__name__]
-        if sources.get(name) == (self.__name__, name):
+        if sources.get(name) == (loaded.__name__.rpartition(".")[0], name):
             contents.list_own_names(loaded)
             contents.suggest_names(loaded)
             names += vars(loaded).get("__all__", ())
         contents.suggest_keywords(loaded, names)
+        is_plain_folder = type(loaded) is ModuleType and "__path__" in vars(loaded)
+        if is_plain_folder and loaded.__name__.endswith(f".views.{name}"):
+            loaded.__class__ = _PictureFolder
+
+
+class _PictureFolder(ModuleType):
+    """A folder inside `views`, whose public names are in the table of contents of `views`."""
+
+    def __setattr__(self, name: str, value: object) -> None:
+        if isinstance(value, ModuleType) and value.__name__ == f"{self.__name__}.{name}":
+            sys.modules[self.__name__.rpartition(".")[0]]._present(name, value)
+        super().__setattr__(name, value)

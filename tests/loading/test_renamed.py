@@ -92,3 +92,19 @@ def test_an_entry_ends_at_something_that_is_there(old: str) -> None:
     """No entry hides an existing file, and each leads to a module or a name."""
     assert not (ROOT / old.replace(".", "/")).with_suffix(".py").exists()
     assert pkgutil.resolve_name(current(old)) is not None
+
+
+OLDER_VIEW = """
+from k8sedu.raft.views.film import film
+from k8sedu.etcd.views.two_trees import two_trees
+from k8sedu import etcd, raft
+assert raft.views.film is film and etcd.views.two_trees is two_trees
+raft.views.term_timeline(None, axx=1)
+"""
+
+
+def test_a_view_in_a_folder_behaves_as_before() -> None:
+    """Its older module does not hide the function of that name, and typos get a suggestion."""
+    call = [sys.executable, "-c", OLDER_VIEW]
+    done = subprocess.run(call, capture_output=True, text=True, check=False)
+    assert done.stderr.strip().endswith("did you mean 'ax'?"), done.stderr
