@@ -1,4 +1,5 @@
-"""The reference of the public API: what tab completion offers, from `k8sedu` downwards.
+"""The reference of the public API: what tab completion offers, from `k8sedu` downwards, and the
+names in `further-names.txt`, which users import by their full paths.
 
 Docstrings are Markdown, so they are converted here and not by Sphinx's autodoc, which reads
 reStructuredText. Each name is a plain section. Sphinx's own directives for functions would guess
@@ -15,6 +16,7 @@ import textwrap
 from collections import deque
 from collections.abc import Iterator
 from functools import cache, cached_property
+from importlib import import_module
 from itertools import pairwise
 from pathlib import Path
 from types import ModuleType
@@ -22,6 +24,7 @@ from typing import Any, TypeVar
 
 import k8sedu
 from generator.markdown import code, docstring, prose, table
+from k8sedu.loading.contents import list_own_names
 from k8sedu.sim.kinds import Kind
 
 PAGES = Path(__file__).parent.parent / "reference" / "api"
@@ -43,8 +46,31 @@ def _public(module: ModuleType) -> dict[str, Any]:
 
 
 @cache
+def _further_names() -> dict[ModuleType, dict[str, Any]]:
+    """Return the values that `further-names.txt` lists, by module and name."""
+    lines = (PAGES / "further-names.txt").read_text(encoding="utf-8").splitlines()
+    values = {}
+    for path, *names in (line.split() for line in lines if not line.startswith("#")):
+        module = import_module(path)
+        if names == ["*"]:
+            list_own_names(module)
+            values[module] = _public(module)
+        else:
+            values[module] = {name: getattr(module, name) for name in names}
+    return values
+
+
+@cache
 def modules() -> dict[str, ModuleType]:
     """Return every public module under its shortest public name."""
+    offered = _offered_modules()
+    further = [module for module in _further_names() if module not in offered.values()]
+    return offered | {module.__name__: module for module in further}
+
+
+@cache
+def _offered_modules() -> dict[str, ModuleType]:
+    """Return the modules that the tables of contents lead to."""
     found: dict[str, ModuleType] = {}
     waiting = deque([("k8sedu", k8sedu)])
     while waiting:
@@ -58,9 +84,11 @@ def modules() -> dict[str, ModuleType]:
 
 def members(path: str) -> dict[str, Any]:
     """Return the public functions, classes and constants of a public module."""
+    module = modules()[path]
+    offered = _public(module) if path in _offered_modules() else {}
     return {
         name: value
-        for name, value in _public(modules()[path]).items()
+        for name, value in (offered | _further_names().get(module, {})).items()
         if not isinstance(value, ModuleType | TypeVar)
         if _is_ours(value) or not (inspect.isclass(value) or inspect.isroutine(value))
     }
@@ -172,6 +200,16 @@ def _fields(cls: type) -> str:
         for name, text in _notes(sys.modules[cls.__module__]).items()
         if name.startswith(prefix) and not name.startswith(f"{prefix}_")
     )
+
+
+@cache
+def listed_members(cls: type) -> set[str]:
+    """Return the members that the reference shows: as arguments, fields or methods."""
+    names = set(re.findall(r"[ (](\w+): ", _call("", cls)))
+    for base in filter(_is_ours, cls.__mro__):
+        text = "\n".join([_fields(base), *_methods(base)])
+        names.update(re.findall(r"^(?:- `|`\w+\.)(\w+)", text, re.MULTILINE))
+    return names
 
 
 def _methods(cls: type) -> Iterator[str]:

@@ -13,7 +13,7 @@ import inspect
 import json
 from collections.abc import Iterable, Iterator, Mapping
 from functools import cache
-from types import CodeType
+from types import CodeType, ModuleType
 from typing import Any, NamedTuple
 
 from compat.surface import COMMANDS, Entry, commands, describe, describe_member
@@ -48,10 +48,22 @@ def decisions(text: str) -> dict[str, str]:
 # -- names -----------------------------------------------------------------------------------------
 
 
+def _public_module(path: str) -> Any:
+    """Return a module, which its package may offer under another name: `k8sedu.raft.paper`."""
+    try:
+        return importlib.import_module(path)
+    except ModuleNotFoundError:
+        parent, _, name = path.rpartition(".")
+        offered = getattr(_public_module(parent), name, None) if parent else None
+        if not isinstance(offered, ModuleType):
+            raise
+        return offered
+
+
 def _of_name(entry: Entry) -> Iterator[str]:
     """Check one name. If its module or class is gone, only that is reported."""
     try:
-        module = importlib.import_module(entry.module)
+        module = _public_module(entry.module)
     except ModuleNotFoundError as error:
         if str(error.name).partition(".")[0] == entry.module.partition(".")[0]:
             yield f"{entry.module} is gone"

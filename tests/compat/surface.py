@@ -1,9 +1,10 @@
 """The public interface of k8sedu as lines of text, and how to record it for a release:
 
-    python tests/compat/surface.py 0.3.0 622044d
+    python tests/compat/surface.py VERSION COMMIT
 
-Public is every module, function, class, member and constant whose name has no leading underscore,
-and every command. A release's `api.txt` has a heading for each module, then a line for each name:
+Public is what the API reference lists, and every command. The lists of releases up to 0.4.0 have
+every name without a leading underscore. A release's `api.txt` has a heading for each module, then a
+line for each name:
 
     [k8sedu.raft.log]
     Log class (snapshot, *, limit=64)
@@ -21,7 +22,6 @@ import ast
 import importlib
 import inspect
 import json
-import re
 import subprocess
 import sys
 import tarfile
@@ -39,9 +39,6 @@ import click
 HERE = Path(__file__).parent
 COMMANDS = "commands"
 """The heading of the commands. Their names are the typed words, joined by dots."""
-IMPORT = re.compile(
-    r"^(?:>>> )?from (k8sedu[\w.]*) import (?:\(([^)]*)\)|([^\n(#]+))", re.MULTILINE
-)
 VALUES = {"text": str, "number": int | float, "mapping": Mapping}
 """The kinds of constants that programs use in different ways."""
 
@@ -166,26 +163,31 @@ def _flags(parameter: Any) -> list[tuple[str, list[Any]]]:
 # -- all names of a release ------------------------------------------------------------------------
 
 
-def entries_of(module: ModuleType, shown: Iterable[str] = ()) -> Iterator[Entry]:
-    """Yield the names that a module defines or lists in `__all__`, and the `shown` ones."""
-    tree = ast.parse(Path(module.__file__ or "").read_text(encoding="utf-8"))
-    classes = {node.name: node for node in tree.body if isinstance(node, ast.ClassDef)}
-    names = {*_defined(tree.body), *getattr(module, "__all__", ()), *shown}
-    yield Entry(module.__name__, "", "module")
-    for name in sorted(names):
-        if name.startswith("_") or not hasattr(module, name):
-            continue
-        value = getattr(module, name)
-        if isinstance(value, ModuleType) and name not in getattr(module, "__all__", ()):
-            continue  # a module of this package, which has its own entry
+def entries_of(path: str, values: Mapping[str, Any]) -> Iterator[Entry]:
+    """Yield a module, these values of the module, and the members of those that are classes."""
+    package = path.partition(".")[0]
+    yield Entry(path, "", "module")
+    for name, value in values.items():
         kind, takes = describe(value)
-        yield Entry(module.__name__, name, kind, "" if _is_foreign(value, module) else takes)
-        if name in classes and inspect.isclass(value):
-            for member in sorted(_members(value, classes[name])):
-                yield Entry(module.__name__, f"{name}.{member}", *describe_member(value, member))
+        yield Entry(path, name, kind, "" if _is_foreign(value, package) else takes)
+        if inspect.isclass(value):
+            for member in _members(value):
+                yield Entry(path, f"{name}.{member}", *describe_member(value, member))
 
 
-def _is_foreign(value: Any, module: ModuleType) -> bool:
+def entries_of_reference() -> Iterator[Entry]:
+    """Yield what the API reference lists."""
+    from generator import api
+
+    for path in api.modules():
+        values = api.members(path)
+        for entry in entries_of(path, values):
+            name, _, member = entry.name.partition(".")
+            if not member or member in api.listed_members(values[name]):
+                yield entry
+
+
+def _is_foreign(value: Any, package: str) -> bool:
     """Return whether a library defines the arguments, which then vary with its version."""
     if inspect.isclass(value):
         if getattr(value, "_is_protocol", False):
@@ -193,28 +195,20 @@ def _is_foreign(value: Any, module: ModuleType) -> bool:
         value = next(base for base in value.__mro__ if {"__init__", "__new__"} & {*vars(base)})
     if value is object or not (inspect.isclass(value) or inspect.isroutine(value)):
         return False
-    return str(value.__module__).partition(".")[0] != module.__name__.partition(".")[0]
+    return str(value.__module__).partition(".")[0] != package
 
 
-def _defined(statements: Iterable[ast.AST]) -> Iterator[str]:
-    """Yield the names that statements define; an import defines none."""
-    for node in statements:
-        if isinstance(node, ast.FunctionDef | ast.AsyncFunctionDef | ast.ClassDef):
-            yield node.name
-        elif isinstance(node, ast.Name) and isinstance(node.ctx, ast.Store):
-            yield node.id
-        elif isinstance(node, ast.Assign | ast.AnnAssign | ast.Tuple | ast.If | ast.Try):
-            yield from _defined(ast.iter_child_nodes(node))
-
-
-def _members(cls: type, source: ast.ClassDef) -> set[str]:
+def _members(cls: type) -> set[str]:
     """Return the methods, properties and fields of a class, and the attributes that it sets."""
     package = cls.__module__.partition(".")[0]
     own = [base for base in cls.__mro__ if base.__module__.partition(".")[0] == package]
     names = {name for base in own for name in (*vars(base), *inspect.get_annotations(base))}
+    source = Path(inspect.getfile(cls)).read_text(encoding="utf-8")
     names |= {
         node.attr
-        for node in ast.walk(source)
+        for statement in ast.parse(source).body
+        if isinstance(statement, ast.ClassDef) and statement.name == cls.__name__
+        for node in ast.walk(statement)
         if isinstance(node, ast.Attribute)
         and isinstance(node.ctx, ast.Store)
         and ast.unparse(node.value) == "self"
@@ -222,32 +216,12 @@ def _members(cls: type, source: ast.ClassDef) -> set[str]:
     return {name for name in names if not name.startswith("_")}
 
 
-def _shown(root: Path) -> dict[str, set[str]]:
-    """Return module → the names that README, docs and notebooks import from it."""
-    pages = [root / "README.md", *(root / "docs").glob("*.md")]
-    texts = [page.read_text(encoding="utf-8") for page in pages]
-    for notebook in (root / "notebooks").rglob("*.ipynb"):
-        cells = json.loads(notebook.read_text(encoding="utf-8"))["cells"]
-        texts += ["".join(cell["source"]) for cell in cells if cell["cell_type"] == "code"]
-    shown: dict[str, set[str]] = {}
-    for module, several, one in (found for text in texts for found in IMPORT.findall(text)):
-        names = (name.split(" as ")[0].strip() for name in (several or one).split(","))
-        shown.setdefault(module, set()).update(names)
-    return shown
-
-
 def _all_entries(root: Path) -> Iterator[Entry]:
     """Yield the interface of the k8sedu in a folder. No other k8sedu may be loaded."""
-    sys.path.insert(0, str(root))
-    shown = _shown(root)
-    for file in (root / "k8sedu").rglob("*.py"):
-        parts = [
-            part for part in file.relative_to(root).with_suffix("").parts if part != "__init__"
-        ]
-        if not any(part.startswith("_") for part in parts):
-            module = importlib.import_module(".".join(parts))
-            assert module.__file__ == str(file), f"{module} is not the code of the release"
-            yield from entries_of(module, shown.get(module.__name__, ()))
+    sys.path[:0] = [str(root), str(root / "docs")]
+    package = importlib.import_module("k8sedu")
+    assert Path(package.__path__[0]).parent == root, f"{package} is not the code of the release"
+    yield from entries_of_reference()
     for name, flags in commands().items():
         yield Entry(COMMANDS, name, "command", flags)
 
@@ -291,6 +265,7 @@ def _numbers(version: str) -> list[int]:
 
 def record(version: str, commit: str) -> None:
     """Write the `api.txt` of a release from its commit."""
+    assert _numbers(version) >= [0, 5], f"the list of {version} has every name, and stays as it is"
     archive = subprocess.run(
         ["git", "archive", commit], cwd=HERE.parents[1], stdout=subprocess.PIPE, check=True
     )

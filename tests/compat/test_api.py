@@ -74,6 +74,22 @@ def test_the_lists_reach_into_every_module() -> None:
     }
 
 
+def test_the_next_list_has_only_the_reference() -> None:
+    """An internal name of a listed module is not recorded, and what is recorded can be checked."""
+    entries = list(surface.entries_of_reference())
+    names = {f"{entry.module}:{entry.name}" for entry in entries}
+    assert names >= {
+        "k8sedu.raft:simulate",
+        "k8sedu.raft:Config.pre_vote",
+        "k8sedu.trace:Trace.where",
+        "k8sedu.raft.paper:",
+        "k8sedu.kube.api.quantity:parse",
+    }
+    assert sum(entry.module == "k8sedu.kube.api.quantity" for entry in entries) == 2
+    assert "k8sedu.raft.sim.world:" not in names
+    assert breaks(entries, {}) == set()
+
+
 # -- planted changes -------------------------------------------------------------------------------
 
 RELEASED = """
@@ -131,7 +147,12 @@ def plant(tmp_path: Path, monkeypatch: pytest.MonkeyPatch) -> Iterator[Plant]:
         (tmp_path / "planted.py").write_text(source, encoding="utf-8")
         sys.modules.pop("planted", None)
         importlib.invalidate_caches()
-        text = surface.as_text(surface.entries_of(importlib.import_module("planted")))
+        values = {
+            name: value
+            for name, value in vars(importlib.import_module("planted")).items()
+            if not name.startswith("_") and getattr(value, "__module__", "planted") == "planted"
+        }
+        text = surface.as_text(surface.entries_of("planted", values))
         return list(surface.parse(text))
 
     yield write

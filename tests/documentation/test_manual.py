@@ -12,6 +12,7 @@ from typing import Any, get_args
 import click
 import pytest
 from generator import api, commands, extension, gallery, markdown
+from support.taught_names import names_in, teaching_texts
 
 from k8sedu.etcd.views.film import View
 from k8sedu.sim.kinds import Kinds
@@ -52,6 +53,21 @@ def test_every_public_view_is_in_the_gallery() -> None:
     # One function plays all of etcd's animations.
     played = re.findall(r'etcd\.views\.play\([\w.]+, "(\w+)"', gallery.source("etcd"))
     assert set(played) == set(get_args(View))
+
+
+def test_everything_that_we_teach_is_in_the_reference() -> None:
+    """Users copy imports from docs, lessons and assignments, so each is part of the API."""
+    listed = {
+        (module, name) for path, module in api.modules().items() for name in api.members(path)
+    }
+    missing = {
+        f"{path} {name} ({file.name})"
+        for file, text in teaching_texts(ROOT)
+        for path, name in names_in(text)
+        if (sys.modules[path], name) not in listed
+        if not inspect.ismodule(getattr(sys.modules[path], name))
+    }
+    assert not missing, "use public names, or add these to docs/reference/api/further-names.txt"
 
 
 def test_every_example_is_found() -> None:
