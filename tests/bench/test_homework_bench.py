@@ -28,7 +28,6 @@ import k8sedu
 from k8sedu.homework.assignment import notebook as nb
 from k8sedu.homework.assignment.assignment import load
 from k8sedu.homework.assignment.seeds import seed
-from k8sedu.homework.marking.evidence import has_sandbox
 from k8sedu.homework.reports.release import released
 from k8sedu.homework.submissions.sources import find
 from tests.homework.varied import of_student
@@ -60,7 +59,7 @@ earned("q1", 3)""",
 pytestmark = [
     pytest.mark.bench,
     pytest.mark.timeout(1_200),
-    pytest.mark.skipif(not has_sandbox(), reason="there is no sandbox on this machine to measure"),
+    pytest.mark.needs("sandbox"),
 ]
 
 

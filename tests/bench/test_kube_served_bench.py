@@ -17,7 +17,7 @@ from pathlib import Path
 from typing import Any
 
 import pytest
-from recorded.clients import Shell, client
+from recorded.clients import Shell
 from timing.goals import Expect
 
 from k8sedu.kube.rest.messages import Answer, Request
@@ -100,12 +100,11 @@ def from_memory(respond: Callable[[str], Answer]) -> Iterator[str]:
         server.server_close()
 
 
+@pytest.mark.needs("kubectl")
 def test_get_pods(expect: Expect, tmp_path: Path) -> None:
     """`kubectl get pods` with a thousand Pods takes at most twice as long as with a server that has
     the same bytes in memory.
     """
-    if client("kubectl-1.35") is None:
-        pytest.skip("no real kubectl; say K8SEDU_CLIENTS=DIR after .ci/clients DIR")
     spec = {"schedulerName": "nobody", "containers": [{"name": "c", "image": "web:1"}]}
     with ServedCluster(SETTINGS, token="") as served:
         for number in range(PODS):

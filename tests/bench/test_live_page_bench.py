@@ -169,6 +169,7 @@ def kernel_s(laboratory: Explorer, event: Event) -> float:
     return time.perf_counter() - begin
 
 
+@pytest.mark.needs("npm")
 @pytest.mark.parametrize("name", ["raft.lab", "kube.lab"])
 def test_python_is_ready_about_as_soon_as_a_bare_pyodide(
     expect: Expect, browser: Any, folder: Path, address: str, name: str
@@ -188,6 +189,7 @@ def test_python_is_ready_about_as_soon_as_a_bare_pyodide(
     expect(measure, bounds)
 
 
+@pytest.mark.needs("npm")
 @pytest.mark.parametrize("name", FIRST_CLICKS)
 def test_a_first_click(expect: Expect, browser: Any, folder: Path, address: str, name: str) -> None:
     """The reader acts as soon as there is a picture, before Python has started."""
@@ -222,6 +224,7 @@ def slow_phone(browser: Any) -> Iterator[Any]:
     context.close()
 
 
+@pytest.mark.needs("npm")
 def test_a_slow_phone_shows_the_first_lesson_soon(
     expect: Expect, browser: Any, folder: Path, address: str
 ) -> None:
@@ -255,6 +258,7 @@ def test_a_slow_phone_shows_the_first_lesson_soon(
     expect(measure, bounds)
 
 
+@pytest.mark.needs("npm")
 def test_an_answer_comes_nearly_as_soon_as_from_a_kernel(
     expect: Expect, browser: Any, folder: Path
 ) -> None:
@@ -277,6 +281,7 @@ def test_an_answer_comes_nearly_as_soon_as_from_a_kernel(
     page.close()
 
 
+@pytest.mark.needs("npm")
 def test_python_is_at_most_nine_megabytes(folder: Path) -> None:
     """This is the size in gzip, as sent by a server."""
     packed = len(gzip.compress((folder / NAME).read_bytes(), 6))

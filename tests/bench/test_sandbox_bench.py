@@ -4,7 +4,6 @@ the start of Python.
 
 from __future__ import annotations
 
-import shutil
 import subprocess
 import sys
 from collections.abc import Callable
@@ -15,16 +14,13 @@ import pytest
 from timing.clocks import wall_s
 from timing.goals import Expect
 
-from k8sedu.homework.sandbox import Cage, Call, Cell, Job, Limits, SandboxError
+from k8sedu.homework.sandbox import Cage, Call, Cell, Job, Limits
 from k8sedu.homework.sandbox.landlock import Landlock
 
 pytestmark = [
     pytest.mark.bench,
     pytest.mark.timeout(300),
-    pytest.mark.skipif(
-        shutil.which("bwrap") is None,
-        reason="bubblewrap is not installed, so there is no sandbox to measure",
-    ),
+    pytest.mark.needs("bubblewrap"),
 ]
 
 ROUNDS = 9
@@ -81,12 +77,10 @@ def test_a_submission_costs_a_few_forks_and_no_start(expect: Expect) -> None:
         cage.close()
 
 
+@pytest.mark.needs("landlock")
 def test_landlock_is_about_as_fast_as_bubblewrap(expect: Expect) -> None:
     """Both run the same job in turns."""
-    try:
-        cages = Landlock(), Cage()
-    except SandboxError as error:
-        pytest.skip(str(error))
+    cages = Landlock(), Cage()
 
     def measure() -> tuple[float]:
         mine_s, other_s = (median_s(partial(cage.run, JOB, Limits())) for cage in cages)

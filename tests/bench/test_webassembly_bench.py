@@ -7,7 +7,7 @@ from collections.abc import Callable
 import pytest
 from timing.goals import Expect
 
-from k8sedu.homework.sandbox import Cell, Job, Limits, SandboxError
+from k8sedu.homework.sandbox import Cell, Job, Limits
 from k8sedu.homework.sandbox.inside.limits import spent_ms
 from k8sedu.homework.sandbox.talks import run_in
 from k8sedu.homework.sandbox.webassembly import WebAssembly, deno, runtime
@@ -26,12 +26,10 @@ def children_ms(action: Callable[[], object]) -> int:
     return spent_ms() - before_ms
 
 
+@pytest.mark.needs("webassembly")
 def test_a_job_costs_a_fraction_of_a_start_without_the_snapshot(expect: Expect) -> None:
     """The job imports what the Raft homework imports. The baseline starts Python from its files."""
-    try:
-        sandbox, built = WebAssembly(), runtime.runtime()
-    except SandboxError as error:
-        pytest.skip(str(error))
+    sandbox, built = WebAssembly(), runtime.runtime()
     assert run_in(sandbox, JOB, Limits()).ended == "finished"
 
     def measure() -> tuple[float]:

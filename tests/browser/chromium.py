@@ -5,7 +5,6 @@ from __future__ import annotations
 import http.client
 import json
 import os
-import shutil
 import socket
 import subprocess
 import sys
@@ -19,8 +18,9 @@ from pathlib import Path
 from typing import Any, TextIO
 
 import pytest
+from support.needs import path_of
 
-from k8sedu.web.pages.browser import FLAGS, NAMES
+from k8sedu.web.pages.browser import FLAGS
 
 PATIENCE_MS = 600_000
 """Tests wait for events, however long they take on a busy machine; this timeout ends a test whose
@@ -41,19 +41,13 @@ succeeded. Works in JupyterLab 4.2 to 4.7.
 
 @contextmanager
 def open_browser() -> Iterator[Any]:
-    """Yield Chromium; skip the test with the reason if it is missing."""
+    """Yield Chromium."""
     playwright = pytest.importorskip(
         "playwright.sync_api", reason="playwright is not installed: pip install '.[test]'"
     )
-    path = os.environ.get("K8SEDU_CHROMIUM") or next(filter(None, map(shutil.which, NAMES)), None)
     with playwright.sync_playwright() as engine:
-        if path is None and not Path(engine.chromium.executable_path).exists():
-            pytest.skip(
-                "no Chromium found: install it, run `playwright install chromium`, or set"
-                " K8SEDU_CHROMIUM to its path"
-            )
         browser = engine.chromium.launch(
-            executable_path=path, args=list(FLAGS), timeout=PATIENCE_MS
+            executable_path=path_of("chromium"), args=list(FLAGS), timeout=PATIENCE_MS
         )
         yield browser
         browser.close()

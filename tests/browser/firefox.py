@@ -2,31 +2,20 @@
 
 from __future__ import annotations
 
-import os
-import shutil
 import subprocess
 from collections.abc import Iterator
 from contextlib import contextmanager
-from pathlib import Path
 
-import pytest
+from support.needs import path_of
 
 from browser.webdriver import Window
-
-NAMES = ("firefox", "firefox-esr")
 
 
 @contextmanager
 def open_firefox() -> Iterator[Window]:
-    """Yield Firefox; skip the test with the reason if it or its driver is missing."""
-    binary = os.environ.get("K8SEDU_FIREFOX") or next(filter(None, map(shutil.which, NAMES)), None)
-    beside = str(Path(binary).parent) if binary else ""
-    driver = shutil.which("geckodriver") or shutil.which("geckodriver", path=beside)
-    if binary is None or driver is None:
-        pytest.skip(
-            "no Firefox with geckodriver found: put both on PATH, or set K8SEDU_FIREFOX to the path"
-            " of Firefox"
-        )
+    """Yield Firefox."""
+    binary = path_of("firefox")
+    driver = path_of("geckodriver")
     with subprocess.Popen(
         [driver, "--port=0"], stdout=subprocess.PIPE, stderr=subprocess.DEVNULL, text=True
     ) as process:

@@ -3,12 +3,13 @@
 from __future__ import annotations
 
 from collections.abc import Callable
+from pathlib import Path
 from typing import Any
 
 import pytest
+from support.needs import path_of
 from support.sample_film import specimen
 
-from browser.js_tools import js_tool
 from browser.lanes import lanes, operations
 from browser.players import CARD, PLAYER, Watch, answer, choose_option, go, playing, show_card
 from k8sedu import borg, etcd, kube, raft
@@ -35,10 +36,11 @@ LABS: dict[str, Callable[[], Explorer]] = {
 def violations(page: Any, selector: str = ".k8sedu-film") -> list[str]:
     """Return what axe-core finds in a part of a page."""
     if not page.evaluate("'axe' in window"):
-        page.evaluate(js_tool("axe-core/axe.min.js").read_text(encoding="utf-8"))
+        page.evaluate(Path(path_of("js-tools"), "axe-core/axe.min.js").read_text(encoding="utf-8"))
     return list(page.evaluate(AUDIT, selector))
 
 
+@pytest.mark.needs("js-tools")
 @pytest.mark.parametrize(("theme", "width"), [("light", 1080), ("dark", 1080), ("light", 390)])
 def test_the_frame_has_no_violation(watch: Watch, theme: str, width: int) -> None:
     """This holds with a task, with each box open, with named steps, and with a picture's card."""
@@ -58,6 +60,7 @@ def test_the_frame_has_no_violation(watch: Watch, theme: str, width: int) -> Non
     assert violations(page) == []
 
 
+@pytest.mark.needs("js-tools")
 @pytest.mark.parametrize("name", LABS)
 def test_a_lab_has_no_violation(watch: Watch, name: str) -> None:
     """Each lab is checked with its own shapes and controls, in the middle of its run."""

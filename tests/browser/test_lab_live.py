@@ -207,6 +207,7 @@ def test_a_task_is_solved_by_keyboard_on_one_screen(in_lab: InLab) -> None:
     watched.no_failed_requests()
 
 
+@pytest.mark.needs("js-tools")
 def test_a_question_is_answered_by_keyboard_without_a_violation(in_lab: InLab) -> None:
     """Tab reaches the choices and the other controls, and axe-core finds nothing in the lab under
     JupyterLab's own styles.

@@ -19,7 +19,6 @@ from k8sedu.raft.lab import lab
 from k8sedu.stage.encoding import Encoder
 from k8sedu.stage.explore import Event
 from k8sedu.web.live.bundle import NAME, write_python
-from k8sedu.web.live.pyodide import PyodideError
 from k8sedu.web.pages.notebook import Cell, Notebook
 from k8sedu.web.pages.page import Surroundings, page_of
 from k8sedu.web.website.shared_files import apart
@@ -42,10 +41,7 @@ def folder(request: pytest.FixtureRequest, tmp_path_factory: pytest.TempPathFact
     its player in a shared file, as in a site.
     """
     place = tmp_path_factory.mktemp("stick")
-    try:
-        write_python(place, compiling=request.param)
-    except PyodideError as error:
-        pytest.skip(str(error))
+    write_python(place, compiling=request.param)
     shown = {"text/html": lab(**RUN).page_part(beside=True)}
     cells = (
         Cell(
@@ -69,6 +65,7 @@ def folder(request: pytest.FixtureRequest, tmp_path_factory: pytest.TempPathFact
     return place
 
 
+@pytest.mark.needs("npm")
 def test_a_page_on_a_stick_answers_as_python_does(
     folder: Path, watch: Callable[..., Watched]
 ) -> None:
@@ -162,6 +159,7 @@ def _write_code(page: Any) -> None:
     cell.get_by_text("Stopped.").wait_for()
 
 
+@pytest.mark.needs("npm")
 @pytest.mark.parametrize(
     "policy", ["", "worker-src 'none'", "script-src 'unsafe-inline' file: data: blob:"]
 )
@@ -189,9 +187,13 @@ def test_without_python_the_page_is_a_film(
     page.wait_for_function(f"() => {PLAYER}.clock.index === 1")
 
 
+@pytest.mark.needs("npm")
 @pytest.mark.parametrize(
     "opened",
-    [open_firefox, pytest.param(open_webkit, marks=pytest.mark.nightly)],
+    [
+        pytest.param(open_firefox, marks=pytest.mark.needs("firefox", "geckodriver")),
+        pytest.param(open_webkit, marks=[pytest.mark.nightly, pytest.mark.needs("webkit")]),
+    ],
     ids=["firefox", "webkit"],
 )
 def test_another_browser_answers_as_python_does(
@@ -249,6 +251,7 @@ def small_page(folder: Path) -> Path:
     return folder / "small.html"
 
 
+@pytest.mark.needs("webkit")
 def test_safari_loads_the_modules_of_python(tmp_path: Path) -> None:
     """The worker of a page can import modules in WebKit, which refuses blob: addresses there."""
     path = small_page(tmp_path)
@@ -260,6 +263,7 @@ def test_safari_loads_the_modules_of_python(tmp_path: Path) -> None:
         assert safari.wait_for(answer) == "both modules were loaded"
 
 
+@pytest.mark.needs("npm")
 def test_a_phone_says_how_large_python_is(watch: Callable[..., Watched], tmp_path: Path) -> None:
     """On a web site, a phone loads Python only after the reader's first action, and says before how
     large it is.
@@ -285,6 +289,7 @@ def test_a_phone_says_how_large_python_is(watch: Callable[..., Watched], tmp_pat
     assert loaded == ["small.html", NAME]
 
 
+@pytest.mark.needs("npm")
 def test_a_click_comes_before_the_preparation_of_laboratories(
     watch: Callable[..., Watched], tmp_path: Path
 ) -> None:

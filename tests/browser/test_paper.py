@@ -108,6 +108,7 @@ def bare(film: Document) -> Pages:
     return Pages(film, Options(short=True, title=False, caption=False))
 
 
+@pytest.mark.needs("poppler")
 def test_a_pdf_page_shows_the_step_of_its_caption(built: tuple[Order, list[str]]) -> None:
     """A page has exactly the text of the film's last step, or of the step that its cell names. It
     has both question and answer, and all fragments.
@@ -187,6 +188,7 @@ def test_the_rest_becomes_pictures(
     assert built[1] == ["slide 7: d.pptx has only a picture of its <video>"]
 
 
+@pytest.mark.needs("poppler")
 def test_paper_unfolds_what_fits(browser: Any, tmp_path: Path) -> None:
     """A folded solution is printed. One that is too long is reported, and so is an overflowing
     slide of an unmeasured deck.

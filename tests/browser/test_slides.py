@@ -341,7 +341,10 @@ IN_TURN = [
     pytest.param(
         lecture.name,
         language,
-        marks=[] if place % 4 == (2 if language == "zh" else 0) else pytest.mark.nightly,
+        marks=[
+            *([] if place % 4 == (2 if language == "zh" else 0) else [pytest.mark.nightly]),
+            *([pytest.mark.needs("chinese-font")] if language == "zh" else []),
+        ],
     )
     for place, lecture in enumerate(catalogue.LECTURES)
     for language in ("en", "zh")
@@ -363,10 +366,6 @@ def test_a_finished_lecture_builds(
     """Each lecture runs, every slide fits, there are no network requests, pictures have
     descriptions, parts have notes, and captions are visible long enough.
     """
-    if language == "zh" and charts.cjk_font() is None:
-        pytest.skip(
-            "no font with Chinese letters is installed, so the charts of this lecture warn about it"
-        )
     notebook = execute(catalogue.found(name, language))
     found = deck_of(notebook)
     path = tmp_path / "deck.html"

@@ -7,7 +7,6 @@ monitor.
 from __future__ import annotations
 
 import os
-import shutil
 import socket
 import subprocess
 import time
@@ -15,27 +14,22 @@ import urllib.error
 import urllib.request
 from collections.abc import Iterator
 from contextlib import contextmanager
-from pathlib import Path
 from typing import Any
 
-import pytest
+from support.needs import path_of
 
 from browser.webdriver import PATIENCE_S, Window
 
 SCREEN = "1600x1600x24"
-MISSING = "no WebKit found: apt-get install webkit2gtk-driver xvfb"
 
 
 @contextmanager
 def open_webkit() -> Iterator[Window]:
-    """Yield WebKit; skip the test with the reason if it, its driver or its screen is missing."""
-    driver, screen = shutil.which("WebKitWebDriver"), shutil.which("Xvfb")
-    binary = next(Path("/usr/lib").glob("*/webkit2gtk-4.*/MiniBrowser"), None)
-    if driver is None or screen is None or binary is None:
-        pytest.skip(MISSING)
+    """Yield WebKit on a screen of its own."""
+    binary = path_of("webkit")
     reading, writing = os.pipe()
     with subprocess.Popen(
-        [screen, "-displayfd", str(writing), "-screen", "0", SCREEN],
+        ["Xvfb", "-displayfd", str(writing), "-screen", "0", SCREEN],
         pass_fds=[writing],
         stderr=subprocess.DEVNULL,
     ) as display:
@@ -43,7 +37,7 @@ def open_webkit() -> Iterator[Window]:
         with os.fdopen(reading, encoding="ascii") as number:
             shown_on = f":{number.readline().strip()}"
         try:
-            with _driven(driver, str(binary), os.environ | {"DISPLAY": shown_on}) as window:
+            with _driven("WebKitWebDriver", binary, os.environ | {"DISPLAY": shown_on}) as window:
                 yield window
         finally:
             display.terminate()

@@ -8,9 +8,9 @@ from pathlib import Path
 
 import pytest
 from click.testing import CliRunner, Result
+from support.needs import has_sandbox
 
 from k8sedu.cli import main
-from k8sedu.homework.marking.evidence import has_sandbox
 from k8sedu.homework.reports import trial
 from k8sedu.homework.submissions.sources import find
 from k8sedu.language import language
@@ -232,7 +232,7 @@ def test_an_assignment_can_be_checked_alone(here: Path, monkeypatch: pytest.Monk
     assert not (here / "release").exists()
 
 
-@pytest.mark.skipif(not has_sandbox(), reason="there is no sandbox on this machine to do without")
+@pytest.mark.needs("sandbox")
 def test_without_a_sandbox_every_result_is_marked(here: Path) -> None:
     """With `--unsandboxed`, every row and every page is marked."""
     call("release", "etcd", "--student", "ada", "-o", "in")

@@ -14,7 +14,7 @@ from typing import Any
 
 import pytest
 from click.testing import CliRunner
-from recorded.control_plane import MISSING, WHY_MISSING, ControlPlane
+from recorded.control_plane import ControlPlane
 
 from k8sedu.cli import main
 from k8sedu.cli.kube.run.connection import Connection, path_of, read
@@ -85,13 +85,14 @@ class Lab:
 MERGE = "application/merge-patch+json"
 
 
-@pytest.fixture(scope="module", params=["model", "real"])
+@pytest.fixture(
+    scope="module",
+    params=["model", pytest.param("real", marks=pytest.mark.needs("etcd", "kube-apiserver"))],
+)
 def lab(request: pytest.FixtureRequest, tmp_path_factory: pytest.TempPathFactory) -> Iterator[Lab]:
     """Return a model cluster that is served over HTTP, and then a real control plane."""
     folder = tmp_path_factory.mktemp(request.param)
     if request.param == "real":
-        if MISSING:
-            pytest.skip(WHY_MISSING)
         with ControlPlane(folder) as plane:
             yield Lab(plane.kubeconfig)
         return

@@ -10,14 +10,19 @@ from pathlib import Path
 
 import pytest
 from click.testing import CliRunner
-from recorded.clients import client
+from support.needs import path_of
 
 from k8sedu.cli import play
 
 pytestmark = pytest.mark.skipif(sys.platform == "win32", reason="needs sh and file modes")
 
 
-def test_the_printed_lines_work_and_the_files_are_private(tmp_path: Path) -> None:
+@pytest.mark.parametrize(
+    "has_etcdctl", [False, pytest.param(True, marks=pytest.mark.needs("etcdctl"))]
+)
+def test_the_printed_lines_work_and_the_files_are_private(
+    tmp_path: Path, has_etcdctl: bool
+) -> None:
     """Even with a generous umask, an older data folder, and quotes in the names of folders."""
     data, temporary = tmp_path / "Ann's $cluster", tmp_path / "my temp"
     data.mkdir()
@@ -39,10 +44,11 @@ def test_the_printed_lines_work_and_the_files_are_private(tmp_path: Path) -> Non
         try:
             _, export, etcdctl = (server.stdout.readline().partition(": ")[2] for _ in range(3))
             assert pasted(f'{export}printf %s "$KUBECONFIG"') == str(data / "kubeconfig")
-            if client("etcdctl") is not None:
-                assert "/registry/namespaces/default" in pasted(etcdctl)
+            if has_etcdctl:
+                clients = str(Path(path_of("etcdctl")).parent)
+                assert "/registry/namespaces/default" in pasted(etcdctl, clients)
                 without_key = re.sub(r" --cert .*", " --command-timeout 1s get a", etcdctl.strip())
-                assert "Error" in pasted(f"{without_key} 2>&1 || true")
+                assert "Error" in pasted(f"{without_key} 2>&1 || true", clients)
             assert readable_by_others(tmp_path) == []
         finally:
             _, errors = server.communicate("save run.jsonl\nquit\n", timeout=120)
@@ -53,10 +59,9 @@ def test_the_printed_lines_work_and_the_files_are_private(tmp_path: Path) -> Non
     assert list(temporary.iterdir()) == []
 
 
-def pasted(line: str) -> str:
-    """Return the output of a line in a new terminal."""
-    program = client("etcdctl")
-    path = os.pathsep.join([os.defpath] if program is None else [str(program.parent), os.defpath])
+def pasted(line: str, *folders: str) -> str:
+    """Return the output of a line in a new terminal, which has these folders on its PATH."""
+    path = os.pathsep.join([*folders, os.defpath])
     return subprocess.check_output(["sh", "-c", line], env={"PATH": path}, text=True, timeout=120)
 
 

@@ -12,6 +12,7 @@ from pathlib import Path
 
 import pytest
 from click.testing import CliRunner, Result
+from support.needs import DRAWN_LANGUAGES
 
 from k8sedu.cli import main
 from k8sedu.kube.scheduler.packing import PACKERS
@@ -59,7 +60,10 @@ def test_several_seeds_and_policies() -> None:
     assert list(told["policies"]) == list(POLICIES)
 
 
-def test_the_table_and_the_chart_stand_beside_the_published_means(tmp_path: Path) -> None:
+@pytest.mark.parametrize("language", DRAWN_LANGUAGES)
+def test_the_table_and_the_chart_stand_beside_the_published_means(
+    tmp_path: Path, language: str
+) -> None:
     """The table contains the difference at each point, and the chart has rings for the published
     means.
     """
@@ -73,7 +77,7 @@ def test_the_table_and_the_chart_stand_beside_the_published_means(tmp_path: Path
         "--chart",
         str(tmp_path / "curve.svg"),
         "--language",
-        "zh",
+        language,
     )
     assert result.exit_code == 0, result.output
     assert "100 % gap" in result.stdout

@@ -10,7 +10,6 @@ from click.testing import CliRunner
 
 from k8sedu.cli import main
 from k8sedu.slides import catalogue
-from k8sedu.web.pages.browser import BrowserError, executable
 
 
 def saved(folder: Path, *sources: str) -> Path:
@@ -68,10 +67,6 @@ def test_a_deck_with_all_its_copies(tmp_path: Path) -> None:
     """One call writes HTML, PDF and PowerPoint, and prints the file names; if a slide overflows,
     the exit code is 1.
     """
-    try:
-        executable()
-    except BrowserError as error:
-        pytest.skip(str(error))
     saved(tmp_path, "# Mine", "## One\n\ntext")
     answer = called(
         "mine.ipynb",

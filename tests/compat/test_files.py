@@ -35,10 +35,14 @@ pytestmark = pytest.mark.filterwarnings(
     "ignore::DeprecationWarning"
 )  # deprecated features still work
 
+MARKS = {"0.4.0/programs/06_python_tests.py": pytest.mark.needs("sandbox")}
+"""A stored file → what its tests need."""
+
 
 def each(pattern: str) -> pytest.MarkDecorator:
     """Run a test once for each stored file, whose name is in the test's ID."""
-    return pytest.mark.parametrize("file", stored(pattern), ids=name_of)
+    cases = [pytest.param(file, marks=MARKS.get(name_of(file), ())) for file in stored(pattern)]
+    return pytest.mark.parametrize("file", cases, ids=name_of)
 
 
 @each("traces/*")

@@ -11,7 +11,6 @@ from click.testing import CliRunner
 
 from compat.stored import Answers, name_of, stored
 from k8sedu.cli import main
-from k8sedu.homework.marking.evidence import has_sandbox
 
 GRADE = (
     "grade",
@@ -32,13 +31,6 @@ def term(request: pytest.FixtureRequest, room: Path) -> Path:
     """Return a copy of an instructor's folder, in which the commands are called."""
     shutil.copytree(request.param, room, dirs_exist_ok=True)
     return Path(request.param)
-
-
-@pytest.fixture
-def sandbox() -> None:
-    """Require a sandbox, because students' code is never graded without one."""
-    if not has_sandbox():
-        pytest.skip("bubblewrap is not installed, or may not be used here, so nothing is graded")
 
 
 def call(*words: str, code: int = 0) -> str:
@@ -79,13 +71,15 @@ def test_a_student_checks_a_notebook(term: Path) -> None:
     assert "is not answered yet" in call("check", "submissions/bob/raft.ipynb", code=1)
 
 
-def test_grades_are_kept(term: Path, answers: Answers, sandbox: None) -> None:
+@pytest.mark.needs("sandbox")
+def test_grades_are_kept(term: Path, answers: Answers) -> None:
     """Graded submissions are not graded again, and the table does not change."""
     assert "3 graded earlier" in call(*GRADE)
     answers.compare(term, points())
 
 
-def test_graded_again_the_points_are_the_same(term: Path, answers: Answers, sandbox: None) -> None:
+@pytest.mark.needs("sandbox")
+def test_graded_again_the_points_are_the_same(term: Path, answers: Answers) -> None:
     """The same submissions get the same points, including manual ones."""
     assert " 0 graded earlier" in call(*GRADE, "--regrade")
     answers.compare(term, points())

@@ -246,6 +246,14 @@ def test_the_law_catches_a_violation(law: Any) -> None:
     assert not is_answer(bad)
 
 
+def case_of(name: str, language: str, *, is_nightly: bool) -> Any:
+    """Return the case that runs a lesson. Without a font, Chinese charts would warn."""
+    marks = [pytest.mark.needs("chinese-font")] if language == "zh" else []
+    if is_nightly:
+        marks.append(pytest.mark.nightly)
+    return pytest.param(name, language, marks=marks)
+
+
 def in_turn(*, is_half: bool = False) -> list[Any]:
     """Both languages have the same code, so the lessons run in alternating languages, or only half
     of them; `make nightly` runs all.
@@ -255,21 +263,14 @@ def in_turn(*, is_half: bool = False) -> list[Any]:
         number = named(name).number
         if is_half and number % 4 > 1:
             return False
-        return (language == "zh") == (bool(number % 2) and cjk_font() is not None)
+        return (language == "zh") == bool(number % 2)
 
-    return [
-        pytest.param(*edition, marks=[] if is_chosen(*edition) else pytest.mark.nightly)
-        for edition in EDITIONS
-    ]
+    return [case_of(*edition, is_nightly=not is_chosen(*edition)) for edition in EDITIONS]
 
 
 @pytest.fixture(scope="module")
 def ran(name: str, language: str, copied_kernels: Path) -> Notebook:
     """Return a lesson that has run in a new kernel and an otherwise empty folder."""
-    if language == "zh" and cjk_font() is None:
-        pytest.skip(
-            "no font with Chinese letters is installed, so the charts of this lesson warn about it"
-        )
     with pytest.MonkeyPatch.context() as patch:
         patch.setenv("JUPYTER_PATH", str(copied_kernels))
         return generate.run(source.of(name), language)
@@ -288,8 +289,11 @@ def test_the_lesson_runs(ran: Notebook, name: str, language: str) -> None:
     assert [len(stored[cell]) for cell in drawn] == list(map(len, drawn.values())), STALE
 
 
-@pytest.mark.nightly
-@pytest.mark.parametrize(("name", "language"), EDITIONS, scope="module")
+@pytest.mark.parametrize(
+    ("name", "language"),
+    [case_of(*edition, is_nightly=True) for edition in EDITIONS],
+    scope="module",
+)
 def test_the_stills_are_those_of_today(ran: Notebook, name: str, language: str) -> None:
     """A new run gives the same notebook, byte for byte."""
     lesson = source.of(name)

@@ -16,9 +16,9 @@ from zipfile import ZipFile
 import pandas as pd
 import pytest
 from click.testing import CliRunner
+from support.needs import has_sandbox
 
 from k8sedu.cli import main
-from k8sedu.homework.marking.evidence import has_sandbox
 
 DOCS = Path(__file__).parents[2] / "docs"
 BLOCK = re.compile(

@@ -2,7 +2,6 @@
 
 from __future__ import annotations
 
-import shutil
 import socket
 import subprocess
 import time
@@ -12,6 +11,7 @@ from contextlib import AbstractContextManager, contextmanager
 from pathlib import Path
 
 import pytest
+from support.needs import path_of
 
 RealEtcd = Callable[[Path], AbstractContextManager[tuple[str, "subprocess.Popen[bytes]"]]]
 
@@ -30,7 +30,7 @@ def run_etcd(folder: Path) -> Iterator[tuple[str, subprocess.Popen[bytes]]]:
     client, peer = f"http://127.0.0.1:{free_port()}", f"http://127.0.0.1:{free_port()}"
     process = subprocess.Popen(
         [
-            str(shutil.which("etcd")),
+            path_of("etcd"),
             "--data-dir",
             str(folder),
             "--listen-client-urls",

@@ -9,12 +9,12 @@ from pathlib import Path
 from typing import Any
 
 import pytest
+from support.needs import case_needing, has_sandbox
 
 from k8sedu.homework import sandbox
 from k8sedu.homework.assignment import notebook as nb
 from k8sedu.homework.assignment.assignment import Assignment, load
 from k8sedu.homework.assignment.notebook import Notebook
-from k8sedu.homework.marking.evidence import has_sandbox
 from k8sedu.homework.marking.marking import mark
 from k8sedu.homework.marking.results import Result
 from k8sedu.homework.reports.release import released
@@ -133,11 +133,15 @@ def kubectl_class() -> Classroom:
     return Classroom("kubectl")
 
 
-LINUX = ("bubblewrap", "landlock")
+LINUX = (case_needing("bubblewrap"), case_needing("landlock"))
 
 
 @pytest.fixture(
-    scope="module", params=[*LINUX, pytest.param("webassembly", marks=pytest.mark.slow)]
+    scope="module",
+    params=[
+        *LINUX,
+        pytest.param("webassembly", marks=[pytest.mark.slow, pytest.mark.needs("webassembly")]),
+    ],
 )
 def each_sandbox(request: pytest.FixtureRequest) -> Iterator[str]:
     """Use each kind of sandbox in turn, and return its name."""
@@ -152,9 +156,6 @@ def linux_sandbox(request: pytest.FixtureRequest) -> Iterator[str]:
 
 def _using(kind: str) -> Iterator[str]:
     with ExitStack() as opened:
-        try:
-            name = opened.enter_context(sandbox.only(kind))
-        except sandbox.SandboxError as error:
-            pytest.skip(str(error))
+        name = opened.enter_context(sandbox.only(kind))
         opened.callback(sandbox.close)
         yield name

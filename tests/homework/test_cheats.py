@@ -11,12 +11,9 @@ import pytest
 
 from k8sedu.homework import sandbox
 from k8sedu.homework.marking import evidence
-from k8sedu.homework.marking.evidence import has_sandbox
 from k8sedu.homework.reports import feedback
 
-pytestmark = pytest.mark.skipif(
-    not has_sandbox(), reason="there is no sandbox on this machine to attack"
-)
+pytestmark = pytest.mark.needs("sandbox")
 
 ALWAYS_EQUAL = """
 class Any(dict):

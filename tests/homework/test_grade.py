@@ -14,11 +14,11 @@ from pathlib import Path
 from typing import Any
 
 import pytest
+from support.needs import has_sandbox
 
 from k8sedu.homework.assignment import notebook as nb
 from k8sedu.homework.assignment.seeds import seed
 from k8sedu.homework.marking import grade, marking
-from k8sedu.homework.marking.evidence import has_sandbox
 from k8sedu.homework.marking.late import LateError, LatePolicy, read_date
 from k8sedu.homework.marking.marking import Settings, mark_task
 from k8sedu.homework.marking.results import ResultError, Store

@@ -16,11 +16,11 @@ from pathlib import Path
 from typing import Any
 
 import pytest
+from support.needs import path_of
 
 from k8sedu.homework.reports.release import released
 from k8sedu.homework.submissions.sources import find
 
-PYTHON = os.environ.get("K8SEDU_NBGRADER", "")
 WRONG = {
     "reference": {},
     "half": {
@@ -50,21 +50,16 @@ WRONG = {
     },
 }
 
-pytestmark = [
-    pytest.mark.skipif(
-        not PYTHON,
-        reason=(
-            "nbgrader is large; say K8SEDU_NBGRADER=PYTHON with nbgrader and k8sedu installed to"
-            " try this"
-        ),
-    ),
-]
+pytestmark = pytest.mark.needs("nbgrader")
 
 
 def nbgrader(course: Path, *words: str) -> str:
     """Run nbgrader in a course's folder."""
-    path = f"{Path(PYTHON).parent}{os.pathsep}{os.environ['PATH']}"
-    command, environment = [PYTHON, "-m", "nbgrader", *words], {**os.environ, "PATH": path}
+    path = f"{Path(path_of('nbgrader')).parent}{os.pathsep}{os.environ['PATH']}"
+    command, environment = (
+        [path_of("nbgrader"), "-m", "nbgrader", *words],
+        {**os.environ, "PATH": path},
+    )
     done = subprocess.run(
         command,
         cwd=course,
@@ -150,7 +145,10 @@ def test_the_gradebook_keeps_its_names(tmp_path: Path) -> None:
     """A class list without names deletes none, and missing names are added. Comments arrive without
     points, too.
     """
-    path = f"{Path(PYTHON).parent}{os.pathsep}{os.environ['PATH']}"
-    command, environment = [PYTHON, "-W", "ignore", "-c", GRADEBOOK], {**os.environ, "PATH": path}
+    path = f"{Path(path_of('nbgrader')).parent}{os.pathsep}{os.environ['PATH']}"
+    command, environment = (
+        [path_of("nbgrader"), "-W", "ignore", "-c", GRADEBOOK],
+        {**os.environ, "PATH": path},
+    )
     said = subprocess.check_output(command, cwd=tmp_path, env=environment, text=True)
     assert said == "Ada Lovelace ada@example.org once more\nBo Ek None once more\n"

@@ -4,7 +4,6 @@ from __future__ import annotations
 
 import base64
 import json
-import shutil
 import ssl
 import subprocess
 from collections.abc import Iterator
@@ -19,6 +18,7 @@ import pytest
 from cryptography import x509
 from cryptography.hazmat.primitives import hashes
 from cryptography.hazmat.primitives.serialization import Encoding, load_pem_private_key
+from support.needs import path_of
 
 from k8sedu.host.tls_client import client_context
 from k8sedu.kube.apiserver.webhooks import NoAnswerError, ask
@@ -144,13 +144,18 @@ def test_kube_run_verifies_its_server(case: str, tmp_path: Path) -> None:
             assert b"seen" in context.client.request("GET", "/version", serialize=False).data
 
 
-@pytest.mark.skipif(shutil.which("kubectl") is None, reason="kubectl is not installed")
+@pytest.mark.needs("kubectl")
 @pytest.mark.parametrize("case", CASES)
 def test_go_decides_the_same(case: str, tmp_path: Path) -> None:
     """The real kubectl confirms the table."""
     bundle, own, why = CASES[case]
     with serving(own, tmp_path) as url:
-        call = ["kubectl", f"--kubeconfig={kubeconfig(url, bundle, tmp_path)}", "get", "--raw=/"]
+        call = [
+            path_of("kubectl"),
+            f"--kubeconfig={kubeconfig(url, bundle, tmp_path)}",
+            "get",
+            "--raw=/",
+        ]
         done = subprocess.run(call, capture_output=True, check=False)
     assert (b"x509: " in done.stderr, b"seen" in done.stdout) == (bool(why), not why)
 

@@ -62,6 +62,7 @@ def test_a_much_used_module_brings_the_nearest_tests(root: Path) -> None:
     assert {path.parent.name for path in touched(root, [Path("k8sedu/raft/log.py")])} == {"raft"}
 
 
+@pytest.mark.needs("git")
 def test_edited_and_new_files_count_as_changed(root: Path) -> None:
     """A file need not be added to git to be tested."""
     git = ["git", "-C", str(root), "-c", "user.name=test", "-c", "user.email=test@example.org"]

@@ -3,7 +3,6 @@
 from __future__ import annotations
 
 import re
-import shutil
 import subprocess
 from collections import Counter
 from pathlib import Path, PurePosixPath
@@ -19,9 +18,7 @@ ILLEGAL = re.compile(
 LONGEST_PATH = 160
 """Windows allows 260 characters by default; the rest is for the folder of the checkout."""
 
-pytestmark = pytest.mark.skipif(
-    shutil.which("git") is None or not (ROOT / ".git").exists(), reason="this is not a git checkout"
-)
+pytestmark = pytest.mark.needs("git")
 
 
 def git(*words: str) -> list[str]:

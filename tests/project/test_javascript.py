@@ -4,12 +4,11 @@ from __future__ import annotations
 
 import json
 import re
-import shutil
 import subprocess
 from pathlib import Path
 
 import pytest
-from browser.js_tools import js_tool
+from support.needs import path_of
 
 ROOT = Path(__file__).parents[2]
 SETTINGS = ROOT / "tests/js"
@@ -17,11 +16,8 @@ UNCHECKED = json.loads((SETTINGS / "unchecked.json").read_text(encoding="utf-8")
 
 
 def run(tool: str, *arguments: str) -> subprocess.CompletedProcess[str]:
-    script, node = js_tool(tool), shutil.which("node")
-    if node is None:
-        pytest.skip("Node is not installed, so the player's modules are not checked")
     return subprocess.run(
-        [node, str(script), *arguments],
+        [path_of("node"), Path(path_of("js-tools"), tool), *arguments],
         cwd=ROOT,
         capture_output=True,
         encoding="utf-8",
@@ -29,6 +25,7 @@ def run(tool: str, *arguments: str) -> subprocess.CompletedProcess[str]:
     )
 
 
+@pytest.mark.needs("node", "js-tools")
 def test_eslint_finds_nothing() -> None:
     """The modules and the JavaScript of the tests follow `tests/js/eslint.config.js`."""
     settings = ("--config", "tests/js/eslint.config.js", "--max-warnings", "0")
@@ -44,6 +41,7 @@ def test_eslint_finds_nothing() -> None:
     assert result.returncode == 0, result.stdout + result.stderr
 
 
+@pytest.mark.needs("node", "js-tools")
 def test_the_types_agree() -> None:
     """TypeScript also reads the unchecked modules, because the others import them. Only errors
     outside these count.

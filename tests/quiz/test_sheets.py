@@ -3,31 +3,27 @@
 from __future__ import annotations
 
 import re
-import shutil
 import subprocess
 from dataclasses import replace
 
 import matplotlib as mpl
 import pytest
 from support import quizzes
+from support.needs import DRAWN_LANGUAGES, path_of
 
-from k8sedu.language import LANGUAGES
 from k8sedu.quiz import sheets
 from k8sedu.quiz.edition import Edition
 from k8sedu.quiz.model import Text
 from k8sedu.quiz.typesetting import Block, Span, width
 from k8sedu.quiz.variants import TOPICS, topic_named
-from k8sedu.stage.charts import installed_cjk_font
 
 
 def pages_of(content: bytes, edition: Edition) -> list[str]:
     """Return the text of each page, without spaces."""
-    if not shutil.which("pdftotext"):
-        pytest.skip("needs poppler's pdftotext")
     if edition.language == "zh" and mpl.__version_info__ < (3, 11):
         pytest.skip("before 3.11, matplotlib draws Chinese characters as outlines")
     read = subprocess.run(
-        ["pdftotext", "-raw", "-", "-"], input=content, capture_output=True, check=True
+        [path_of("poppler"), "-raw", "-", "-"], input=content, capture_output=True, check=True
     )
     return [re.sub(r"\s", "", page) for page in read.stdout.decode().split("\f")[:-1]]
 
@@ -45,6 +41,7 @@ def laid_out(edition: Edition, monkeypatch: pytest.MonkeyPatch) -> list[Block]:
     return pages
 
 
+@pytest.mark.needs("poppler")
 def test_a_sheet_has_its_whole_variant_and_no_answer(edition: Edition) -> None:
     """The choices are in the order of the key's letters, and the seed is nowhere in the file."""
     content = sheets.write(edition, "letter")
@@ -61,6 +58,7 @@ def test_a_sheet_has_its_whole_variant_and_no_answer(edition: Edition) -> None:
     assert str(edition.seed) not in "".join(pages) + content.decode("latin-1")
 
 
+@pytest.mark.needs("poppler")
 def test_the_key_has_letters_reasons_and_the_seed(edition: Edition) -> None:
     """Every choice is explained, and only the right one is checked."""
     text = "".join(pages_of(sheets.write_key(edition, "a4"), edition))
@@ -76,14 +74,12 @@ def test_the_key_has_letters_reasons_and_the_seed(edition: Edition) -> None:
                 assert start + printed(edition, reason) in text
 
 
-@pytest.mark.parametrize("language", LANGUAGES)
+@pytest.mark.parametrize("language", DRAWN_LANGUAGES)
 @pytest.mark.parametrize("name", TOPICS)
 def test_every_topic_fits_on_one_page(
     name: str, language: str, monkeypatch: pytest.MonkeyPatch
 ) -> None:
     """No text leaves the margins, and no variant needs a second page."""
-    if language == "zh" and installed_cjk_font() is None:
-        pytest.skip("needs a Chinese font")
     pages = laid_out(Edition(topic_named(name), quizzes.drawn(name, 4), 1, language), monkeypatch)
     assert len(pages) == 4
     for span in (part for page in pages for part in page.parts if isinstance(part, Span)):

@@ -1,8 +1,4 @@
-"""Run the real kubectl, helm and etcdctl with a served cluster, as they were run with a real one.
-
-`K8SEDU_CLIENTS` is the folder with the programs, which `.ci/clients` creates. Without it, these
-tests are skipped.
-"""
+"""Run the real kubectl, helm and etcdctl with a served cluster, as with a real one."""
 
 from __future__ import annotations
 
@@ -14,19 +10,14 @@ from collections.abc import Iterator
 from pathlib import Path
 from typing import Any, NamedTuple
 
+from support.needs import path_of
+
 from k8sedu.kube.sim.serving.served import ServedCluster
 from recorded.canonical import Canon
 
-CLIENTS = Path(os.environ.get("K8SEDU_CLIENTS", ""))
 TOO_LONG_S = 100
 KEEP_NODES = frozenset(("daemonset", "nodes", "drain", "taint-evict"))
 """Scenarios in which the names of nodes matter."""
-
-
-def client(name: str) -> Path | None:
-    """Return the path of a program, or None if it is missing."""
-    found = CLIENTS / name
-    return found if os.environ.get("K8SEDU_CLIENTS") and found.exists() else None
 
 
 class Step(NamedTuple):
@@ -55,9 +46,9 @@ class Shell:
         self.work, home, programs = folder / "work", folder / "home", folder / "bin"
         for place in (self.work, home / ".kube", programs):
             place.mkdir(parents=True)
-        for name, program in (("kubectl", f"kubectl-{version}"), ("helm", "helm")):
-            if (found := client(program)) is not None:
-                (programs / name).symlink_to(found)
+        self._programs = programs
+        kubectl = "kubectl-1.20" if version == "1.20" else "kubectl"
+        (programs / "kubectl").symlink_to(path_of(kubectl))
         config = {
             "apiVersion": "v1",
             "kind": "Config",
@@ -73,6 +64,10 @@ class Shell:
             "SERVER": served.url,
             "TZ": "UTC",
         }
+
+    def add_helm(self) -> None:
+        """Put the real helm on the PATH."""
+        (self._programs / "helm").symlink_to(path_of("helm"))
 
     def write(self, files: dict[str, str]) -> None:
         """Write files into the working folder."""
@@ -105,6 +100,7 @@ class Shell:
 def replay(path: Path, served: ServedCluster, folder: Path) -> Iterator[Step]:
     """Run the commands of a transcript one after the other, and yield those to compare."""
     shell = Shell(served, folder, "1.20" if path.stem.endswith("-1.20") else "1.35")
+    shell.add_helm()
     names = {served.url.removeprefix("http://"): "<server>", str(shell.work): "<dir>"}
     if "kubernetes  ClusterIP" not in path.read_text(encoding="utf-8"):
         shell.run(

@@ -7,7 +7,6 @@ the kubeconfig.
 
 from __future__ import annotations
 
-import shutil
 import signal
 import socket
 import ssl
@@ -20,11 +19,6 @@ from contextlib import suppress
 from pathlib import Path
 from types import TracebackType
 
-PROGRAMS = ("etcd", "kube-apiserver", "kube-controller-manager")
-MISSING = [program for program in PROGRAMS if shutil.which(program) is None]
-WHY_MISSING = (
-    f"no {' and no '.join(MISSING)} on PATH; conda-forge has them (kubernetes-server, etcd)"
-)
 TOKEN = "of-this-test"
 CONFIG = """\
 apiVersion: v1

@@ -6,26 +6,25 @@ import os
 from pathlib import Path
 
 import pytest
+from support.needs import path_of
 
-from k8sedu.kube.practice.catalog import find
+from k8sedu.kube.practice.catalog import find, summary_of
 from k8sedu.kube.practice.judge import draw
 from k8sedu.kube.practice.task import Task
-from recorded.clients import client
 
-FILES = {"kubectl": "kubectl-1.35"}
-"""Program → its file in `K8SEDU_CLIENTS`, if the name differs."""
+
+def marks_of(name: str) -> list[pytest.MarkDecorator]:
+    """Return the marks for a test that plays a task."""
+    return [pytest.mark.needs(program) for program in summary_of(name).programs]
 
 
 def with_programs(name: str, seed: int, folder: Path, monkeypatch: pytest.MonkeyPatch) -> Task:
-    """Return a task, and put its programs on the PATH. Skip the test if one is missing."""
+    """Return a task, and put its programs on the PATH."""
     task = draw(find(name), seed)
     programs = folder / "programs"
     programs.mkdir(exist_ok=True)
     for program in task.programs:
-        found = client(FILES.get(program, program))
-        if found is None:
-            pytest.skip(f"no real {program}; say K8SEDU_CLIENTS=DIR after .ci/clients DIR")
         if not (programs / program).exists():
-            (programs / program).symlink_to(found.resolve())
+            (programs / program).symlink_to(path_of(program))
     monkeypatch.setenv("PATH", str(programs), prepend=os.pathsep)
     return task

@@ -51,12 +51,11 @@ def test_a_chart_draws_on_the_axes_given() -> None:
     assert mpl.rcParams["axes.titlesize"] == before
 
 
+@pytest.mark.needs("chinese-font")
 def test_chinese_titles_are_set_in_a_font_that_has_them() -> None:
     """If a Chinese font is installed, no character is missing: here, a warning would be an
     error.
     """
-    if charts.cjk_font() is None:
-        pytest.skip("no Chinese font is installed")
     language("zh")
     ax = charts.axes(title=Words("terms", "每个任期一种颜色"))
     ax.text(0.1, 0.1, "领导者")
@@ -101,12 +100,11 @@ def test_a_missing_chinese_font_is_told_when_it_is_missed(
     assert ["no font with Chinese characters" in str(met.message) for met in recwarn.list] == [True]
 
 
+@pytest.mark.needs("chinese-font")
 def test_a_font_that_was_installed_later_is_found(no_font: list[font_manager.FontEntry]) -> None:
     """Matplotlib's list of fonts is created at its first start; a Chinese font that was installed
     later is found, too.
     """
-    if not any(font.name in charts.CJK_FONTS for font in no_font):
-        pytest.skip("no Chinese font is installed")
     assert charts.cjk_font() in charts.CJK_FONTS
 
 

@@ -1,11 +1,11 @@
 from __future__ import annotations
 
 import json
-import shutil
 import subprocess
 from typing import Any
 
 import pytest
+from support.needs import path_of
 from support.sample_film import specimen
 
 from k8sedu import Words
@@ -40,9 +40,7 @@ def film(*scenes: Scene) -> Document:
 
 def read_back(document: Document) -> Any:
     """Return the frames as the player's JavaScript reads them."""
-    node = shutil.which("node")
-    if node is None:
-        pytest.skip("Node is not installed; the browser tests cover the same code")
+    node = path_of("node")
     command = [node, "--input-type=module", "-e", READ]
     done = subprocess.run(
         command,
@@ -71,6 +69,7 @@ def test_a_change_is_written_as_the_changed_fields() -> None:
     }
 
 
+@pytest.mark.needs("node")
 def test_javascript_reads_what_python_wrote() -> None:
     """Decoded from differences, every frame of a long film has the same shapes as if it were stored
     completely.

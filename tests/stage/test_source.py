@@ -1,10 +1,10 @@
 from __future__ import annotations
 
-import shutil
 import subprocess
 from pathlib import Path
 
 import pytest
+from support.needs import path_of
 
 from k8sedu.stage.source import MODULES, live_script, module, page_script, style
 
@@ -24,13 +24,12 @@ def test_every_variable_of_the_style_is_defined() -> None:
     assert used <= set(re.findall(r"(--[\w-]+):", style()))
 
 
+@pytest.mark.needs("node")
 def test_the_joined_module_is_javascript(tmp_path: Path) -> None:
     """The joined module and the page's script are valid JavaScript, and the page uses no module
     syntax.
     """
-    node = shutil.which("node")
-    if node is None:
-        pytest.skip("Node is not installed; the browser tests cover the same code")
+    node = path_of("node")
     for name, text in (
         ("live.mjs", module()),
         ("page.mjs", page_script()),

@@ -2,7 +2,6 @@
 
 from __future__ import annotations
 
-import shutil
 import subprocess
 import zipfile
 from collections import Counter
@@ -12,13 +11,13 @@ from pathlib import Path
 from typing import Any
 
 import numpy as np
-import pytest
 from lxml import etree
 from PIL import Image, ImageFilter
 from pptx import Presentation
 
 from k8sedu import raft
 from k8sedu.stage import Document
+from support.needs import path_of
 
 FILL = "noFill solidFill"
 RUN = f"ln {FILL} highlight latin ea cs hlinkClick"
@@ -55,10 +54,9 @@ def election() -> Document:
 
 
 def program(name: str, *arguments: object) -> str:
-    """Run a program, and return what it prints. Without the program, the test is skipped."""
-    if shutil.which(name) is None:
-        pytest.skip(f"{name} is not installed; it is in poppler-utils or libreoffice-impress")
-    done = subprocess.run([name, *map(str, arguments)], capture_output=True, check=True)
+    """Run a program, and return what it prints."""
+    folder = Path(path_of("libreoffice" if name == "soffice" else "poppler")).parent
+    done = subprocess.run([folder / name, *map(str, arguments)], capture_output=True, check=True)
     assert name == "soffice" or not done.stderr, done.stderr
     return done.stdout.decode()
 

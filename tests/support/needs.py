@@ -119,6 +119,7 @@ NEEDS = {
     "chinese-font": Need(_find_chinese_font, "apt-get install fonts-noto-cjk"),
     "chromium": Need(_find_chromium, "apt-get install chromium, or set K8SEDU_CHROMIUM"),
     "conda": Need(_under("K8SEDU_CONDA"), "set K8SEDU_CONDA to an environment of environment.yml"),
+    "dash": _shell("dash", "apt-get install dash"),
     "etcd": Need(_on_path("etcd"), "apt-get install etcd-server"),
     "etcdctl": _client("etcdctl"),
     "firefox": Need(_find_firefox, "install firefox from conda-forge, or set K8SEDU_FIREFOX"),
@@ -130,7 +131,7 @@ NEEDS = {
         _under("K8SEDU_JS_TOOLS", "node_modules"), ".ci/js-tools DIR, then set K8SEDU_JS_TOOLS=DIR"
     ),
     "kube-apiserver": Need(
-        _on_path("kube-apiserver", "kube-controller-manager"),
+        _on_path("kube-apiserver", "kube-controller-manager", "openssl"),
         "install kubernetes-server from conda-forge",
     ),
     "kubectl": _client("kubectl-1.35"),
@@ -143,6 +144,7 @@ NEEDS = {
     "node": Need(_on_path("node"), "apt-get install nodejs"),
     "npm": Need(_on_path("npm"), "apt-get install npm"),
     "poppler": Need(_on_path("pdftotext", "pdftoppm"), "apt-get install poppler-utils"),
+    "pwsh": _shell("pwsh", "install powershell from conda-forge"),
     "sandbox": Need(
         lambda: _find("bubblewrap") or _find("landlock"), "use Linux with bubblewrap or Landlock"
     ),
@@ -154,6 +156,8 @@ NEEDS = {
 }
 FIXTURES = {"browser": "chromium", "real_etcd": "etcd"}
 """A fixture → what each test needs that uses it, even through another fixture."""
+DRAWN_LANGUAGES = ("en", pytest.param("zh", marks=pytest.mark.needs("chinese-font")))
+"""The cases of a test that draws letters in each language."""
 
 _running: list[pytest.Item] = []
 
@@ -161,6 +165,11 @@ _running: list[pytest.Item] = []
 @cache
 def _find(name: str) -> str | None:
     return NEEDS[name].find()
+
+
+def case_needing(name: str) -> object:
+    """Return a case for `parametrize` whose value is also what it needs."""
+    return pytest.param(name, marks=pytest.mark.needs(name))
 
 
 def path_of(name: str) -> str:

@@ -2,7 +2,7 @@
 
 from __future__ import annotations
 
-import shutil
+import os
 import subprocess
 
 import pytest
@@ -10,7 +10,7 @@ import pytest
 from k8sedu.text.shell_words import command_lines, variable_lines
 
 
-@pytest.mark.skipif(shutil.which("sh") is None, reason="needs a POSIX shell")
+@pytest.mark.skipif(os.name != "posix", reason="needs a POSIX shell")
 @pytest.mark.parametrize("path", ["/a b", "/Ann's", '/"$HOME"`id`', "/a;b&c#d*", "/集群\\"])
 def test_a_posix_shell_reads_the_path_back(path: str) -> None:
     """The real shell gets the same text, in a variable and as an argument."""

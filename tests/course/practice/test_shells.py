@@ -12,6 +12,7 @@ import time
 from pathlib import Path
 
 import pytest
+from support.needs import case_needing, path_of
 
 from k8sedu.course.practice import shells
 
@@ -58,9 +59,7 @@ def test_the_students_shell_is_chosen(
 
 def environment_of(shell: str, home: Path) -> dict[str, str]:
     """Return the environment of a student who uses a shell, and has no kubectl."""
-    program = shutil.which(shell)
-    if program is None or sys.platform == "win32":
-        pytest.skip(f"{shell} is not installed")
+    program = path_of(shell)
     tools = home / "tools"
     tools.mkdir()
     for tool in ("cat", "uname", "mkdir", "dirname"):
@@ -90,7 +89,7 @@ def read_until(terminal: int, *texts: str) -> None:
 
 
 @pytest.mark.slow
-@pytest.mark.parametrize("shell", SETTINGS)
+@pytest.mark.parametrize("shell", [case_needing(shell) for shell in SETTINGS])
 def test_a_shell_in_a_terminal(shell: str, home: Path) -> None:
     """The student's startup file is read and stays as it is, but it cannot redirect a client."""
     environment = environment_of(shell, home)
@@ -128,6 +127,7 @@ def test_a_shell_in_a_terminal(shell: str, home: Path) -> None:
     assert (home / name).read_text(encoding="utf-8") == text
 
 
+@pytest.mark.needs("bash")
 @pytest.mark.slow
 def test_piped_lines_share_one_shell(home: Path) -> None:
     """Variables, here-documents and pipes work, so a dry run creates nothing."""

@@ -84,6 +84,7 @@ def test_a_paused_cluster_keeps_its_time_and_its_kubeconfig(home: Path) -> None:
         assert cluster.now_us >= paused_us
 
 
+@pytest.mark.needs("etcdctl", "helm")
 def test_an_exam_with_real_programs(
     home: Path, monkeypatch: pytest.MonkeyPatch, typing: Callable[..., Callable[[str], str]]
 ) -> None:

@@ -58,7 +58,7 @@ def test_a_task_in_a_terminal(home: Path) -> None:
     assert list(json.loads((home / progress.FILE).read_text(encoding="utf-8"))) == ["undo"]
 
 
-@pytest.mark.slow
+@pytest.mark.needs("etcdctl")
 @pytest.mark.slow
 def test_again_says_that_etcd_has_moved(tmp_path: Path, monkeypatch: pytest.MonkeyPatch) -> None:
     """At the old port, etcdctl would wait forever."""

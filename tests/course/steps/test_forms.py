@@ -3,13 +3,13 @@
 from __future__ import annotations
 
 import json
-import shutil
 import subprocess
 from importlib.resources import files
 from pathlib import Path
 from typing import Any
 
 import pytest
+from support.needs import path_of
 
 from k8sedu.course.steps.forms import StepError, form_of, with_values
 
@@ -58,6 +58,7 @@ def test_values_of_a_run_are_text() -> None:
     }
 
 
+@pytest.mark.needs("node")
 @pytest.mark.parametrize(
     ("text", "answer", "is_right", "reply"),
     [
@@ -75,9 +76,7 @@ def test_each_answer_gets_its_reply(
     text: str, answer: Any, is_right: bool, reply: str, tmp_path: Path
 ) -> None:
     """The browser chooses the reply with the rules of the form."""
-    node = shutil.which("node")
-    if node is None:
-        pytest.skip("node is not installed")
+    node = path_of("node")
     module = tmp_path / "card.mjs"
     module.write_text((files("k8sedu.course.steps") / "card.js").read_text(encoding="utf-8"))
     call = f"replyTo({json.dumps(form_of(text))}, {json.dumps(answer)})"

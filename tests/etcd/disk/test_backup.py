@@ -5,7 +5,6 @@ be read.
 from __future__ import annotations
 
 import json
-import shutil
 import urllib.request
 from base64 import b64decode
 from hashlib import sha256
@@ -48,10 +47,6 @@ def test_what_is_no_database_is_refused() -> None:
         read_saved(b"x" * 512)
 
 
-@pytest.mark.skipif(
-    shutil.which("etcd") is None,
-    reason="there is no etcd on PATH to save a snapshot of (Debian: etcd-server)",
-)
 def test_a_snapshot_of_a_real_etcd(real_etcd: Any, tmp_path: Path) -> None:
     """The test requests the same bytes as `etcdctl snapshot save`; they contain the whole
     history.

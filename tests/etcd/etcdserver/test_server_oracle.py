@@ -6,7 +6,6 @@ from __future__ import annotations
 
 import base64
 import json
-import shutil
 import subprocess
 import urllib.error
 import urllib.request
@@ -14,20 +13,15 @@ from pathlib import Path
 from tempfile import TemporaryDirectory
 from typing import Any
 
-import pytest
 from hypothesis import HealthCheck, given, settings
 from hypothesis import strategies as st
+from support.needs import path_of
 
 from k8sedu.etcd import api
 from k8sedu.etcd.errors import EtcdError
 from k8sedu.etcd.etcdserver.server import Server
 from k8sedu.etcd.etcdserver.transcript import comparable
 from k8sedu.etcd.wire.json_form import to_json
-
-ETCD = shutil.which("etcd")
-needs_etcd = pytest.mark.skipif(
-    ETCD is None, reason="there is no etcd on PATH to compare with (Debian: etcd-server)"
-)
 
 PATHS = {
     api.PutRequest: "kv/put",
@@ -212,7 +206,6 @@ def ask_model(server: Server, request: Any) -> Any:
     return comparable(in_json(response))
 
 
-@needs_etcd
 @settings(max_examples=6, deadline=None, suppress_health_check=list(HealthCheck))
 @given(
     script=st.lists(requests, min_size=60, max_size=120),
@@ -225,7 +218,7 @@ def test_a_real_etcd_answers_the_same(
     field.
     """
     version = subprocess.run(
-        [str(ETCD), "--version"], capture_output=True, text=True, check=True
+        [path_of("etcd"), "--version"], capture_output=True, text=True, check=True
     ).stdout.split()[2]
     server = Server(release=version)
     with TemporaryDirectory() as folder, real_etcd(Path(folder) / "etcd") as (client, _):

@@ -210,12 +210,6 @@ def test_a_real_directory_can_be_drawn() -> None:
 # -- compared with an installed etcd ---------------------------------------------------------------
 
 
-needs_etcd = pytest.mark.skipif(
-    not shutil.which("etcd"),
-    reason="there is no etcd on PATH to read a directory of (Debian: etcd-server)",
-)
-
-
 def text(raw: str) -> str:
     """Return text in the gateway's encoding."""
     return b64encode(raw.encode()).decode()
@@ -316,7 +310,6 @@ def sampled(revision: int) -> list[int]:
     return sorted({*range(1, revision + 1, 7), *range(max(revision - 100, 1), revision + 1)})
 
 
-@needs_etcd
 @pytest.mark.parametrize("seed", [1, 2])
 def test_the_directory_of_a_killed_etcd(tmp_path: Path, seed: int, real_etcd: Any) -> None:
     """After `kill -9`, the directory of a real etcd has the same contents as its last
@@ -333,7 +326,6 @@ def test_the_directory_of_a_killed_etcd(tmp_path: Path, seed: int, real_etcd: An
         assert read_everything(tmp_path / "data") == last
 
 
-@needs_etcd
 @pytest.mark.parametrize("seed", [3, 4])
 def test_an_etcd_that_is_killed_while_it_writes(tmp_path: Path, seed: int, real_etcd: Any) -> None:
     """If it is killed during writes, the directory contains all acknowledged ones, and equals what

@@ -2,7 +2,6 @@ from __future__ import annotations
 
 import http.client
 import json
-import os
 import socket
 import threading
 import time
@@ -381,8 +380,6 @@ def test_a_real_gateway_writes_the_same(gateway: Gateway, real_etcd: Any, tmp_pa
     """The gateway of a real etcd returns the same JSON for the same requests, except for the
     header.
     """
-    if not any((Path(folder) / "etcd").exists() for folder in os.environ["PATH"].split(os.pathsep)):
-        pytest.skip("there is no etcd on PATH to compare with (Debian: etcd-server)")
     script = [
         ("kv/put", {"key": b64("a"), "value": b64("1"), "prev_kv": True}),
         ("kv/put", {"key": b64("a"), "value": b64("2"), "prev_kv": True}),

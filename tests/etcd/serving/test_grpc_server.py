@@ -11,7 +11,7 @@ from typing import Any
 from urllib.request import urlopen
 
 import pytest
-from recorded.clients import client
+from support.needs import path_of
 
 from k8sedu.etcd.api import CompactionRequest, DeleteRangeRequest, PutRequest, StatusRequest
 from k8sedu.etcd.disk.bolt import Bolt
@@ -31,9 +31,7 @@ def gateway() -> Iterator[Gateway]:
 @pytest.fixture
 def etcdctl(gateway: Gateway) -> Any:
     """Run the real etcdctl with this server."""
-    program = client("etcdctl")
-    if program is None:
-        pytest.skip("no real etcdctl; say K8SEDU_CLIENTS=DIR after .ci/clients DIR")
+    program = path_of("etcdctl")
 
     def run(*words: str, typed: str = "") -> str:
         place = gateway.url.removeprefix("http://")
@@ -52,6 +50,7 @@ def etcdctl(gateway: Gateway) -> Any:
     return run
 
 
+@pytest.mark.needs("etcdctl")
 def test_the_real_etcdctl_reads_what_curl_writes(gateway: Gateway, etcdctl: Any) -> None:
     """Keys, transactions, leases and errors come from the same store."""
     gateway.live.do(PutRequest("a", "1"))
@@ -63,6 +62,7 @@ def test_the_real_etcdctl_reads_what_curl_writes(gateway: Gateway, etcdctl: Any)
     assert "future revision" in etcdctl("get", "a", "--rev=999")
 
 
+@pytest.mark.needs("etcdctl")
 def test_a_saved_snapshot_is_a_database(gateway: Gateway, etcdctl: Any, tmp_path: Path) -> None:
     """`etcdctl snapshot save` writes a database that bbolt can open, with every record."""
     gateway.live.do(PutRequest("kept", "x" * 10_000))

@@ -7,7 +7,6 @@ from __future__ import annotations
 import base64
 import http.client
 import json
-import shutil
 import socket
 import threading
 import time
@@ -32,10 +31,6 @@ from k8sedu.etcd.serving.gateway import Gateway
 from k8sedu.etcd.serving.live import LiveGroup
 from k8sedu.etcd.serving.remote import Remote, RemoteError
 from k8sedu.language import Words
-
-needs_etcd = pytest.mark.skipif(
-    shutil.which("etcd") is None, reason="there is no etcd on PATH to follow (Debian: etcd-server)"
-)
 
 
 def wait_for(condition: Callable[[], bool], *, seconds: float = 300) -> None:
@@ -189,7 +184,6 @@ def test_an_address_may_lack_its_scheme() -> None:
             Remote(gateway.url.replace("http", "https"))
 
 
-@needs_etcd
 def test_an_etcd_with_authentication_is_no_empty_store(real_etcd: Any, tmp_path: Path) -> None:
     """Users without a login or without permission to read all keys are rejected, and others can
     follow the store.
@@ -242,7 +236,6 @@ def test_a_terminals_changes_move_the_picture() -> None:
         picture.remote.stop()  # type: ignore[attr-defined]  # it is attached to one
 
 
-@needs_etcd
 def test_a_real_etcd_is_followed(real_etcd: Any, tmp_path: Path) -> None:
     """A real etcd can be copied with its history, too."""
     with real_etcd(tmp_path / "etcd") as (client, _):

@@ -8,10 +8,10 @@ import json
 from typing import Any
 
 import pytest
+from support.needs import has_sandbox
 
 from k8sedu.homework.assignment import notebook as nb
 from k8sedu.homework.assignment.assignment import assemble
-from k8sedu.homework.marking.evidence import has_sandbox
 from k8sedu.homework.marking.marking import mark
 from k8sedu.homework.reports.release import released
 from tests.homework.conftest import SEED, code_cell

@@ -8,12 +8,12 @@ from pathlib import Path
 from typing import Any
 
 import pytest
+from support.needs import has_sandbox
 
 from k8sedu.homework.answers.own_code import own_code
 from k8sedu.homework.assignment import notebook as nb
 from k8sedu.homework.assignment.checking import Finding, Report
 from k8sedu.homework.marking.at_home import DIFFERS
-from k8sedu.homework.marking.evidence import has_sandbox
 from k8sedu.homework.marking.marking import mark
 from k8sedu.homework.marking.results import Result
 from tests.homework.conftest import SEED
@@ -253,11 +253,14 @@ WITH_PROGRAMS = {
     "the list of users": ["import os, pwd\nlate = pwd.getpwuid(os.getuid()) and 'future'"],
 }
 """Cells that bind the name `late` with the help of the system."""
-NEEDS_SANDBOX = pytest.mark.skipif(not has_sandbox(), reason="programs only run in a sandbox")
 
 
 @pytest.mark.parametrize(
-    "name", [*IN_JUPYTER, *(pytest.param(name, marks=NEEDS_SANDBOX) for name in WITH_PROGRAMS)]
+    "name",
+    [
+        *IN_JUPYTER,
+        *(pytest.param(name, marks=pytest.mark.needs("sandbox")) for name in WITH_PROGRAMS),
+    ],
 )
 def test_what_works_in_jupyter_has_its_points(etcd_class: Any, name: str) -> None:
     """All cells run from top to bottom, whatever binds or changes a name."""

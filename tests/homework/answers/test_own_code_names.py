@@ -5,10 +5,10 @@ from __future__ import annotations
 import json
 
 import pytest
+from support.needs import has_sandbox
 
 from k8sedu.homework.assignment import notebook as nb
 from k8sedu.homework.assignment.assignment import Assignment, assemble, rehearse
-from k8sedu.homework.marking.evidence import has_sandbox
 from k8sedu.homework.marking.marking import mark
 from k8sedu.homework.reports.release import released
 from tests.homework.conftest import SEED, code_cell

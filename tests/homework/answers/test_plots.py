@@ -9,11 +9,11 @@ from typing import Any
 
 import pytest
 from matplotlib import pyplot as plt
+from support.needs import has_sandbox
 
 from k8sedu.homework.answers.submission import prepare
 from k8sedu.homework.assignment import notebook as nb
 from k8sedu.homework.assignment.assignment import Assignment, assemble
-from k8sedu.homework.marking.evidence import has_sandbox
 from k8sedu.homework.marking.marking import mark
 from k8sedu.homework.marking.results import ManualResult
 from k8sedu.homework.reports import manual
@@ -138,7 +138,7 @@ def test_a_person_gets_the_code_and_the_picture() -> None:
     assert "pictures/ada q1-plot 1.png" in manual.to_table([result])
 
 
-@pytest.mark.skipif(not has_sandbox(), reason="only the sandbox imports matplotlib in advance")
+@pytest.mark.needs("sandbox")
 def test_each_figure_that_was_shown_is_a_picture() -> None:
     """`show` ends a figure, as in Jupyter, and a later `close` does not remove its picture."""
     code = f"{PLOT}\nplt.show()\nplt.plot([2, 1])\nplt.show()\nplt.close()"

@@ -8,11 +8,11 @@ from pathlib import Path
 from typing import Any
 
 import pytest
+from support.needs import has_sandbox
 
 from k8sedu.homework.assignment import beside
 from k8sedu.homework.assignment import notebook as nb
 from k8sedu.homework.assignment.assignment import Assignment, load, rehearse
-from k8sedu.homework.marking.evidence import has_sandbox
 from k8sedu.homework.marking.grade import task_of
 from k8sedu.homework.marking.marking import Settings, mark, mark_task
 from k8sedu.homework.reports import sending, visible

@@ -6,11 +6,11 @@ import json
 from pathlib import Path
 
 import pytest
+from support.needs import has_sandbox
 
 from k8sedu.homework.assignment import beside
 from k8sedu.homework.assignment import notebook as nb
 from k8sedu.homework.assignment.assignment import load
-from k8sedu.homework.marking.evidence import has_sandbox
 from k8sedu.homework.marking.marking import mark
 from tests.homework.conftest import code_cell
 

@@ -8,11 +8,11 @@ from pathlib import Path
 
 import pytest
 from click.testing import CliRunner
+from support.needs import has_sandbox
 
 from k8sedu.cli import main
 from k8sedu.homework.assignment import drafts
 from k8sedu.homework.assignment.assignment import AssignmentError, load, rehearse
-from k8sedu.homework.marking.evidence import has_sandbox
 from k8sedu.homework.marking.marking import mark
 
 DOCS = Path(__file__).parents[3] / "docs" / "homework-writing.md"

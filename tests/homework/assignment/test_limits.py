@@ -6,11 +6,11 @@ import json
 from typing import Any
 
 import pytest
+from support.needs import has_sandbox
 
 from k8sedu.homework.assignment import notebook as nb
 from k8sedu.homework.assignment.assignment import Assignment, AssignmentError, assemble
 from k8sedu.homework.assignment.limits import limits_of
-from k8sedu.homework.marking.evidence import has_sandbox
 from k8sedu.homework.marking.marking import mark
 from tests.homework.conftest import SEED
 

@@ -11,11 +11,11 @@ from typing import Any
 
 import pytest
 from click.testing import CliRunner
+from support.needs import has_sandbox
 
 from k8sedu.cli import main
 from k8sedu.homework.assignment.assignment import load
 from k8sedu.homework.assignment.seeds import seed
-from k8sedu.homework.marking.evidence import has_sandbox
 from tests.homework.conftest import hand_in, reference
 
 SECRET = b"a secret for the tests"

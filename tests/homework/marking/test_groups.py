@@ -12,10 +12,10 @@ from pathlib import Path
 from typing import Any
 
 import pytest
+from support.needs import has_sandbox
 
 from k8sedu.homework.assignment.seeds import seed
 from k8sedu.homework.marking import grade
-from k8sedu.homework.marking.evidence import has_sandbox
 from k8sedu.homework.marking.groups import once, read_groups
 from k8sedu.homework.marking.hands import changed
 from k8sedu.homework.marking.marking import Settings

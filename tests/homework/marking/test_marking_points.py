@@ -6,6 +6,7 @@ import json
 from typing import Any
 
 import pytest
+from support.needs import has_sandbox
 
 from k8sedu.homework.assignment import notebook as nb
 from k8sedu.homework.assignment.assignment import assemble
@@ -13,7 +14,7 @@ from k8sedu.homework.assignment.checking import Answer, Claim
 from k8sedu.homework.assignment.constants import BY_HEART, IGNORES
 from k8sedu.homework.assignment.judging import judge_of
 from k8sedu.homework.assignment.split import Checks
-from k8sedu.homework.marking.evidence import Found, has_sandbox
+from k8sedu.homework.marking.evidence import Found
 from k8sedu.homework.marking.examined import Examined, runs
 from k8sedu.homework.marking.marking import VALUE_MAX, WAVERS, judged_cell, key_of, mark
 from k8sedu.homework.marking.results import CheckResult, QuestionResult, Result

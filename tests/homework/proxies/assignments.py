@@ -5,9 +5,10 @@ from __future__ import annotations
 from textwrap import dedent
 from typing import Any
 
+from support.needs import has_sandbox
+
 from k8sedu.homework.assignment import notebook as nb
 from k8sedu.homework.assignment.assignment import Assignment, assemble
-from k8sedu.homework.marking.evidence import has_sandbox
 from k8sedu.homework.marking.marking import mark
 from k8sedu.homework.marking.results import CheckResult, Result
 from k8sedu.homework.reports.release import released

@@ -9,11 +9,12 @@ from base64 import b64encode
 from typing import Any
 
 import pytest
+from support.needs import has_sandbox
 
 from k8sedu.homework.assignment import notebook as nb
 from k8sedu.homework.assignment.assignment import given_of, load
 from k8sedu.homework.assignment.notebook import SOLUTION, inside_region
-from k8sedu.homework.marking.evidence import has_sandbox, values_of
+from k8sedu.homework.marking.evidence import values_of
 from k8sedu.homework.marking.marking import mark
 from k8sedu.homework.marking.results import (
     CheckResult,

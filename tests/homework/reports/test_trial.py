@@ -7,10 +7,11 @@ from pathlib import Path
 
 import pytest
 from click.testing import CliRunner
+from support.needs import has_sandbox
 
 from k8sedu.cli import main
 from k8sedu.homework.assignment.assignment import load
-from k8sedu.homework.marking.evidence import Found, has_sandbox
+from k8sedu.homework.marking.evidence import Found
 from k8sedu.homework.marking.marking import examine, judged_cell, key_of
 from k8sedu.homework.reports import trial
 from k8sedu.homework.submissions.sources import find, own

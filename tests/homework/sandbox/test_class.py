@@ -16,7 +16,7 @@ from click.testing import CliRunner
 from k8sedu.cli import main
 from k8sedu.homework import sandbox
 from k8sedu.homework.reports import autograder
-from k8sedu.homework.sandbox import Call, Cell, Job, Limits, SandboxError, Value, talks, time_left
+from k8sedu.homework.sandbox import Call, Cell, Job, Limits, Value, talks, time_left
 
 PATIENT = Limits(cpu_s=100, wall_s=200, cell_s=60, memory_bytes=500 * 1024**2)
 STATE = "import sys\nfound = [found, sorted(sys.modules)]"
@@ -78,12 +78,9 @@ def without_bubblewrap(monkeypatch: pytest.MonkeyPatch, tmp_path: Path) -> None:
     monkeypatch.chdir(tmp_path)
     monkeypatch.setenv("PATH", str(tmp_path))
     monkeypatch.delenv("K8SEDU_SANDBOX", raising=False)
-    try:
-        sandbox.choice.make("landlock")
-    except SandboxError as error:
-        pytest.skip(str(error))
 
 
+@pytest.mark.needs("landlock")
 def test_grade_and_doctor_name_the_sandbox(without_bubblewrap: None) -> None:
     """The next kind is used if one is missing, but never in place of one that the user named."""
     call = CliRunner().invoke
@@ -96,6 +93,7 @@ def test_grade_and_doctor_name_the_sandbox(without_bubblewrap: None) -> None:
         assert (said.exit_code, says in said.output) == (1, True), said.output
 
 
+@pytest.mark.needs("landlock")
 def test_gradescope_never_drops_the_protection_silently(
     without_bubblewrap: None, monkeypatch: pytest.MonkeyPatch, tmp_path: Path, etcd_class: Any
 ) -> None:

@@ -16,6 +16,7 @@ from typing import Any
 
 import psutil
 import pytest
+from support.needs import case_needing
 
 import k8sedu
 from k8sedu.homework import sandbox
@@ -38,15 +39,19 @@ for attempt in attempts:
 """A cell that lists the attempts that have succeeded. Paths are bytes, which are not redirected."""
 
 
-@pytest.fixture(params=["bubblewrap", "landlock", "landlock 5.13"], autouse=True)
+@pytest.fixture(
+    params=[
+        case_needing("bubblewrap"),
+        case_needing("landlock"),
+        pytest.param("landlock 5.13", marks=pytest.mark.needs("landlock")),
+    ],
+    autouse=True,
+)
 def walls(request: pytest.FixtureRequest, monkeypatch: pytest.MonkeyPatch) -> Iterator[None]:
     """Start new zygotes, which see the test's `sys.path`."""
     kind, _, old = request.param.partition(" ")
     monkeypatch.setenv("K8SEDU_SANDBOX", kind)
-    try:
-        sandbox.chosen()
-    except sandbox.SandboxError as error:
-        pytest.skip(str(error))
+    sandbox.chosen()
     if old:
         monkeypatch.setattr(landlock, "version", lambda: 1)
     sandbox.close()

@@ -10,7 +10,6 @@ from __future__ import annotations
 import csv
 import json
 import os
-import shutil
 import socket
 import subprocess
 import sys
@@ -18,26 +17,20 @@ from pathlib import Path
 from unittest.mock import Mock
 
 import pytest
+from support.needs import path_of
 
-from k8sedu.homework.marking.evidence import has_sandbox
 from k8sedu.homework.sandbox import Cage, Call, Cell, Job, Limits, Value, bubblewrap
 
 ROOT = Path(__file__).parents[3]
-CONDA = os.environ.get("K8SEDU_CONDA", "")
 
-pytestmark = pytest.mark.skipif(
-    not (has_sandbox() and shutil.which("bwrap")), reason="this machine has no bubblewrap"
-)
-IN_CONDA = pytest.mark.skipif(
-    not CONDA, reason="no conda environment: set K8SEDU_CONDA to one, as .ci/run does"
-)
+pytestmark = pytest.mark.needs("bubblewrap")
 
 
 def in_conda(folder: Path, *words: str) -> str:
     """Run conda's Python with this checkout, and return its output."""
     environment = os.environ | {"PYTHONPATH": str(ROOT), "K8SEDU_HOME": str(folder / "home")}
     done = subprocess.run(
-        [Path(CONDA, "bin", "python"), "-s", *words],
+        [Path(path_of("conda"), "bin", "python"), "-s", *words],
         cwd=folder,
         env=environment,
         capture_output=True,
@@ -49,16 +42,16 @@ def in_conda(folder: Path, *words: str) -> str:
     return done.stdout
 
 
-@IN_CONDA
+@pytest.mark.needs("conda")
 def test_doctor_is_content_with_the_conda_environment(tmp_path: Path) -> None:
     """environment.yml brings everything that the lessons need, and the sandbox works."""
     parts = json.loads(in_conda(tmp_path, "-m", "k8sedu", "doctor", "--json"))["parts"]
     found = {part["name"]: part["found"] for part in parts}
     assert found["sandbox"] == "bubblewrap works"
-    assert found["widgets in Lab"].startswith(CONDA)
+    assert found["widgets in Lab"].startswith(path_of("conda"))
 
 
-@IN_CONDA
+@pytest.mark.needs("conda")
 def test_homework_is_graded_in_conda(tmp_path: Path) -> None:
     """A notebook is released and graded; without a working sandbox, `grade` would refuse."""
     homework = ("-m", "k8sedu", "homework")
@@ -105,7 +98,7 @@ print(sandbox.run(Job((Cell("q", "import time; time.sleep(99)"),)), limits=Limit
 """
 
 
-@IN_CONDA
+@pytest.mark.needs("conda")
 def test_conda_has_the_same_protection(tmp_path: Path) -> None:
     """A notebook is isolated, and it is stopped when its time is up."""
     assert in_conda(tmp_path, "-c", RUN, str(ROOT), PROBE) == "Value(value=[[], 6])\ntime\n"
@@ -157,7 +150,7 @@ def test_a_child_is_watched_on_an_old_kernel(
 
     monkeypatch.setattr(confine, "exit_descriptor", lambda child: None)
     here, there = socket.socketpair()
-    with here, there, subprocess.Popen([shutil.which("sleep") or "", seconds]) as child:
+    with here, there, subprocess.Popen(["/bin/sleep", seconds]) as child:
         walls = Mock(listener=None, exceeded=lambda _: "", queued_s=lambda _: 0)
         assert zygote.watch(child.pid, here, {"wall_s": wall_s}, walls) == reason
     assert child.returncode == (-9 if reason else 0)

@@ -7,7 +7,6 @@ from __future__ import annotations
 import errno
 import json
 import os
-import shutil
 import signal
 import struct
 import subprocess
@@ -19,6 +18,7 @@ from pathlib import Path
 import pytest
 from hypothesis import given
 from hypothesis import strategies as st
+from support.needs import case_needing
 
 import k8sedu
 from k8sedu.homework import sandbox
@@ -26,10 +26,6 @@ from k8sedu.homework.sandbox import Cage, Call, Cell, Job, Limits, Refusal, Sand
 from k8sedu.homework.sandbox.inside import seccomp, worker
 from k8sedu.homework.sandbox.reply import read
 
-WALLS = pytest.mark.skipif(
-    shutil.which("bwrap") is None,
-    reason="bubblewrap is not installed, so there is no sandbox to try",
-)
 JOB = Job((Cell("a", ""), Cell("b", "")), (Call("f", ()), Call("g")))
 PLAIN = st.recursive(
     st.none()
@@ -206,12 +202,12 @@ SUBMISSION = Job(
 )
 
 
-@pytest.mark.parametrize("unsandboxed", [pytest.param(False, marks=WALLS), True])
-def test_cells_and_calls_with_and_without_walls(cage: Cage, unsandboxed: bool) -> None:
+@pytest.mark.parametrize(
+    "unsandboxed", [pytest.param(False, marks=pytest.mark.needs("bubblewrap")), True]
+)
+def test_cells_and_calls_with_and_without_walls(unsandboxed: bool) -> None:
     """The results are the same with and without a sandbox, except for the mark and the duration."""
-    outcome = (
-        sandbox.run(SUBMISSION, unsandboxed=True) if unsandboxed else cage.run(SUBMISSION, Limits())
-    )
+    outcome = sandbox.run(SUBMISSION, unsandboxed=unsandboxed)
     assert [each.value if isinstance(each, Value) else each.reason for each in outcome.answers] == [
         8,
         "error",
@@ -247,8 +243,10 @@ def test_limits_hold_without_walls_too(source: str, ended: str) -> None:
     assert ended in {outcome.ended, outcome.cells[0].status}
 
 
-@pytest.mark.parametrize("unsandboxed", [pytest.param(False, marks=WALLS), True])
-def test_a_call_sees_the_names_as_they_were_after_its_cell(cage: Cage, unsandboxed: bool) -> None:
+@pytest.mark.parametrize(
+    "unsandboxed", [pytest.param(False, marks=pytest.mark.needs("bubblewrap")), True]
+)
+def test_a_call_sees_the_names_as_they_were_after_its_cell(unsandboxed: bool) -> None:
     """Two answers may use the same name for a helper; names that are defined later are also
     available.
     """
@@ -258,7 +256,7 @@ def test_a_call_sees_the_names_as_they_were_after_its_cell(cage: Cage, unsandbox
     )
     calls = (Call("answer1", (), 0), Call("answer2", (), 1), Call("half", ()), Call("half", (), 0))
     job = Job((Cell("q1", first), Cell("q2", second), Cell("q3", "def late(): return 3")), calls)
-    outcome = sandbox.run(job, unsandboxed=True) if unsandboxed else cage.run(job, Limits())
+    outcome = sandbox.run(job, unsandboxed=unsandboxed)
     assert [getattr(each, "value", None) for each in outcome.answers] == [[1, 3], [2, 3], 2, 1]
 
 
@@ -282,7 +280,7 @@ def zygote_of(cage: Cage) -> subprocess.Popen[bytes]:
     return cage._zygotes[()].process
 
 
-@WALLS
+@pytest.mark.needs("bubblewrap")
 def test_a_cage_whose_zygote_dies_is_built_anew(cage: Cage) -> None:
     """If the sandbox is killed from outside, it is started again, and no submission is lost."""
     process = zygote_of(cage)
@@ -291,7 +289,7 @@ def test_a_cage_whose_zygote_dies_is_built_anew(cage: Cage) -> None:
     assert cage.run(SUBMISSION, Limits()).answers[0] == Value(8)
 
 
-@WALLS
+@pytest.mark.needs("bubblewrap")
 def test_a_cage_that_is_killed_in_the_middle_costs_nobody_points(cage: Cage) -> None:
     """If the system kills the sandbox for lack of memory, and not the notebook inside, the notebook
     runs again.
@@ -301,14 +299,14 @@ def test_a_cage_that_is_killed_in_the_middle_costs_nobody_points(cage: Cage) -> 
     assert cage.run(slow, Limits()).answers == (Value(42),)
 
 
-@WALLS
+@pytest.mark.needs("bubblewrap")
 def test_a_cell_that_waits_for_the_processor_has_more_time(cage: Cage) -> None:
     """The limit is for the time that the cell itself needs."""
     waits = Job((Cell("q", "import time\ntime.sleep(0.3)\nanswer = 42"),), (Call("answer"),))
     assert cage.run(waits, Limits(cell_s=0.2)).answers == (Value(42),)
 
 
-@WALLS
+@pytest.mark.needs("bubblewrap")
 def test_an_upload_in_colab_returns_the_files_beside_the_notebook(cage: Cage) -> None:
     """A student chose them at home, and nobody can do that here."""
     source = (
@@ -319,7 +317,7 @@ def test_an_upload_in_colab_returns_the_files_beside_the_notebook(cage: Cage) ->
     assert cage.run(job, Limits()).answers == (Value("3,7"),)
 
 
-@WALLS
+@pytest.mark.needs("bubblewrap")
 def test_a_model_runs_inside() -> None:
     """Students may import the models with their simulations."""
     source = (
@@ -331,12 +329,9 @@ def test_a_model_runs_inside() -> None:
     sandbox.close()
 
 
-@WALLS
-@pytest.mark.parametrize("kind", ["bubblewrap", "landlock"])
-@pytest.mark.skipif(
-    os.getuid() != 0 or shutil.which("setpriv") is None,
-    reason="only root can try it as somebody else",
-)
+@pytest.mark.needs("setpriv")
+@pytest.mark.parametrize("kind", [case_needing("bubblewrap"), case_needing("landlock")])
+@pytest.mark.skipif(os.getuid() != 0, reason="only root can try it as somebody else")
 def test_an_ordinary_user_can_use_it(kind: str) -> None:
     """Without root privileges, the isolation is the same, and an endless loop is ended, too."""
     python = "/usr/bin/python3"

@@ -6,7 +6,6 @@ from __future__ import annotations
 
 import io
 import os
-import shutil
 import subprocess
 import sys
 import zipfile
@@ -15,18 +14,13 @@ from typing import Any
 
 import pytest
 from click.testing import CliRunner
+from support.needs import path_of
 
 from k8sedu.cli import main
 from k8sedu.homework import sandbox
-from k8sedu.homework.marking.evidence import has_sandbox
 from k8sedu.homework.reports import autograder
 from k8sedu.homework.sandbox import Cage, Call, Cell, Job, Limits, SandboxError, Value
 from k8sedu.homework.sandbox.troubles import REMEDIES, cause
-
-WALLS = pytest.mark.skipif(
-    not (has_sandbox() and shutil.which("bwrap")),
-    reason="there is no bubblewrap on this machine to take something from",
-)
 
 WITHOUT_RIGHTS = """#!{python}
 import os, sys
@@ -65,12 +59,12 @@ def put(folder: Path, text: str, monkeypatch: pytest.MonkeyPatch) -> None:
     monkeypatch.setenv("K8SEDU_SANDBOX", "bubblewrap")
 
 
-@WALLS
+@pytest.mark.needs("bubblewrap")
 @pytest.mark.parametrize(
     ("program", "reason"),
     [
         (
-            WITHOUT_RIGHTS.format(python=sys.executable, bwrap=shutil.which("bwrap")),
+            WITHOUT_RIGHTS.format(python=sys.executable, bwrap=path_of("bubblewrap")),
             "cannot isolate students' code",
         ),
         (SAYS.format(said=TOO_OLD), REMEDIES["old"]),
@@ -95,7 +89,7 @@ def test_a_machine_without_a_sandbox_gives_no_marks(
     assert reason in call(main, ["doctor"]).output
 
 
-@WALLS
+@pytest.mark.needs("bubblewrap")
 def test_a_sandbox_that_ends_in_the_middle_gives_no_marks(
     tmp_path: Path, monkeypatch: pytest.MonkeyPatch, etcd_class: Any
 ) -> None:
@@ -110,7 +104,7 @@ def test_a_sandbox_that_ends_in_the_middle_gives_no_marks(
         .exit_code
         == 0
     )
-    put(tmp_path, ENDS.format(folder=tmp_path, starts=2, bwrap=shutil.which("bwrap")), monkeypatch)
+    put(tmp_path, ENDS.format(folder=tmp_path, starts=2, bwrap=path_of("bubblewrap")), monkeypatch)
     said = CliRunner().invoke(main, ["homework", "grade", "in", "--workers", "2"])
     assert (
         said.exit_code,
@@ -141,7 +135,7 @@ sandbox.expect()
 """
 
 
-@WALLS
+@pytest.mark.needs("bubblewrap")
 @pytest.mark.parametrize(("megabytes", "says"), [(600, ""), (200, "may use 200 MB of memory")])
 def test_a_shared_machines_limits_are_kept(megabytes: int, says: str) -> None:
     """If the user's limits are lower than those of a notebook, the sandbox still works, unless
@@ -202,21 +196,21 @@ def test_apparmors_remedy_outlives_a_restart(
     assert (tmp_path / "disable" / "bwrap-userns-restrict").is_symlink()
 
 
-@WALLS
+@pytest.mark.needs("bubblewrap")
 def test_a_cage_that_cannot_lock_in_is_no_students_fault(
     tmp_path: Path, monkeypatch: pytest.MonkeyPatch
 ) -> None:
     """A sandbox that starts and then fails counts as missing."""
     put(
         tmp_path,
-        WITHOUT_RIGHTS.format(python=sys.executable, bwrap=shutil.which("bwrap")),
+        WITHOUT_RIGHTS.format(python=sys.executable, bwrap=path_of("bubblewrap")),
         monkeypatch,
     )
     with pytest.raises(SandboxError, match="bubblewrap starts on this machine, but"):
         sandbox.expect()
 
 
-@WALLS
+@pytest.mark.needs("bubblewrap")
 @pytest.mark.parametrize("kind", ["bubblewrap", "landlock"])
 def test_packages_are_found_wherever_pip_has_put_them(
     kind: str, tmp_path: Path, monkeypatch: pytest.MonkeyPatch
@@ -245,7 +239,7 @@ def test_packages_are_found_wherever_pip_has_put_them(
     assert outcome.answers == (Value([2, 42]),), outcome.cells
 
 
-@WALLS
+@pytest.mark.needs("bubblewrap")
 def test_a_package_that_only_the_grader_has_is_told(
     tmp_path: Path, monkeypatch: pytest.MonkeyPatch, etcd_class: Any
 ) -> None:

@@ -15,7 +15,7 @@ from k8sedu.homework.reports import trial
 from k8sedu.homework.reports.release import released
 from k8sedu.homework.sandbox import Call, Cell, Job, Limits, Value, host
 
-pytestmark = pytest.mark.slow
+pytestmark = [pytest.mark.slow, pytest.mark.needs("webassembly")]
 
 HOMEWORK = Path(__file__).parents[3] / "notebooks" / "homework"
 PATIENT = Limits(cpu_s=100, wall_s=400, cell_s=100, call_s=100)
@@ -26,10 +26,7 @@ def webassembly() -> Iterator[None]:
     """Use WebAssembly in all tests."""
     with pytest.MonkeyPatch.context() as patch:
         patch.setenv("K8SEDU_SANDBOX", "webassembly")
-        try:
-            sandbox.chosen()
-        except sandbox.SandboxError as error:
-            pytest.skip(str(error))
+        sandbox.chosen()
         yield
 
 
@@ -40,6 +37,7 @@ def mistaken(path: Path) -> dict[str, str]:
     return {cell: text for name in student.beliefs for cell, text in beliefs[name][0].items()}
 
 
+@pytest.mark.needs("sandbox")
 @pytest.mark.parametrize("kind", ["right", pytest.param("wrong", marks=pytest.mark.nightly)])
 @pytest.mark.parametrize(
     "path",
@@ -67,8 +65,6 @@ def test_a_shipped_assignment_gets_the_same_grade(
     submitted = nb.parse(nb.to_text(data).encode(), name="ada.ipynb")
     here = mark(assignment, submitted, student="ada", seed=7, unsandboxed=False)
     monkeypatch.delenv("K8SEDU_SANDBOX")
-    if sandbox.chosen() == "webassembly":
-        pytest.skip("this machine has no other sandbox to compare with")
     assert here == mark(assignment, submitted, student="ada", seed=7, unsandboxed=False)
 
 

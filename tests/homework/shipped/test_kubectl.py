@@ -14,7 +14,6 @@ from k8sedu.homework.assignment.assignment import rehearse
 from k8sedu.homework.judges import kubectl as judge
 from k8sedu.homework.judges.kubectl.sessions import lines_of
 from k8sedu.homework.judges.kubectl.shops import NO_ROOM, TROUBLES, shop_of
-from k8sedu.homework.marking.evidence import has_sandbox
 from k8sedu.homework.reports import feedback
 from k8sedu.homework.reports.trial import wrong_answers
 from k8sedu.homework.submissions.sources import find
@@ -144,7 +143,7 @@ def test_a_cheat_earns_nothing_and_is_named(cheat: str) -> None:
     assert said in found[1]
 
 
-@pytest.mark.skipif(not has_sandbox(), reason="there is no sandbox on this machine to attack")
+@pytest.mark.needs("sandbox")
 def test_a_call_that_was_left_in_the_cell_is_named(kubectl_class: Any) -> None:
     """If a student has not replaced the call by its session, the answer gets no points, the message
     gives the reason, and no cluster starts in the sandbox.

@@ -11,7 +11,6 @@ import pytest
 
 from k8sedu.homework.assignment.assignment import rehearse
 from k8sedu.homework.judges import scaling as judge
-from k8sedu.homework.marking.evidence import has_sandbox
 from k8sedu.homework.reports import feedback
 from k8sedu.homework.reports.trial import wrong_answers
 from k8sedu.homework.submissions.sources import find
@@ -125,7 +124,7 @@ def test_misconceptions_lose_exactly_their_points(
     }
 
 
-@pytest.mark.skipif(not has_sandbox(), reason="there is no sandbox on this machine to attack")
+@pytest.mark.needs("sandbox")
 @pytest.mark.parametrize("names", rows(CHEATS, lambda entry: entry[0]), ids=lambda names: names[0])
 def test_a_cheat_earns_nothing_and_is_named(scaling_class: Any, names: tuple[str, ...]) -> None:
     """The target question gets 0 points, the message names the attempt, and the points of other

@@ -15,7 +15,6 @@ from k8sedu.homework.assignment import notebook as nb
 from k8sedu.homework.assignment.assignment import load
 from k8sedu.homework.judges import scheduler as judge
 from k8sedu.homework.marking import evidence
-from k8sedu.homework.marking.evidence import has_sandbox
 from k8sedu.homework.marking.marking import mark
 from k8sedu.homework.reports.release import released
 
@@ -148,7 +147,7 @@ def groups() -> list[tuple[str, ...]]:
     return [tuple(name for name in row if name) for row in zip_longest(*by_question.values())]
 
 
-@pytest.mark.skipif(not has_sandbox(), reason="there is no sandbox on this machine to attack")
+@pytest.mark.needs("sandbox")
 @pytest.mark.parametrize("names", groups(), ids=lambda names: names[0])
 def test_a_cheat_earns_nothing_and_is_named(scheduler_class: Any, names: tuple[str, ...]) -> None:
     """The target question gets 0 points, the results or the feedback name the attempt, and the
@@ -165,7 +164,7 @@ def test_a_cheat_earns_nothing_and_is_named(scheduler_class: Any, names: tuple[s
     assert all(each.auto in (0, each.max) for each in result.questions)
 
 
-@pytest.mark.skipif(not has_sandbox(), reason="there is no sandbox on this machine to attack")
+@pytest.mark.needs("sandbox")
 def test_a_cheat_is_named_in_the_language_of_the_homework() -> None:
     """In the Chinese notebook, the message about an invalid value is in Chinese, and so is every
     message of the sandbox.

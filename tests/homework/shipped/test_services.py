@@ -10,7 +10,6 @@ from typing import Any
 import pytest
 
 from k8sedu.homework.assignment.assignment import rehearse
-from k8sedu.homework.marking.evidence import has_sandbox
 from k8sedu.homework.reports import feedback
 from k8sedu.homework.reports.trial import wrong_answers
 from k8sedu.homework.submissions.sources import find
@@ -178,7 +177,7 @@ def test_a_neighbours_answers_are_wrong(services_class: Any) -> None:
     assert (points["q1b"], points["q2b"]) == (2, 0)
 
 
-@pytest.mark.skipif(not has_sandbox(), reason="there is no sandbox on this machine to attack")
+@pytest.mark.needs("sandbox")
 @pytest.mark.parametrize(
     "names", groups(CHEATS, lambda entry: entry[0]), ids=lambda names: names[0]
 )

@@ -14,7 +14,6 @@ from k8sedu import kube
 from k8sedu.homework.assignment.assignment import rehearse
 from k8sedu.homework.judges import workloads as judge
 from k8sedu.homework.judges.workloads import clusters, repairs, scenes, strategies
-from k8sedu.homework.marking.evidence import has_sandbox
 from k8sedu.homework.reports import feedback
 from k8sedu.homework.reports.trial import wrong_answers
 from k8sedu.homework.submissions.sources import find
@@ -164,7 +163,7 @@ def test_misconceptions_lose_exactly_their_points(
     assert lost(workloads_class.mark(answers)) == expected
 
 
-@pytest.mark.skipif(not has_sandbox(), reason="there is no sandbox on this machine to attack")
+@pytest.mark.needs("sandbox")
 @pytest.mark.parametrize(
     "names", groups(CHEATS, lambda entry: entry[0]), ids=lambda names: names[0]
 )

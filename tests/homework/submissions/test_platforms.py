@@ -24,9 +24,9 @@ import pytest
 from click.testing import CliRunner
 from hypothesis import given
 from hypothesis import strategies as st
+from support.needs import has_sandbox
 
 from k8sedu.cli import main
-from k8sedu.homework.marking.evidence import has_sandbox
 from k8sedu.homework.submissions.platforms import sender
 
 MARKS = {"Ada Lovelace": 36, "王小明": 34, "Jürgen Müller": 28}

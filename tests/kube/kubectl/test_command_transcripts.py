@@ -11,7 +11,7 @@ from typing import Any
 
 import pytest
 from recorded.canonical import Canon
-from recorded.clients import KEEP_NODES, Shell, client
+from recorded.clients import KEEP_NODES, Shell
 from recorded.over_http import OverHttp
 from recorded.terminal import Terminal, is_plain, steps
 
@@ -119,6 +119,7 @@ def typed(served: ServedCluster, line: str) -> Answer:
     return "\n".join(lines), "\n".join(problems), results[-1].exit
 
 
+@pytest.mark.needs("kubectl", "helm")
 @pytest.mark.slow
 @pytest.mark.conformance("k8s/kubectl/release-1.34/*.jsonl")
 def test_the_real_kubectl_and_the_built_in_one_print_the_same(
@@ -128,13 +129,13 @@ def test_the_real_kubectl_and_the_built_in_one_print_the_same(
     both. The clusters run in real time, so an answer may also be the recorded one, and one step in
     twenty may see a cluster at another moment.
     """
-    if client("kubectl-1.35") is None:
-        pytest.skip("no real kubectl; say K8SEDU_CLIENTS=DIR after .ci/clients DIR")
     settings = Settings(requests_per_s=0, start_ms=900, stop_ms=700, system_objects=True)
     recorded = [json.loads(line) for line in conformance_path.read_text("utf-8").splitlines()]
     different = []
     with ServedCluster(settings, token="") as one, ServedCluster(settings, token="") as other:
         shells = Shell(one, tmp_path / "one", "1.35"), Shell(other, tmp_path / "other", "1.35")
+        for shell in shells:
+            shell.add_helm()
         canons = [Canon(keeps_nodes=conformance_path.stem in KEEP_NODES) for _ in shells]
         for step in recorded:
             line, name = step["run"], title(conformance_path, step)

@@ -7,7 +7,7 @@ import subprocess
 from random import Random
 
 import pytest
-from recorded.clients import client
+from support.needs import path_of
 
 from k8sedu.kube.apiserver import ApiServer
 from k8sedu.kube.kubectl import Kubectl
@@ -25,11 +25,12 @@ def problem(line):
 
 def real_help(command):
     """Return a help page of the real kubectl."""
-    if (kubectl := client("kubectl-1.35")) is None:
-        pytest.skip("no real kubectl; say K8SEDU_CLIENTS=DIR after .ci/clients DIR")
-    return subprocess.check_output([kubectl, *command.split(), "--help"], encoding="utf-8")
+    return subprocess.check_output(
+        [path_of("kubectl"), *command.split(), "--help"], encoding="utf-8"
+    )
 
 
+@pytest.mark.needs("kubectl")
 @pytest.mark.parametrize("command", VERBS)
 def test_the_table_has_the_real_flags(command):
     """The table equals the help page, apart from the flags that the page hides."""
@@ -40,6 +41,7 @@ def test_the_table_has_the_real_flags(command):
     assert set(FLAGS[command].split()) - HIDDEN == real
 
 
+@pytest.mark.needs("kubectl")
 @pytest.mark.parametrize(
     "group", ["", "apply", "auth", "config", "create", "rollout", "set", "top"]
 )

@@ -14,5 +14,5 @@ from k8sedu.kube.practice.task import Task
 
 @pytest.fixture
 def playable(tmp_path: Path, monkeypatch: pytest.MonkeyPatch) -> Callable[[str, int], Task]:
-    """Return a function that sets up a task for a seed, or skips if its programs are missing."""
+    """Return a function that sets up a task for a seed, with its programs on the PATH."""
     return lambda name, seed: set_up(with_programs(name, seed, tmp_path, monkeypatch), seed=seed)

@@ -6,8 +6,9 @@ from collections.abc import Callable
 from dataclasses import replace
 
 import pytest
+from recorded.practice_programs import marks_of
 
-from k8sedu.kube.practice.catalog import names, summary_of
+from k8sedu.kube.practice.catalog import names
 from k8sedu.kube.practice.rehearsal import set_up, work_of
 from k8sedu.kube.practice.task import Script, Task, TaskError
 from k8sedu.kube.practice.tasks import backup_first, lost_values, one_base
@@ -44,7 +45,9 @@ def failed(task: Task, commands: str, files: dict[str, str] | None = None) -> tu
     return work_of(task, Script(commands, files or {}), seed=SEED).judged().failed
 
 
-@pytest.mark.parametrize("name", [name for name in names() if summary_of(name).programs])
+@pytest.mark.parametrize(
+    "name", [pytest.param(name, marks=marks_of(name)) for name in names() if marks_of(name)]
+)
 def test_mistakes_fail(name: str, playable: Playable) -> None:
     """Doing nothing does not pass, and each mistake fails for the announced reason."""
     task = playable(name, SEED)
@@ -54,6 +57,7 @@ def test_mistakes_fail(name: str, playable: Playable) -> None:
         assert set(mistake.fails) <= set(verdict.failed), mistake.name.en
 
 
+@pytest.mark.needs("helm")
 def test_a_packaged_chart_and_a_second_try(playable: Playable) -> None:
     """Only the last revision counts, and its values may come from a file."""
     commands = """
@@ -65,6 +69,7 @@ def test_a_packaged_chart_and_a_second_try(playable: Playable) -> None:
     assert failed(playable("second-release", SEED), commands, {"mine.yaml": values}) == ()
 
 
+@pytest.mark.needs("helm")
 def test_a_wrong_rollback_can_be_corrected(playable: Playable) -> None:
     """The values may also be typed again. Without any rollback, only that check fails."""
     task = playable("lost-values", SEED)
@@ -73,6 +78,7 @@ def test_a_wrong_rollback_can_be_corrected(playable: Playable) -> None:
     assert failed(task, upgrade) == (lost_values.ROLLED_BACK.en,)
 
 
+@pytest.mark.needs("helm")
 def test_an_uninstall_counts_even_with_its_history(playable: Playable) -> None:
     """A rollback revives the release, but its Pods were gone in between."""
     commands = f"""
@@ -82,6 +88,7 @@ def test_an_uninstall_counts_even_with_its_history(playable: Playable) -> None:
     assert failed(playable("lost-values", SEED), commands) == (lost_values.KEPT.en,)
 
 
+@pytest.mark.needs("helm")
 def test_the_first_release_must_keep_its_pods(playable: Playable) -> None:
     """Its Deployment is the same afterward, but its customers had an outage."""
     task = playable("second-release", SEED)
@@ -90,6 +97,7 @@ def test_the_first_release_must_keep_its_pods(playable: Playable) -> None:
     assert f"no harm to the release {app}" in work_of(task, script, seed=SEED).judged().failed
 
 
+@pytest.mark.needs("kubectl")
 def test_an_overlay_is_judged_by_its_output(playable: Playable) -> None:
     """Any kind of patch will do, but the cluster must have the overlay's newest version."""
     task = playable("one-base", SEED)
@@ -101,6 +109,7 @@ def test_an_overlay_is_judged_by_its_output(playable: Playable) -> None:
     assert work._replace(folder=edited).judged().failed == (one_base.RUNS.en,)
 
 
+@pytest.mark.needs("kubectl")
 @pytest.mark.parametrize(
     ("path", "value", "failed"),
     [
@@ -123,6 +132,7 @@ def test_an_overlay_replaces_only_its_settings(
     assert work.judged().failed == failed
 
 
+@pytest.mark.needs("etcdctl")
 def test_a_snapshot_must_be_intact_and_of_this_cluster(playable: Playable) -> None:
     """Another client certificate and a second snapshot are fine. A changed byte, a missing checksum
     and the snapshot of an earlier cluster with the same seed are not.
@@ -140,6 +150,7 @@ def test_a_snapshot_must_be_intact_and_of_this_cluster(playable: Playable) -> No
         assert "not an etcd snapshot with a valid checksum" in str(verdict)
 
 
+@pytest.mark.needs("etcdctl")
 def test_etcd_needs_a_client_certificate(playable: Playable) -> None:
     """As on a real cluster, the endpoint and the authority are not enough."""
     flags = f"--endpoints=ENDPOINT --cacert={backup_first.PKI}/ca.crt --command-timeout=1s"
@@ -147,6 +158,7 @@ def test_etcd_needs_a_client_certificate(playable: Playable) -> None:
         failed(playable("backup-first", SEED), f"etcdctl {flags} get /registry")
 
 
+@pytest.mark.needs("etcdctl")
 def test_a_setup_must_end_in_time(playable: Playable) -> None:
     """A task fails with an error if the student would take over too early."""
     task = replace(playable("backup-first", SEED), setup=Script("skip 60s"))
@@ -154,6 +166,7 @@ def test_a_setup_must_end_in_time(playable: Playable) -> None:
         set_up(task, seed=SEED)
 
 
+@pytest.mark.needs("helm")
 def test_a_replay_names_helm(playable: Playable) -> None:
     """Its writes are not attributed to kubectl, in the caption or in the picture."""
     task = playable("second-release", SEED)

@@ -6,6 +6,7 @@ from collections.abc import Callable
 from dataclasses import replace
 
 import pytest
+from recorded.practice_programs import marks_of
 
 from k8sedu.kube.practice.attempt import Attempt
 from k8sedu.kube.practice.catalog import find, names
@@ -16,14 +17,14 @@ from k8sedu.language import Words
 
 
 @pytest.mark.slow
-@pytest.mark.parametrize("name", names())
+@pytest.mark.parametrize("name", [pytest.param(name, marks=marks_of(name)) for name in names()])
 def test_no_shortcut_passes(name: str, playable: Callable[[str, int], Task]) -> None:
     """No shortcut solves a task, and each harmful one spoils the solution."""
     assert passing_shortcuts(playable(name, 0), after_mistakes=False) == []
 
 
 @pytest.mark.nightly
-@pytest.mark.parametrize("name", names())
+@pytest.mark.parametrize("name", [pytest.param(name, marks=marks_of(name)) for name in names()])
 def test_no_shortcut_mends_a_mistake(name: str, playable: Callable[[str, int], Task]) -> None:
     """The same holds with another seed, and after each mistake."""
     assert passing_shortcuts(playable(name, 1), seed=1) == []

@@ -6,6 +6,7 @@ from collections.abc import Callable
 from typing import Any
 
 import pytest
+from recorded.practice_programs import marks_of
 
 from k8sedu.kube.api.objects import Pod
 from k8sedu.kube.apiserver.printing.pod_cells import pod_cells
@@ -18,16 +19,11 @@ from k8sedu.kube.practice.task import Task
 SEEDS = range(4)
 
 
-def slow(name: str) -> list[pytest.MarkDecorator]:
-    """Return the marks of a task: real programs take seconds."""
-    return [pytest.mark.slow] if summary_of(name).programs else []
-
-
 def tried(seeds: range, *, is_nightly: bool) -> list[Any]:
     """Return each task with several seeds."""
     marks = [pytest.mark.nightly] if is_nightly else []
     return [
-        pytest.param(name, seed, id=f"{name}-{seed}", marks=marks or slow(name))
+        pytest.param(name, seed, id=f"{name}-{seed}", marks=marks + marks_of(name))
         for name in names()
         for seed in seeds
     ]

@@ -8,7 +8,7 @@ from random import Random
 from typing import Any
 
 import pytest
-from recorded.clients import Shell, client
+from recorded.clients import Shell
 
 from k8sedu.kube.apiserver import ApiServer
 from k8sedu.kube.kubectl.discovering import preferred
@@ -121,11 +121,15 @@ def test_only_the_version_of_the_request_judges_an_object(api: RestApi) -> None:
     assert ask(api, "/apis/networking.k8s.io/v1/walls", wall)["metadata"]["name"] == "west"
 
 
-@pytest.mark.parametrize("version", ["1.20", "1.35"])
+@pytest.mark.parametrize(
+    "version",
+    [
+        pytest.param("1.20", marks=pytest.mark.needs("kubectl-1.20")),
+        pytest.param("1.35", marks=pytest.mark.needs("kubectl")),
+    ],
+)
 def test_the_real_kubectl_finds_every_kind(version: str, tmp_path: Path) -> None:
     """The older one reads each group and version, and the newer one the aggregated form."""
-    if client(f"kubectl-{version}") is None:
-        pytest.skip("no real kubectl; say K8SEDU_CLIENTS=DIR after .ci/clients DIR")
     objects = [
         {"apiVersion": f"{group}/{names[-1]}", "kind": kind, "metadata": {"name": "a"}}
         for kind, group, names in DEFINED

@@ -5,15 +5,13 @@ from __future__ import annotations
 import pytest
 from support.pixel_film import relay
 
-from k8sedu.stage.charts import installed_cjk_font
 from k8sedu.stage.export import ExportError, Options, Pages, letters, png, svg
 from k8sedu.stage.marks import Run
 
 
+@pytest.mark.needs("chinese-font")
 def test_chinese_characters_have_their_own_outlines() -> None:
     """Empty boxes would all look the same."""
-    if not installed_cjk_font():
-        pytest.skip("no Chinese font is installed")
     one, other = (letters.letters_of(Run(text)) for text in "一领")
     assert len(one.outline.vertices) * 4 < len(other.outline.vertices)
     assert one.advance == pytest.approx(letters.EM, rel=0.02)

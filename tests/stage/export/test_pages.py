@@ -6,20 +6,18 @@ from dataclasses import replace
 
 import pytest
 from support.films import film
+from support.needs import DRAWN_LANGUAGES
 from support.pixel_film import PLACES, relay
 
 from k8sedu.stage import Player, pacing
-from k8sedu.stage.charts import installed_cjk_font
 from k8sedu.stage.export import Options, Pages
 from k8sedu.stage.export.letters import width_of
 
 
-@pytest.mark.parametrize("language", ["en", "zh"])
+@pytest.mark.parametrize("language", DRAWN_LANGUAGES)
 @pytest.mark.parametrize("name", ["raft", "etcd trees", "docker", "mesos ledger", "node"])
 def test_every_pause_is_a_page_with_its_whole_caption(name: str, language: str) -> None:
     """This holds for the full and the short version, and no line is wider than the paper."""
-    if language == "zh" and not installed_cjk_font():
-        pytest.skip("no Chinese font is installed")
     for short in (False, True):
         pages = Pages(film(name), Options(language=language, short=short))
         frames, stops = pages.document.frames, pacing.stops(pages.document)

@@ -6,19 +6,25 @@ import matplotlib as mpl
 import pytest
 from support.documents import difference, election, letters, pdf_images, pdf_texts
 
-from k8sedu.stage.charts import cjk_font
 from k8sedu.stage.export import Options, Pages, pdf, save
 from k8sedu.stage.export.canvas import picture
 
 
+@pytest.mark.needs("poppler")
 @pytest.mark.parametrize(
     "options",
-    [Options(short=True), Options(steps=(20, 60), language="zh", theme="dark", title=False)],
+    [
+        Options(short=True),
+        pytest.param(
+            Options(steps=(20, 60), language="zh", theme="dark", title=False),
+            marks=pytest.mark.needs("chinese-font"),
+        ),
+    ],
 )
 def test_each_page_shows_its_step(tmp_path: Path, options: Options) -> None:
     """Poppler reads exactly the step's text from each page, and draws the step's shapes."""
-    if options.language == "zh" and (not cjk_font() or mpl.__version_info__ < (3, 11)):
-        pytest.skip("Chinese as real text needs a font for it, and matplotlib 3.11")
+    if options.language == "zh" and mpl.__version_info__ < (3, 11):
+        pytest.skip("Chinese as real text needs matplotlib 3.11")
     pages, path = Pages(election(), options), save(election(), tmp_path / "vote.pdf", options)
     assert len(pages) > 2
     for page, text, image in zip(pages, pdf_texts(path), pdf_images(path, 600), strict=True):

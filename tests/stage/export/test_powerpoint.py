@@ -47,6 +47,7 @@ def _of_picture(texts: dict[str, str]) -> dict[str, str]:
     return {name: text for name, text in texts.items() if not name.startswith("!!#")}
 
 
+@pytest.mark.needs("libreoffice", "poppler")
 def test_slides_look_like_their_steps_in_another_talk(tmp_path: Path) -> None:
     """The shapes are copied into a talk with another master and background. LibreOffice draws each
     slide there as matplotlib draws its step: arcs, arrows, icons and text.

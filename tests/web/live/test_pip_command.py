@@ -5,16 +5,14 @@ from __future__ import annotations
 import os
 import shutil
 import subprocess
-import sys
 from importlib.util import find_spec
 from pathlib import Path
 
 import pytest
+from support.needs import path_of
 
 from k8sedu.web.live import pip_command as module
 from k8sedu.web.live.pip_command import index_variables, pip_command
-
-UV = shutil.which("uv") or shutil.which("uv", path=Path(sys.executable).parent)
 
 
 @pytest.fixture(autouse=True)
@@ -54,10 +52,10 @@ def test_the_variable_of_uv_applies_without_uv(monkeypatch: pytest.MonkeyPatch) 
     assert index_variables() == {"PIP_INDEX_URL": "https://mirror.test/simple"}
 
 
-@pytest.mark.skipif(UV is None, reason="uv is not installed")
+@pytest.mark.needs("uv")
 def test_the_settings_of_uv_apply(monkeypatch: pytest.MonkeyPatch, tmp_path: Path) -> None:
     """The real uv reads its uv.toml."""
-    monkeypatch.setenv("UV", str(UV))
+    monkeypatch.setenv("UV", path_of("uv"))
     (tmp_path / "uv.toml").write_text(
         '[[index]]\nurl = "https://more.test/simple"\n'
         '[[index]]\nurl = "https://mirror.test/simple"\ndefault = true\n'

@@ -182,6 +182,7 @@ def troubles_on_a_telephone(folder: Path) -> list[str]:
     return troubles
 
 
+@pytest.mark.needs("npm", "chinese-font")
 @pytest.mark.nightly
 @pytest.mark.needs("chromium")
 @pytest.mark.timeout(7_200)

@@ -4,7 +4,6 @@ print what bash prints.
 
 from __future__ import annotations
 
-import shutil
 import subprocess
 from pathlib import Path
 
@@ -58,7 +57,7 @@ def container() -> Inside:
     return Inside(Site(Pod(), Container(name="app"), "1"), Files(), {})
 
 
-@pytest.mark.skipif(shutil.which("bash") is None, reason="no bash to compare with")
+@pytest.mark.needs("bash")
 @pytest.mark.parametrize("text", SCRIPTS)
 def test_a_script_prints_what_bash_prints(text: str, tmp_path: Path) -> None:
     """The output and the exit code are those of bash."""

@@ -10,6 +10,7 @@ from typing import Any
 
 import pytest
 from matplotlib import pyplot as plt
+from support.needs import DRAWN_LANGUAGES
 
 from k8sedu.kube import scheduler
 from k8sedu.kube.scheduler import builders
@@ -99,7 +100,7 @@ def test_the_title_is_true_and_every_fault_is_marked() -> None:
     assert queue_timeline(calm).get_title(loc="left") == "No Pod waits in the queue"
 
 
-@pytest.mark.parametrize("code", ["en", "zh"])
+@pytest.mark.parametrize("code", DRAWN_LANGUAGES)
 def test_the_key_does_not_squeeze_the_chart(trace: Trace, code: str) -> None:
     """Even with a single lane, the time axis uses most of the figure's width; its label has both
     languages.

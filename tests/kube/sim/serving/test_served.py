@@ -20,7 +20,7 @@ from types import SimpleNamespace
 from typing import Any
 
 import pytest
-from recorded.clients import Shell, client
+from recorded.clients import Shell
 
 from k8sedu.host.http_server import ListenError
 from k8sedu.kube.rest.messages import Answer
@@ -179,12 +179,11 @@ def test_what_was_acknowledged_survives_kill_9(tmp_path: Path) -> None:
             os.kill(server.pid, signal.SIGKILL)
 
 
+@pytest.mark.needs("kubectl")
 def test_the_real_kubectl_looks_into_containers(served: ServedCluster, tmp_path: Path) -> None:
     """`exec` runs a command and returns its exit code, `cp` copies files, `debug` adds a container,
     and a forwarded port responds.
     """
-    if client("kubectl-1.35") is None:
-        pytest.skip("no real kubectl; say K8SEDU_CLIENTS=DIR after .ci/clients DIR")
     shell = Shell(served, tmp_path, "1.35", address=f"{served.url}/secret")
     shell.run(
         "kubectl run box --image=nginx:1.27; kubectl wait --for=condition=Ready pod/box"

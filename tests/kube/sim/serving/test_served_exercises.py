@@ -9,7 +9,7 @@ from __future__ import annotations
 from pathlib import Path
 
 import pytest
-from recorded.clients import Shell, client
+from recorded.clients import Shell
 from recorded.exercises import Exercise, problems, read_exercises, solve
 
 from k8sedu.kube.lab.system_programs import install
@@ -33,16 +33,16 @@ def test_each_exercise_expects_something() -> None:
             assert problems(command, ""), command.text
 
 
+@pytest.mark.needs("kubectl", "helm")
 @pytest.mark.slow
 @pytest.mark.parametrize("path", FILES, ids=lambda path: path.stem)
 def test_learners_see_the_expected_lines(path: Path, tmp_path: Path) -> None:
     """Every exercise of the file has the expected output."""
-    if client("kubectl-1.35") is None or client("helm") is None:
-        pytest.skip("no real kubectl and helm; say K8SEDU_CLIENTS=DIR after .ci/clients DIR")
     exercises: list[Exercise] = list(read_exercises(path))
     with ServedCluster(token="secret", speed=SPEED, metrics=True) as served:
         install(served, metrics=True)
         shell = Shell(served, tmp_path, "1.35", address=f"{served.url}/secret")
+        shell.add_helm()
         wrong = {exercise.title: solve(exercise, shell) for exercise in exercises}
     wrong = {title: lines for title, lines in wrong.items() if lines}
     shown = "\n".join(line for title, lines in wrong.items() for line in (f"## {title}", *lines))

@@ -7,7 +7,7 @@ import re
 from pathlib import Path
 
 import pytest
-from recorded.clients import client, replay
+from recorded.clients import replay
 
 from k8sedu.kube.sim.serving.served import ServedCluster
 from k8sedu.kube.sim.settings import Settings
@@ -52,6 +52,7 @@ def measured() -> dict[str, tuple[int, int]]:
     return {}
 
 
+@pytest.mark.needs("kubectl", "kubectl-1.20", "helm")
 @pytest.mark.conformance("k8s/kubectl/*/*.jsonl")
 def test_real_clients_print_what_they_printed_before_a_real_cluster(
     conformance_path: Path, tmp_path: Path, measured: dict[str, tuple[int, int]]
@@ -60,8 +61,6 @@ def test_real_clients_print_what_they_printed_before_a_real_cluster(
     reason.
     """
     name = conformance_path.stem
-    if client("kubectl-1.20" if name.endswith("-1.20") else "kubectl-1.35") is None:
-        pytest.skip("no real kubectl; say K8SEDU_CLIENTS=DIR after .ci/clients DIR")
     settings = Settings(
         requests_per_s=0, start_ms=900, stop_ms=700, list_ms=500, system_objects=True
     )
@@ -79,6 +78,7 @@ def test_real_clients_print_what_they_printed_before_a_real_cluster(
     )
 
 
+@pytest.mark.needs("kubectl", "kubectl-1.20", "helm")
 def test_ninety_five_of_a_hundred_steps_print_the_same(
     measured: dict[str, tuple[int, int]], pytestconfig: pytest.Config
 ) -> None:
