@@ -13,7 +13,26 @@ from generator import api
 from generator.markdown import code, docstring, prose, spans, table
 from k8sedu.raft.scenario_settings import settings as settings_of
 from k8sedu.sim import faults as in_python
-from k8sedu.sim.kinds import Kind
+from k8sedu.sim.kinds import Kind, Kinds
+
+SAMPLES = {
+    "number": "1",
+    "time": "20",
+    "time with unit": "2s",
+    "ratio": "0.5",
+    "ppm": "1000",
+    "switch": "on",
+}
+"""Form of an argument → a valid word. All other forms accept a name."""
+
+
+def sample_line(kind: Kind, time: str, **words: str) -> str:
+    """Return a line with the required arguments of a fault; `words` sets some of them by name."""
+    line = ["at", time, kind.name]
+    for number, part in enumerate(kind.parts, start=1):
+        if not part.optional:
+            line += [part.keyword, words.get(part.field) or SAMPLES.get(part.form, f"n{number}")]
+    return " ".join(filter(None, line))
 
 
 def _resolved(name: str) -> Any:
@@ -21,8 +40,10 @@ def _resolved(name: str) -> Any:
 
 
 def kinds(name: str) -> str:
-    """Return a table of faults, such as `raft.faults:FAULTS`: each one's line, and its effect."""
-    return table(("line", "what happens"), map(_row, _resolved(name)))
+    """Return each fault's line and effect, for a module or for a list like `raft.faults:FAULTS`."""
+    source = _resolved(name)
+    faults = Kinds.of(source) if inspect.ismodule(source) else source
+    return table(("line", "what happens"), map(_row, faults))
 
 
 def _row(kind: Kind) -> tuple[str, str]:

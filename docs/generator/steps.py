@@ -4,13 +4,16 @@ from __future__ import annotations
 
 import re
 from collections.abc import Callable, Iterator
+from contextlib import suppress
 from pathlib import Path
 from typing import Any, NamedTuple
 
+from generator.faults import sample_line
 from generator.markdown import prose, spans, table
 from k8sedu import borg, docker, etcd, kube, mesos, protocol, raft, swarm
 from k8sedu.borg.views import captions as borg_captions
 from k8sedu.docker.views import captions as docker_captions
+from k8sedu.errors import K8sEduError
 from k8sedu.etcd.views.member import captions as member_captions
 from k8sedu.etcd.views.trees import captions as story_captions
 from k8sedu.kube import apiserver, kubelet, proxy, scheduler
@@ -20,6 +23,8 @@ from k8sedu.language import Words
 from k8sedu.protocol.examples import bully
 from k8sedu.protocol.views import captions as protocol_captions
 from k8sedu.protocol.views.story import Row
+from k8sedu.sim.kinds import Kind
+from k8sedu.sim.vocabulary import vocabulary_of
 from k8sedu.swarm.views import captions as swarm_captions
 from k8sedu.trace import Step, Trace
 from k8sedu.trace.step_kinds import KINDS
@@ -51,18 +56,13 @@ def _raft() -> Iterator[Trace]:
     yield from _scenarios(raft, "log-repair", "membership", "snapshot", "split-vote")
     yield raft.simulate(size=3, duration_ms=1_400, clients=1, config=config, faults=faults)
     faults = [
-        "at 0 set_priority n1 to 2",
-        "at 0 set_timeout n2 from 200 to 300",
-        "at 0 set_timer n1 in 20",
-        "at 0 clock_drift n2 1000",
+        "at 20 timeout n1",
         "at 0 unsafe_disk n2 loses 1",
-        "at 100 spread_timers",
         "at 100 slow_disk n3 takes 20",
         "at 100 duplication 0.5",
         "at 100 drop_next heartbeat from n1 to n2",
         "at 200 request x=1",
         "at 300 crash n2",
-        "at 400 force_new_cluster n1",
     ]
     yield raft.simulate(size=3, duration_ms=500, faults=faults)
 
@@ -157,6 +157,35 @@ def _swarm() -> Iterator[Trace]:
     yield swarm.simulate_services([web], orders=orders, faults=faults, duration_ms=50_000)
 
 
+def _run_fault(system: str, kind: Kind) -> Trace:
+    """Return a short run with one fault of this kind."""
+    if system == "kube.kubelet":
+        words = {"pod": "web", "container": "app", "probe": "liveness", "command": "hostname"}
+        line = sample_line(kind, "10s", **words)
+        return kubelet.simulate(kubelet.story.PODS, faults=[line], duration_s=11)
+    # The timeout puts messages in flight, for the faults that need one.
+    faults = ["at 0 timeout n2", sample_line(kind, "0.1")]
+    if system == "protocol":
+        return protocol.simulate("bully", duration_ms=1, faults=faults)
+    simulate = raft.simulate if system == "raft" else etcd.simulate
+    return simulate(size=3, duration_ms=1, faults=faults)
+
+
+def _runs_of_other_faults(runs: list[Trace]) -> Iterator[Trace]:
+    """Yield a run for each declared fault whose step is in none of these runs of a system."""
+    system = runs[0].system
+    if system not in {"raft", "etcd", "protocol", "kube.kubelet"}:
+        return
+    covered = {step.kind for run in runs for step in run}
+    if system == "etcd":
+        covered |= KINDS["raft"]
+    for step, kind in vocabulary_of(system).shown().items():
+        if step not in covered:
+            # A fault that refuses the sample arguments is listed among the rarer kinds.
+            with suppress(K8sEduError):
+                yield _run_fault(system, kind)
+
+
 def _of_raft(run: Trace, step: Step) -> Words:
     return raft.views.caption(step, run[max(step.index - 1, 0)].frame, step.frame)
 
@@ -168,6 +197,9 @@ def _of_protocol(run: Trace, step: Step) -> Words:
 def _of_etcd(run: Trace, step: Step) -> Words:
     if run.system == "etcd-store":
         return story_captions.caption(step)
+    fault = vocabulary_of("etcd").shown().get(step.kind)
+    if fault is not None and step.kind not in KINDS["raft"]:
+        return fault.explain(step.actor, step.detail)
     return member_captions.sentence([step]) or _of_raft(run, step)
 
 
@@ -201,6 +233,7 @@ def page() -> str:
     rare["etcd"] -= KINDS["raft"]
     for system in SYSTEMS:
         runs = list(system.runs())
+        runs += list(_runs_of_other_faults(runs))
         sections.append(f"## {system.title}\n\n{_table(runs, system.caption)}")
         for run in runs:
             # A system's parts and variants are named after it: `kube.proxy`, `swarm-mode`.

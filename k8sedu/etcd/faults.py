@@ -4,6 +4,7 @@ or pause.
 
 from __future__ import annotations
 
+import sys
 from collections.abc import Sequence
 from typing import TYPE_CHECKING
 
@@ -120,7 +121,7 @@ def _endangers_majority(world: Cluster, voters: Sequence[str], learners: Sequenc
     return (adds and len(active) < needed) or (removes and len(active) - 1 < majority(size - 1))
 
 
-FAULTS = Kinds(*raft.FAULTS, change, crash, restart, pause, resume, clock_drift, request)
+FAULTS = Kinds(*raft.FAULTS, *Kinds.of(sys.modules[__name__]))
 
 register("etcd", FAULTS)
 

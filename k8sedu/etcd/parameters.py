@@ -203,7 +203,7 @@ class Parameters(NamedTuple):
         clients = tuple(self.clients.checked().names)
         members = self.names
         late = (fault for fault in self.faults if fault.at_us > self.duration_us)
-        check_faults(late, nodes=(*members, *clients), duration_us=self.duration_us)
+        check_faults(late, nodes=(*members, *clients), duration_us=self.duration_us, system="etcd")
         for fault in self.faults:
             _check_fault(fault, members, clients)
         return self
@@ -220,13 +220,13 @@ class Parameters(NamedTuple):
 
 @lru_cache(maxsize=4_096)  # a lab checks its whole plan again for each action
 def _check_fault(fault: Fault, members: tuple[str, ...], clients: tuple[str, ...]) -> None:
-    check_faults([fault], nodes=(*members, *clients), duration_us=fault.at_us)
-    named = [name for name in fault.names() if name in clients]
+    check_faults([fault], nodes=(*members, *clients), duration_us=fault.at_us, system="etcd")
+    named = [name for name in fault.names("etcd") if name in clients]
     if fault.kind == "request":
         check_line(fault, clients=clients)
     elif named and fault.kind not in OF_CLIENTS:
         raise FaultError(
-            f"{fault.format()!r} names the client {named[0]!r}, expected a member:"
+            f"{fault.format('etcd')!r} names the client {named[0]!r}, expected a member:"
             f" {', '.join(members)}"
         )
     elif fault.kind not in FAULTS.kinds:

@@ -12,8 +12,10 @@ like any other. Disk faults, because a handler writes its durable variables in n
 
 from __future__ import annotations
 
+import sys
 from typing import TYPE_CHECKING
 
+from k8sedu.language import Words
 from k8sedu.sim import network_faults
 from k8sedu.sim import shared_faults as shared
 from k8sedu.sim.grammar import NODE, Part
@@ -77,7 +79,11 @@ def timeout(world: World, *, node: str, timer: str | None = None) -> None:
         world.fire(node, name)
 
 
-@Kind("set_timer", (NODE, Part("in_us", "time", "in"), TIMER)).does
+@Kind(
+    "set_timer",
+    (NODE, Part("in_us", "time", "in"), TIMER),
+    Words("{n}’s {timer} timer is set by hand", "手动设置 {n} 的 {timer} 计时器"),
+).does
 def set_timer(world: World, *, node: str, in_us: int, timer: str | None = None) -> None:
     """Let a running timer of the node fire after this time."""
     if name := world.running_timer(node, timer):
@@ -86,7 +92,9 @@ def set_timer(world: World, *, node: str, in_us: int, timer: str | None = None) 
 
 
 @Kind(
-    "set_timeout", (NODE, Part("min_us", "time", "from"), Part("max_us", "time", "to"), TIMER)
+    "set_timeout",
+    (NODE, Part("min_us", "time", "from"), Part("max_us", "time", "to"), TIMER),
+    Words("{n}’s {timer} timeout is changed", "修改 {n} 的 {timer} 超时时间"),
 ).does
 def set_timeout(
     world: World, *, node: str, min_us: int, max_us: int, timer: str | None = None
@@ -116,18 +124,17 @@ def spread_timers(world: World) -> None:
         set_timer.do(world, node=node, in_us=in_us, timer=name)
 
 
-@Kind("clock_drift", (NODE, Part("ppm", "ppm"))).does
+@Kind(
+    "clock_drift",
+    (NODE, Part("ppm", "ppm")),
+    Words("{n}’s clock drifts by {ppm} ppm", "{n} 的时钟漂移 {ppm} ppm"),
+).does
 def clock_drift(world: World, *, node: str, ppm: int) -> None:
     """Speed up the node's clock by this many microseconds per second, or slow it down."""
     world.drift(node, ppm)
     world.record("clock_drift", node, ppm=ppm)
 
 
-FAULTS = Kinds(
-    *(crash, restart, pause, resume),
-    *Kinds.of(network_faults),
-    delay_message,
-    *(timeout, set_timer, set_timeout, align_timers, spread_timers, clock_drift),
-)
+FAULTS = Kinds.of(network_faults, sys.modules[__name__])
 
 register("protocol", FAULTS)

@@ -21,7 +21,8 @@ in this package needs SimPy either; the systems' drivers (`<system>/sim.py`) imp
 
 from __future__ import annotations
 
-from typing import TYPE_CHECKING, Any
+from importlib.util import find_spec
+from typing import Any
 
 from k8sedu.loading.contents import missing, special_names
 from k8sedu.sim import faults
@@ -30,38 +31,6 @@ from k8sedu.sim.network import Delivery, Network, NetworkError, Wire, links_betw
 from k8sedu.sim.recorder import Recorder, RecorderError
 from k8sedu.sim.scenario import Scenario, ScenarioError
 from k8sedu.sim.seeds import derive, stream
-
-if TYPE_CHECKING:
-    from k8sedu.raft.faults.network import (
-        block,
-        delay_message,
-        drop,
-        drop_next,
-        duplication,
-        heal,
-        loss,
-        partition,
-        reordering,
-    )
-    from k8sedu.raft.faults.orders import change, request, snapshot, transfer
-    from k8sedu.raft.faults.servers import (
-        clock_drift,
-        crash,
-        force_new_cluster,
-        pause,
-        restart,
-        resume,
-        slow_disk,
-        unsafe_disk,
-    )
-    from k8sedu.raft.faults.timers import (
-        align_timers,
-        set_priority,
-        set_timeout,
-        set_timer,
-        spread_timers,
-        timeout,
-    )
 
 __all__ = [
     "Delivery",
@@ -74,47 +43,27 @@ __all__ = [
     "Scenario",
     "ScenarioError",
     "Wire",
-    "align_timers",
-    "block",
-    "change",
     "check_faults",
-    "clock_drift",
-    "crash",
-    "delay_message",
     "derive",
-    "drop",
-    "drop_next",
-    "duplication",
-    "force_new_cluster",
-    "heal",
     "links_between",
-    "loss",
-    "partition",
-    "pause",
-    "reordering",
-    "request",
-    "restart",
-    "resume",
-    "set_priority",
-    "set_timeout",
-    "set_timer",
-    "slow_disk",
-    "snapshot",
-    "spread_timers",
     "stream",
-    "timeout",
-    "transfer",
-    "unsafe_disk",
 ]
+# Type checkers read the list above. At run time, `__getattr__` adds the kinds of faults to it, and
+# Python calls `__getattr__` only for a name that the module lacks.
+_OWN_NAMES = globals().pop("__all__")
 
 
 def __getattr__(name: str) -> Any:
     """Return a kind of fault by its name, such as `crash`."""
-    if name not in __all__:
-        raise missing(__name__, name)
-    return getattr(faults, name)
+    if name == "__all__":
+        return sorted([*_OWN_NAMES, *faults.kind_names()])
+    # `from k8sedu.sim import kinds` asks here before it imports the file, and must not load Raft.
+    may_be_fault = name.isidentifier() and name[0] != "_" and not find_spec(f"{__name__}.{name}")
+    if may_be_fault and name in faults.kind_names():
+        return getattr(faults, name)
+    raise missing(__name__, name)
 
 
 def __dir__() -> list[str]:
     """Return the names for the Tab key."""
-    return [*special_names(__name__), *__all__, "faults"]
+    return [*special_names(__name__), *_OWN_NAMES, *faults.kind_names(), "faults"]

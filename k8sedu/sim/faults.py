@@ -23,43 +23,13 @@ from typing import Any, NamedTuple, Protocol, TypeAlias, cast
 
 from k8sedu.limits import LINES
 from k8sedu.loading.contents import missing, special_names
-from k8sedu.sim.grammar import FaultError, format_ms, split_time
+from k8sedu.sim.grammar import FaultError as FaultError  # noqa: PLC0414 (exported from here)
+from k8sedu.sim.grammar import format_ms, split_time
 from k8sedu.sim.vocabulary import Vocabulary, vocabulary_of
 from k8sedu.trace import Frozen
 
-__all__ = [  # noqa: F822 (the kinds of faults load on first use)
-    "Fault",
-    "FaultError",
-    "align_timers",
-    "block",
-    "change",
-    "check_faults",
-    "clock_drift",
-    "crash",
-    "delay_message",
-    "drop",
-    "drop_next",
-    "duplication",
-    "force_new_cluster",
-    "heal",
-    "loss",
-    "partition",
-    "pause",
-    "read_faults",
-    "reordering",
-    "request",
-    "restart",
-    "resume",
-    "set_priority",
-    "set_timeout",
-    "set_timer",
-    "slow_disk",
-    "snapshot",
-    "spread_timers",
-    "timeout",
-    "transfer",
-    "unsafe_disk",
-]
+_OWN_NAMES = ("Fault", "FaultError", "check_faults", "read_faults")
+"""With the kinds of faults, which load on first use, these names make up `__all__`."""
 
 
 class NoFaultsError(FaultError, TypeError):
@@ -105,13 +75,17 @@ class Fault(NamedTuple):
         """
         return self.arguments.get("until_us") or self.at_us
 
-    def names(self) -> tuple[str, ...]:
+    def names(self, system: str = "") -> tuple[str, ...]:
         """Return the nodes that this fault names."""
-        return _shared()[self.kind].names(self)
+        return _kinds_of(system)[self.kind].names(self)
 
 
 class FaultMaker(Protocol):
     """A kind of fault as its callers see it; `k8sedu.sim.kinds.Kind` has the rest."""
+
+    @property
+    def name(self) -> str:
+        """The word with which a line names this kind."""
 
     def __call__(self, *first: Any, **others: Any) -> Fault:
         """Create a fault of this kind."""
@@ -160,7 +134,9 @@ def read_faults(faults: OneOrMoreFaults, system: str = "") -> tuple[Fault, ...]:
     return tuple(Fault.parse(fault, system) if isinstance(fault, str) else fault for fault in given)
 
 
-def check_faults(faults: Iterable[Fault], *, nodes: Sequence[str], duration_us: int) -> None:
+def check_faults(
+    faults: Iterable[Fault], *, nodes: Sequence[str], duration_us: int, system: str = ""
+) -> None:
     """Check that these faults are possible in a run with these nodes and this length.
 
     >>> from k8sedu.sim.shared_faults import crash
@@ -174,28 +150,41 @@ def check_faults(faults: Iterable[Fault], *, nodes: Sequence[str], duration_us: 
     for fault in faults:
         if fault.at_us > duration_us:
             raise FaultError(
-                f"{fault.format()!r} is after the end of the run ({format_ms(duration_us)} ms)"
+                f"{fault.format(system)!r} is after the end of the run"
+                f" ({format_ms(duration_us)} ms)"
             )
-        for name in fault.names():
+        for name in fault.names(system):
             if name not in nodes:
                 raise FaultError(
-                    f"{fault.format()!r} names node {name!r}, expected one of {', '.join(nodes)}"
+                    f"{fault.format(system)!r} names node {name!r},"
+                    f" expected one of {', '.join(nodes)}"
                 )
 
 
-def _shared() -> Mapping[str, FaultMaker]:
-    """Return the kinds that are used when no system is given."""
-    return cast("Mapping[str, FaultMaker]", vocabulary_of(""))
+def kind_names() -> list[str]:
+    """Return the names of the kinds that this module offers as functions: all of Raft's."""
+    return [kind.name for kind in cast("Iterable[FaultMaker]", vocabulary_of("raft"))]
+
+
+def _kinds_of(system: str) -> Mapping[str, FaultMaker]:
+    return cast("Mapping[str, FaultMaker]", vocabulary_of(system))
+
+
+def _public_names() -> list[str]:
+    return sorted([*_OWN_NAMES, *kind_names()])
 
 
 def __getattr__(name: str) -> FaultMaker:
     """Return a kind of fault by its name, such as `crash` or `partition`."""
+    # `__all__` is computed on demand, so that importing this module does not load Raft.
+    if name == "__all__":
+        return _public_names()  # type: ignore[return-value]  # every other name is a fault
     if not name.startswith("_"):
         with suppress(FaultError):
-            return _shared()[name]
+            return _kinds_of("")[name]
     raise missing(__name__, name)
 
 
 def __dir__() -> list[str]:
     """Return the names for the Tab key."""
-    return [*special_names(__name__), *__all__]
+    return [*special_names(__name__), *_public_names()]

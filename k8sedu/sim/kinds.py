@@ -1,7 +1,7 @@
 """A kind of fault as one value: its syntax, its effect, and its caption and icon.
 
-A system lists its kinds in `k8sedu/<system>/faults.py`. That list is its vocabulary: a kind that is
-added there works in scenario files, programs, runs and films.
+A system declares its kinds in `k8sedu/<system>/faults.py`; together they are its vocabulary.
+Scenario files, programs, runs, animations, slides and the manual all read these declarations.
 
     FLOODED = Words("{n} is flooded", "{n} 被淹")
 
@@ -10,7 +10,7 @@ added there works in scenario files, programs, runs and films.
         '''Water comes into the machine.'''
         world.machines[node].water = level
 
-    FAULTS = Kinds(crash, flood)
+    FAULTS = Kinds.of(sys.modules[__name__])
     register("pond", FAULTS)
 
 Call a kind like a function to create a fault: `flood("n1", level=3, at_ms=900)` is the line
@@ -33,7 +33,7 @@ from inspect import Parameter, Signature
 from types import ModuleType
 from typing import Any, cast
 
-from k8sedu.language import Words
+from k8sedu.language import Words, both
 from k8sedu.loading.suggestions import UNEXPECTED, expected
 from k8sedu.sim.faults import Fault
 from k8sedu.sim.grammar import FORMS, FaultError, Part, exact_us, format_ms, words
@@ -61,8 +61,7 @@ class Kind:
     """A short caption that says what happened; `{n}` is the node."""
     icon: str = ""
     explanation: Words = NOTHING
-    """A longer text for films. `{by_ms}` is the step's `by_us` in milliseconds.
-    """
+    """A longer caption, with a bold beginning. It can also use the values of the step."""
     step: str = ""
     """The kind of the step that records this fault in a trace, if it differs from the fault's
     name.
@@ -76,6 +75,10 @@ class Kind:
     meaning: str = ""
     """A sentence for the documentation."""
     action: Callable[..., object] | None = None
+    rank: int | None = 0
+    """The fault's claim to one of the few slides of a run: lower ranks come first, and None is
+    never shown.
+    """
 
     def __post_init__(self) -> None:
         """Set the attributes that a function has, because `help` and editors read them."""
@@ -185,6 +188,17 @@ class Kind:
             for name in FORMS[part.form].nodes(value)
         )
 
+    def explain(self, node: str | Words, values: Mapping[str, Any]) -> Words:
+        """Return the caption for an animation: the explanation, or else the short caption in bold.
+
+        >>> Kind("flood", caption=Words("{n} is flooded", "{n} 被淹")).explain("n1", {}).en
+        '**n1 is flooded.**'
+        """
+        template = self.explanation if any(self.explanation) else self.caption
+        if "**" not in template.en:
+            template = Words(f"**{template.en}.**", f"**{template.zh}。**")
+        return fill_caption(template, node, values)
+
     def _checked(self, at_us: int, arguments: dict[str, Any]) -> Fault:
         """Return the fault if its arguments are valid together, and otherwise raise an error."""
         fault = Fault(self.name, at_us, Frozen(arguments))
@@ -236,6 +250,22 @@ class Kind:
         )
 
 
+def fill_caption(template: Words, node: str | Words, values: Mapping[str, Any]) -> Words:
+    """Fill in the node as `{n}`, and the values by name. A time such as `by_us` is also available
+    as `{by_ms}` and `{by_s}`.
+    """
+    fields = dict(values)
+    for name, value in values.items():
+        if name.endswith("_us") and value is not None:
+            stem = name.removesuffix("_us")
+            fields[f"{stem}_ms"] = value / 1_000
+            fields[f"{stem}_s"] = value / 1_000_000
+    return Words(
+        template.en.format_map({"n": both(node).en, **fields}),
+        template.zh.format_map({"n": both(node).zh, **fields}),
+    )
+
+
 def _argument(part: Part) -> str:
     """Return the argument's name in programs: times are `_ms` there and `_us` in the fault."""
     is_time = part.form.startswith("time")
@@ -260,7 +290,7 @@ class Kinds:
 
     @classmethod
     def of(cls, *modules: ModuleType) -> Kinds:
-        """Collect all kinds that these modules define."""
+        """Collect the kinds in these modules. A later kind replaces an earlier one of its name."""
         return cls(
             *(
                 value
@@ -336,3 +366,7 @@ class Kinds:
             for kind in reversed(self.kinds.values())
             if any(kind.caption)
         }
+
+    def ranks(self) -> dict[str, int]:
+        """Return kind of step → rank, for the faults that slides show."""
+        return {step: kind.rank for step, kind in self.shown().items() if kind.rank is not None}

@@ -26,6 +26,7 @@ restart = Kind(
     (NODE,),
     Words("{n} starts again", "{n} 重新启动"),
     icon="restart",
+    rank=1,
     meaning="A crashed node starts again from its disk.",
 )
 pause = Kind(
@@ -33,6 +34,7 @@ pause = Kind(
     (NODE, UNTIL),
     Words("{n} is paused", "{n} 暂停"),
     icon="pause",
+    rank=2,
     meaning=(
         "The node stops working but keeps its memory, like a process during a long garbage"
         " collection."
@@ -43,6 +45,7 @@ resume = Kind(
     (NODE,),
     Words("{n} resumes", "{n} 恢复"),
     icon="play",
+    rank=2,
     meaning="A paused node continues where it stopped.",
 )
 request = Kind(

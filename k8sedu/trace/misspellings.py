@@ -71,10 +71,14 @@ def _about_kind(system: str, steps: Sequence[Any], kind: str) -> str:
     so only there can a typo be told from a kind that did not occur.
     """
     valid = KINDS.get(system.partition(".")[0])
-    if valid is None or any(kind in kinds for kinds in KINDS.values()):
+    if valid is None:
         return ""
     occurring = dict.fromkeys(step.kind for step in steps)
-    return _about("kind", kind, [*occurring, *sorted(valid)])
+    sentence = _about("kind", kind, [*occurring, *sorted(valid)])
+    # A kind of another system is not a typo. This check comes last, because it loads their faults.
+    if sentence and any(kind in kinds for kinds in KINDS.values()):
+        return ""
+    return sentence
 
 
 def _about(what: str, name: str, known: Collection[str]) -> str:

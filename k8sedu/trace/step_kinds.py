@@ -1,29 +1,29 @@
 """The kinds of steps that k8sedu's systems record, so that `Trace.where` can tell a typo from a
 kind that did not occur in a run.
 
-A kind that is missing here still works. A search for it may warn if the run has no such step and a
-listed kind is similar.
+The lists hold the steps of the models; the steps of faults come from their declarations. A kind
+that is missing still works, but a search for it may warn if the run has no such step and a known
+kind is similar.
 """
 
 from __future__ import annotations
 
+from collections.abc import Iterator, Mapping
+from pkgutil import resolve_name
+
 RAFT = """
-    align_timers become_candidate become_follower become_leader become_pre_candidate
-    change_membership client_reply client_request clock_drift commit crash delay_message
-    disk_written election_timeout end force_new_cluster grant_vote heal heartbeat_timeout
-    ignore_vote message_dropped message_duplicated message_lost mistake network partition pause
-    propose_change receive_append_entries receive_append_entries_reply receive_client_reply
-    receive_client_request receive_heartbeat receive_heartbeat_reply receive_install_snapshot
-    receive_pre_vote receive_pre_vote_reply receive_propose receive_read_index
-    receive_read_index_reply receive_request_vote receive_request_vote_reply receive_timeout_now
-    receive_transfer_leadership refuse_change refuse_entries refuse_stale refuse_vote restart
-    restore_snapshot resume set_priority set_timeout set_timer slow_disk snapshot spread_timers
-    start timeout_now transfer_abandoned transfer_leadership truncate unsafe_disk violation
-    writes_lost
+    become_candidate become_follower become_leader become_pre_candidate change_membership
+    client_reply client_request commit disk_written election_timeout end grant_vote
+    heartbeat_timeout ignore_vote message_duplicated message_lost mistake propose_change
+    receive_append_entries receive_append_entries_reply receive_client_reply receive_client_request
+    receive_heartbeat receive_heartbeat_reply receive_install_snapshot receive_pre_vote
+    receive_pre_vote_reply receive_propose receive_read_index receive_read_index_reply
+    receive_request_vote receive_request_vote_reply receive_timeout_now receive_transfer_leadership
+    refuse_change refuse_entries refuse_stale refuse_vote restore_snapshot snapshot start
+    timeout_now transfer_abandoned transfer_leadership truncate violation writes_lost
 """
 PROTOCOL = """
-    calm clock_drift crash crash_restart delay_message deliver end heal message_dropped message_lost
-    network partition pause restart resume set_timeout set_timer start timer violation
+    calm crash_restart deliver end message_lost start timer violation
 """
 ETCD = """
     alarm append client_crash client_gives_up client_pause client_restart client_resume compact
@@ -60,24 +60,50 @@ BORG = """
 """
 KUBE = """
     answer answered apiserver_down apiserver_up assume away begin bind bind_failed bolt bookmark
-    break call command compact conflict connection_broken connection_opened create delete denominate
-    disconnect dropped elected end endpoints_changed event evict exec exit expired failed fault fill
-    finish gate gone heal kill list lost machine_down machine_up mend move node_back node_crash
-    node_cut_off node_restart nominate not_found notified order output patch permit_wait place pop
-    preempt probe read ready reconnect refuse refused rejected request requests scheduler_down
-    scheduler_up send set start status submit sync_started synced terminate told told_bookmark
-    traffic unready unschedulable update violation watch
+    call command compact conflict connection_broken connection_opened create delete denominate
+    dropped elected end endpoints_changed event evict exit expired failed fault finish gate gone
+    heal kill list lost machine_down machine_up move node_back node_crash node_cut_off node_restart
+    nominate not_found notified order output patch permit_wait place pop preempt probe read ready
+    refuse refused rejected request requests scheduler_down scheduler_up set start status submit
+    sync_started synced terminate told told_bookmark traffic unready unschedulable update violation
+    watch
 """
 
-KINDS = {
-    "raft": frozenset(RAFT.split()),
-    "protocol": frozenset(PROTOCOL.split()),
-    "etcd": frozenset((RAFT + ETCD).split()),
-    "etcd-store": frozenset(ETCD_STORE.split()),
-    "docker": frozenset(DOCKER.split()),
-    "mesos": frozenset(MESOS.split()),
-    "swarm": frozenset(SWARM.split()),
-    "borg": frozenset(BORG.split()),
-    "kube": frozenset(KUBE.split()),
+_MODEL_STEPS = {
+    "raft": RAFT,
+    "protocol": PROTOCOL,
+    "etcd": RAFT + ETCD,
+    "etcd-store": ETCD_STORE,
+    "docker": DOCKER,
+    "mesos": MESOS,
+    "swarm": SWARM,
+    "borg": BORG,
+    "kube": KUBE,
 }
+_FAULT_MODULES = {
+    "raft": "k8sedu.raft.faults",
+    "protocol": "k8sedu.protocol.faults",
+    "etcd": "k8sedu.etcd.faults",
+    # A whole cluster records each of its faults as a step of the one kind "fault".
+    "kube": "k8sedu.kube.kubelet.faults",
+}
+
+
+class _StepKinds(Mapping[str, frozenset[str]]):
+    """A mapping that loads the faults of a system only when that system is looked up."""
+
+    def __getitem__(self, system: str) -> frozenset[str]:
+        kinds = _MODEL_STEPS[system].split()
+        if system in _FAULT_MODULES:
+            kinds.extend(resolve_name(_FAULT_MODULES[system]).FAULTS.shown())
+        return frozenset(kinds)
+
+    def __iter__(self) -> Iterator[str]:
+        return iter(_MODEL_STEPS)
+
+    def __len__(self) -> int:
+        return len(_MODEL_STEPS)
+
+
+KINDS = _StepKinds()
 """System → its kinds of steps. `kube` includes its parts, such as `kube.scheduler`."""

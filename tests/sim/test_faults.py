@@ -5,6 +5,7 @@ from collections.abc import Callable
 from typing import Any
 
 import pytest
+from generator.faults import sample_line
 from hypothesis import given
 from hypothesis import strategies as st
 
@@ -43,6 +44,7 @@ from k8sedu.sim.faults import (
     unsafe_disk,
 )
 from k8sedu.sim.grammar import exact_us
+from k8sedu.sim.kinds import Kind
 
 EXAMPLES = {
     "at 900 crash n1": crash("n1", at_ms=900),
@@ -130,9 +132,12 @@ def test_a_fault_is_one_line(line: str) -> None:
     assert EXAMPLES[line].format() == line
 
 
-def test_every_kind_has_an_example() -> None:
-    """The examples above contain every kind of fault."""
-    assert {fault.kind for fault in EXAMPLES.values()} == {kind.name for kind in FAULTS}
+@pytest.mark.parametrize("kind", list(FAULTS), ids=lambda kind: kind.name)
+def test_every_kind_reads_the_line_that_it_writes(kind: Kind) -> None:
+    """This holds for every declared kind, whether or not it has an example above."""
+    line = sample_line(kind, "5")
+    assert Fault.parse(line).kind == kind.name
+    assert Fault.parse(line).format() == line
 
 
 @given(faults)

@@ -405,7 +405,7 @@ def opened(faults: tuple[str, ...], *, size: int = 3, seed: int = 0) -> Trace:
     The clients retry on another member if there is no answer, so that the user's actions work even
     if a member is down. A real etcd client does not, since a write could take effect twice.
     """
-    last_ms = max((Fault.parse(fault).at_us / 1000 for fault in faults), default=0)
+    last_ms = max((Fault.parse(fault, "etcd").at_us / 1000 for fault in faults), default=0)
     clients = Clients(
         guests=len(CLIENTS), think_ms_min=20, think_ms_max=60, timeout_ms=800, retries=True
     )

@@ -18,6 +18,7 @@ If several Pods have a container with the same name, write `POD/CONTAINER`.
 
 from __future__ import annotations
 
+import sys
 from typing import TYPE_CHECKING
 
 from k8sedu.language import Words
@@ -29,7 +30,8 @@ if TYPE_CHECKING:
     from k8sedu.kube.kubelet.sim.node_actions import NodeActions
 
 SYSTEM = "kube.kubelet"
-POD, CONTAINER = Part("pod", "text"), Part("container", "text")
+POD = Part("pod", "text")
+CONTAINER = Part("container", "text")
 PULLED = Words(
     "**The node's network cable is unplugged.** The kubelet and its containers keep running, but"
     " the cluster receives nothing from them.",
@@ -47,6 +49,7 @@ BACK = Words(
     (POD,),
     Words("**A user creates** the Pod {n}.", "**用户创建** Pod {n}。"),
     icon="plus",
+    rank=2,
 ).does
 def create(run: NodeActions, *, pod: str) -> None:
     """Create a Pod that the scheduler has assigned to this node."""
@@ -58,6 +61,7 @@ def create(run: NodeActions, *, pod: str) -> None:
     (POD,),
     Words("**A user deletes** the Pod {n}.", "**用户删除** Pod {n}。"),
     icon="minus",
+    rank=2,
 ).does
 def delete(run: NodeActions, *, pod: str) -> None:
     """Delete a Pod. Its containers get their grace period."""
@@ -69,6 +73,7 @@ def delete(run: NodeActions, *, pod: str) -> None:
     (CONTAINER,),
     Words("**A user kills** the process of {n}.", "**用户杀死** {n} 的进程。"),
     icon="cross",
+    rank=1,
 ).does
 def kill(run: NodeActions, *, container: str) -> None:
     """Kill the process of a container."""
@@ -102,6 +107,7 @@ def fail(run: NodeActions, *, container: str, probe: str) -> None:
     (CONTAINER,),
     Words("**{n} works again** as before.", "**{n} 恢复正常。**"),
     icon="heal",
+    rank=1,
 ).does
 def mend(run: NodeActions, *, container: str) -> None:
     """Restore the original behavior of a container."""
@@ -113,6 +119,8 @@ def mend(run: NodeActions, *, container: str) -> None:
     (CONTAINER, Part("command", "words")),
     Words("**A user runs** {command} in {n}.", "**用户在** {n} 中运行 {command}。"),
     icon="person",
+    # A slide has no room for the output of a command.
+    rank=None,
 ).does
 def execute(run: NodeActions, *, container: str, command: str) -> None:
     """Run a command in a container, as with `kubectl exec`. Its output is recorded in the step
@@ -126,6 +134,7 @@ def execute(run: NodeActions, *, container: str, command: str) -> None:
     (POD, Part("rate", "number")),
     Words("**{n} receives {rate} requests per second.**", "**{n} 每秒收到 {rate} 个请求。**"),
     icon="person",
+    rank=1,
 ).does
 def send(run: NodeActions, *, pod: str, rate: int) -> None:
     """Send this number of requests per second to a Pod from now on."""
@@ -138,11 +147,11 @@ def disconnect(run: NodeActions) -> None:
     run.disconnect()
 
 
-@Kind("reconnect", (), BACK, icon="heal").does
+@Kind("reconnect", (), BACK, icon="heal", rank=1).does
 def reconnect(run: NodeActions) -> None:
     """Connect the node to the network again."""
     run.reconnect()
 
 
-FAULTS = Kinds(create, delete, kill, fill, fail, mend, execute, send, disconnect, reconnect)
+FAULTS = Kinds.of(sys.modules[__name__])
 register(SYSTEM, FAULTS)

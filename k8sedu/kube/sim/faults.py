@@ -22,11 +22,12 @@ time of its line until the component reaches this place:
     at 0s repeat notifications to shop-controller every 5s
     at 0s run two copies of shop-controller
 
-To add a fault, add one value here: scenarios, runs, films and the laboratory then support it.
+To add a fault, declare it here: scenarios, runs, animations, slides and the lab then support it.
 """
 
 from __future__ import annotations
 
+import sys
 from typing import TYPE_CHECKING, Any, cast
 
 from k8sedu.errors import choices
@@ -561,9 +562,7 @@ PLACED = (
 """Faults in the work of a component. Their lines only plan them. The run records a step when they
 happen.
 """
-FAULTS = Kinds(
-    *(stop, start, cut_off, reconnect, slow_disk, fast_disk, fill_disk, free_disk, join), *PLACED
-)
+FAULTS = Kinds.of(sys.modules[__name__])
 
 
 def fault_of(step: Step) -> Fault:

@@ -11,7 +11,7 @@ from k8sedu.kube.sim.invariants import INVARIANTS
 from k8sedu.kube.views.cluster_names import frame_before
 from k8sedu.kube.views.cluster_own import own_controllers
 from k8sedu.language import Words
-from k8sedu.sim.faults import Fault
+from k8sedu.sim.kinds import fill_caption
 from k8sedu.trace import Frozen, Step, Trace
 
 PARTS = {
@@ -48,7 +48,7 @@ def fault(trace: Trace, step: Step) -> Words:
     say = SAID.get(happened.kind)
     if say is not None:
         return say(happened.arguments.target, frame_before(trace, step), step.frame or Frozen())
-    return _filled(happened, FAULTS[happened.kind].explanation)
+    return FAULTS[happened.kind].explain(_name_of(happened.arguments.target), happened.arguments)
 
 
 def fault_mark(step: Step) -> tuple[str, Words]:
@@ -59,25 +59,8 @@ def fault_mark(step: Step) -> tuple[str, Words]:
     """
     happened = fault_of(step)
     kind = FAULTS[happened.kind]
-    return kind.icon, _filled(happened, kind.caption)
-
-
-def _filled(happened: Fault, words: Words) -> Words:
-    """Insert the target and the numbers of a fault into a template. Durations are available in
-    milliseconds and in seconds.
-    """
-    times = {
-        name.removesuffix("_us"): value
-        for name, value in happened.arguments.items()
-        if name.endswith("_us") and value is not None
-    }
-    numbers = {
-        **happened.arguments,
-        **{f"{name}_ms": value / 1_000 for name, value in times.items()},
-        **{f"{name}_s": value / 1_000_000 for name, value in times.items()},
-    }
     name = _name_of(happened.arguments.target)
-    return Words(words.en.format(n=name.en, **numbers), words.zh.format(n=name.zh, **numbers))
+    return kind.icon, fill_caption(kind.caption, name, happened.arguments)
 
 
 def _name_of(target: str) -> Words:

@@ -10,6 +10,7 @@ from collections.abc import Iterator, Sequence
 from itertools import groupby
 
 from k8sedu.language import Words, both, duration, joined, plural, say, sentences, separated
+from k8sedu.protocol.faults import FAULTS
 from k8sedu.protocol.notation import cut, text_of
 from k8sedu.protocol.views.story import Row
 from k8sedu.protocol.views.variables import changed, is_hidden
@@ -32,15 +33,14 @@ OLD = 6
 """The caption mentions the age of a message that was sent at least this many steps earlier."""
 SEMICOLON = Words("; ", "；")
 HEADLINES = {
+    **{step: kind.caption for step, kind in FAULTS.shown().items()},
     "start": Words("All nodes start", "所有节点启动"),
     "deliver": Words(
         "{n} receives {message_kind} from {sender}", "{n} 收到 {sender} 的 {message_kind}"
     ),
     "timer": Words("{n}’s {timer} timer fires", "{n} 的 {timer} 计时器到期"),
-    "crash": Words("{n} crashes", "{n} 崩溃"),
     "restart": Words("{n} restarts", "{n} 重启"),
     "crash_restart": Words("{n} crashes and restarts", "{n} 崩溃并重启"),
-    "pause": Words("{n} is paused", "{n} 暂停"),
     "resume": Words("{n} resumes", "{n} 恢复运行"),
     "message_lost": Words(
         "{message_kind} from {sender} to {n} is lost", "{sender} 发给 {n} 的 {message_kind} 丢失"
@@ -53,9 +53,6 @@ HEADLINES = {
         "{message_kind} from {sender} to {n} is delayed",
         "{sender} 发给 {n} 的 {message_kind} 被推迟",
     ),
-    "set_timer": Words("{n}’s {timer} timer is set by hand", "手动设置 {n} 的 {timer} 计时器"),
-    "set_timeout": Words("{n}’s {timer} timeout is changed", "修改 {n} 的 {timer} 超时时间"),
-    "clock_drift": Words("{n}’s clock drifts by {ppm} ppm", "{n} 的时钟漂移 {ppm} ppm"),
     "calm": Words("The network becomes calm", "网络恢复平稳"),
     "heal": Words("The network is restored", "网络恢复"),
     "network": Words("The network changes", "网络发生变化"),

@@ -13,6 +13,7 @@ from collections.abc import Iterator, Sequence
 from itertools import groupby
 
 from k8sedu.language import Words
+from k8sedu.protocol.faults import FAULTS
 from k8sedu.protocol.views.captions import findings, message_label, message_text
 from k8sedu.protocol.views.layout import Layout
 from k8sedu.protocol.views.story import Row, clock_us
@@ -26,6 +27,7 @@ ROW = 22.0
 """The least height of a row."""
 MESSAGES = ("deliver", "message_lost", "message_dropped")
 SIGNS = {
+    **{step: (kind.icon or "bolt", kind.caption) for step, kind in FAULTS.shown().items()},
     "timer": ("clock", Words("{timer} timer", "{timer} 计时器")),
     "crash": ("bolt", Words("crash", "崩溃")),
     "crash_restart": ("bolt", Words("crash, restart", "崩溃，重启")),
@@ -151,7 +153,7 @@ class Diagram:
         yield Circle(f"{own}/disc", x, y, 8, fill="paper")
         yield Icon(f"{own}/icon", x, y, icon, fill="bad" if icon == "bolt" else role)
         times = f" ×{row.times}" if row.times > 1 else ""
-        text = Words(*(each.format_map(row.step.detail) + times for each in words))
+        text = Words(*(each.format(n=row.step.actor, **row.step.detail) + times for each in words))
         yield from self._words(own, row, text, (x, y), accent)
 
     def _words(

@@ -8,6 +8,7 @@ from typing import Literal
 
 from k8sedu.errors import K8sEduError
 from k8sedu.language import Words, both, say
+from k8sedu.protocol.faults import FAULTS
 from k8sedu.protocol.notation import cut
 from k8sedu.protocol.views.captions import bold, caption, headline, rule_of, with_advice
 from k8sedu.protocol.views.cards import Accents, card_shape, name_shapes
@@ -39,12 +40,9 @@ SLIDE_CAPTION = 64
 TITLE_RULE = 48
 """The most letters of a rule in the title."""
 MARKS = {
+    **{step: kind.icon for step, kind in FAULTS.shown().items() if kind.icon},
     "crash": "bolt",
     "crash_restart": "bolt",
-    "restart": "restart",
-    "pause": "pause",
-    "partition": "wall",
-    "heal": "heal",
     "calm": "heal",
     "violation": "alert",
 }

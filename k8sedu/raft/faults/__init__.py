@@ -1,12 +1,11 @@
 """The faults of a Raft group, each a value with its syntax, its effect, its caption and its icon.
 
 1. `servers` - crashes, pauses, slow disks, drifting clocks
-2. `network` - partitions; lost, delayed and duplicated messages
+2. `network`, `k8sedu.sim.network_faults` - partitions; lost, delayed and duplicated messages
 3. `timers` - which server starts an election, and when
 4. `orders` - requests, leadership transfers, membership changes, snapshots
 
-To add a fault, add a value to one of these files; it then works in scenarios, runs, films and
-charts.
+To add a fault, declare it in one of these files; CONTRIBUTING.md has an example.
 
 >>> FAULTS["partition"]("n1 n2 | n3", at_ms=1200, until_ms=2000).format()
 'at 1200 partition n1 n2 | n3 until 2000'
@@ -15,9 +14,10 @@ charts.
 from __future__ import annotations
 
 from k8sedu.raft.faults import network, orders, servers, timers
+from k8sedu.sim import network_faults
 from k8sedu.sim.kinds import Kinds
 from k8sedu.sim.vocabulary import register
 
-FAULTS = Kinds.of(servers, network, timers, orders)
+FAULTS = Kinds.of(servers, network_faults, network, timers, orders)
 
 register("raft", FAULTS)

@@ -1,4 +1,4 @@
-"""The faults of the network, which all protocols share; see `k8sedu.sim.network_faults`."""
+"""Raft's own network faults. Those that all protocols share are in `k8sedu.sim.network_faults`."""
 
 from __future__ import annotations
 
@@ -10,20 +10,6 @@ from k8sedu.sim import network_faults as shared
 
 if TYPE_CHECKING:
     from k8sedu.raft.sim.world import World
-
-MESSAGE = shared.MESSAGE
-RATIO = shared.RATIO
-SPLIT = shared.SPLIT
-CHANGE = shared.CHANGE
-
-partition = shared.partition
-block = shared.block
-heal = shared.heal
-loss = shared.loss
-duplication = shared.duplication
-reordering = shared.reordering
-drop = shared.drop
-drop_next = shared.drop_next
 
 
 @replace(

@@ -95,8 +95,8 @@ def test_aligned_timers_fire_together_and_spread_ones_apart():
 
 def test_the_lines_are_those_of_raft():
     """A line has the same form as in Raft, apart from the optional name of a timer."""
-    for kind in FAULTS:
-        assert kind.usage().removesuffix(" [timer TEXT]") == RAFT_FAULTS[kind.name].usage()
+    for name in FAULTS.kinds.keys() & RAFT_FAULTS.kinds.keys():
+        assert FAULTS[name].usage().removesuffix(" [timer TEXT]") == RAFT_FAULTS[name].usage()
 
 
 def test_the_seed_decides_the_run():

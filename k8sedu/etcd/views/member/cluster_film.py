@@ -9,6 +9,7 @@ from __future__ import annotations
 
 from typing import Literal, cast
 
+from k8sedu.etcd.faults import FAULTS
 from k8sedu.etcd.run_frames import MemberFrame
 from k8sedu.etcd.views.member import request_captions
 from k8sedu.etcd.views.member.captions import sentence
@@ -26,6 +27,7 @@ from k8sedu.stage.shapes import Detail
 from k8sedu.trace import Trace
 
 WRITES = frozenset({"put", "delete_range", "txn", "lease_revoke", "compact"})
+_FAULTS_BY_STEP = FAULTS.shown()
 
 
 def members_film(
@@ -83,6 +85,9 @@ def _caption(event: Event, said: Words) -> Words:
     """Join Raft's caption and etcd's; use only etcd's if Raft has none, or only a caption about
     requests.
     """
+    # Raft's animation does not know the faults that only etcd declares.
+    if event.step.kind in _FAULTS_BY_STEP and event.step.kind not in CAPTIONS:
+        said = _FAULTS_BY_STEP[event.step.kind].explain(event.step.actor, event.step.detail)
     more = sentence(event.steps)
     if more is None:
         return said

@@ -14,6 +14,7 @@ from operator import attrgetter
 from typing import Literal, NamedTuple
 
 from k8sedu.errors import K8sEduError
+from k8sedu.etcd.faults import FAULTS
 from k8sedu.etcd.parameters import Parameters
 from k8sedu.etcd.views.leadership import KINDS
 from k8sedu.etcd.views.source import scenario_text
@@ -37,8 +38,19 @@ OVERLAP = 0.4, 0.8
 """The least and the greatest share of a window that the next one repeats."""
 SLOWDOWN = 1.2
 SLIDE_LANES = 3
-RANKS = {"crash": 0, "pause": 0, "partition": 0, "become_leader": 0, "continues": 1, "caught_up": 3}
-RANKS |= {"change": 1, "waits": 3, "no change": 4, "become_follower": 4, "restart": 5, "heal": 5}
+RANKS = {
+    **FAULTS.ranks(),
+    # A pause can end a term like a crash. A repair matters less than the catching up after it.
+    "pause": 0,
+    **dict.fromkeys(("restart", "resume", "heal"), 5),
+    "become_leader": 0,
+    "continues": 1,
+    "change": 1,
+    "caught_up": 3,
+    "waits": 3,
+    "no change": 4,
+    "become_follower": 4,
+}
 """Kind of step → its rank on a slide."""
 LEGEND = (
     Legend(Words("an entry that makes a revision", "产生版本号的条目"), role="ink"),

@@ -36,11 +36,10 @@ def sentence(trace: Trace, step: SupportsIndex | Step) -> Words:
 def said(trace: Trace, beat: Beat) -> Words:
     """Return the caption for steps that are shown together."""
     if beat.kind in FAULTS.kinds:
-        given, printed = beat.step.detail, _printed(trace, beat.step)
-        name = given.get("container") or given.get("pod")
-        return Words(
-            *(text.format(n=name, **given) + printed for text in FAULTS[beat.kind].caption)
-        )
+        detail = beat.step.detail
+        name = detail.get("container") or detail.get("pod", "")
+        output = _printed(trace, beat.step)
+        return Words(*(text + output for text in FAULTS[beat.kind].explain(name, detail)))
     first = beat.steps[0]
     events = (
         step

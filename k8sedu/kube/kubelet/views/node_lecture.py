@@ -8,6 +8,7 @@ from __future__ import annotations
 
 from collections.abc import Iterator, Sequence
 
+from k8sedu.kube.kubelet.faults import FAULTS
 from k8sedu.kube.kubelet.views.beats import Beat
 from k8sedu.kube.kubelet.views.captions import said
 from k8sedu.language import Words
@@ -32,6 +33,7 @@ MIB = 1 << 20
 LEFT, RIGHT, TOP, BOTTOM = 250.0, 1250.0, 20.0, 540.0
 MOST_PODS = 4
 RANKS = {
+    **FAULTS.ranks(),
     "crash": 0,
     "restart": 0,
     "SandboxChanged": 0,
@@ -45,8 +47,6 @@ RANKS = {
     "pause container": 1,
     "start container": 1,
     "ready": 1,
-    "kill": 1,
-    "send": 1,
     "stop container": 1,
     "liveness yes": 1,
     "not ready": 1,
@@ -97,10 +97,13 @@ def node_lecture(trace: Trace, shown: Sequence[Beat], title: str | Words) -> Doc
 
 
 def _caption(trace: Trace, beat: Beat) -> Words:
-    # The bold words of a kill do not say what is killed, and its whole caption is short.
-    if beat.kind == "kill":
-        return said(trace, beat)
-    return SENTENCES.get(beat.kind) or beginning(said(trace, beat))
+    if beat.kind in SENTENCES:
+        return SENTENCES[beat.kind]
+    words = said(trace, beat)
+    # The bold words of "**A user kills** the process of app." are only part of a sentence.
+    if beat.kind in FAULTS.kinds and not words.en.split("**")[1].endswith((".", ":")):
+        return words
+    return beginning(words)
 
 
 # -- the picture -----------------------------------------------------------------------------------

@@ -11,6 +11,7 @@ from itertools import pairwise
 from typing import NamedTuple
 
 from k8sedu.language import Words, inflected, say
+from k8sedu.raft.faults import FAULTS
 from k8sedu.raft.frames import GroupFrame, NodeFrame
 from k8sedu.raft.views.election.events import Event
 from k8sedu.raft.views.election.logs import newest, value_of
@@ -50,11 +51,14 @@ def told(beats: Sequence[Beat], past: Past = NO_PAST) -> list[Told]:
         for race in beat.account.races
         if race.is_won
     }
+    implied = _implied_restarts(beats)
     result = [Told(beats[0], opening(beats[0].event, past), -2)]
     for before, beat in pairwise(beats):
         event = beat.event
         if missing := matters(event.steps, event.before, framed(event.last), past):
             result.append(Told(beat, missing.short, -1))
+            continue
+        if event.step.index in implied:
             continue
         kind, words = _said(event, past)
         kind = _by_outcome(kind, beat, won)
@@ -67,6 +71,22 @@ def told(beats: Sequence[Beat], past: Past = NO_PAST) -> list[Told]:
     if result[-1].beat.event.step.kind not in ("grant_vote", "refuse_vote"):
         result[-1] = result[-1]._replace(rank=-2)
     return result
+
+
+def _implied_restarts(beats: Sequence[Beat]) -> set[int]:
+    """Return the indexes of the crashes and restarts that are part of another fault, such as
+    `force_new_cluster`. That fault's slide stands for all three steps.
+    """
+    faults = FAULTS.ranks()
+    steps = [beat.event.step for beat in beats if beat.event.step.kind in faults]
+    implied: set[int] = set()
+    for crash, restart, fault in zip(steps, steps[1:], steps[2:], strict=False):
+        is_one_event = (
+            crash.time_us == fault.time_us and crash.actor == restart.actor == fault.actor
+        )
+        if is_one_event and (crash.kind, restart.kind) == ("crash", "restart"):
+            implied |= {crash.index, restart.index}
+    return implied
 
 
 def _said(event: Event, past: Past) -> tuple[str, Words | None]:
@@ -449,18 +469,15 @@ CAPTIONS: dict[str, Callable[[Moment], Words | None]] = {
 }
 
 RANKS = {
+    **FAULTS.ranks(),
     "violation": -9,
     "mistake": -1,
     "become_leader": 0,
-    "crash": 0,
     "split": 0,
     "winning candidacy": 1,
     "deposed": 0,
     "stale log": 0,
-    "partition": 0,
     "truncate": 0,
-    "heal": 1,
-    "restart": 1,
     "become_candidate": 1,
     "become_follower": 1,
     "client_request": 1,
@@ -469,8 +486,6 @@ RANKS = {
     "change_membership": 1,
     "timeout_now": 1,
     "restore_snapshot": 1,
-    "pause": 2,
-    "resume": 2,
     "refuse_vote": 3,
     "grant_vote": 3,
 }

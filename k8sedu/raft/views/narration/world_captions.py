@@ -430,20 +430,7 @@ def by_hand(m: Moment) -> Words:
     kind = FAULTS.shown().get(m.step.kind)
     if kind is None:
         return Words("", "")
-    detail = {
-        **m.step.detail,
-        **{
-            f"{name[:-3]}_ms": value / 1000
-            for name, value in m.step.detail.items()
-            if name.endswith("_us")
-        },
-    }
-    text = (
-        kind.explanation
-        if any(kind.explanation)
-        else Words(f"**{kind.caption.en}.**", f"**{kind.caption.zh}。**")
-    )
-    return say(text.en, text.zh, **{"n": m.actor, **detail})
+    return kind.explain(m.actor, m.step.detail)
 
 
 CAPTIONS: dict[str, Callable[[Moment], Words]] = {
