@@ -64,7 +64,7 @@ pytestmark = [
 
 
 IN_SMALL = None
-"""`tests/homework/test_grade.py` uses the same sandbox, so this is only measured."""
+"""`tests/homework/marking/test_grade.py` uses the same sandbox, so this is only measured."""
 
 
 def small(folder: Path) -> Path:

@@ -1,7 +1,7 @@
 """Generate and check one lesson: `make lesson NAME=raft_election`.
 
 The lesson runs once in each language, and its tasks are solved with their solutions. Then the rules
-of tests/course/test_notebooks.py and the lesson's own file in this folder are applied to it.
+of tests/documentation/test_notebooks.py and the lesson's own file in this folder are applied to it.
 """
 
 from __future__ import annotations

@@ -31,6 +31,9 @@ TESTS = {
 }
 NUMPY_SYSTEMS = {"k8sedu.borg", "k8sedu.kube"}
 STORIES = {
+    "tests/cli/test_main.py": "the function in the package's own file",
+    "tests/homework/test_cheats.py": "cheats that need the whole grader",
+    "tests/homework/test_nbgrader.py": "whole courses beside nbgrader",
     "tests/raft/test_figures.py": (
         "the figures of the Raft paper, each of which needs the whole node"
     ),
@@ -45,8 +48,11 @@ STORIES = {
     "tests/kube/scheduler/sim/test_preemption.py": "which Pods are evicted in a run, and when",
 }
 """Tests of a system that do not belong to a single file, each with its subject."""
-OF_NO_SYSTEM = {"bench", "browser", "compat", "lessons", "mutants"}
-"""Folders of tests that check the whole product."""
+OF_NO_SYSTEM = (
+    *("bench", "browser", "compat", "documentation", "lessons", "mutants", "package", "pictures"),
+    *("project", "homework/sandbox", "homework/shipped"),
+)
+"""Folders of tests that check the product, a sandbox or an assignment as a whole."""
 
 Law = Callable[[dict[str, Module]], list[str]]
 
@@ -178,13 +184,13 @@ VIOLATIONS: list[tuple[Law, dict[str, str]]] = [
     (
         folder_order.upward_imports_in_packages,
         {
-            "kube__kubelet__shell__tools": "from k8sedu.kube.images.image_servers import netexec",
-            "kube__kubelet__image_servers__netexec": "",
+            "kube__images__shell__tools": "from k8sedu.kube.images.image_servers import netexec",
+            "kube__images__image_servers__netexec": "",
         },
     ),
     (
         folder_order.systems_in_the_grader,
-        {"course__homework__marking__late": "import k8sedu.raft", "raft__": ""},
+        {"homework__marking__late": "import k8sedu.raft", "raft__": ""},
     ),
     (foreign_imports, {"raft__algorithm__node": "import simpy"}),
     (foreign_imports, {"raft__algorithm__node": "import numpy"}),
@@ -193,7 +199,7 @@ VIOLATIONS: list[tuple[Law, dict[str, str]]] = [
     (foreign_imports, {"raft__lab": "import pandas"}),
     (foreign_imports, {"trace": "import numpy"}),
     (foreign_imports, {"kube__api__objects": "def f():\n    import yaml"}),
-    (foreign_imports, {"course__slides": "import otter"}),
+    (foreign_imports, {"slides__deck": "import otter"}),
     (
         layers.import_cycles,
         {"raft__a": "import k8sedu.raft.b", "raft__b": "def f():\n    from k8sedu.raft.a import g"},
@@ -332,8 +338,19 @@ def test_nine_of_ten_functions_are_short(package: dict[str, Module]) -> None:
             "1 if a else 2",
         ),
         (code_style.nested_f_strings, code_style.NESTED_F_STRINGS, "f'{f\"{a}\"}'", "f'{a:>{b}}'"),
+        (
+            code_style.participle_names,
+            code_style.PARTICIPLE_NAMES,
+            "def _found(): ...",
+            "def seed(): ...",
+        ),
     ],
-    ids=["one assignment per line", "no nested conditional", "no nested f-string"],
+    ids=[
+        "one assignment per line",
+        "no nested conditional",
+        "no nested f-string",
+        "no lone participle",
+    ],
 )
 def test_terse_code_does_not_grow(
     package: dict[str, Module], rule: Law, most: int, wrong: str, right: str
@@ -459,8 +476,7 @@ def test_every_test_file_mirrors_a_module(package: dict[str, Module]) -> None:
         for name in TESTS
         for path in [Path(name)]
         if path.name.startswith("test_")
-        and path.parts[1] not in OF_NO_SYSTEM
-        and len(path.parts) > 2
+        and not any(path.is_relative_to(f"tests/{folder}") for folder in OF_NO_SYSTEM)
         and name not in STORIES
         for stem in [".".join(["k8sedu", *path.parts[1:-1], path.stem.removeprefix("test_")])]
         if not any(

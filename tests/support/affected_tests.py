@@ -47,7 +47,7 @@ def _tests_of(file: Path, tests: dict[Path, str]) -> Iterator[Path]:
         yield file
     elif file.parent == Path("k8sedu/course/sources"):
         yield Path(f"tests/lessons/test_{file.stem}.py")
-        yield Path("tests/course/test_terms.py")
+        yield Path("tests/documentation/test_terms.py")
     elif file.name == "conftest.py":
         yield from (test for test in tests if test.parent == file.parent)
     elif file.suffix == ".py" and file.parts[0] == "k8sedu":

@@ -15,8 +15,13 @@ USUAL_FUNCTION_LINES = 25
 
 PACKED_ASSIGNMENTS = 3_095
 NESTED_CONDITIONALS = 160
+PARTICIPLE_NAMES = 2_000
 NESTED_F_STRINGS = 93
 """How often the package still breaks each style rule. These numbers may fall, but never rise."""
+
+PARTICIPLE = re.compile(
+    r"_?([a-z]{2,}[^e_]ed|chosen|drawn|found|given|held|kept|made|said|seen|shown|taken|told|written)"
+)
 
 EMPTY_NAMES = {"utils", "util", "helpers", "helper", "common", "base", "misc"}
 """Module names that say nothing about the contents, so that everything ends up there."""
@@ -93,6 +98,16 @@ def nested_f_strings(modules: Mapping[str, Module]) -> list[str]:
         for module in modules.values()
         for node in module.nodes
         if isinstance(node, ast.FormattedValue) and _contains(walk(node.value), ast.JoinedStr)
+    ]
+
+
+def participle_names(modules: Mapping[str, Module]) -> list[str]:
+    """Return functions with a name such as `found`, which says neither action nor result."""
+    return [
+        module.at(function)
+        for module in modules.values()
+        for function in module.functions
+        if PARTICIPLE.fullmatch(function.name)
     ]
 
 

@@ -22,12 +22,12 @@ from k8sedu.raft.views import (
     commit_timeline,
     election_cdf,
     figure_8,
-    film,
     log_repair,
     message_lanes,
     role_diagram,
     term_timeline,
 )
+from k8sedu.raft.views.election.film import film
 from k8sedu.stage import charts, film_strip
 from k8sedu.stage.document import Document
 from k8sedu.trace import Trace
