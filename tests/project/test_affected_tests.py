@@ -6,7 +6,7 @@ import subprocess
 from pathlib import Path
 
 import pytest
-from support.affected_tests import IMPORTERS, changed, touched
+from support.affected_tests import IMPORTERS, changed, choose_tests, read_tests, touched
 
 FILES = {
     "k8sedu/raft/log.py": "",
@@ -44,14 +44,27 @@ def root(tmp_path: Path) -> Path:
         ("tests/support/picture_laws.py", ["test_views"]),
         ("tests/raft/test_log.py", ["test_log"]),
         ("tests/raft/test_deleted.py", []),
+        ("k8sedu/etcd/disk/pages/meta.py", ["test_store", "test_views"]),
+        ("k8sedu/etcd/player.js", ["test_store", "test_views"]),
+        ("notes.txt", []),
         ("README.md", ["test_readme"]),
     ],
 )
 def test_a_file_leads_to_its_tests(root: Path, file: str, expected: list[str]) -> None:
     """A module brings its doctests, its mirrors and its importers; other files bring the tests that
-    name them.
+    name them. The nearest folder is the fallback.
     """
     assert [path.stem for path in touched(root, [Path(file)])] == expected
+
+
+def test_every_module_of_the_package_has_tests() -> None:
+    """`make quick` never reports success for a module without choosing a test file."""
+    project = Path(__file__).parents[2]
+    tests = read_tests(project)
+    modules = [path.relative_to(project) for path in project.glob("k8sedu/**/*.py")]
+    assert modules
+    for module in modules:
+        assert any(path in tests for path in choose_tests(module, tests)), module
 
 
 def test_a_much_used_module_brings_the_nearest_tests(root: Path) -> None:

@@ -11,11 +11,11 @@ from __future__ import annotations
 import re
 import subprocess
 import sys
-from collections.abc import Iterable, Iterator
+from collections.abc import Collection, Iterable, Iterator
 from pathlib import Path
 
 IMPORTERS = 12
-"""At most this many test files are chosen because they import a changed module."""
+"""At most this many test files are chosen as importers of a changed file, or as its neighbors."""
 
 
 def changed(root: Path, revision: str) -> list[Path]:
@@ -34,38 +34,63 @@ def _git(root: Path, *words: str) -> str:
 
 def touched(root: Path, files: Iterable[Path]) -> list[Path]:
     """Return the test files, and the modules with doctests, that belong to these files."""
-    tests = {
-        path.relative_to(root): path.read_text(encoding="utf-8")
-        for path in sorted((root / "tests").rglob("test_*.py"))
-    }
-    chosen = {path for file in files for path in _tests_of(file, tests)}
+    tests = read_tests(root)
+    chosen = {path for file in files for path in choose_tests(file, tests)}
     return sorted(path for path in chosen if (root / path).exists())
 
 
-def _tests_of(file: Path, tests: dict[Path, str]) -> Iterator[Path]:
-    if file in tests:
+def read_tests(root: Path) -> dict[Path, str]:
+    """Return the text of each test file."""
+    return {
+        path.relative_to(root): path.read_text(encoding="utf-8")
+        for path in sorted((root / "tests").rglob("test_*.py"))
+    }
+
+
+def choose_tests(file: Path, tests: dict[Path, str]) -> Iterator[Path]:
+    """Yield what to run for one file. Every file of the package has some tests."""
+    if file.match("test_*.py") and file.parts[0] == "tests":
         yield file
     elif file.parent == Path("k8sedu/course/sources"):
         yield Path(f"tests/lessons/test_{file.stem}.py")
         yield Path("tests/documentation/test_terms.py")
     elif file.name == "conftest.py":
-        yield from (test for test in tests if test.parent == file.parent)
+        yield from [test for test in tests if test.parent == file.parent] or _neighbors(file, tests)
     elif file.suffix == ".py" and file.parts[0] == "k8sedu":
         yield file
-        yield from _mirrors(file, tests)
+        yield from _namesakes(file, tests) or _neighbors(file, tests)
         yield from _importers(file, tests)
     elif file.suffix == ".py" and file.parts[0] == "tests":
-        yield from _importers(file, tests)
-    else:
-        yield from _nearest(file, [test for test, text in tests.items() if file.name in text])
+        yield from _importers(file, tests) or _neighbors(file, tests)
+    elif readers := [test for test, text in tests.items() if file.name in text]:
+        yield from _nearest(file, readers)
+    elif file.parts[0] in ("k8sedu", "tests"):
+        yield from _neighbors(file, tests)
 
 
-def _mirrors(module: Path, tests: Iterable[Path]) -> list[Path]:
-    """Return the tests that are named after a module, or else those of its folder."""
-    folder = Path("tests", *module.parts[1:-1])
-    beside = [test for test in tests if test.parent == folder]
-    named = [test for test in beside if f"{test.stem}_".startswith(f"test_{module.stem}_")]
-    return named or _nearest(module, beside)
+def _mirror(file: Path) -> Path:
+    """Return the folder of tests that corresponds to the folder of a file."""
+    if file.parent == Path("k8sedu"):
+        return Path("tests/package")
+    return Path("tests", *file.parts[1:-1])
+
+
+def _namesakes(module: Path, tests: Iterable[Path]) -> list[Path]:
+    """Return the tests that are named after a module."""
+    folder = _mirror(module).parts
+    beside = [test for test in tests if test.parts[:-1] == folder]
+    return [test for test in beside if f"{test.stem}_".startswith(f"test_{module.stem}_")]
+
+
+def _neighbors(file: Path, tests: Collection[Path]) -> list[Path]:
+    """Return tests of the nearest folder that has any: its own, or else those of its subfolders."""
+    mirror = _mirror(file)
+    for folder in (mirror, *mirror.parents):
+        depth = len(folder.parts)
+        below = [test for test in tests if test.parts[:depth] == folder.parts]
+        if below:
+            return _nearest(file, [test for test in below if test.parent == folder] or below)
+    return []
 
 
 def _importers(module: Path, tests: dict[Path, str]) -> list[Path]:
@@ -78,8 +103,13 @@ def _importers(module: Path, tests: dict[Path, str]) -> list[Path]:
 
 
 def _nearest(file: Path, tests: list[Path]) -> list[Path]:
-    """Return the tests that share the most folders with a file."""
-    return sorted(tests, key=lambda test: -len(set(test.parts) & set(file.parts)))[:IMPORTERS]
+    """Return the tests whose paths share the most words with that of a file."""
+    words = _words(file)
+    return sorted(tests, key=lambda test: -len(_words(test) & words))[:IMPORTERS]
+
+
+def _words(path: Path) -> set[str]:
+    return set(re.findall(r"[a-z0-9]+", path.as_posix()))
 
 
 if __name__ == "__main__":
