@@ -18,6 +18,7 @@ SINCE ?= HEAD
 
 PYTEST := $(BIN)/python -m pytest -n logical --dist worksteal
 USUAL := not nightly and not bench
+NO_TEST_RAN := 5
 
 # Only what the environment of this Makefile holds may answer to `import`, and it is compiled once, not in every process.
 unexport PYTHONPATH PYTHONHOME PYTHONDONTWRITEBYTECODE
@@ -38,17 +39,21 @@ quick: $(VENV)/.test ## ruff, and the tests that your uncommitted change touches
 	$(BIN)/ruff check
 	@chosen=$$($(BIN)/python tests/support/affected_tests.py $(SINCE)) || exit; \
 	test -n "$$chosen" || { echo 'No test belongs to a changed file.'; exit; }; \
-	$(PYTEST) -q -m 'not slow and $(USUAL)' $(PYTEST_FLAGS) $$chosen || test $$? = 5 # 5: all of them are slow
+	$(PYTEST) -q -m 'not slow and $(USUAL)' $(PYTEST_FLAGS) $$chosen; tests=$$?; \
+	test $$tests = $(NO_TEST_RAN) || exit $$tests; \
+	echo 'None of these tests is fast, so the slow ones run.'; \
+	$(PYTEST) -q -m '$(USUAL)' $(PYTEST_FLAGS) $$chosen
 
-test: $(VENV)/.test ## ruff, mypy, and all tests but the slow ones (ten minutes on two cores)
+test: $(VENV)/.test ## ruff, mypy, and the fast tests that need no other program (ten minutes on two cores)
 	$(BIN)/ruff format --check --quiet || { echo 'make format writes these files as ruff formats them'; $(BIN)/ruff format --check; exit 1; }
 	$(BIN)/ruff check
 	@$(BIN)/mypy > $(VENV)/types 2>&1 & types=$$!; \
-	$(PYTEST) -m 'not slow and $(USUAL)' $(PYTEST_FLAGS); tests=$$?; \
-	wait $$types; types=$$?; cat $(VENV)/types; exit $$((tests ? tests : types))
+	$(PYTEST) -rfE -m 'not slow and not needs and $(USUAL)' $(PYTEST_FLAGS); tests=$$?; \
+	wait $$types; types=$$?; cat $(VENV)/types; \
+	$(BIN)/python tests/support/needs.py; exit $$((tests ? tests : types))
 
-slow: $(VENV)/.test ## The slow tests: most browser tests, whole lessons and classes, the real kubectl
-	$(PYTEST) -m 'slow and $(USUAL)' $(PYTEST_FLAGS)
+slow: $(VENV)/.test ## The remaining tests: slow ones, and those that need a browser, a sandbox, a font or another program
+	$(PYTEST) -m '(slow or needs) and $(USUAL)' $(PYTEST_FLAGS)
 
 newest: ## Both with the newest versions of all packages, in an environment of its own
 	rm -f $(VENV)/newest/.test

@@ -3,7 +3,6 @@
 from __future__ import annotations
 
 from collections.abc import Callable, Iterator, Mapping
-from contextlib import ExitStack
 from functools import partial
 from pathlib import Path
 from typing import Any
@@ -155,7 +154,6 @@ def linux_sandbox(request: pytest.FixtureRequest) -> Iterator[str]:
 
 
 def _using(kind: str) -> Iterator[str]:
-    with ExitStack() as opened:
-        name = opened.enter_context(sandbox.only(kind))
-        opened.callback(sandbox.close)
+    with sandbox.only(kind) as name:
         yield name
+        sandbox.close()

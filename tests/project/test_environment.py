@@ -143,26 +143,36 @@ def test_only_one_target_locks_anew(fresh: Path) -> None:
     assert "lock.py" in make(fresh, "-n", "lock").stdout
 
 
-@pytest.mark.parametrize("outcome", [0, 7])
-def test_the_machine_script_hands_on_what_make_says(tmp_path: Path, outcome: int) -> None:
-    """`.ci/run` reports missing programs, runs both tiers of tests, and returns make's exit code;
-    it works without apt-get, too.
+CI_STEPS = ["bare make test", "make slow"]
+
+
+@pytest.mark.needs("bash")
+@pytest.mark.parametrize("failing", ["none", *CI_STEPS])
+def test_the_machine_script_runs_every_step(tmp_path: Path, failing: str) -> None:
+    """`.ci/run` reports missing programs, continues after a failure, and returns its exit code; it
+    works without apt-get, too.
     """
+    scripts = tmp_path / ".ci"
+    scripts.mkdir()
+    shutil.copy(ROOT / ".ci" / "run", scripts)
     for program in ("bash", "dirname", "grep", "id"):
-        (tmp_path / program).symlink_to(shutil.which(program) or "")
-    (tmp_path / "make").write_text(f"#!{shutil.which('sh')}\necho called make $*\nexit {outcome}\n")
-    (tmp_path / "make").chmod(0o755)
+        (scripts / program).symlink_to(shutil.which(program) or "")
+    for step in CI_STEPS:
+        name = step.split()[0]
+        code = 7 if step == failing else 0
+        (scripts / name).write_text(f"#!/bin/sh\necho called {name} $*\nexit {code}\n")
+        (scripts / name).chmod(0o755)
     answer = subprocess.run(
-        [ROOT / ".ci" / "run"],
+        [scripts / "run"],
         capture_output=True,
         text=True,
         check=False,
-        env={"PATH": str(tmp_path)},
+        env={"PATH": str(scripts)},
         timeout=600,
     )
-    assert answer.returncode == outcome
+    assert answer.returncode == (0 if failing == "none" else 7)
     assert "not installed: chromium webkit2gtk-driver xvfb bubblewrap etcd-server" in answer.stdout
-    assert answer.stdout.endswith("called make --keep-going test slow\n")
+    assert re.findall(r"called (.*)", answer.stdout) == CI_STEPS
 
 
 def test_every_slow_test_exists() -> None:
