@@ -29,6 +29,7 @@ POINTER, SLICE, MAP, ARRAY, STRUCT = 22, 23, 21, 17, 25
 HEAD = """\
 # The types in Go of everything that the Kubernetes API serves: each with its fields in order, and what they hold.
 #
+# Derived from Kubernetes, Copyright The Kubernetes Authors, under the Apache License 2.0; see NOTICE in the distribution.
 # Source: the description of its types that a program built with Kubernetes 1.35 carries with it. `.ci/list_go_types.py` writes this file
 # anew.
 #

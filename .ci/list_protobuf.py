@@ -36,6 +36,7 @@ INLINE = {
 HEAD = """\
 # The protobuf messages in which clients of the Kubernetes API may send objects: each field with its number and type.
 #
+# Derived from Kubernetes, Copyright The Kubernetes Authors, under the Apache License 2.0; see NOTICE in the distribution.
 # Source: the descriptions in kubectl 1.32. `.ci/list_protobuf.py` generates this file.
 #
 # A line has a message and its fields. name=7 is a string, =7# a number, =7? a boolean, =7* bytes, =7:Type a message, [..] a list,

@@ -15,7 +15,7 @@ from importlib.util import find_spec
 from pathlib import Path
 
 from k8sedu.host.installing import for_extra, for_packages
-from k8sedu.web.contents.bundles import inlined
+from k8sedu.web.contents.bundles import inlined, license_comment
 from k8sedu.web.pages.notebook import NotebookError
 
 FOLDER = "_static/revealjs"
@@ -43,8 +43,9 @@ def folder() -> Path:
 
 
 def script() -> str:
-    """Return the script of reveal.js."""
-    return inlined(folder() / "dist" / "reveal.js")
+    """Return the script of reveal.js, with its license."""
+    licenses = map(license_comment, sorted(folder().glob("LICENSE*")))
+    return inlined(folder() / "dist" / "reveal.js") + "".join(licenses)
 
 
 def notes_script() -> str:

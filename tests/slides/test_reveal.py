@@ -20,6 +20,13 @@ def test_reveal_is_found_in_an_installed_package() -> None:
     assert ".reveal" in reveal.style()
 
 
+def test_the_script_carries_its_license() -> None:
+    """Every deck is a copy of reveal.js, so it has the whole MIT license."""
+    text = (reveal.folder() / "LICENSE").read_text(encoding="utf-8").strip()
+    assert "Permission is hereby granted" in text
+    assert reveal.script().endswith(f"/*\n{text}\n*/")
+
+
 def test_a_missing_package_is_named(monkeypatch: pytest.MonkeyPatch) -> None:
     """Without the package, the message says what to install."""
     monkeypatch.setattr(reveal, "find_spec", lambda name: None)

@@ -45,6 +45,13 @@ def inlined(file: Path) -> str:
     return script.rstrip("\n").replace("</script", "<\\/script").replace("<!--", "<\\!--")
 
 
+def license_comment(file: Path) -> str:
+    """Return a license file as a JavaScript comment. The MIT license requires its whole text in
+    every copy, but the banner of a script only names it.
+    """
+    return f"\n/*\n{inlined(file).replace('*/', '* /')}\n*/"
+
+
 def _inside(package: str, name: str) -> Path | None:
     spec = find_spec(package)
     places = (spec.submodule_search_locations or []) if spec else []

@@ -37,6 +37,14 @@ def test_one_file_has_the_laboratory_and_its_python(folder: Path) -> None:
     assert "as you like </script>" not in page
 
 
+def test_a_page_carries_the_licenses_of_its_python(folder: Path) -> None:
+    """NumPy's license comes from its wheel, and the others from this package."""
+    file = live.save(mesos.lab(), folder / "mesos.html", pyodide_folder=folder)
+    page = file.read_text(encoding="utf-8")
+    for notice in ("Mozilla Public", "The Kubernetes Authors", r"LICENSE.txt\n\nas you like"):
+        assert notice in page
+
+
 def test_what_no_page_can_open_is_refused(folder: Path) -> None:
     """A laboratory that was opened with the user's own run has no recipe; the error suggests saving
     a film, and no file is written.
