@@ -1,5 +1,6 @@
-# The core tests on Linux, macOS and Windows: the models, stored files of earlier releases, and what
-# differs between systems. The whole suite needs Linux, browsers and real clients; see .ci/run.
+# On Linux, macOS and Windows: the installed wheel, and the core tests (the models, stored files of
+# earlier releases, and what differs between systems). The whole suite needs Linux, browsers and real
+# clients; see .ci/run.
 name: tests
 
 on:
@@ -16,6 +17,33 @@ concurrency:
   cancel-in-progress: true
 
 jobs:
+  wheel:
+    name: wheel, ${{ matrix.system }}, Python ${{ matrix.python }}
+    runs-on: ${{ matrix.system }}
+    timeout-minutes: 20
+    strategy:
+      fail-fast: false
+      matrix:
+        system: [ubuntu-latest, macos-latest, windows-latest]
+        python: ["3.11", "3.15"]
+    defaults:
+      run:
+        shell: bash
+    steps:
+      - uses: actions/checkout@v5
+        with:
+          persist-credentials: false
+      - uses: actions/setup-python@v6
+        with:
+          python-version: ${{ matrix.python }}
+      - name: Build the wheel, and install it with the newest packages
+        run: |
+          python -m pip wheel --no-deps --wheel-dir dist .
+          wheels=(dist/*.whl)
+          python -m pip install "${wheels[0]}[sandbox]"
+      - name: Run the README's example, export an animation, and grade homework
+        run: python .ci/smoke.py
+
   core:
     name: ${{ matrix.system }}, Python ${{ matrix.python }}
     runs-on: ${{ matrix.system }}
@@ -24,7 +52,7 @@ jobs:
       fail-fast: false
       matrix:
         system: [ubuntu-latest, macos-latest, windows-latest]
-        python: ["3.11", "3.13"]
+        python: ["3.11", "3.15"]
     defaults:
       run:
         shell: bash
