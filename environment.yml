@@ -3,9 +3,8 @@ name: k8sedu
 channels:
   - conda-forge
 dependencies:
-  - python>=3.11
+  - python>=3.11,<3.16
   - anywidget>=0.9.13
-  - chardet>=5.2
   - click>=8.2
   - cryptography>=45.0.5
   - fonttools>=4.55
@@ -16,6 +15,7 @@ dependencies:
   - networkx>=3.3
   - numpy>=1.26
   - pandas>=2.2.2
+  - pillow>=10.1
   - pyyaml>=6
   - simpy>=4.1
   - tqdm>=4.66

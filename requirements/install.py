@@ -19,7 +19,7 @@ from importlib.util import find_spec
 from pathlib import Path
 
 HERE = Path(__file__).parent
-EXTRAS = {"lab": "lab,slides,serve", "docs": "docs", "test": "lab,slides,serve,docs,test"}
+EXTRAS = {"lab": "lab,slides,serve,homework", "docs": "docs", "test": "lab,slides,serve,docs,test"}
 LOG = Path(sys.prefix) / "install.log"
 PIP_OPTIONS = (
     "--disable-pip-version-check",

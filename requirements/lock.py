@@ -23,7 +23,7 @@ from functools import cache
 from importlib.util import find_spec
 from pathlib import Path
 
-from install import installer
+from install import EXTRAS, installer
 
 PYPROJECT = Path(__file__).parent.parent / "pyproject.toml"
 OLDEST = tomllib.loads(PYPROJECT.read_text(encoding="utf-8"))["project"][
@@ -56,19 +56,10 @@ def main(flags: list[str]) -> None:
     )
     resolve("all.txt", [*builders, *HELD, *NOT_HELD], "--all-extras", *flags)
     same = ("--constraints=requirements/all.txt", "--no-annotate", "--upgrade")
-    resolve("lab.txt", builders, "--extra=lab", "--extra=slides", "--extra=serve", *same)
-    resolve("docs.txt", builders, "--extra=docs", *same)
+    for purpose, wanted in EXTRAS.items():
+        options = [f"--extra={extra}" for extra in wanted.split(",")]
+        resolve(f"{purpose}.txt", builders, *options, *same)
     resolve("mutants.txt", project["dependency-groups"]["mutants"], *same)
-    resolve(
-        "test.txt",
-        builders,
-        "--extra=lab",
-        "--extra=slides",
-        "--extra=serve",
-        "--extra=docs",
-        "--extra=test",
-        *same,
-    )
     tools = [line for line in extras.pop("test") if name_of(line) not in LINTERS]
     del extras[NEEDS_NEWER]
     declared = sum(extras.values(), project["project"]["dependencies"] + tools + builders)

@@ -149,7 +149,6 @@ def parts() -> list[Part]:
 
 REQUIRED = {
     "anywidget": "live animations and labs",
-    "chardet": "class lists that are not in UTF-8",
     "click": "the command line",
     "cryptography": "the certificates of a served cluster",
     "fonttools": "pictures as figures for papers",
@@ -160,6 +159,7 @@ REQUIRED = {
     "networkx": "graphs",
     "numpy": "schedulers",
     "pandas": "tables",
+    "pillow": "GIF files and pictures in exports",
     "pyyaml": "manifests",
     "simpy": "simulations",
     "tqdm": "progress bars",
@@ -179,6 +179,7 @@ OPTIONAL = {
     "python-pptx": "PowerPoint files",
     "av": "MP4 files",
     "myst-parser": "building the manual",
+    "chardet": "class lists that are not in UTF-8",
     "openpyxl": "writing grades to Excel files",
     "python-calamine": "reading class lists from Excel files",
     "xlrd": "reading class lists from old Excel files",

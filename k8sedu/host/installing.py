@@ -21,14 +21,16 @@ from k8sedu.host.operating_system import is_root, is_windows, system_family
 EXTRAS = {
     "lab": ("ipykernel", "jupyterlab", "nbclient", "nbformat"),
     "slides": (
-        "mistune",
+        "ipykernel",
+        "nbclient",
+        "nbformat",
         "playwright",
         "pygments",
         "python-pptx",
         "sphinx-immaterial",
         "sphinx-revealjs",
     ),
-    "homework": ("openpyxl", "python-calamine", "xlrd"),
+    "homework": ("chardet", "openpyxl", "python-calamine", "xlrd"),
     "sandbox": ("deno",),
     "serve": ("cel-python", "grpcio", "wsproto"),
     "controller": ("greenlet", "kubernetes"),
@@ -39,7 +41,56 @@ EXTRAS = {
 }
 """Extra of pyproject.toml → its packages."""
 
-UPPER_BOUNDS = {"jupyterlab": "<5", "sphinx-immaterial": "<0.14", "sphinx-revealjs": "<4"}
+LOWER_BOUNDS = {
+    "anywidget": ">=0.9.13",
+    "av": ">=15",
+    "cel-python": ">=0.4",
+    "chardet": ">=5.2",
+    "click": ">=8.2",
+    "cryptography": ">=45.0.5",
+    "deno": ">=2.9.8",
+    "distributed": ">=2024.8",
+    "fonttools": ">=4.55",
+    "greenlet": ">=3",
+    "grpcio": ">=1.66",
+    "ipykernel": ">=6.29",
+    "ipython": ">=7.34",
+    "ipywidgets": ">=7.7.1",
+    "jupyterlab": ">=4.2",
+    "kubernetes": ">=31",
+    "matplotlib": ">=3.10",
+    "mistune": ">=3",
+    "myst-parser": ">=5",
+    "nbclient": ">=0.10",
+    "nbformat": ">=5.10",
+    "nbgrader": ">=0.9.5",
+    "networkx": ">=3.3",
+    "numpy": ">=1.26",
+    "openpyxl": ">=3.1",
+    "pandas": ">=2.2.2",
+    "pillow": ">=10.1",
+    "playwright": ">=1.48",
+    "pygments": ">=2.17",
+    "python-calamine": ">=0.4",
+    "python-pptx": ">=1",
+    "pyyaml": ">=6",
+    "simpy": ">=4.1",
+    "sphinx-immaterial": ">=0.13.9",
+    "sphinx-revealjs": ">=3.1",
+    "tqdm": ">=4.66",
+    "traitlets": ">=5.7.1",
+    "wsproto": ">=1.2",
+    "xlrd": ">=2.0.1",
+}
+"""The oldest versions that work. Without them, an installer would keep an older one."""
+UPPER_BOUNDS = {
+    "cel-python": "<0.6",
+    "deno": "<3",
+    "jupyterlab": "<5",
+    "python-pptx": "<2",
+    "sphinx-immaterial": "<0.14",
+    "sphinx-revealjs": "<4",
+}
 """Packages whose next major version is expected not to work."""
 CONDA_NAMES = {"kubernetes": "python-kubernetes", "matplotlib": "matplotlib-base"}
 """Packages that have a different name on conda-forge."""
@@ -151,7 +202,7 @@ def for_packages(*names: str) -> str:
     if tool == "uv":
         return f"uv pip install --python {_quoted(sys.executable)} {wanted}"
     if tool == "conda" and PIP_ONLY.isdisjoint(names):
-        return _conda([_bounded(CONDA_NAMES.get(name, name)) for name in names])
+        return _conda([_bounded(name, CONDA_NAMES.get(name)) for name in names])
     return f"{_python()} -m pip install {wanted}"
 
 
@@ -167,9 +218,10 @@ def installer() -> str:
     return "uv" if re.search(r"^uv\s*=", settings, re.MULTILINE) else "pip"
 
 
-def _bounded(name: str) -> str:
-    """Return a package with its upper bound, in the quotes that every shell understands."""
-    return f'"{name}{UPPER_BOUNDS[name]}"' if name in UPPER_BOUNDS else name
+def _bounded(name: str, conda_name: str | None = None) -> str:
+    """Return a package with its bounds, in the quotes that every shell understands."""
+    bounds = ",".join(table[name] for table in (LOWER_BOUNDS, UPPER_BOUNDS) if name in table)
+    return f'"{conda_name or name}{bounds}"' if bounds else name
 
 
 def _conda(names: list[str]) -> str:

@@ -94,6 +94,19 @@ _SUPERSETS = {
 """A standard → the code page that Windows writes under its name, with additional letters."""
 
 
+class NoDetectorError(TextInputError):
+    """The encoding of a text is unknown, and chardet is not installed."""
+
+    @classmethod
+    def about(cls, subject: str, alternative: str = "") -> NoDetectorError:
+        """Return the error for a text, with what the user can do instead of installing chardet."""
+        choice = f"{alternative}, or " if alternative else ""
+        return cls(
+            f"{subject} is not in UTF-8; {choice}install chardet to detect the encoding:"
+            f" {for_packages('chardet')}"
+        )
+
+
 class Reading(NamedTuple):
     """How well a code page fits a text."""
 
@@ -224,9 +237,7 @@ def _guesses(sample: bytes) -> list[tuple[str, float]]:
     try:
         import chardet
     except ImportError:
-        raise TextInputError(
-            f'a text that is not in UTF-8 needs the package "chardet": {for_packages("chardet")}'
-        ) from None
+        raise NoDetectorError.about("the text") from None
     guesses = chardet.detect_all(sample, ignore_threshold=True)
     return [(guess["encoding"], guess["confidence"]) for guess in guesses if guess["encoding"]]
 

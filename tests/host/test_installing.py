@@ -65,9 +65,9 @@ def test_a_program_comes_from_the_systems_package_manager(
 @pytest.mark.parametrize(
     ("system", "tool", "advice"),
     [
-        ("debian", "pip", "'/my env/python' -m pip install greenlet kubernetes"),
-        ("win32", "pip", '"/my env/python" -m pip install greenlet kubernetes'),
-        ("darwin", "uv", "uv pip install --python '/my env/python' greenlet kubernetes"),
+        ("debian", "pip", "'/my env/python' -m pip install"),
+        ("win32", "pip", '"/my env/python" -m pip install'),
+        ("darwin", "uv", "uv pip install --python '/my env/python'"),
     ],
 )
 def test_a_package_goes_into_this_environment(
@@ -75,7 +75,7 @@ def test_a_package_goes_into_this_environment(
 ) -> None:
     """The command works even if the environment is not activated, or has no pip."""
     pretend(monkeypatch, tmp_path, system, tool)
-    assert for_extra("controller") == advice
+    assert for_extra("controller") == f'{advice} "greenlet>=3" "kubernetes>=31"'
 
 
 def test_conda_installs_what_conda_forge_has(
@@ -84,14 +84,14 @@ def test_conda_installs_what_conda_forge_has(
     """Packages and programs have their names on conda-forge; the others come from pip."""
     pretend(monkeypatch, tmp_path, "debian", "conda")
     assert for_extra("controller").startswith("mamba install -p ")
-    assert for_extra("controller").endswith(" -c conda-forge greenlet python-kubernetes")
+    assert for_extra("controller").endswith(' conda-forge "greenlet>=3" "python-kubernetes>=31"')
     assert for_program("kubectl").endswith(" -c conda-forge kubernetes-client")
-    assert re.search(r' -m pip install .* "sphinx-revealjs<4"$', for_extra("slides"))
+    assert re.search(r' -m pip install .* "sphinx-revealjs>=3.1,<4"$', for_extra("slides"))
     assert for_program("bwrap") == "sudo apt-get install bubblewrap"
 
 
 def test_the_extras_are_those_of_the_project() -> None:
-    """The tables have the packages and the upper bounds of pyproject.toml."""
+    """The tables have the packages and the bounds of pyproject.toml."""
     project = tomllib.loads((ROOT / "pyproject.toml").read_text(encoding="utf-8"))["project"]
     extras = project["optional-dependencies"]
     del extras["test"]  # only `make` needs it
@@ -101,6 +101,8 @@ def test_the_extras_are_those_of_the_project() -> None:
         re.match(r"([\w-]+).*(<[\d.]+)", line) for lines in extras.values() for line in lines
     )
     assert dict(match.groups() for match in bounded if match) == installing.UPPER_BOUNDS
+    declared = " ".join(sum(extras.values(), project["dependencies"]))
+    assert dict(re.findall(r"([\w-]+)(>=[\d.]+)", declared)) == installing.LOWER_BOUNDS
 
 
 def test_nothing_installs_k8sedu_by_its_name() -> None:

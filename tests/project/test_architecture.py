@@ -67,6 +67,7 @@ def import_names(requirements: list[str]) -> set[str]:
     """Return the import names of these requirements."""
     called = {
         "python-pptx": "pptx",
+        "pillow": "PIL",
         "pyyaml": "yaml",
         "grpcio": "grpc",
         "cel-python": "celpy",
@@ -80,7 +81,7 @@ def import_names(requirements: list[str]) -> set[str]:
     return {re.split(r"[<>=!~ ;\[]", line)[0].replace("-", "_") for line in lines}
 
 
-CORE_PACKAGES = import_names(PROJECT["dependencies"]) | {"PIL"}  # matplotlib requires Pillow
+CORE_PACKAGES = import_names(PROJECT["dependencies"])
 DECLARED = CORE_PACKAGES.union(
     {"re2"},  # cel-python requires google-re2
     *(import_names(lines) for lines in PROJECT["optional-dependencies"].values()),

@@ -14,6 +14,7 @@ import yaml
 
 ROOT = Path(__file__).parents[2]
 PYPROJECT = tomllib.loads((ROOT / "pyproject.toml").read_text())
+PYTHONS = re.findall(r"Python :: (3\.\d+)", " ".join(PYPROJECT["project"]["classifiers"]))
 CONDA_NAMES = {"matplotlib": "matplotlib-base"}
 
 
@@ -38,7 +39,8 @@ def test_conda_asks_for_what_pip_asks_for() -> None:
     # conda-forge has its own builds, so an upper bound for a system without wheels does not apply.
     lines = [line.partition(";")[0] for line in lines if "sys_platform == " not in line]
     expected = {CONDA_NAMES.get(name, name): versions for name, versions in map(requirement, lines)}
-    expected |= {"python": project["requires-python"], "pip": ""}
+    untested = int(PYTHONS[-1].removeprefix("3.")) + 1
+    expected |= {"python": f"{project['requires-python']},<3.{untested}", "pip": ""}
     assert (
         dict(requirement(line) for line in conda_requirements() if isinstance(line, str))
         == expected
@@ -58,13 +60,16 @@ def test_only_conda_forge_is_asked() -> None:
 def test_the_classifiers_start_at_the_oldest_python() -> None:
     """The minimum Python version equals the oldest classifier and ruff's target version."""
     oldest = PYPROJECT["project"]["requires-python"].removeprefix(">=")
-    listed = [
-        line.rpartition(" ")[2]
-        for line in PYPROJECT["project"]["classifiers"]
-        if "Python :: 3." in line
-    ]
-    assert listed[0] == oldest
+    assert PYTHONS[0] == oldest
     assert PYPROJECT["tool"]["ruff"]["target-version"] == "py" + oldest.replace(".", "")
+
+
+def test_every_promised_python_is_found_and_tried() -> None:
+    """Make looks for each Python of the classifiers, and the workflow runs the first and last."""
+    assert re.findall(r"python(3\.\d+)", (ROOT / "Makefile").read_text()) == PYTHONS[::-1]
+    workflow = yaml.safe_load((ROOT / ".github" / "workflows" / "tests.yml").read_text())
+    for job in workflow["jobs"].values():
+        assert job["strategy"]["matrix"]["python"] == [PYTHONS[0], PYTHONS[-1]]
 
 
 @pytest.fixture

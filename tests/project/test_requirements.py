@@ -24,7 +24,7 @@ EXTRAS = PYPROJECT["project"]["optional-dependencies"]
 FILES = {
     "all": tuple(EXTRAS),
     "lowest": tuple(extra for extra in EXTRAS if extra != "nbgrader"),
-    "lab": ("lab", "slides"),
+    "lab": ("lab", "slides", "serve", "homework"),
     "docs": ("docs",),
     "test": ("lab", "slides", "docs", "test"),
 }
@@ -103,7 +103,7 @@ def test_the_parts_agree(name: str) -> None:
     assert differing == [], REMEDY
 
 
-@pytest.mark.parametrize("python", ["3.11", "3.12", "3.13", "3.14"])
+@pytest.mark.parametrize("python", ["3.11", "3.12", "3.13", "3.14", "3.15"])
 @pytest.mark.parametrize("system", ["linux", "darwin", "win32"])
 def test_each_machine_gets_one_version(python: str, system: str) -> None:
     """On every supported Python and system, each dependency has exactly one locked version."""
@@ -149,7 +149,6 @@ COLAB = {
     "ipywidgets": "7.7.1",
     "traitlets": "5.7.1",
     "anywidget": "0.9.21",
-    "chardet": "5.2.0",
     "click": "8.5.0",
     "cryptography": "50.0.2",
     "fonttools": "4.67.0",
@@ -158,12 +157,13 @@ COLAB = {
     "networkx": "3.7",
     "numpy": "2.1.3",
     "pandas": "2.2.3",
+    "pillow": "11.3.0",
     "pyyaml": "6.0.3",
     "tqdm": "4.67.3",
 }
 """What Google Colab has installed.
 
-Source: googlecolab/backend-info, pip-freeze.txt (2026-08-19; fonttools from its commit 003ff57).
+Source: googlecolab/backend-info, pip-freeze.txt (2026-08-19; fonttools, pillow: commit 003ff57).
 """
 
 

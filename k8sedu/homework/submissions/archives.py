@@ -23,7 +23,7 @@ from pathlib import Path, PurePosixPath
 from unicodedata import normalize
 
 from k8sedu.errors import K8sEduError
-from k8sedu.text.code_pages import NAMED_PAGE, code_pages
+from k8sedu.text.code_pages import NAMED_PAGE, NoDetectorError, code_pages
 
 BYTES_MAX, FILES_MAX = 4 << 30, 50_000
 STUDENTS_MAX = 100 << 20
@@ -104,6 +104,8 @@ def _unpacked(archive: Path, folder: Path, most_bytes: int) -> Iterator[Path]:
                 path.parent.mkdir(parents=True, exist_ok=True)
                 path.write_bytes(content)
                 yield path
+    except NoDetectorError:
+        raise NoDetectorError.about(f"a file name in {archive.name}") from None
     except (
         zipfile.BadZipFile,
         tarfile.TarError,

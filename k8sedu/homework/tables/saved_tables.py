@@ -35,7 +35,7 @@ from k8sedu.homework.tables.written_tables import (
     write_table,
 )
 from k8sedu.host.files import MOST_BYTES
-from k8sedu.text.code_pages import NAMED_PAGE, PAGES, Reading
+from k8sedu.text.code_pages import NAMED_PAGE, PAGES, NoDetectorError, Reading
 from k8sedu.text.csv_tables import Column
 from k8sedu.text.decoding import TextInputError, decode, encoding_of, refuse_others
 
@@ -125,12 +125,19 @@ def _read_text(data: bytes, name: str, columns: Sequence[Column]) -> Saved:
     except TextInputError as error:
         if NAMED_PAGE.get() or data.startswith(MARKS) or b"\0" in data:
             raise
-        if is_mixed(data) or not (found := fitting(data, columns)):
+        if is_mixed(data) or not (found := _detect(data, name, columns)):
             raise TextInputError(f"{error}, or {NAME_IT}") from None
         return _guessed(data, name, found)
     if NAMED_PAGE.get() or encoding_of(data) != "utf-8" or not is_by_chance(text, data):
         return Saved(text)
     return _reported(data, name, by_chance_page(data))
+
+
+def _detect(data: bytes, name: str, columns: Sequence[Column]) -> list[Reading]:
+    try:
+        return fitting(data, columns)
+    except NoDetectorError:
+        raise NoDetectorError.about(name, f"save it as “CSV UTF-8”, {NAME_IT}") from None
 
 
 def _named_page(data: bytes) -> str:

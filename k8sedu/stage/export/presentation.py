@@ -14,7 +14,7 @@ from collections.abc import Iterable, Mapping, Sequence
 from dataclasses import dataclass
 from typing import Any, Literal, TypeAlias
 
-from k8sedu.host.installing import for_extra
+from k8sedu.host.installing import for_packages
 from k8sedu.stage.export import drawingml, native_shapes
 from k8sedu.stage.export.drawingml import SPACES, Box, Table, TextBox, emu, writable
 from k8sedu.stage.export.native_shapes import Drawn
@@ -84,7 +84,8 @@ def presentation(slides: Iterable[Slide], *, title: str, language: str, theme: T
         from pptx import Presentation
     except ImportError as error:
         raise ExportError(
-            f"python-pptx, which writes PowerPoint files, is not installed: {for_extra('slides')}"
+            "python-pptx, which writes PowerPoint files, is not installed:"
+            f" {for_packages('python-pptx')}"
         ) from error
     show = Presentation()
     _widen(show)

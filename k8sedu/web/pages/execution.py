@@ -79,7 +79,7 @@ def execute(
         from nbclient import NotebookClient
     except ImportError as error:
         raise NotebookError(
-            f"{error.name}, which runs notebooks, is not installed: {for_extra('lab')}"
+            f"{error.name}, which runs notebooks, is not installed: {for_extra('slides')}"
         ) from error
     form: Any = nbformat  # the package has no type annotations
     notebook = form.reads(json.dumps(_plain(bare.path)), as_version=4)

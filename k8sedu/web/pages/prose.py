@@ -15,6 +15,8 @@ from html import escape, unescape
 from pathlib import Path
 from typing import Any
 
+import mistune
+
 from k8sedu.host.installing import for_extra
 from k8sedu.web.contents import diagrams, formulas
 from k8sedu.web.contents.embedding import Files
@@ -22,7 +24,6 @@ from k8sedu.web.contents.notices import collected
 from k8sedu.web.pages.notebook import NotebookError
 
 try:
-    import mistune
     from pygments import highlight
     from pygments.formatters.html import HtmlFormatter
     from pygments.lexers import get_lexer_by_name

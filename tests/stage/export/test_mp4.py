@@ -47,5 +47,5 @@ def test_the_steps_rest_and_the_message_flies() -> None:
 def test_without_the_encoder_a_gif_is_offered(monkeypatch: pytest.MonkeyPatch) -> None:
     """The message names the license and the command that installs the package."""
     monkeypatch.setitem(sys.modules, "av", None)
-    with pytest.raises(ExportError, match=r"GPL.* install .*av; or save as \.gif"):
+    with pytest.raises(ExportError, match=r"GPL.* install .*av>=.*; or save as \.gif"):
         mp4.write(Pages(relay()))

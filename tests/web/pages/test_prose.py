@@ -74,7 +74,7 @@ def test_html_that_asks_a_server_is_refused(html: str) -> None:
 def test_without_the_extra_the_sentence_says_how_to_get_it() -> None:
     """If the packages for slides are missing, the message says what to install."""
     script = (
-        "import sys; sys.modules['mistune'] = None; from k8sedu.cli import main; main(['page',"
+        "import sys; sys.modules['pygments'] = None; from k8sedu.cli import main; main(['page',"
         " sys.argv[1]])"
     )
     answer = subprocess.run(
@@ -87,7 +87,7 @@ def test_without_the_extra_the_sentence_says_how_to_get_it() -> None:
     assert answer.returncode == 1
     assert (
         answer.stderr
-        == f"Error: mistune, which slides and pages need, is not installed: {for_extra('slides')}\n"
+        == f"Error: pygments, which slides and pages need, is not installed: {for_extra('slides')}\n"
     )
 
 

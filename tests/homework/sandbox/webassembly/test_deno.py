@@ -76,5 +76,5 @@ def test_a_deno_that_fails_gives_one_sentence(runtime: Runtime) -> None:
 def test_without_deno_the_error_says_how_to_install_it(monkeypatch: pytest.MonkeyPatch) -> None:
     """`grade` and `doctor` print this sentence."""
     monkeypatch.setitem(sys.modules, "deno", None)
-    with pytest.raises(SandboxError, match=r"needs Deno; install it: .*pip install .*deno$"):
+    with pytest.raises(SandboxError, match=r"needs Deno; install it: .*pip install .*deno>="):
         deno.program()
