@@ -63,7 +63,7 @@ def html_of(
         f"<title>{escape(deck.title)}</title>",
         '<link rel="icon" href="data:,">',
         f"<style>{reveal.style()}</style>",
-        f"<style>{variables(theme)}\n{_read('pages/prose.css')}\n{_read('slides/deck.css')}</style></head>",
+        f"<style>{variables(theme)}\n{_read('web/pages/prose.css')}\n{_read('slides/deck.css')}</style></head>",
         f'<body data-jp-theme-light="{"false" if theme == "dark" else "true"}">',
         f'<div class="reveal"><div class="slides">\n{slides}\n</div></div>',
         f"<script>{reveal.script()}</script>",
@@ -77,7 +77,7 @@ def html_of(
 
 
 def _read(name: str) -> str:
-    return (files("k8sedu.course") / name).read_text(encoding="utf-8")
+    return (files("k8sedu") / name).read_text(encoding="utf-8")
 
 
 def _sections(deck: Deck, *, notes: bool) -> str:
