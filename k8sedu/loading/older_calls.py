@@ -148,6 +148,7 @@ KEYWORDS = {
     "k8sedu.kube.sim.serving.served": {"ServedCluster": {"keeper": "store"}},
     "k8sedu.kube.sim.traffic": {"told": {"crew": "backends"}},
     "k8sedu.kube.views.cluster_work": {"is_everywhere": {"found": "daemon_set"}},
+    "k8sedu.raft.sim.clients": {"Client": {"habits": "settings"}},
     "k8sedu.raft.views.election.scene": {"framed": {"step": "self"}},
     "k8sedu.raft.views.election.events": {"between": {"found": "all_events"}},
     "k8sedu.workload.packing.columns": {"Kinds": {"gpu_wishes": "gpu_requests"}},
@@ -274,8 +275,24 @@ MEMBERS = {
     "k8sedu.kube.sim.proxies": {"Proxies": {"hear": "sync_caches()"}},
     "k8sedu.kube.sim.scheduler": {"Scheduler": {"hear": "sync_caches()"}},
     "k8sedu.kube.sim.serving.served": {"ServedCluster": {"keeper": "store"}},
+    "k8sedu.raft.algorithm.progress": {"Progress": {"sent": "record_sent()"}},
+    "k8sedu.raft.algorithm.state": {
+        "State": {"hear_leader": "on_leader_message()", "patience_ticks": "timeout_min_ticks"}
+    },
     "k8sedu.raft.drivers.client": {"ClientSessions": {"nobody_asks": "record_command()"}},
-    "k8sedu.raft.sim.server": {"Server": {"snapshot": "compact()"}},
+    "k8sedu.raft.sim.clients": {"Client": {"habits": "settings", "search": "target_rng"}},
+    "k8sedu.raft.sim.replicas": {
+        "Member": {"born_us": "started_us"},
+        "Replicas": {"luck": "network_rng"},
+    },
+    "k8sedu.raft.sim.server": {
+        "Server": {
+            "picture": "frame_fields",
+            "picture_key": "frame_key",
+            "snapshot": "compact()",
+            "together": "write_batch",
+        }
+    },
     "k8sedu.workload.packing.columns": {"Kinds": {"gpu_wishes": "gpu_requests"}},
 }
 """Module → class → older member → today's, as a path from the instance. Methods end with `()`."""

@@ -40,7 +40,7 @@ from k8sedu.raft.algorithm.messages import Entry, Message
 from k8sedu.raft.algorithm.ready import Read, Ready
 from k8sedu.raft.faults.orders import current_leader, waits_for_disk
 from k8sedu.raft.sim.server import Server
-from k8sedu.raft.sim.world import Guest, World
+from k8sedu.raft.sim.world import Receiver, World
 from k8sedu.trace import Frozen
 
 LEASE_LOOK_MS = 500
@@ -56,7 +56,7 @@ _OF_MEMBERS = frozenset({"crash", "restart", "pause", "resume", "snapshot", "dis
 """Raft's kinds of steps whose details include the member's position."""
 
 
-class SimulatedClient(Guest, Protocol):
+class SimulatedClient(Receiver, Protocol):
     """A client: it runs the commands of a scenario, and it can crash."""
 
     name: str
@@ -161,9 +161,9 @@ class Cluster(World):
 
     # -- requests ----------------------------------------------------------------------------------
 
-    def _take(self, server: Server, message: Message, number: int) -> None:
+    def _deliver(self, server: Server, message: Message, number: int) -> None:
         if message.kind != "propose":
-            super()._take(server, message, number)
+            super()._deliver(server, message, number)
             return
         server.node.now_ticks = server.ticks_at(self.now_us)
         member = self.members[server.name]
@@ -186,7 +186,7 @@ class Cluster(World):
                 member, Ready(), "receive_propose", {**detail, "accepted": False}
             )  # dropped: the client's request times out
 
-    def _take_request(self, server: Server, message: Message, number: int) -> None:
+    def _handle_request(self, server: Server, message: Message, number: int) -> None:
         member = self.members[server.name]
         session, _, command = message.context.partition(" ")
         client, _, serial = session.partition(":")
@@ -407,7 +407,7 @@ class Cluster(World):
         self._follow_up(member)
         self.arm_leases(member)
 
-    def _let_wait(self, server: Server, message: Message, number: int) -> None:
+    def _queue_message(self, server: Server, message: Message, number: int) -> None:
         """Answer what needs no disk during a disk write: reads from the member's own data, and
         keep-alives if the member does not first make sure that it still leads.
         """
@@ -419,9 +419,9 @@ class Cluster(World):
             and not member.etcd.store.release.checks_leadership
         )
         if member.status == "up" and message.kind == "client_request" and is_local:
-            self._take_request(member, message, number)
+            self._handle_request(member, message, number)
         else:
-            super()._let_wait(server, message, number)
+            super()._queue_message(server, message, number)
 
     def _follow_up(self, member: Member) -> None:
         if member.status != "up":

@@ -10,4 +10,8 @@ Read in this order:
 5. `membership`: ConfChange and joint consensus; `read_index`: ReadIndex; `transfer`: how a leader
    steps down
 6. `config`, `rules`: the settings, and the rules that you can switch off
+
+In comments, a section or figure is one of the Raft paper, unless it follows "thesis" (Ongaro's
+dissertation); "etcd" is the library etcd-io/raft. Each `rules.NAME` is true unless an experiment
+switches that rule off, so on a first reading, skip the branches in which it is false.
 """

@@ -113,6 +113,7 @@ class Config(NamedTuple):
                 "lease_reads requires check_quorum or leader_stickiness; otherwise the other"
                 " servers could elect a new leader before the lease ends."
             )
+        # A timeout of one tick is exempt, because no heartbeat interval can be shorter.
         if self.heartbeat_ticks >= self.election_ticks_min and self.election_ticks_min > 1:
             raise ConfigError(
                 f"heartbeat_ticks is {self.heartbeat_ticks}, expected less than election_ticks_min"

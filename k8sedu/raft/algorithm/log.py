@@ -52,7 +52,9 @@ class Log:
         self.last_index = snapshot_index + len(self.entries)
         """The highest index; stored, because every message needs it."""
         self.unstable_from = self.last_index + 1
+        """The first index that has not been handed to the disk yet."""
         self.truncations = 0
+        """How often entries were discarded; observers use it to notice a rewritten log."""
 
     @property
     def first_index(self) -> int:
@@ -99,6 +101,8 @@ class Log:
         >>> Log([Entry(1, 1), Entry(1, 2)]).is_up_to_date(index=1, term=2)
         True
         """
+        # The last term decides, and the length only breaks a tie (§5.4.1): a deposed leader can
+        # have a long log of entries that were never committed.
         return (term, index) >= (self.last_term, self.last_index)
 
     def extend(self, entries: Sequence[Entry]) -> None:
@@ -113,27 +117,20 @@ class Log:
         only entries beyond the end are added. With `keep=False`, everything from the first new
         entry onward is removed, even if it matches.
         """
-        if (
-            entries and entries[0].index == self.last_index + 1
-        ):  # the usual case: they continue this log
-            self.extend(entries)
-            return 0
-        if not keep and entries and self.snapshot_index < entries[0].index <= self.last_index:
-            cut = self.last_index - entries[0].index + 1
-            self._cut_from(entries[0].index)
-            self.extend(entries)
-            return cut
         for position, entry in enumerate(entries):
-            known = self.term_at(entry.index)
-            if known is None:
-                if entry.index > self.snapshot_index:
-                    self.extend(entries[position:])
-                    return 0
-            elif known != entry.term and truncate and entry.index > self.snapshot_index:
-                cut = self.last_index - entry.index + 1
-                self._cut_from(entry.index)
+            if entry.index <= self.snapshot_index:
+                # A snapshot covers only committed entries, which cannot conflict with a leader's.
+                continue
+            if entry.index > self.last_index:
                 self.extend(entries[position:])
-                return cut
+                return 0
+            # Two entries with the same index and term hold the same command (§5.3).
+            conflicts = self.term_at(entry.index) != entry.term
+            if (conflicts and truncate) or (position == 0 and not keep):
+                removed_count = self.last_index - entry.index + 1
+                self._truncate_from(entry.index)
+                self.extend(entries[position:])
+                return removed_count
         return 0
 
     def conflict_hint(self, index: int, term: int) -> tuple[int, int]:
@@ -144,11 +141,12 @@ class Log:
         """
         index = min(index, self.last_index)
         while True:
-            known = self.term_at(index)
-            if known is None:
+            own_term = self.term_at(index)
+            if own_term is None:
+                # The entry is compacted, so it may match; term 0 stands for "unknown".
                 return index, 0
-            if known <= term:
-                return index, known
+            if own_term <= term:
+                return index, own_term
             index -= 1
 
     def compact(self, index: int) -> None:
@@ -160,24 +158,25 @@ class Log:
                 f" {self.last_index}."
             )
         del self.entries[: index - self.snapshot_index]
-        self.snapshot_index, self.snapshot_term = index, term
+        self.snapshot_index = index
+        self.snapshot_term = term
 
     def restore(self, *, index: int, term: int) -> None:
         """Discard the whole log, because a received snapshot covers more entries."""
         self.entries.clear()
-        self.snapshot_index, self.snapshot_term = index, term
+        self.snapshot_index = index
+        self.snapshot_term = term
         self.last_index = index
         self.unstable_from = index + 1
         self.truncations += 1
 
     def take_unstable(self) -> tuple[Entry, ...]:
         """Return the entries to write to disk; from now on, the log considers them written."""
-        last_index = self.last_index
-        if self.unstable_from > last_index:
+        if self.unstable_from > self.last_index:
             return ()
-        first = max(self.unstable_from - self.snapshot_index - 1, 0)
-        self.unstable_from = last_index + 1
-        return tuple(self.entries[first:])
+        offset = max(self.unstable_from - self.first_index, 0)
+        self.unstable_from = self.last_index + 1
+        return tuple(self.entries[offset:])
 
     def check(self) -> None:
         """Assert that indexes have no gaps and terms never decrease. O(n)."""
@@ -192,7 +191,7 @@ class Log:
             )
             term = entry.term
 
-    def _cut_from(self, index: int) -> None:
+    def _truncate_from(self, index: int) -> None:
         del self.entries[index - self.first_index :]
         self.last_index = index - 1
         self.unstable_from = min(self.unstable_from, index)

@@ -49,14 +49,13 @@ class Change(NamedTuple):
         Raises:
             MembershipError: a word is not an operation, or an operation has no name.
         """
-        return _parsed(text)
+        return _parse_change(text)
 
     def __str__(self) -> str:
         if not self.operations:
             return "leave joint"
-        return ("joint: " if self.joint else "") + ", ".join(
-            f"{verb} {name}" for verb, name in self.operations
-        )
+        text = ", ".join(f"{verb} {name}" for verb, name in self.operations)
+        return f"joint: {text}" if self.joint else text
 
     @property
     def leaves_joint(self) -> bool:
@@ -148,44 +147,44 @@ class Membership(NamedTuple):
             raise MembershipError("config is already joint")
         if not self.voters:
             raise MembershipError("can't make a zero-voter config joint")
-        return (
-            self._replace(outgoing=self.voters)
-            ._with_operations(change)
-            ._replace(auto_leave=not change.joint)
-        )
+        # A user who asks for a joint configuration explicitly also decides when to leave it.
+        joint = self._replace(outgoing=self.voters, auto_leave=not change.joint)
+        return joint._with_operations(change)
 
     def _leave_joint(self) -> Membership:
         if not self.is_joint:
             raise MembershipError("can't leave a non-joint config")
-        return Membership(self.voters, (), self.learners + self.learners_next)
+        return Membership(voters=self.voters, learners=self.learners + self.learners_next)
 
     def _with_operations(self, change: Change) -> Membership:
+        operations = {
+            "add": Membership._add_voter,
+            "learner": Membership._add_learner,
+            "remove": Membership._remove,
+        }
         result = self
         for verb, name in change.operations:
-            result = getattr(result, f"_{verb}")(name)
+            result = operations[verb](result, name)
         if not result.voters:
             raise MembershipError("removed all voters")
         return result
 
-    def _add(self, name: str) -> Membership:
-        return (
-            self
-            if name in self.voters
-            else self._forget(name)._replace(voters=(*self.voters, name))
-        )
+    def _add_voter(self, name: str) -> Membership:
+        if name in self.voters:
+            return self
+        return self._remove(name)._replace(voters=(*self.voters, name))
 
-    def _learner(self, name: str) -> Membership:
+    def _add_learner(self, name: str) -> Membership:
         if name in self.learners:
             return self
-        rest = self._forget(name)
+        rest = self._remove(name)
         if name in self.outgoing:
+            # The server still votes in the old configuration, so its demotion has to wait.
             return rest._replace(learners_next=(*rest.learners_next, name))
         return rest._replace(learners=(*rest.learners, name))
 
     def _remove(self, name: str) -> Membership:
-        return self._forget(name)
-
-    def _forget(self, name: str) -> Membership:
+        # `outgoing` stays as it is: the old majority is needed until the joint phase ends (§6).
         return self._replace(
             voters=self._without(self.voters, name),
             learners=self._without(self.learners, name),
@@ -198,7 +197,7 @@ class Membership(NamedTuple):
 
 
 @cache
-def _parsed(text: str) -> Change:
+def _parse_change(text: str) -> Change:
     """Parse a change; cached, because a search proposes the same few changes again and again."""
     joint = text.startswith("joint:")
     body = text.removeprefix("joint:").strip()
@@ -212,5 +211,6 @@ def _parsed(text: str) -> Change:
                 f"got {part.strip()!r} in a membership change, expected 'add NAME', 'learner"
                 " NAME' or 'remove NAME'."
             )
-        operations.append((words[0], words[1]))
+        verb, name = words
+        operations.append((verb, name))
     return Change(tuple(operations), joint)

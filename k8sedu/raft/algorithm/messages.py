@@ -24,7 +24,7 @@ from k8sedu.errors import K8sEduError
 
 new = tuple.__new__
 """`new(Message, (...))` creates a named tuple from all its fields in half the time of
-`Message(...)`. It is used for objects that every step creates.
+`Message(...)`. The algorithm does not use it; the search for counterexamples does.
 """
 
 
@@ -106,31 +106,20 @@ class Message(NamedTuple):
         """Return the message as one line of text: sender, receiver, kind, term, log position, and
         the other non-zero fields.
         """
-        (
-            kind,
-            sender,
-            receiver,
-            term,
-            log_term,
-            index,
-            entries,
-            commit,
-            reject,
-            reject_hint,
-            snapshot,
-            context,
-        ) = self
-        text = f"{sender}->{receiver} {MESSAGE_NAMES[kind]} Term:{term} Log:{log_term}/{index}"
-        if reject:
-            text += f" Rejected (Hint: {reject_hint})"
-        if commit:
-            text += f" Commit:{commit}"
-        if entries:
-            text += f" Entries:[{', '.join(map(str, entries))}]"
-        if snapshot:
-            text += f" Snapshot:{snapshot.term}/{snapshot.index}"
-        if context:
-            text += f' Context:"{context}"'
+        text = (
+            f"{self.sender}->{self.receiver} {MESSAGE_NAMES[self.kind]}"
+            f" Term:{self.term} Log:{self.log_term}/{self.index}"
+        )
+        if self.reject:
+            text += f" Rejected (Hint: {self.reject_hint})"
+        if self.commit:
+            text += f" Commit:{self.commit}"
+        if self.entries:
+            text += f" Entries:[{', '.join(map(str, self.entries))}]"
+        if self.snapshot:
+            text += f" Snapshot:{self.snapshot.term}/{self.snapshot.index}"
+        if self.context:
+            text += f' Context:"{self.context}"'
         return text
 
 
@@ -149,6 +138,9 @@ def read_line(line: str) -> Message:
     if match is None:
         raise LineError(f"got {line!r}, expected a line that describes a message")
     part = match.groupdict()
+    snapshot = None
+    if part["last"]:
+        snapshot = Snapshot(index=int(part["last"]), term=int(part["last_term"]), voters=())
     return Message(
         _KINDS[part["kind"]],
         part["sender"],
@@ -163,7 +155,7 @@ def read_line(line: str) -> Message:
         commit=int(part["commit"] or 0),
         reject=part["hint"] is not None,
         reject_hint=int(part["hint"] or 0),
-        snapshot=Snapshot(int(part["last"]), int(part["last_term"]), ()) if part["last"] else None,
+        snapshot=snapshot,
         context=part["context"] or "",
     )
 

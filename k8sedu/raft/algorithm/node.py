@@ -3,7 +3,7 @@ a `Ready`.
 
 The machine has no clock, thread, disk or network. Its driver (a test, a simulation, a real program)
 calls `tick` as time passes and `step` for each message, and carries out the returned `Ready`. So
-the same machine works in table tests, in random schedules and in films.
+the same machine works in table tests, in random schedules and in animations.
 
 Where the paper and etcd differ, this server follows one of them. As in the paper, it answers a
 stale vote request, so that the sender learns the current term. Also as in the paper, only a
@@ -14,9 +14,6 @@ leader stays until a quorum of the others knows about the removal.
 
 A driver need not call `tick` a thousand times per second: `due_ticks` returns the time until the
 next timer expires, and the driver can set `now_ticks`.
-
-Reading order of this lesson: messages, log, quorum, storage, ready, state, election, replication,
-reading, transfer, node.
 
 Source: raft.pdf Figure 2; etcd-io/raft raft.go (Step) and rawnode.go.
 Left out: flow control by bytes.
@@ -29,17 +26,17 @@ from collections.abc import Callable, Sequence
 from typing import Any
 
 from k8sedu.errors import K8sEduError
-from k8sedu.raft.algorithm import election, replication, transfer
-from k8sedu.raft.algorithm import read_index as reading
+from k8sedu.raft.algorithm import election, read_index, replication, transfer
 from k8sedu.raft.algorithm.config import Config
 from k8sedu.raft.algorithm.log import CompactedError
 from k8sedu.raft.algorithm.membership import Change, Membership
-from k8sedu.raft.algorithm.messages import FROM_LEADER, Entry, Message, Snapshot, new
-from k8sedu.raft.algorithm.ready import NOTHING, Event, HardState, Read, Ready
+from k8sedu.raft.algorithm.messages import FROM_LEADER, Entry, Message, Snapshot
+from k8sedu.raft.algorithm.ready import NOTHING, HardState, Ready
 from k8sedu.raft.algorithm.rules import ALL_RULES, Rules
 from k8sedu.raft.algorithm.state import NEVER_TICKS, State
 from k8sedu.raft.algorithm.storage import Storage
 
+_VOTE_REQUESTS = ("request_vote", "pre_vote")
 COUNTED_REPLIES = ("request_vote_reply", "append_entries_reply")
 """The replies that a candidate or leader counts."""
 
@@ -48,10 +45,8 @@ class NotLeaderError(K8sEduError, RuntimeError):
     """The server cannot accept the command now; `leader` is the server that can."""
 
     def __init__(self, name: str, leader: str | None) -> None:
-        super().__init__(
-            f"{name} does not accept commands; send them to the"
-            f" leader{f' {leader}' if leader else ' (none is known)'}."
-        )
+        hint = leader or "(none is known)"
+        super().__init__(f"{name} does not accept commands; send them to the leader {hint}.")
         self.leader = leader
 
 
@@ -82,7 +77,9 @@ class Node(State):
         generator: random.Random | None = None,
     ) -> None:
         if storage is None:
-            storage = Storage(Snapshot(0, 0, tuple(voters), learners=tuple(learners)))
+            storage = Storage(
+                Snapshot(index=0, term=0, voters=tuple(voters), learners=tuple(learners))
+            )
         super().__init__(
             name, storage, config=config, rules=rules, generator=generator or random.Random(name)
         )
@@ -94,12 +91,12 @@ class Node(State):
         number.
         """
         if self.role == "leader":
-            due = min(self.heartbeat_due_ticks, self.quorum_due_ticks)
+            due_ticks = min(self.heartbeat_due_ticks, self.quorum_due_ticks)
             if self.transferee is not None:
-                due = min(due, self.transfer_due_ticks)
+                due_ticks = min(due_ticks, self.transfer_due_ticks)
         else:
-            due = self.deadline_ticks if self.is_voter else self.now_ticks + NEVER_TICKS
-        return max(due - self.now_ticks, 0)
+            due_ticks = self.deadline_ticks if self.is_voter else self.now_ticks + NEVER_TICKS
+        return max(due_ticks - self.now_ticks, 0)
 
     def tick(self, ticks: int = 1) -> Ready:
         """Advance the time. Each timer fires at most once per call, so do not skip more than one
@@ -110,21 +107,22 @@ class Node(State):
             self._tick_leader()
         elif self.now_ticks >= self.deadline_ticks and self.is_voter:
             self.note("election_timeout", term=self.term)
-            election.election_timeout(self)
+            election.handle_election_timeout(self)
         return self.output()
 
     def _tick_leader(self) -> None:
-        now_ticks = self.now_ticks
-        if self.transferee is not None and now_ticks >= self.transfer_due_ticks:
+        if self.transferee is not None and self.now_ticks >= self.transfer_due_ticks:
+            # The successor may be down, and a transfer blocks all commands (thesis §3.10).
             self.note("transfer_abandoned", to=self.transferee)
             self.transferee = None
-        if now_ticks >= self.quorum_due_ticks:
+        if self.now_ticks >= self.quorum_due_ticks:
             transfer.check_quorum(self)
-        if self.role == "leader" and now_ticks >= self.heartbeat_due_ticks:
+        # CheckQuorum may just have made this server a follower.
+        if self.role == "leader" and self.now_ticks >= self.heartbeat_due_ticks:
             self.note("heartbeat_timeout", term=self.term)
-            replication.broadcast_heartbeat(
-                self, context=self.read_queue[-1][0] if self.read_queue else ""
-            )
+            # A read's own heartbeats may be lost. Confirming the newest read confirms all of them.
+            context = self.read_queue[-1].context if self.read_queue else ""
+            replication.broadcast_heartbeat(self, context=context)
 
     # -- messages ----------------------------------------------------------------------------------
 
@@ -138,47 +136,54 @@ class Node(State):
         ... ]
         ['n2->n1 MsgVoteResp Term:1 Log:0/0']
         """
-        kind, term = message.kind, message.term
-        if term != self.term and not self._meet_other_term(message):
+        if message.term != self.term and not self._handle_other_term(message):
             return self.output()
-        if kind in FROM_LEADER:
+        # A leader can meet another leader of its own term only if a safety rule is off.
+        if message.kind in FROM_LEADER and self.role != "leader":
             if self.role != "follower":
-                self._fall_back(message)
-            if self.role == "follower":
-                self.on_leader_message(message.sender)
-        handler = HANDLERS[self.role].get(kind)
+                # Another server has won this term's election (§5.2).
+                self.become_follower(self.term, message.sender, why="a leader of this term")
+            self.on_leader_message(message.sender)
+        handler = HANDLERS[self.role].get(message.kind)
         if handler is not None:
             handler(self, message)
         return self.output()
 
-    def _meet_other_term(self, message: Message) -> bool:
+    def _handle_other_term(self, message: Message) -> bool:
         """Compare the message's term with our own; return False if the message needs no further
         processing.
         """
         if message.term > self.term:
-            return self._meet_newer_term(message)
-        if message.term == 0 or message.kind.endswith("vote"):
-            # has no term (a request from our own group), or is refused by the rules for votes
+            return self._handle_newer_term(message)
+        if message.term == 0:
+            # As in etcd, term 0 marks a local request, which cannot be stale.
             return True
-        self._meet_stale_term(message)
+        if message.kind in _VOTE_REQUESTS:
+            # `election` sends a refusal, from which the candidate learns the current term.
+            return True
+        self._handle_stale_term(message)
+        # An old reply describes a vote or a log that may have changed since, so it must not count.
         return not self.rules.ignore_old_replies and message.kind in COUNTED_REPLIES
 
-    def _meet_newer_term(self, message: Message) -> bool:
+    def _handle_newer_term(self, message: Message) -> bool:
         """Adopt the term and become a follower; return False if the message must be ignored."""
         kind = message.kind
-        if kind in ("request_vote", "pre_vote") and election.ignores_vote(self, message):
+        if kind in _VOTE_REQUESTS and election.ignores_vote(self, message):
             self.note("ignore_vote", to=message.sender)
             return False
         if kind == "pre_vote" or (kind == "pre_vote_reply" and not message.reject):
-            return True  # these contain a term that no server has entered yet
+            # This term is only proposed (thesis §9.6). A refusal carries its sender's real term.
+            return True
         if not self.rules.step_down_on_higher_term and self.role in ("leader", "candidate"):
-            self.term, self.voted_for = message.term, None
+            # A deliberate bug: the server keeps its role in a term in which it has no votes.
+            self.term = message.term
+            self.voted_for = None
             return True
         leader = message.sender if kind in FROM_LEADER else None
         self.become_follower(message.term, leader, why="a higher term")
         return True
 
-    def _meet_stale_term(self, message: Message) -> None:
+    def _handle_stale_term(self, message: Message) -> None:
         """Reject a request from an older term, so that its sender learns the current one; ignore an
         old reply.
         """
@@ -191,11 +196,6 @@ class Node(State):
                 reject=True,
                 reject_hint=self.last_index,
             )
-
-    def _fall_back(self, message: Message) -> None:
-        """Become a follower after a message from the leader of this term: a candidate has lost."""
-        if self.role != "leader":
-            self.become_follower(self.term, message.sender, why="a leader of this term")
 
     # -- requests ----------------------------------------------------------------------------------
 
@@ -219,16 +219,23 @@ class Node(State):
         problem = replication.change_problem(self, change) if self.role == "leader" else ""
         if problem:
             self.note("refuse_change", index=self.last_index + 1, why=problem)
+            # etcd, too, turns a refused change into an empty entry instead of raising an error.
             return self._propose([("no_op", "")])
-        ready_index = self.last_index + 1
+        change_index = self.last_index + 1
         ready = self._propose([("change", str(change))])
         if self.role == "leader":
-            self.pending_change_index = max(self.pending_change_index, ready_index)
+            # In a group of one, the change is already applied, and the entry that leaves a joint
+            # configuration may be pending at a higher index.
+            self.pending_change_index = max(self.pending_change_index, change_index)
         return ready
 
     def _propose(self, items: list[tuple[str, Any]]) -> Ready:
-        if self.role != "leader" or self.transferee is not None or not self.is_voter:
-            raise NotLeaderError(self.id, self.leader if self.role != "leader" else self.transferee)
+        if self.role != "leader":
+            raise NotLeaderError(self.id, self.leader)
+        # New entries would keep a successor from catching up (thesis §3.10), and a removed leader
+        # stays only to announce its removal.
+        if self.transferee is not None or not self.is_voter:
+            raise NotLeaderError(self.id, self.transferee)
         replication.append(self, items)
         replication.broadcast_append(self)
         return self.output()
@@ -236,7 +243,7 @@ class Node(State):
     def campaign(self) -> Ready:
         """Start an election now, regardless of the timer."""
         self.note("election_timeout", term=self.term)
-        election.election_timeout(self)
+        election.handle_election_timeout(self)
         return self.output()
 
     def transfer_leadership(self, target: str) -> Ready:
@@ -248,7 +255,7 @@ class Node(State):
         """Request a linearizable read; the answer is in the `reads` of a later Ready, with the same
         context.
         """
-        reading.read(self, Message("read_index", self.id, self.id, context=context))
+        read_index.read(self, Message("read_index", self.id, self.id, context=context))
         return self.output()
 
     def compact(self, index: int, data: str, *, keep_entries: int = 0) -> Snapshot:
@@ -265,16 +272,19 @@ class Node(State):
                 f"cannot compact to {index}, expected an applied index, at most"
                 f" {self.last_applied}."
             )
-        log, old = self.log, self.snapshot
+        log = self.log
+        previous_snapshot = self.snapshot
         term = log.term_at(index)
-        if term is None or index < old.index:
+        if term is None or index < previous_snapshot.index:
             raise CompactedError(
-                f"cannot compact to {index}, expected an index from {old.index} to"
+                f"cannot compact to {index}, expected an index from {previous_snapshot.index} to"
                 f" {self.last_applied}."
             )
-        membership = Membership.replay(old, log.slice(old.index + 1, index + 1))
+        # A snapshot stores the membership as of its index, which may not be the current one (§7).
+        entries = log.slice(previous_snapshot.index + 1, index + 1)
+        membership = Membership.replay(previous_snapshot, entries)
         log.compact(max(index - keep_entries, log.snapshot_index))
-        self.snapshot = Snapshot(index, term, *membership, data=data)
+        self.snapshot = Snapshot(index=index, term=term, data=data, **membership._asdict())
         return self.snapshot
 
     def stored(self) -> Ready:
@@ -284,9 +294,13 @@ class Node(State):
         A leader sends new entries while it writes them itself. A group of one therefore commits an
         entry only now.
         """
-        mine = self.progress.get(self.id)
-        if self.role == "leader" and mine is not None and mine.match_index < self.last_index:
-            mine.match_index = self.last_index
+        own_progress = self.progress.get(self.id)
+        if (
+            self.role == "leader"
+            and own_progress is not None
+            and own_progress.match_index < self.last_index
+        ):
+            own_progress.match_index = self.last_index
             if replication.advance_commit(self):
                 replication.broadcast_append(self)
         return self.output()
@@ -296,34 +310,34 @@ class Node(State):
     def output(self) -> Ready:
         """Collect the results of the last call."""
         committed: tuple[Entry, ...] = ()
+        # Applying a membership change can shrink the quorum, which commits further entries.
         while self.last_applied < self.commit_index:
             committed += self._apply_committed()
         if self.pending_reads:
-            reading.release_pending(self)
-        log = self.log
-        entries = log.take_unstable() if log.unstable_from <= log.last_index else ()
-        messages: tuple[Message, ...] = ()
-        events: tuple[Event, ...] = ()
-        if self.outbox:
-            messages, self.outbox = tuple(self.outbox), []
-        if self.events:
-            events, self.events = tuple(self.events), []
-        reads: tuple[Read, ...] = ()
-        if self.reads:
-            reads, self.reads = tuple(self.reads), []
-        snapshot, self.received_snapshot = self.received_snapshot, None
-        hard_state = self._unsaved_hard_state()
-        if messages or events or entries or committed or reads or hard_state or snapshot:
-            return new(Ready, (messages, entries, hard_state, snapshot, committed, reads, events))
-        return NOTHING
+            read_index.release_pending(self)
+        messages = tuple(self.outbox)
+        entries = self.log.take_unstable()
+        hard_state = self._take_unsaved_hard_state()
+        snapshot = self.received_snapshot
+        reads = tuple(self.reads)
+        events = tuple(self.events)
+        ready = Ready(messages, entries, hard_state, snapshot, committed, reads, events)
+        self.outbox = []
+        self.received_snapshot = None
+        self.reads = []
+        self.events = []
+        return NOTHING if ready == NOTHING else ready
 
-    def _unsaved_hard_state(self) -> HardState | None:
+    def _take_unsaved_hard_state(self) -> HardState | None:
         """Return the term and the vote if they are not on disk yet."""
-        term, voted_for, commit_index = self.saved_hard_state
-        keeps_commit = self.rules.restart_forgets_commit_index or commit_index == self.commit_index
-        if term == self.term and voted_for == self.voted_for and keeps_commit:
+        saved = self.saved_hard_state
+        # A new commit index alone needs no write: a server can learn it again (thesis §3.8).
+        must_save_commit = (
+            not self.rules.restart_forgets_commit_index and saved.commit_index != self.commit_index
+        )
+        if saved.term == self.term and saved.voted_for == self.voted_for and not must_save_commit:
             return None
-        self.saved_hard_state = new(HardState, (self.term, self.voted_for, self.commit_index))
+        self.saved_hard_state = HardState(self.term, self.voted_for, self.commit_index)
         return self.saved_hard_state
 
     def _apply_committed(self) -> tuple[Entry, ...]:
@@ -341,31 +355,34 @@ class Node(State):
             and membership.auto_leave
             and self.pending_change_index <= self.last_applied
         ):
+            # The joint configuration is committed, so the leader can move on to the new one (§6).
+            # An empty change means "leave joint".
             self.pending_change_index = self.last_index + 1
             replication.append(self, [("change", str(Change()))])
             replication.broadcast_append(self)
         return entries
 
 
-def _append_reply(node: State, message: Message) -> None:
+def _receive_append_reply(node: State, message: Message) -> None:
     replication.receive_append_reply(node, message)
     if node.transferee is not None and message.sender in node.progress:
         transfer.finish_if_ready(node, message.sender)
 
 
-def _heartbeat_reply(node: State, message: Message) -> None:
+def _receive_heartbeat_reply(node: State, message: Message) -> None:
     replication.receive_heartbeat_reply(node, message)
+    # A follower echoes the heartbeat's context, which says what its reply confirms.
     if not message.context:
         return
     if message.context == replication.FAREWELL and not node.is_voter:
         transfer.receive_farewell(node, message)
     elif message.context.startswith(replication.LEASE):
-        reading.renew_lease(node, message)
+        read_index.renew_lease(node, message)
     else:
-        reading.receive_confirmation(node, message)
+        read_index.receive_confirmation(node, message)
 
 
-def _transfer(node: State, message: Message) -> None:
+def _receive_transfer_request(node: State, message: Message) -> None:
     transfer.transfer_leadership(node, message.context)
 
 
@@ -375,9 +392,9 @@ _IN_ANY_ROLE: Handlers = {
     "request_vote": election.receive_vote_request,
     "pre_vote": election.receive_vote_request,
     "timeout_now": transfer.receive_timeout_now,
-    "transfer_leadership": _transfer,
-    "read_index": reading.read,
-    "read_index_reply": reading.receive_read_reply,
+    "transfer_leadership": _receive_transfer_request,
+    "read_index": read_index.read,
+    "read_index_reply": read_index.receive_read_reply,
 }
 _AS_CANDIDATE: Handlers = _IN_ANY_ROLE | {
     "request_vote_reply": election.receive_vote_reply,
@@ -396,7 +413,11 @@ HANDLERS: dict[str, Handlers] = {
     "pre_candidate": _AS_CANDIDATE,
     "candidate": _AS_CANDIDATE,
     "leader": (
-        _IN_ANY_ROLE | {"append_entries_reply": _append_reply, "heartbeat_reply": _heartbeat_reply}
+        _IN_ANY_ROLE
+        | {
+            "append_entries_reply": _receive_append_reply,
+            "heartbeat_reply": _receive_heartbeat_reply,
+        }
     ),
 }
 """Role → kind of message → its handler, which is called after the term was checked. Messages

@@ -57,12 +57,13 @@ class Progress:
             return len(self.inflight) < window
         return self.state == "probe" and not self.paused
 
-    def sent(self, last_index: int, *, count: int) -> None:
+    def record_sent(self, last_index: int, *, count: int) -> None:
         """Record that entries up to `last_index` were sent: advance when replicating, wait when
         probing.
         """
         if self.state == "replicate":
             if count:
+                # Assume that the entries arrive; a rejection corrects this (thesis §10.2.2).
                 self.next_index = last_index + 1
                 self.inflight.append(last_index)
         else:
@@ -72,16 +73,17 @@ class Progress:
         """Record that the follower has stored everything up to `index`; return True if the leader
         did not know this yet.
         """
-        is_news = index > self.match_index
-        if is_news:
+        # Replies can arrive out of order, so match_index never goes back.
+        has_advanced = index > self.match_index
+        if has_advanced:
             self.match_index = index
             self.paused = False
         if self.next_index <= index:
             self.next_index = index + 1
-        inflight = self.inflight
-        while inflight and inflight[0] <= index:
-            del inflight[0]
-        return is_news
+        # A reply also acknowledges all earlier messages, whose own replies may be lost.
+        while self.inflight and self.inflight[0] <= index:
+            del self.inflight[0]
+        return has_advanced
 
     def refuse(self, index: int, hint: int) -> bool:
         """Go back to `hint`, because the follower lacks the entry at `index`; return False for an
@@ -89,12 +91,15 @@ class Progress:
         """
         if self.state == "replicate":
             if index <= self.match_index:
+                # The follower has acknowledged this entry since it sent the rejection.
                 return False
             self.next_index = self.match_index + 1
             self.inflight.clear()
             return True
         if self.next_index - 1 != index:
+            # The rejection does not answer the current probe.
             return False
+        # Go back at least one entry, but not into the part that is known to match.
         self.next_index = max(min(index, hint + 1), self.match_index + 1, 1)
         self.paused = False
         return True
@@ -126,5 +131,7 @@ class Progress:
         self.become_probe()
 
     def _become(self, state: str) -> None:
-        self.state, self.paused, self.snapshot_index = state, False, 0
+        self.state = state
+        self.paused = False
+        self.snapshot_index = 0
         self.inflight.clear()

@@ -67,9 +67,9 @@ def committed_index(
     """
     if not voters:
         return INFINITE_INDEX
-    get = match_index.get
-    stored = sorted([get(voter, 0) for voter in voters])
-    return stored[len(stored) - quorum_of(len(stored))]
+    indexes = sorted([match_index.get(voter, 0) for voter in voters])
+    # At least q voters have reached the q-th largest index.
+    return indexes[len(voters) - quorum_of(len(voters))]
 
 
 def joint_committed_index(
@@ -108,7 +108,8 @@ def vote_result(
     granted = answers.count(True)
     if granted >= needed:
         return VoteResult.WON
-    return VoteResult.PENDING if granted + answers.count(None) >= needed else VoteResult.LOST
+    unanswered = answers.count(None)
+    return VoteResult.PENDING if granted + unanswered >= needed else VoteResult.LOST
 
 
 def joint_vote_result(

@@ -19,7 +19,7 @@ from k8sedu.raft.algorithm.messages import Message
 from k8sedu.raft.algorithm.quorum import VoteResult, joint_committed_index, joint_vote_result
 from k8sedu.raft.algorithm.ready import Read
 from k8sedu.raft.algorithm.replication import LEASE, broadcast_heartbeat
-from k8sedu.raft.algorithm.state import State
+from k8sedu.raft.algorithm.state import QueuedRead, State
 
 
 def read(state: State, message: Message) -> None:
@@ -31,14 +31,15 @@ def read(state: State, message: Message) -> None:
             state.send("read_index", state.leader, context=message.context)
         return
     if state.log.term_at(state.commit_index) != state.term:
-        state.pending_reads.append(
-            message
-        )  # a new leader does not know the group's commit index yet
+        # A new leader has all committed entries, but its commit index may lag behind its
+        # predecessor's until it commits an entry of its own term (thesis §6.4).
+        state.pending_reads.append(message)
     elif state.config.lease_reads and has_lease(state):
         _answer(state, message.context, message.sender, state.commit_index)
     elif state.rules.reads_confirm_leadership:
-        _confirm_first(state, message)
+        _confirm_leadership(state, message)
     else:
+        # A deliberate bug: a leader that was deposed without noticing returns stale values.
         _answer(state, message.context, message.sender, state.commit_index)
 
 
@@ -47,10 +48,12 @@ def has_lease(state: State) -> bool:
     clock.
     """
     if state.transferee is not None:
+        # Voters accept a successor without waiting for an election timeout (thesis §4.2.3).
         return False
     confirmed = {name: progress.confirmed_ticks for name, progress in state.progress.items()}
     confirmed[state.id] = state.now_ticks
     membership = state.membership
+    # The rule for commit indexes also works on times: find the latest one that a quorum reached.
     since_ticks = joint_committed_index(
         membership.voters, membership.outgoing, confirmed, quorum_of=state.quorum_of
     )
@@ -59,29 +62,31 @@ def has_lease(state: State) -> bool:
 
 def renew_lease(state: State, message: Message) -> None:
     """Record that a server has confirmed a heartbeat, and when the leader sent it."""
-    _confirmed(state, message.sender, int(message.context.removeprefix(LEASE)))
+    _record_confirmation(state, message.sender, int(message.context.removeprefix(LEASE)))
 
 
-def _confirmed(state: State, name: str, sent_ticks: int) -> None:
+def _record_confirmation(state: State, name: str, sent_ticks: int) -> None:
     progress = state.progress.get(name)
     if progress is not None:
         progress.confirmed_ticks = max(progress.confirmed_ticks, sent_ticks)
 
 
-def _confirm_first(state: State, message: Message) -> None:
+def _confirm_leadership(state: State, message: Message) -> None:
     if message.context in state.read_acks:
         return  # the network delivered this request twice
-    state.read_queue.append((message.context, message.sender, state.commit_index))
+    state.read_queue.append(QueuedRead(message.context, message.sender, state.commit_index))
     state.read_acks[message.context] = {state.id: True}
     state.read_ticks[message.context] = state.now_ticks
     broadcast_heartbeat(state, context=message.context)
+    # In a group of one, the leader's own confirmation is a quorum.
     _release(state, message.context)
 
 
 def release_pending(state: State) -> None:
     """Start the reads that waited for the first committed entry of the leader's own term."""
     if state.pending_reads and state.log.term_at(state.commit_index) == state.term:
-        waiting, state.pending_reads = state.pending_reads, []
+        waiting = state.pending_reads
+        state.pending_reads = []
         for message in waiting:
             read(state, message)
 
@@ -91,7 +96,7 @@ def receive_confirmation(state: State, message: Message) -> None:
     acks = state.read_acks.get(message.context)
     if acks is not None:
         acks[message.sender] = True
-        _confirmed(state, message.sender, state.read_ticks[message.context])
+        _record_confirmation(state, message.sender, state.read_ticks[message.context])
         _release(state, message.context)
 
 
@@ -104,11 +109,12 @@ def _release(state: State, context: str) -> None:
     )
     if result is not VoteResult.WON:
         return
-    position = next(i for i, queued in enumerate(state.read_queue) if queued[0] == context)
-    confirmed, state.read_queue = state.read_queue[: position + 1], state.read_queue[position + 1 :]
-    for name, requester, index in confirmed:
-        del state.read_acks[name], state.read_ticks[name]
-        _answer(state, name, requester, index)
+    # The heartbeats left after the older reads had arrived, so they confirm those reads, too.
+    while context in state.read_acks:
+        oldest = state.read_queue.pop(0)
+        del state.read_acks[oldest.context]
+        del state.read_ticks[oldest.context]
+        _answer(state, oldest.context, oldest.requester, oldest.commit_index)
 
 
 def _answer(state: State, context: str, requester: str, index: int) -> None:

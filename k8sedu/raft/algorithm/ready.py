@@ -28,7 +28,8 @@ class HardState(NamedTuple):
     term: int = 0
     voted_for: str | None = None
     commit_index: int = 0
-    """Written too, but never used: a restarted server learns the commit index from its leader.
+    """Written too, but read only without the rule `restart_forgets_commit_index`: a restarted
+    server learns the commit index from its leader.
     """
 
 

@@ -1,6 +1,6 @@
 """The state of one server, and the methods that change it.
 
-The other modules (`election`, `replication`, `reading`, `transfer`) contain the rules for this
+The other modules (`election`, `replication`, `read_index`, `transfer`) contain the rules for this
 state. Role changes happen only through the four `become_...` methods here, each checked against the
 table in `roles`.
 
@@ -14,12 +14,12 @@ becomeLeader).
 from __future__ import annotations
 
 import random
-from typing import Any
+from typing import Any, NamedTuple
 
 from k8sedu.raft.algorithm.config import Config
 from k8sedu.raft.algorithm.log import Log
 from k8sedu.raft.algorithm.membership import Membership
-from k8sedu.raft.algorithm.messages import Entry, Message, Snapshot, new
+from k8sedu.raft.algorithm.messages import Entry, Message, Snapshot
 from k8sedu.raft.algorithm.progress import Progress
 from k8sedu.raft.algorithm.quorum import majority
 from k8sedu.raft.algorithm.ready import Event, HardState, Read
@@ -31,17 +31,26 @@ NEVER_TICKS = 1 << 62
 """The time of a timer that is not set."""
 
 
+class QueuedRead(NamedTuple):
+    """A read that waits until a quorum confirms the leader."""
+
+    context: str
+    requester: str
+    commit_index: int
+    """The leader's commit index when it queued the read."""
+
+
 class State:
     """Everything that a server knows, with the names from the paper."""
 
     __slots__ = (
         "commit_index", "config", "contact_ticks", "deadline_ticks", "events",
         "heartbeat_due_ticks", "id", "last_applied", "leader", "log", "membership",
-        "membership_index", "now_ticks", "outbox", "patience_ticks", "pending_change_index",
+        "membership_index", "now_ticks", "outbox", "pending_change_index",
         "pending_reads", "priority", "progress", "quorum_due_ticks", "quorum_of", "random",
         "read_acks", "read_queue", "read_ticks", "reads", "received_snapshot", "role", "rules",
-        "saved_hard_state", "snapshot", "spread_ticks", "stores_late", "term", "timeout_ticks",
-        "transfer_due_ticks", "transferee", "voted_for", "votes",
+        "saved_hard_state", "snapshot", "spread_ticks", "stores_late", "term", "timeout_min_ticks",
+        "timeout_ticks", "transfer_due_ticks", "transferee", "voted_for", "votes",
     )  # fmt: skip
 
     def __init__(
@@ -59,12 +68,19 @@ class State:
         self.progress: dict[str, Progress] = {}
         self.now_ticks = 0
         self.contact_ticks = -config.election_ticks_min
-        self.quorum_due_ticks = self.heartbeat_due_ticks = self.transfer_due_ticks = 0
+        """When the last message from the leader arrived."""
+        self.quorum_due_ticks = 0
+        self.heartbeat_due_ticks = 0
+        self.transfer_due_ticks = 0
         self.transferee: str | None = None
+        """The leader's successor, during a leadership transfer."""
         self.pending_change_index = 0
+        """A leader accepts no membership change until it has applied this index."""
         self.pending_reads: list[Message] = []
-        self.read_queue: list[tuple[str, str, int]] = []
+        """Reads that wait until the leader has committed an entry of its own term."""
+        self.read_queue: list[QueuedRead] = []
         self.read_acks: dict[str, dict[str, bool]] = {}
+        """The context of a heartbeat → the servers that have confirmed it."""
         self.read_ticks: dict[str, int] = {}
         """When the heartbeats for each read were sent."""
         self.outbox: list[Message] = []
@@ -86,7 +102,7 @@ class State:
         settings.
         """
         self.config = config
-        self.patience_ticks = config.election_ticks_min
+        self.timeout_min_ticks = config.election_ticks_min
         self.spread_ticks = (
             config.election_ticks_max - config.election_ticks_min
             if self.rules.randomized_timeouts
@@ -98,21 +114,24 @@ class State:
         self.log: Log = storage.log()
         self.snapshot = storage.snapshot
         self.term = hard_state.term if self.rules.term_persistence else self.log.last_term
+        # A vote is valid only in the term in which it was cast.
         keeps_vote = self.rules.vote_persistence and self.term == hard_state.term
         self.voted_for = hard_state.voted_for if keeps_vote else None
         self.last_applied = storage.snapshot.index
-        self.commit_index = self.membership_index = self._settled_change_index()
-        settled = self.log.entries[: self.membership_index - self.last_applied]
+        self.membership_index = self._committed_change_index()
+        # Figure 2 restarts at 0, but the log proves that this much is committed.
+        self.commit_index = self.membership_index
+        effective_entries = self.log.entries[: self.membership_index - self.last_applied]
         if self.config.changes_when_written:
-            settled = self.log.entries
-        self.membership = Membership.replay(storage.snapshot, settled)
+            effective_entries = self.log.entries
+        self.membership = Membership.replay(storage.snapshot, effective_entries)
         if not self.rules.restart_forgets_commit_index:
             self.commit_index = max(
                 self.commit_index, min(hard_state.commit_index, self.log.last_index)
             )
         self.saved_hard_state = HardState(self.term, self.voted_for, self.commit_index)
 
-    def _settled_change_index(self) -> int:
+    def _committed_change_index(self) -> int:
         """Return the index of the last membership change that is certainly committed: the second to
         last one in the log.
 
@@ -121,11 +140,9 @@ class State:
         were replaced long ago.
         """
         changes = [entry.index for entry in self.log.entries if entry.kind == "change"]
-        return (
-            changes[-2]
-            if self.rules.one_change_at_a_time and len(changes) > 1
-            else self.snapshot.index
-        )
+        if self.rules.one_change_at_a_time and len(changes) > 1:
+            return changes[-2]
+        return self.snapshot.index
 
     # -- timers ------------------------------------------------------------------------------------
 
@@ -133,10 +150,11 @@ class State:
         """Choose a new random timeout; called after a leader's message, after granting a vote, and
         at the start of an election.
         """
-        ticks = self.patience_ticks
+        ticks = self.timeout_min_ticks
         if self.spread_ticks:
             ticks += int(self.random.random() * self.spread_ticks)
-        self.timeout_ticks, self.deadline_ticks = ticks, self.now_ticks + ticks
+        self.timeout_ticks = ticks
+        self.deadline_ticks = self.now_ticks + ticks
 
     def on_leader_message(self, leader: str) -> None:
         """Store the leader of the current term, and restart the election timer."""
@@ -144,18 +162,19 @@ class State:
         self.contact_ticks = self.now_ticks
         self.restart_election_timer()
 
-    hear_leader = on_leader_message  # its name in release 0.2.0
-
     # -- roles -------------------------------------------------------------------------------------
 
     def become_follower(self, term: int, leader: str | None, *, why: str) -> None:
         """Become a follower, after a higher term, after a leader was discovered, or without a
         leader yet.
         """
-        was_leader, is_new_term = self.role == "leader", term != self.term
+        was_leader = self.role == "leader"
+        is_new_term = term != self.term
         self._change_role("follower", why=why, term=term)
         self._enter_term(term)
         self.leader = leader
+        # A former leader has no timer running. Other servers keep theirs (Figure 2), so that a
+        # candidate that cannot win does not delay them with each new term; etcd restarts it.
         if was_leader or (is_new_term and self.config.restart_timer_on_new_term):
             self.restart_election_timer()
 
@@ -182,6 +201,8 @@ class State:
         )
         self.leader = self.id
         self.rebuild_progress({})
+        # Any inherited entry may be an uncommitted membership change. Like etcd, wait until all of
+        # them are applied instead of searching them.
         self.pending_change_index = self.log.last_index
         self.deadline_ticks = NEVER_TICKS  # a leader has no election timer
         self.quorum_due_ticks = self.now_ticks + self.config.election_ticks_min
@@ -195,8 +216,10 @@ class State:
         self.note(f"become_{role}", **detail)
 
     def _enter_term(self, term: int) -> None:
+        # A server that steps down within a term keeps its vote, or it could vote twice (§5.2).
         if term != self.term:
-            self.term, self.voted_for = term, None
+            self.term = term
+            self.voted_for = None
         self.votes = {}
         self.progress = {}
         self.transferee = None
@@ -224,22 +247,25 @@ class State:
             name: known.get(name) or Progress(next_index=self.last_index + 1)
             for name in self.membership.members
         }
-        mine = self.progress.get(self.id)
-        if mine is not None:
+        own_progress = self.progress.get(self.id)
+        if own_progress is not None:
+            # A leader counts itself only for entries on its disk (thesis §10.2.1). A new leader's
+            # whole log is there already.
             if not self.stores_late or self.id not in known:
-                mine.match_index = self.last_index
-            mine.state, mine.next_index = "replicate", self.last_index + 1
+                own_progress.match_index = self.last_index
+            own_progress.state = "replicate"
+            own_progress.next_index = self.last_index + 1
 
     def append_own(self, entries: list[Entry]) -> None:
         """Append new entries to the leader's own log."""
         self.log.extend(entries)
-        mine = self.progress.get(self.id)
-        if mine is not None:
-            mine.next_index = self.last_index + 1
+        own_progress = self.progress.get(self.id)
+        if own_progress is not None:
+            own_progress.next_index = self.last_index + 1
             if not self.stores_late:
-                mine.match_index = self.last_index
+                own_progress.match_index = self.last_index
 
-    def send(  # noqa: PLR0917  # all are named in each call; as keywords only they would take twice the time
+    def send(  # noqa: PLR0917  # the fields of a Message, in their order
         self,
         kind: str,
         receiver: str,
@@ -254,12 +280,14 @@ class State:
         context: str = "",
     ) -> None:
         """Add a message with the current term to the outbox."""
-        stamp = self.term if term is None else term
-        fields = (
+        if term is None:
+            term = self.term
+        sender = self.id
+        message = Message(
             kind,
-            self.id,
+            sender,
             receiver,
-            stamp,
+            term,
             log_term,
             index,
             entries,
@@ -269,11 +297,11 @@ class State:
             snapshot,
             context,
         )
-        self.outbox.append(new(Message, fields))
+        self.outbox.append(message)
 
     def note(self, kind: str, **detail: Any) -> None:
         """Record an event for the trace."""
-        self.events.append(new(Event, (kind, detail)))
+        self.events.append(Event(kind, detail))
 
 
 def half(size: int) -> int:

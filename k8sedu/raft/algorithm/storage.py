@@ -58,7 +58,7 @@ class Storage:
         self.confirmed.clear()
         return count
 
-    def _confirm(self) -> None:
+    def _remember_contents(self) -> None:
         if self.confirmed is not None:
             self.confirmed.append((self.snapshot, self.hard_state, list(self.entries)))
 
@@ -67,9 +67,9 @@ class Storage:
         written.
         """
         if self.confirmed is not None and ready.must_sync:
-            self._confirm()
+            self._remember_contents()
         if ready.snapshot is not None:
-            self._replace_by(ready.snapshot)
+            self._install_snapshot(ready.snapshot)
         if ready.hard_state is not None:
             self.hard_state = ready.hard_state
         if ready.entries and rules.log_persistence:
@@ -83,7 +83,7 @@ class Storage:
 
     def compact(self, snapshot: Snapshot) -> None:
         """Store a snapshot of the server's own state in place of the entries up to its index."""
-        self._confirm()
+        self._remember_contents()
         del self.entries[: max(snapshot.index - self.snapshot.index, 0)]
         self.snapshot = snapshot
 
@@ -103,11 +103,13 @@ class Storage:
     def copy(self) -> Storage:
         """Return an independent copy; entries and snapshot are immutable and shared."""
         other = Storage(self.snapshot)
-        other.hard_state, other.entries = self.hard_state, list(self.entries)
+        other.hard_state = self.hard_state
+        other.entries = list(self.entries)
         return other
 
-    def _replace_by(self, snapshot: Snapshot) -> None:
+    def _install_snapshot(self, snapshot: Snapshot) -> None:
         offset = snapshot.index - self.snapshot.index
-        known = 0 < offset <= len(self.entries) and self.entries[offset - 1].term == snapshot.term
-        self.entries = self.entries[offset:] if known else []
+        matches = 0 < offset <= len(self.entries) and self.entries[offset - 1].term == snapshot.term
+        # Later entries stay only if the log agrees with the snapshot (Figure 13, steps 6 and 7).
+        self.entries = self.entries[offset:] if matches else []
         self.snapshot = snapshot

@@ -32,6 +32,7 @@ def transfer_leadership(state: State, target: str) -> None:
     state.transferee = target
     state.transfer_due_ticks = state.now_ticks + state.config.election_ticks_min
     state.note("transfer_leadership", to=target)
+    # A successor with a shorter log could lose the election (§5.4.1), so it catches up first.
     if state.progress[target].match_index == state.last_index:
         state.send("timeout_now", target)
     else:
@@ -51,6 +52,7 @@ def receive_timeout_now(state: State, message: Message) -> None:
     if election.may_campaign(state):
         state.restart_election_timer()
         state.note("timeout_now", to=state.id, leader=message.sender)
+        # A pre-vote would fail, because the other servers still hear from the leader.
         election.campaign(state, pre=False, context=election.TRANSFER)
 
 
@@ -59,27 +61,28 @@ def check_quorum(state: State) -> None:
     state.quorum_due_ticks = state.now_ticks + state.config.election_ticks_min
     if not state.config.check_quorum:
         return
-    heard = {
+    is_active = {
         name: progress.recent_active or name == state.id
         for name, progress in state.progress.items()
     }
     for progress in state.progress.values():
         progress.recent_active = False
     membership = state.membership
-    if (
-        joint_vote_result(membership.voters, membership.outgoing, heard, quorum_of=state.quorum_of)
-        is not VoteResult.WON
-    ):
+    result = joint_vote_result(
+        membership.voters, membership.outgoing, is_active, quorum_of=state.quorum_of
+    )
+    if result is not VoteResult.WON:
         state.become_follower(state.term, None, why="no majority was heard for an election timeout")
 
 
 def receive_farewell(state: State, message: Message) -> None:
     """Record that a server knows about this leader's removal; step down once a quorum knows."""
+    # Like a read, a farewell is confirmed by heartbeat replies, so both use the same table.
     acks = state.read_acks.setdefault(FAREWELL, {})
     acks[message.sender] = True
     membership = state.membership
-    if (
-        joint_vote_result(membership.voters, membership.outgoing, acks, quorum_of=state.quorum_of)
-        is VoteResult.WON
-    ):
+    result = joint_vote_result(
+        membership.voters, membership.outgoing, acks, quorum_of=state.quorum_of
+    )
+    if result is VoteResult.WON:
         state.become_follower(state.term, None, why="removed from the group")

@@ -28,7 +28,7 @@ from k8sedu.raft.safety.invariants import PROMISES
 from k8sedu.raft.scenario_settings import read_settings, write_settings
 from k8sedu.raft.sim.clients import Client
 from k8sedu.raft.sim.driver import drive
-from k8sedu.raft.sim.given import ExamServer, disks, take_places
+from k8sedu.raft.sim.given import ExamServer, assign_roles, create_disks
 from k8sedu.raft.sim.server import Server
 from k8sedu.raft.sim.world import World
 from k8sedu.raft.situations.situation import Situation
@@ -97,7 +97,8 @@ def simulate(
     if situation is not None:
         if not isinstance(situation, Situation):
             situation = Situation(situation, rules=rules)
-        size, faults = len(situation.servers), chain(situation.faults, each_fault(faults))
+        size = len(situation.servers)
+        faults = chain(situation.faults, each_fault(faults))
     parameters = gather(
         Parameters,
         "raft",
@@ -118,7 +119,7 @@ def simulate(
 
 
 def scenario_of(trace: Trace, *, name: str = "scenario") -> Scenario:
-    """Return the scenario of a trace, as "copy scenario" does in the laboratory.
+    """Return the scenario of a trace, as "copy scenario" does in the lab.
 
     >>> print(scenario_of(simulate(size=3, seed=7, duration_ms=200)).format())
     system raft
@@ -139,25 +140,21 @@ def _run(
     busy_clients = parameters.clients.count
     check_steps(parameters, recorder.step_limit, busy_clients=busy_clients)
     checks = frames if check is None else check
-    new_world = partial(_world, parameters, recorder, seed=seed, checks=checks)
+    new_world = partial(_create_world, parameters, recorder, seed=seed, checks=checks)
     return drive(new_world, parameters, FAULTS, fork)
 
 
-def _world(parameters: Parameters, recorder: Recorder, *, seed: int, checks: bool) -> World:
+def _create_world(parameters: Parameters, recorder: Recorder, *, seed: int, checks: bool) -> World:
     given = parameters.given
     servers = {
-        name: _server(name, storage, parameters, seed)
-        for name, storage in disks(given, parameters.voters).items()
+        name: _create_server(name, storage, parameters, seed)
+        for name, storage in create_disks(given, parameters.voters).items()
     }
-    take_places(servers, given)
-    checker = (
-        Checker(
-            [server.node for server in servers.values()],
-            invariants=judged_invariants(parameters.faults),
-        )
-        if checks
-        else None
-    )
+    assign_roles(servers, given)
+    checker = None
+    if checks:
+        nodes = [server.node for server in servers.values()]
+        checker = Checker(nodes, invariants=judged_invariants(parameters.faults))
     for name in (each.name for each in given if each.is_down):
         servers[name].crash()
         if checker is not None:
@@ -180,10 +177,10 @@ def judged_invariants(faults: Sequence[Fault]) -> tuple[str, ...] | None:
     return PROMISES if any(fault.kind == "unsafe_disk" for fault in faults) else None
 
 
-def _server(name: str, storage: Storage, parameters: Parameters, seed: int) -> Server:
+def _create_server(name: str, storage: Storage, parameters: Parameters, seed: int) -> Server:
     generator = stream(seed, "node", name)
-    kind = ExamServer if parameters.situation else Server
-    return kind(
+    server_class = ExamServer if parameters.situation else Server
+    return server_class(
         name,
         storage,
         config=parameters.config,
@@ -202,4 +199,6 @@ RERUNS = Reruns(
     _run,
     Resumable(_run, ACCESSES, lambda parameters: judged_invariants(parameters.faults)),
 )
-fork, rerun, run_scenario = RERUNS.fork, RERUNS.rerun, RERUNS.run_scenario
+fork = RERUNS.fork
+rerun = RERUNS.rerun
+run_scenario = RERUNS.run_scenario

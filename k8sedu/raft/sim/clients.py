@@ -29,10 +29,13 @@ if TYPE_CHECKING:
 class Client:
     """One client of the group."""
 
-    def __init__(self, name: str, world: World, habits: Clients, generator: Random) -> None:
-        self.name, self.world, self.habits, self.random = name, world, habits, generator
+    def __init__(self, name: str, world: World, settings: Clients, generator: Random) -> None:
+        self.name = name
+        self.world = world
+        self.settings = settings
+        self.random = generator
         self.servers = tuple(world.servers)
-        self.search = stream(world.seed, "server", name)
+        self.target_rng = stream(world.seed, "server", name)
         """A separate random stream to choose the next server, so that retries do not change the
         client's requests.
         """
@@ -44,24 +47,25 @@ class Client:
 
     def start(self) -> None:
         """Start with the think time before the first request."""
-        habits = self.habits
-        think_us = int(self.random.uniform(habits.think_ms_min, habits.think_ms_max) * 1000)
-        self.world.after(think_us, self._ask)
+        settings = self.settings
+        think_us = int(self.random.uniform(settings.think_ms_min, settings.think_ms_max) * 1000)
+        self.world.after(think_us, self._start_request)
 
     def receive(self, message: Message, number: int) -> None:
         """Handle a reply: finish the request, or send it to the server that the reply names."""
         serial, _, text = message.context.partition(" ")
         if not self.command or int(serial) != self.serial:
-            return  # the reply to an earlier attempt
+            # A retried request can be answered twice; this one is already complete.
+            return
         if message.reject:
             self.target = text if text and text != self.target else self._next_server()
-            self.world.after(
-                int(self.habits.think_ms_min * 1000) + 1_000,
-                self._retry,
-                (self.serial, self.attempt),
-            )
+            # Wait at least 1 ms, so that the client does not flood a group without a leader.
+            backoff_us = int(self.settings.think_ms_min * 1000) + 1_000
+            self.world.after(backoff_us, self._retry, (self.serial, self.attempt))
             return
-        command, self.command = self.command, ""
+        command = self.command
+        self.command = ""
+        # The answer to a follower read does not reveal which server leads.
         if not self.reads_anywhere(command):
             self.target = message.sender
         self._touch()
@@ -77,7 +81,7 @@ class Client:
 
     def reads_anywhere(self, command: str) -> bool:
         """Return whether any server may answer the command, not only the leader."""
-        return self.habits.follower_reads and command.endswith("?")
+        return self.settings.follower_reads and command.endswith("?")
 
     def take_frame(self) -> Frozen:
         """Return the client's state as a frozen value."""
@@ -93,39 +97,33 @@ class Client:
         )
         return self.frame
 
-    def _ask(self, _: object) -> None:
+    def _start_request(self, _: object) -> None:
         self.serial += 1
         self.command = self._next_command()
         self.attempt = 0
         self._send()
 
-    def _retry(self, sent: tuple[int, int]) -> None:
-        serial, attempt = sent
-        if self.command and serial == self.serial and attempt == self.attempt:
+    def _is_pending(self, serial_and_attempt: tuple[int, int]) -> bool:
+        """Return whether a timer's attempt is the latest one, and still unanswered."""
+        return bool(self.command) and serial_and_attempt == (self.serial, self.attempt)
+
+    def _retry(self, serial_and_attempt: tuple[int, int]) -> None:
+        if self._is_pending(serial_and_attempt):
             self._send()
 
-    def _give_up_waiting(self, sent: tuple[int, int]) -> None:
-        serial, attempt = sent
-        if self.command and serial == self.serial and attempt == self.attempt:
+    def _on_timeout(self, serial_and_attempt: tuple[int, int]) -> None:
+        if self._is_pending(serial_and_attempt):
             self.target = self._next_server()
             self._send()
 
     def _send(self) -> None:
         self.attempt += 1
         if self.reads_anywhere(self.command):
-            self.target = self.search.choice(self.servers)
+            self.target = self.target_rng.choice(self.servers)
         self._touch()
         world = self.world
-        world.send(
-            (
-                Message(
-                    "client_request",
-                    self.name,
-                    self.target,
-                    context=f"{self.name}:{self.serial} {self.command}",
-                ),
-            )
-        )
+        request = f"{self.name}:{self.serial} {self.command}"
+        world.send([Message("client_request", self.name, self.target, context=request)])
         world.record(
             "client_request",
             self.name,
@@ -135,7 +133,7 @@ class Client:
             attempt=self.attempt,
         )
         world.after(
-            int(self.habits.retry_ms * 1000), self._give_up_waiting, (self.serial, self.attempt)
+            int(self.settings.retry_ms * 1000), self._on_timeout, (self.serial, self.attempt)
         )
 
     def _touch(self) -> None:
@@ -145,12 +143,13 @@ class Client:
     def _next_server(self) -> str:
         """Choose a different server at random."""
         others = [name for name in self.servers if name != self.target]
-        return self.search.choice(others) if others else self.target
+        return self.target_rng.choice(others) if others else self.target
 
     def _next_command(self) -> str:
-        key, luck = self.random.choice(self.habits.keys), self.random.random()
-        if luck < self.habits.reads_ratio:
+        key = self.random.choice(self.settings.keys)
+        draw = self.random.random()
+        if draw < self.settings.reads_ratio:
             return f"{key}?"
-        if luck < self.habits.reads_ratio + self.habits.adds_ratio:
+        if draw < self.settings.reads_ratio + self.settings.adds_ratio:
             return f"{key}+=1"
         return f"{key}={self.random.randrange(10)}"

@@ -27,7 +27,10 @@ def drive(
     """
     faults = parameters.faults
     with collector_asleep():
-        resumed, from_us = fork.checkpoints.resume(fork.at_us, faults=faults) if fork else (None, 0)
+        resumed = None
+        from_us = 0
+        if fork is not None:
+            resumed, from_us = fork.checkpoints.resume(fork.at_us, faults=faults)
         world: World = resumed or new_world()
         recorder = world.recorder
         if resumed is not None:
@@ -36,11 +39,14 @@ def drive(
             if resumed is None:
                 world.start()
             if fork is not None and fork.at_us > from_us:
-                _plan(world, kinds, (each for each in faults if from_us <= each.at_us < fork.at_us))
+                # Later faults stay out of the checkpoint, because the next fork may replace them.
+                earlier = [fault for fault in faults if from_us <= fault.at_us < fork.at_us]
+                _schedule_faults(world, kinds, earlier)
                 from_us = fork.at_us
                 _take_checkpoint(world, fork, faults)
             if not world.is_over:
-                _plan(world, kinds, (each for each in faults if each.at_us >= from_us))
+                remaining = [fault for fault in faults if fault.at_us >= from_us]
+                _schedule_faults(world, kinds, remaining)
                 world.run(parameters.duration_us)
             if not world.is_over:
                 world.record("end", "")
@@ -48,8 +54,8 @@ def drive(
     return recorder.trace()
 
 
-def _plan(world: World, kinds: Kinds, faults: Iterable[Fault]) -> None:
-    """Schedule faults. Only they have their priority, so it does not matter when this is done."""
+def _schedule_faults(world: World, kinds: Kinds, faults: Iterable[Fault]) -> None:
+    """Schedule faults. No other event has their priority, so scheduling late changes no order."""
     for fault in faults:
         delay_us = fault.at_us - world.now_us
         world.after(delay_us, lambda fault: kinds.do(world, fault), fault, priority=AFTER_ALL)
@@ -60,5 +66,5 @@ def _take_checkpoint(world: World, fork: Fork, faults: tuple[Fault, ...]) -> Non
     world.run(fork.at_us - 1)
     if not world.is_over:
         world.recorder.seal()
-        # the numbers only order the calls, so they need not go back
+        # The numbers only order the calls, so their counter need not be restored.
         fork.checkpoints.take(world, fork.at_us, faults=faults, without=[world.numbers])

@@ -25,8 +25,8 @@ class ExamServer(Server):
 
     def execute(self, entries: Iterable[Entry]) -> Iterator[tuple[Entry, Any]]:
         """Execute the commands that the state machine knows; the others change nothing."""
-        written = (entry._replace(data=re.sub("←|:=", "=", entry.data)) for entry in entries)
-        return super().execute(entry for entry in written if _is_command(entry.data))
+        normalized = (entry._replace(data=re.sub("←|:=", "=", entry.data)) for entry in entries)
+        return super().execute(entry for entry in normalized if _is_command(entry.data))
 
 
 def _is_command(text: str) -> bool:
@@ -37,21 +37,21 @@ def _is_command(text: str) -> bool:
     return True
 
 
-def disks(servers: Sequence[Given], voters: tuple[str, ...]) -> dict[str, Storage]:
+def create_disks(servers: Sequence[Given], voters: tuple[str, ...]) -> dict[str, Storage]:
     """Return the disk of each server, with its log, its term and its vote."""
     outsiders = [server.name for server in servers if server.name not in voters]
     start = at_start(servers, outsiders=outsiders)
-    found = {server.name: Storage(Snapshot(0, 0, voters)) for server in servers}
+    disks = {server.name: Storage(Snapshot(index=0, term=0, voters=voters)) for server in servers}
     for server in servers:
-        found[server.name].hard_state = HardState(*start[server.name])
-        found[server.name].entries = [
+        disks[server.name].hard_state = HardState(*start[server.name])
+        disks[server.name].entries = [
             Entry(term, index, data=server.command(index))
             for index, term in enumerate(server.log, start=1)
         ]
-    return found
+    return disks
 
 
-def take_places(servers: Mapping[str, Server], given: Sequence[Given]) -> None:
+def assign_roles(servers: Mapping[str, Server], given: Sequence[Given]) -> None:
     """Set what is not on the disks: roles and commit indexes."""
     leaders = {each.term: each.name for each in given if each.is_leader}
     for each in given:
@@ -59,7 +59,9 @@ def take_places(servers: Mapping[str, Server], given: Sequence[Given]) -> None:
         node = server.node
         node.leader = leaders.get(node.term)
         if each.is_leader:
-            node.role, node.voted_for = "candidate", node.id
+            # Only a candidate can become leader (Figure 4).
+            node.role = "candidate"
+            node.voted_for = node.id
             node.become_leader()
         if each.is_leader or each.commit_index:
             node.commit_index = each.commit_index or 0

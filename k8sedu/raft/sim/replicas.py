@@ -68,7 +68,7 @@ class Member(Host):
         self.is_up = True
         self.epoch = 0
         """Number of restarts; events from before a restart are ignored."""
-        self.born_us = 0
+        self.started_us = 0
         self.wake_us: int | None = None
         super().__init__(name, storage, config=config, generator=generator)
 
@@ -103,14 +103,16 @@ class Replicas:
         network: Network = LAN,
         compact_every: int = 0,
     ) -> None:
-        self.env, self.tick_us, self.compact_every = env, tick_us, compact_every
+        self.env = env
+        self.tick_us = tick_us
+        self.compact_every = compact_every
         self.wire = Wire(network)
-        self.luck = {name: stream(seed, "network", name) for name in names}
-        first = Snapshot(0, 0, tuple(names))
+        self.network_rng = {name: stream(seed, "network", name) for name in names}
+        initial = Snapshot(index=0, term=0, voters=tuple(names))
         self.members = {
             name: Member(
                 name,
-                Storage(first),
+                Storage(initial),
                 machine=machine,
                 config=config,
                 generator=stream(seed, "timers", name),
@@ -130,7 +132,7 @@ class Replicas:
     def start(self) -> None:
         """Start all servers."""
         for member in self.members.values():
-            self._switch_on(member)
+            self._start_member(member)
 
     # -- queries --------------------------------------------------------------------------
 
@@ -161,14 +163,14 @@ class Replicas:
         member = self.members[leader]
         index = member.node.last_index + 1
         try:
-            self._act(member, lambda node: node.propose(data))
+            self._call_node(member, lambda node: node.propose(data))
         except NotLeaderError:
             return None
         return index
 
     def campaign(self, name: str) -> None:
         """Start an election on a server now, so that a run can begin with a leader."""
-        self._act(self.members[name], lambda node: node.campaign())
+        self._call_node(self.members[name], lambda node: node.campaign())
 
     # -- faults ------------------------------------------------------------------------------------
 
@@ -183,7 +185,7 @@ class Replicas:
         member = self.members[name]
         if not member.is_up:
             member.boot()
-            self._switch_on(member)
+            self._start_member(member)
 
     def partition(self, groups: Iterable[Sequence[str]]) -> None:
         """Cut the links between these groups; the remaining servers form a group of their own."""
@@ -195,15 +197,17 @@ class Replicas:
 
     # -- internals ---------------------------------------------------------------------------------
 
-    def _switch_on(self, member: Member) -> None:
-        member.is_up, member.epoch, member.wake_us = True, member.epoch + 1, None
-        member.born_us = int(self.env.now)
+    def _start_member(self, member: Member) -> None:
+        member.is_up = True
+        member.epoch = member.epoch + 1
+        member.wake_us = None
+        member.started_us = int(self.env.now)
         self._arm(member)
 
-    def _act(self, member: Member, act: Callable[[Node], Ready]) -> None:
+    def _call_node(self, member: Member, call: Callable[[Node], Ready]) -> None:
         """Update a server's clock, call it, and carry out the result."""
-        member.node.now_ticks = (int(self.env.now) - member.born_us) // self.tick_us
-        self._carry_out(member, act(member.node))
+        member.node.now_ticks = (int(self.env.now) - member.started_us) // self.tick_us
+        self._carry_out(member, call(member.node))
 
     def _carry_out(self, member: Member, ready: Ready) -> None:
         """Write, send, apply. A callback may crash the server; the rest is then skipped."""
@@ -216,50 +220,53 @@ class Replicas:
         self._arm(member)
         for kind, detail in ready.events:
             self.on_event(member.name, kind, detail)
-        commands = member.execute(ready.committed)
-        while member.epoch == epoch and (done := next(commands, None)) is not None:
-            self.on_applied(member.name, done[0].index, done[0].data, done[1])
-        if (
-            self.compact_every
-            and member.epoch == epoch
-            and member.node.last_applied - member.storage.snapshot.index >= self.compact_every
-        ):
+        if member.epoch != epoch:
+            return
+        # `execute` applies one entry per iteration, so a crash leaves the rest unapplied.
+        for entry, outcome in member.execute(ready.committed):
+            self.on_applied(member.name, entry.index, entry.data, outcome)
+            if member.epoch != epoch:
+                return
+        applied_count = member.node.last_applied - member.storage.snapshot.index
+        if self.compact_every and applied_count >= self.compact_every:
             member.compact()
 
     def _send(self, message: Message) -> None:
         self.messages += 1
-        for due_us, lost in self.wire.plan(
-            message.sender, message.receiver, int(self.env.now), self.luck[message.sender]
-        ):
-            if not lost:
-                self.env.process(self._fly(message, due_us - int(self.env.now)))
+        now_us = int(self.env.now)
+        generator = self.network_rng[message.sender]
+        for delivery in self.wire.plan(message.sender, message.receiver, now_us, generator):
+            if not delivery.lost:
+                self.env.process(self._deliver(message, delivery.due_us - now_us))
 
-    def _fly(self, message: Message, delay_us: int) -> Any:
+    def _deliver(self, message: Message, delay_us: int) -> Any:
         yield self.env.timeout(delay_us)
         member = self.members[message.receiver]
         if member.is_up and not self.wire.is_blocked(message.sender, message.receiver):
-            self._act(member, lambda node: node.step(message))
+            self._call_node(member, lambda node: node.step(message))
 
     def _arm(self, member: Member) -> None:
         """Schedule a call for the server's next timer."""
         wait_ticks = member.node.due_ticks()
         if wait_ticks >= NEVER_TICKS:
             return
-        due_us = member.born_us + (member.node.now_ticks + wait_ticks) * self.tick_us
+        due_us = member.started_us + (member.node.now_ticks + wait_ticks) * self.tick_us
+        # A postponed timer keeps its pending call: `_wake` notices that it is early.
         if member.wake_us is None or due_us < member.wake_us or member.wake_us <= int(self.env.now):
             member.wake_us = due_us
             self.env.process(self._wake(member, member.epoch, due_us))
 
     def _wake(self, member: Member, epoch: int, due_us: int) -> Any:
         yield self.env.timeout(max(0, due_us - int(self.env.now)))
+        # The server may have crashed in the meantime, or another call may have replaced this one.
         if member.epoch != epoch or member.wake_us != due_us:
             return
         member.wake_us = None
-        member.node.now_ticks = (int(self.env.now) - member.born_us) // self.tick_us
+        member.node.now_ticks = (int(self.env.now) - member.started_us) // self.tick_us
         if member.node.due_ticks() > 0:
             self._arm(member)
         else:
-            self._act(member, lambda node: node.tick(0))
+            self._call_node(member, lambda node: node.tick(0))
 
 
 def _ignore(*_: object) -> None:

@@ -49,22 +49,22 @@ class Server(Host):
         "cached_log",
         "disk_us",
         "epoch",
+        "frame_fields",
+        "frame_key",
         "inbox",
         "log_key",
         "paused_us",
-        "picture",
-        "picture_key",
         "postponed",
         "priority",
         "rate_ppm",
         "slow_disks",
         "status",
         "tick_us",
-        "together",
         "unsaved",
         "values",
         "waiting",
         "wake_at_us",
+        "write_batch",
     )
 
     def __init__(
@@ -78,7 +78,8 @@ class Server(Host):
         tick_us: int,
         disk_us: tuple[int, int],
     ) -> None:
-        self.tick_us, self.disk_us = tick_us, disk_us
+        self.tick_us = tick_us
+        self.disk_us = disk_us
         self.rate_ppm = EXACT_PPM
         self.priority = 0
         self.slow_disks: dict[int, tuple[int, int]] = {}
@@ -86,6 +87,7 @@ class Server(Host):
         self.paused_us = 0
         self.status = "up"
         self.epoch = 0
+        """Increases with each crash and start, which invalidates pending alarms and writes."""
         super().__init__(name, storage, config=config, rules=rules, generator=generator)
 
     # -- start and crash ---------------------------------------------------------------------------
@@ -96,6 +98,8 @@ class Server(Host):
         """
         self.status = "up"
         self.epoch += 1
+        # Real servers do not tick in step. With etcd's long ticks, aligned clocks would cause far
+        # too many split votes.
         self.base_us = now_us - self.generator.randrange(self.tick_us)
         self.base_ticks = 0
         self.values: Frozen | None = None
@@ -105,21 +109,23 @@ class Server(Host):
         """Requests of the scenario that wait for the end of a disk write."""
         self.busy_until_us: int | None = None
         self.unsaved: tuple[Ready, ...] = ()
-        self.together: list[Ready] | None = None
+        self.write_batch: list[Ready] | None = None
         """While the server processes its inbox, the results that the next disk write will cover;
         otherwise None.
         """
         self.wake_at_us: int | None = None
-        self.alarm_ticks, self.alarm_role = NEVER_TICKS, "follower"
+        self.alarm_ticks = NEVER_TICKS
+        self.alarm_role = "follower"
         self.log_key = (-1, -1, -1)
         self.cached_log: tuple[Entry, ...] = ()
-        self.picture_key: tuple[Any, ...] = ()
-        self.picture: dict[str, Any] = {}
+        self.frame_key: tuple[Any, ...] = ()
+        self.frame_fields: dict[str, Any] = {}
         """The values of the last frame, changed in place: copying a dictionary is ten times faster
         than building it.
         """
         node = super().boot()
-        node.stores_late, node.priority = self.has_slow_disk, self.priority
+        node.stores_late = self.has_slow_disk
+        node.priority = self.priority
         return node
 
     def crash(self) -> None:
@@ -131,7 +137,8 @@ class Server(Host):
         self.reads.clear()
         self.postponed.clear()
         self.unsaved = ()
-        self.busy_until_us = self.wake_at_us = None
+        self.busy_until_us = None
+        self.wake_at_us = None
 
     @property
     def has_slow_disk(self) -> bool:
@@ -157,30 +164,29 @@ class Server(Host):
 
     def ticks_at(self, now_us: int) -> int:
         """Return what the server's clock shows at a true time."""
-        passed_us = now_us - self.base_us
-        if self.rate_ppm == EXACT_PPM:
-            return self.base_ticks + passed_us // self.tick_us
-        return self.base_ticks + passed_us * self.rate_ppm // EXACT_PPM // self.tick_us
+        local_us = (now_us - self.base_us) * self.rate_ppm // EXACT_PPM
+        return self.base_ticks + local_us // self.tick_us
 
     def true_us(self, ticks: int) -> int:
         """Return the true time at which the server's clock reaches `ticks`."""
         local_us = (ticks - self.base_ticks) * self.tick_us
-        if self.rate_ppm != EXACT_PPM:
-            local_us = -(-local_us * EXACT_PPM // self.rate_ppm)
-        return self.base_us + local_us
+        # Round up, or an alarm would fire just before the tick that it waits for.
+        return self.base_us + (local_us * EXACT_PPM + self.rate_ppm - 1) // self.rate_ppm
 
     def drift(self, *, ppm: int, now_us: int) -> None:
         """Speed up the clock by `ppm` microseconds per second from now on; a negative number slows
         it down.
         """
-        self.base_ticks, self.base_us = self.ticks_at(now_us), now_us
+        self.base_ticks = self.ticks_at(now_us)
+        self.base_us = now_us
         self.rate_ppm = EXACT_PPM + ppm
 
     def due_us(self) -> int | None:
         """Return the true time at which the server's next timer expires."""
         node = self.node
         wait_ticks = node.due_ticks()
-        self.alarm_ticks, self.alarm_role = node.now_ticks + wait_ticks, node.role
+        self.alarm_ticks = node.now_ticks + wait_ticks
+        self.alarm_role = node.role
         return None if wait_ticks >= NEVER_TICKS else self.true_us(self.alarm_ticks)
 
     # -- its state machine -------------------------------------------------------------------------
@@ -196,11 +202,10 @@ class Server(Host):
         entry is the one that it wrote for this request.
         """
         waiting = self.waiting.pop(entry.index, None)
-        return (
-            [Answer(waiting.client, waiting.serial, outcome)]
-            if waiting is not None and waiting.term == entry.term
-            else []
-        )
+        # A later leader may have put a different command at this index; its term reveals that.
+        if waiting is None or waiting.term != entry.term:
+            return []
+        return [Answer(waiting.client, waiting.serial, outcome)]
 
     # -- its frame -------------------------------------------------------------------------------
 
@@ -209,13 +214,15 @@ class Server(Host):
         frame.
         """
         node = self.node
-        log, role = node.log, node.role
-        key = (log.truncations, log.snapshot_index, log.last_index)
-        if key != self.log_key:
-            self.log_key, self.cached_log = key, tuple(log.entries)
+        log = node.log
+        role = node.role
+        log_key = (log.truncations, log.snapshot_index, log.last_index)
+        if log_key != self.log_key:
+            self.log_key = log_key
+            self.cached_log = tuple(log.entries)
         if self.values is None:
             self.values = Frozen(self.machine.values)
-        standing = (
+        frame_key = (
             self.status,
             self.busy_until_us,
             role,
@@ -225,13 +232,15 @@ class Server(Host):
             node.membership,
             log.snapshot_index,
         )
-        if standing == self.picture_key and self.status == "up" and role in ("follower", "leader"):
-            self._move_picture(node)
+        # A candidate's frame is always rebuilt, because its votes are not part of the key.
+        if frame_key == self.frame_key and self.status == "up" and role in ("follower", "leader"):
+            self._update_frame(node)
         else:
-            self.picture, self.picture_key = dict(self._whole_frame(node)), standing
-        return Frozen(self.picture)
+            self.frame_fields = dict(self._build_frame(node))
+            self.frame_key = frame_key
+        return Frozen(self.frame_fields)
 
-    def _whole_frame(self, node: Node) -> Frozen:
+    def _build_frame(self, node: Node) -> Frozen:
         is_up = self.status == "up"
         runs_timer = is_up and node.role != "leader" and node.is_voter
         return node_frame(
@@ -247,19 +256,20 @@ class Server(Host):
             disk_busy_until_us=self.busy_until_us,
         )
 
-    def _move_picture(self, node: Node) -> None:
+    def _update_frame(self, node: Node) -> None:
         """Update the frame if only the log, the timer or the leader's view of its followers may
         have changed.
         """
-        picture = self.picture
-        picture["log"], picture["machine"] = self.cached_log, self.values
-        picture["commit_index"], picture["last_applied"] = node.commit_index, node.last_applied
-        picture["timer_total_us"] = node.timeout_ticks * self.tick_us
+        fields = self.frame_fields
+        fields["log"] = self.cached_log
+        fields["machine"] = self.values
+        fields["commit_index"] = node.commit_index
+        fields["last_applied"] = node.last_applied
+        fields["timer_total_us"] = node.timeout_ticks * self.tick_us
         if node.role == "leader":
-            believed = beliefs(
-                node, picture["next_index"], picture["match_index"], picture["progress"]
+            fields["next_index"], fields["match_index"], fields["progress"] = beliefs(
+                node, fields["next_index"], fields["match_index"], fields["progress"]
             )
-            picture["next_index"], picture["match_index"], picture["progress"] = believed
-            picture["heartbeat_due_us"] = self.true_us(node.heartbeat_due_ticks)
-        elif picture["timer_due_us"] is not None:
-            picture["timer_due_us"] = self.true_us(node.deadline_ticks)
+            fields["heartbeat_due_us"] = self.true_us(node.heartbeat_due_ticks)
+        elif fields["timer_due_us"] is not None:
+            fields["timer_due_us"] = self.true_us(node.deadline_ticks)

@@ -11,17 +11,16 @@ up to that moment, and a fork changes only the future.
 from __future__ import annotations
 
 from collections.abc import Sequence
-from heapq import heappush
 from random import Random
 from typing import Any, NamedTuple, Protocol
 
-from k8sedu.raft.algorithm.messages import MESSAGE_NAMES, Message, new
+from k8sedu.raft.algorithm.messages import MESSAGE_NAMES, Message
 from k8sedu.raft.algorithm.node import NotLeaderError
 from k8sedu.raft.algorithm.ready import NOTHING, Ready
 from k8sedu.raft.frames import message_frame
 from k8sedu.raft.safety.checker import Checker
 from k8sedu.raft.sim.server import Server, Waiting
-from k8sedu.sim.agenda import USUAL, Agenda
+from k8sedu.sim.agenda import Agenda
 from k8sedu.sim.network import Wire
 from k8sedu.sim.recorder import Recorder
 from k8sedu.sim.seeds import stream
@@ -44,7 +43,7 @@ class Flight(NamedTuple):
     """The reason why the message will be lost; empty if it arrives."""
 
 
-class Guest(Protocol):
+class Receiver(Protocol):
     """A receiver of messages that is not a server, such as a client."""
 
     frame: Frozen | None
@@ -78,21 +77,23 @@ class World(Agenda):
         checker: Checker | None,
     ) -> None:
         super().__init__()
-        self._to_arrive = self._arrive  # created once for all messages
-        self.servers, self.wire, self.seed = servers, wire, seed
-        self.recorder, self.checker = recorder, checker
-        self.has_frames, self._record = recorder.frames, recorder.record
-        self.clients: dict[str, Guest] = {}
+        self.servers = servers
+        self.wire = wire
+        self.seed = seed
+        self.recorder = recorder
+        self.checker = checker
+        self.has_frames = recorder.frames
+        self.clients: dict[str, Receiver] = {}
         self.flights: dict[int, Flight] = {}
         self.network_rng: dict[str, Random] = {
             name: stream(seed, "network", name) for name in servers
         }
         self.disk_rng: dict[str, Random] = {name: stream(seed, "disk", name) for name in servers}
         self.drop_next: list[tuple[str, str, str]] = []
+        """The kind, sender and receiver of each message that a fault will drop."""
         self.network = wire.network
-        self.network_overrides: dict[
-            int, dict[str, Any]
-        ] = {}  # network settings that faults have changed, by cause
+        self.network_overrides: dict[int, dict[str, Any]] = {}
+        """The number of a fault → the network settings that it has changed."""
         self.sent = 0
         self.is_over = False
         self._touched = dict(servers)  # servers whose frame is out of date
@@ -107,69 +108,56 @@ class World(Agenda):
         """Send the messages of one server; the network decides when, whether and how often each
         arrives.
         """
-        now_us, plain_us, flights, numbers = (
-            self.now_us,
-            self.wire.plain_us,
-            self.flights,
-            self.numbers,
-        )
-        if plain_us is not None:
-            (low_us, span_us), random = plain_us, self.network_rng[messages[0].sender].random
         for message in messages:
-            if plain_us is None or self.drop_next:
-                arrivals = self._plan(message)
-            else:  # only the delay is random
-                arrivals = ((now_us + low_us + int(random() * span_us), ""),)
-            for due_us, why_lost in arrivals:
-                self.sent = number = self.sent + 1
-                flight = flights[number] = new(Flight, (message, number, due_us, why_lost))
-                if self.has_frames:
-                    frame = message_frame(
-                        message, number, sent_us=now_us, due_us=due_us, lost=why_lost != ""
-                    )
-                    self._message_frames[str(number)] = frame
-                    self._frame = None
-                heappush(self.calls, (due_us, USUAL, next(numbers), self._to_arrive, flight))
+            sender = message.sender
+            receiver = message.receiver
+            if (message.kind, sender, receiver) in self.drop_next:
+                self.drop_next.remove((message.kind, sender, receiver))
+                self._start_flight(message, self.now_us, "dropped on purpose")
+                continue
+            for delivery in self.wire.plan(sender, receiver, self.now_us, self.network_rng[sender]):
+                why_lost = self._why_lost(sender, receiver) if delivery.lost else ""
+                self._start_flight(message, delivery.due_us, why_lost)
 
-    def _plan(self, message: Message) -> tuple[tuple[int, str], ...]:
-        """Decide when a message arrives, once or twice, or why it is lost."""
-        sender, receiver = way = message.sender, message.receiver
-        if (message.kind, *way) in self.drop_next:
-            self.drop_next.remove((message.kind, *way))
-            return ((self.now_us, "dropped on purpose"),)
-        planned = self.wire.plan(sender, receiver, self.now_us, self.network_rng[sender])
-        return tuple(
-            (due_us, self._why_lost(sender, receiver) if lost else "") for due_us, lost in planned
-        )
+    def _start_flight(self, message: Message, due_us: int, why_lost: str) -> None:
+        """Schedule a message's arrival. A lost message travels, too, so that views can show it."""
+        self.sent += 1
+        number = self.sent
+        flight = Flight(message, number, due_us, why_lost)
+        self.flights[number] = flight
+        if self.has_frames:
+            self._message_frames[str(number)] = message_frame(
+                message, number, sent_us=self.now_us, due_us=due_us, lost=why_lost != ""
+            )
+            self._frame = None
+        self.after(due_us - self.now_us, self._arrive, flight)
 
     def _why_lost(self, sender: str, receiver: str) -> str:
         return "partition" if self.wire.is_blocked(sender, receiver) else "lost by the network"
 
     def _arrive(self, flight: Flight) -> None:
-        message, number, _, why_lost = flight
+        message = flight.message
+        number = flight.number
         if self.flights.get(number) is not flight:
-            return  # dropped or delayed on its way
-        del self.flights[number]
-        if self.has_frames:
-            self._erase(number)
-        blocked, receiver = self.wire.blocked, message.receiver
-        server = self.servers.get(receiver)
-        if why_lost:
-            self.lose(flight, why_lost)
+            # A fault has dropped or delayed the message since this arrival was scheduled.
+            return
+        self.forget(number)
+        server = self.servers.get(message.receiver)
+        if flight.why_lost:
+            self.lose(flight, flight.why_lost)
         elif server is None:
-            self.clients[receiver].receive(message, number)
-        elif blocked and (message.sender, receiver) in blocked:
+            self.clients[message.receiver].receive(message, number)
+        elif self.wire.is_blocked(message.sender, message.receiver):
+            # The partition began while the message was in flight.
             self.lose(flight, "partition")
-        elif (
-            server.status == "up" and server.busy_until_us is None
-        ):  # `is_free`, without a call for each message
-            self._take(server, message, number)
+        elif server.is_free:
+            self._deliver(server, message, number)
         elif server.status == "stopped":
             self.lose(flight, "receiver is down")
         else:
-            self._let_wait(server, message, number)
+            self._queue_message(server, message, number)
 
-    def _let_wait(self, server: Server, message: Message, number: int) -> None:
+    def _queue_message(self, server: Server, message: Message, number: int) -> None:
         """Keep a message for a server that is paused or writes to its disk."""
         server.inbox.append((number, message))
 
@@ -177,18 +165,15 @@ class World(Agenda):
         """Remove a message in flight."""
         del self.flights[number]
         if self.has_frames:
-            self._erase(number)
-
-    def _erase(self, number: int) -> None:
-        del self._message_frames[str(number)]
-        self._frame = None
+            del self._message_frames[str(number)]
+            self._frame = None
 
     def delay(self, number: int, by_us: int) -> None:
         """Delay a message in flight."""
         old = self.flights[number]
-        flight = self.flights[number] = old._replace(
-            due_us=old.due_us + by_us
-        )  # the scheduled arrival finds a different flight and does nothing
+        flight = old._replace(due_us=old.due_us + by_us)
+        # The arrival that is already scheduled will find a different flight and do nothing.
+        self.flights[number] = flight
         if self.has_frames:
             self._message_frames[str(number)] = self._message_frames[str(number)].evolve(
                 due_us=flight.due_us
@@ -208,34 +193,37 @@ class World(Agenda):
             why=why,
         )
 
-    # -- a server takes a message ------------------------------------------------------------------
+    # -- a server receives a message ---------------------------------------------------------------
 
-    def _take(self, server: Server, message: Message, number: int) -> None:
-        node = server.node
-        node.now_ticks = server.ticks_at(self.now_us)
-        kind, sender, _, term, _, _, entries, _, reject, _, _, _ = (
-            message  # faster than reading the fields one by one
-        )
-        if kind == "client_request":
-            self._take_request(server, message, number)
+    def _deliver(self, server: Server, message: Message, number: int) -> None:
+        # Idle servers are not ticked, so the clock has to catch up first.
+        server.node.now_ticks = server.ticks_at(self.now_us)
+        if message.kind == "client_request":
+            self._handle_request(server, message, number)
             return
-        ready = node.step(message)
-        detail: dict[str, Any] = {"message": number, "sender": sender, "term": term}
-        if reject:
+        ready = server.node.step(message)
+        detail: dict[str, Any] = {"message": number, "sender": message.sender, "term": message.term}
+        if message.reject:
             detail["reject"] = True
-        if entries:
-            detail["entries"] = len(entries)
-        self.carry_out(server, ready, RECEIVE[kind], detail)
+        if message.entries:
+            detail["entries"] = len(message.entries)
+        self.carry_out(server, ready, RECEIVE[message.kind], detail)
 
-    def _take_request(self, server: Server, message: Message, number: int) -> None:
-        client, command = message.sender, message.context
-        serial = int(command.partition(" ")[0].partition(":")[2])
+    def _handle_request(self, server: Server, message: Message, number: int) -> None:
+        client = message.sender
+        command = message.context
+        # A request looks like "c1:7 x=4": client, serial number, operation.
+        session, _, _ = command.partition(" ")
+        _, _, serial_text = session.partition(":")
+        serial = int(serial_text)
         accepted = server.node.role == "leader" and server.node.transferee is None
         if not accepted and server.node.leader and self.clients[client].reads_anywhere(command):
+            # A follower can serve a read once its leader has sent a read index (thesis §6.4).
             accepted = True
         detail = {"message": number, "sender": client, "command": command, "accepted": accepted}
         if not accepted:
             self.carry_out(server, Ready(), "receive_client_request", detail)
+            # Redirect the client to the leader, if this server knows one (thesis §6.2).
             self.reply(server, client, serial, reject=True, text=server.node.leader or "")
         elif command.endswith("?"):
             ready = server.node.read(command)
@@ -280,63 +268,62 @@ class World(Agenda):
         """Reply to a client: with the result, or with the name of the server that the client should
         try instead.
         """
-        self.send(
-            (
-                Message(
-                    "client_reply",
-                    server.name,
-                    client,
-                    server.node.term,
-                    reject=reject,
-                    context=f"{serial} {text}".rstrip(),
-                ),
-            )
+        message = Message(
+            "client_reply",
+            sender=server.name,
+            receiver=client,
+            term=server.node.term,
+            reject=reject,
+            context=f"{serial} {text}".rstrip(),
         )
+        self.send([message])
 
     # -- handling the output of the core -----------------------------------------------------------
 
     def carry_out(self, server: Server, ready: Ready, cause: str, detail: dict[str, Any]) -> None:
         """Write, send, apply, set the alarm, and write the trace."""
+        node = server.node
         if self.has_frames:
             self.touch(server)
-        messages, entries, hard_state, snapshot, committed, reads, events = ready
-        must_write = entries or hard_state is not None or snapshot is not None
-        is_written = (not must_write and server.together is None) or self._store(server, ready)
-        if is_written:
-            if messages:
-                self.send(messages)
-            if committed or reads or server.reads or snapshot is not None:
-                self._apply(server, ready)
-            node = server.node
-            if (
-                node.deadline_ticks < server.alarm_ticks
-                or node.role != server.alarm_role
-                or server.wake_at_us is None
-            ):
-                self.arm(
-                    server
-                )  # only these make a timer due earlier; an alarm that is too early is set again
-        now_us, name, record = self.now_us, server.name, self._record
+        if not self._store(server, ready):
+            # A vote or an acknowledgment must not leave before it is on disk (Figure 2).
+            # `_finish_write` or `_process_batch` does the rest.
+            self._record_steps(server, ready, cause, detail)
+            return
+        self.send(ready.messages)
+        if ready.committed or ready.reads or server.reads or ready.snapshot is not None:
+            self._apply(server, ready)
+        # Most messages postpone the election timer, which needs no new alarm: `_on_alarm` notices
+        # that it is early. Only a shorter timeout or a new role brings a timer forward.
+        may_be_earlier = node.deadline_ticks < server.alarm_ticks or node.role != server.alarm_role
+        if may_be_earlier or server.wake_at_us is None:
+            self.arm(server)
+        self._record_steps(server, ready, cause, detail)
+        # In all other cases, nothing has changed that an invariant depends on.
+        if ready.events or ready.entries or ready.hard_state is not None or node.role == "leader":
+            self._check_invariants(server)
+        if ready.entries and node.stores_late:
+            self._count_own_log(server)
+
+    def _record_steps(
+        self, server: Server, ready: Ready, cause: str, detail: dict[str, Any]
+    ) -> None:
+        """Record the cause of a call, if any, and its events, all with the same frame."""
         frame = self.frame() if self.has_frames else None
         if cause:
-            record(now_us, cause, name, detail, frame)
-        for kind, event_detail in events:
-            record(now_us, kind, name, event_detail, frame)
-        if (
-            self.checker is not None
-            and is_written
-            and (events or entries or hard_state is not None or server.node.role == "leader")
-        ):
-            self._check(server)  # otherwise nothing has changed that an invariant depends on
-        if is_written and entries and server.node.stores_late:
-            self._count_own_log(server)
+            self.recorder.record(self.now_us, cause, server.name, detail, frame)
+        for event in ready.events:
+            self.recorder.record(self.now_us, event.kind, server.name, event.detail, frame)
 
     def _store(self, server: Server, ready: Ready) -> bool:
         """Write to disk now, or together with the rest of the inbox; return whether it is done."""
-        if server.together is None:
-            return self._write(server, (ready,))
-        server.together.append(ready)
-        return False
+        if server.write_batch is not None:
+            # Even a reply that writes nothing may depend on entries earlier in the batch.
+            server.write_batch.append(ready)
+            return False
+        if not ready.must_sync:
+            return True
+        return self._write(server, [ready])
 
     def _write(self, server: Server, readies: Sequence[Ready]) -> bool:
         """Write to disk; return False if the rest has to wait for the disk."""
@@ -346,34 +333,37 @@ class World(Agenda):
                 server.write(ready)
             return True
         server.busy_until_us = self.now_us + delay_us
-        server.unsaved = self._do_meanwhile(server, readies)
-        self.after(delay_us, self._disk_done, (server, server.epoch))
+        server.unsaved = self._work_during_write(server, readies)
+        self.after(delay_us, self._on_disk_done, (server, server.epoch))
         return False
 
-    def _do_meanwhile(self, server: Server, readies: Sequence[Ready]) -> tuple[Ready, ...]:
+    def _work_during_write(self, server: Server, readies: Sequence[Ready]) -> tuple[Ready, ...]:
         """Do the work that need not wait for the disk, and return the rest.
 
         A leader sends its entries while it writes them itself, so that all disks work at the same
-        time. Every server applies committed entries that are on its disk already.
+        time (thesis §10.2.1). Every server applies committed entries that are on its disk already.
         """
-        leads = server.node.role == "leader"
-        first = min((ready.entries[0].index for ready in readies if ready.entries), default=NEVER)
+        is_leader = server.node.role == "leader"
+        first_unsaved = min(
+            (ready.entries[0].index for ready in readies if ready.entries), default=NEVER
+        )
         if any(ready.snapshot is not None for ready in readies):
-            first = 0
+            # No entry can be applied before the snapshot that it follows.
+            first_unsaved = 0
         rest = []
         for ready in readies:
-            if leads and ready.messages:
+            if is_leader and ready.messages:
                 self.send(ready.messages)
-            count = sum(1 for entry in ready.committed if entry.index < first)
+            count = sum(1 for entry in ready.committed if entry.index < first_unsaved)
             if count or ready.reads:
                 self._apply(server, Ready(committed=ready.committed[:count], reads=ready.reads))
-            messages = () if leads else ready.messages
+            messages = () if is_leader else ready.messages
             rest.append(
                 ready._replace(messages=messages, committed=ready.committed[count:], reads=())
             )
         return tuple(rest)
 
-    def _pass_on(self, server: Server, readies: Sequence[Ready]) -> None:
+    def _send_and_apply(self, server: Server, readies: Sequence[Ready]) -> None:
         """Send the messages of results that are now on disk, and apply their committed entries."""
         for ready in readies:
             if ready.messages:
@@ -388,28 +378,33 @@ class World(Agenda):
             self.reply(server, client, serial, text=text)
 
     def _disk_delay_us(self, server: Server) -> int:
-        low, high = next(reversed(server.slow_disks.values()), server.disk_us)
-        return low if low == high else self.disk_rng[server.name].randrange(low, high + 1)
+        # The newest fault overrides older ones, and the disk's normal speed.
+        low_us, high_us = next(reversed(server.slow_disks.values()), server.disk_us)
+        if low_us == high_us:
+            return low_us
+        return self.disk_rng[server.name].randrange(low_us, high_us + 1)
 
-    def _disk_done(self, write: tuple[Server, int]) -> None:
+    def _on_disk_done(self, write: tuple[Server, int]) -> None:
         server, epoch = write
         if server.epoch == epoch:  # otherwise the server crashed during the write
             self.wake_up(server)
 
     def _finish_write(self, server: Server) -> None:
-        readies, server.unsaved, server.busy_until_us = server.unsaved, (), None
+        readies = server.unsaved
+        server.unsaved = ()
+        server.busy_until_us = None
         for ready in readies:
             server.write(ready)
         self.touch(server)
-        self._pass_on(server, readies)
+        self._send_and_apply(server, readies)
         self.record(
             "disk_written", server.name, entries=sum(len(ready.entries) for ready in readies)
         )
-        if self.checker is not None:
-            self._check(server)
+        self._check_invariants(server)
         self._count_own_log(server)
 
     def _count_own_log(self, server: Server) -> None:
+        """Let a leader count itself toward the majority for entries that are now on its disk."""
         ready = server.node.stored()
         if ready is not NOTHING:
             self.carry_out(server, ready, "", {})
@@ -423,38 +418,40 @@ class World(Agenda):
             self._finish_write(server)
         while server.is_free and (server.postponed or server.inbox):
             if server.has_slow_disk:
-                self._take_together(server)
+                self._process_batch(server)
             else:
-                self._take_next(server)
+                self._process_next(server)
         if server.is_free:
             self.arm(server)
 
-    def _take_next(self, server: Server) -> None:
+    def _process_next(self, server: Server) -> None:
         if server.postponed:
-            server.postponed.popleft()()
+            request = server.postponed.popleft()
+            request()
         else:
             number, message = server.inbox.popleft()
-            self._take(server, message, number)
+            self._deliver(server, message, number)
 
-    def _take_together(self, server: Server) -> None:
+    def _process_batch(self, server: Server) -> None:
         """Process all messages that have arrived, and write the result at once. A new term or vote
         ends the batch, because it must be on disk before the next one.
         """
         batch: list[Ready] = []
-        server.together = batch
-        while (server.postponed or server.inbox) and not (
-            batch and (batch[-1].hard_state is not None or batch[-1].snapshot is not None)
-        ):
-            self._take_next(server)
-        server.together = None
-        if not any(ready.must_sync for ready in batch) or self._write(server, batch):
-            self._pass_on(server, batch)
-            if self.checker is not None:
-                self._check(server)
+        server.write_batch = batch
+        while server.postponed or server.inbox:
+            self._process_next(server)
+            if batch and (batch[-1].hard_state is not None or batch[-1].snapshot is not None):
+                break
+        server.write_batch = None
+        must_sync = any(ready.must_sync for ready in batch)
+        if not must_sync or self._write(server, batch):
+            self._send_and_apply(server, batch)
+            self._check_invariants(server)
             self._count_own_log(server)
 
-    def _check(self, server: Server) -> None:
-        assert self.checker is not None
+    def _check_invariants(self, server: Server) -> None:
+        if self.checker is None:
+            return
         violation = self.checker.observe(server.node)
         if violation is not None:
             self.is_over = True
@@ -473,10 +470,11 @@ class World(Agenda):
         due_us = max(due_us, self.now_us)  # a timer can expire during a pause or a disk write
         if server.wake_at_us is None or due_us < server.wake_at_us:
             server.wake_at_us = due_us
-            self.after(due_us - self.now_us, self._alarm, (server, server.epoch))
+            self.after(due_us - self.now_us, self._on_alarm, (server, server.epoch))
 
-    def _alarm(self, alarm: tuple[Server, int]) -> None:
+    def _on_alarm(self, alarm: tuple[Server, int]) -> None:
         server, epoch = alarm
+        # An alarm cannot be canceled, so it also fires after a crash or after it was replaced.
         if server.epoch != epoch or server.wake_at_us != self.now_us:
             return
         server.wake_at_us = None
@@ -484,6 +482,7 @@ class World(Agenda):
             return  # wake_up sets the alarm again
         server.node.now_ticks = server.ticks_at(self.now_us)
         if server.node.due_ticks() > 0:
+            # The timer was restarted after this alarm had been set.
             self.arm(server)
             return
         self.carry_out(server, server.node.tick(0), "", {})
@@ -492,7 +491,8 @@ class World(Agenda):
 
     def record(self, kind: str, actor: str, **detail: Any) -> None:
         """Add a step to the trace, with the current frame."""
-        self._record(self.now_us, kind, actor, detail, self.frame() if self.has_frames else None)
+        frame = self.frame() if self.has_frames else None
+        self.recorder.record(self.now_us, kind, actor, detail, frame)
 
     def touch(self, server: Server) -> None:
         """Mark a server as changed, so that the next frame shows its new state."""
@@ -501,7 +501,8 @@ class World(Agenda):
 
     def touch_clients(self) -> None:
         """Mark the clients as changed."""
-        self._client_frames = self._frame = None
+        self._client_frames = None
+        self._frame = None
 
     def redraw(self) -> None:
         """Mark everything besides the servers as changed."""
@@ -511,26 +512,23 @@ class World(Agenda):
         """Return the whole state as a frozen value; unchanged parts are shared with earlier
         frames.
         """
-        if self._frame is None:
-            nodes, messages = self._node_frames, self._message_frames
-            for name, server in self._touched.items():
-                nodes[name] = server.take_frame()
-            self._touched.clear()
-            if self._client_frames is None:
-                self._client_frames = Frozen(
-                    {
-                        name: client.frame or client.take_frame()
-                        for name, client in self.clients.items()
-                    }
-                )
-            self._frame = Frozen(
-                {
-                    "nodes": Frozen(nodes),
-                    "messages": Frozen(messages),
-                    "blocked": self.wire.blocked,
-                    "clients": self._client_frames,
-                }
+        if self._frame is not None:
+            return self._frame
+        for name, server in self._touched.items():
+            self._node_frames[name] = server.take_frame()
+        self._touched.clear()
+        if self._client_frames is None:
+            self._client_frames = Frozen(
+                {name: client.frame or client.take_frame() for name, client in self.clients.items()}
             )
+        self._frame = Frozen(
+            {
+                "nodes": Frozen(self._node_frames),
+                "messages": Frozen(self._message_frames),
+                "blocked": self.wire.blocked,
+                "clients": self._client_frames,
+            }
+        )
         return self._frame
 
     def clear(self) -> None:

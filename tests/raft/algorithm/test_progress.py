@@ -13,7 +13,7 @@ def test_probe_waits_for_an_answer():
     """
     progress = Progress(next_index=5)
     assert progress.may_send(window=9)
-    progress.sent(7, count=3)
+    progress.record_sent(7, count=3)
     assert not progress.may_send(window=9)
     assert progress.next_index == 5
     progress.acknowledge(7)
@@ -28,7 +28,7 @@ def test_replicate_streams_up_to_the_window():
     progress.become_replicate()
     for last in (1, 2, 3):
         assert progress.may_send(window=3)
-        progress.sent(last, count=1)
+        progress.record_sent(last, count=1)
     assert (progress.may_send(window=3), progress.next_index, progress.inflight) == (
         False,
         4,
@@ -42,7 +42,7 @@ def test_empty_messages_take_no_place_in_the_window():
     """Messages without entries do not count towards the window."""
     progress = Progress(next_index=1)
     progress.become_replicate()
-    progress.sent(0, count=0)
+    progress.record_sent(0, count=0)
     assert (progress.inflight, progress.next_index) == ([], 1)
 
 
@@ -87,7 +87,7 @@ def test_the_guess_is_always_above_the_proof(calls):
     for name, *arguments in calls:
         proven = progress.match_index
         if name == "sent":
-            progress.sent(progress.next_index - 1 + arguments[0], count=arguments[0])
+            progress.record_sent(progress.next_index - 1 + arguments[0], count=arguments[0])
         else:
             getattr(progress, name)(*arguments)
         assert progress.next_index > progress.match_index >= proven
@@ -123,7 +123,7 @@ def test_an_acknowledgment_frees_the_window_up_to_its_index() -> None:
     progress.become_replicate()
     assert progress.next_index == 3
     for last in (3, 4, 5):
-        progress.sent(last, count=1)
+        progress.record_sent(last, count=1)
     assert [progress.acknowledge(4), progress.acknowledge(4)] == [True, False]
     assert (progress.inflight, progress.next_index) == ([5], 6)
     progress.acknowledge(6)
@@ -134,11 +134,11 @@ def test_a_refusal_in_a_stream_goes_back_to_the_last_match() -> None:
     """A refusal of an entry that is known to match is an old one."""
     progress = Progress(next_index=1, match_index=2)
     progress.become_replicate()
-    progress.sent(7, count=5)
+    progress.record_sent(7, count=5)
     assert not progress.refuse(2, 0)
     assert progress.refuse(3, 0)
     assert (progress.next_index, progress.inflight) == (3, [])
-    progress.sent(7, count=5)
+    progress.record_sent(7, count=5)
     progress.become_probe()
     assert (progress.next_index, progress.inflight) == (3, [])
 
@@ -149,7 +149,7 @@ def test_a_refusal_in_a_stream_goes_back_to_the_last_match() -> None:
 def test_a_refused_probe_goes_to_the_hint(match: int, hint: int, following: int) -> None:
     """The next probe is before the refused one, and after the last known match."""
     progress = Progress(next_index=10, match_index=match)
-    progress.sent(10, count=1)
+    progress.record_sent(10, count=1)
     assert not progress.refuse(8, hint)
     assert progress.refuse(9, hint)
     assert (progress.next_index, progress.paused) == (following, False)

@@ -39,7 +39,7 @@ class Group:
     `delay_us` returns the delay of a message, or None to drop it.
 
     >>> nodes = {
-    ...     name: server(name, ("n1", "n2", "n3"), Config(), Random(name))
+    ...     name: create_server(name, ("n1", "n2", "n3"), Config(), Random(name))
     ...     for name in ("n1", "n2", "n3")
     ... }
     >>> group = Group(nodes, delay_us=lambda message: 10)
@@ -49,7 +49,7 @@ class Group:
     True
     """
 
-    __slots__ = ("_delay_us", "_inflight", "_sent", "_wakes", "nodes", "now_us")
+    __slots__ = ("_delay_us", "_inflight", "_sent", "_timers_us", "nodes", "now_us")
 
     def __init__(
         self, nodes: Mapping[str, Node], *, delay_us: Callable[[Message], int | None]
@@ -59,27 +59,30 @@ class Group:
         self._delay_us = delay_us
         self._inflight: list[tuple[int, int, Message]] = []
         self._sent = 0
-        self._wakes = {name: node.due_ticks() for name, node in nodes.items()}
+        self._timers_us = {name: node.due_ticks() for name, node in nodes.items()}
 
     def advance(self) -> tuple[Node, Ready]:
         """Advance to the next timer or message; return the server that acted, and its Ready.
 
         Complexity: O(n) for n servers, O(log m) for m messages in flight.
         """
-        wakes = self._wakes
-        due_us = min(wakes.values())
+        timers_us = self._timers_us
+        due_us = min(timers_us.values())
         if self._inflight and self._inflight[0][0] < due_us:
             due_us, _, message = heapq.heappop(self._inflight)
             node = self.nodes[message.receiver]
-            node.tick(due_us - node.now_ticks)
+            # No timer is due before this message, so only the clock has to catch up.
+            node.now_ticks = due_us
             ready = node.step(message)
         else:
-            node = self.nodes[next(name for name, wake in wakes.items() if wake == due_us)]
+            node = self.nodes[
+                next(name for name, timer_us in timers_us.items() if timer_us == due_us)
+            ]
             ready = node.tick(due_us - node.now_ticks)
         self.now_us = due_us
-        wakes[node.id] = due_us + node.due_ticks()
+        timers_us[node.id] = due_us + node.due_ticks()
         for message in ready.messages:
-            if message.receiver in wakes:
+            if message.receiver in timers_us:
                 self._send(message)
         return node, ready
 
@@ -90,7 +93,7 @@ class Group:
             heapq.heappush(self._inflight, (self.now_us + delay_us, self._sent, message))
 
 
-def server(
+def create_server(
     name: str,
     voters: tuple[str, ...],
     config: Config,
@@ -102,7 +105,7 @@ def server(
     """Create a follower with a new timer and a log of the given length; elections compare only the
     end of logs.
     """
-    storage = Storage(Snapshot(0, 0, voters))
+    storage = Storage(Snapshot(index=0, term=0, voters=voters))
     storage.entries = [Entry(term, index) for index in range(1, log_length + 1)]
     storage.hard_state = HardState(term)
     return Node(name, storage=storage, config=config, rules=ELECTIONS_ONLY, generator=generator)
@@ -120,6 +123,6 @@ def curves_of(times_ms: Mapping[str, list[float | None]]) -> dict[str, Curve]:
     }
 
 
-def names(size: int) -> tuple[str, ...]:
+def server_names(size: int) -> tuple[str, ...]:
     """Return the names of the servers: n1, n2, …"""
     return tuple(f"n{number}" for number in range(1, size + 1))

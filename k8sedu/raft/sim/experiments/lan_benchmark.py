@@ -31,7 +31,7 @@ from k8sedu.raft.algorithm.config import Config
 from k8sedu.raft.algorithm.messages import Message
 from k8sedu.raft.algorithm.node import Node
 from k8sedu.raft.papers.curves import Curve
-from k8sedu.raft.sim.experiments.elections import Group, curves_of, names, server
+from k8sedu.raft.sim.experiments.elections import Group, create_server, curves_of, server_names
 from k8sedu.raft.sim.experiments.errors import ExperimentError, expect_trials
 from k8sedu.raft.sim.experiments.runner import Block, Executor, measure
 from k8sedu.sim.seeds import stream
@@ -138,7 +138,9 @@ def parse_range(name: str) -> tuple[int, int]:
     try:
         low_us, high_us = (round(float(part) * 1000) for part in parts)
     except (ValueError, OverflowError):
-        low_us, high_us = 0, -1
+        low_us = 0
+        high_us = -1
+    # The heartbeat interval is half of the shortest timeout, and must be at least one tick.
     if not 2 <= low_us <= high_us:
         raise ExperimentError(
             f"the curve is {name!r}, expected LOW-HIGH in milliseconds with 0 < LOW <= HIGH, such"
@@ -154,40 +156,47 @@ def run_block(block: Block, job: tuple[int, int, Lan, int], *, seed: int) -> lis
     config = Config(
         election_ticks_min=low_us, election_ticks_max=high_us, heartbeat_ticks=low_us // 2
     )
-    luck = {
+    streams = {
         actor: stream(seed, "fig16", block.name, block.number, actor)
-        for actor in (*names(lan.size), "network", "disk", "crash")
+        for actor in (*server_names(lan.size), "network", "disk", "crash")
     }
-    times_us = [_trial_us(config, lan, luck, limit_us) for _ in range(block.trials)]
+    times_us = [_trial_us(config, lan, streams, limit_us) for _ in range(block.trials)]
     return [None if time_us is None else time_us / 1000 for time_us in times_us]
 
 
-def _trial_us(config: Config, lan: Lan, luck: dict[str, Random], limit_us: int) -> int | None:
+def _trial_us(config: Config, lan: Lan, streams: dict[str, Random], limit_us: int) -> int | None:
     """Measure the time from the crash until the last server receives a message from the new
     leader.
     """
-    voters = names(lan.size)
+    voters = server_names(lan.size)
     nodes: dict[str, Node] = {
-        name: server(name, voters, config, luck[name], log_length=rank, term=1)
+        name: create_server(name, voters, config, streams[name], log_length=rank, term=1)
         for rank, name in enumerate(voters[1:], start=1)
     }
-    network, disk = luck["network"], luck["disk"]
+    network = streams["network"]
+    disk = streams["disk"]
 
     def delay_us(message: Message) -> int:
+        # A voter writes its vote to disk before it replies.
         is_grant = message.kind == "request_vote_reply" and not message.reject
-        return _between(network, lan.delay_us) + (_between(disk, lan.persist_us) if is_grant else 0)
+        return _draw_between(network, lan.delay_us) + (
+            _draw_between(disk, lan.persist_us) if is_grant else 0
+        )
 
-    crash_us = int(luck["crash"].random() * config.heartbeat_ticks)
+    # Time 0 is the last heartbeat; the leader crashes at some point before the next one.
+    crash_us = int(streams["crash"].random() * config.heartbeat_ticks)
     group = Group(nodes, delay_us=delay_us)
     while group.now_us < limit_us:
         node, ready = group.advance()
         if node.role == "leader":
-            news_us = [delay_us(message) for message in ready.messages if message.receiver in nodes]
-            return group.now_us + max(news_us, default=0) - crash_us
+            delays_us = [
+                delay_us(message) for message in ready.messages if message.receiver in nodes
+            ]
+            return group.now_us + max(delays_us, default=0) - crash_us
     return None
 
 
-def _between(generator: Random, limits: tuple[int, int]) -> int:
+def _draw_between(generator: Random, limits: tuple[int, int]) -> int:
     low, high = limits
     return low + int(generator.random() * (high - low))
 

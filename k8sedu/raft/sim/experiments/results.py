@@ -53,29 +53,29 @@ def table(curves: Mapping[str, Curve]) -> str:
     curve   p10  median   p90  mean   max  trials  paper's median  paper's mean
     12-24  19.5    19.5  31.0  25.2  31.0       2            30.0          34.7
     """
-    rows = [COLUMNS, *(_row(curve) for curve in curves.values())]
+    rows = [COLUMNS, *(_format_row(curve) for curve in curves.values())]
     widths = [max(len(row[column]) for row in rows) for column in range(len(COLUMNS))]
     lines = [
         "  ".join(cell.rjust(width) for cell, width in zip(row, widths, strict=True))
         for row in rows
     ]
     return "\n".join(
-        [*lines, *(_explained(curve) for curve in curves.values() if curve.unfinished)]
+        [*lines, *(_describe_unfinished(curve) for curve in curves.values() if curve.unfinished)]
     )
 
 
-def _row(curve: Curve) -> tuple[str, ...]:
+def _format_row(curve: Curve) -> tuple[str, ...]:
     paper = PAPER.get(curve.name)
     ours = (curve.quantile(0.1), curve.median_ms, curve.quantile(0.9), curve.mean_ms, curve.max_ms)
     theirs = (paper.median_ms, paper.mean_ms) if paper else (None, None)
-    return (curve.name, *map(_text, ours), str(curve.trials), *map(_text, theirs))
+    return (curve.name, *map(_format_time, ours), str(curve.trials), *map(_format_time, theirs))
 
 
-def _text(time_ms: float | None) -> str:
+def _format_time(time_ms: float | None) -> str:
     return "-" if time_ms is None else f"{time_ms:.1f}"
 
 
-def _explained(curve: Curve) -> str:
+def _describe_unfinished(curve: Curve) -> str:
     return (
         f"{curve.name}: {curve.unfinished} of {curve.trials} trials were stopped without a leader."
     )

@@ -77,8 +77,8 @@ def measure(
     blocks = [block for name in jobs for block in cut(name, trials)]
     results: dict[str, list[Any]] = {name: [] for name in jobs}
     total = sum(block.trials for block in blocks)
-    with _executor(executor, workers, blocks) as chosen:
-        futures = [chosen.submit(function, block, jobs[block.name], seed=seed) for block in blocks]
+    with _open_executor(executor, workers, blocks) as pool:
+        futures = [pool.submit(function, block, jobs[block.name], seed=seed) for block in blocks]
         try:
             with counting(MEASURING, total, TRIALS, wanted=progress) as advance:
                 for block, future in zip(blocks, futures, strict=True):
@@ -132,7 +132,7 @@ class _LocalExecutor:
 
 
 @contextmanager
-def _executor(
+def _open_executor(
     executor: Executor | None, workers: int | None, blocks: list[Block]
 ) -> Iterator[Executor]:
     """Yield the given executor, which stays open, a pool that is closed afterwards, or this

@@ -64,6 +64,7 @@ def _steps(dimensions: int) -> list[float]:
     ratio.
     """
     ratio = 2.0
+    # Each iteration at least halves the error, so 60 exhaust the precision of a float.
     for _ in range(60):
         ratio = (1 + ratio) ** (1 / (dimensions + 1))
     return [ratio ** -(power + 1) for power in range(dimensions)]

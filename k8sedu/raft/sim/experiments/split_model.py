@@ -27,7 +27,7 @@ from k8sedu.raft.algorithm.config import Config
 from k8sedu.raft.algorithm.node import Node
 from k8sedu.raft.algorithm.quorum import majority
 from k8sedu.raft.papers.curves import Curve
-from k8sedu.raft.sim.experiments.elections import Group, curves_of, names, server
+from k8sedu.raft.sim.experiments.elections import Group, create_server, curves_of, server_names
 from k8sedu.raft.sim.experiments.errors import ExperimentError, expect_trials
 from k8sedu.raft.sim.experiments.runner import Block, Executor, measure
 from k8sedu.sim.seeds import stream
@@ -66,10 +66,10 @@ class SplitModel(NamedTuple):
         """
         if self.size < 1:
             raise ExperimentError(f"the group has {self.size} servers, expected at least 1.")
-        least = majority(self.size)
-        if not least <= self.available <= self.size:
+        quorum = majority(self.size)
+        if not quorum <= self.available <= self.size:
             raise ExperimentError(
-                f"{self.available} of {self.size} servers are up, but a majority ({least} to"
+                f"{self.available} of {self.size} servers are up, but a majority ({quorum} to"
                 f" {self.size}) is required."
             )
         if not 0 < self.latency <= 1:
@@ -98,10 +98,11 @@ class SplitModel(NamedTuple):
         if self.candidates > self.available:
             return 0.0  # a group of one has no competitors
         return math.fsum(
-            self._exactly(count) for count in range(self.candidates - 1, self.available + 1)
+            self._binomial_probability(count)
+            for count in range(self.candidates - 1, self.available + 1)
         )
 
-    def _exactly(self, count: int) -> float:
+    def _binomial_probability(self, count: int) -> float:
         return (
             math.comb(self.available, count)
             * self.latency**count
@@ -239,9 +240,8 @@ def split(
     )
     (elections,) = results.values()
     splits = sum(is_split for is_split, _ in elections)
-    return SplitCount(
-        model, splits, curves_of({name: [time for _, time in elections] for name in results})[name]
-    )
+    curves = curves_of({name: [time for _, time in elections]})
+    return SplitCount(model, splits, curves[name])
 
 
 def run_block(
@@ -251,25 +251,29 @@ def run_block(
     leader.
     """
     size, available, latency, latency_max = job
-    luck = {
+    streams = {
         name: stream(seed, "split", block.number, name)
-        for name in (*names(available), "network", "crash")
+        for name in (*server_names(available), "network", "crash")
     }
     config = Config(
         election_ticks_min=UNIT_TICKS,
         election_ticks_max=2 * UNIT_TICKS,
         heartbeat_ticks=UNIT_TICKS // 2,
     )
-    low_us, high_us = round(latency * UNIT_TICKS), round(latency_max * UNIT_TICKS)
+    low_us = round(latency * UNIT_TICKS)
+    high_us = round(latency_max * UNIT_TICKS)
     results = []
     for _ in range(block.trials):
-        nodes = {name: server(name, names(size), config, luck[name]) for name in names(available)}
+        nodes = {
+            name: create_server(name, server_names(size), config, streams[name])
+            for name in server_names(available)
+        }
         group = Group(
-            nodes, delay_us=lambda _: low_us + int(luck["network"].random() * (high_us - low_us))
+            nodes, delay_us=lambda _: low_us + int(streams["network"].random() * (high_us - low_us))
         )
         is_split = _is_split(group, needed=majority(size))
         leader_ticks = _leader_ticks(group)
-        crash_ticks = luck["crash"].random() * config.heartbeat_ticks
+        crash_ticks = streams["crash"].random() * config.heartbeat_ticks
         results.append(
             (is_split, None if leader_ticks is None else (leader_ticks - crash_ticks) / UNIT_TICKS)
         )

@@ -32,7 +32,7 @@ from k8sedu.raft.algorithm.config import Config
 from k8sedu.raft.algorithm.messages import Message
 from k8sedu.raft.algorithm.node import Node
 from k8sedu.raft.papers.curves import Curve
-from k8sedu.raft.sim.experiments.elections import Group, curves_of, names, server
+from k8sedu.raft.sim.experiments.elections import Group, create_server, curves_of, server_names
 from k8sedu.raft.sim.experiments.errors import ExperimentError, expect_trials
 from k8sedu.raft.sim.experiments.runner import Block, Executor, measure
 from k8sedu.raft.sim.experiments.sampling import EvenStart, even_points
@@ -107,9 +107,9 @@ def run_block(block: Block, job: tuple[int, str, int], *, seed: int) -> list[flo
     failed, logs, heartbeats = job
     timers = {
         name: EvenStart(derive(seed, "wan", block.name, block.number, name))
-        for name in names(SIZE)[failed:]
+        for name in server_names(SIZE)[failed:]
     }
-    luck = {
+    streams = {
         actor: stream(seed, "wan", block.name, block.number, actor) for actor in ("network", "logs")
     }
     shifts = stream(seed, "wan", block.name, "shifts")
@@ -119,22 +119,23 @@ def run_block(block: Block, job: tuple[int, str, int], *, seed: int) -> list[flo
     ):
         for number, timer in enumerate(timers.values()):
             timer.begin(point[number :: len(timers)])
-        times_ms.append(_trial_us(logs, heartbeats, timers, luck) / 1000)
+        times_ms.append(_trial_us(logs, heartbeats, timers, streams) / 1000)
     return times_ms
 
 
 def _trial_us(
-    logs: str, heartbeats: int, timers: Mapping[str, Random], luck: dict[str, Random]
+    logs: str, heartbeats: int, timers: Mapping[str, Random], streams: dict[str, Random]
 ) -> int:
     """Return the time at which the lasting leader was elected."""
-    group = _start(logs, timers, luck)
+    group = _create_group(logs, timers, streams)
     elected_us = 0
     beats: dict[str, int] = {}
     while True:
         node, ready = group.advance()
         for event in ready.events:
             if event.kind == "become_leader":
-                elected_us, beats[node.id] = group.now_us, 0
+                elected_us = group.now_us
+                beats[node.id] = 0
             elif event.kind == "heartbeat_timeout":
                 beats[node.id] += 1
         if (
@@ -145,27 +146,21 @@ def _trial_us(
             return elected_us
 
 
-def _start(logs: str, timers: Mapping[str, Random], luck: dict[str, Random]) -> Group:
-    voters = names(SIZE)
-    lengths = dict(
-        zip(
-            voters,
-            luck["logs"].sample(range(SIZE), SIZE) if logs == "diff" else [0] * SIZE,
-            strict=True,
-        )
-    )
+def _create_group(logs: str, timers: Mapping[str, Random], streams: dict[str, Random]) -> Group:
+    voters = server_names(SIZE)
+    lengths = streams["logs"].sample(range(SIZE), SIZE) if logs == "diff" else [0] * SIZE
+    length_of = dict(zip(voters, lengths, strict=True))
     nodes = {
-        name: server(name, voters, WAN_CONFIG, timer, log_length=lengths[name], term=1)
+        name: create_server(name, voters, WAN_CONFIG, timer, log_length=length_of[name], term=1)
         for name, timer in timers.items()
     }
-    network = luck["network"]
+    network = streams["network"]
     low_us, high_us = DELAY_US
 
     def delay_us(message: Message) -> int | None:
-        if (
-            message.kind.startswith(("append_entries_r", "heartbeat_r"))
-            and nodes[message.receiver].term >= message.term
-        ):
+        # An acknowledgment affects an election only if its higher term deposes the leader.
+        is_acknowledgment = message.kind in ("append_entries_reply", "heartbeat_reply")
+        if is_acknowledgment and nodes[message.receiver].term >= message.term:
             return None
         return low_us + int(network.random() * (high_us - low_us))
 

@@ -6,7 +6,7 @@ import pytest
 
 from k8sedu.raft.algorithm.config import Config
 from k8sedu.raft.algorithm.messages import Message
-from k8sedu.raft.sim.experiments.elections import Group, names, server
+from k8sedu.raft.sim.experiments.elections import Group, create_server, server_names
 
 CONFIG = Config(election_ticks_min=150_000, election_ticks_max=300_000, heartbeat_ticks=75_000)
 
@@ -23,10 +23,14 @@ def group_of(
 
     lengths = lengths or {}
     nodes = {
-        name: server(
-            name, names(size), CONFIG, Random(f"{seed}{name}"), log_length=lengths.get(name, 0)
+        name: create_server(
+            name,
+            server_names(size),
+            CONFIG,
+            Random(f"{seed}{name}"),
+            log_length=lengths.get(name, 0),
         )
-        for name in names(up)
+        for name in server_names(up)
     }
     return Group(nodes, delay_us=delay_us), sent
 
@@ -68,14 +72,16 @@ def test_messages_to_the_crashed_are_not_carried() -> None:
     group, sent = group_of(3, size=5, seed=2)
     while group.advance()[0].role != "leader":
         pass
-    assert {message.receiver for message in sent} == set(names(3))
+    assert {message.receiver for message in sent} == set(server_names(3))
 
 
 def test_a_timer_goes_before_a_message_of_the_same_microsecond() -> None:
     """As in AvailSim, a timeout comes before a message at the same time: n2 becomes a candidate
     when n1's request arrives, and so votes for itself.
     """
-    nodes = {name: server(name, names(2), CONFIG, Random(3)) for name in names(2)}
+    nodes = {
+        name: create_server(name, server_names(2), CONFIG, Random(3)) for name in server_names(2)
+    }
     gap_us = 1_000
     nodes["n1"].deadline_ticks, nodes["n2"].deadline_ticks = 200_000, 200_000 + gap_us
     group = Group(nodes, delay_us=lambda _: gap_us)
