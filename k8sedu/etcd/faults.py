@@ -16,7 +16,7 @@ from k8sedu.raft.faults import orders, servers
 from k8sedu.sim import shared_faults as shared
 from k8sedu.sim.faults import Fault
 from k8sedu.sim.kinds import Kinds
-from k8sedu.sim.network_faults import at_the_end
+from k8sedu.sim.network_faults import schedule_end
 from k8sedu.sim.vocabulary import register
 
 if TYPE_CHECKING:
@@ -65,7 +65,7 @@ def pause(world: Cluster, *, node: str, until_us: int | None = None) -> None:
     elif world.people[node].status == "up":
         world.people[node].pause()
         world.record("client_pause", node)
-        at_the_end(world, until_us, lambda: resume.do(world, node=node))
+        schedule_end(world, until_us, lambda: resume.do(world, node=node))
 
 
 @shared.resume.does

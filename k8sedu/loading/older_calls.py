@@ -151,6 +151,12 @@ KEYWORDS = {
     "k8sedu.raft.sim.clients": {"Client": {"habits": "settings"}},
     "k8sedu.raft.views.election.scene": {"framed": {"step": "self"}},
     "k8sedu.raft.views.election.events": {"between": {"found": "all_events"}},
+    "k8sedu.sim.grammar": {"Form": {"shown": "placeholder"}},
+    "k8sedu.sim.kinds": {
+        "Kinds": {"beyond": "fallback"},
+        "Kinds.name_in": {"said": "text"},
+        "Kinds.read": {"said": "text"},
+    },
     "k8sedu.workload.packing.columns": {"Kinds": {"gpu_wishes": "gpu_requests"}},
 }
 """Module → function, method or class → older keyword → today's."""
@@ -293,6 +299,9 @@ MEMBERS = {
             "together": "write_batch",
         }
     },
+    "k8sedu.sim.grammar": {"Form": {"shown": "placeholder"}, "Part": {"nothing": "default"}},
+    "k8sedu.sim.kinds": {"Kinds": {"beyond": "fallback", "shown": "by_step()"}},
+    "k8sedu.sim.network": {"Wire": {"become": "configure()"}},
     "k8sedu.workload.packing.columns": {"Kinds": {"gpu_wishes": "gpu_requests"}},
 }
 """Module → class → older member → today's, as a path from the instance. Methods end with `()`."""

@@ -52,7 +52,7 @@ def pause(world: World, *, node: str, until_us: int | None = None) -> None:
             if world.waiting.get(node) is waiting:  # not a later pause
                 world.resume(node)
 
-        network_faults.at_the_end(world, until_us, end)
+        network_faults.schedule_end(world, until_us, end)
 
 
 @shared.resume.does

@@ -25,7 +25,7 @@ from k8sedu.raft.faults.orders import check_command
 from k8sedu.raft.situations.given import Given, checked
 from k8sedu.raft.situations.situation import Situation
 from k8sedu.sim.faults import Fault, OneOrMoreFaults, check_faults, read_faults
-from k8sedu.sim.grammar import known_name
+from k8sedu.sim.grammar import check_name
 from k8sedu.sim.network import Network
 from k8sedu.sim.scenario import SimulationError
 from k8sedu.trace import Frozen
@@ -186,7 +186,7 @@ class Parameters(NamedTuple):
             expect(self.size == size, f"size is {self.size}", f"the situation's {size} servers")
             clients = {f"c{number + 1}" for number in range(min(self.clients.count, CLIENTS.most))}
             for server in self.given:
-                name = known_name(server.name)
+                name = check_name(server.name)
                 expect(name not in clients, f"a server is called {name}", "no name of a client")
         elif self.logs:
             checked(self.given, rules=self.rules, outsiders=self.names[self.size :])

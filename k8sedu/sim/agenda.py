@@ -16,23 +16,26 @@ from heapq import heapify, heappop, heappush
 from itertools import count
 from typing import Any, NoReturn
 
-USUAL, AFTER_ALL, LAST = 1, 2, 3
+USUAL = 1
+AFTER_ALL = 2
+LAST = 3
 """Priorities of calls that are due at the same time; LAST is for the end of a run."""
 
 
 class _Stopped(BaseException):
-    """Raised to leave the current call from any depth."""
+    """Raised to leave the current call from any depth, even through `except Exception`."""
 
 
 class Agenda:
     """The scheduled calls that have not been made yet.
 
-    >>> told, agenda = [], Agenda()
-    >>> agenda.after(900, told.append, "too late")
-    >>> agenda.after(5, told.append, "b", priority=AFTER_ALL)
-    >>> agenda.after(5, told.append, "a")
+    >>> log = []
+    >>> agenda = Agenda()
+    >>> agenda.after(900, log.append, "too late")
+    >>> agenda.after(5, log.append, "b", priority=AFTER_ALL)
+    >>> agenda.after(5, log.append, "a")
     >>> agenda.run(until_us=100)
-    >>> told, agenda.now_us
+    >>> log, agenda.now_us
     (['a', 'b'], 100)
     """
 
@@ -59,14 +62,18 @@ class Agenda:
         """Make all calls that are due up to and including this time, or until one of them stops the
         run.
         """
-        calls, end = self.calls, (until_us, LAST, next(self.numbers), self.stop, None)
+        calls = self.calls
+        # The end is a call like any other, so the heap is never empty, and the clock reaches
+        # `until_us` even if nothing else is due then.
+        end = (until_us, LAST, next(self.numbers), self.stop, None)
         heappush(calls, end)
         try:
             while True:
                 self.now_us, _, _, action, value = heappop(calls)
                 action(value)
         except _Stopped:
-            if end in calls:  # a call stopped the run early
+            # If a call stopped the run early, its end must not stop the next `run`.
+            if end in calls:
                 calls.remove(end)
                 heapify(calls)
 

@@ -15,7 +15,7 @@ from typing import Any, NamedTuple
 from k8sedu.sim.faults import Fault
 from k8sedu.sim.saved_state import Accesses, HiddenStateError, SavedState
 
-KEPT = 10
+MOST_CHECKPOINTS = 10
 """The maximum number of checkpoints of one simulation."""
 
 
@@ -32,7 +32,8 @@ class Checkpoints:
     """The checkpoints along the latest run of one simulation: many near its end, fewer further
     back.
 
-    >>> world, checkpoints = ["before"], Checkpoints(Accesses())
+    >>> world = ["before"]
+    >>> checkpoints = Checkpoints(Accesses())
     >>> checkpoints.take(world, 900, faults=())
     >>> world.append("after")
     >>> checkpoints.resume(1_000, faults=()), checkpoints.resume(800, faults=())
@@ -41,15 +42,15 @@ class Checkpoints:
 
     def __init__(self, accesses: Accesses) -> None:
         self._accesses = accesses
-        self._kept: list[Checkpoint] = []
+        self._checkpoints: list[Checkpoint] = []
 
     def __len__(self) -> int:
-        return len(self._kept)
+        return len(self._checkpoints)
 
     @property
     def last_us(self) -> int:
         """The time of the latest checkpoint, or 0."""
-        return self._kept[-1].time_us if self._kept else 0
+        return self._checkpoints[-1].time_us if self._checkpoints else 0
 
     def take(
         self, world: object, time_us: int, *, faults: Sequence[Fault], without: Iterable[Any] = ()
@@ -63,30 +64,33 @@ class Checkpoints:
             state = SavedState(world, self._accesses, without=without)
         except HiddenStateError:
             return
-        self._kept.append(Checkpoint(time_us, _before(faults, time_us), state))
-        if len(self._kept) > KEPT:
-            del self._kept[min(range(1, KEPT), key=self._gap_without)]
+        self._checkpoints.append(Checkpoint(time_us, _faults_before(faults, time_us), state))
+        if len(self._checkpoints) > MOST_CHECKPOINTS:
+            # The oldest and the newest always stay; the one that is missed least goes.
+            del self._checkpoints[min(range(1, MOST_CHECKPOINTS), key=self._gap_without)]
 
-    def _gap_without(self, place: int) -> float:
+    def _gap_without(self, index: int) -> float:
         """Return the gap that dropping a checkpoint would leave, relative to its age."""
-        start_us = self._kept[place - 1].time_us
-        return (self._kept[place + 1].time_us - start_us) / (self._kept[-1].time_us - start_us)
+        start_us = self._checkpoints[index - 1].time_us
+        gap_us = self._checkpoints[index + 1].time_us - start_us
+        return gap_us / (self.last_us - start_us)
 
     def resume(self, time_us: int, *, faults: Sequence[Fault]) -> tuple[Any, int]:
-        """Return the simulation at the latest checkpoint up to this time that a run with these
-        faults passes, and the time of this checkpoint; `(None, 0)` if there is none. Later
+        """Restore the latest checkpoint up to `time_us` whose past has the same faults.
+
+        Return the simulation and the checkpoint's time, or `(None, 0)` if no checkpoint fits. Later
         checkpoints are dropped.
         """
-        while self._kept:
-            last = self._kept[-1]
-            if last.time_us <= time_us and last.faults == _before(faults, last.time_us):
+        while self._checkpoints:
+            last = self._checkpoints[-1]
+            if last.time_us <= time_us and last.faults == _faults_before(faults, last.time_us):
                 try:
                     return last.state.restore(), last.time_us
                 except HiddenStateError:
                     pass  # an earlier checkpoint overwrites what this one has restored so far
-            self._kept.pop()
+            self._checkpoints.pop()
         return None, 0
 
 
-def _before(faults: Sequence[Fault], time_us: int) -> tuple[Fault, ...]:
-    return tuple([fault for fault in faults if fault.at_us < time_us])
+def _faults_before(faults: Sequence[Fault], time_us: int) -> tuple[Fault, ...]:
+    return tuple(fault for fault in faults if fault.at_us < time_us)

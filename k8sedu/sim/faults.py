@@ -1,7 +1,7 @@
 """External events and their times: crashes, partitions, lost messages and client requests.
 
 A fault is a value with a time, so a list of faults is the whole plan of an experiment: it can be
-written as text, shrunk by a search, copied out of the laboratory and graded. It does nothing by
+written as text, shrunk by a search, copied out of a lab and graded. It does nothing by
 itself; the system's simulation carries it out. Requests and commands to a node count as faults too,
 since they also come from outside at a given time.
 
@@ -99,7 +99,7 @@ OneOrMoreFaults: TypeAlias = Fault | str | Iterable[Fault | str]
 
 
 def each_fault(faults: OneOrMoreFaults) -> Iterable[Fault | str]:
-    """Return faults as a list, also if only one is given.
+    """Return faults as a list, even if only one is given.
 
     >>> each_fault("at 900 crash n1")
     ['at 900 crash n1']
@@ -109,6 +109,7 @@ def each_fault(faults: OneOrMoreFaults) -> Iterable[Fault | str]:
     """
     if isinstance(faults, str):
         return [line.strip() for line in faults.splitlines() if line.strip()]
+    # A fault is a tuple, so the check below would take it for a list of faults.
     if isinstance(faults, Fault):
         return [faults]
     if not isinstance(faults, Iterable):
@@ -128,6 +129,7 @@ def read_faults(faults: OneOrMoreFaults, system: str = "") -> tuple[Fault, ...]:
         FaultError: a line is not valid.
         LimitError: there are too many faults.
     """
+    # Stop just past the limit: the faults may come from an endless generator.
     given = tuple(islice(each_fault(faults), LINES.most + 1))
     if len(given) > LINES.most:
         raise LINES.error(f"got more than {LINES.most:,} faults")

@@ -16,7 +16,7 @@ import json
 import math
 import re
 from collections.abc import Callable, Iterable, Mapping
-from itertools import chain
+from itertools import chain, takewhile
 from typing import Any, NamedTuple
 
 from k8sedu.errors import K8sEduError
@@ -31,7 +31,7 @@ RESERVED = frozenset({"at", "by", "from", "in", "to", "until"})
 """Keywords, which cannot be used as node names."""
 
 _NAME = re.compile(r"[^\W\d][\w.-]*")
-_BARE = re.compile(r'[^\s"#|,]+')
+_UNQUOTED = re.compile(r'[^\s"#|,]+')
 _WORD = re.compile(r'\s*("(?:[^"\\]|\\.)*"(?=\s|$)|[^\s"]+(?=\s|$))')
 _TIME = re.compile(r"([0-9]+)(?:\.([0-9]{1,9}))?(ms|s|m|h|)", re.IGNORECASE)
 _UNITS_US = {"h": 3_600_000_000, "m": 60_000_000, "s": 1_000_000, "ms": 1_000, "": 1_000}
@@ -45,7 +45,9 @@ def words(line: str) -> list[str]:
     >>> words('at 900 request "x = 4" to n1')
     ['at', '900', 'request', '"x = 4"', 'to', 'n1']
     """
-    parts, position, line = [], 0, line.rstrip()
+    line = line.rstrip()
+    parts = []
+    position = 0
     while position < len(line):
         match = _WORD.match(line, position)
         if match is None:
@@ -61,7 +63,7 @@ def quote(text: str) -> str:
     >>> quote("x=4"), quote("two words")
     ('x=4', '"two words"')
     """
-    return text if _BARE.fullmatch(text) else json.dumps(text, ensure_ascii=False)
+    return text if _UNQUOTED.fullmatch(text) else json.dumps(text, ensure_ascii=False)
 
 
 def unquote(word: str) -> str:
@@ -105,9 +107,11 @@ def parse_time(word: str) -> int:
     _check_digits(word)
     match = _TIME.fullmatch(word)
     if match is not None:
-        whole, rest, unit = match[1], match[2] or "", match[3].lower()
-        time_us, finer = divmod(int(whole + rest) * _UNITS_US[unit], int(f"1{'0' * len(rest)}"))
-        if not finer:
+        whole, decimals, unit = match.groups(default="")
+        # Only integers are used, because floats are not exact: 1.001 * 1000 is not 1001.
+        scale: int = 10 ** len(decimals)
+        time_us, remainder = divmod(int(whole + decimals) * _UNITS_US[unit.lower()], scale)
+        if not remainder:
             return time_us
     raise FaultError(
         f"the time is {word!r}, expected 0 or more milliseconds with at most three decimals, or a"
@@ -132,10 +136,10 @@ def split_time(line: str) -> tuple[int, str]:
     Raises:
         FaultError: the line does not begin with `at TIME`, or nothing follows.
     """
-    at, time, words = (*line.split(maxsplit=2), "", "", "")[:3]
-    if at != "at" or not words:
-        raise FaultError(f"{line.strip()!r} is not a fault, expected 'at MS KIND …'")
-    return parse_time(time), words
+    match line.split(maxsplit=2):
+        case ["at", time, rest]:
+            return parse_time(time), rest
+    raise FaultError(f"{line.strip()!r} is not a fault, expected 'at MS KIND …'")
 
 
 def exact_us(time_ms: object) -> int:
@@ -147,8 +151,9 @@ def exact_us(time_ms: object) -> int:
     Raises:
         FaultError: the time is not a number, is negative, or is finer than a microsecond.
     """
+    # Python refuses to print a huge integer, so the message below could not show one.
     if isinstance(time_ms, int):
-        check_numbers(time_ms=time_ms)  # before the message, which could not print it
+        check_numbers(time_ms=time_ms)
     if (
         isinstance(time_ms, bool)
         or not isinstance(time_ms, int | float)
@@ -157,6 +162,7 @@ def exact_us(time_ms: object) -> int:
         raise FaultError(f"the time is {time_ms!r} ms, expected a number of 0 or more")
     check_numbers(time_ms=time_ms)
     time_us = round(time_ms * 1000)
+    # Tolerate the rounding error of a float, which grows with its size.
     if abs(time_us - time_ms * 1000) > max(1e-6, time_us * 1e-15):
         raise FaultError(
             f"the time is {time_ms!r} ms, expected at most three decimals (whole microseconds)"
@@ -172,7 +178,7 @@ class Form(NamedTuple):
     its values.
     """
 
-    shown: str
+    placeholder: str
     read: Callable[[str], Any]
     write: Callable[[Any], str]
     take: Callable[[Any], Any]
@@ -193,46 +199,40 @@ class Part(NamedTuple):
 
     def usage(self) -> str:
         """Return this argument as error messages show it."""
-        text = f"{self.keyword} {FORMS[self.form].shown}".strip()
+        text = f"{self.keyword} {FORMS[self.form].placeholder}".strip()
         return f"[{text}]" if self.optional else text
 
     @property
-    def nothing(self) -> Any:
+    def default(self) -> Any:
         """The default value of an optional argument."""
         return () if FORMS[self.form].is_long else None
 
     def read(self, left: list[str], *, stops: set[str]) -> Any:
-        """Parse this argument, and remove its words from `left`.
+        """Parse this argument, and remove its words from `left`, the words not yet read. A value of
+        several words ends at one of the keywords in `stops`.
 
         Raises:
             FaultError: the argument is missing, or does not have this form.
         """
-        is_named = bool(left) and left[0].lower() == self.keyword
-        if self.keyword and not is_named and self.optional:
-            return self.nothing
-        if is_named:
+        has_keyword = bool(left) and left[0].lower() == self.keyword
+        if has_keyword:
             del left[0]
+        elif self.keyword and self.optional:
+            return self.default
         elif self.keyword:
-            left = []
+            raise FaultError(f"{self.usage()!r} is missing")
         form = FORMS[self.form]
-        count = (
-            next((at for at, word in enumerate(left) if word in stops), len(left))
-            if form.is_long
-            else 1
-        )
-        taken = left[:count]
-        del left[:count]
+        taken = list(takewhile(lambda word: word not in stops, left)) if form.is_long else left[:1]
         if not taken:
             raise FaultError(f"{self.usage()!r} is missing")
+        del left[: len(taken)]
         return form.read(" ".join(taken))
 
     def write(self, value: Any) -> str:
         """Format this argument for a line. If it is not given, return an empty string."""
-        return (
-            ""
-            if value == self.nothing and self.optional
-            else f"{self.keyword} {FORMS[self.form].write(value)}".strip()
-        )
+        if self.optional and value == self.default:
+            return ""
+        return f"{self.keyword} {FORMS[self.form].write(value)}".strip()
 
     def take(self, value: Any) -> Any:
         """Check a value passed by a program, and return the value in the fault.
@@ -240,10 +240,10 @@ class Part(NamedTuple):
         Raises:
             FaultError: the value does not have this form.
         """
-        return value if self.optional and value == self.nothing else FORMS[self.form].take(value)
+        return value if self.optional and value == self.default else FORMS[self.form].take(value)
 
 
-def known_name(name: object) -> str:
+def check_name(name: object) -> str:
     """Return the name if it is valid for a node.
 
     Raises:
@@ -256,83 +256,86 @@ def known_name(name: object) -> str:
     return name
 
 
-def _names(given: str | Iterable[str]) -> tuple[str, ...]:
-    names = tuple(map(known_name, given.split() if isinstance(given, str) else given))
+def _check_names(value: str | Iterable[str]) -> tuple[str, ...]:
+    names = tuple(map(check_name, value.split() if isinstance(value, str) else value))
     if not names:
         raise FaultError("a group is empty")
     return names
 
 
-def _groups(given: str | Iterable[str | Iterable[str]]) -> tuple[tuple[str, ...], ...]:
-    groups = tuple(map(_names, given.split("|") if isinstance(given, str) else given))
-    return groups or (_names(()),)
+def _check_groups(value: str | Iterable[str | Iterable[str]]) -> tuple[tuple[str, ...], ...]:
+    groups = tuple(map(_check_names, value.split("|") if isinstance(value, str) else value))
+    if not groups:
+        raise FaultError("a group is empty")
+    return groups
 
 
 def _read_number(word: str) -> int:
     _check_digits(word)
-    return _number(int(word) if word.isascii() and word.isdigit() else word)
+    # `isdigit` alone also accepts characters such as "²", which `int` refuses.
+    return _check_number(int(word) if word.isascii() and word.isdigit() else word)
 
 
-def _number(given: object) -> int:
-    check_numbers(number=given)
-    if isinstance(given, bool) or not isinstance(given, int) or given < 0:
-        raise FaultError(f"{given!r} is not a whole number of 0 or more")
-    if given >= 1 << 63:  # Python's own containers cannot count further
-        raise FaultError(f"{given} does not fit into 64 bits")
-    return given
+def _check_number(value: object) -> int:
+    check_numbers(number=value)
+    if isinstance(value, bool) or not isinstance(value, int) or value < 0:
+        raise FaultError(f"{value!r} is not a whole number of 0 or more")
+    if value >= 1 << 63:  # Python's own containers cannot count further
+        raise FaultError(f"{value} does not fit into 64 bits")
+    return value
 
 
-def _text(given: object) -> str:
-    if not isinstance(given, str):
-        raise FaultError(f"{given!r} is not a string")
-    return given
+def _check_text(value: object) -> str:
+    if not isinstance(value, str):
+        raise FaultError(f"{value!r} is not a string")
+    return value
 
 
-def _ratio(given: object) -> float:
+def _read_ratio(value: object) -> float:
     try:
-        ratio = float(given)  # type: ignore[arg-type]  # anything else is reported below
+        ratio = float(value)  # type: ignore[arg-type]  # anything else is reported below
     except (TypeError, ValueError):
         ratio = -1.0
     if not 0 <= ratio <= 1:
-        raise FaultError(f"{given!r} is not a ratio from 0 to 1")
+        raise FaultError(f"{value!r} is not a ratio from 0 to 1")
     return ratio
 
 
-def _ppm(given: object) -> int:
-    if not re.fullmatch(r"[+-]?[0-9]{1,6}", str(given)):
+def _read_ppm(value: object) -> int:
+    if not re.fullmatch(r"[+-]?[0-9]{1,6}", str(value)):
         raise FaultError(
-            f"{given!r} is not a whole number of parts per million between -999999 and 999999"
+            f"{value!r} is not a whole number of parts per million between -999999 and 999999"
         )
-    return int(str(given))
+    return int(str(value))
 
 
-def _switch(word: str) -> bool:
+def _read_switch(word: str) -> bool:
     if word not in ("on", "off"):
         raise FaultError(f"{word!r} is neither 'on' nor 'off'")
     return word == "on"
 
 
 FORMS: Mapping[str, Form] = {
-    "node": Form("NAME", known_name, str, known_name, nodes=lambda node: (node,)),
-    "nodes": Form("NAME …", _names, " ".join, _names, is_long=True, nodes=tuple),
+    "node": Form("NAME", check_name, str, check_name, nodes=lambda node: (node,)),
+    "nodes": Form("NAME …", _check_names, " ".join, _check_names, is_long=True, nodes=tuple),
     "groups": Form(
         "NAME … | NAME …",
-        _groups,
+        _check_groups,
         lambda groups: " | ".join(map(" ".join, groups)),
-        _groups,
+        _check_groups,
         is_long=True,
         nodes=lambda groups: tuple(chain(*groups)),
     ),
-    "name": Form("NAME", known_name, str, known_name),
-    "component": Form("NAME", unquote, quote, _text, nodes=lambda name: (name,)),
-    "number": Form("NUMBER", _read_number, str, _number),
+    "name": Form("NAME", check_name, str, check_name),
+    "component": Form("NAME", unquote, quote, _check_text, nodes=lambda name: (name,)),
+    "number": Form("NUMBER", _read_number, str, _check_number),
     "time": Form("MS", parse_time, format_ms, exact_us),
     "time with unit": Form("TIME", parse_time, format_time, exact_us),
-    "text": Form("TEXT", unquote, quote, _text),
-    "words": Form("WORD …", _text, str, _text, is_long=True),
-    "ratio": Form("RATIO", _ratio, repr, _ratio),
-    "ppm": Form("PPM", _ppm, str, _ppm),
-    "switch": Form("on|off", _switch, lambda on: "on" if on else "off", bool),
+    "text": Form("TEXT", unquote, quote, _check_text),
+    "words": Form("WORD …", _check_text, str, _check_text, is_long=True),
+    "ratio": Form("RATIO", _read_ratio, repr, _read_ratio),
+    "ppm": Form("PPM", _read_ppm, str, _read_ppm),
+    "switch": Form("on|off", _read_switch, lambda on: "on" if on else "off", bool),
 }
 """Every form of argument. A `node` takes part in the run, and so does a `component`, whose name can
 contain a slash (`kubelet/node-2`); a `name` is anything else, such as a kind of message.

@@ -71,7 +71,7 @@ class Kind:
     undo: Kind | None = None
     """The kind that ends this one, for a fault with `until`; it has the same target."""
     menus: Mapping[str, Words] = Frozen()
-    """Menu of a laboratory → the fault's name in that menu."""
+    """Menu of a lab → the fault's name in that menu."""
     meaning: str = ""
     """A sentence for the documentation."""
     action: Callable[..., object] | None = None
@@ -82,12 +82,10 @@ class Kind:
 
     def __post_init__(self) -> None:
         """Set the attributes that a function has, because `help` and editors read them."""
-        for name, value in {
-            "__signature__": self._signature(),
-            "__doc__": self.meaning,
-            "__name__": self.name,
-        }.items():
-            object.__setattr__(self, name, value)
+        # The dataclass is frozen, so a plain assignment would fail.
+        object.__setattr__(self, "__signature__", self._signature())
+        object.__setattr__(self, "__doc__", self.meaning)
+        object.__setattr__(self, "__name__", self.name)
 
     def __repr__(self) -> str:
         return f"Kind({self.usage()!r})"
@@ -104,16 +102,16 @@ class Kind:
         Raises:
             FaultError: an argument is not valid, or the arguments contradict each other.
         """
-        given = self._bound(first, others)
+        given = self._bind_arguments(first, others)
         at_us = exact_us(given.pop("at_ms"))
         try:
             arguments = {
-                part.field: part.take(given.get(_argument(part), part.nothing))
+                part.field: part.take(given.get(_parameter_name(part), part.default))
                 for part in self.parts
             }
         except FaultError as error:
             raise FaultError(f"{error}, expected {self.usage()!r}") from None
-        return self._checked(at_us, arguments)
+        return self._build_fault(at_us, arguments)
 
     def do(self, world: object, **arguments: Any) -> None:
         """Apply the fault to a running system now.
@@ -142,16 +140,18 @@ class Kind:
         """
         line = " ".join(["at", format_ms(at_us), self.name, *left])
         stops = {part.keyword for part in self.parts}
+        # The keyword of a required first argument can be omitted, because nothing else could stand
+        # there: `transfer n2` means `transfer to n2`.
         first = self.parts[0].keyword if self.parts and not self.parts[0].optional else ""
         if first and left and left[0].lower() != first:
-            left.insert(0, first)  # no other argument is possible
+            left.insert(0, first)
         try:
             arguments = {part.field: part.read(left, stops=stops) for part in self.parts}
             if left:
                 raise FaultError(f"unexpected {' '.join(left)!r}")
         except FaultError as error:
             raise FaultError(f"{line!r}: {error}, expected {self.usage()!r}") from None
-        return self._checked(at_us, arguments)
+        return self._build_fault(at_us, arguments)
 
     def write(self, fault: Fault) -> str:
         """Format a fault as a line; `read` returns an equal fault."""
@@ -160,7 +160,7 @@ class Kind:
     def words(self, fault: Fault) -> str:
         """Format the part of the line that follows the time."""
         parts_text = (
-            part.write(fault.arguments.get(part.field, part.nothing)) for part in self.parts
+            part.write(fault.arguments.get(part.field, part.default)) for part in self.parts
         )
         return " ".join([self.name, *filter(None, parts_text)])
 
@@ -199,10 +199,12 @@ class Kind:
             template = Words(f"**{template.en}.**", f"**{template.zh}。**")
         return fill_caption(template, node, values)
 
-    def _checked(self, at_us: int, arguments: dict[str, Any]) -> Fault:
+    def _build_fault(self, at_us: int, arguments: dict[str, Any]) -> Fault:
         """Return the fault if its arguments are valid together, and otherwise raise an error."""
         fault = Fault(self.name, at_us, Frozen(arguments))
-        names, keywords = self.names(fault), {part.keyword for part in self.parts}
+        names = self.names(fault)
+        keywords = {part.keyword for part in self.parts}
+        # The line of such a fault could not be parsed again.
         if keywords.intersection(names):
             raise FaultError(
                 f"{self.write(fault)!r} has a node whose name is a keyword; choose a different name"
@@ -221,7 +223,7 @@ class Kind:
             raise FaultError(f"{self.write(fault)!r} names {twice!r} twice")
         return fault
 
-    def _bound(self, first: tuple[Any, ...], others: dict[str, Any]) -> dict[str, Any]:
+    def _bind_arguments(self, first: tuple[Any, ...], others: dict[str, Any]) -> dict[str, Any]:
         """Return the arguments of a call by name. A mistake is a TypeError, as with a function."""
         signature = self._signature()
         try:
@@ -235,19 +237,14 @@ class Kind:
             raise TypeError(f"{self.name}{UNEXPECTED}{unknown!r}{end}") from None
 
     def _signature(self) -> Signature:
-        """Build the signature: the first argument can be positional, the others are
-        keyword-only.
-        """
-        places = [Parameter.POSITIONAL_OR_KEYWORD, *[Parameter.KEYWORD_ONLY] * len(self.parts)]
-        named = [
-            Parameter(
-                _argument(part), place, default=part.nothing if part.optional else Parameter.empty
-            )
-            for part, place in zip(self.parts, places, strict=False)
-        ]
-        return Signature(
-            [*named, Parameter("at_ms", Parameter.KEYWORD_ONLY)], return_annotation=Fault
-        )
+        """Build the signature, in which only the first argument can be positional."""
+        parameters: list[Parameter] = []
+        for part in self.parts:
+            passing = Parameter.KEYWORD_ONLY if parameters else Parameter.POSITIONAL_OR_KEYWORD
+            default = part.default if part.optional else Parameter.empty
+            parameters.append(Parameter(_parameter_name(part), passing, default=default))
+        parameters.append(Parameter("at_ms", Parameter.KEYWORD_ONLY))
+        return Signature(parameters, return_annotation=Fault)
 
 
 def fill_caption(template: Words, node: str | Words, values: Mapping[str, Any]) -> Words:
@@ -266,7 +263,7 @@ def fill_caption(template: Words, node: str | Words, values: Mapping[str, Any]) 
     )
 
 
-def _argument(part: Part) -> str:
+def _parameter_name(part: Part) -> str:
     """Return the argument's name in programs: times are `_ms` there and `_us` in the fault."""
     is_time = part.form.startswith("time")
     return f"{part.field.removesuffix('_us')}_ms" if is_time else part.field
@@ -283,9 +280,9 @@ class Kinds:
     k8sedu.sim.grammar.FaultError: 'at 900 crash': 'NAME' is missing, expected 'at MS crash NAME'
     """
 
-    def __init__(self, *kinds: Kind, beyond: str = "") -> None:
+    def __init__(self, *kinds: Kind, fallback: str = "") -> None:
         self.kinds = {kind.name: kind for kind in kinds}
-        self.beyond = beyond
+        self.fallback = fallback
         """A second system, whose vocabulary is accepted in addition to these faults."""
 
     @classmethod
@@ -312,42 +309,44 @@ class Kinds:
     def __getitem__(self, name: str) -> Kind:
         if name in self.kinds:
             return self.kinds[name]
-        if name not in self.names and self.beyond:
-            return cast("Kinds", vocabulary_of(self.beyond))[name]
-        if name not in self.names:
-            raise FaultError(
-                f"unknown fault {name!r}, expected"
-                f" {nearest(name, self.names) or 'one of ' + ', '.join(self.kinds)}"
-            )
-        return self.names[name]
+        if name in self.names:
+            return self.names[name]
+        if self.fallback:
+            return cast("Kinds", vocabulary_of(self.fallback))[name]
+        suggestion = nearest(name, self.names) or f"one of {', '.join(self.kinds)}"
+        raise FaultError(f"unknown fault {name!r}, expected {suggestion}")
 
-    def name_in(self, said: str) -> str:
+    def name_in(self, text: str) -> str:
         """Return the longest name at the beginning of a line, or an empty string if the line begins
         with none.
 
         >>> Kinds(Kind("cut"), Kind("cut off")).name_in("Cut off n1")
         'cut off'
         """
-        begins = f"{said} ".lower()
-        names = (name for name in self.names if begins.startswith(f"{name} "))
+        # The added spaces make only whole words match: "drop" does not begin "drop_next".
+        line = f"{text} ".lower()
+        names = (name for name in self.names if line.startswith(f"{name} "))
         return max(names, key=len, default="")
 
-    def read(self, said: str, at_us: int) -> Fault:
+    def read(self, text: str, at_us: int) -> Fault:
         """Parse the words after the time.
 
         Raises:
             FaultError: the kind does not exist, or its arguments do not match.
         """
-        name = self.name_in(said) or words(said)[0]
-        return self[name].read(words(said[len(name) :]), at_us)
+        # An unknown first word is looked up anyway: the fallback may know it.
+        name = self.name_in(text) or words(text)[0]
+        return self[name].read(words(text[len(name) :]), at_us)
 
     def write(self, fault: Fault) -> str:
         """Format a fault as a line."""
         return self[fault.kind].write(fault)
 
     def do(self, world: object, fault: Fault) -> None:
-        """Apply a fault now. If it has a duration, either its kind also ends it, or `end` returns
-        the fault that ends it.
+        """Apply a fault now.
+
+        If its kind has an `undo`, the caller must schedule the fault that `end` returns. Otherwise,
+        the action receives `until_us` and ends the fault itself.
         """
         kind = self[fault.kind]
         given = fault.arguments if kind.undo is None else fault.arguments.without("until_us")
@@ -357,10 +356,10 @@ class Kinds:
         """Return the fault that ends this one, or None if there is no such fault."""
         return self[fault.kind].end(fault)
 
-    def shown(self) -> dict[str, Kind]:
-        """Return a mapping from each kind of step to the kind of fault that the step records, to
-        look up captions.
-        """
+    def by_step(self) -> dict[str, Kind]:
+        """Return kind of step → the kind of fault that it records, for faults with a caption."""
+        # In reverse, so that the first fault wins if several share a step, as `partition` and
+        # `block` do.
         return {
             kind.step or kind.name: kind
             for kind in reversed(self.kinds.values())
@@ -369,4 +368,4 @@ class Kinds:
 
     def ranks(self) -> dict[str, int]:
         """Return kind of step → rank, for the faults that slides show."""
-        return {step: kind.rank for step, kind in self.shown().items() if kind.rank is not None}
+        return {step: kind.rank for step, kind in self.by_step().items() if kind.rank is not None}

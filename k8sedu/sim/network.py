@@ -26,9 +26,6 @@ from k8sedu.loading.settings_classes import settings_class
 Link = tuple[str, str]
 """A link, from a sender to a receiver."""
 
-_new = tuple.__new__
-"""Creates a Delivery without calling its constructor, for speed: a run creates one per message."""
-
 
 class NetworkError(K8sEduError, ValueError):
     """Network settings that are not valid."""
@@ -90,6 +87,7 @@ class Network:
         )
 
     def __hash__(self) -> int:
+        # The generated hash would fail on `slow_links`, which is a dict.
         return hash(
             (
                 self.delay_ms,
@@ -108,104 +106,101 @@ class Wire:
     >>> wire = Wire(Network(delay_ms=2))
     >>> wire.plan("n1", "n2", now_us=1000, random=Random(7))
     (Delivery(due_us=3000, lost=False),)
-    >>> wire.cut([("n1", "n2")], cause="wall")
+    >>> wire.cut([("n1", "n2")], cause="partition")
     >>> wire.plan("n1", "n2", now_us=1000, random=Random(7))
     (Delivery(due_us=3000, lost=True),)
     """
 
     __slots__ = (
+        "_cut_links",
         "_cuts",
-        "_duplication",
-        "_in_order",
+        "_delay_us",
         "_last_due_us",
-        "_loss",
-        "_slow",
-        "_usual",
-        "_walls",
+        "_slow_delays_us",
         "blocked",
         "network",
         "plain_us",
     )
 
     def __init__(self, network: Network) -> None:
-        self.blocked: tuple[
-            Link, ...
-        ] = ()  # sorted, and the same object until it changes, so that frames share it
-        self._walls: frozenset[Link] = frozenset()
+        self.blocked: tuple[Link, ...] = ()
+        """The cut links, sorted. It stays the same object until they change, so frames share it."""
+        self._cut_links: frozenset[Link] = frozenset()
         self._cuts: dict[Hashable, frozenset[Link]] = {}
         self._last_due_us: dict[Link, int] = {}
         self.plain_us: tuple[int, int] | None
-        self.become(network)
+        self.configure(network)
 
-    def become(self, network: Network) -> None:
+    def configure(self, network: Network) -> None:
         """Use these settings for new messages; cut links stay cut, and messages in flight are not
         affected.
         """
         self.network = network
-        self._usual = network.delay_us()
-        self._slow = {link: network.delay_us(link) for link in network.slow_links}
-        self._loss, self._duplication, self._in_order = (
-            network.loss,
-            network.duplication,
-            not network.reordering,
-        )
-        self.plain_us = self._plain()
+        self._delay_us = network.delay_us()
+        self._slow_delays_us = {link: network.delay_us(link) for link in network.slow_links}
+        self.plain_us = self._plain_delays()
 
-    def _plain(self) -> tuple[int, int] | None:
+    def _plain_delays(self) -> tuple[int, int] | None:
         """Return the shortest delay and the number of possible delays if messages are currently
         only delayed; a driver can then draw a delay without calling `plan`.
         """
-        if self._loss or self._duplication or self._slow or self._in_order or self._walls:
+        if self.network.loss or self.network.duplication or not self.network.reordering:
             return None
-        low_us, high_us = self._usual
+        if self._slow_delays_us or self._cut_links:
+            return None
+        low_us, high_us = self._delay_us
         return low_us, high_us - low_us + 1
 
     def plan(self, sender: str, receiver: str, now_us: int, random: Random) -> tuple[Delivery, ...]:
         """Decide when a message sent now arrives: one delivery, or two if the network duplicates
         it.
         """
+        # The common case. It draws the same random number as `_draw_delivery` would.
         if self.plain_us is not None:
             low_us, span_us = self.plain_us
-            return (_new(Delivery, (now_us + low_us + int(random.random() * span_us), False)),)
+            return (Delivery(now_us + low_us + int(random.random() * span_us), lost=False),)
         link = (sender, receiver)
-        first = self._delivery(link, now_us, random)
-        if self._duplication and random.random() < self._duplication:
-            return first, self._delivery(link, now_us, random)
+        first = self._draw_delivery(link, now_us, random)
+        if self.network.duplication and random.random() < self.network.duplication:
+            return first, self._draw_delivery(link, now_us, random)
         return (first,)
 
     def is_blocked(self, sender: str, receiver: str) -> bool:
         """Return whether this link is currently cut; drivers check this when a message arrives."""
-        return (sender, receiver) in self._walls
+        return (sender, receiver) in self._cut_links
 
     def cut(self, links: Iterable[Link], *, cause: Hashable) -> None:
         """Cut these links. A link can be cut for several causes at once."""
         self._cuts[cause] = frozenset(links)
-        self._build_walls()
+        self._update_cut_links()
 
     def mend(self, cause: Hashable) -> None:
         """Restore the links that were cut for this cause. Links that are also cut for a different
         cause stay cut.
         """
         self._cuts.pop(cause, None)
-        self._build_walls()
+        self._update_cut_links()
 
     def heal(self) -> None:
         """Restore all links, whatever the cause of the cut."""
         self._cuts.clear()
-        self._build_walls()
+        self._update_cut_links()
 
-    def _build_walls(self) -> None:
-        self._walls = frozenset().union(*self._cuts.values())
-        self.blocked = tuple(sorted(self._walls))
-        self.plain_us = self._plain()
+    def _update_cut_links(self) -> None:
+        self._cut_links = frozenset().union(*self._cuts.values())
+        self.blocked = tuple(sorted(self._cut_links))
+        self.plain_us = self._plain_delays()
 
-    def _delivery(self, link: Link, now_us: int, random: Random) -> Delivery:
-        low_us, high_us = self._slow.get(link, self._usual) if self._slow else self._usual
+    def _draw_delivery(self, link: Link, now_us: int, random: Random) -> Delivery:
+        low_us, high_us = self._slow_delays_us.get(link, self._delay_us)
         due_us = now_us + low_us + int(random.random() * (high_us - low_us + 1))
-        lost = self._loss > 0 and random.random() < self._loss
-        if self._in_order and not lost:
-            due_us = self._last_due_us[link] = max(due_us, self._last_due_us.get(link, 0))
-        return Delivery(due_us, lost or link in self._walls)
+        lost = self.network.loss > 0 and random.random() < self.network.loss
+        if not self.network.reordering and not lost:
+            # As in a TCP connection, a fast message waits for the slower ones before it.
+            due_us = max(due_us, self._last_due_us.get(link, 0))
+            self._last_due_us[link] = due_us
+        # A cut is checked only after the draws, so it does not change the delays of other messages.
+        return Delivery(due_us, lost or link in self._cut_links)
 
 
 def links_between(groups: Sequence[Sequence[str]], *, nodes: Sequence[str]) -> tuple[Link, ...]:

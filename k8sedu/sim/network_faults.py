@@ -22,7 +22,7 @@ CHANGE = Words("network changes", "网络变化")
 
 
 class World(Protocol):
-    """What these faults use of a simulation."""
+    """The parts of a simulation that these faults use."""
 
     wire: Wire
     network_overrides: dict[int, dict[str, Any]]
@@ -64,7 +64,7 @@ class World(Protocol):
         """Record that a message is lost."""
 
 
-def at_the_end(world: World, until_us: int | None, undo: Callable[[], object]) -> None:
+def schedule_end(world: World, until_us: int | None, undo: Callable[[], object]) -> None:
     """Schedule the end of a fault; without `until_us`, the fault does not end by itself."""
     if until_us is not None:
         world.after(until_us - world.now_us, lambda _: undo())
@@ -77,10 +77,9 @@ def partition(
     """Split the network into groups that cannot reach each other; the remaining nodes form a group
     of their own.
     """
-    nodes = dict.fromkeys(
-        (*world.servers, *(name for group in groups for name in group))
-    )  # including clients, if they are named
-    _cut(world, links_between(groups, nodes=tuple(nodes)), until_us, groups=groups)
+    # A client is cut off only if a group names it.
+    nodes = dict.fromkeys((*world.servers, *(name for group in groups for name in group)))
+    _cut_links(world, links_between(groups, nodes=tuple(nodes)), until_us, groups=groups)
 
 
 @Kind(
@@ -92,18 +91,19 @@ def partition(
 ).does
 def block(world: World, *, sender: str, receiver: str, until_us: int | None = None) -> None:
     """Cut one direction of a link; the other direction still works."""
-    _cut(world, ((sender, receiver),), until_us, sender=sender, receiver=receiver)
+    _cut_links(world, ((sender, receiver),), until_us, sender=sender, receiver=receiver)
 
 
-def _cut(world: World, links: tuple[Link, ...], until_us: int | None, **detail: Any) -> None:
-    cause = len(world.recorder)  # each cut is removed separately
+def _cut_links(world: World, links: tuple[Link, ...], until_us: int | None, **detail: Any) -> None:
+    # The index of its step identifies this cut, so that its end leaves overlapping cuts in place.
+    cause = len(world.recorder)
     world.wire.cut(links, cause=cause)
     world.redraw()
     world.record("partition", "", **detail)
-    at_the_end(world, until_us, lambda: _mend(world, cause))
+    schedule_end(world, until_us, lambda: _restore_links(world, cause))
 
 
-def _mend(world: World, cause: int) -> None:
+def _restore_links(world: World, cause: int) -> None:
     world.wire.mend(cause)
     world.redraw()
     world.record("heal", "")
@@ -120,39 +120,41 @@ def heal(world: World) -> None:
 @Kind("loss", (RATIO, UNTIL), CHANGE, step="network").does
 def loss(world: World, *, ratio: float, until_us: int | None = None) -> None:
     """Lose this share of all messages from now on."""
-    _tune(world, until_us, loss=ratio)
+    _override_settings(world, until_us, loss=ratio)
 
 
 @Kind("duplication", (RATIO, UNTIL), CHANGE, step="network").does
 def duplication(world: World, *, ratio: float, until_us: int | None = None) -> None:
     """Deliver this share of all messages twice from now on."""
-    _tune(world, until_us, duplication=ratio)
+    _override_settings(world, until_us, duplication=ratio)
 
 
 @Kind("reordering", (Part("on", "switch"),), CHANGE, step="network").does
 def reordering(world: World, *, on: bool) -> None:
     """Allow or forbid messages on the same link to overtake each other."""
-    _tune(world, None, reordering=on)
+    _override_settings(world, None, reordering=on)
 
 
-def _tune(world: World, until_us: int | None, **changes: Any) -> None:
+def _override_settings(world: World, until_us: int | None, **changes: Any) -> None:
     cause = len(world.recorder)
     world.network_overrides[cause] = changes
-    _apply(world, changes)
-    at_the_end(world, until_us, lambda: _apply(world, world.network_overrides.pop(cause)))
+    _apply_overrides(world, changes)
+    schedule_end(
+        world, until_us, lambda: _apply_overrides(world, world.network_overrides.pop(cause))
+    )
 
 
-def _apply(world: World, changed: dict[str, Any]) -> None:
+def _apply_overrides(world: World, changed: dict[str, Any]) -> None:
     """Set the network to its initial settings plus all changes that are still active, oldest
     first.
     """
-    on_top = {
+    overrides = {
         name: value
         for changes in world.network_overrides.values()
         for name, value in changes.items()
     }
-    network = replace(world.network, **on_top)
-    world.wire.become(network)
+    network = replace(world.network, **overrides)
+    world.wire.configure(network)
     world.record("network", "", **{name: getattr(network, name) for name in changed})
 
 
@@ -166,6 +168,7 @@ def _apply(world: World, changed: dict[str, Any]) -> None:
 def drop(world: World, *, message: int) -> None:
     """Lose the message in flight with this number."""
     flight = world.flights.get(message)
+    # The message may have arrived already; the fault then has no effect.
     if flight is not None:
         world.forget(message)
         world.lose(flight, "dropped on purpose", kind="message_dropped")

@@ -5,8 +5,8 @@ expensive, so drivers check `recorder.frames` first, and skip it in experiments 
 steps.
 
 A driver runs its simulation inside `recorder.running`. That is the one place where every system
-shows its progress, and where a run ends that would fill the memory although each of its settings is
-within its limit.
+shows its progress, and where a run is stopped before it fills the memory. That can happen even if
+each of its settings is within its limit.
 
 Left out: recording only some kinds of steps. Such a run would have a different digest, and could
 not be compared with other runs.
@@ -27,9 +27,7 @@ from k8sedu.language import Words
 from k8sedu.limits import BARE_STEPS, MEMORY, MIB, STEPS, Limit
 from k8sedu.trace import Frozen, Step, Trace
 
-_new = tuple.__new__
-"""Creates a Step without calling its constructor, for speed: a run creates a million of them."""
-LOOK_EVERY = 256
+CHECK_INTERVAL = 256
 """The number of steps between two checks of a run's size."""
 SIMULATING = Words("Simulating {}", "正在模拟 {}")
 
@@ -67,11 +65,11 @@ class Recorder:
 
     __slots__ = (
         "_archive",
-        "_first",
-        "_look_at",
+        "_first_index",
+        "_next_check",
         "_now_us",
         "_sealed",
-        "_silent",
+        "_silent_work",
         "_start_bytes",
         "_steps",
         "frames",
@@ -88,23 +86,25 @@ class Recorder:
         self.parameters = Frozen(parameters)
         self.frames = frames
         self._steps: list[Step] = []
-        self._first = 0
+        self._first_index = 0
         """The index of the first of `_steps`; earlier ones are sealed, or in the archive."""
         self._sealed: tuple[Sealed, ...] = ()
         self._archive: Archive | None = None
         self._now_us = 0
-        self._look_at = math.inf
-        """The number of steps at which the size of the run is checked next."""
+        self._next_check = math.inf
+        """The number of steps at which the size of the run is checked next; infinite outside
+        `running`, where no limit applies.
+        """
         self._start_bytes: int | None = None
-        self._silent = 0
+        self._silent_work = 0
 
     def __len__(self) -> int:
-        return self._first + len(self._steps)
+        return self._first_index + len(self._steps)
 
     def record(
         self, time_us: int, kind: str, actor: str, detail: Mapping[str, Any], frame: Frozen | None
     ) -> None:
-        """Record one step; without `frames`, its frame is dropped. O(1), well under a microsecond.
+        """Record one step; without `frames`, its frame is dropped. O(1).
 
         Raises:
             RecorderError: the time is before the last step.
@@ -115,22 +115,13 @@ class Recorder:
                 f"step {kind!r} is recorded at {time_us} µs, expected {self._now_us} µs or later"
             )
         self._now_us = time_us
-        steps = self._steps
-        index = self._first + len(steps)
-        if index >= self._look_at:
+        index = self._first_index + len(self._steps)
+        if index >= self._next_check:
             self._check_size()
-        steps.append(
-            _new(
-                Step,
-                (
-                    index,
-                    time_us,
-                    kind,
-                    actor,
-                    detail if type(detail) is Frozen else Frozen(detail),
-                    frame if self.frames else None,
-                ),
-            )
+        if type(detail) is not Frozen:
+            detail = Frozen(detail)
+        self._steps.append(
+            Step(index, time_us, kind, actor, detail, frame if self.frames else None)
         )
 
     @contextmanager
@@ -145,13 +136,13 @@ class Recorder:
         work = Task(
             SIMULATING.in_().format(self.system), until_us / 1e6, "s", lambda: clock() / 1e6
         )
-        self._plan_look()
+        self._schedule_check()
         self._start_bytes = None
         try:
             with task(work):
                 yield
         finally:
-            self._look_at = math.inf
+            self._next_check = math.inf
 
     @property
     def step_limit(self) -> Limit:
@@ -164,8 +155,8 @@ class Recorder:
         Raises:
             LimitError: the run uses too much memory; see `running`.
         """
-        self._silent += 1
-        if self._silent % LOOK_EVERY == 0 and self._look_at != math.inf:
+        self._silent_work += 1
+        if self._silent_work % CHECK_INTERVAL == 0 and self._next_check != math.inf:
             self._check_size()
 
     def _check_size(self) -> None:
@@ -174,17 +165,19 @@ class Recorder:
             raise self.step_limit.error(f"{when}, the run needs step {len(self) + 1:,}")
         # A frame grows with the system, so counting steps is not enough.
         used_bytes = resident_bytes()
+        # Only growth counts, because the process may hold other runs. It is measured from the first
+        # check, so that a short run never asks the operating system.
         if self._start_bytes is None:
             self._start_bytes = used_bytes
         added_mib = (used_bytes - self._start_bytes) // MIB
         if added_mib > MEMORY.most:
             raise MEMORY.error(f"{when}, the run uses {added_mib:,} MiB of memory")
-        self._plan_look()
+        self._schedule_check()
 
-    def _plan_look(self) -> None:
-        # steps without frames are much smaller and faster, so a check would weigh more
-        interval = LOOK_EVERY if self.frames else 16 * LOOK_EVERY
-        self._look_at = min(len(self) + interval, self.step_limit.most)
+    def _schedule_check(self) -> None:
+        # Steps without frames are small and fast, so frequent checks would slow the run down.
+        interval = CHECK_INTERVAL if self.frames else 16 * CHECK_INTERVAL
+        self._next_check = min(len(self) + interval, self.step_limit.most)
 
     def trace(self) -> Trace:
         """Return the run so far. Steps that are recorded later do not change this trace."""
@@ -196,7 +189,7 @@ class Recorder:
         run with an archive takes no checkpoints.
         """
         self._sealed += (Sealed(self._steps),)
-        self._first += len(self._steps)
+        self._first_index += len(self._steps)
         self._steps = []
 
     def recent(self) -> tuple[Step, ...]:
@@ -207,8 +200,9 @@ class Recorder:
         """Move all but the last `keep` steps of a long run to an archive, once there are at least
         25 % more than `keep` steps in memory.
         """
+        # Deleting from the front of a list moves all other items, so it is done in batches.
         if 4 * len(self._steps) >= 5 * keep:
             archive.add(self._steps[:-keep])
             self._archive = archive
-            self._first += len(self._steps) - keep
+            self._first_index += len(self._steps) - keep
             del self._steps[:-keep]

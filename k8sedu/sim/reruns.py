@@ -5,7 +5,8 @@ A trace contains everything that its run depended on, so every run can be repeat
 has to define its parameters and how to run them:
 
     RERUNS = Reruns("raft", Parameters, read, run)
-    fork, rerun, run_scenario = RERUNS.fork, RERUNS.rerun, RERUNS.run_scenario
+    fork = RERUNS.fork
+    rerun = RERUNS.rerun
 
 A release that corrects a model simulates some runs differently than the release that saved them. So
 whatever continues a run compares the repeated steps with the stored ones, and refuses to continue
@@ -60,7 +61,9 @@ class Resumable(NamedTuple):
     """Like `Run`, with the additional keyword `fork`."""
     accesses: Accesses
     setup: Callable[[Any], object]
-    """Returns what a run reads of its faults and its duration before it starts."""
+    """Returns what a run derives from its faults and its duration before it starts. A fork can
+    use the checkpoints only if this value is the same.
+    """
 
 
 class Resumption(NamedTuple):
@@ -125,8 +128,9 @@ class Reruns(NamedTuple):
         kept = tuple(fault for fault in old.faults if fault.at_us <= at_us)
         duration_us = old.duration_us if duration_ms is None else round(duration_ms * 1000)
         parameters = old._replace(faults=kept + added, duration_us=duration_us).checked()
+        # The steps at `at_us` belong to the past, unless a new fault happens at that very time.
         future_us = min([at_us + 1, *(fault.at_us for fault in added)])
-        return self._continued(trace, parameters, future_us)
+        return self._continue_run(trace, parameters, future_us)
 
     def rerun(self, trace: Trace, *, seed: int | None = None, **changes: Any) -> Trace:
         """Repeat a run from the beginning with changed parameters, named as in `Parameters`.
@@ -151,13 +155,16 @@ class Reruns(NamedTuple):
             raise UnknownParameterError(f"unknown parameter {unknown!r}{end}")
         parameters = old._replace(**changes).checked()
         seed = trace.seed if seed is None else seed
+        # Any change but that of the duration makes a new run, which shares no past with this one.
         if seed != trace.seed or parameters._replace(duration_us=old.duration_us) != old:
             return self.run(parameters, seed=seed, frames=trace[0].frame is not None, check=None)
         if parameters != old:
-            return self._continued(trace, parameters, old.duration_us)
-        repeated, changed = self._repeated(trace, parameters, old.duration_us)
+            return self._continue_run(trace, parameters, old.duration_us)
+        repeated, changed = self._repeat_and_compare(trace, parameters, old.duration_us)
         if changed is not None:
-            warnings.warn(f"This is not the same run: {_why(changed)}.", stacklevel=2)
+            warnings.warn(
+                f"This is not the same run: {_describe_difference(changed)}.", stacklevel=2
+            )
         return repeated
 
     def parameters_of(self, trace: Trace) -> Any:
@@ -178,38 +185,40 @@ class Reruns(NamedTuple):
                 f" {self.system}.simulate, but a search or a newer release of k8sedu recorded it."
             ) from None
 
-    def _continued(self, trace: Trace, parameters: Any, future_us: int) -> Trace:
+    def _continue_run(self, trace: Trace, parameters: Any, future_us: int) -> Trace:
         """Return the run with these parameters, whose steps before `future_us` must be those of
         the trace.
         """
         resumption = trace.resumption
         if self.resumable and resumption and resumption.setup == self.resumable.setup(parameters):
-            # this process has simulated the trace, so there is nothing to compare
-            future_us = _past_us(trace, parameters, future_us)
-            return self._resumed(trace, parameters, future_us, resumption)
-        repeated, changed = self._repeated(trace, parameters, future_us)
+            # This process has simulated the trace, so there is nothing to compare.
+            future_us = _shared_until_us(trace, parameters, future_us)
+            return self._resume_run(trace, parameters, future_us, resumption)
+        repeated, changed = self._repeat_and_compare(trace, parameters, future_us)
         if changed is not None:
             raise DifferentPastError(
-                f"This run cannot be continued: {_why(changed)}; fork it before that step, or call"
-                f" {self.system}.sim.rerun(trace) to simulate it again from the beginning."
+                f"This run cannot be continued: {_describe_difference(changed)}; fork it before"
+                f" that step, or call {self.system}.sim.rerun(trace) to simulate it again from the"
+                " beginning."
             )
         return repeated
 
-    def _resumed(
+    def _resume_run(
         self, trace: Trace, parameters: Any, future_us: int, resumption: Resumption | None
     ) -> Trace:
         """Return the run with these parameters, and with a checkpoint just before `future_us`."""
         frames = trace[0].frame is not None
         if self.resumable is None:
             return self.run(parameters, seed=trace.seed, frames=frames, check=None)
-        # without an earlier resumption, nothing is known about the steps of the trace
+        # Without an earlier resumption, nothing is known about the steps of the trace.
         shared_us = future_us if resumption else 0
         resumption = resumption or Resumption(self.resumable.setup(parameters), [])
+        # `pop` is atomic; after a separate check, another thread could take the checkpoints first.
         try:
             checkpoints = resumption.idle.pop()
         except IndexError:
             checkpoints = Checkpoints(self.resumable.accesses)
-        # one microsecond earlier, so that the next fork can add a fault at the same time
+        # One microsecond earlier, so that the next fork can add a fault at the same time.
         fork = Fork(max(future_us - 1, 0), checkpoints)
         try:
             run = self.resumable.run(
@@ -219,13 +228,15 @@ class Reruns(NamedTuple):
             resumption.idle[:] = [checkpoints]
         return run.forked_from(trace, at_us=shared_us, resumption=resumption)
 
-    def _repeated(self, trace: Trace, parameters: Any, future_us: int) -> tuple[Trace, Step | None]:
+    def _repeat_and_compare(
+        self, trace: Trace, parameters: Any, future_us: int
+    ) -> tuple[Trace, Step | None]:
         """Return the run with these parameters, and the first step before `future_us` in which it
         differs from the trace.
         """
         frames = trace[0].frame is not None
-        future_us = _past_us(trace, parameters, future_us)
-        repeated = self._resumed(trace, parameters, future_us, None)
+        future_us = _shared_until_us(trace, parameters, future_us)
+        repeated = self._resume_run(trace, parameters, future_us, None)
         changed = _first_difference(trace, repeated, future_us)
         if changed is not None and (trace.where("violation") or repeated.where("violation")):
             # A violation ends a run only if invariants are checked, and a trace does not say
@@ -248,10 +259,10 @@ class Reruns(NamedTuple):
         return self.run(parameters, seed=seed, frames=frames, check=check)
 
 
-def _past_us(trace: Trace, parameters: Any, future_us: int) -> int:
+def _shared_until_us(trace: Trace, parameters: Any, future_us: int) -> int:
     """Return the time before which a fork with these parameters has the steps of the trace."""
     # The step "end" is not part of the past: it moves if the duration changes.
-    end_us = trace.duration_us + (trace[-1].kind != "end")
+    end_us = trace.duration_us if trace[-1].kind == "end" else trace.duration_us + 1
     past_us: int = min(future_us, end_us, parameters.duration_us)
     return past_us
 
@@ -263,13 +274,16 @@ def _first_difference(trace: Trace, repeated: Trace, future_us: int) -> Step | N
     for stored, step in zip_longest(trace.between(0, future_us), repeated.between(0, future_us)):
         if stored is None or step is None:
             return stored or step
-        if stored[1:4] != step[1:4] or not stored.detail.items() <= step.detail.items():
+        if (stored.time_us, stored.kind, stored.actor) != (step.time_us, step.kind, step.actor):
+            return stored
+        if not stored.detail.items() <= step.detail.items():
             return stored
     return None
 
 
-def _why(changed: Step) -> str:
+def _describe_difference(changed: Step) -> str:
     return (
-        f"this release of k8sedu simulates step {changed.index} ({changed.kind} at {changed.time_ms:g} ms)"
+        f"this release of k8sedu simulates step {changed.index}"
+        f" ({changed.kind} at {changed.time_ms:g} ms)"
         " differently than the release that saved the run"
     )

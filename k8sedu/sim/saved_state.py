@@ -116,12 +116,17 @@ class SavedState:
         self.root = root
         self._saved: list[tuple[Callable[[Any, Any], object], list[Any], list[Any]]] = []
         """A way to write, the objects to which it applies, and their contents."""
+        # The objects are kept with their ids, because Python reuses the id of a freed object.
         seen = {id(each): each for each in without}
+        # A breadth-first search. Each level is grouped by type, and each group is saved at once.
         level = [root]
         while level:
-            tuples, groups = [], defaultdict(list)
+            tuples = []
+            groups = defaultdict(list)
+            # Skip the objects without accesses. Most are such values, so this filter runs in C.
             for each in compress(level, map(accesses.__getitem__, map(type, level))):
-                if type(each) is tuple:  # a shortcut: there are many, and they form no cycle
+                # Tuples are numerous, and alone they form no cycle, so `seen` can omit them.
+                if type(each) is tuple:
                     tuples.append(each)
                 elif id(each) not in seen:
                     seen[id(each)] = each
@@ -149,21 +154,24 @@ class SavedState:
             HiddenStateError: a generator has moved on. The objects are then of no further use.
         """
         for write, objects, contents in self._saved:
-            deque(map(write, objects, contents), maxlen=0)
+            for each, content in zip(objects, contents, strict=True):
+                write(each, content)
         return self.root
 
 
 def _accesses_of(kind: type) -> tuple[Access, ...]:
     """Return the accesses for a type: those of its built-in base, and those for its attributes."""
+    # NumPy is recognized by name, so that this module does not have to import it.
     if kind.__module__ == "numpy" and kind.__name__ != "ndarray":
         return ()  # a number or the type of an array
     if kind.__module__ == "numpy":
         return (Access(_read_array, _write_array, has_parts=False),)
     base = next(base for base in kind.__mro__ if base in _BUILT_IN or not _is_plain_class(base))
+    # An unknown class written in C may keep state that Python cannot see.
     if base not in _BUILT_IN:
         return (Access(_refuse),)
     own = kind.__mro__[: kind.__mro__.index(base)]
-    return (*_BUILT_IN[base], *_attributes(own))
+    return (*_BUILT_IN[base], *_attribute_accesses(own))
 
 
 def _refuse(each: object) -> NoReturn:
@@ -180,9 +188,10 @@ def _is_plain_class(kind: type) -> bool:
     return bool(kind.__flags__ & _DEFINED_IN_PYTHON) and has_attributes and not has_own_memory
 
 
-def _attributes(classes: tuple[type, ...]) -> Iterable[Access]:
+def _attribute_accesses(classes: tuple[type, ...]) -> Iterable[Access]:
     """Yield the accesses for the attributes that these classes add to their built-in base."""
     if classes and classes[0].__dictoffset__:
+        # No writer is needed: the search reaches `__dict__` next, and saves it like any dict.
         yield Access(lambda each: (vars(each),))
     slots = [
         slot
@@ -206,6 +215,7 @@ def _read_slots(slots: list[MemberDescriptorType], each: object) -> list[Any]:
 
 def _write_slots(slots: list[MemberDescriptorType], each: object, contents: list[Any]) -> None:
     for slot, value in zip(slots, contents, strict=True):
+        # Set first, because deleting a slot that is already empty would raise an error.
         slot.__set__(each, value)
         if value is _UNSET:
             slot.__delete__(each)
@@ -216,17 +226,21 @@ def _write_list(items: list[Any], contents: list[Any]) -> None:
 
 
 def _write_dict(items: dict[Any, Any], contents: dict[Any, Any]) -> None:
-    # a table that all simulations share never changes, and another thread may be reading it
-    if not (
+    # Leave an unchanged dict alone. It may be a table that all simulations share, which another
+    # thread is reading.
+    is_unchanged = (
         len(items) == len(contents)
         and all(map(is_, items.values(), contents.values()))
         and all(map(is_, items, contents))
-    ):
+    )
+    if not is_unchanged:
         dict.clear(items)
         dict.update(items, contents)
 
 
-def _refill(clear: Callable[[Any], None], fill: Callable[[Any, Any], None]) -> Callable[..., None]:
+def _make_writer(
+    clear: Callable[[Any], None], fill: Callable[[Any, Any], None]
+) -> Callable[..., None]:
     """Return a function that replaces the items of a container."""
 
     def write(container: Any, contents: Any) -> None:
@@ -241,6 +255,7 @@ def _read_cell(cell: CellType) -> list[Any]:
 
 
 def _write_cell(cell: CellType, contents: list[Any]) -> None:
+    # An empty cell is restored like an empty slot: set, then deleted.
     cell.cell_contents = contents[0] if contents else None
     if not contents:
         del cell.cell_contents
@@ -261,20 +276,21 @@ def _read_generator(generator: Any) -> list[Any]:
     """Return where a generator is paused, and its variables."""
     frame = generator.gi_frame
     if frame is None:
-        return [-1]
-    # unlike `f_locals`, the referents include the iterators of its loops
+        return [-1]  # the generator has finished
+    # Unlike `f_locals`, the referents include the iterators of its loops.
     return [frame.f_lasti, *(each for each in get_referents(generator) if each is not frame)]
 
 
-def _expect_generator(generator: Any, contents: list[Any]) -> None:
+def _check_generator(generator: Any, contents: list[Any]) -> None:
     """Check that a generator is paused where it was, with the same variables, since it cannot be
     moved back. The loop of a process returns to such a point whenever it waits for work.
     """
-    now = _read_generator(generator)
+    position, *variables = _read_generator(generator)
+    saved_position, *saved_variables = contents
     if (
-        now[0] != contents[0]
-        or len(now) != len(contents)
-        or not all(map(is_, now[1:], contents[1:]))
+        position != saved_position
+        or len(variables) != len(saved_variables)
+        or not all(map(is_, variables, saved_variables))
     ):
         raise HiddenStateError(f"the generator {generator.__qualname__} cannot be moved back")
 
@@ -288,15 +304,15 @@ _BUILT_IN: dict[type, tuple[Access, ...]] = {
     dict: (_ITEMS,),
     Counter: (_ITEMS,),
     defaultdict: (_ITEMS, Access(lambda each: (each.default_factory,))),
-    OrderedDict: (Access(dict, _refill(OrderedDict.clear, OrderedDict.update)),),
-    set: (Access(tuple, _refill(set.clear, set.update)),),
-    deque: (Access(tuple, _refill(deque.clear, deque.extend)),),
-    bytearray: (Access(bytes, _refill(bytearray.clear, bytearray.extend), has_parts=False),),
+    OrderedDict: (Access(dict, _make_writer(OrderedDict.clear, OrderedDict.update)),),
+    set: (Access(tuple, _make_writer(set.clear, set.update)),),
+    deque: (Access(tuple, _make_writer(deque.clear, deque.extend)),),
+    bytearray: (Access(bytes, _make_writer(bytearray.clear, bytearray.extend), has_parts=False),),
     Random: (Access(Random.getstate, Random.setstate, has_parts=False),),
     CellType: (Access(_read_cell, _write_cell),),
     FunctionType: (Access(attrgetter("__closure__", "__defaults__", "__kwdefaults__")),),
     MethodType: (Access(attrgetter("__self__", "__func__")),),
     BuiltinFunctionType: (Access(lambda method: (method.__self__,)),),
     partial: (Access(attrgetter("func", "args", "keywords")),),
-    GeneratorType: (Access(_read_generator, _expect_generator),),
+    GeneratorType: (Access(_read_generator, _check_generator),),
 }

@@ -43,12 +43,14 @@ from k8sedu.text.decoding import TextInputError
 from k8sedu.trace import Frozen, freeze
 
 _LINE = re.compile(r'((?:"(?:[^"\\]|\\.)*"|[^"#]|(?<=\S)#)*)(?:#.*)?', re.DOTALL)
+"""A line and its comment. A `#` in quotes or inside a word does not begin a comment."""
 _PIECE = re.compile(r'(?:"(?:[^"\\]|\\.)*"|[^",])+')
+"""One item of a list: everything up to a comma that is not in quotes."""
 _KEY = re.compile(r"[^\W\d]\w*(\.[^\W\d][\w-]*)?")
 _NUMBER = re.compile(r"-?[0-9]+(\.[0-9]+)?(e[+-]?[0-9]+)?")
 _PLAIN_TITLE = re.compile(r'[^\s"#]([^"#\x00-\x1f]*[^\s"#])?')
 _LITERALS = {"true": True, "false": False, "none": None}
-_TAKEN = ("at", "system", "title")
+_RESERVED = ("at", "system", "title")
 
 
 class ScenarioError(K8sEduError, ValueError):
@@ -96,11 +98,13 @@ class Scenario(NamedTuple):
             ScenarioError: a parameter has a value that cannot be written in a line.
         """
         titles = (
-            f"title.{code} {_title(self.title.in_(code))}"
+            f"title.{code} {_format_title(self.title.in_(code))}"
             for code in ("en", "zh")
             if any(self.title)
         )
-        parameters = (f"{key} {_value_text(key, value)}" for key, value in _flat(self.parameters))
+        parameters = (
+            f"{key} {_format_value(key, value)}" for key, value in _flatten(self.parameters)
+        )
         faults = (fault.format(self.system) for fault in self.faults)
         return "\n".join([f"system {self.system}", *titles, *parameters, "", *faults, ""])
 
@@ -138,31 +142,26 @@ def parse(text: str, *, where: str = "scenario") -> Scenario:
     settings: dict[str, Any] = {}
     faults: list[Fault] = []
     lines = list(map(_without_comment, text.split("\n")))
-    system = next(
-        (
-            words[1]
-            for words in map(str.split, lines)
-            if len(words) == 2 and words[0].lower() == "system"
-        ),
-        "",
-    )
+    # The system decides how faults are read, and its line may come after them.
+    system = _find_system(lines)
     for number, line in enumerate(lines, 1):
         try:
             check_digits(line)
             first, *rest = line.split(maxsplit=1) or [""]
             if first.lower() == "at":
                 faults.append(Fault.parse(" ".join(["at", *rest]), system))
-            elif line and not line.startswith(
-                "```"
-            ):  # the code fence of text that was copied from a chat
-                _put(settings, " ".join(["system", *rest]) if first.lower() == "system" else line)
+            elif first.lower() == "system":
+                _store_parameter(settings, " ".join(["system", *rest]))
+            # Text that was copied from a chat may still have its code fence.
+            elif line and not line.startswith("```"):
+                _store_parameter(settings, line)
         except (FaultError, ScenarioError, LimitError) as error:
-            if system and not is_system(system):  # without a vocabulary no line can be valid
-                raise ScenarioError(f"{where}: {_unknown(system)}") from None
-            raise ScenarioError(
-                f"{where}, line {number}: {error}{'' if system else f'; {_unknown(system)}'}"
-            ) from None
-    return _assembled(settings, tuple(faults), where)
+            # With a misspelled system, the line itself may well be right.
+            if system and not is_system(system):
+                raise ScenarioError(f"{where}: {_system_advice(system)}") from None
+            advice = "" if system else f"; {_system_advice(system)}"
+            raise ScenarioError(f"{where}, line {number}: {error}{advice}") from None
+    return _build_scenario(settings, tuple(faults), where)
 
 
 def check_size(text: str, where: str) -> None:
@@ -178,7 +177,16 @@ def check_size(text: str, where: str) -> None:
         raise LINES.error(f"{where} has {lines:,} lines")
 
 
-def _put(settings: dict[str, Any], line: str) -> None:
+def _find_system(lines: list[str]) -> str:
+    """Return the name in the first `system` line, or an empty string."""
+    for line in lines:
+        match line.split():
+            case [keyword, system] if keyword.lower() == "system":
+                return system
+    return ""
+
+
+def _store_parameter(settings: dict[str, Any], line: str) -> None:
     """Store the parameter in one line; a dotted name goes into the group before the dot."""
     key, *rest = line.split(maxsplit=1)
     value = "".join(rest)
@@ -187,51 +195,54 @@ def _put(settings: dict[str, Any], line: str) -> None:
             f"{line!r} is neither a parameter nor a fault, expected 'NAME VALUE' or 'at MS KIND …'"
         )
     group, _, member = key.partition(".")
-    place = settings.setdefault(group, {}) if member else settings
-    if not isinstance(place, dict) or (member or group) in place:
+    table = settings.setdefault(group, {}) if member else settings
+    if not isinstance(table, dict) or (member or group) in table:
         raise ScenarioError(f"{key!r} appears twice")
-    place[member or group] = _title_value(value) if group == "title" else _value(value)
-    check_numbers(**{key: place[member or group]})
+    table[member or group] = _parse_title(value) if group == "title" else _parse_value(value)
+    check_numbers(**{key: table[member or group]})
 
 
-def _assembled(settings: dict[str, Any], faults: tuple[Fault, ...], where: str) -> Scenario:
+def _build_scenario(settings: dict[str, Any], faults: tuple[Fault, ...], where: str) -> Scenario:
     name = where.rsplit(".", 1)[0]
-    system, title = settings.pop("system", None), settings.pop("title", {})
+    system = settings.pop("system", None)
+    title = settings.pop("title", {})
     if not isinstance(system, str):
-        raise ScenarioError(f"{where}: {_unknown('')}")
+        raise ScenarioError(f"{where}: {_system_advice('')}")
     if not isinstance(title, dict) or not title.keys() <= {"en", "zh"}:
         raise ScenarioError(
             f"{where}: the title is {title!r}, expected 'title.en TEXT' and 'title.zh TEXT'"
         )
+    # A title in only one language serves for both.
     first = next(iter(title.values()), "")
     words = Words(title.get("en", first), title.get("zh", first))
     return Scenario(system, freeze(settings), faults, name=name, title=words)
 
 
-def _unknown(system: str) -> str:
+def _system_advice(system: str) -> str:
     problem = f"unknown system {system!r}" if system else "no line names the system"
     return f"{problem}; write a line such as 'system raft'"
 
 
 def _without_comment(line: str) -> str:
     match = _LINE.fullmatch(line)
+    # A line with an unclosed quote does not match; its parser reports that later.
     return (line if match is None else match[1]).strip()
 
 
-def _title(text: str) -> str:
+def _format_title(text: str) -> str:
     return text if _PLAIN_TITLE.fullmatch(text) else json.dumps(text, ensure_ascii=False)
 
 
-def _title_value(text: str) -> str:
+def _parse_title(text: str) -> str:
     return unquote(text) if text.startswith('"') else text
 
 
-def _flat(parameters: Mapping[str, Any]) -> Iterator[tuple[str, Any]]:
+def _flatten(parameters: Mapping[str, Any]) -> Iterator[tuple[str, Any]]:
     for key, value in parameters.items():
-        if key in _TAKEN:
+        if key in _RESERVED:
             raise ScenarioError(
                 f"a parameter cannot be named {key!r}; these names are reserved:"
-                f" {', '.join(_TAKEN)}"
+                f" {', '.join(_RESERVED)}"
             )
         if isinstance(value, dict) and value:
             yield from ((f"{key}.{member}", inner) for member, inner in value.items())
@@ -239,25 +250,25 @@ def _flat(parameters: Mapping[str, Any]) -> Iterator[tuple[str, Any]]:
             yield key, value
 
 
-def _value_text(key: str, value: Any) -> str:
+def _format_value(key: str, value: Any) -> str:
     if not _KEY.fullmatch(key) or isinstance(value, dict):
         raise ScenarioError(
             f"invalid parameter {key!r} = {value!r}, expected a name with at most one dot, and a"
             " plain value or a list"
         )
     if isinstance(value, tuple | list):
-        items = ", ".join(_item_text(key, item) for item in value)
+        items = ", ".join(_format_item(key, item) for item in value)
+        # As in a Python tuple, a trailing comma marks a list of one item.
         return items if len(value) > 1 else f"{items},"
-    return _item_text(key, value)
+    return _format_item(key, value)
 
 
-def _item_text(key: str, item: Any) -> str:
+def _format_item(key: str, item: Any) -> str:
     if isinstance(item, str):
-        return (
-            json.dumps(item, ensure_ascii=False)
-            if item in _LITERALS or _NUMBER.fullmatch(item)
-            else quote(item)
-        )
+        # Without quotes, "true" and "7" would not be read back as strings.
+        if item in _LITERALS or _NUMBER.fullmatch(item):
+            return json.dumps(item, ensure_ascii=False)
+        return quote(item)
     if item is None or isinstance(item, bool):
         return str(item).lower()
     if isinstance(item, int) or (isinstance(item, float) and math.isfinite(item)):
@@ -268,20 +279,21 @@ def _item_text(key: str, item: Any) -> str:
     )
 
 
-def _value(text: str) -> Any:
+def _parse_value(text: str) -> Any:
     """Parse one value, or a tuple if the text has a comma."""
     comma = "," if text.endswith(",") else ""
     pieces = _PIECE.findall(text)
+    # `findall` skips what it cannot match, so check that the pieces add up to the whole text.
     if ",".join(pieces) + comma != text or not all(map(str.strip, pieces)):
         raise ScenarioError(
             f"the value is {text!r}, expected strings or numbers separated by single commas, with"
             " closed quotes"
         )
-    values = tuple(_item(piece.strip()) for piece in pieces)
+    values = tuple(_parse_item(piece.strip()) for piece in pieces)
     return values if comma or len(values) > 1 else values[0]
 
 
-def _item(word: str) -> Any:
+def _parse_item(word: str) -> Any:
     if word in _LITERALS:
         return _LITERALS[word]
     if _NUMBER.fullmatch(word):

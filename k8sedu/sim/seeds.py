@@ -27,6 +27,7 @@ def stream(seed: int, *names: str | int) -> Random:
     return Random(derive(seed, *names))
 
 
+# `typed` keeps 1, 1.0 and True apart: they are equal, but their JSON gives different seeds.
 @lru_cache(maxsize=256, typed=True)
 def derive(seed: int, *names: str | int) -> int:
     """Derive a new 64-bit seed, for example for trial 12 of an experiment.

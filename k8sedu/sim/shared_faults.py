@@ -54,7 +54,7 @@ request = Kind(
     meaning="A client sends this request to the named node, or to the leader that it knows.",
 )
 
-SHARED = Kinds(crash, restart, pause, resume, request, beyond="raft")
+SHARED = Kinds(crash, restart, pause, resume, request, fallback="raft")
 """The shared faults. A line without a system may also use Raft's faults, as in earlier releases."""
 
 register("", SHARED)

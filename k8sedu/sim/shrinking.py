@@ -21,6 +21,7 @@ wrong, or None if nothing did.
 """
 
 PAIRS_LENGTH_MAX = 40
+"""Longer lists are not searched for pairs, because the attempts grow quadratically."""
 
 
 def without_pieces(best: tuple[Item, ...], attempt: Attempt[Item]) -> tuple[Item, ...]:
@@ -32,20 +33,23 @@ def without_pieces(best: tuple[Item, ...], attempt: Attempt[Item]) -> tuple[Item
     """
     size = max(len(best) // 2, 1)
     while True:
-        before, start = len(best), 0
+        length_before = len(best)
+        start = 0
         while start < len(best):
             shorter = attempt(best[:start] + best[start + size :])
             if shorter is None:
                 start += size
             else:
+                # `start` stays, because the next piece has moved into the gap.
                 best = shorter
-        if size == 1 and len(best) == before:
+        # One removal can make an earlier item unnecessary, so stop only after a pass without any.
+        if size == 1 and len(best) == length_before:
             return best
         size = max(size // 2, 1)
 
 
 def without_pairs(best: tuple[Item, ...], attempt: Attempt[Item]) -> tuple[Item, ...]:
-    """Leave out pairs of items whose two items can be left out only together.
+    """Leave out pairs of items that can only be removed together.
 
     >>> without_pairs((1, 2, -2), lambda items: items if sum(items) == 1 else None)
     (1,)

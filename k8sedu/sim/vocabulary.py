@@ -6,8 +6,8 @@ a different file, its `__init__.py` registers the path. Most vocabularies are a 
 faults (`k8sedu.sim.kinds`). A system can also accept the whole line as free text:
 
     class Commands:
-        def read(self, said: str, at_us: int) -> Fault:  # 'set image deployment/web web=web:2'
-            return Fault("command", at_us, Frozen(text=said))
+        def read(self, text: str, at_us: int) -> Fault:  # 'set image deployment/web web=web:2'
+            return Fault("command", at_us, Frozen(text=text))
 
         def write(self, fault: Fault) -> str:
             return f"at {format_time(fault.at_us)} {fault.arguments.text}"
@@ -40,8 +40,8 @@ _REGISTERED: dict[str, Vocabulary[Any] | str] = {}
 class Vocabulary(Protocol[FaultT]):
     """Reads and writes the lines of one system."""
 
-    def read(self, said: str, /, at_us: int) -> FaultT:
-        """Parse a line; `said` is the part after the time, without a comment.
+    def read(self, text: str, /, at_us: int) -> FaultT:
+        """Parse a line; `text` is the part after the time, without a comment.
 
         Raises:
             FaultError: the words are not valid.
@@ -62,12 +62,13 @@ def vocabulary_of(system: str) -> Vocabulary[Any]:
     """Return the vocabulary of a system, which is loaded on first use. For a system without its own
     vocabulary, return the shared one.
     """
+    # Each import may register the vocabulary, so the condition is checked again after it.
     if system not in _REGISTERED and _SYSTEM.fullmatch(system):
-        _load(f"k8sedu.{system}")
+        _import_if_present(f"k8sedu.{system}")
     if system not in _REGISTERED and _SYSTEM.fullmatch(system):
-        _load(f"k8sedu.{system}.faults")
+        _import_if_present(f"k8sedu.{system}.faults")
     if system not in _REGISTERED and "" not in _REGISTERED:
-        _load("k8sedu.sim.shared_faults")
+        _import_if_present("k8sedu.sim.shared_faults")
     vocabulary = _REGISTERED.get(system) or _REGISTERED[""]
     return resolve_name(vocabulary) if isinstance(vocabulary, str) else vocabulary
 
@@ -86,12 +87,11 @@ def is_system(name: str) -> bool:
     )
 
 
-def _load(place: str) -> None:
+def _import_if_present(module: str) -> None:
     """Import a module if it exists."""
     try:
-        importlib.import_module(place)
+        importlib.import_module(module)
     except ModuleNotFoundError as error:
-        if not place.startswith(
-            error.name or "?"
-        ):  # the file exists, but one of its imports does not
+        # If the module exists but one of its imports does not, that error must not be hidden.
+        if not module.startswith(error.name or "?"):
             raise

@@ -1,7 +1,7 @@
 """A run of a simulation as a value: a `Trace` is an immutable sequence of `Step`s.
 
-Simulations write traces and views read them, so this package imports neither. Read
-in this order:
+Simulations write traces and views read them, so this package imports neither. Read in this
+order:
 
 1. `frozen`: immutable mappings, from which steps are built
 2. `run`: `Step` and `Trace`: look up a time, search, compare, save

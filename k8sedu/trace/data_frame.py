@@ -17,10 +17,11 @@ TYPES = {bool: "boolean", int: "Int64", float: "Float64", str: "string"}
 def data_frame(steps: Sequence[Any]) -> pd.DataFrame:
     """Return one row per step; see `Trace.to_dataframe`."""
     columns = {
-        "time_ms": pd.Series([step.time_us / 1000 for step in steps], dtype="float64"),
+        "time_ms": pd.Series([step.time_ms for step in steps], dtype="float64"),
         "kind": pd.Series([step.kind for step in steps], dtype="string"),
         "actor": pd.Series([step.actor for step in steps], dtype="string"),
     }
+    # Unlike a set, a dict keeps the keys in the order of their first occurrence.
     keys = dict.fromkeys(key for step in steps for key in step.detail)
     for key in keys:
         name = key
@@ -34,13 +35,13 @@ def data_frame(steps: Sequence[Any]) -> pd.DataFrame:
 
 def _column(values: list[Any]) -> pd.Series[Any]:
     """Return a column with the type that all its values share, or a column of objects."""
-    kinds: set[type] = {type(value) for value in values if value is not None}
-    if kinds == {int, float}:
-        kinds = {float}
-    if len(kinds) != 1:
+    types: set[type] = {type(value) for value in values if value is not None}
+    if types == {int, float}:
+        types = {float}
+    if len(types) != 1:
         return pd.Series(values, dtype=object)
     try:
-        column: pd.Series[Any] = pd.Series(values, dtype=TYPES.get(kinds.pop(), "object"))
+        column: pd.Series[Any] = pd.Series(values, dtype=TYPES.get(types.pop(), "object"))
     except (OverflowError, TypeError):  # an ID can have more than 63 bits
         return pd.Series(values, dtype=object)
     return column

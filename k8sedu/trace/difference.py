@@ -41,9 +41,10 @@ def difference(old: Any, new: Any) -> Difference:
     if old is new:
         return {}
     if isinstance(old, dict) and isinstance(new, dict):
-        return _of_mappings(old, new)
+        return _mapping_difference(old, new)
     if isinstance(old, list | tuple) and isinstance(new, list | tuple):
-        return _of_sequences(old, new)
+        return _sequence_difference(old, new)
+    # Types count, too: 1, 1.0 and True are equal, but a loaded frame must have the right one.
     return {} if type(old) is type(new) and old == new else [new]
 
 
@@ -57,20 +58,20 @@ def patch(old: Any, changes: Difference) -> Any:
         DifferenceError: the difference was made from a different value, or is not a difference.
     """
     match changes:
+        # This pattern matches every mapping, not only the empty one.
         case {}:
-            return _patched(old, changes) if changes else old
+            return _patch_mapping(old, changes) if changes else old
         case [value]:
             return freeze(value)
-        case [int(keep), (list() | tuple()) as tail] if isinstance(old, tuple) and 0 <= keep <= len(
-            old
-        ):
-            return (*old[:keep], *freeze(tail))
+        case [int(keep), (list() | tuple()) as tail] if isinstance(old, tuple):
+            if 0 <= keep <= len(old):
+                return (*old[:keep], *freeze(tail))
     raise DifferenceError(
         f"{changes!r} does not match {old!r}, expected {{key: difference}}, [value] or [keep, tail]"
     )
 
 
-def _patched(old: Any, changes: Mapping[str, Any]) -> Frozen:
+def _patch_mapping(old: Any, changes: Mapping[str, Any]) -> Frozen:
     if not isinstance(old, dict):
         raise DifferenceError(
             f"cannot update the keys {', '.join(changes)}: {old!r} is not a mapping"
@@ -88,7 +89,7 @@ def _patched(old: Any, changes: Mapping[str, Any]) -> Frozen:
     return Frozen(new)
 
 
-def _of_mappings(old: Mapping[str, Any], new: Mapping[str, Any]) -> Difference:
+def _mapping_difference(old: Mapping[str, Any], new: Mapping[str, Any]) -> Difference:
     changes: dict[str, Any] = {key: [] for key in old if key not in new}
     order = [key for key in old if key in new]
     for key, value in new.items():
@@ -97,10 +98,12 @@ def _of_mappings(old: Mapping[str, Any], new: Mapping[str, Any]) -> Difference:
             order.append(key)
         elif (before := old[key]) is not value and (change := difference(before, value)):
             changes[key] = change
+    # `patch` adds new keys at the end. Views draw in key order, so a mapping with any other order
+    # is stored whole.
     return changes if order == list(new) else [new]
 
 
-def _of_sequences(old: Sequence[Any], new: Sequence[Any]) -> Difference:
+def _sequence_difference(old: Sequence[Any], new: Sequence[Any]) -> Difference:
     keep = 0
     for before, after in zip(old, new, strict=False):
         if before is not after and difference(before, after):

@@ -15,7 +15,7 @@ from typing import Any, NoReturn
 from k8sedu.loading.suggestions import did_you_mean, suggesting
 
 MOST_READERS = 2_000
-"""Maximum number of names for which `Frozen` has its own reader, see `Frozen.__getattr__`."""
+"""Maximum number of names for which `Frozen` gets a property; see `Frozen.__getattr__`."""
 
 
 class Frozen(dict[str, Any]):
@@ -59,12 +59,13 @@ class Frozen(dict[str, Any]):
             keys = ", ".join(map(str, self)) or "none"
             text = f"no key {name!r} here; the keys are: {keys}"
             raise suggesting(text, name, lambda: did_you_mean(name, map(str, self))) from None
+        # The properties are never removed, so their number is limited.
         if not name.startswith("_") and len(vars(Frozen)) < MOST_READERS:
             setattr(Frozen, name, property(itemgetter(name)))
         return value
 
     def __dir__(self) -> list[str]:
-        """Return the keys and methods for the Tab key, without the readers of other mappings."""
+        """Return the keys and methods for the Tab key, without the properties for other keys."""
         members = [name for name, value in vars(Frozen).items() if not isinstance(value, property)]
         keys = filter(str.isidentifier, map(str, self))
         names = {*dir(dict), *members} - {"clear", "pop", "popitem", "setdefault", "update"}
@@ -77,6 +78,7 @@ class Frozen(dict[str, Any]):
         return hash(frozenset(self.items()))
 
     def __reduce__(self) -> tuple[type[Frozen], tuple[dict[str, Any]]]:
+        # By default, pickle would fill the new mapping with `__setitem__`, which is refused.
         return Frozen, (dict(self),)
 
     def __copy__(self) -> Frozen:
@@ -94,14 +96,12 @@ class Frozen(dict[str, Any]):
         return Frozen(self, **changes)
 
     def without(self, *keys: str) -> Frozen:
-        """Return a new mapping without these keys, whether or not they exist; the rest is
-        shared.
-        """
+        """Return a new mapping without these keys, which need not exist; the rest is shared."""
         return Frozen({key: value for key, value in self.items() if key not in keys})
 
     def __repr__(self) -> str:
-        shown = [f"{key}={short(value)}" for key, value in list(self.items())[:12]]
-        return f"Frozen({', '.join(shown)}{', …' if len(self) > 12 else ''})"
+        items = [f"{key}={short(value)}" for key, value in list(self.items())[:12]]
+        return f"Frozen({', '.join(items)}{', …' if len(self) > 12 else ''})"
 
 
 def freeze(value: Any) -> Any:
@@ -116,6 +116,7 @@ def freeze(value: Any) -> Any:
         return value
     if isinstance(value, dict):
         return Frozen({key: freeze(inner) for key, inner in value.items()}) if value else _EMPTY
+    # A named tuple stays as it is, because a plain one would lose its field names.
     if isinstance(value, list) or kind is tuple:
         return tuple(map(freeze, value))
     return value
@@ -123,7 +124,7 @@ def freeze(value: Any) -> Any:
 
 _EMPTY = Frozen()
 _NoKeyError: Any = type("KeyError", (KeyError, AttributeError), {"__module__": "builtins"})
-"""The error for a missing key. Readers of attributes raise it, too, so it is also an
+"""The error for a missing key. The properties for keys raise it, too, so it is also an
 `AttributeError`; then Python calls `Frozen.__getattr__`, which has a better message.
 """
 

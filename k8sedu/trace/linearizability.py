@@ -39,9 +39,10 @@ class Operation(NamedTuple):
     answer: str = ""
 
     def __str__(self) -> str:
-        return f"{self.client}: {self.key}{self.verb}{self.value}" + (
-            f" → {self.answer or 'nothing'}" if self.answered is not None else ""
-        )
+        request = f"{self.client}: {self.key}{self.verb}{self.value}"
+        if self.answered is None:
+            return request
+        return f"{request} → {self.answer or 'nothing'}"
 
 
 Model: TypeAlias = Callable[[str, Operation], tuple[str, str]]
@@ -55,18 +56,17 @@ def is_linearizable(history: Iterable[Operation], model: Model | None = None) ->
     `execute`.
 
     >>> write = Operation("c1", "x", "=", "4", called=1, answered=3, answer="4")
-    >>> is_linearizable(
-    ...     [write, Operation("c2", "x", "?", "", called=2, answered=4, answer="")]
-    ... )  # at the same time: either way
+    >>> read_during = Operation("c2", "x", "?", "", called=2, answered=4, answer="")
+    >>> is_linearizable([write, read_during])
     True
-    >>> is_linearizable(
-    ...     [write, Operation("c2", "x", "?", "", called=5, answered=6, answer="")]
-    ... )  # an old value, too late
+    >>> read_after = read_during._replace(called=5, answered=6)
+    >>> is_linearizable([write, read_after])
     False
 
     Complexity: exponential in the number of operations that overlap, linear in their number
     otherwise.
     """
+    # Linearizability is local: a history has it exactly if the history of each key has it.
     by_key: dict[str, list[Operation]] = {}
     for operation in history:
         by_key.setdefault(operation.key, []).append(operation)
@@ -79,10 +79,8 @@ def first_anomaly(history: Sequence[Operation], model: Model | None = None) -> O
     """
     if is_linearizable(history, model):
         return None
-    for operation in sorted(
-        (operation for operation in history if operation.answered is not None),
-        key=lambda one: one.answered or 0,
-    ):
+    completed = [operation for operation in history if operation.answered is not None]
+    for operation in sorted(completed, key=lambda operation: operation.answered or 0):
         if not is_linearizable(as_seen_at(history, operation.answered or 0), model):
             return operation
     raise AssertionError(
@@ -94,15 +92,15 @@ def as_seen_at(history: Iterable[Operation], now: int) -> list[Operation]:
     """Return the history as it was known at a given time: later calls are missing, and requests
     that were answered later have no answer yet.
     """
-    known = [operation for operation in history if operation.called <= now]
-    return [
-        (
-            operation
-            if operation.answered is not None and operation.answered <= now
-            else operation._replace(answered=None, answer="")
-        )
-        for operation in known
-    ]
+    known = []
+    for operation in history:
+        if operation.called > now:
+            continue
+        if operation.answered is not None and operation.answered <= now:
+            known.append(operation)
+        else:
+            known.append(operation._replace(answered=None, answer=""))
+    return known
 
 
 def execute(value: str, operation: Operation) -> tuple[str, str]:
@@ -131,9 +129,10 @@ def _has_order(operations: list[Operation], model: Model) -> bool:
     to_try = [(0, "")]
     while to_try:
         placed, value = to_try.pop()
+        # Operations without an answer may be left over: they may never have taken effect.
         if placed & must_place == must_place:
             return True
-        for number in _may_be_next(operations, placed):
+        for number in _next_candidates(operations, placed):
             operation = operations[number]
             new_value, answer = model(value, operation)
             state = (placed | 1 << number, new_value)
@@ -143,7 +142,7 @@ def _has_order(operations: list[Operation], model: Model) -> bool:
     return False
 
 
-def _may_be_next(operations: list[Operation], placed: int) -> list[int]:
+def _next_candidates(operations: list[Operation], placed: int) -> list[int]:
     """Return the remaining operations that were called before any other remaining one was
     answered.
     """
@@ -151,8 +150,10 @@ def _may_be_next(operations: list[Operation], placed: int) -> list[int]:
     answers = [
         answered for number in waiting if (answered := operations[number].answered) is not None
     ]
-    limit = min(answers)
-    return [number for number in waiting if operations[number].called <= limit]
+    # Real time must be respected: an operation that was called after this answer cannot come before
+    # the answered operation.
+    first_answer = min(answers)
+    return [number for number in waiting if operations[number].called <= first_answer]
 
 
 def history_of(trace: Trace) -> list[Operation]:
@@ -165,15 +166,18 @@ def history_of(trace: Trace) -> list[Operation]:
     for step in trace:
         if step.kind not in ("client_request", "client_reply"):
             continue
+        # A command without a client has no serial number; the negative index gives it its own.
         name = (step.actor, step.detail.get("serial", -step.index))
         if step.kind == "client_request":
-            calls.setdefault(name, _called(step.actor, step.detail["command"], step.index))
+            # Step indexes serve as the clock, because they also order steps at the same time.
+            calls.setdefault(name, _parse_operation(step.actor, step.detail["command"], step.index))
+        # A request that was retried can get several replies; the first one completes it.
         elif calls[name].answered is None:
             calls[name] = calls[name]._replace(answered=step.index, answer=step.detail["answer"])
     return list(calls.values())
 
 
-def _called(client: str, command: str, called: int) -> Operation:
+def _parse_operation(client: str, command: str, called: int) -> Operation:
     match = re.fullmatch(r"(\w+)(\+=|=|\?)(.*)", command, re.DOTALL)
     assert match, f"got the command {command!r}"
     return Operation(client, match[1], match[2], match[3], called)

@@ -6,8 +6,8 @@ time in µs, kind, actor, detail, and the frame as its difference from the previ
 line holds a checksum of all lines above it. It detects truncated and modified files, including
 damaged frames, which the run's digest does not cover.
 
-Left out: compression. Differences already keep a file of 200 steps smaller than one photograph.
-Files packed with `gzip` can be read as well.
+Differences keep a file of 200 steps smaller than one photograph, so only a file whose name ends
+with .gz is compressed.
 """
 
 from __future__ import annotations
@@ -30,7 +30,8 @@ from k8sedu.text.json_input import loads, too_deep
 from k8sedu.trace.difference import DifferenceError, difference, patch
 from k8sedu.trace.frozen import Frozen, freeze, short
 
-FORMAT, VERSION = "k8sedu trace", 1
+FORMAT = "k8sedu trace"
+VERSION = 1
 COLUMNS = ["index", "time_us", "kind", "actor", "detail", "frame"]
 
 Row = tuple[int, int, str, str, Frozen, Frozen | None]
@@ -62,8 +63,9 @@ def write(
         SuffixError: the name asks for another format, such as .gif or .csv.
     """
     suffix = suffix_for("a run", path, (".jsonl", ".json", ".gz"))
-    content = b"".join(_with_checksum(_lines(header, rows)))
+    content = b"".join(_with_checksum(_encode_trace(header, rows)))
     if suffix == ".gz":
+        # Without a timestamp, the same run always gives the same bytes.
         content = gzip.compress(content, mtime=0)
     write_whole(Path(path), content, private=private)
 
@@ -75,21 +77,19 @@ def read(path: str | os.PathLike[str]) -> tuple[Frozen, tuple[Row, ...]]:
         TraceFormatError: the file has a different format or a newer version, is truncated, or was
             modified; the message names the file and the line.
     """
-    lines = _as_written(Path(path)).split(b"\n")
+    lines = _read_original_bytes(Path(path)).split(b"\n")
     reader = _Reader(Path(path).name)
-    header = reader.header(lines[0])
+    header = reader.read_header(lines[0])
+    # A complete file has a header, a checksum, and nothing after its last line break.
     if lines[-1] or len(lines) < 3:
-        raise reader.error(
-            len(lines) - (not lines[-1]),
-            "the file ends here",
-            "a last line with the checksum",
-        )
-    rows = tuple(reader.rows(lines[1:-2]))
-    reader.end(lines, rows_expected=header["steps"])
+        last_line = len(lines) if lines[-1] else len(lines) - 1
+        raise reader.error(last_line, "the file ends here", "a last line with the checksum")
+    rows = tuple(reader.read_rows(lines[1:-2]))
+    reader.check_end(lines, rows_expected=header["steps"])
     return header, rows
 
 
-def _as_written(path: Path) -> bytes:
+def _read_original_bytes(path: Path) -> bytes:
     """Return a file's bytes as `write` wrote them. Changes by editors, mail programs and gzip are
     undone.
     """
@@ -97,6 +97,7 @@ def _as_written(path: Path) -> bytes:
     if (size := path.stat().st_size) > most_bytes:
         raise TRACE_SIZE.error(f"{path.name} has {size:,} bytes")
     data = path.read_bytes()
+    # No byte order mark, no gzip header, and no Windows line ends: there is nothing to undo.
     if data.startswith(b"{") and not data.partition(b"\n")[0].endswith(b"\r"):
         return data
     try:
@@ -115,6 +116,7 @@ def check_value(value: object, where: str) -> None:
     """
     if isinstance(value, dict):
         for key, inner in value.items():
+            # JSON would silently turn the key 1 into "1".
             if not isinstance(key, str):
                 raise TraceValueError(f"{where} has the key {key!r}, expected a string")
             check_value(inner, f"{where}.{key}")
@@ -132,31 +134,33 @@ def check_value(value: object, where: str) -> None:
         )
 
 
-def _lines(header: Mapping[str, Any], rows: Iterable[Row]) -> Iterator[bytes]:
+def _encode_trace(header: Mapping[str, Any], rows: Iterable[Row]) -> Iterator[bytes]:
     check_value(header, "the header")
-    yield _encoded({"format": FORMAT, "version": VERSION, **header, "columns": COLUMNS})
+    yield _encode_line({"format": FORMAT, "version": VERSION, **header, "columns": COLUMNS})
     last = Frozen()
     for index, time_us, kind, actor, detail, frame in rows:
-        changes = None if frame is None else difference(last, frame)
-        last = last if frame is None else frame
+        changes = None
+        if frame is not None:
+            changes = difference(last, frame)
+            last = frame
         check_value(detail, f"step {index}, detail")
         check_value(changes, f"step {index}, frame")
-        yield _encoded([index, time_us, kind, actor, detail, changes])
+        yield _encode_line([index, time_us, kind, actor, detail, changes])
 
 
 def _with_checksum(lines: Iterable[bytes]) -> Iterator[bytes]:
-    total = hashlib.sha256()
+    checksum = hashlib.sha256()
     for line in lines:
-        total.update(line)
+        checksum.update(line)
         yield line
-    yield _encoded({"sha256": total.hexdigest()})
+    yield _encode_line({"sha256": checksum.hexdigest()})
 
 
-def _encoded(value: object) -> bytes:
+def _encode_line(value: object) -> bytes:
     return _encoder.encode(value).encode() + b"\n"
 
 
-def _finite(text: str) -> float:
+def _parse_finite(text: str) -> float:
     if not math.isfinite(number := float(text)):
         raise ValueError(f"{text} is not a finite number")
     return number
@@ -168,12 +172,12 @@ class _Reader:
     def __init__(self, name: str) -> None:
         self.name = name
 
-    def error(self, line: int, met: str, expected: str) -> TraceFormatError:
-        return TraceFormatError(f"{self.name}, line {line}: {met}, expected {expected}")
+    def error(self, line: int, actual: str, expected: str) -> TraceFormatError:
+        return TraceFormatError(f"{self.name}, line {line}: {actual}, expected {expected}")
 
-    def decoded(self, line: int, content: bytes, expected: str) -> Any:
+    def decode(self, line: int, content: bytes, expected: str) -> Any:
         try:
-            return loads(content.decode(), parse_constant=_finite, parse_float=_finite)
+            return loads(content.decode(), parse_constant=_parse_finite, parse_float=_parse_finite)
         except ValueError as error:
             if getattr(error, "msg", "") == too_deep():
                 raise self.error(line, too_deep(), expected) from None
@@ -181,9 +185,9 @@ class _Reader:
                 line, f"this is not JSON: {short(content[:50].decode(errors='replace'))}", expected
             ) from None
 
-    def header(self, content: bytes) -> Frozen:
+    def read_header(self, content: bytes) -> Frozen:
         expected = f"the header of a {FORMAT}"
-        match self.decoded(1, content, expected):
+        match self.decode(1, content, expected):
             case {"format": "k8sedu trace", "version": int(version)} if version > VERSION:
                 raise self.error(
                     1,
@@ -203,36 +207,39 @@ class _Reader:
             case other:
                 raise self.error(1, f"got {short(other)}", expected)
 
-    def rows(self, contents: Iterable[bytes]) -> Iterator[Row]:
+    def read_rows(self, contents: Iterable[bytes]) -> Iterator[Row]:
         """Yield one row per line, and rebuild each frame from the previous one."""
-        last, now_us = Frozen(), 0
+        last = Frozen()
+        now_us = 0
         for index, content in enumerate(contents):
-            line = index + 2
-            match self.decoded(line, content, f"step {index} as a JSON array"):
+            line = index + 2  # lines count from 1, and the first is the header
+            match self.decode(line, content, f"step {index} as a JSON array"):
                 case [
-                    int(met),
+                    int(actual),
                     int(time_us),
                     str(kind),
                     str(actor),
                     dict(detail),
                     (None | dict() | list()) as changes,
                 ]:
-                    if met != index or time_us < now_us:
+                    if actual != index or time_us < now_us:
                         raise self.error(
                             line,
-                            f"got step {met} at {time_us} µs",
+                            f"got step {actual} at {time_us} µs",
                             f"step {index} at {now_us} µs or later",
                         )
                 case other:
                     raise self.error(
                         line, f"got {short(other)}", f"step {index} as [{', '.join(COLUMNS)}]"
                     )
-            now_us, frame = time_us, None
+            now_us = time_us
+            frame = None
             if changes is not None:
-                last = frame = self.frame(line, last, changes)
+                frame = self.rebuild_frame(line, last, changes)
+                last = frame
             yield index, time_us, kind, actor, freeze(detail), frame
 
-    def frame(self, line: int, last: Frozen, changes: Any) -> Frozen:
+    def rebuild_frame(self, line: int, last: Frozen, changes: Any) -> Frozen:
         try:
             frame = patch(last, changes)
         except DifferenceError as error:
@@ -245,17 +252,13 @@ class _Reader:
             raise self.error(line, f"the frame is {short(frame)}", "a mapping")
         return frame
 
-    def end(self, lines: list[bytes], *, rows_expected: int) -> None:
+    def check_end(self, lines: list[bytes], *, rows_expected: int) -> None:
         """Check the last line: the number of steps and the checksum of the lines above."""
         line = len(lines) - 1
-        match self.decoded(line, lines[-2], "the last line with the checksum"):
+        match self.decode(line, lines[-2], "the last line with the checksum"):
             case {"sha256": str(checksum)} if line - 2 == rows_expected:
-                if (
-                    checksum
-                    != hashlib.sha256(
-                        b"".join(content + b"\n" for content in lines[:-2])
-                    ).hexdigest()
-                ):
+                above = b"".join(content + b"\n" for content in lines[:-2])
+                if checksum != hashlib.sha256(above).hexdigest():
                     raise self.error(
                         line,
                         "the checksum does not match, so the file was modified",

@@ -18,22 +18,23 @@ class MisspelledNameWarning(UserWarning):
     """A search found no steps, and one of its names looks like a typo."""
 
 
-def in_step(step: Any, name: str) -> str:
+def advise_on_step(step: Any, name: str) -> str:
     """Return the end of the message about an attribute that a step does not have."""
-    places = {key: f"step.detail.{key}" for key in step.detail}
+    # If a name is in several places, the step's own field wins, then its detail, then its node.
+    paths = {key: f"step.detail.{key}" for key in step.detail}
     frame = step.frame or {}
     nodes = frame.get("nodes")
     if isinstance(nodes, dict) and isinstance(nodes.get(step.actor), dict):
-        places = {key: f"step.frame.nodes[step.actor].{key}" for key in nodes[step.actor]} | places
-    places = {key: f"step.frame.{key}" for key in frame} | places
-    places |= {key: f"step.{key}" for key in ("time_ms", *step._fields)}
-    if known := intended(name, map(str, places)):
-        return f"; did you mean {places.get(known)}?"
+        paths = {key: f"step.frame.nodes[step.actor].{key}" for key in nodes[step.actor]} | paths
+    paths = {key: f"step.frame.{key}" for key in frame} | paths
+    paths |= {key: f"step.{key}" for key in ("time_ms", *step._fields)}
+    if known := intended(name, map(str, paths)):
+        return f"; did you mean {paths.get(known)}?"
     keys = ", ".join(map(str, step.detail)) or "no keys"
     return f"; a step has {', '.join(step._fields)}, and this step.detail has {keys}"
 
 
-def in_trace(trace: Any, name: str) -> str:
+def advise_on_trace(trace: Any, name: str) -> str:
     """Return the end of the message about an attribute that a trace does not have."""
     if name in {"df", "to_df", "to_frame", "to_pandas", "table", "to_csv", "head"}:
         return "; did you mean trace.to_dataframe()?"
@@ -44,29 +45,27 @@ def in_trace(trace: Any, name: str) -> str:
     return did_you_mean(name, [known for known in dir(trace) if not known.startswith("_")])
 
 
-def in_search(
+def advise_on_search(
     system: str, steps: Sequence[Any], kind: str | None, actor: str | None, keys: Collection[str]
 ) -> str:
     """Return a sentence about the misspelled name of a search that found nothing, or an empty
     string if there is no such name.
     """
+    candidates = steps
     if kind is not None:
-        of_kind = [step for step in steps if step.kind == kind]
-        if not of_kind:
-            return _about_kind(system, steps, kind)
-        keyed: Sequence[Any] = of_kind
-    else:
-        keyed = steps
+        candidates = [step for step in steps if step.kind == kind]
+        if not candidates:
+            return _describe_kind_typo(system, steps, kind)
     if actor is not None:
-        # node-4 is not a typo for node-1
+        # Only names with the same digits are compared: node-4 is not a typo for node-1.
         actors = [name for name in _actors(steps) if _digits(name) == _digits(actor)]
-        if sentence := _about("actor", actor, actors):
+        if sentence := _describe_typo("actor", actor, actors):
             return sentence
-    known = dict.fromkeys(str(key) for step in keyed for key in step.detail) if keys else {}
-    return next(filter(None, (_about("detail", key, known) for key in keys)), "")
+    known = dict.fromkeys(str(key) for step in candidates for key in step.detail) if keys else {}
+    return next(filter(None, (_describe_typo("detail", key, known) for key in keys)), "")
 
 
-def _about_kind(system: str, steps: Sequence[Any], kind: str) -> str:
+def _describe_kind_typo(system: str, steps: Sequence[Any], kind: str) -> str:
     """Return a sentence about a kind that no step has. Only k8sedu's own systems list their kinds,
     so only there can a typo be told from a kind that did not occur.
     """
@@ -74,14 +73,14 @@ def _about_kind(system: str, steps: Sequence[Any], kind: str) -> str:
     if valid is None:
         return ""
     occurring = dict.fromkeys(step.kind for step in steps)
-    sentence = _about("kind", kind, [*occurring, *sorted(valid)])
+    sentence = _describe_typo("kind", kind, [*occurring, *sorted(valid)])
     # A kind of another system is not a typo. This check comes last, because it loads their faults.
     if sentence and any(kind in kinds for kinds in KINDS.values()):
         return ""
     return sentence
 
 
-def _about(what: str, name: str, known: Collection[str]) -> str:
+def _describe_typo(what: str, name: str, known: Collection[str]) -> str:
     end = "" if name in known else did_you_mean(name, known)
     return f"no step has the {what} {name!r}{end}" if end else ""
 

@@ -20,8 +20,7 @@ from bisect import bisect_left, bisect_right
 from collections.abc import Iterator
 from dataclasses import dataclass, field, replace
 from functools import partial
-from itertools import compress, count
-from operator import attrgetter, is_not
+from operator import attrgetter
 from pathlib import Path
 from typing import TYPE_CHECKING, Any, NamedTuple, NoReturn, SupportsIndex, overload
 
@@ -36,6 +35,7 @@ if TYPE_CHECKING:
     from pandas import DataFrame
 
 READING = Words("Reading the saved run", "正在读取保存的运行")
+_TIME = attrgetter("time_us")
 
 
 class TraceStepError(K8sEduError, LookupError):
@@ -118,6 +118,7 @@ class Trace:
     """Kind → the number of steps that `where` has searched, and those of this kind among them."""
 
     def __reduce__(self) -> tuple[Any, ...]:
+        # Checkpoints belong to a live simulation, so pickles and copies leave them out.
         new = partial(Trace, is_private=self.is_private)
         return new, (self.system, self.seed, self.parameters, self.steps)
 
@@ -127,9 +128,10 @@ class Trace:
         """
         forked = replace(self)
         object.__setattr__(forked, "resumption", resumption)
-        shared = bisect_left(before.steps, at_us, key=attrgetter("time_us"))
-        for kind, (searched, found) in before._kinds.copy().items():
-            kept = found[: bisect_left(found, at_us, key=attrgetter("time_us"))]
+        shared = bisect_left(before.steps, at_us, key=_TIME)
+        # A copy, because another thread may be searching the earlier run.
+        for kind, (searched, matches) in before._kinds.copy().items():
+            kept = matches[: bisect_left(matches, at_us, key=_TIME)]
             forked._kinds[kind] = min(searched, shared), kept
         return forked
 
@@ -181,12 +183,12 @@ class Trace:
         return self.steps[-1].time_us if self.steps else 0
 
     def at(self, time_us: int) -> Step:
-        """Return the last step at or before this time, the one that a film shows at that time.
+        """Return the last step at or before this time, the one that an animation shows then.
 
         Raises:
             LookupError: the time is before the first step.
         """
-        position = bisect_right(self.steps, time_us, key=attrgetter("time_us"))
+        position = bisect_right(self.steps, time_us, key=_TIME)
         if position == 0:
             begins = f"it begins at {self.steps[0].time_us} µs" if self.steps else "it has no steps"
             raise LookupError(f"this trace has nothing at {time_us} µs: {begins}")
@@ -208,7 +210,7 @@ class Trace:
         >>> len(raft.simulate(size=3, seed=7, duration_ms=500).where("become_leader", term=1))
         1
         """
-        steps = tuple(self.steps) if kind is None else self._of_kind(kind)
+        steps = tuple(self.steps) if kind is None else self._steps_of_kind(kind)
         if actor is not None or detail:
             wanted = detail.items()
             steps = tuple(
@@ -218,10 +220,11 @@ class Trace:
                 and (not wanted or wanted <= step.detail.items())
             )
         # Views often search for steps that did not occur, and must not wait for a spelling check.
+        # So only callers outside k8sedu get one.
         if not steps and not str(sys._getframe(1).f_globals.get("__name__")).startswith("k8sedu."):
-            from k8sedu.trace.misspellings import MisspelledNameWarning, in_search
+            from k8sedu.trace.misspellings import MisspelledNameWarning, advise_on_search
 
-            if sentence := in_search(self.system, self.steps, kind, actor, detail):
+            if sentence := advise_on_search(self.system, self.steps, kind, actor, detail):
                 warnings.warn(sentence, MisspelledNameWarning, stacklevel=2)
         return steps
 
@@ -237,34 +240,34 @@ class Trace:
         >>> steps[steps.kind == "become_leader"].term.tolist()
         [1]
         """
+        # Imported here, because loading pandas is slow.
         from k8sedu.trace.data_frame import data_frame
 
         return data_frame(self.steps)
 
-    def _of_kind(self, kind: str) -> tuple[Step, ...]:
-        searched, found = self._kinds.get(kind, (0, ()))
+    def _steps_of_kind(self, kind: str) -> tuple[Step, ...]:
+        searched, matches = self._kinds.get(kind, (0, ()))
         if searched < len(self.steps):
-            found += tuple([step for step in self.steps[searched:] if step.kind == kind])
-            self._kinds[kind] = len(self.steps), found
-        return found
+            matches += tuple([step for step in self.steps[searched:] if step.kind == kind])
+            self._kinds[kind] = len(self.steps), matches
+        return matches
 
     def between(self, start_us: int, end_us: int) -> tuple[Step, ...]:
         """Return the steps from the start up to, but not including, the end."""
-        times = attrgetter("time_us")
-        return self.steps[
-            bisect_right(self.steps, start_us - 1, key=times) : bisect_right(
-                self.steps, end_us - 1, key=times
-            )
-        ]
+        first = bisect_right(self.steps, start_us - 1, key=_TIME)
+        end = bisect_right(self.steps, end_us - 1, key=_TIME)
+        return self.steps[first:end]
 
     def fork_point(self, other: Trace) -> int:
         """Return the first index at which two runs differ, ignoring frames; if there is none,
         return the length of the shorter run.
         """
-        # a fork shares the steps of its past, which need no comparison
-        for place in compress(count(), map(is_not, self.steps, other.steps)):
-            if self.steps[place][:5] != other.steps[place][:5]:
-                return self.steps[place].index
+        for ours, theirs in zip(self.steps, other.steps, strict=False):
+            # A fork shares the steps of its past, which need no comparison.
+            if ours is not theirs and (
+                ours.index != theirs.index or _event(ours) != _event(theirs)
+            ):
+                return ours.index
         return min(len(self), len(other))
 
     def digest(self) -> str:
@@ -274,10 +277,12 @@ class Trace:
         Raises:
             TraceValueError: a detail holds a value that cannot be saved as text.
         """
-        total = hashlib.sha256(_canonical([self.system, self.seed, self.parameters], "the header"))
+        digest = hashlib.sha256(
+            _canonical_json([self.system, self.seed, self.parameters], "the header")
+        )
         for step in self.steps:
-            total.update(_canonical(step[1:5], f"step {step.index}, detail"))
-        return total.hexdigest()
+            digest.update(_canonical_json(_event(step), f"step {step.index}, detail"))
+        return digest.hexdigest()
 
     def save(self, path: str | os.PathLike[str]) -> None:
         """Write this trace to a text file, one step per line; `load` returns an equal trace.
@@ -324,26 +329,34 @@ class Trace:
         return summary(self, self.digest()[:16])
 
 
-def _no_attribute(value: Step | Trace, name: str) -> NoReturn:
+def _event(step: Step) -> tuple[int, str, str, Frozen]:
+    """Return what happened in a step: the fields that a digest covers."""
+    return step.time_us, step.kind, step.actor, step.detail
+
+
+def _raise_no_attribute(value: Step | Trace, name: str) -> NoReturn:
     """Raise Python's error about a missing attribute, with a suggestion."""
 
     def suggest() -> str:
-        from k8sedu.trace.misspellings import in_step, in_trace
+        from k8sedu.trace.misspellings import advise_on_step, advise_on_trace
 
-        return in_step(value, name) if isinstance(value, Step) else in_trace(value, name)
+        return (
+            advise_on_step(value, name) if isinstance(value, Step) else advise_on_trace(value, name)
+        )
 
     raise no_attribute(f"{type(value).__name__!r} object", name, suggest)
 
 
 if not TYPE_CHECKING:  # a type checker would accept every attribute
-    Step.__getattr__ = Trace.__getattr__ = _no_attribute
+    Step.__getattr__ = Trace.__getattr__ = _raise_no_attribute
 
 _encoder = json.JSONEncoder(sort_keys=True, separators=(",", ":"), allow_nan=False)
 
 
-def _canonical(value: object, where: str) -> bytes:
+def _canonical_json(value: object, where: str) -> bytes:
     try:
         return _encoder.encode(value).encode() + b"\n"
     except (TypeError, ValueError):
+        # The error of `json` does not say where the value is; this check does.
         lines.check_value(value, where)
         raise

@@ -33,6 +33,7 @@ def is_sequentially_consistent(history: Iterable[Operation]) -> bool:
 
 
 def _can_finish(programs: Mapping[str, list[Operation]], store: Mapping[str, str]) -> bool:
+    """Return whether the remaining operations can be interleaved, starting from this store."""
     for client, program in programs.items():
         if not program:
             continue
@@ -41,4 +42,5 @@ def _can_finish(programs: Mapping[str, list[Operation]], store: Mapping[str, str
         following = {**programs, client: rest}
         if answer == first.answer and _can_finish(following, {**store, first.key: value}):
             return True
+    # No client can go next: either all are finished, or this order is a dead end.
     return not any(programs.values())

@@ -37,10 +37,14 @@ class Shared(Generic[PartT]):
         """Return the part for these values. If they have not changed since the last frame, this is
         the same object as in that frame.
         """
-        known = self._last.get(name)
-        if known is None or known[0] != values:
-            known = self._last[name] = (values, self._build(*values))
-        return known[1]
+        last = self._last.get(name)
+        if last is not None:
+            last_values, part = last
+            if last_values == values:
+                return part
+        part = self._build(*values)
+        self._last[name] = (values, part)
+        return part
 
     def forget(self, name: str) -> None:
         """Delete a stored part that frames no longer contain."""

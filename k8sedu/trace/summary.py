@@ -70,38 +70,45 @@ def summary(run: Run, digest: str) -> str:
     by_kind: dict[str, list[Any]] = {}
     for step in run.steps:
         by_kind.setdefault(step.kind, []).append(step)
-    duration = _ms(run.steps[-1].time_us if run.steps else 0)
+    duration = _format_ms(run.steps[-1].time_us if run.steps else 0)
     title = TITLE.in_().format(run.system, run.seed, len(run.steps), duration)
     settings = [f"{key} = {short(value)}" for key, value in run.parameters.items()]
     parts = [
         f"<p><b>{escape(title)}</b></p>",
         *_incidents(run, by_kind.get("violation", [])),
         *_tables(list(by_kind.values())),
-        _folded(PARAMETERS.in_(), "<br>".join(map(_code, [*settings, f"digest = {digest}"]))),
-        f"<p>{NEXT.in_()}{' · '.join(map(_code, _calls(run.system, by_kind)))}</p>",
+        _collapsible(PARAMETERS.in_(), "<br>".join(map(_code, [*settings, f"digest = {digest}"]))),
+        f"<p>{NEXT.in_()}{' · '.join(map(_code, _example_calls(run.system, by_kind)))}</p>",
     ]
     return f"<div {LEFT}>{''.join(parts)}</div>"
 
 
 def _incidents(run: Run, violations: Sequence[Any]) -> Iterator[str]:
     """Yield a paragraph about the planned faults, and one about a violated invariant."""
+    # Systems store their planned events under different names.
     for key in ("faults", "plan", "lines"):
         lines = run.parameters.get(key)
         # The commands of a private run can contain real passwords.
         if lines and isinstance(lines, tuple) and not run.is_private:
-            shown = [shorten(str(line), LINE_LENGTH, placeholder=" …") for line in lines]
-            yield f"<p>{FAULTS.in_()}<br>{'<br>'.join(map(_code, _first(shown)))}</p>"
-    for step in violations[:1]:
-        told = VIOLATION.in_().format(_ms(step.time_us))
-        yield f"<p><b>{told}</b>{_code(f'trace[{step.index}].detail')}</p>"
+            short_lines = [shorten(str(line), LINE_LENGTH, placeholder=" …") for line in lines]
+            yield f"<p>{FAULTS.in_()}<br>{'<br>'.join(map(_code, _truncate(short_lines)))}</p>"
+    if violations:
+        step = violations[0]
+        heading = VIOLATION.in_().format(_format_ms(step.time_us))
+        expression = f"trace[{step.index}].detail"
+        yield f"<p><b>{heading}</b>{_code(expression)}</p>"
 
 
 def _tables(kinds: list[list[Any]]) -> Iterator[str]:
     """Yield a row for each kind of step, in the order of first occurrence."""
-    sides = (LEFT, RIGHT, RIGHT, LEFT, LEFT)
-    head = "".join(f"<th {side}>{name.in_()}</th>" for side, name in zip(sides, HEADS, strict=True))
+    alignments = (LEFT, RIGHT, RIGHT, LEFT, LEFT)
+    head = "".join(
+        f"<th {align}>{name.in_()}</th>" for align, name in zip(alignments, HEADS, strict=True)
+    )
     rows = [
-        "".join(f"<td {side}>{cell}</td>" for side, cell in zip(sides, _row(steps), strict=True))
+        "".join(
+            f"<td {align}>{cell}</td>" for align, cell in zip(alignments, _row(steps), strict=True)
+        )
         for steps in kinds
     ]
 
@@ -112,36 +119,43 @@ def _tables(kinds: list[list[Any]]) -> Iterator[str]:
     if rows:
         yield table(rows[:MOST_ROWS])
     if others := rows[MOST_ROWS:]:
-        yield _folded(MORE.in_().format(len(others)), table(others))
+        yield _collapsible(MORE.in_().format(len(others)), table(others))
 
 
 def _row(steps: list[Any]) -> tuple[str, ...]:
     actors = sorted({step.actor for step in steps} - {""})
     keys = Counter(str(key) for step in steps for key in step.detail)
     first = steps[0]
-    return _code(first.kind), f"{len(steps):,}", _ms(first.time_us), _listed(actors), _listed(keys)
+    return (
+        _code(first.kind),
+        f"{len(steps):,}",
+        _format_ms(first.time_us),
+        _format_names(actors),
+        _format_names(keys),
+    )
 
 
-def _calls(system: str, by_kind: dict[str, list[Any]]) -> Iterator[str]:
+def _example_calls(system: str, by_kind: dict[str, list[Any]]) -> Iterator[str]:
     """Yield calls that work with this trace. The example of `where` takes a rare kind of step."""
     has_frames = any(steps[-1].frame is not None for steps in by_kind.values())
     if has_frames and system in {*PLAYED, *PLAYED_IN_KUBE}:
         yield f"{system}.views.play(trace)"
     if by_kind:
         kinds = [kind for kind in by_kind if kind not in {"start", "end"}] or list(by_kind)
-        yield f'trace.where("{min(kinds, key=lambda kind: len(by_kind[kind]))}")'
+        rarest = min(kinds, key=lambda kind: len(by_kind[kind]))
+        yield f'trace.where("{rarest}")'
     yield "trace.to_dataframe()"
 
 
-def _first(names: list[str]) -> list[str]:
+def _truncate(names: list[str]) -> list[str]:
     return [*names[:MOST_LISTED], "…"] if len(names) > MOST_LISTED else names
 
 
-def _listed(names: Iterable[str]) -> str:
-    return escape(", ".join(_first(list(names))))
+def _format_names(names: Iterable[str]) -> str:
+    return escape(", ".join(_truncate(list(names))))
 
 
-def _folded(title: str, html: str) -> str:
+def _collapsible(title: str, html: str) -> str:
     return f"<details><summary>{title}</summary>{html}</details>"
 
 
@@ -149,5 +163,5 @@ def _code(text: str) -> str:
     return f"<code>{escape(text)}</code>"
 
 
-def _ms(time_us: int) -> str:
+def _format_ms(time_us: int) -> str:
     return f"{time_us / 1000:,.3f}".rstrip("0").rstrip(".")

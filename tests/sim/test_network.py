@@ -157,7 +157,7 @@ def test_a_network_can_change_in_mid_run() -> None:
     """If the settings of a network change, the new delays apply, and cut links stay cut."""
     wire = Wire(Network(delay_ms=1))
     wire.cut([("n1", "n2")], cause="wall")
-    wire.become(Network(delay_ms=2, loss=1))
+    wire.configure(Network(delay_ms=2, loss=1))
     assert plans(wire, [(("n2", "n1"), 0)], seed=7) == [(Delivery(2_000, lost=True),)]
     assert wire.is_blocked("n1", "n2")
 

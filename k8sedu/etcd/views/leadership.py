@@ -19,7 +19,7 @@ from k8sedu.trace import Step, Trace
 
 COLORS = ("blue", "purple", "green", "sky")
 """The colors of successive leaders. Orange and vermillion mean action and failure."""
-KINDS = FAULTS.shown() | {
+KINDS = FAULTS.by_step() | {
     f"client_{name}": FAULTS[name] for name in ("crash", "restart", "pause", "resume")
 }
 """Kind of step → the kind of fault that it records."""

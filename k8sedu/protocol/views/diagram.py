@@ -27,7 +27,7 @@ ROW = 22.0
 """The least height of a row."""
 MESSAGES = ("deliver", "message_lost", "message_dropped")
 SIGNS = {
-    **{step: (kind.icon or "bolt", kind.caption) for step, kind in FAULTS.shown().items()},
+    **{step: (kind.icon or "bolt", kind.caption) for step, kind in FAULTS.by_step().items()},
     "timer": ("clock", Words("{timer} timer", "{timer} 计时器")),
     "crash": ("bolt", Words("crash", "崩溃")),
     "crash_restart": ("bolt", Words("crash, restart", "崩溃，重启")),

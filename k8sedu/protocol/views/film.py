@@ -40,7 +40,7 @@ SLIDE_CAPTION = 64
 TITLE_RULE = 48
 """The most letters of a rule in the title."""
 MARKS = {
-    **{step: kind.icon for step, kind in FAULTS.shown().items() if kind.icon},
+    **{step: kind.icon for step, kind in FAULTS.by_step().items() if kind.icon},
     "crash": "bolt",
     "crash_restart": "bolt",
     "calm": "heal",

@@ -14,7 +14,7 @@ from k8sedu.raft.algorithm.ready import HardState
 from k8sedu.sim import shared_faults as shared
 from k8sedu.sim.grammar import NODE, UNTIL, Part
 from k8sedu.sim.kinds import Kind
-from k8sedu.sim.network_faults import at_the_end
+from k8sedu.sim.network_faults import schedule_end
 
 if TYPE_CHECKING:
     from k8sedu.raft.sim.world import World
@@ -57,7 +57,7 @@ def pause(world: World, *, node: str, until_us: int | None = None) -> None:
         server.status, server.paused_us = "paused", begun_us
         world.touch(server)
         world.record("pause", node)
-        at_the_end(
+        schedule_end(
             world,
             until_us,
             lambda: resume.do(world, node=node) if server.paused_us == begun_us else None,
@@ -91,7 +91,7 @@ def slow_disk(world: World, *, node: str, write_us: int, until_us: int | None = 
     server, cause = world.servers[node], len(world.recorder)
     server.change_disk(cause, write_us)
     world.record("slow_disk", node, write_us=write_us)
-    at_the_end(world, until_us, lambda: server.change_disk(cause, None))
+    schedule_end(world, until_us, lambda: server.change_disk(cause, None))
 
 
 @Kind(

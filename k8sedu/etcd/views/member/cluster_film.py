@@ -27,7 +27,7 @@ from k8sedu.stage.shapes import Detail
 from k8sedu.trace import Trace
 
 WRITES = frozenset({"put", "delete_range", "txn", "lease_revoke", "compact"})
-_FAULTS_BY_STEP = FAULTS.shown()
+_FAULTS_BY_STEP = FAULTS.by_step()
 
 
 def members_film(

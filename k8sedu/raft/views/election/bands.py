@@ -88,7 +88,7 @@ def marks(shown: Sequence[Event], *, end_us: int, is_live: bool = False) -> tupl
     """
     span_us = max(1, end_us - shown[0].last.time_us)
     by_hand = {
-        step: (kind.icon, kind.caption) for step, kind in FAULTS.shown().items() if kind.icon
+        step: (kind.icon, kind.caption) for step, kind in FAULTS.by_step().items() if kind.icon
     }
     looks = {**by_hand, **LOOKS}
     ranked = sorted(
@@ -139,7 +139,7 @@ def jumps(shown: Sequence[Event], *, is_live: bool = False) -> tuple[Jump, ...]:
     """Return the buttons, each with its steps. Buttons without steps are left out, except in a
     laboratory, where they must not appear and disappear.
     """
-    faults = FAULTS.shown()
+    faults = FAULTS.by_step()
     notable = [
         (number, event) for number, event in enumerate(shown) if not event.kinds <= HEARTBEATS
     ]

@@ -41,7 +41,7 @@ class CloseUp(NamedTuple):
 
 def close_ups(course: Course, grid: Lanes) -> Iterator[CloseUp]:
     """Yield a close-up for each short round of a window that has room to its right."""
-    axis, kinds = grid.axis, FAULTS.shown()
+    axis, kinds = grid.axis, FAULTS.by_step()
     gap = max(54.0, grid.box.w / 9)
     for vote in rounds(course.window.beats):
         left = round(max(grid.x(vote.end_us) + gap, axis.right - WIDEST), 1)

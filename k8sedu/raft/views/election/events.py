@@ -47,7 +47,7 @@ class Event(NamedTuple):
 def events(trace: Trace, *, first: int = 0) -> tuple[Event, ...]:
     """Group the steps of a trace into events, beginning with the step at the index `first`."""
     groups: list[Event] = []
-    by_hand = FAULTS.shown()
+    by_hand = FAULTS.by_step()
     before = trace[first - 1].frame if first else None
     for step in trace[first:]:
         if groups and step.kind not in by_hand and _continues(groups[-1].last, step):

@@ -48,7 +48,7 @@ MOST_EXPLAINED = 6
 
 def fault_words(step: Step) -> Words | None:
     """Return what a fault does; None if the step is not a fault."""
-    kind = FAULTS.shown().get(step.kind)
+    kind = FAULTS.by_step().get(step.kind)
     if step.kind == "violation":
         return Words("an invariant is violated", "违反了不变式")
     return say(*kind.caption, n=step.actor) if kind else None
@@ -85,7 +85,7 @@ class Annotator:
 
     def drawn(self) -> Group:
         """Return the marks and labels."""
-        kinds = FAULTS.shown()
+        kinds = FAULTS.by_step()
         faults = [step for step in self.steps if step.kind in kinds or step.kind == "violation"]
         self._mark_elections(faults)
         for step in faults:

@@ -29,7 +29,7 @@ from k8sedu.stage.text_styles import bold_text
 from k8sedu.trace import Step
 
 COUNT_Y, COUNT_SIZE, DOT = 275.0, 17.0, 17.0
-TURNS = frozenset({"become_leader", "become_follower", "violation", *FAULTS.shown()})
+TURNS = frozenset({"become_leader", "become_follower", "violation", *FAULTS.by_step()})
 """The kinds of steps that change the group's lane, or get a mark on it."""
 VOTING = frozenset({"become_candidate", "grant_vote", "refuse_vote", "receive_request_vote_reply"})
 
@@ -87,7 +87,7 @@ def _marks(turns: Sequence[Step], axis: TimeAxis, box: Box, notes: Notes) -> Ite
         if step.kind == "become_leader":
             yield sign(f"leader/{step.time_us}/{step.index}", at, "crown", "blue")
         elif says := fault_words(step):
-            kind = FAULTS.shown().get(step.kind)
+            kind = FAULTS.by_step().get(step.kind)
             icon = (kind.icon or "bolt") if kind else "alert"
             color = "bad" if step.kind in HARMFUL else "ink"
             yield sign(f"fault/{step.time_us}/{step.index}", at, icon, color, label=says)

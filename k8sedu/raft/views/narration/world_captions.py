@@ -427,7 +427,7 @@ def message_duplicated(m: Moment) -> Words:
 
 def by_hand(m: Moment) -> Words:
     """Return a fault's own caption; empty for a step that is not a fault."""
-    kind = FAULTS.shown().get(m.step.kind)
+    kind = FAULTS.by_step().get(m.step.kind)
     if kind is None:
         return Words("", "")
     return kind.explain(m.actor, m.step.detail)

@@ -146,7 +146,7 @@ def _incidents(canvas: Canvas, trace: Trace, height: Callable[[Step], float | No
     """Mark every fault and every new leader: at the `height` of its server, or across the whole
     chart if it has none.
     """
-    kinds = FAULTS.shown()
+    kinds = FAULTS.by_step()
     for step in trace:
         is_won = step.kind == "become_leader"
         if not canvas.shows(step.time_us) or not (is_won or step.kind in kinds):
