@@ -136,6 +136,14 @@ KEYWORDS = {
         "Pick.put": {"bench": "state"},
         "picks": {"bench": "state"},
     },
+    "k8sedu.kube.scheduler.plugins.inter_pod_affinity": {
+        "pods_by_domain": {"question": "query"},
+        "in_domains": {"found": "domains"},
+    },
+    "k8sedu.kube.scheduler.state.neighbours": {
+        "Neighbours.count": {"question": "query"},
+        "PodQuery.matches": {"kin": "group"},
+    },
     "k8sedu.kube.scheduler.views.plugin_colors": {
         "brief": {"reasons": "messages"},
         "said": {"reasons": "messages"},
@@ -267,9 +275,26 @@ MEMBERS = {
     "k8sedu.kube.rest.messages": {"Request": {"says": "has_flag()"}},
     "k8sedu.kube.rest.routes": {"Place": {"door": "subresource"}},
     "k8sedu.kube.scheduler.lab.chapters": {"Chapter": {"bench": "state"}},
+    "k8sedu.kube.scheduler.plugins.spread_constraints": {"Constraint": {"question": "query()"}},
+    "k8sedu.kube.scheduler.preemption.evaluator": {
+        "Preemption": {"was_looked_for": "was_eligible"}
+    },
+    "k8sedu.kube.scheduler.preemption.victims": {"PotentialVictims": {"in_turn": "reprieve_order"}},
+    "k8sedu.kube.scheduler.queue.backoff": {
+        "Backoff": {"aligned": "window_start_ms()", "flushed_ms": "flush_time_ms()"}
+    },
+    "k8sedu.kube.scheduler.queue.queued_pod": {"QueuedPod": {"has_failed": "had_error"}},
     "k8sedu.kube.scheduler.sim.task_pods": {
         "TaskPods": {"cast": "next_pod()", "plays": "current_task()"}
     },
+    "k8sedu.kube.scheduler.state.journal": {"Journal": {"news": "read_changes()"}},
+    "k8sedu.kube.scheduler.state.neighbours": {
+        "Neighbours": {"terms_that_mean": "terms_matching()"}
+    },
+    "k8sedu.kube.scheduler.state.occupancy": {
+        "Occupancy": {"store": "add_images()", "unstore": "remove_images()"}
+    },
+    "k8sedu.kube.scheduler.state.pods": {"PodInfo": {"kin": "group"}},
     "k8sedu.kube.sim.autoscaling": {
         "Delays": {"look_s": "sync_period_s", "metrics_s": "metric_resolution_s"}
     },

@@ -51,7 +51,8 @@ def place(pods: Iterable[Pod], cluster: Cluster, profile: Profile | None = None)
         cluster: the cluster; the Pods are added to it.
         profile: the default profile if none is given.
     """
-    framework, rotation = Framework(profile, cluster), Rotation()
+    framework = Framework(profile, cluster)
+    rotation = Rotation()
     order = visiting_order(cluster.table)
     want = num_feasible_nodes_to_find(
         len(order), framework.profile.percentage_of_nodes_to_score or 0

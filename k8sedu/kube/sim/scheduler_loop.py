@@ -336,9 +336,7 @@ class SchedulerLoop:
         if result.nominated_node:
             self.nominator.add(pod, result.nominated_node)
             yield from self.evictor.make_room(pod, result.nominated_node, result.victims)
-        elif (
-            account := decision.cycle.state.get(PREEMPTION)
-        ) is not None and account.was_looked_for:
+        elif (account := decision.cycle.state.get(PREEMPTION)) is not None and account.was_eligible:
             self.nominator.delete(pod)
         if generation != self.generation:
             return

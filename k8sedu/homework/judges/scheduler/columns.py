@@ -38,7 +38,7 @@ from k8sedu.kube import scheduler
 from k8sedu.kube.api.objects import Pod
 from k8sedu.kube.scheduler import builders
 from k8sedu.kube.scheduler.explain.explanation import Explanation
-from k8sedu.kube.scheduler.plugins.normalizing import scaled
+from k8sedu.kube.scheduler.plugins.normalizing import scale_scores
 from k8sedu.language import Words
 
 Columns: TypeAlias = Mapping[str, Sequence[Any]]
@@ -91,7 +91,7 @@ def normalized(found: Sequence[int], reverse: bool) -> list[int]:  # noqa: FBT00
     >>> normalized([1, 2, 3], False), normalized([0, 0], True)
     ([33, 66, 100], [100, 100])
     """
-    return [int(score) for score in scaled(np.array(found, dtype=np.int64), reverse=reverse)]
+    return [int(score) for score in scale_scores(np.array(found, dtype=np.int64), reverse=reverse)]
 
 
 def takes(asked: Asked, nodes: Columns, *, weight: int = WEIGHT) -> Judge:

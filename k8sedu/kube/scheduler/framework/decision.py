@@ -36,7 +36,8 @@ class Filtered:
     """
 
     def __init__(self, nodes: Nodes, rejections: Sequence[tuple[str, Sequence[Rejection]]]) -> None:
-        self.nodes, self.rejections = nodes, rejections
+        self.nodes = nodes
+        self.rejections = rejections
         self.passes: Truth = np.ones(len(nodes), dtype=bool)
         self.overrides: dict[int, Status] = {}
         for _, rejection_list in rejections:
@@ -52,14 +53,13 @@ class Filtered:
         """Return the status of the first plugin that rejects the node; Success if none does."""
         if place in self.overrides:
             return self.overrides[place]
-        return next(
-            (
-                status
-                for plugin, rejection_list in self.rejections
-                if (status := verdict(plugin, rejection_list, place)) is not SUCCESS
-            ),
-            SUCCESS,
-        )
+        # The real scheduler stops filtering a node at its first rejection, so the reasons of later
+        # plugins never appear in an event.
+        for plugin, rejection_list in self.rejections:
+            status = verdict(plugin, rejection_list, place)
+            if status is not SUCCESS:
+                return status
+        return SUCCESS
 
     def statuses(self) -> dict[str, Status]:
         """Return node → status, for rejected nodes."""
@@ -101,8 +101,11 @@ class Diagnosis:
         names: tuple[str, ...] | None = None,
         narrowed_by: tuple[str, ...] = (),
     ) -> None:
-        self.everyone, self.pre_filter, self.filtered = everyone, pre_filter, filtered
-        self.names, self.narrowed_by = names, narrowed_by
+        self.everyone = everyone
+        self.pre_filter = pre_filter
+        self.filtered = filtered
+        self.names = names
+        self.narrowed_by = narrowed_by
 
     @property
     def pre_filter_message(self) -> str:
@@ -115,16 +118,19 @@ class Diagnosis:
     def rejected(self) -> dict[str, Status]:
         """Node → status, for every rejected node."""
         if not self.pre_filter.is_success:
+            # No node was filtered, but preemption needs a status for each one.
             return dict.fromkeys(self.everyone.names, self.pre_filter)
         statuses = self.filtered.statuses() if self.filtered else {}
         if self.names is None:
             return statuses
-        outside = Status(
+        # No eviction helps on a node that PreFilter has excluded.
+        excluded = Status(
             Code.UNRESOLVABLE, (NOT_CHOSEN_BY_ALL.format(plugins=" ".join(self.narrowed_by)),)
         )
-        inside = set(self.names)
+        allowed = set(self.names)
         all_statuses = {
-            name: statuses.get(name) if name in inside else outside for name in self.everyone.names
+            name: statuses.get(name) if name in allowed else excluded
+            for name in self.everyone.names
         }
         return {name: status for name, status in all_statuses.items() if status is not None}
 
@@ -201,13 +207,11 @@ class Decision:
         advance: int = 0,
         rows: Rows | None = None,
     ) -> None:
-        self.cycle, self.diagnosis, self.node, self.evaluated, self.advance = (
-            cycle,
-            diagnosis,
-            node,
-            evaluated,
-            advance,
-        )
+        self.cycle = cycle
+        self.diagnosis = diagnosis
+        self.node = node
+        self.evaluated = evaluated
+        self.advance = advance
         self.rows: Rows = np.empty(0, dtype=np.intp) if rows is None else rows
         self.scores: Scored | None = None
         """The results of the score plugins; None with fewer than two feasible nodes, since the
@@ -249,9 +253,9 @@ class Decision:
     @property
     def totals(self) -> dict[str, int]:
         """Node → total score; empty if the nodes were not scored."""
-        return (
-            {} if self.total is None else dict(zip(self.feasible, self.total.tolist(), strict=True))
-        )
+        if self.total is None:
+            return {}
+        return dict(zip(self.feasible, self.total.tolist(), strict=True))
 
     @property
     def score(self) -> int | None:
@@ -270,11 +274,11 @@ class Decision:
             () if self.framework is None else self.framework.post_filter(self).status.reasons
         )
         reasons = {name: status.reasons for name, status in self.diagnosis.rejected.items()}
-        before = self.diagnosis.pre_filter_message
+        pre_filter_message = self.diagnosis.pre_filter_message
         return fit_error(
             nodes,
-            {} if before else reasons,
-            pre_filter=before,
+            {} if pre_filter_message else reasons,
+            pre_filter=pre_filter_message,
             post_filter=", ".join(explanations),
             release=self.cycle.release,
         )

@@ -22,7 +22,11 @@ from k8sedu.kube.scheduler.framework import ties
 from k8sedu.kube.scheduler.framework.decision import Decision, Diagnosis, Filtered, Scored
 from k8sedu.kube.scheduler.framework.ties import TieBreak
 from k8sedu.kube.scheduler.plugins.cycle import Cycle
-from k8sedu.kube.scheduler.plugins.own_plugins import checked_rejections, checked_scores, weighted
+from k8sedu.kube.scheduler.plugins.own_plugins import (
+    apply_weights,
+    checked_rejections,
+    checked_scores,
+)
 from k8sedu.kube.scheduler.plugins.plugin import Plugin, PostFiltered
 from k8sedu.kube.scheduler.reasons import NO_NODE_FOR_ALL, NOT_CHOSEN_BY
 from k8sedu.kube.scheduler.state.cluster import Cluster
@@ -74,14 +78,15 @@ class Framework:
             name: plugin(self.profile.args.get(name, {}), self.profile.release)
             for name, plugin in self.profile.plugins.items()
         }
-        self._at: dict[str, tuple[Plugin, ...]] = {}
+        self._plugins_by_point: dict[str, tuple[Plugin, ...]] = {}
 
     def at(self, point: str) -> tuple[Plugin, ...]:
         """Return the plugins of an extension point, in order."""
-        plugins = self._at.get(point)
-        if plugins is None:
-            plugins = self._at[point] = tuple(self.plugins[name] for name in self.profile.at(point))
-        return plugins
+        if point not in self._plugins_by_point:
+            self._plugins_by_point[point] = tuple(
+                self.plugins[name] for name in self.profile.at(point)
+            )
+        return self._plugins_by_point[point]
 
     def cycle(self, pod: Pod | PodInfo) -> Cycle:
         """Start a scheduling cycle for a Pod."""
@@ -115,25 +120,27 @@ class Framework:
         if not diagnosis.pre_filter.is_success:
             decision = Decision(cycle, diagnosis)
         else:
-            decision = self._at_nominated_node(cycle, diagnosis, nominated) or self._search(
+            # After a preemption, the nominated node is probably the only one that fits, so trying
+            # it first saves the search.
+            decision = self._try_nominated_node(
+                cycle, diagnosis, nominated
+            ) or self._find_feasible_nodes(
                 cycle, diagnosis, start=start, want=want, order=order, nominated=nominated
             )
-        decision.framework, decision.nominated = self, nominated or {}
+        decision.framework = self
+        decision.nominated = nominated or {}
         if len(decision.rows):
-            self._choose(decision, tie_break)
+            self._select_node(decision, tie_break)
         return decision
 
     def pre_enqueue(self, pod: Pod | PodInfo) -> Status:
         """Return Success if the Pod may enter the queue, otherwise the first rejection."""
         info = info_of(pod, self.profile.release)
-        return next(
-            (
-                status
-                for plugin in self.at("pre_enqueue")
-                if not (status := plugin.pre_enqueue(info)).is_success
-            ),
-            SUCCESS,
-        )
+        for plugin in self.at("pre_enqueue"):
+            status = plugin.pre_enqueue(info)
+            if not status.is_success:
+                return status
+        return SUCCESS
 
     def pre_filter(self, cycle: Cycle) -> Diagnosis:
         """Run the PreFilter plugins: they may reject the Pod, restrict the nodes, or skip their
@@ -142,35 +149,37 @@ class Framework:
         names: tuple[str, ...] | None = None
         narrowed_by: list[str] = []
         for plugin in self.at("pre_filter"):
-            status, only = plugin.pre_filter(cycle)
+            status, allowed = plugin.pre_filter(cycle)
             if status.is_skip:
                 cycle.skipped_filters.add(plugin.name)
             elif not status.is_success:
                 return Diagnosis(cycle.everyone, status._replace(plugin=plugin.name))
-            if only is not None:
+            if allowed is not None:
                 narrowed_by.append(plugin.name)
-                names = only if names is None else tuple(name for name in names if name in only)
+                names = (
+                    allowed if names is None else tuple(name for name in names if name in allowed)
+                )
                 if not names:
-                    return Diagnosis(cycle.everyone, _nobody_left(narrowed_by))
+                    return Diagnosis(cycle.everyone, _no_nodes_left_status(narrowed_by))
         return Diagnosis(cycle.everyone, names=names, narrowed_by=tuple(narrowed_by))
 
     # -- filters -----------------------------------------------------------------------------------
 
     def filter(self, cycle: Cycle, nodes: Nodes, nominated: Nominated | None = None) -> Filtered:
         """Run all filters on these nodes."""
-        filtered = Filtered(nodes, self._rejections(cycle, nodes))
+        filtered = Filtered(nodes, self._run_filters(cycle, nodes))
         for name, pods in (nominated or {}).items():
-            self._with_nominated(cycle, filtered, name, pods)
+            self._filter_with_nominated_pods(cycle, filtered, name, pods)
         return filtered
 
-    def _rejections(self, cycle: Cycle, nodes: Nodes) -> list[tuple[str, Sequence[Rejection]]]:
+    def _run_filters(self, cycle: Cycle, nodes: Nodes) -> list[tuple[str, Sequence[Rejection]]]:
         return [
-            (plugin.name, found)
-            for plugin in self._running(cycle)
-            if (found := self.rejections(plugin, cycle, nodes))
+            (plugin.name, rejections)
+            for plugin in self._active_filters(cycle)
+            if (rejections := self.rejections(plugin, cycle, nodes))
         ]
 
-    def _running(self, cycle: Cycle) -> list[Plugin]:
+    def _active_filters(self, cycle: Cycle) -> list[Plugin]:
         skipped = cycle.skipped_filters
         return [plugin for plugin in self.at("filter") if plugin.name not in skipped]
 
@@ -179,19 +188,16 @@ class Framework:
         """Run a single filter on these nodes."""
         return checked_rejections(plugin.name, plugin.filter(cycle, nodes), nodes)
 
-    def _with_nominated(
+    def _filter_with_nominated_pods(
         self, cycle: Cycle, filtered: Filtered, name: str, pods: Sequence[Pod]
     ) -> None:
         """Run the filters again with the nominated Pods of a node. A node must pass with and
         without them, since they may never arrive.
         """
         others = [pod for pod in pods if info_of(pod, cycle.release).key != cycle.pod.key]
-        places = (
-            np.flatnonzero(filtered.nodes.rows == self.table.row(name))
-            if name in self.table and others
-            else ()
-        )
-        for place in places:
+        if not others or name not in self.table:
+            return
+        for place in np.flatnonzero(filtered.nodes.rows == self.table.row(name)):
             with self.table.trial() as trial:
                 for pod in others:
                     trial.add_pod(pod, name)
@@ -204,14 +210,14 @@ class Framework:
         removed.
         """
         nodes = Nodes(self.table, np.array([self.table.row(node_name)]))
-        for plugin in self._running(cycle):
+        for plugin in self._active_filters(cycle):
             rejections = self.rejections(plugin, cycle, nodes)
             status = Filtered(nodes, [(plugin.name, rejections)]).status(0)
             if not status.is_success:
                 return status
         return SUCCESS
 
-    def _at_nominated_node(
+    def _try_nominated_node(
         self, cycle: Cycle, diagnosis: Diagnosis, nominated: Nominated | None
     ) -> Decision | None:
         """Try the nominated node first, and choose it if the Pod fits."""
@@ -231,7 +237,7 @@ class Framework:
         diagnosis.filtered = filtered
         return Decision(cycle, diagnosis, evaluated=1, rows=nodes.rows)
 
-    def _search(
+    def _find_feasible_nodes(
         self,
         cycle: Cycle,
         diagnosis: Diagnosis,
@@ -242,35 +248,43 @@ class Framework:
         nominated: Nominated | None,
     ) -> Decision:
         """Filter the nodes in order until there are enough feasible ones."""
-        nodes = cycle.everyone if diagnosis.names is None else self._named(diagnosis.names)
-        filtered = diagnosis.filtered = self.filter(cycle, nodes, nominated)
+        nodes = cycle.everyone if diagnosis.names is None else self._nodes_by_name(diagnosis.names)
+        # One pass over the columns filters all nodes. The lines below then find the node at which
+        # the real scheduler, which filters node by node, would have stopped.
+        filtered = self.filter(cycle, nodes, nominated)
+        diagnosis.filtered = filtered
         if diagnosis.names is None and (order is not None or start):
-            visited = _rotated(self.table.rows if order is None else order, start)
+            visited = _rotate(self.table.rows if order is None else order, start)
             passes = np.zeros(self.table.size, dtype=bool)
             passes[nodes.rows] = filtered.passes
-            hits = np.flatnonzero(passes[visited])
+            feasible = np.flatnonzero(passes[visited])
         else:
-            visited, hits = nodes.rows, np.flatnonzero(filtered.passes)
+            visited = nodes.rows
+            feasible = np.flatnonzero(filtered.passes)
         evaluated = len(visited)
-        if 0 < want < len(hits):
-            hits = hits[:want]
-            evaluated = int(hits[-1]) + 1
+        if 0 < want < len(feasible):
+            feasible = feasible[:want]
+            evaluated = int(feasible[-1]) + 1
         return Decision(
-            cycle, diagnosis, evaluated=evaluated, advance=evaluated, rows=visited[hits]
+            cycle, diagnosis, evaluated=evaluated, advance=evaluated, rows=visited[feasible]
         )
 
-    def _named(self, names: Sequence[str]) -> Nodes:
+    def _nodes_by_name(self, names: Sequence[str]) -> Nodes:
+        # The names come from the Pod's spec, so a node may not exist.
         rows = [self.table.row(name) for name in names if name in self.table]
         return Nodes(self.table, np.array(rows, dtype=np.intp))
 
     # -- scores ------------------------------------------------------------------------------------
 
-    def _choose(self, decision: Decision, tie_break: TieBreak) -> None:
+    def _select_node(self, decision: Decision, tie_break: TieBreak) -> None:
+        # Scores only rank nodes and never reject one, so a single node needs none.
         if len(decision.rows) == 1:
             decision.node = self.table.name_of(int(decision.rows[0]))
             return
         decision.scores = self.score(decision.cycle, Nodes(self.table, decision.rows))
-        total = decision.total = decision.scores.total
+        total = decision.scores.total
+        decision.total = total
+        # These two rules need no node names, which take longer to look up than the choice takes.
         if tie_break is ties.first:
             decision.place = int(total.argmax())
         elif tie_break is ties.heap_order:
@@ -290,9 +304,8 @@ class Framework:
         }
         for plugin in self.at("score"):
             if plugin.name not in cycle.skipped_scores:
-                scores = raw[plugin.name] = checked_scores(
-                    plugin.name, plugin.score(cycle, nodes), nodes
-                )
+                scores = checked_scores(plugin.name, plugin.score(cycle, nodes), nodes)
+                raw[plugin.name] = scores
                 if type(plugin).has("normalize"):
                     scores = checked_scores(
                         plugin.name, plugin.normalize(cycle, nodes, scores), nodes
@@ -303,7 +316,12 @@ class Framework:
             plugin.name for plugin in self.at("score") if plugin.name in cycle.skipped_scores
         )
         return Scored(
-            nodes, raw, normalized, weights, skipped, weighted(normalized, weights, nodes)
+            nodes=nodes,
+            raw=raw,
+            normalized=normalized,
+            weights=weights,
+            skipped=skipped,
+            weighted=apply_weights(normalized, weights, nodes),
         )
 
     # -- after the choice --------------------------------------------------------------------------
@@ -313,14 +331,15 @@ class Framework:
         of all.
         """
         if decision.post_filtered is None:
-            decision.post_filtered = self._post_filter(decision)
+            decision.post_filtered = self._run_post_filters(decision)
         return decision.post_filtered
 
-    def _post_filter(self, decision: Decision) -> PostFiltered:
+    def _run_post_filters(self, decision: Decision) -> PostFiltered:
         reasons: list[str] = []
         rejected_by = ""
         for plugin in self.at("post_filter"):
             result = plugin.post_filter(decision.cycle, decision)
+            # "Unresolvable" means that no other PostFilter plugin can help either.
             if result.status.is_success or result.status.code in {Code.UNRESOLVABLE, Code.ERROR}:
                 return result
             reasons += result.status.reasons
@@ -334,15 +353,19 @@ class Framework:
         `permit` returns Wait if one plugin does; at `bind` the first plugin that does not skip
         binds the Pod.
         """
-        waits = SUCCESS
+        result = SUCCESS
         for plugin in self.at(point):
             status: Status = getattr(plugin, point)(cycle, node_name)
-            status = status if status.is_success else status._replace(plugin=plugin.name)
+            if status.is_skip:
+                continue
             if status.code is Code.WAIT:
-                waits = status
-            elif (point == "bind" or not status.is_success) and not status.is_skip:
+                # The remaining plugins still run, because a rejection overrides the wait.
+                result = status._replace(plugin=plugin.name)
+            elif not status.is_success:
+                return status._replace(plugin=plugin.name)
+            elif point == "bind":
                 return status
-        return waits
+        return result
 
     def unreserve(self, cycle: Cycle, node_name: str) -> None:
         """Call `unreserve` on the plugins in reverse order."""
@@ -355,12 +378,12 @@ def schedule(pod: Pod | PodInfo, cluster: Cluster, profile: Profile | None = Non
     return Framework(profile, cluster).schedule(pod)
 
 
-def _rotated(rows: Rows, start: int) -> Rows:
+def _rotate(rows: Rows, start: int) -> Rows:
     at = start % len(rows) if len(rows) else 0
     return np.concatenate((rows[at:], rows[:at])) if at else rows
 
 
-def _nobody_left(narrowed_by: Sequence[str]) -> Status:
+def _no_nodes_left_status(narrowed_by: Sequence[str]) -> Status:
     if len(narrowed_by) == 1:
         return Status(Code.UNRESOLVABLE, (NOT_CHOSEN_BY.format(plugins=narrowed_by[0]),))
     return Status(

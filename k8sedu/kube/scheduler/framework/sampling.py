@@ -29,6 +29,7 @@ def num_feasible_nodes_to_find(nodes: int, percentage: int = 0) -> int:
     """
     if nodes < MIN_FEASIBLE_NODES_TO_FIND:
         return nodes
+    # The default loses one percentage point per 125 nodes: 42 % of 1,000 nodes, 10 % of 5,000.
     share = percentage or max(MIN_FEASIBLE_NODES_PERCENTAGE_TO_FIND, 50 - nodes // 125)
     return min(nodes, max(MIN_FEASIBLE_NODES_TO_FIND, nodes * share // 100))
 

@@ -42,8 +42,8 @@ def smallest_name(names: Sequence[str], totals: Sequence[int]) -> int:
     >>> smallest_name(["n2", "n10"], [7, 7])
     1
     """
-    most = max(totals)
-    return min((name, place) for place, name in enumerate(names) if totals[place] == most)[1]
+    highest = max(totals)
+    return min((name, place) for place, name in enumerate(names) if totals[place] == highest)[1]
 
 
 def at_random(rng: Random) -> TieBreak:
@@ -54,8 +54,8 @@ def at_random(rng: Random) -> TieBreak:
     """
 
     def choose(names: Sequence[str], totals: Sequence[int]) -> int:  # noqa: ARG001 (all tie-breaks are called alike)
-        most = max(totals)
-        best = [place for place, total in enumerate(totals) if total == most]
+        highest = max(totals)
+        best = [place for place, total in enumerate(totals) if total == highest]
         return best[0] if len(best) == 1 else best[rng.randrange(len(best))]
 
     return choose
@@ -77,7 +77,7 @@ def top_of_heap(totals: Ints) -> int:
     """Return the result of `heap_order` for an array. It needs no names, which take longer to look
     up than the choice takes.
     """
-    places = _depth_first(len(totals))
+    places = _depth_first_order(len(totals))
     return int(places[totals[places].argmax()])
 
 
@@ -91,11 +91,12 @@ def of_release(release: str, rng: Random) -> TieBreak:
 
 
 @lru_cache(maxsize=16)
-def _depth_first(size: int) -> NDArray[np.intp]:
+def _depth_first_order(size: int) -> NDArray[np.intp]:
     """Return the positions of a heap: each parent, then its left side, then its right side."""
-    places, waiting = [], [0]
-    while waiting:
-        if (place := waiting.pop()) < size:
+    places = []
+    stack = [0]
+    while stack:
+        if (place := stack.pop()) < size:
             places.append(place)
-            waiting += (2 * place + 2, 2 * place + 1)
+            stack += (2 * place + 2, 2 * place + 1)
     return np.array(places, dtype=np.intp)

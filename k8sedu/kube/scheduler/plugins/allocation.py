@@ -49,6 +49,7 @@ def most_allocated(allocatable: Ints, requested: Ints) -> Ints:
     >>> most_allocated(np.array([4000, 4000]), np.array([1000, 5000])).tolist()
     [25, 100]
     """
+    # Even a feasible node can exceed 100 %, because scores use defaults for missing requests.
     return np.minimum(requested, allocatable) * MAX_SCORE // allocatable
 
 
@@ -66,7 +67,7 @@ def along_shape(shape: Sequence[Point]) -> Formula:
     >>> binpack(np.array([4000]), np.array([1000])).tolist()
     [25]
     """
-    line = broken_line([Point(x, y * (MAX_SCORE // 10)) for x, y in shape])
+    line = piecewise_linear([Point(x, y * (MAX_SCORE // 10)) for x, y in shape])
 
     def formula(allocatable: Ints, requested: Ints) -> Ints:
         utilization = np.where(requested > allocatable, 100, requested * 100 // allocatable)
@@ -75,11 +76,11 @@ def along_shape(shape: Sequence[Point]) -> Formula:
     return formula
 
 
-def broken_line(points: Sequence[Point]) -> Callable[[Ints], Ints]:
+def piecewise_linear(points: Sequence[Point]) -> Callable[[Ints], Ints]:
     """Return the piecewise linear function through these points. Outside the points it is constant.
     The results are truncated towards zero.
 
-    >>> broken_line([Point(10, 1), Point(90, 9)])(np.array([0, 15, 20, 99])).tolist()
+    >>> piecewise_linear([Point(10, 1), Point(90, 9)])(np.array([0, 15, 20, 99])).tolist()
     [1, 1, 2, 9]
     """
 
@@ -87,6 +88,7 @@ def broken_line(points: Sequence[Point]) -> Callable[[Ints], Ints]:
         scores = np.full(at.shape, points[-1].score, dtype=np.int64)
         for (x0, y0), (x1, y1) in reversed(list(pairwise(points))):
             rise = (y1 - y0) * (at - x0)
+            # Go's division truncates toward zero. Python's `//` would differ on a falling line.
             scores = np.where(at <= x1, y0 + np.sign(rise) * (np.abs(rise) // (x1 - x0)), scores)
         return np.where(at <= points[0].utilization, points[0].score, scores)
 
@@ -97,24 +99,24 @@ def weighted_mean(shares: Sequence[Share], formula: Formula) -> Ints:
     """Return the weighted mean of the resources' scores. Resources that a node does not have are
     ignored for that node.
     """
-    total, weights = _sums(shares, formula, counts=lambda allocatable, _: allocatable > 0)
+    total, weights = _weighted_sums(shares, formula, counts=lambda allocatable, _: allocatable > 0)
     return np.where(weights > 0, total // np.maximum(weights, 1), 0)
 
 
 def rounded_mean(shares: Sequence[Share], formula: Formula) -> Ints:
     """Return the rounded weighted mean for a shape. Resources with a score of 0 are ignored."""
-    total, weights = _sums(
+    total, weights = _weighted_sums(
         shares, formula, counts=lambda allocatable, scores: (allocatable > 0) & (scores > 0)
     )
     mean = total / np.maximum(weights, 1)
     return np.where(weights > 0, np.floor(mean + 0.5), 0).astype(np.int64)
 
 
-def _sums(
+def _weighted_sums(
     shares: Sequence[Share], formula: Formula, counts: Callable[[Ints, Ints], Truth]
 ) -> tuple[Ints, Ints]:
     """Return the weighted sum of scores, and the sum of the weights that count, per node."""
-    allocatable, requested = _rows(shares)
+    allocatable, requested = _stack_shares(shares)
     scores = formula(np.maximum(allocatable, 1), requested)
     weights = np.where(
         counts(allocatable, scores), np.array([[share.weight] for share in shares]), 0
@@ -122,45 +124,46 @@ def _sums(
     return (scores * weights).sum(axis=0), weights.sum(axis=0)
 
 
-def _rows(shares: Sequence[Share]) -> tuple[Ints, Ints]:
-    return np.array([share.allocatable for share in shares]), np.array(
-        [share.requested for share in shares]
-    )
+def _stack_shares(shares: Sequence[Share]) -> tuple[Ints, Ints]:
+    allocatable = np.array([share.allocatable for share in shares])
+    requested = np.array([share.requested for share in shares])
+    return allocatable, requested
 
 
-def balanced(shares: Sequence[Share]) -> Ints:
+def balance_score(shares: Sequence[Share]) -> Ints:
     """Return 100 minus the standard deviation of the utilization. A node whose memory is full
     wastes its free CPU.
 
-    >>> balanced(
+    >>> balance_score(
     ...     [Share(np.array([4000]), np.array([3000])), Share(np.array([8]), np.array([2]))]
     ... ).tolist()
     [75]
     """
-    allocatable, requested = _rows(shares)
+    allocatable, requested = _stack_shares(shares)
     fractions = np.minimum(requested / np.maximum(allocatable, 1), 1.0)
     return ((1.0 - _deviation(fractions, allocatable > 0)) * MAX_SCORE).astype(np.int64)
 
 
-def _deviation(fractions: NDArray[np.float64], there: NDArray[np.bool_]) -> NDArray[np.float64]:
+def _deviation(
+    fractions: NDArray[np.float64], has_resource: NDArray[np.bool_]
+) -> NDArray[np.float64]:
     """Return the standard deviation per node over the resources that it has. For two resources it
     is half of their difference.
     """
     if len(fractions) == 2:
-        return np.where(there.all(axis=0), np.abs((fractions[0] - fractions[1]) / 2), 0.0)
-    number = there.sum(axis=0)
-    mean = _running(np.where(there, fractions, 0.0)) / np.maximum(number, 1)
-    squares = _running(np.where(there, (fractions - mean) * (fractions - mean), 0.0))
+        return np.where(has_resource.all(axis=0), np.abs((fractions[0] - fractions[1]) / 2), 0.0)
+    number = has_resource.sum(axis=0)
+    mean = _sum_in_order(np.where(has_resource, fractions, 0.0)) / np.maximum(number, 1)
+    squares = _sum_in_order(np.where(has_resource, (fractions - mean) * (fractions - mean), 0.0))
     deviation = np.sqrt(squares / np.maximum(number, 1))
     if (number == 2).any():
-        pair = np.where(there, fractions, -np.inf).max(axis=0) - np.where(
-            there, fractions, np.inf
-        ).min(axis=0)
-        deviation = np.where(number == 2, np.abs(pair / 2), deviation)
+        highest = np.where(has_resource, fractions, -np.inf).max(axis=0)
+        lowest = np.where(has_resource, fractions, np.inf).min(axis=0)
+        deviation = np.where(number == 2, np.abs((highest - lowest) / 2), deviation)
     return np.where(number > 1, deviation, 0.0)
 
 
-def _running(rows: NDArray[np.float64]) -> NDArray[np.float64]:
+def _sum_in_order(rows: NDArray[np.float64]) -> NDArray[np.float64]:
     """Return the sum of the rows, added in order: the order affects the last digit of a
     floating-point sum.
     """

@@ -47,10 +47,15 @@ class NodeResourcesBalancedAllocation(Plugin):
 
     def pre_score(self, cycle: Cycle, nodes: Nodes) -> Status:  # noqa: ARG002 (all plugins are called alike)
         """Skip a Pod without requests, since it does not change the balance."""
-        asks = any(cycle.pod.requests.get(spec.name, 0) for spec in self.args.resources)
-        return SUCCESS if asks or not has(self.release, "balanced_skips_best_effort") else SKIP
+        # The best-balanced node would stay the best after each such Pod, and attract all of them.
+        has_requests = any(cycle.pod.requests.get(spec.name, 0) for spec in self.args.resources)
+        return (
+            SUCCESS if has_requests or not has(self.release, "balanced_skips_best_effort") else SKIP
+        )
 
     def score(self, cycle: Cycle, nodes: Nodes) -> Ints:
         """Return 100 minus the standard deviation of the utilization with the Pod."""
         shares = shares_of(self.args.resources, cycle.pod, nodes, guesses=False)
-        return allocation.balanced(shares) if shares else np.full(len(nodes), 100, dtype=np.int64)
+        return (
+            allocation.balance_score(shares) if shares else np.full(len(nodes), 100, dtype=np.int64)
+        )

@@ -69,34 +69,28 @@ class _CloudLimits(Plugin):
 class EBSLimits(_CloudLimits):
     """Limits a node to 39 disks of Amazon EBS."""
 
-    NAME, SOURCE, DISK, LIMIT, RESOURCE = (
-        "EBSLimits",
-        "awsElasticBlockStore",
-        "volumeID",
-        39,
-        "attachable-volumes-aws-ebs",
-    )
+    NAME = "EBSLimits"
+    SOURCE = "awsElasticBlockStore"
+    DISK = "volumeID"
+    LIMIT = 39
+    RESOURCE = "attachable-volumes-aws-ebs"
 
 
 class GCEPDLimits(_CloudLimits):
     """Limits a node to 16 Google persistent disks."""
 
-    NAME, SOURCE, DISK, LIMIT, RESOURCE = (
-        "GCEPDLimits",
-        "gcePersistentDisk",
-        "pdName",
-        16,
-        "attachable-volumes-gce-pd",
-    )
+    NAME = "GCEPDLimits"
+    SOURCE = "gcePersistentDisk"
+    DISK = "pdName"
+    LIMIT = 16
+    RESOURCE = "attachable-volumes-gce-pd"
 
 
 class AzureDiskLimits(_CloudLimits):
     """Limits a node to 16 Azure disks."""
 
-    NAME, SOURCE, DISK, LIMIT, RESOURCE = (
-        "AzureDiskLimits",
-        "azureDisk",
-        "diskName",
-        16,
-        "attachable-volumes-azure-disk",
-    )
+    NAME = "AzureDiskLimits"
+    SOURCE = "azureDisk"
+    DISK = "diskName"
+    LIMIT = 16
+    RESOURCE = "attachable-volumes-azure-disk"

@@ -105,10 +105,10 @@ class DefaultPreemption(Plugin):
             if not names:
                 return []
             rows = np.array([cycle.table.row(name) for name in names], dtype=np.intp)
-            promised = {
+            nominated = {
                 name: decision.nominated[name] for name in names if name in decision.nominated
             }
-            filtered = framework.filter(cycle, Nodes(cycle.table, rows), promised)
+            filtered = framework.filter(cycle, Nodes(cycle.table, rows), nominated)
             return [filtered.status(place) for place in range(len(names))]
 
         return fits_all
@@ -116,10 +116,13 @@ class DefaultPreemption(Plugin):
     @staticmethod
     def _fits(cycle: Cycle, decision: Any, node: str) -> Status:
         """Run the filters on a node, with and without the Pods nominated to it."""
-        promised = [pod for pod in decision.nominated.get(node, ()) if pod.key != cycle.pod.pod.key]
+        nominated = [
+            pod for pod in decision.nominated.get(node, ()) if pod.key != cycle.pod.pod.key
+        ]
         passes: Callable[[Cycle, str], Status] = decision.framework.passes
         with cycle.table.trial() as trial:
-            for pod in promised:
+            for pod in nominated:
                 trial.add_pod(pod, node)
-            status = passes(cycle, node) if promised else SUCCESS
+            status = passes(cycle, node) if nominated else SUCCESS
+        # The nominated Pods may never arrive, so the Pod must not depend on them for its affinity.
         return passes(cycle, node) if status.is_success else status

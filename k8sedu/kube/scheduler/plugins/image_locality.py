@@ -43,10 +43,11 @@ class ImageLocality(Plugin):
 
 def locality(table: NodeTable, images: tuple[str, ...]) -> Ints:
     """Return the score of each row for a Pod with these images, one per container."""
-    there = np.zeros(table.size, dtype=np.int64)
+    sizes = np.zeros(table.size, dtype=np.int64)
     for name in images:
         image = table.occupancy.image(name)
         if image is not None:
-            there[list(image.rows)] += int(image.size * (len(image.rows) / len(table)))
+            share_of_nodes = len(image.rows) / len(table)
+            sizes[list(image.rows)] += int(image.size * share_of_nodes)
     most = MOST_PER_CONTAINER * len(images)
-    return MAX_SCORE * (np.clip(there, LEAST, max(most, LEAST)) - LEAST) // max(most - LEAST, 1)
+    return MAX_SCORE * (np.clip(sizes, LEAST, max(most, LEAST)) - LEAST) // max(most - LEAST, 1)

@@ -20,7 +20,7 @@ import numpy as np
 
 from k8sedu.kube.api.fields import FieldError, Value
 from k8sedu.kube.scheduler.plugins.cycle import Cycle
-from k8sedu.kube.scheduler.plugins.normalizing import stretched
+from k8sedu.kube.scheduler.plugins.normalizing import stretch_scores
 from k8sedu.kube.scheduler.plugins.plugin import Plugin, PreFiltered
 from k8sedu.kube.scheduler.plugins.spread_constraints import per_domain
 from k8sedu.kube.scheduler.reasons import (
@@ -29,7 +29,7 @@ from k8sedu.kube.scheduler.reasons import (
     ANTI_AFFINITY_OF_EXISTING_PODS,
 )
 from k8sedu.kube.scheduler.state.cluster import Cluster
-from k8sedu.kube.scheduler.state.neighbours import Condition, Held, Question
+from k8sedu.kube.scheduler.state.neighbours import Condition, ExistingTerm, PodQuery
 from k8sedu.kube.scheduler.state.nodes import Nodes
 from k8sedu.kube.scheduler.state.terms import Term
 from k8sedu.kube.scheduler.statuses import SKIP, SUCCESS, Code, Ints, Rejection, Status, Truth
@@ -69,53 +69,54 @@ class InterPodAffinity(Plugin):
         excludes it.
         """
         terms = cycle.pod.terms
-        minds = (
+        applies = (
             terms.required_affinity
             or terms.required_anti_affinity
-            or any(there.any() for there in refused(cycle).values())
+            or any(domains.any() for domains in forbidden_domains(cycle).values())
         )
-        return PreFiltered() if minds else PreFiltered(SKIP)
+        return PreFiltered() if applies else PreFiltered(SKIP)
 
     def filter(self, cycle: Cycle, nodes: Nodes) -> Sequence[Rejection]:
         """Reject nodes by the Pod's affinity, then its anti-affinity, then the anti-affinity of
         existing Pods. The first failed check is the reason.
         """
         terms = cycle.pod.terms
-        alone = has_unmet_affinity(cycle, terms.required_affinity, nodes)
-        near = is_near(cycle, terms.required_anti_affinity, nodes) & ~alone
-        unwelcome = in_domains(refused(cycle), nodes) & ~alone & ~near
+        unmet = has_unmet_affinity(cycle, terms.required_affinity, nodes)
+        conflicting = violates_anti_affinity(cycle, terms.required_anti_affinity, nodes) & ~unmet
+        # Anti-affinity is symmetric. Otherwise a new Pod could break the rule of a running one.
+        forbidden = in_domains(forbidden_domains(cycle), nodes) & ~unmet & ~conflicting
         return [
-            Rejection(alone, Code.UNRESOLVABLE, AFFINITY_UNMET),
-            Rejection(near, Code.UNSCHEDULABLE, ANTI_AFFINITY),
-            Rejection(unwelcome, Code.UNSCHEDULABLE, ANTI_AFFINITY_OF_EXISTING_PODS),
+            Rejection(unmet, Code.UNRESOLVABLE, AFFINITY_UNMET),
+            Rejection(conflicting, Code.UNSCHEDULABLE, ANTI_AFFINITY),
+            Rejection(forbidden, Code.UNSCHEDULABLE, ANTI_AFFINITY_OF_EXISTING_PODS),
         ]
 
     def pre_score(self, cycle: Cycle, nodes: Nodes) -> Status:  # noqa: ARG002 (all plugins are called alike)
         """Compute the score of each domain. Skip the score if no term matches any Pod."""
         terms = cycle.pod.terms
-        has_wishes = bool(terms.preferred_affinity or terms.preferred_anti_affinity)
-        if self.args.ignore_preferred_terms_of_existing_pods and not has_wishes:
+        has_preferences = bool(terms.preferred_affinity or terms.preferred_anti_affinity)
+        if self.args.ignore_preferred_terms_of_existing_pods and not has_preferences:
             return SKIP
-        worth: ByKey = {}
+        domain_scores: ByKey = {}
         for key, counts, weight in (
             *preferred_terms_of_pod(cycle),
             *preferred_terms_of_existing_pods(cycle, self.args.hard_pod_affinity_weight),
         ):
-            worth[key] = worth.get(key, 0) + weight * counts
-        cycle.state[self.name] = worth
-        return SUCCESS if worth else SKIP
+            domain_scores[key] = domain_scores.get(key, 0) + weight * counts
+        cycle.state[self.name] = domain_scores
+        return SUCCESS if domain_scores else SKIP
 
     def score(self, cycle: Cycle, nodes: Nodes) -> Ints:
         """Return the sum of the scores of the node's domains."""
         total = np.zeros(len(nodes), dtype=np.int64)
-        worth: ByKey = cycle.state[self.name]
-        for key, values in worth.items():
+        domain_scores: ByKey = cycle.state[self.name]
+        for key, values in domain_scores.items():
             total += values[nodes.domain(key)]
         return total
 
     def normalize(self, cycle: Cycle, nodes: Nodes, scores: Ints) -> Ints:  # noqa: ARG002 (all normalizers are called alike)
         """Normalize the scores: the lowest becomes 0, the highest 100."""
-        return stretched(scores)
+        return stretch_scores(scores)
 
 
 # -- the Pod's own terms ---------------------------------------------------------------------------
@@ -135,14 +136,14 @@ def condition(cluster: Cluster, term: Term) -> Condition:
     )
 
 
-def pods_by_domain(cycle: Cycle, question: Question, key: str) -> Ints:
+def pods_by_domain(cycle: Cycle, query: PodQuery, key: str) -> Ints:
     """Return the number of matching Pods for each value of a label. The last element is for nodes
     without the label and is 0.
     """
     everyone = cycle.all_nodes()
     number = len(cycle.table.labels.values(key))
     counts = per_domain(
-        everyone.domain(key), everyone.pick(cycle.table.neighbours.count(question)), number
+        everyone.domain(key), everyone.pick(cycle.table.neighbours.count(query)), number
     )
     counts[number] = 0
     return counts
@@ -157,32 +158,32 @@ def has_unmet_affinity(cycle: Cycle, terms: Sequence[Term], nodes: Nodes) -> Tru
     """
     if not terms:
         return np.zeros(len(nodes), dtype=bool)
-    question = Question(tuple(condition(cycle.cluster, term) for term in terms))
+    query = PodQuery(tuple(condition(cycle.cluster, term) for term in terms))
     keys = {term.topology_key: None for term in terms}
-    company = {key: pods_by_domain(cycle, question, key) for key in keys}
+    counts_by_key = {key: pods_by_domain(cycle, query, key) for key in keys}
     missing = np.zeros(len(nodes), dtype=bool)
     for key in keys:
         missing |= ~nodes.has_label(key)
-    is_first = not any(counts.any() for counts in company.values()) and question.matches(
-        (cycle.pod.namespace, cycle.pod.labels, False)
-    )
-    return missing if is_first else missing | ~_everywhere(company, nodes)
+    has_matches = any(counts.any() for counts in counts_by_key.values())
+    is_first = not has_matches and query.matches(cycle.pod.group)
+    # Even the first Pod needs a node with all topology keys, or no other Pod could join it.
+    return missing if is_first else missing | ~_has_match_for_all_keys(counts_by_key, nodes)
 
 
-def _everywhere(company: ByKey, nodes: Nodes) -> Truth:
+def _has_match_for_all_keys(counts_by_key: ByKey, nodes: Nodes) -> Truth:
     matches = np.ones(len(nodes), dtype=bool)
-    for key, counts in company.items():
+    for key, counts in counts_by_key.items():
         matches &= counts[nodes.domain(key)] > 0
     return matches
 
 
-def is_near(cycle: Cycle, terms: Sequence[Term], nodes: Nodes) -> Truth:
+def violates_anti_affinity(cycle: Cycle, terms: Sequence[Term], nodes: Nodes) -> Truth:
     """Return the nodes whose domain has Pods that match a required anti-affinity term."""
     is_matching = np.zeros(len(nodes), dtype=bool)
     for term in terms:
-        question = Question((condition(cycle.cluster, term),))
+        query = PodQuery((condition(cycle.cluster, term),))
         is_matching |= (
-            pods_by_domain(cycle, question, term.topology_key)[nodes.domain(term.topology_key)] > 0
+            pods_by_domain(cycle, query, term.topology_key)[nodes.domain(term.topology_key)] > 0
         )
     return is_matching
 
@@ -197,7 +198,7 @@ def preferred_terms_of_pod(cycle: Cycle) -> Iterator[tuple[str, Ints, int]]:
     ):
         for term in terms:
             counts = pods_by_domain(
-                cycle, Question((condition(cycle.cluster, term),)), term.topology_key
+                cycle, PodQuery((condition(cycle.cluster, term),)), term.topology_key
             )
             if counts.any():
                 yield term.topology_key, counts, sign * term.weight
@@ -206,10 +207,10 @@ def preferred_terms_of_pod(cycle: Cycle) -> Iterator[tuple[str, Ints, int]]:
 # -- the terms of existing Pods --------------------------------------------------------------------
 
 
-def refused(cycle: Cycle) -> dict[str, Truth]:
+def forbidden_domains(cycle: Cycle) -> dict[str, Truth]:
     """Return topology key → the label values with Pods whose anti-affinity excludes this Pod."""
     by_topology: dict[str, Truth] = {}
-    for held in _that_mean(cycle, ("required_anti_affinity",)):
+    for held in _existing_terms(cycle, ("required_anti_affinity",)):
         counts = holders_by_domain(cycle, held) > 0
         by_topology[held.term.topology_key] = (
             by_topology.get(held.term.topology_key, False) | counts
@@ -217,12 +218,12 @@ def refused(cycle: Cycle) -> dict[str, Truth]:
     return by_topology
 
 
-def in_domains(found: dict[str, Truth], nodes: Nodes) -> Truth:
+def in_domains(domains: dict[str, Truth], nodes: Nodes) -> Truth:
     """Return the nodes that are in any of these domains."""
-    there = np.zeros(len(nodes), dtype=bool)
-    for key, values in found.items():
-        there |= values[nodes.domain(key)]
-    return there
+    is_inside = np.zeros(len(nodes), dtype=bool)
+    for key, values in domains.items():
+        is_inside |= values[nodes.domain(key)]
+    return is_inside
 
 
 def preferred_terms_of_existing_pods(
@@ -231,25 +232,30 @@ def preferred_terms_of_existing_pods(
     """Yield (topology key, Pods per domain, weight) for each preferred term of existing Pods that
     matches this Pod.
     """
-    for held in _that_mean(
+    for held in _existing_terms(
         cycle, ("required_affinity", "preferred_affinity", "preferred_anti_affinity")
     ):
-        weight = {"required_affinity": hard_weight, "preferred_affinity": held.term.weight}.get(
-            held.sort, -held.term.weight
-        )
-        if held.sort == "required_affinity" and hard_weight == 0:
+        if held.sort == "preferred_affinity":
+            weight = held.term.weight
+        elif held.sort == "preferred_anti_affinity":
+            weight = -held.term.weight
+        elif hard_weight:
+            # A required term has no weight of its own. It does not bind the new Pod either, so it
+            # only counts as a preference.
+            weight = hard_weight
+        else:
             continue
         counts = holders_by_domain(cycle, held)
         if counts.any():
             yield held.term.topology_key, counts, weight
 
 
-def _that_mean(cycle: Cycle, sorts: Iterable[str]) -> Iterator[Held]:
-    terms = cycle.table.neighbours.terms_that_mean(cycle.pod, cycle.namespace_labels)
+def _existing_terms(cycle: Cycle, sorts: Iterable[str]) -> Iterator[ExistingTerm]:
+    terms = cycle.table.neighbours.terms_matching(cycle.pod, cycle.namespace_labels)
     return (held for held in terms if held.sort in sorts)
 
 
-def holders_by_domain(cycle: Cycle, held: Held) -> Ints:
+def holders_by_domain(cycle: Cycle, held: ExistingTerm) -> Ints:
     """Return the number of Pods that have this term, for each value of its topology key. The last
     element is for nodes without the label and is 0.
     """

@@ -12,10 +12,10 @@ import numpy as np
 
 from k8sedu.kube.api.fields import Value
 from k8sedu.kube.api.matching.node_affinity import required_terms
-from k8sedu.kube.api.objects.affinity import NodeAffinity as Wishes
+from k8sedu.kube.api.objects.affinity import NodeAffinity as NodeAffinitySpec
 from k8sedu.kube.api.objects.affinity import NodeSelector, NodeSelectorTerm, PreferredSchedulingTerm
 from k8sedu.kube.scheduler.plugins.cycle import Cycle
-from k8sedu.kube.scheduler.plugins.normalizing import scaled
+from k8sedu.kube.scheduler.plugins.normalizing import scale_scores
 from k8sedu.kube.scheduler.plugins.plugin import Plugin, PreFiltered
 from k8sedu.kube.scheduler.reasons import OTHER_LABELS, OTHER_LABELS_OF_PROFILE
 from k8sedu.kube.scheduler.state.node_match import (
@@ -34,7 +34,7 @@ class NodeAffinityArgs(Value):
 
     api_version: str = ""
     kind: Literal["", "NodeAffinityArgs"] = ""
-    added_affinity: Wishes | None = None
+    added_affinity: NodeAffinitySpec | None = None
 
 
 class NodeAffinity(Plugin):
@@ -49,8 +49,9 @@ class NodeAffinity(Plugin):
         """Restrict the search to the nodes that the terms name, if they name any."""
         spec = cycle.pod.spec
         needed = required_terms(spec)
-        if needed is None and self._added() is None and not spec.gives("node_selector"):
+        if needed is None and self._profile_selector() is None and not spec.gives("node_selector"):
             return PreFiltered(SKIP)
+        # A DaemonSet's Pod names its node in this way, so only that node has to be filtered.
         names = None if needed is None else named_nodes(needed)
         if names == ():
             return PreFiltered(
@@ -64,10 +65,10 @@ class NodeAffinity(Plugin):
         """
         table = cycle.table
         wanted = nodes.pick(matches_required(table, cycle.pod.spec))
-        added = self._added()
+        added = self._profile_selector()
         if added is None:
             return [Rejection(~wanted, Code.UNRESOLVABLE, OTHER_LABELS)]
-        enforced = nodes.pick(_remembered(table, added))
+        enforced = nodes.pick(_matching_rows(table, added))
         return [
             Rejection(
                 ~enforced,
@@ -83,11 +84,11 @@ class NodeAffinity(Plugin):
 
     def pre_score(self, cycle: Cycle, nodes: Nodes) -> Status:  # noqa: ARG002 (all plugins are called alike)
         """Skip the score if there are no preferred terms."""
-        return SUCCESS if self._preferred(cycle) else SKIP
+        return SUCCESS if self._preferred_terms(cycle) else SKIP
 
     def score(self, cycle: Cycle, nodes: Nodes) -> Ints:
         """Return the sum of the weights of the preferred terms that the node matches."""
-        preferred = self._preferred(cycle)
+        preferred = self._preferred_terms(cycle)
         column: Ints = cycle.table.remember(
             ("preferred", preferred), lambda: preference(cycle.table, preferred)
         )
@@ -95,23 +96,25 @@ class NodeAffinity(Plugin):
 
     def normalize(self, cycle: Cycle, nodes: Nodes, scores: Ints) -> Ints:  # noqa: ARG002 (all normalizers are called alike)
         """Normalize the scores: the highest becomes 100."""
-        return scaled(scores)
+        return scale_scores(scores)
 
-    def _added(self) -> NodeSelector | None:
-        added: Wishes | None = self.args.added_affinity
+    def _profile_selector(self) -> NodeSelector | None:
+        added: NodeAffinitySpec | None = self.args.added_affinity
         return added.required_during_scheduling_ignored_during_execution if added else None
 
-    def _preferred(self, cycle: Cycle) -> tuple[PreferredSchedulingTerm, ...]:
+    def _preferred_terms(self, cycle: Cycle) -> tuple[PreferredSchedulingTerm, ...]:
         own = cycle.pod.spec.affinity and cycle.pod.spec.affinity.node_affinity
-        preferences: list[Any] = [wishes for wishes in (own, self.args.added_affinity) if wishes]
+        preferences: list[Any] = [
+            affinity for affinity in (own, self.args.added_affinity) if affinity
+        ]
         return tuple(
             term
-            for wishes in preferences
-            for term in wishes.preferred_during_scheduling_ignored_during_execution
+            for affinity in preferences
+            for term in affinity.preferred_during_scheduling_ignored_during_execution
         )
 
 
-def _remembered(table: NodeTable, selector: NodeSelector) -> Truth:
+def _matching_rows(table: NodeTable, selector: NodeSelector) -> Truth:
     matching: Truth = table.remember(
         ("selector", selector), lambda: matches_selector(table, selector)
     )
@@ -135,14 +138,14 @@ def named_nodes(needed: NodeSelector) -> tuple[str, ...] | None:
     """
     nodes: list[str] = []
     for term in needed.node_selector_terms:
-        names = _names(term)
+        names = _names_in_term(term)
         if names is None:
             return None
         nodes += names
     return tuple(sorted(set(nodes))) if needed.node_selector_terms else None
 
 
-def _names(term: NodeSelectorTerm) -> tuple[str, ...] | None:
+def _names_in_term(term: NodeSelectorTerm) -> tuple[str, ...] | None:
     conditions = [
         requirement.values
         for requirement in term.match_fields

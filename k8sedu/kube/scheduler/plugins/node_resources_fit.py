@@ -89,17 +89,18 @@ class NodeResourcesFit(Plugin):
         """
         full = np.asarray(nodes.pod_count + 1 > nodes.allocatable("pods"))
         rejections = [Rejection(full, Code.UNSCHEDULABLE, TOO_MANY_PODS)] if full.any() else []
-        for resource, asked in self._compared(cycle.pod):
-            rejections += self._lacking(nodes, resource, asked)
+        for resource, request in self._requests_to_check(cycle.pod):
+            rejections += self._check_resource(nodes, resource, request)
         return rejections
 
-    def _compared(self, pod: PodInfo) -> Iterator[tuple[str, int]]:
+    def _requests_to_check(self, pod: PodInfo) -> Iterator[tuple[str, int]]:
         """Yield the requests of the Pod in the order in which the filter compares them."""
         requests = pod.requests
         for resource in (*NATIVE, *(name for name in requests if name not in NATIVE)):
-            asked = requests.get(resource, 0)
-            if asked > 0 and not self._ignores(resource):
-                yield resource, asked
+            request = requests.get(resource, 0)
+            # A Pod that requests none of a resource fits even where that resource is overcommitted.
+            if request > 0 and not self._ignores(resource):
+                yield resource, request
 
     def _ignores(self, resource: str) -> bool:
         """Return whether the filter ignores this resource, because another program manages it."""
@@ -114,18 +115,19 @@ class NodeResourcesFit(Plugin):
             resource in args.ignored_resources or prefix in args.ignored_resource_groups
         )
 
-    def _lacking(self, nodes: Nodes, resource: str, asked: int) -> list[Rejection]:
+    def _check_resource(self, nodes: Nodes, resource: str, request: int) -> list[Rejection]:
         allocatable = nodes.allocatable(resource)
-        lacking = asked > allocatable - nodes.requested(resource)
+        insufficient = request > allocatable - nodes.requested(resource)
         reason = INSUFFICIENT.format(resource=resource)
-        if not lacking.any():
+        if not insufficient.any():
             return []
         if not has(self.release, "unresolvable_fit"):
-            return [Rejection(lacking, Code.UNSCHEDULABLE, reason)]
-        never = asked > allocatable
+            return [Rejection(insufficient, Code.UNSCHEDULABLE, reason)]
+        # A node that is too small even when empty is unresolvable, so preemption skips it.
+        too_small = request > allocatable
         return [
-            Rejection(never, Code.UNRESOLVABLE, reason),
-            Rejection(lacking & ~never, Code.UNSCHEDULABLE, reason),
+            Rejection(too_small, Code.UNRESOLVABLE, reason),
+            Rejection(insufficient & ~too_small, Code.UNSCHEDULABLE, reason),
         ]
 
     def score(self, cycle: Cycle, nodes: Nodes) -> Ints:
@@ -176,10 +178,10 @@ def shares_of(
     """
     if not resources:
         raise SchedulerError("a scoring strategy needs at least one resource")
-    asked = pod.amounts.scored if guesses else pod.requests
+    request = pod.amounts.scored if guesses else pod.requests
     shares = []
     for spec in resources:
-        amount = asked.get(spec.name, 0)
+        amount = request.get(spec.name, 0)
         if amount or spec.name in NATIVE:
             taken = nodes.nonzero_requested(spec.name) if guesses else nodes.requested(spec.name)
             shares.append(Share(nodes.allocatable(spec.name), taken + amount, spec.weight))

@@ -75,6 +75,7 @@ def attached_by(cluster: Cluster, pods: Iterable[PodInfo]) -> dict[str, str]:
                 not use.claim.spec.volume_name
                 and (storage := class_of(cluster, use.claim)) is not None
             ):
+                # The volume does not exist yet, but it will need a slot, so its claim counts.
                 volumes[f"{storage.provisioner}/{pod.namespace}/{use.claim_name}"] = (
                     storage.provisioner
                 )

@@ -21,7 +21,7 @@ from typing import Any, ClassVar
 import numpy as np
 
 from k8sedu.kube.scheduler.plugins.cycle import Cycle
-from k8sedu.kube.scheduler.plugins.normalizing import scaled, stretched
+from k8sedu.kube.scheduler.plugins.normalizing import scale_scores, stretch_scores
 from k8sedu.kube.scheduler.plugins.plugin import Plugin
 from k8sedu.kube.scheduler.state.nodes import Nodes
 from k8sedu.kube.scheduler.state.pods import PodInfo
@@ -38,9 +38,9 @@ from k8sedu.loading.suggestions import suggests_keywords
 Function = Callable[[PodInfo, Nodes], Any]
 
 NORMALIZERS: dict[str, Callable[[Ints], Ints]] = {
-    "scaled": scaled,
-    "reversed": lambda scores: scaled(scores, reverse=True),
-    "stretched": stretched,
+    "scaled": scale_scores,
+    "reversed": lambda scores: scale_scores(scores, reverse=True),
+    "stretched": stretch_scores,
 }
 """Ways to normalize scores to 0…100: "scaled", the highest becomes 100; "reversed", the highest
 becomes 0; "stretched", the lowest becomes 0 and the highest 100.
@@ -66,23 +66,23 @@ def filter_plugin(
     code = Code.UNSCHEDULABLE if resolvable else Code.UNRESOLVABLE
     message = reason or f"node(s) didn't pass {name}"
 
-    def make(function: Function) -> type[Plugin]:
+    def decorate(function: Function) -> type[Plugin]:
         class Own(Plugin):
             NAME: ClassVar[str] = name
             __doc__ = function.__doc__
 
             def filter(self, cycle: Cycle, nodes: Nodes) -> Sequence[Rejection]:
-                passes = _column(name, function(cycle.pod, nodes), nodes)
+                passes = _as_column(name, function(cycle.pod, nodes), nodes)
                 if passes.dtype != np.bool_:
                     raise PluginError(
-                        f"the filter {name} returned {_kind(passes)}, expected True or False for"
+                        f"the filter {name} returned {_describe_type(passes)}, expected True or False for"
                         " each node"
                     )
                 return [Rejection(~passes, code, message)]
 
-        return _dressed(Own, function)
+        return _name_after_function(Own, function)
 
-    return make
+    return decorate
 
 
 @suggests_keywords
@@ -102,7 +102,7 @@ def score_plugin(
             f"got normalize={normalize!r} for {name}, expected one of {', '.join(NORMALIZERS)}"
         )
 
-    def make(function: Function) -> type[Plugin]:
+    def decorate(function: Function) -> type[Plugin]:
         class Own(Plugin):
             NAME: ClassVar[str] = name
             WEIGHT: ClassVar[int] = weight
@@ -115,16 +115,17 @@ def score_plugin(
             def normalize(self, cycle: Cycle, nodes: Nodes, scores: Ints) -> Ints:  # noqa: ARG002 (all normalizers are called alike)
                 return NORMALIZERS[normalize](scores)
 
-        return _dressed(Normalized if normalize else Own, function)
+        return _name_after_function(Normalized if normalize else Own, function)
 
-    return make
+    return decorate
 
 
-def _dressed(made: type[Plugin], function: Function) -> type[Plugin]:
-    made.__name__ = made.__qualname__ = getattr(function, "__name__", made.NAME)
-    made.__doc__ = function.__doc__ or f"{made.NAME}, a custom plugin."
-    made.FUNCTION = staticmethod(function)  # type: ignore[attr-defined]  # so that a notebook can call the formula directly
-    return made
+def _name_after_function(plugin_class: type[Plugin], function: Function) -> type[Plugin]:
+    plugin_class.__name__ = getattr(function, "__name__", plugin_class.NAME)
+    plugin_class.__qualname__ = plugin_class.__name__
+    plugin_class.__doc__ = function.__doc__ or f"{plugin_class.NAME}, a custom plugin."
+    plugin_class.FUNCTION = staticmethod(function)  # type: ignore[attr-defined]  # so that a notebook can call the formula directly
+    return plugin_class
 
 
 # -- checks ----------------------------------------------------------------------------------------
@@ -138,13 +139,13 @@ def checked_rejections(name: str, found: Any, nodes: Nodes) -> Sequence[Rejectio
     """
     if not isinstance(found, tuple | list):
         raise PluginError(
-            f"the filter {name} returned {_kind(found)}, expected a list of Rejection(where, code,"
+            f"the filter {name} returned {_describe_type(found)}, expected a list of Rejection(where, code,"
             " reason)"
         )
     for rejection in found:
         if not isinstance(rejection, Rejection):
             raise PluginError(
-                f"the filter {name} returned a list with {_kind(rejection)}, expected Rejection(where,"
+                f"the filter {name} returned a list with {_describe_type(rejection)}, expected Rejection(where,"
                 " code, reason)"
             )
         if len(rejection.where) != len(nodes):
@@ -161,26 +162,26 @@ def checked_scores(name: str, found: Any, nodes: Nodes) -> Ints:
     Raises:
         PluginError: the result cannot be used.
     """
-    column: Ints = _column(name, found, nodes)
+    column: Ints = _as_column(name, found, nodes)
     if column.dtype.kind not in "iu":
         raise PluginError(
-            f"the score plugin {name} returned {_kind(column)}, expected integers; use `//` to"
+            f"the score plugin {name} returned {_describe_type(column)}, expected integers; use `//` to"
             " divide, or `.astype(int)`"
         )
     return column
 
 
-def weighted(normalized: Mapping[str, Ints], weights: Mapping[str, int], nodes: Nodes) -> Ints:
+def apply_weights(normalized: Mapping[str, Ints], weights: Mapping[str, int], nodes: Nodes) -> Ints:
     """Return scores times weights: a row per plugin, a column per node.
 
     Raises:
         PluginError: a score is not between 0 and 100.
     """
-    sheet: Ints = np.array([*normalized.values()], dtype=np.int64).reshape(-1, len(nodes))
-    if sheet.size and not (sheet.min() >= MIN_SCORE and sheet.max() <= MAX_SCORE):
+    scores: Ints = np.array([*normalized.values()], dtype=np.int64).reshape(-1, len(nodes))
+    if scores.size and not (scores.min() >= MIN_SCORE and scores.max() <= MAX_SCORE):
         for name, column in normalized.items():
             within_range(name, column, nodes)
-    return sheet * np.array([weights[name] for name in normalized], dtype=np.int64)[:, None]
+    return scores * np.array([weights[name] for name in normalized], dtype=np.int64)[:, None]
 
 
 def within_range(name: str, column: Ints, nodes: Nodes) -> Ints:
@@ -198,18 +199,18 @@ def within_range(name: str, column: Ints, nodes: Nodes) -> Ints:
     return column
 
 
-def _column(name: str, found: Any, nodes: Nodes) -> Any:
+def _as_column(name: str, found: Any, nodes: Nodes) -> Any:
     column = found if isinstance(found, np.ndarray) else np.asarray(found)
     if column.shape != (len(nodes),):
-        met = "one value" if column.ndim == 0 else f"a column of shape {column.shape}"
+        actual = "one value" if column.ndim == 0 else f"a column of shape {column.shape}"
         raise PluginError(
-            f"the plugin {name} returned {met}, expected a column with one value for each of the"
+            f"the plugin {name} returned {actual}, expected a column with one value for each of the"
             f" {len(nodes)} nodes"
         )
     return column
 
 
-def _kind(found: Any) -> str:
+def _describe_type(found: Any) -> str:
     return (
         f"a column of {found.dtype}"
         if isinstance(found, np.ndarray)

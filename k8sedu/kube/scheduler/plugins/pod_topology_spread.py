@@ -24,9 +24,9 @@ from k8sedu.kube.scheduler.plugins.spread_constraints import (
     PodTopologySpreadArgs,
     check_defaults,
     constraints_of,
+    count_matching_pods,
     have_all_keys,
-    included,
-    matching,
+    included_nodes,
     per_domain,
 )
 from k8sedu.kube.scheduler.reasons import LABEL_MISSING, UNEVEN
@@ -60,7 +60,8 @@ class PodTopologySpread(Plugin):
 
     def pre_filter(self, cycle: Cycle) -> PreFiltered:
         """Skip Pods without hard constraints."""
-        hard = cycle.state[f"{self.name}/hard"] = constraints_of(cycle, self.args, "DoNotSchedule")
+        hard = constraints_of(cycle, self.args, "DoNotSchedule")
+        cycle.state[f"{self.name}/hard"] = hard
         return PreFiltered() if hard else PreFiltered(SKIP)
 
     def filter(self, cycle: Cycle, nodes: Nodes) -> Sequence[Rejection]:
@@ -70,17 +71,18 @@ class PodTopologySpread(Plugin):
         hard: tuple[Constraint, ...] = cycle.state[f"{self.name}/hard"]
         everyone = cycle.all_nodes()
         eligible = have_all_keys(everyone, hard)
-        left = np.ones(len(nodes), dtype=bool)
+        passing = np.ones(len(nodes), dtype=bool)
         rejections = []
         for constraint in hard:
             domains = nodes.domain(constraint.topology_key)
-            lacking, uneven = left & (domains < 0), left & (domains >= 0)
+            unlabeled = passing & (domains < 0)
+            uneven = passing & (domains >= 0)
             uneven &= skew(cycle, constraint, everyone, eligible, domains) > constraint.max_skew
             rejections += [
-                Rejection(lacking, Code.UNRESOLVABLE, LABEL_MISSING),
+                Rejection(unlabeled, Code.UNRESOLVABLE, LABEL_MISSING),
                 Rejection(uneven, Code.UNSCHEDULABLE, UNEVEN),
             ]
-            left = left & ~lacking & ~uneven
+            passing = passing & ~unlabeled & ~uneven
         return rejections
 
     # -- score -------------------------------------------------------------------------------------
@@ -97,36 +99,41 @@ class PodTopologySpread(Plugin):
             or self.args.defaulting_type != "System"
         )
         ignored = ~have_all_keys(nodes, soft) if needs_all else np.zeros(len(nodes), dtype=bool)
-        cycle.state[self.name] = _Soft(soft, needs_all, ignored)
+        cycle.state[self.name] = _ScoreState(soft, needs_all, ignored)
         return SUCCESS
 
     def score(self, cycle: Cycle, nodes: Nodes) -> Ints:
         """Return the weighted number of Pods in the node's domains; a lower number is better."""
-        soft: _Soft = cycle.state[self.name]
+        soft: _ScoreState = cycle.state[self.name]
         total = np.zeros(len(nodes))
         for constraint in soft.constraints:
-            counts, size = self._counted(cycle, constraint, nodes, soft)
+            counts, size = self._count_pods_and_domains(cycle, constraint, nodes, soft)
+            # Adding maxSkew - 1 to every node shrinks the relative differences, so a tolerant
+            # constraint matters less after normalization.
             cost = counts * math.log(size + 2) + float(constraint.max_skew - 1)
             total = np.where(nodes.has_label(constraint.topology_key), total + cost, total)
         total = np.floor(total + 0.5) if has(self.release, "rounded_spread") else total
         return np.where(soft.ignored, 0, total).astype(np.int64)
 
-    def _counted(
-        self, cycle: Cycle, constraint: Constraint, nodes: Nodes, soft: _Soft
+    def _count_pods_and_domains(
+        self, cycle: Cycle, constraint: Constraint, nodes: Nodes, soft: _ScoreState
     ) -> tuple[Ints, int]:
         """Return the number of Pods in each node's domain, and the number of domains of the
         feasible nodes.
         """
+        # Each node is its own domain, so there is nothing to add up.
         if constraint.topology_key == HOSTNAME:
-            return matching(cycle, constraint, nodes), len(nodes) - int(soft.ignored.sum())
+            return count_matching_pods(cycle, constraint, nodes), len(nodes) - int(
+                soft.ignored.sum()
+            )
         everyone = cycle.everyone
-        counts = included(cycle, constraint, everyone)
+        counts = included_nodes(cycle, constraint, everyone)
         if soft.needs_all:
             counts &= have_all_keys(everyone, soft.constraints)
         number = len(cycle.table.labels.values(constraint.topology_key))
         sums = per_domain(
             everyone.domain(constraint.topology_key),
-            matching(cycle, constraint, everyone) * counts,
+            count_matching_pods(cycle, constraint, everyone) * counts,
             number,
         )
         domains = nodes.domain(constraint.topology_key)
@@ -138,13 +145,14 @@ class PodTopologySpread(Plugin):
         counted = scores[~ignored]
         if not len(counted):
             return np.zeros_like(scores)
-        least, most = int(counted.min()), int(counted.max())
+        least = int(counted.min())
+        most = int(counted.max())
         if most == 0:
             return np.where(ignored, 0, MAX_SCORE)
         return np.where(ignored, 0, MAX_SCORE * (most + least - scores) // most)
 
 
-class _Soft(NamedTuple):
+class _ScoreState(NamedTuple):
     """The state that the score keeps for a cycle."""
 
     constraints: tuple[Constraint, ...]
@@ -172,12 +180,14 @@ def skew(
         eligible: the nodes that have all keys.
         domains: the domains to compute.
     """
-    counts = eligible & included(cycle, constraint, everyone)
-    codes, number = (
-        everyone.domain(constraint.topology_key),
-        len(cycle.table.labels.values(constraint.topology_key)),
-    )
-    sums = per_domain(codes[counts], matching(cycle, constraint, everyone)[counts], number)
-    there = np.bincount(codes[counts], minlength=number)[:number] > 0
-    least = int(sums[:number][there].min()) if int(there.sum()) >= constraint.min_domains else 0
-    return sums[domains] + int(constraint.selector.matches(cycle.pod.labels)) - least
+    is_included = eligible & included_nodes(cycle, constraint, everyone)
+    codes = everyone.domain(constraint.topology_key)[is_included]
+    size = len(cycle.table.labels.values(constraint.topology_key))
+    counts = per_domain(codes, count_matching_pods(cycle, constraint, everyone)[is_included], size)
+    has_nodes = np.bincount(codes, minlength=size)[:size] > 0
+    # With fewer domains than minDomains, the missing ones count as empty.
+    has_enough_domains = int(has_nodes.sum()) >= constraint.min_domains
+    minimum = int(counts[:size][has_nodes].min()) if has_enough_domains else 0
+    # A Pod that does not match its own selector adds nothing to its domain.
+    self_match = int(constraint.selector.matches(cycle.pod.labels))
+    return counts[domains] + self_match - minimum

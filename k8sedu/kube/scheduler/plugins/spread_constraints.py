@@ -21,14 +21,15 @@ from k8sedu.kube.scheduler.plugins.cycle import Cycle
 from k8sedu.kube.scheduler.releases import has
 from k8sedu.kube.scheduler.state.cluster import Cluster
 from k8sedu.kube.scheduler.state.labels import Codes
-from k8sedu.kube.scheduler.state.neighbours import Condition, Question
-from k8sedu.kube.scheduler.state.node_match import bears_taints, matches_required
+from k8sedu.kube.scheduler.state.neighbours import Condition, PodQuery
+from k8sedu.kube.scheduler.state.node_match import matches_required, tolerated_rows
 from k8sedu.kube.scheduler.state.nodes import Nodes
 from k8sedu.kube.scheduler.state.pods import PodInfo
-from k8sedu.kube.scheduler.state.terms import narrowed, selector_of
+from k8sedu.kube.scheduler.state.terms import narrow_selector, selector_of
 from k8sedu.kube.scheduler.statuses import Ints, Truth
 
-HOSTNAME, ZONE = "kubernetes.io/hostname", "topology.kubernetes.io/zone"
+HOSTNAME = "kubernetes.io/hostname"
+ZONE = "topology.kubernetes.io/zone"
 
 SYSTEM_DEFAULTS = (
     TopologySpreadConstraint(
@@ -85,22 +86,24 @@ class Constraint(NamedTuple):
     honors_affinity: bool
     honors_taints: bool
 
-    def question(self, namespace: str) -> Question:
+    def query(self, namespace: str) -> PodQuery:
         """Return the condition for the Pods that count: they match the selector, are in the Pod's
         namespace, and are not terminating.
         """
-        return Question((Condition(self.selector, (namespace,)),), counts_terminating=False)
+        return PodQuery((Condition(self.selector, (namespace,)),), counts_terminating=False)
 
 
 def constraints_of(
     cycle: Cycle, args: PodTopologySpreadArgs, action: str
 ) -> tuple[Constraint, ...]:
     """Return the constraints of a Pod for this action: `DoNotSchedule` or `ScheduleAnyway`."""
-    pod, release = cycle.pod, cycle.release
+    pod = cycle.pod
+    release = cycle.release
     own = pod.spec.topology_spread_constraints
+    # Any constraint of the Pod replaces all defaults, including those for the other action.
     if own:
         return tuple(
-            _read(constraint, pod.labels, release)
+            _read_constraint(constraint, pod.labels, release)
             for constraint in own
             if constraint.when_unsatisfiable == action
         )
@@ -110,23 +113,27 @@ def constraints_of(
     if not selector.requirements and not selector.selects_nothing:
         return ()
     return tuple(
-        _read(constraint, pod.labels, release)._replace(selector=selector)
+        _read_constraint(constraint, pod.labels, release)._replace(selector=selector)
         for constraint in constraints
     )
 
 
-def _read(found: TopologySpreadConstraint, labels: Mapping[str, str], release: str) -> Constraint:
-    selector = selector_of(found.label_selector)
+def _read_constraint(
+    spec: TopologySpreadConstraint, labels: Mapping[str, str], release: str
+) -> Constraint:
+    selector = selector_of(spec.label_selector)
     if has(release, "spread_label_keys"):
-        selector = narrowed(selector, found.match_label_keys, labels)
-    inclusion, domains = has(release, "node_inclusion"), has(release, "min_domains")
+        selector = narrow_selector(selector, spec.match_label_keys, labels)
+    inclusion = has(release, "node_inclusion")
+    domains = has(release, "min_domains")
     return Constraint(
-        found.topology_key,
-        found.max_skew,
-        selector,
-        (found.min_domains or 1) if domains else 1,
-        honors_affinity=not (inclusion and found.node_affinity_policy == "Ignore"),
-        honors_taints=inclusion and found.node_taints_policy == "Honor",
+        topology_key=spec.topology_key,
+        max_skew=spec.max_skew,
+        selector=selector,
+        min_domains=(spec.min_domains or 1) if domains else 1,
+        # The defaults differ: node affinity is honored, but taints are ignored.
+        honors_affinity=not (inclusion and spec.node_affinity_policy == "Ignore"),
+        honors_taints=inclusion and spec.node_taints_policy == "Honor",
     )
 
 
@@ -153,20 +160,20 @@ def _default_selector(cluster: Cluster, pod: PodInfo) -> Selector:
     owner = pod.pod.controller
     owner_object: Any = owner and cluster.get(owner.kind, f"{pod.namespace}/{owner.name}")
     if owner_object is None or owner is None:
-        return _of_labels(labels)
+        return _selector_from_labels(labels)
     if owner.kind == "ReplicationController":
-        return _of_labels({**labels, **owner_object.spec.selector})
+        return _selector_from_labels({**labels, **owner_object.spec.selector})
     if owner.kind not in {"ReplicaSet", "StatefulSet"} or not owner.api_version.startswith("apps/"):
-        return _of_labels(labels)
+        return _selector_from_labels(labels)
     other = selector_of(owner_object.spec.selector)
     return (
-        _of_labels(labels)
+        _selector_from_labels(labels)
         if other.selects_nothing
-        else Selector((*_of_labels(labels).requirements, *other.requirements))
+        else Selector((*_selector_from_labels(labels).requirements, *other.requirements))
     )
 
 
-def _of_labels(labels: Mapping[str, str]) -> Selector:
+def _selector_from_labels(labels: Mapping[str, str]) -> Selector:
     return Selector(
         tuple(Requirement(key, "In", (value,)) for key, value in sorted(labels.items()))
     )
@@ -175,7 +182,7 @@ def _of_labels(labels: Mapping[str, str]) -> Selector:
 # -- counting --------------------------------------------------------------------------------------
 
 
-def included(cycle: Cycle, constraint: Constraint, everyone: Nodes) -> Truth:
+def included_nodes(cycle: Cycle, constraint: Constraint, everyone: Nodes) -> Truth:
     """Return the nodes that count for a constraint. By default these are the nodes that the Pod's
     node affinity allows.
     """
@@ -183,7 +190,7 @@ def included(cycle: Cycle, constraint: Constraint, everyone: Nodes) -> Truth:
     if constraint.honors_affinity and (cycle.pod.spec.node_selector or cycle.pod.spec.affinity):
         is_included &= everyone.pick(matches_required(cycle.table, cycle.pod.spec))
     if constraint.honors_taints:
-        is_included &= everyone.pick(bears_taints(cycle.table, cycle.pod.spec.tolerations))
+        is_included &= everyone.pick(tolerated_rows(cycle.table, cycle.pod.spec.tolerations))
     return is_included
 
 
@@ -195,18 +202,19 @@ def have_all_keys(nodes: Nodes, constraints: Iterable[Constraint]) -> Truth:
     return has_keys
 
 
-def matching(cycle: Cycle, constraint: Constraint, nodes: Nodes) -> Ints:
+def count_matching_pods(cycle: Cycle, constraint: Constraint, nodes: Nodes) -> Ints:
     """Return the number of matching Pods on each node. An empty selector matches no Pod here, as in
     the real scheduler.
     """
     if not constraint.selector.requirements:
         return np.zeros(len(nodes), dtype=np.int64)
-    return nodes.pick(cycle.table.neighbours.count(constraint.question(cycle.pod.namespace)))
+    return nodes.pick(cycle.table.neighbours.count(constraint.query(cycle.pod.namespace)))
 
 
 def per_domain(domains: Codes, counts: Ints, size: int) -> Ints:
     """Return the number of Pods per domain; the last element is for nodes without the label."""
     if not counts.any():  # fast path: no Pod matches yet
         return np.zeros(size + 1, dtype=np.int64)
+    # `bincount` takes no negative numbers, so the code -1 of a missing label is shifted to 0.
     missing_first = np.bincount(domains + 1, weights=counts, minlength=size + 1).astype(np.int64)
     return np.concatenate((missing_first[1:], missing_first[:1]))

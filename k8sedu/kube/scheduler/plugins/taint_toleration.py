@@ -14,7 +14,7 @@ import numpy as np
 from k8sedu.kube.api.matching.taints import first_untolerated, tolerates
 from k8sedu.kube.api.objects.affinity import Taint, Toleration
 from k8sedu.kube.scheduler.plugins.cycle import Cycle
-from k8sedu.kube.scheduler.plugins.normalizing import scaled
+from k8sedu.kube.scheduler.plugins.normalizing import scale_scores
 from k8sedu.kube.scheduler.plugins.plugin import Plugin
 from k8sedu.kube.scheduler.reasons import HAD_TAINT, HAS_TAINT, TAINTED
 from k8sedu.kube.scheduler.releases import has
@@ -33,7 +33,7 @@ class TaintToleration(Plugin):
 
     def filter(self, cycle: Cycle, nodes: Nodes) -> Sequence[Rejection]:
         """Reject nodes with a taint that the Pod does not tolerate."""
-        reasons = untolerated(cycle.table, cycle.pod.spec.tolerations, self.release)
+        reasons = untolerated_rows(cycle.table, cycle.pod.spec.tolerations, self.release)
         return [
             Rejection(nodes.pick(where), Code.UNRESOLVABLE, reason)
             for reason, where in reasons.items()
@@ -45,27 +45,26 @@ class TaintToleration(Plugin):
 
     def normalize(self, cycle: Cycle, nodes: Nodes, scores: Ints) -> Ints:  # noqa: ARG002 (all normalizers are called alike)
         """Normalize the scores: fewer taints are better."""
-        return scaled(scores, reverse=True)
+        return scale_scores(scores, reverse=True)
 
 
-def untolerated(
+def untolerated_rows(
     table: NodeTable, tolerations: tuple[Toleration, ...], release: str
 ) -> dict[str, Truth]:
     """Return reason → the rejected rows. Depending on the release there is one reason for all, or
     one for each first untolerated taint.
     """
 
-    def ask() -> dict[str, Truth]:
+    def compute() -> dict[str, Truth]:
         rejected: dict[str, Truth] = {}
         for taints, rows in tainted_rows(table).items():
             taint = first_untolerated(tolerations, taints)
             if taint is not None:
-                rejected.setdefault(reason_of(taint, release), np.zeros(table.size, dtype=bool))[
-                    rows
-                ] = True
+                reason = reason_of(taint, release)
+                rejected.setdefault(reason, np.zeros(table.size, dtype=bool))[rows] = True
         return rejected
 
-    answer: dict[str, Truth] = table.remember(("untolerated", tolerations, release), ask)
+    answer: dict[str, Truth] = table.remember(("untolerated", tolerations, release), compute)
     return answer
 
 
@@ -80,11 +79,12 @@ def reason_of(taint: Taint, release: str) -> str:
 
 def soft_taints(table: NodeTable, tolerations: tuple[Toleration, ...]) -> Ints:
     """Return the number of untolerated PreferNoSchedule taints for each row."""
+    # A toleration without an effect applies to all effects.
     soft = tuple(
         toleration for toleration in tolerations if toleration.effect in {"", "PreferNoSchedule"}
     )
 
-    def ask() -> Ints:
+    def compute() -> Ints:
         counts = np.zeros(table.size, dtype=np.int64)
         for taints, rows in tainted_rows(table).items():
             counts[rows] = sum(
@@ -93,5 +93,5 @@ def soft_taints(table: NodeTable, tolerations: tuple[Toleration, ...]) -> Ints:
             )
         return counts
 
-    answer: Ints = table.remember(("soft taints", soft), ask)
+    answer: Ints = table.remember(("soft taints", soft), compute)
     return answer

@@ -39,7 +39,7 @@ from k8sedu.kube.scheduler.reasons import (
     VOLUME_GONE,
 )
 from k8sedu.kube.scheduler.releases import has
-from k8sedu.kube.scheduler.state.node_match import everywhere, matches_selector
+from k8sedu.kube.scheduler.state.node_match import all_rows, matches_selector
 from k8sedu.kube.scheduler.state.nodes import Nodes
 from k8sedu.kube.scheduler.state.volumes import Claims, Use, claims_of, class_of, uses_of, volume_of
 from k8sedu.kube.scheduler.statuses import SKIP, SUCCESS, Code, Ints, Rejection, Status, Truth
@@ -82,6 +82,7 @@ class VolumeBinding(Plugin):
         problem = next((text for use in uses if (text := problem_of(use))), "")
         if not problem:
             claims = claims_of(cycle.cluster, cycle.pod)
+            # The volume controller binds these claims, and their volumes may restrict the nodes.
             problem = CLAIM_UNBOUND if claims.immediate else ""
             cycle.state[self.name] = claims
         return (
@@ -102,8 +103,8 @@ class VolumeBinding(Plugin):
             VOLUME_GONE: binding.bound_exist,
         }
         return [
-            Rejection(~nodes.pick(there), Code.UNRESOLVABLE, reason)
-            for reason, there in reasons.items()
+            Rejection(~nodes.pick(passes), Code.UNRESOLVABLE, reason)
+            for reason, passes in reasons.items()
         ]
 
     # -- after the choice --------------------------------------------------------------------------
@@ -126,7 +127,7 @@ class VolumeBinding(Plugin):
             volume = cycle.cluster.get("PersistentVolume", chosen[claim.name])
             before.append((claim, volume))
             cycle.cluster.update(
-                waiting(claim, node_name) if volume is None else promised(volume, claim)
+                with_selected_node(claim, node_name) if volume is None else promised(volume, claim)
             )
         return SUCCESS
 
@@ -163,7 +164,7 @@ class VolumeBinding(Plugin):
         return np.zeros(len(nodes), dtype=np.int64)
 
 
-def waiting(claim: PersistentVolumeClaim, node_name: str) -> PersistentVolumeClaim:
+def with_selected_node(claim: PersistentVolumeClaim, node_name: str) -> PersistentVolumeClaim:
     """Return the claim with the annotation that requests a volume for this node."""
     annotations = {**claim.metadata.annotations, SELECTED_NODE: node_name}
     return claim.evolve(metadata=claim.metadata.evolve(annotations=annotations))
@@ -189,24 +190,26 @@ def problem_of(use: Use) -> str:
 
 def verdict(cycle: Cycle, claims: Claims) -> Verdict:
     """Check on which nodes the Pod's claims can be satisfied."""
-    reachable, exist, available = (everywhere(cycle.table) for _ in range(3))
+    reachable = all_rows(cycle.table)
+    exist = all_rows(cycle.table)
+    available = all_rows(cycle.table)
     for claim in claims.bound:
         volume = volume_of(cycle.cluster, claim)
         if volume is None:
             exist[:] = False
         else:
-            reachable &= reaches(cycle, volume)
+            reachable &= accessible_rows(cycle, volume)
     free = candidates(cycle, claims.to_bind)
     if free:
         for row in cycle.table.rows.tolist():
             available[row] = bindings(cycle, claims.to_bind, row, free) is not None
     else:
         for claim in claims.to_bind:
-            available &= makeable(cycle, claim)
-    return Verdict(reachable, exist, available)
+            available &= provisionable_rows(cycle, claim)
+    return Verdict(bound_reachable=reachable, bound_exist=exist, others_found=available)
 
 
-def reaches(cycle: Cycle, volume: PersistentVolume) -> Truth:
+def accessible_rows(cycle: Cycle, volume: PersistentVolume) -> Truth:
     """Return the rows that can access a volume."""
     affinity = volume.spec.node_affinity
     needed = affinity.required if affinity else None
@@ -237,44 +240,44 @@ def bindings(
     never get the same volume.
     """
     chosen: dict[str, str] = {}
-    near = [volume for volume in free if reaches(cycle, volume)[row]]
+    accessible = [volume for volume in free if accessible_rows(cycle, volume)[row]]
     for claim in claims:
         fitting = [
             volume
-            for volume in near
+            for volume in accessible
             if volume.name not in chosen.values() and could_bind(claim, volume)
         ]
         volume = min(fitting, key=lambda volume: volume.spec.claim_ref is None, default=None)
-        if (volume is None or SELECTED_NODE in claim.metadata.annotations) and not makeable(
-            cycle, claim
-        )[row]:
+        # A claim with a selected node is being provisioned, so it takes no existing volume.
+        if volume is not None and SELECTED_NODE not in claim.metadata.annotations:
+            chosen[claim.name] = volume.name
+        elif provisionable_rows(cycle, claim)[row]:
+            chosen[claim.name] = ""
+        else:
             return None
-        chosen[claim.name] = (
-            volume.name if volume and SELECTED_NODE not in claim.metadata.annotations else ""
-        )
     return chosen
 
 
-def makeable(cycle: Cycle, claim: PersistentVolumeClaim) -> Truth:
+def provisionable_rows(cycle: Cycle, claim: PersistentVolumeClaim) -> Truth:
     """Return the rows on which a volume can be provisioned for a claim. If provisioning has
     started, this is only the selected node.
     """
     storage = class_of(cycle.cluster, claim)
     if storage is None or storage.provisioner in {"", NO_PROVISIONER}:
-        return ~everywhere(cycle.table)
-    is_makeable = everywhere(cycle.table)
+        return ~all_rows(cycle.table)
+    can_provision = all_rows(cycle.table)
     if storage.allowed_topologies:
         allowed = topologies(storage.allowed_topologies)
-        is_makeable = cycle.table.remember(
+        can_provision = cycle.table.remember(
             ("topologies", allowed), lambda: matches_selector(cycle.table, allowed)
         )
     selected = claim.metadata.annotations.get(SELECTED_NODE)
     if selected is None:
-        return is_makeable
-    there = np.zeros(len(is_makeable), dtype=bool)
+        return can_provision
+    passes = np.zeros(len(can_provision), dtype=bool)
     if selected in cycle.table:
-        there[cycle.table.row(selected)] = is_makeable[cycle.table.row(selected)]
-    return there
+        passes[cycle.table.row(selected)] = can_provision[cycle.table.row(selected)]
+    return passes
 
 
 def topologies(allowed: Sequence[Mapping[str, Any]]) -> NodeSelector:

@@ -42,18 +42,18 @@ class VolumeRestrictions(Plugin):
                     )
                 )
         has_disk = any(kind in volume.extra for volume in cycle.pod.spec.volumes for kind in SINGLE)
-        return PreFiltered() if has_disk or self._is_taken(cycle) else PreFiltered(SKIP)
+        return PreFiltered() if has_disk or self._is_claim_in_use(cycle) else PreFiltered(SKIP)
 
     def filter(self, cycle: Cycle, nodes: Nodes) -> Sequence[Rejection]:
         """Reject nodes because of disks first, then because of claims."""
-        disks = nodes.pick(self._disks(cycle))
-        claims = np.full(len(nodes), self._is_taken(cycle)) & ~disks
+        disks = nodes.pick(self._conflicting_rows(cycle))
+        claims = np.full(len(nodes), self._is_claim_in_use(cycle)) & ~disks
         return [
             Rejection(disks, Code.UNSCHEDULABLE, DISK_TAKEN),
             Rejection(claims, Code.UNSCHEDULABLE, CLAIM_TAKEN),
         ]
 
-    def _disks(self, cycle: Cycle) -> Any:
+    def _conflicting_rows(self, cycle: Cycle) -> Any:
         is_conflicting = np.zeros(cycle.table.size, dtype=bool)
         for row, pods in cycle.table.occupancy.with_volumes.items():
             others = [volume for info in pods.values() for volume in info.spec.volumes]
@@ -62,8 +62,9 @@ class VolumeRestrictions(Plugin):
             )
         return is_conflicting
 
-    def _is_taken(self, cycle: Cycle) -> bool:
-        taken, namespace = cycle.table.occupancy.claims, cycle.pod.namespace
+    def _is_claim_in_use(self, cycle: Cycle) -> bool:
+        taken = cycle.table.occupancy.claims
+        namespace = cycle.pod.namespace
         claims = [
             use.claim
             for use in uses_of(cycle.cluster, cycle.pod)
@@ -80,19 +81,22 @@ def conflicts(volume: Volume, other: Volume) -> bool:
     both volumes are read-only.
     """
     for kind in SINGLE:
-        disk, two = volume.extra.get(kind), other.extra.get(kind)
-        if disk is not None and two is not None and _same_disk(kind, disk, two):
-            only_read = bool(disk.get("readOnly")) and bool(two.get("readOnly"))
-            return kind == "awsElasticBlockStore" or not only_read
+        disk = volume.extra.get(kind)
+        other_disk = other.extra.get(kind)
+        if disk is not None and other_disk is not None and _is_same_disk(kind, disk, other_disk):
+            both_read_only = bool(disk.get("readOnly")) and bool(other_disk.get("readOnly"))
+            return kind == "awsElasticBlockStore" or not both_read_only
     return False
 
 
-def _same_disk(kind: str, one: Mapping[str, Any], two: Mapping[str, Any]) -> bool:
+def _is_same_disk(kind: str, disk: Mapping[str, Any], other_disk: Mapping[str, Any]) -> bool:
     if kind == "rbd":
-        shares = any(monitor in two.get("monitors", ()) for monitor in one.get("monitors", ()))
+        shares = any(
+            monitor in other_disk.get("monitors", ()) for monitor in disk.get("monitors", ())
+        )
         return shares and all(
-            one.get(name, default) == two.get(name, default)
+            disk.get(name, default) == other_disk.get(name, default)
             for name, default in (("pool", "rbd"), ("image", ""))
         )
     name = {"gcePersistentDisk": "pdName", "awsElasticBlockStore": "volumeID", "iscsi": "iqn"}[kind]
-    return bool(one.get(name) == two.get(name))
+    return bool(disk.get(name) == other_disk.get(name))

@@ -53,24 +53,27 @@ class VolumeZone(Plugin):
                     else "PersistentVolumeClaim had no pv name and storageClass name"
                 )
                 return PreFiltered(Status(Code.UNRESOLVABLE, (reason,), self.name))
-        places = cycle.state[self.name] = tuple(places_of(cycle))
+        places = tuple(places_of(cycle))
+        cycle.state[self.name] = places
         return PreFiltered() if places else PreFiltered(SKIP)
 
     def filter(self, cycle: Cycle, nodes: Nodes) -> Sequence[Rejection]:
         """Reject nodes that are not in the zone of the volumes. Nodes without zone labels pass."""
-        says = np.zeros(len(nodes), dtype=bool)
+        # The nodes of a single-zone cluster may have no zone labels at all.
+        has_zone = np.zeros(len(nodes), dtype=bool)
         for key in TODAY:
-            says |= nodes.has_label(key)
-        away = np.zeros(len(nodes), dtype=bool)
+            has_zone |= nodes.has_label(key)
+        in_other_zone = np.zeros(len(nodes), dtype=bool)
         for key, values in cycle.state[self.name]:
-            there = nodes.pick(cycle.table.labels.one_of(key, values))
+            in_zone = nodes.pick(cycle.table.labels.one_of(key, values))
+            # An old volume keeps its beta label, while a newer node has only the current one.
             if TODAY[key] != key:
-                there = there | (
+                in_zone = in_zone | (
                     ~nodes.has_label(key)
                     & nodes.pick(cycle.table.labels.one_of(TODAY[key], values))
                 )
-            away |= ~there
-        return [Rejection(says & away, Code.UNRESOLVABLE, VOLUME_IN_OTHER_ZONE)]
+            in_other_zone |= ~in_zone
+        return [Rejection(has_zone & in_other_zone, Code.UNRESOLVABLE, VOLUME_IN_OTHER_ZONE)]
 
 
 def places_of(cycle: Cycle) -> Iterator[tuple[str, tuple[str, ...]]]:

@@ -25,7 +25,8 @@ from k8sedu.kube.scheduler.preemption.victims import Candidate, priority_of, sta
 from k8sedu.language import Words
 
 SHIFT = 1 << 31
-MIN_CANDIDATES_PERCENTAGE, MIN_CANDIDATES_ABSOLUTE = 10, 100
+MIN_CANDIDATES_PERCENTAGE = 10
+MIN_CANDIDATES_ABSOLUTE = 100
 
 
 class NoCandidateError(K8sEduError, ValueError):
@@ -50,6 +51,7 @@ class Round(NamedTuple):
 
 def _latest_start(candidate: Candidate) -> int:
     top = max(map(priority_of, candidate.victims))
+    # The victim that has run longest represents its node. A later start must cost less.
     return -min(started_ns(pod) for pod in candidate.victims if priority_of(pod) == top)
 
 
@@ -57,19 +59,21 @@ CRITERIA = (
     Criterion(
         "pdb_violations",
         Words("fewest PDB violations", "违反的干扰预算最少"),
-        lambda found: found.pdb_violations,
+        lambda candidate: candidate.pdb_violations,
     ),
     Criterion(
         "highest_priority",
         Words("lowest maximum priority", "最重要的牺牲者优先级最低"),
-        lambda found: max(map(priority_of, found.victims)),
+        lambda candidate: max(map(priority_of, candidate.victims)),
     ),
     Criterion(
         "sum_of_priorities",
         Words("smallest sum of priorities", "优先级之和最小"),
-        lambda found: sum(priority_of(pod) + SHIFT for pod in found.victims),
+        lambda candidate: sum(priority_of(pod) + SHIFT for pod in candidate.victims),
     ),
-    Criterion("victims", Words("fewest victims", "牺牲者最少"), lambda found: len(found.victims)),
+    Criterion(
+        "victims", Words("fewest victims", "牺牲者最少"), lambda candidate: len(candidate.victims)
+    ),
     Criterion("latest_start", Words("latest start", "启动最晚"), _latest_start),
 )
 """The first five criteria. The sixth one chooses the first remaining node."""
@@ -83,17 +87,19 @@ def choose(candidates: Sequence[Candidate]) -> tuple[Candidate, tuple[Round, ...
     """
     if not candidates:
         raise NoCandidateError("preemption needs at least one candidate")
-    left, rounds = list(candidates), []
+    remaining = list(candidates)
+    rounds = []
     for criterion in CRITERIA:
-        if len(left) == 1:
+        if len(remaining) == 1:
             break
-        costs = [(candidate.node, criterion.cost(candidate)) for candidate in left]
+        costs = [(candidate.node, criterion.cost(candidate)) for candidate in remaining]
         best = min(cost for _, cost in costs)
-        left = [candidate for candidate, (_, cost) in zip(left, costs, strict=True) if cost == best]
-        rounds.append(
-            Round(criterion.name, tuple(costs), tuple(candidate.node for candidate in left))
-        )
-    return left[0], tuple(rounds)
+        remaining = [
+            candidate for candidate, (_, cost) in zip(remaining, costs, strict=True) if cost == best
+        ]
+        nodes = tuple(candidate.node for candidate in remaining)
+        rounds.append(Round(criterion.name, costs=tuple(costs), left=nodes))
+    return remaining[0], tuple(rounds)
 
 
 def candidates_wanted(

@@ -71,7 +71,7 @@ class Preemption(NamedTuple):
         return self.candidate.victims if self.candidate is not None else ()
 
     @property
-    def was_looked_for(self) -> bool:
+    def was_eligible(self) -> bool:
         """Whether the Pod was allowed to preempt. If not, the Pod keeps an earlier nomination."""
         return self.status.reasons not in {(NEVER,), (TERMINATING,)}
 
@@ -102,8 +102,12 @@ def why_not_eligible(pod: Pod, table: NodeTable, statuses: Mapping[str, Status])
     if pod.spec.preemption_policy == "Never":
         return NEVER
     node = pod.status.nominated_node_name
+    # If the nominated node can no longer take the Pod, for example because of a new taint, waiting
+    # for its victims is pointless.
     if not node or node not in table or statuses.get(node, Status()).code is Code.UNRESOLVABLE:
         return ""
+    # Victims keep their resources during their grace period. Without this check, every retry in
+    # that time could evict more Pods.
     lower = (
         running_pod
         for running_pod in table.pods_on(node)
@@ -164,11 +168,12 @@ def dry_run(
             searches = [select_victims(table, pod, names[0], budgets, fits, eligible=eligible)]
         for search in searches:
             yield search
-            candidate_list += [search.candidate] if search.candidate is not None else []
-            if (
-                search.candidate is not None
-                and len(candidate_list) >= wanted
-                and any(not candidate.pdb_violations for candidate in candidate_list)
+            if search.candidate is None:
+                continue
+            candidate_list.append(search.candidate)
+            # While every candidate violates a budget, a later node may still avoid that.
+            if len(candidate_list) >= wanted and any(
+                not candidate.pdb_violations for candidate in candidate_list
             ):
                 return
 
@@ -207,7 +212,7 @@ def preempt(
         for node, status in statuses.items()
         if status.code is Code.UNSCHEDULABLE and node in table
     ]
-    candidate_list = dry_run(
+    searches = dry_run(
         table,
         pod,
         nodes,
@@ -218,20 +223,22 @@ def preempt(
         eligible=eligible,
         fits_all=fits_all,
     )
-    searches = tuple(candidate_list)
-    preemption = Preemption(pod, Status(), searches=searches)
+    preemption = Preemption(pod, Status(), searches=tuple(searches))
     if not preemption.candidates:
         return preemption._replace(
-            status=Status(Code.UNSCHEDULABLE, (_nobody(len(table), searches),))
+            status=Status(
+                Code.UNSCHEDULABLE, (_no_candidate_message(len(table), preemption.searches),)
+            )
         )
     best, rounds = choose(preemption.candidates)
     return preemption._replace(candidate=best, rounds=rounds)
 
 
-def _nobody(nodes: int, searches: Sequence[Search]) -> str:
+def _no_candidate_message(nodes: int, searches: Sequence[Search]) -> str:
     """Return why no node was found, in the form of FailedScheduling. Nodes that were not searched
     count as "Preemption is not helpful".
     """
     reasons = {search.node: search.status.reasons for search in searches}
+    # The message only counts nodes, so these get placeholder names that no real node can have.
     unsearched = {f"\0{number}": (NOT_HELPFUL,) for number in range(nodes - len(searches))}
     return fit_error(nodes, {**reasons, **unsearched})

@@ -32,12 +32,12 @@ class Nominator:
     """
 
     def __init__(self) -> None:
-        self._on: dict[str, dict[str, Pod]] = {}
-        self._node_of: dict[str, str] = {}
+        self._pods_by_node: dict[str, dict[str, Pod]] = {}
+        self._node_by_pod: dict[str, str] = {}
 
     def __len__(self) -> int:
         """Return the number of nominated Pods."""
-        return len(self._node_of)
+        return len(self._node_by_pod)
 
     def add(self, pod: Pod, node: str = "") -> None:
         """Nominate a Pod to a node, by default the node in the Pod's status. Any older nomination
@@ -46,28 +46,28 @@ class Nominator:
         self.delete(pod)
         name = node or pod.status.nominated_node_name
         if name:
-            self._on.setdefault(name, {})[pod.key] = pod
-            self._node_of[pod.key] = name
+            self._pods_by_node.setdefault(name, {})[pod.key] = pod
+            self._node_by_pod[pod.key] = name
 
     def delete(self, pod: Pod) -> None:
         """Remove the nomination of a Pod."""
-        name = self._node_of.pop(pod.key, None)
+        name = self._node_by_pod.pop(pod.key, None)
         if name is not None:
-            del self._on[name][pod.key]
-            if not self._on[name]:
-                del self._on[name]
+            del self._pods_by_node[name][pod.key]
+            if not self._pods_by_node[name]:
+                del self._pods_by_node[name]
 
     def update(self, pod: Pod) -> None:
         """Update a changed Pod. A nomination that is not in the Pod's status yet is kept."""
-        self.add(pod, pod.status.nominated_node_name or self._node_of.get(pod.key, ""))
+        self.add(pod, pod.status.nominated_node_name or self._node_by_pod.get(pod.key, ""))
 
     def node_of(self, pod: Pod) -> str:
         """Return the nominated node of a Pod; empty if there is none."""
-        return self._node_of.get(pod.key, "")
+        return self._node_by_pod.get(pod.key, "")
 
     def on(self, node: str) -> tuple[Pod, ...]:
         """Return the Pods that are nominated to this node."""
-        return tuple(self._on.get(node, {}).values())
+        return tuple(self._pods_by_node.get(node, {}).values())
 
     def below(self, pod: Pod, node: str) -> tuple[Pod, ...]:
         """Return the lower-priority Pods nominated to this node. A preemption there clears their
@@ -87,11 +87,15 @@ class Nominator:
                 for nominated in pods.values()
                 if priority_of(nominated) >= priority_of(pod) and nominated.key != pod.key
             )
-            for node, pods in self._on.items()
+            for node, pods in self._pods_by_node.items()
         }
         return {node: pods for node, pods in by_node.items() if pods}
 
     def check(self) -> None:
         """Assert that both indexes agree; O(nominated Pods)."""
-        assert {key: node for node, pods in self._on.items() for key in pods} == self._node_of
-        assert all(self._on.values()), "a node without nominated Pods is still in the index"
+        assert {
+            key: node for node, pods in self._pods_by_node.items() for key in pods
+        } == self._node_by_pod
+        assert all(self._pods_by_node.values()), (
+            "a node without nominated Pods is still in the index"
+        )

@@ -27,7 +27,7 @@ from k8sedu.kube.scheduler.state.table import NodeTable
 from k8sedu.kube.scheduler.statuses import Code, Status
 
 NO_VICTIMS = "No preemption victims found for incoming pod"
-NOBODY = Status(Code.UNRESOLVABLE, (NO_VICTIMS,))
+NO_VICTIMS_STATUS = Status(Code.UNRESOLVABLE, (NO_VICTIMS,))
 NOT_YET_NS = 1 << 62
 """A Pod that has not started counts as started after all others."""
 
@@ -78,8 +78,10 @@ def started_ns(pod: Pod) -> int:
     text = pod.status.start_time
     if not text:
         return NOT_YET_NS
-    seconds, match = times.to_ms(text) // 1_000, times.TIME.fullmatch(text)
-    return seconds * 10**9 + int(((match and match[7]) or "0").ljust(9, "0"))
+    seconds = times.to_ms(text) // 1_000
+    match = times.TIME.fullmatch(text)
+    fraction = (match and match[7]) or "0"
+    return seconds * 10**9 + int(fraction.ljust(9, "0"))
 
 
 def importance(pod: Pod) -> tuple[int, int, str]:
@@ -95,7 +97,7 @@ def importance(pod: Pod) -> tuple[int, int, str]:
     return (-priority_of(pod), started_ns(pod), pod.key)
 
 
-def by_budget(
+def split_by_pdb_violation(
     pods: Iterable[Pod], budgets: Sequence[PodDisruptionBudget]
 ) -> tuple[list[Pod], list[Pod]]:
     """Return the Pods whose eviction would violate a budget, and the other Pods. Both groups keep
@@ -105,19 +107,22 @@ def by_budget(
     protected: list[Pod] = []
     others: list[Pod] = []
     for pod in pods:
-        matching = [place for place, budget in enumerate(budgets) if _guards(budget, pod)]
+        matching = [place for place, budget in enumerate(budgets) if _protects(budget, pod)]
         for place in matching:
             allowed[place] -= 1
-        (protected if any(allowed[place] < 0 for place in matching) else others).append(pod)
+        if any(allowed[place] < 0 for place in matching):
+            protected.append(pod)
+        else:
+            others.append(pod)
     return protected, others
 
 
-def _guards(budget: PodDisruptionBudget, pod: Pod) -> bool:
+def _protects(budget: PodDisruptionBudget, pod: Pod) -> bool:
     """Return whether the budget protects this Pod. An empty selector protects none; a Pod in
     `disruptedPods` is already counted.
     """
-    elsewhere = (budget.namespace or "default") != (pod.namespace or "default")
-    if not pod.labels or elsewhere or pod.name in budget.status.disrupted_pods:
+    in_other_namespace = (budget.namespace or "default") != (pod.namespace or "default")
+    if not pod.labels or in_other_namespace or pod.name in budget.status.disrupted_pods:
         return False
     try:
         selector = selectors.of(budget.spec.selector)
@@ -126,7 +131,7 @@ def _guards(budget: PodDisruptionBudget, pod: Pod) -> bool:
     return bool(selector.requirements) and selector.matches(pod.labels)
 
 
-class Lower(NamedTuple):
+class PotentialVictims(NamedTuple):
     """The possible victims on a node: first the Pods that a budget protects, then the others. Each
     group is sorted from most to least important.
     """
@@ -135,32 +140,29 @@ class Lower(NamedTuple):
     others: tuple[PodInfo, ...]
 
     @property
-    def in_turn(self) -> tuple[PodInfo, ...]:
+    def reprieve_order(self) -> tuple[PodInfo, ...]:
         """The Pods in the order in which they are added again."""
         return (*self.protected, *self.others)
 
 
-def lower_on(
+def potential_victims(
     table: NodeTable,
     pod: Pod,
     node: str,
     budgets: Sequence[PodDisruptionBudget],
     eligible: Callable[[Pod], bool] = lambda _: True,
-) -> Lower:
+) -> PotentialVictims:
     """Return the Pods of lower priority on a node that may be victims."""
     priority = priority_of(pod)
     infos = [
         info for info in table.infos_on(node) if info.priority < priority and eligible(info.pod)
     ]
     infos.sort(key=lambda each: importance(each.pod))
-    guarded = (
-        {each.key for each in by_budget([info.pod for info in infos], budgets)[0]}
-        if budgets
-        else set()
-    )
-    return Lower(
-        tuple(info for info in infos if info.pod.key in guarded),
-        tuple(info for info in infos if info.pod.key not in guarded),
+    violating, _ = split_by_pdb_violation([info.pod for info in infos], budgets)
+    keys = {each.key for each in violating}
+    return PotentialVictims(
+        protected=tuple(info for info in infos if info.pod.key in keys),
+        others=tuple(info for info in infos if info.pod.key not in keys),
     )
 
 
@@ -183,22 +185,24 @@ def select_victims(
         fits: runs the filters on a node, with the current table and the nominated Pods.
         eligible: returns whether a Pod of lower priority may be a victim.
     """
-    lower = lower_on(table, pod, node, budgets, eligible)
-    if not lower.in_turn:
-        return Search(node, None, NOBODY)
+    lower = potential_victims(table, pod, node, budgets, eligible)
+    if not lower.reprieve_order:
+        return Search(node, None, NO_VICTIMS_STATUS)
     with table.trial() as trial:
-        for info in lower.in_turn:
+        for info in lower.reprieve_order:
             trial.remove_pod(info)
         status = fits(node)
         if not status.is_success:
+            # A Pod with an affinity to one of the removed Pods fails here, too. Some subset might
+            # work, but the real scheduler does not try subsets, because that is too slow.
             return Search(node, None, status)
         spared: list[bool] = []
-        for info in lower.in_turn:
+        for info in lower.reprieve_order:
             trial.add_pod(info, node)
             spared.append(fits(node).is_success)
             if not spared[-1]:
                 trial.remove_pod(info)
-    return _account(node, lower, spared)
+    return _search_result(node, lower, spared)
 
 
 def select_together(
@@ -225,45 +229,50 @@ def select_together(
         fits: runs the filters on these nodes, with the current table.
         eligible: returns whether a Pod of lower priority may be a victim.
     """
-    lower = {node: lower_on(table, pod, node, budgets, eligible) for node in nodes}
-    searches = {node: Search(node, None, NOBODY) for node in nodes if not lower[node].in_turn}
-    left = [node for node in nodes if node not in searches]
-    spared: dict[str, list[bool]] = {node: [] for node in left}
+    lower = {node: potential_victims(table, pod, node, budgets, eligible) for node in nodes}
+    searches = {
+        node: Search(node, None, NO_VICTIMS_STATUS)
+        for node in nodes
+        if not lower[node].reprieve_order
+    }
+    remaining = [node for node in nodes if node not in searches]
+    spared: dict[str, list[bool]] = {node: [] for node in remaining}
     with table.trial() as trial:
-        for node in left:
-            for info in lower[node].in_turn:
+        for node in remaining:
+            for info in lower[node].reprieve_order:
                 trial.remove_pod(info)
-        for node, status in zip(left, fits(left), strict=True):
+        for node, status in zip(remaining, fits(remaining), strict=True):
             if not status.is_success:
                 searches[node] = Search(node, None, status)
-        left = [node for node in left if node not in searches]
-        for turn in range(max((len(lower[node].in_turn) for node in left), default=0)):
-            asked = [node for node in left if turn < len(lower[node].in_turn)]
-            for node in asked:
-                trial.add_pod(lower[node].in_turn[turn], node)
-            for node, status in zip(asked, fits(asked), strict=True):
+        remaining = [node for node in remaining if node not in searches]
+        for turn in range(max((len(lower[node].reprieve_order) for node in remaining), default=0)):
+            unfinished = [node for node in remaining if turn < len(lower[node].reprieve_order)]
+            for node in unfinished:
+                trial.add_pod(lower[node].reprieve_order[turn], node)
+            for node, status in zip(unfinished, fits(unfinished), strict=True):
                 spared[node].append(status.is_success)
                 if not status.is_success:
-                    trial.remove_pod(lower[node].in_turn[turn])
+                    trial.remove_pod(lower[node].reprieve_order[turn])
     return [
-        searches[node] if node in searches else _account(node, lower[node], spared[node])
+        searches[node] if node in searches else _search_result(node, lower[node], spared[node])
         for node in nodes
     ]
 
 
-def _account(node: str, lower: Lower, spared: Sequence[bool]) -> Search:
+def _search_result(node: str, lower: PotentialVictims, spared: Sequence[bool]) -> Search:
     """Return the result of the search on one node."""
-    guarded = len(lower.protected)
-    pods = [info.pod for info in lower.in_turn]
+    pods = [info.pod for info in lower.reprieve_order]
     reprieves = tuple(
-        Reprieve(candidate_pod.key, kept, place < guarded)
-        for place, (candidate_pod, kept) in enumerate(zip(pods, spared, strict=True))
+        Reprieve(pod.key, spared=is_spared, protected=place < len(lower.protected))
+        for place, (pod, is_spared) in enumerate(zip(pods, spared, strict=True))
     )
+    # Protected Pods were tried first, so the victims are not in order of importance yet.
     victims = sorted(
-        (candidate_pod for candidate_pod, kept in zip(pods, spared, strict=True) if not kept),
+        (pod for pod, is_spared in zip(pods, spared, strict=True) if not is_spared),
         key=importance,
     )
     violations = sum(reprieve.protected and not reprieve.spared for reprieve in reprieves)
+    # The filters have rejected this node, so they cannot accept it with the same Pods.
     if not victims:
         return Search(
             node,

@@ -10,9 +10,11 @@ Source: kubernetes, pkg/scheduler/backend/queue/backoff_queue.go; KEP-5142.
 
 from __future__ import annotations
 
+import math
 from typing import NamedTuple
 
-INITIAL_MS, MAX_MS = 1_000, 10_000
+INITIAL_MS = 1_000
+MAX_MS = 10_000
 WINDOW_MS = 1_000
 """Interval between flushes of the backoff queue. Since 1.33 it is also the length of a window."""
 
@@ -41,15 +43,12 @@ class Backoff(NamedTuple):
         """Return the end of the backoff, rounded down if `windows` is set; 0 for a Pod that has
         never failed.
         """
-        return (
-            self.aligned(
-                since_ms + duration_ms(count, initial_ms=self.initial_ms, max_ms=self.max_ms)
-            )
-            if count
-            else 0
-        )
+        if not count:
+            return 0
+        wait_ms = duration_ms(count, initial_ms=self.initial_ms, max_ms=self.max_ms)
+        return self.window_start_ms(since_ms + wait_ms)
 
-    def aligned(self, now_ms: int) -> int:
+    def window_start_ms(self, now_ms: int) -> int:
         """Return the start of the window that contains this time."""
         return now_ms // WINDOW_MS * WINDOW_MS if self.windows else now_ms
 
@@ -61,10 +60,15 @@ class Backoff(NamedTuple):
         >>> [Backoff(windows=False).is_over(2_000, now_ms) for now_ms in (1_999, 2_000)]
         [False, True]
         """
-        return until_ms < self.aligned(now_ms) if self.windows else until_ms <= now_ms
+        if self.windows:
+            # `until_ms` was rounded down, so the exact end can be anywhere in its window.
+            return until_ms < self.window_start_ms(now_ms)
+        return until_ms <= now_ms
 
-    def flushed_ms(self, until_ms: int) -> int:
+    def flush_time_ms(self, until_ms: int) -> int:
         """Return the time of the flush that moves the Pod out of the backoff queue: the first one
         after its backoff.
         """
-        return until_ms + WINDOW_MS if self.windows else -(-until_ms // WINDOW_MS) * WINDOW_MS
+        if self.windows:
+            return until_ms + WINDOW_MS
+        return math.ceil(until_ms / WINDOW_MS) * WINDOW_MS

@@ -63,12 +63,10 @@ WILDCARD = ClusterEvent(ANYTHING, "UnschedulableTimeout")
 FORCE_ACTIVATE = ClusterEvent(ANYTHING, "ForceActivate")
 """A plugin requests an immediate retry of this Pod."""
 
-SCHEDULE_ATTEMPT_FAILURE, BACKOFF_COMPLETE, POP_FROM_BACKOFF = (
-    "ScheduleAttemptFailure",
-    "BackoffComplete",
-    "PopFromBackoffQ",
-)
-"""Reasons to move a Pod between queues that are not cluster events."""
+# These reasons to move a Pod between queues are not cluster events.
+SCHEDULE_ATTEMPT_FAILURE = "ScheduleAttemptFailure"
+BACKOFF_COMPLETE = "BackoffComplete"
+POP_FROM_BACKOFF = "PopFromBackoffQ"
 
 
 def node_changes(old: Node, new: Node) -> Iterator[ClusterEvent]:
@@ -85,12 +83,16 @@ def node_changes(old: Node, new: Node) -> Iterator[ClusterEvent]:
         yield NODE_ALLOCATABLE
     if old.labels != new.labels:
         yield NODE_LABEL
+    # A cordon counts as a taint: a Pod can tolerate it as node.kubernetes.io/unschedulable.
     if (old.spec.taints, old.spec.unschedulable) != (new.spec.taints, new.spec.unschedulable):
         yield NODE_TAINT
-    if [(condition.type, condition.status) for condition in old.status.conditions] != [
-        (condition.type, condition.status) for condition in new.status.conditions
-    ]:
+    if _condition_statuses(old) != _condition_statuses(new):
         yield NODE_CONDITION
+
+
+def _condition_statuses(node: Node) -> list[tuple[str, str]]:
+    # The timestamps are left out, or every heartbeat would be an event.
+    return [(condition.type, condition.status) for condition in node.status.conditions]
 
 
 def pod_changes(old: Pod, new: Pod) -> Iterator[ClusterEvent]:
@@ -104,18 +106,20 @@ def pod_changes(old: Pod, new: Pod) -> Iterator[ClusterEvent]:
     if old.spec.tolerations != new.spec.tolerations:
         changed = True
         yield ASSIGNED_POD_UPDATE if new.spec.node_name else POD_TOLERATION
+    # A Pod stays gated until its last gate is removed.
     if old.spec.scheduling_gates and not new.spec.scheduling_gates:
         changed = True
         yield POD_GATES_ELIMINATED
-    if _asks_for_less(old, new):
+    if _is_scaled_down(old, new):
         changed = True
         yield ASSIGNED_POD_SCALE_DOWN if new.spec.node_name else POD_SCALE_DOWN
     if not changed:
         yield ASSIGNED_POD_UPDATE if new.spec.node_name else POD_UPDATE
 
 
-def _asks_for_less(old: Pod, new: Pod) -> bool:
+def _is_scaled_down(old: Pod, new: Pod) -> bool:
     if old.spec == new.spec:
         return False
-    before, now = pod_requests(old), pod_requests(new)
-    return any(name not in now or now[name] < amount for name, amount in before.items())
+    before = pod_requests(old)
+    after = pod_requests(new)
+    return any(name not in after or after[name] < amount for name, amount in before.items())

@@ -71,15 +71,16 @@ def may_help(
 # -- NodeResourcesFit, NodePorts -------------------------------------------------------------------
 
 
-def _frees_room(_pod: Pod, old: Pod | None, _new: Pod | None) -> bool:
+def _frees_resources(_pod: Pod, old: Pod | None, _new: Pod | None) -> bool:
     """Return whether a bound or nominated Pod was deleted."""
+    # A nominated Pod has no node yet, but the filters have counted its requests.
     return old is not None and bool(old.spec.node_name or old.status.nominated_node_name)
 
 
 def _fits_allocatable(pod: Pod, node: Node) -> bool:
-    there = node.status.allocatable
+    allocatable = node.status.allocatable
     return all(
-        name in there and amount <= there[name]
+        name in allocatable and amount <= allocatable[name]
         for name, amount in pod_requests(pod).items()
         if amount
     )
@@ -91,18 +92,16 @@ def _is_large_enough(pod: Pod, old: Node | None, new: Node) -> bool:
     """
     if not _fits_allocatable(pod, new):
         return False
-    return (
-        old is None
-        or any(
-            name not in old.status.allocatable
-            or old.status.allocatable[name] < new.status.allocatable[name]
-            for name in pod_requests(pod)
-        )
-        or old.status.allocatable.get("pods") != new.status.allocatable.get("pods")
-    )
+    if old is None:
+        return True
+    before = old.status.allocatable
+    after = new.status.allocatable
+    has_grown = any(name not in before or before[name] < after[name] for name in pod_requests(pod))
+    # Every Pod needs one of the node's Pod slots, although it does not request one.
+    return has_grown or before.get("pods") != after.get("pods")
 
 
-def _asks_for_less(_pod: Pod, old: Pod | None, new: Pod | None) -> bool:
+def _is_update(_pod: Pod, old: Pod | None, new: Pod | None) -> bool:
     return old is not None and new is not None
 
 
@@ -155,24 +154,24 @@ def _tolerates_cordon_now(pod: Pod, old: Pod | None, new: Pod | None) -> bool:
 # -- NodeAffinity, NodeName ------------------------------------------------------------------------
 
 
-def _is_accepted_now(pod: Pod, old: Node | None, new: Node) -> bool:
+def _matches_affinity_now(pod: Pod, old: Node | None, new: Node) -> bool:
     return matches_node(pod, new) and (old is None or not matches_node(pod, old))
 
 
-def _is_the_one(pod: Pod, _old: Node | None, new: Node) -> bool:
+def _is_named_node(pod: Pod, _old: Node | None, new: Node) -> bool:
     return new.name == pod.spec.node_name
 
 
 # -- InterPodAffinity, PodTopologySpread -----------------------------------------------------------
 
 
-def _terms(pod: Pod, *, anti: bool) -> tuple[PodAffinityTerm, ...]:
+def _required_terms(pod: Pod, *, anti: bool) -> tuple[PodAffinityTerm, ...]:
     affinity = pod.spec.affinity
     part = affinity and (affinity.pod_anti_affinity if anti else affinity.pod_affinity)
     return part.required_during_scheduling_ignored_during_execution if part else ()
 
 
-def _term_hits(term: PodAffinityTerm, owner: Pod, other: Pod | None) -> bool:
+def _may_select(term: PodAffinityTerm, owner: Pod, other: Pod | None) -> bool:
     """Return whether the owner's term may select this Pod. Namespace selectors are not evaluated
     and count as a match.
     """
@@ -185,34 +184,38 @@ def _term_hits(term: PodAffinityTerm, owner: Pod, other: Pod | None) -> bool:
     return selectors.of(term.label_selector).matches(other.labels)
 
 
-def _brings_neighbour(pod: Pod, old: Pod | None, new: Pod | None) -> bool:
+def _may_satisfy_affinity(pod: Pod, old: Pod | None, new: Pod | None) -> bool:
     """Return whether the change adds a Pod that the pending Pod's affinity selects, or removes a
     Pod that an anti-affinity term of either Pod kept apart from it.
     """
-    wanted, unwanted = _terms(pod, anti=False), _terms(pod, anti=True)
-    matched = [
-        bool(wanted) and all(_term_hits(term, pod, version) for term in wanted)
+    affinity_terms = _required_terms(pod, anti=False)
+    anti_affinity_terms = _required_terms(pod, anti=True)
+    matched_before, matches_now = [
+        bool(affinity_terms) and all(_may_select(term, pod, version) for term in affinity_terms)
         for version in (old, new)
     ]
-    if matched == [False, True]:
+    if matches_now and not matched_before:
         return True
-    kept_away = any(
-        _term_hits(term, pod, old) and not _term_hits(term, pod, new) for term in unwanted
+    conflict_ended = any(
+        _may_select(term, pod, old) and not _may_select(term, pod, new)
+        for term in anti_affinity_terms
     )
-    return kept_away or (
+    return conflict_ended or (
         new is None
         and old is not None
-        and any(_term_hits(term, old, pod) for term in _terms(old, anti=True))
+        and any(_may_select(term, old, pod) for term in _required_terms(old, anti=True))
     )
 
 
-def _brings_domain(pod: Pod, old: Node | None, new: Node | None) -> bool:
+def _changes_topology(pod: Pod, old: Node | None, new: Node | None) -> bool:
     """Return whether a node has a new value for a topology key that the Pod uses."""
-    keys = [term.topology_key for anti in (False, True) for term in _terms(pod, anti=anti)]
+    keys = [term.topology_key for anti in (False, True) for term in _required_terms(pod, anti=anti)]
     keys += [constraint.topology_key for constraint in pod.spec.topology_spread_constraints]
+    # The key then belongs to a default constraint or to another Pod's anti-affinity.
     if not keys:
         return old is None or new is None
-    before, after = ((node.labels if node is not None else {}) for node in (old, new))
+    before = old.labels if old is not None else {}
+    after = new.labels if new is not None else {}
     return any(before.get(key) != after.get(key) for key in keys)
 
 
@@ -222,18 +225,20 @@ def _changes_spread(pod: Pod, old: Pod | None, new: Pod | None) -> bool:
     """
     if new is not None and new.key == pod.key:
         return True
-    there = [
+    versions = [
         version
         for version in (old, new)
         if version is not None and version.namespace == pod.namespace
     ]
-    rules = pod.spec.topology_spread_constraints
-    if not rules:
-        return bool(there)
+    constraints = pod.spec.topology_spread_constraints
+    # The profile's default constraints have rejected the Pod. Their selector is not known here, so
+    # any Pod in the namespace may count.
+    if not constraints:
+        return bool(versions)
     return any(
-        selectors.of(rule.label_selector).matches(version.labels)
-        for rule in rules
-        for version in there
+        selectors.of(constraint.label_selector).matches(version.labels)
+        for constraint in constraints
+        for version in versions
     )
 
 
@@ -248,7 +253,7 @@ def _never(*_: Any) -> bool:
     return False
 
 
-def _table() -> Iterator[tuple[str, dict[ClusterEvent, Hint]]]:
+def _registrations() -> Iterator[tuple[str, dict[ClusterEvent, Hint]]]:
     assigned = (on.ASSIGNED_POD_ADD, on.ASSIGNED_POD_LABEL, on.ASSIGNED_POD_DELETE)
     claims = dict.fromkeys((on.CLAIM_ADD, on.CLAIM_UPDATE, on.NODE_ADD, on.NODE_LABEL), _always)
     yield "SchedulingGates", {on.POD_GATES_ELIMINATED: _is_own_change}
@@ -260,7 +265,7 @@ def _table() -> Iterator[tuple[str, dict[ClusterEvent, Hint]]]:
             on.POD_TOLERATION: _tolerates_cordon_now,
         },
     )
-    yield "NodeName", {on.NODE_ADD: _is_the_one}
+    yield "NodeName", {on.NODE_ADD: _is_named_node}
     yield (
         "TaintToleration",
         {
@@ -269,40 +274,40 @@ def _table() -> Iterator[tuple[str, dict[ClusterEvent, Hint]]]:
             on.POD_TOLERATION: _is_own_change,
         },
     )
-    yield "NodeAffinity", {on.NODE_ADD: _is_accepted_now, on.NODE_LABEL: _is_accepted_now}
+    yield "NodeAffinity", {on.NODE_ADD: _matches_affinity_now, on.NODE_LABEL: _matches_affinity_now}
     yield "NodePorts", {on.NODE_ADD: _always, on.ASSIGNED_POD_DELETE: _frees_ports}
     yield (
         "NodeResourcesFit",
         {
             on.NODE_ADD: _is_large_enough,
             on.NODE_ALLOCATABLE: _is_large_enough,
-            on.ASSIGNED_POD_DELETE: _frees_room,
-            on.ASSIGNED_POD_SCALE_DOWN: _asks_for_less,
+            on.ASSIGNED_POD_DELETE: _frees_resources,
+            on.ASSIGNED_POD_SCALE_DOWN: _is_update,
             on.POD_SCALE_DOWN: _is_own_change,
         },
     )
     for plugin in ("VolumeRestrictions", "NodeVolumeLimits", "VolumeBinding", "VolumeZone"):
-        yield plugin, {**claims, on.ASSIGNED_POD_DELETE: _frees_room}
+        yield plugin, {**claims, on.ASSIGNED_POD_DELETE: _frees_resources}
     yield (
         "PodTopologySpread",
         {
             **dict.fromkeys((*assigned, on.POD_LABEL), _changes_spread),
             **dict.fromkeys(
-                (on.NODE_ADD, on.NODE_DELETE, on.NODE_LABEL, on.NODE_TAINT), _brings_domain
+                (on.NODE_ADD, on.NODE_DELETE, on.NODE_LABEL, on.NODE_TAINT), _changes_topology
             ),
         },
     )
     yield (
         "InterPodAffinity",
         {
-            **dict.fromkeys((*assigned, on.POD_LABEL), _brings_neighbour),
-            **dict.fromkeys((on.NODE_ADD, on.NODE_LABEL), _brings_domain),
+            **dict.fromkeys((*assigned, on.POD_LABEL), _may_satisfy_affinity),
+            **dict.fromkeys((on.NODE_ADD, on.NODE_LABEL), _changes_topology),
         },
     )
+    # The plugins that rejected the Pod know best when enough victims are gone, so preemption leaves
+    # the retry to their hints.
     yield "DefaultPreemption", {on.ASSIGNED_POD_DELETE: _never}
 
 
-REGISTERED: Mapping[str, Registered] = dict(_table())
-"""Plugin → the events that it registers. Preemption registers no events: those of the plugins that
-rejected the Pod trigger the retry.
-"""
+REGISTERED: Mapping[str, Registered] = dict(_registrations())
+"""Plugin → the events that it registers."""

@@ -51,7 +51,7 @@ class QueuedPod:
         return tuple(dict.fromkeys((*self.unschedulable_plugins, *self.pending_plugins)))
 
     @property
-    def has_failed(self) -> bool:
+    def had_error(self) -> bool:
         """Whether the last attempt ended with an error instead of a rejection."""
         return not self.unschedulable_plugins and not self.pending_plugins
 
@@ -90,12 +90,12 @@ def priority_sort(queued: QueuedPod) -> tuple[int, int]:
 def entry_of(queued: QueuedPod, name: QueueName) -> Entry:
     """Return the entry of a Pod in this queue."""
     return Entry(
-        queued.key,
-        name,
-        queued.pod.spec.priority or 0,
-        queued.timestamp_ms,
-        queued.backoff_until_ms if name == "backoff" else 0,
-        queued.attempts,
-        queued.plugins,
-        queued.gating_plugin,
+        pod=queued.key,
+        queue=name,
+        priority=queued.pod.spec.priority or 0,
+        since_ms=queued.timestamp_ms,
+        until_ms=queued.backoff_until_ms if name == "backoff" else 0,
+        attempts=queued.attempts,
+        plugins=queued.plugins,
+        gated_by=queued.gating_plugin,
     )

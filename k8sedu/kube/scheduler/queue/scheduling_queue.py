@@ -22,6 +22,7 @@ Left out: threads, and groups of Pods.
 from __future__ import annotations
 
 from collections.abc import Callable, Iterable, Iterator
+from enum import IntEnum
 from itertools import chain
 from typing import Any
 
@@ -50,6 +51,14 @@ GATES = "SchedulingGates"
 
 class QueueError(K8sEduError, ValueError):
     """Raised for a wrong call: a Pod is returned twice, or was never popped."""
+
+
+class _Strategy(IntEnum):
+    """How an event requeues an unschedulable Pod. Among several events, the highest value wins."""
+
+    SKIP = 0
+    AFTER_BACKOFF = 1
+    IMMEDIATELY = 2
 
 
 def scheduling_gates(pod: Pod) -> str:
@@ -110,7 +119,7 @@ class SchedulingQueue:
         oldest.
         """
         self._events: list[tuple[ClusterEvent, Any, Any]] = []
-        self._forgotten = 0
+        self._dropped_events = 0
         """The number of events that were dropped from the start of `_events`."""
 
     def __len__(self) -> int:
@@ -121,20 +130,23 @@ class SchedulingQueue:
 
     def add(self, pod: Pod, *, now_ms: int) -> QueueName:
         """Add a Pod to the active queue, or to the unschedulable Pods if it is gated."""
-        return self._to_active(QueuedPod(pod, now_ms=now_ms))
+        return self._move_to_active(QueuedPod(pod, now_ms=now_ms))
 
     def pop(self, *, now_ms: int) -> QueuedPod | None:  # noqa: ARG002 (every call passes the time)
         """Remove and return the next Pod. The Pod is in flight until `done` is called or the Pod is
         returned to the queue.
         """
         queued = self._active.pop()
+        # Backoff keeps a failing Pod from delaying others. With no others, it only wastes time.
         if queued is None and self.takes_from_backoff:
             queued = self._backoff.pop()
         if queued is None:
             return None
         queued.attempts += 1
-        queued.backoff_until_ms, queued.unschedulable_plugins, queued.pending_plugins = 0, (), ()
-        self._in_flight[queued.pod.metadata.uid] = self._forgotten + len(self._events)
+        queued.backoff_until_ms = 0
+        queued.unschedulable_plugins = ()
+        queued.pending_plugins = ()
+        self._in_flight[queued.pod.metadata.uid] = self._event_count
         return queued
 
     def return_unschedulable(
@@ -156,27 +168,32 @@ class SchedulingQueue:
             raise QueueError(
                 f"{queued.key} is already in a queue; only a Pod that was popped can be requeued"
             )
-        queued.unschedulable_plugins, queued.pending_plugins = tuple(plugins), tuple(pending)
-        queued.unschedulable_count += not queued.has_failed
-        queued.consecutive_errors_count = (
-            queued.consecutive_errors_count + 1 if queued.has_failed else 0
-        )
+        queued.unschedulable_plugins = tuple(plugins)
+        queued.pending_plugins = tuple(pending)
+        if queued.had_error:
+            queued.consecutive_errors_count += 1
+        else:
+            queued.unschedulable_count += 1
+            queued.consecutive_errors_count = 0
+        # The new timestamp puts the Pod behind the waiting Pods of its priority.
         queued.timestamp_ms = now_ms
-        queued.backoff_until_ms = self.backoff.until_ms(self._count(queued), now_ms)
-        to = self._requeue(queued, self._strategy_of_flight(queued), now_ms=now_ms)
+        queued.backoff_until_ms = self.backoff.until_ms(self._failure_count(queued), now_ms)
+        to = self._requeue(queued, self._strategy_after_attempt(queued), now_ms=now_ms)
         self.done(queued.pod.metadata.uid)
         return to
 
     def done(self, uid: str) -> None:
         """Record that a Pod is no longer in flight, because it was bound or deleted."""
         self._in_flight.pop(uid, None)
-        oldest = next(iter(self._in_flight.values()), self._forgotten + len(self._events))
-        del self._events[: oldest - self._forgotten]
-        self._forgotten = oldest
+        # A Pod in flight needs only the events since its pop.
+        oldest = next(iter(self._in_flight.values()), self._event_count)
+        del self._events[: oldest - self._dropped_events]
+        self._dropped_events = oldest
 
     def update(self, old: Pod, new: Pod, *, now_ms: int) -> list[Move]:
         """Update a pending Pod. The change itself may make it schedulable."""
         if new.metadata.uid in self._in_flight:
+            # The running attempt uses the old Pod. If it fails, this change may justify a retry.
             self._events.extend((event, old, new) for event in events.pod_changes(old, new))
             return []
         for heap in (self._active, self._backoff, self._errors):
@@ -189,11 +206,10 @@ class SchedulingQueue:
         if queued is None:
             return [Move(new.key, events.POD_UPDATE.label, self.add(new, now_ms=now_ms))]
         queued.pod = new
-        moves = (
-            self._move([queued], event, old, new, now_ms=now_ms)
-            for event in events.pod_changes(old, new)
-        )
-        return next((move for move in moves if move), [])
+        for event in events.pod_changes(old, new):
+            if moves := self._move_pods([queued], event, old, new, now_ms=now_ms):
+                return moves
+        return []
 
     def delete(self, pod: Pod) -> None:
         """Remove a Pod that was deleted or bound."""
@@ -207,9 +223,12 @@ class SchedulingQueue:
         """Move the Pods that an event may help. `old` is None for an added object, `new` for a
         deleted one.
         """
-        return self._move(
-            list(self._unschedulable.values()), event, old, new, now_ms=now_ms, tells_flight=True
-        )
+        moves = self._move_pods(list(self._unschedulable.values()), event, old, new, now_ms=now_ms)
+        if self._in_flight:
+            # A running attempt does not see this change. Without the record, its Pod could fail
+            # and then wait for an event that has already happened.
+            self._events.append((event, old, new))
+        return moves
 
     def activate(self, pod: Pod) -> list[Move]:
         """Move a Pod to the active queue immediately, even if its backoff is not over."""
@@ -219,8 +238,9 @@ class SchedulingQueue:
             or self._errors.remove(pod.key)
         )
         if queued is not None:
-            return [Move(pod.key, events.FORCE_ACTIVATE.label, self._to_active(queued))]
+            return [Move(pod.key, events.FORCE_ACTIVATE.label, self._move_to_active(queued))]
         if pod.metadata.uid in self._in_flight:
+            # Asynchronous preemption can finish before its Pod has returned to the queue.
             self._events.append((events.FORCE_ACTIVATE, None, pod))
         return []
 
@@ -232,33 +252,35 @@ class SchedulingQueue:
                 first.backoff_until_ms, now_ms
             ):
                 heap.pop()
-                moves.append(Move(first.key, events.BACKOFF_COMPLETE, self._to_active(first)))
+                moves.append(Move(first.key, events.BACKOFF_COMPLETE, self._move_to_active(first)))
         return moves
 
     def flush_unschedulable(self, *, now_ms: int) -> list[Move]:
         """Retry Pods that have waited for more than five minutes. The scheduler calls this every 30
         s.
         """
-        waited = [
+        timed_out = [
             queued
             for queued in self._unschedulable.values()
             if now_ms - queued.timestamp_ms > MAX_IN_UNSCHEDULABLE_MS
         ]
-        return self._move(waited, events.WILDCARD, None, None, now_ms=now_ms)
+        return self._move_pods(timed_out, events.WILDCARD, None, None, now_ms=now_ms)
 
     def next_ms(self, *, now_ms: int) -> int | None:
         """Return the time of the next flush that moves a Pod; None if no flush would."""
-        moments = [
-            self.backoff.flushed_ms(first.backoff_until_ms)
+        flushes_ms = [
+            self.backoff.flush_time_ms(first.backoff_until_ms)
             for heap in (self._backoff, self._errors)
             if (first := heap.peek())
         ]
-        waits = [
+        timestamps_ms = [
             queued.timestamp_ms for queued in self._unschedulable.values() if not queued.is_gated
         ]
-        if waits:
-            moments.append(_tick_after(min(waits) + MAX_IN_UNSCHEDULABLE_MS, LEFTOVERS_EVERY_MS))
-        return max(min(moments), _tick_after(now_ms, WINDOW_MS)) if moments else None
+        if timestamps_ms:
+            flushes_ms.append(
+                _tick_after(min(timestamps_ms) + MAX_IN_UNSCHEDULABLE_MS, LEFTOVERS_EVERY_MS)
+            )
+        return max(min(flushes_ms), _tick_after(now_ms, WINDOW_MS)) if flushes_ms else None
 
     # -- reading -----------------------------------------------------------------------------------
 
@@ -302,20 +324,24 @@ class SchedulingQueue:
         keys = [entry.pod for entry in self.entries()]
         assert len(keys) == len(dict.fromkeys(keys)) == len(self), "a Pod is in two queues"
         assert keys == self.pod_keys(), "the queues and the entries have different Pods"
-        assert all(queued.has_failed for queued in self._errors)
-        assert not any(queued.has_failed for queued in self._backoff)
+        assert all(queued.had_error for queued in self._errors)
+        assert not any(queued.had_error for queued in self._backoff)
         assert self._in_flight or not self._events, "events are stored although no Pod is in flight"
         assert list(self._in_flight.values()) == sorted(self._in_flight.values()), (
             "the first Pod in flight is not the oldest"
         )
         assert all(
-            self._forgotten <= seen <= self._forgotten + len(self._events)
-            for seen in self._in_flight.values()
+            self._dropped_events <= seen <= self._event_count for seen in self._in_flight.values()
         )
 
     # -- choosing the queue ------------------------------------------------------------------------
 
-    def _count(self, queued: QueuedPod) -> int:
+    @property
+    def _event_count(self) -> int:
+        """The number of events stored so far, including those that were dropped since."""
+        return self._dropped_events + len(self._events)
+
+    def _failure_count(self, queued: QueuedPod) -> int:
         """Return the number of failures that determines the backoff: consecutive errors, or
         rejections (attempts before 1.34).
         """
@@ -323,106 +349,96 @@ class SchedulingQueue:
             return queued.attempts
         return queued.consecutive_errors_count or queued.unschedulable_count
 
-    def _strategy_of_flight(self, queued: QueuedPod) -> str:
-        """Return the queue for a Pod according to the events that arrived while it was in
-        flight.
-        """
-        if queued.has_failed:
-            return "backoff"
-        seen = (
-            self._in_flight.get(queued.pod.metadata.uid, self._forgotten + len(self._events))
-            - self._forgotten
-        )
+    def _strategy_after_attempt(self, queued: QueuedPod) -> _Strategy:
+        """Return how to requeue a Pod, given the events that arrived while it was in flight."""
+        if queued.had_error:
+            # No cluster event announces the end of an error, such as an API server outage.
+            return _Strategy.AFTER_BACKOFF
+        seen = self._in_flight.get(queued.pod.metadata.uid, self._event_count)
+        missed = self._events[seen - self._dropped_events :]
         if not self.hints_look_at_objects:
-            return "backoff" if self._events[seen:] else ""
-        strategies = [self._strategy(queued, *happened) for happened in self._events[seen:]]
-        return "active" if "active" in strategies else "backoff" if "backoff" in strategies else ""
-
-    def _strategy(self, queued: QueuedPod, event: ClusterEvent, old: Any, new: Any) -> str:
-        """Return the queue to which an event moves a Pod: "active", "backoff", or "" if the event
-        does not help.
-        """
-        if event.resource == ANYTHING:
-            return (
-                "backoff"
-                if not isinstance(new, Pod) or new.metadata.uid == queued.pod.metadata.uid
-                else ""
-            )
-        by_kind = not self.hints_look_at_objects
-        if any(
-            hints.may_help(plugin, event, queued.pod, old, new, by_kind=by_kind)
-            for plugin in queued.pending_plugins
-        ):
-            return "active"
-        rejecting = queued.unschedulable_plugins
-        helped = any(
-            hints.may_help(plugin, event, queued.pod, old, new, by_kind=by_kind)
-            for plugin in rejecting
+            # Without hints, the real queue knows only that some event arrived, not which one.
+            return _Strategy.AFTER_BACKOFF if missed else _Strategy.SKIP
+        return max(
+            (self._strategy_for_event(queued, event, old, new) for event, old, new in missed),
+            default=_Strategy.SKIP,
         )
-        return "backoff" if helped or queued.has_failed else ""
 
-    def _move(
-        self,
-        waiting: list[QueuedPod],
-        event: ClusterEvent,
-        old: Any,
-        new: Any,
-        *,
-        now_ms: int,
-        tells_flight: bool = False,
+    def _strategy_for_event(
+        self, queued: QueuedPod, event: ClusterEvent, old: Any, new: Any
+    ) -> _Strategy:
+        """Return how an event requeues a Pod, according to the plugins that rejected the Pod."""
+        if event.resource == ANYTHING:
+            # A wildcard event applies to every Pod, unless it names one, as ForceActivate does.
+            if isinstance(new, Pod) and new.metadata.uid != queued.pod.metadata.uid:
+                return _Strategy.SKIP
+            return _Strategy.AFTER_BACKOFF
+        by_kind = not self.hints_look_at_objects
+        # Backoff is the price of a wasted scheduling cycle. A Pod that a plugin only told to wait
+        # has not wasted one.
+        for plugin in queued.pending_plugins:
+            if hints.may_help(plugin, event, queued.pod, old, new, by_kind=by_kind):
+                return _Strategy.IMMEDIATELY
+        for plugin in queued.unschedulable_plugins:
+            if hints.may_help(plugin, event, queued.pod, old, new, by_kind=by_kind):
+                return _Strategy.AFTER_BACKOFF
+        return _Strategy.AFTER_BACKOFF if queued.had_error else _Strategy.SKIP
+
+    def _move_pods(
+        self, waiting: list[QueuedPod], event: ClusterEvent, old: Any, new: Any, *, now_ms: int
     ) -> list[Move]:
         moves = []
         for queued in waiting:
-            if queued.is_gated and not self._interests_gate(queued, event):
+            if queued.is_gated and not self._may_lift_gate(queued, event):
                 continue
-            strategy = self._strategy(queued, event, old, new)
-            if strategy:
+            strategy = self._strategy_for_event(queued, event, old, new)
+            if strategy is not _Strategy.SKIP:
                 del self._unschedulable[queued.key]
                 moves.append(
                     Move(queued.key, event.label, self._requeue(queued, strategy, now_ms=now_ms))
                 )
-        if tells_flight and self._in_flight:
-            self._events.append((event, old, new))
+        # A Pod that is still gated is back where it was, which is not a move.
         return [move for move in moves if move.to != "unschedulable"]
 
-    def _interests_gate(self, queued: QueuedPod, event: ClusterEvent) -> bool:
+    def _may_lift_gate(self, queued: QueuedPod, event: ClusterEvent) -> bool:
         registered = hints.events_of(queued.gating_plugin)
         return registered is None or event in registered
 
-    def _requeue(self, queued: QueuedPod, strategy: str, *, now_ms: int) -> QueueName:
-        if not strategy:
+    def _requeue(self, queued: QueuedPod, strategy: _Strategy, *, now_ms: int) -> QueueName:
+        if strategy is _Strategy.SKIP:
             self._unschedulable[queued.key] = queued
             return "unschedulable"
         if (
-            strategy == "backoff"
+            strategy is _Strategy.AFTER_BACKOFF
             and queued.backoff_until_ms
             and not self.backoff.is_over(queued.backoff_until_ms, now_ms)
         ):
-            return self._to_backoff(queued)
-        return self._to_active(queued)
+            return self._move_to_backoff(queued)
+        # The backoff runs from the failure, so it may have ended while the Pod was unschedulable.
+        return self._move_to_active(queued)
 
-    def _to_active(self, queued: QueuedPod) -> QueueName:
-        return (
-            "unschedulable" if self._is_held(queued) else self._push(self._active, queued, "active")
-        )
-
-    def _to_backoff(self, queued: QueuedPod) -> QueueName:
-        if self.takes_from_backoff and self._is_held(
-            queued
-        ):  # before 1.33 the gates are checked after the backoff
+    def _move_to_active(self, queued: QueuedPod) -> QueueName:
+        if self._hold_if_gated(queued):
             return "unschedulable"
-        return self._push(self._errors if queued.has_failed else self._backoff, queued, "backoff")
+        self._active.push(queued.key, queued)
+        return "active"
 
-    def _push(self, heap: Heap[QueuedPod], queued: QueuedPod, name: QueueName) -> QueueName:
+    def _move_to_backoff(self, queued: QueuedPod) -> QueueName:
+        # Since 1.33 a Pod can be popped straight from the backoff queue, so its gates are checked
+        # now. Older releases check them when the backoff ends.
+        if self.takes_from_backoff and self._hold_if_gated(queued):
+            return "unschedulable"
+        heap = self._errors if queued.had_error else self._backoff
         heap.push(queued.key, queued)
-        return name
+        return "backoff"
 
-    def _is_held(self, queued: QueuedPod) -> bool:
+    def _hold_if_gated(self, queued: QueuedPod) -> bool:
         """Run the PreEnqueue plugins. Return whether one gates the Pod, which then joins the
         unschedulable Pods.
         """
         queued.gating_plugin = self.pre_enqueue(queued.pod)
         if queued.gating_plugin:
+            # The gate counts as a rejection, so that the plugin's events wake the Pod.
             queued.unschedulable_plugins = tuple(
                 dict.fromkeys((*queued.unschedulable_plugins, queued.gating_plugin))
             )
@@ -430,6 +446,6 @@ class SchedulingQueue:
         return queued.is_gated
 
 
-def _tick_after(moment_ms: int, every_ms: int) -> int:
+def _tick_after(time_ms: int, every_ms: int) -> int:
     """Return the time of the first tick after this time."""
-    return (moment_ms // every_ms + 1) * every_ms
+    return (time_ms // every_ms + 1) * every_ms

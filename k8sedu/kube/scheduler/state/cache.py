@@ -80,13 +80,11 @@ class SchedulerCache:
 
     def state_of(self, pod: Pod) -> str:
         """Return `assumed`, `added`, or `initial` for a Pod that is not in the cache."""
-        return (
-            "assumed"
-            if pod.key in self._assumed
-            else "added"
-            if pod.key in self._pods
-            else "initial"
-        )
+        if pod.key in self._assumed:
+            return "assumed"
+        if pod.key in self._pods:
+            return "added"
+        return "initial"
 
     def node_of(self, pod: Pod) -> str:
         """Return the node on which the Pod is bound or assumed; "" if there is none."""
@@ -101,7 +99,7 @@ class SchedulerCache:
         Raises:
             CacheError: the Pod is already in the cache.
         """
-        self._step(pod, "assume")
+        self._check_transition(pod, "assume")
         placed = pod.evolve(spec=pod.spec.evolve(node_name=node))
         self._assumed[pod.key] = Assumed(placed)
         self._put(placed)
@@ -111,6 +109,7 @@ class SchedulerCache:
         it.
         """
         assumed = self._assumed.get(pod.key)
+        # The timer starts only now, so that a slow binding does not lose its resources.
         if assumed is not None and self.expire_after_ms:
             self._assumed[pod.key] = assumed._replace(until_ms=now_ms + self.expire_after_ms)
 
@@ -120,20 +119,20 @@ class SchedulerCache:
         Raises:
             CacheError: the Pod is not assumed.
         """
-        self._step(pod, "forget")
+        self._check_transition(pod, "forget")
         self._drop(pod)
 
     def expire(self, *, now_ms: int) -> list[Pod]:
         """Remove and return the assumed Pods that have expired."""
-        late = [
+        expired = [
             assumed.pod
             for assumed in self._assumed.values()
             if assumed.until_ms is not None and assumed.until_ms <= now_ms
         ]
-        for pod in late:
-            self._step(pod, "expire")
+        for pod in expired:
+            self._check_transition(pod, "expire")
             self._drop(pod)
-        return late
+        return expired
 
     def assumed(self) -> tuple[Pod, ...]:
         """Return all assumed Pods, the oldest first."""
@@ -146,13 +145,13 @@ class SchedulerCache:
         if self.state_of(pod) == "added":
             self.update_pod(pod)
             return
-        self._step(pod, "add")
+        self._check_transition(pod, "add")
         self._assumed.pop(pod.key, None)
         self._put(pod)
 
     def update_pod(self, pod: Pod) -> None:
         """Update a bound Pod."""
-        self._step(pod, "update")
+        self._check_transition(pod, "update")
         self._put(pod)
 
     def remove_pod(self, pod: Pod) -> None:
@@ -162,13 +161,14 @@ class SchedulerCache:
         if self.state_of(pod) == "initial":
             return
         self._assumed.pop(pod.key, None)
-        self._step(pod, "remove")
+        self._check_transition(pod, "remove")
         self._drop(pod)
 
     def add_node(self, node: Node) -> None:
         """Add or update a node, and add the Pods that were reported before it."""
         is_new = node.name not in self.cluster.table
         self.cluster.add(node)
+        # Nodes and Pods come from separate watches, so their events can arrive in either order.
         if is_new:
             for pod in self._pods.values():
                 if pod.spec.node_name == node.name:
@@ -183,25 +183,25 @@ class SchedulerCache:
         missing nodes. O(Pods)
         """
         table = self.cluster.table
-        there = {info.pod.key: node for info, node in table.pods()}
+        actual = {info.pod.key: node for info, node in table.pods()}
         expected = {
             key: pod.spec.node_name
             for key, pod in self._pods.items()
             if pod.spec.node_name in table
         }
-        assert there == expected, f"the table has {there}, the cache {expected}"
+        assert actual == expected, f"the table has {actual}, the cache {expected}"
         assert all(assumed.pod is self._pods[key] for key, assumed in self._assumed.items()), (
             "an assumed Pod is not the one in the cache"
         )
 
     # -- transitions -------------------------------------------------------------------------------
 
-    def _step(self, pod: Pod, what: str) -> None:
+    def _check_transition(self, pod: Pod, action: str) -> None:
         state = self.state_of(pod)
-        if (state, what) not in TRANSITIONS:
+        if (state, action) not in TRANSITIONS:
             possible = ", ".join(name for before, name in TRANSITIONS if before == state)
             raise CacheError(
-                f"cannot {what} the Pod {pod.key}, which is {state}; possible actions: {possible}"
+                f"cannot {action} the Pod {pod.key}, which is {state}; possible actions: {possible}"
             )
 
     def _put(self, pod: Pod) -> None:
@@ -211,4 +211,5 @@ class SchedulerCache:
     def _drop(self, pod: Pod) -> None:
         self._assumed.pop(pod.key, None)
         known = self._pods.pop(pod.key)
+        # Only the cached copy of an assumed Pod has the node's name.
         self.cluster.remove(known)

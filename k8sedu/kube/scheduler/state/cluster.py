@@ -41,18 +41,17 @@ class Cluster:
         self.objects_version = 0
         """Increases when an object other than a node or a Pod changes."""
         self._kinds: dict[str, dict[str, Any]] = {}
-        self._remembered: dict[Any, Any] = {}
-        items = list(objects)
-        for item in sorted(
-            items, key=lambda each: isinstance(each, Pod)
-        ):  # nodes before their Pods
+        self._cache: dict[Any, Any] = {}
+        # Pods come last, because a Pod is not stored unless its node is known.
+        for item in sorted(objects, key=lambda each: isinstance(each, Pod)):
             self.add(item)
 
     def __repr__(self) -> str:
-        others = ", ".join(
+        counts = [
             f"{len(by_name)} {kind}" for kind, by_name in sorted(self._kinds.items()) if by_name
-        )
-        return f"Cluster({self.table!r}{f', {others}' if others else ''}, release {self.release})"
+        ]
+        contents = ", ".join([repr(self.table), *counts])
+        return f"Cluster({contents}, release {self.release})"
 
     def add(self, found: ApiObject) -> bool:
         """Add or replace an object. Return False for a Pod whose node is not in the table; it is
@@ -67,7 +66,7 @@ class Cluster:
                 self.table.add_node(found)
             return True
         self._kinds.setdefault(_kind(found), {})[_key(found)] = found
-        self._forget()
+        self._invalidate_cache()
         return True
 
     update = add
@@ -88,7 +87,7 @@ class Cluster:
             if found.name in self.table:
                 self.table.remove_node(found.name)
         elif self._kinds.get(_kind(found), {}).pop(_key(found), None) is not None:
-            self._forget()
+            self._invalidate_cache()
 
     def _add_pod(self, pod: Pod) -> bool:
         self.remove(pod)
@@ -101,9 +100,9 @@ class Cluster:
         self.table.add_pod(pod)
         return True
 
-    def _forget(self) -> None:
+    def _invalidate_cache(self) -> None:
         self.objects_version += 1
-        self._remembered = {}
+        self._cache = {}
 
     # -- looking up --------------------------------------------------------------------------------
 
@@ -132,12 +131,13 @@ class Cluster:
 
     def remember(self, question: Any, answer: Any) -> Any:
         """Cache the result of `answer()` until an object other than a node or a Pod changes."""
-        remembered = self._remembered.get(question)
-        if remembered is None:
-            remembered = self._remembered[question] = answer()
-            if len(self._remembered) > 4096:
-                self._remembered = {question: remembered}
-        return remembered
+        cached = self._cache.get(question)
+        if cached is None:
+            cached = answer()
+            self._cache[question] = cached
+            if len(self._cache) > 4096:
+                self._cache = {question: cached}
+        return cached
 
 
 def _kind(found: ApiObject) -> str:

@@ -25,13 +25,16 @@ class Columns:
     """
 
     def __init__(self, dtype: DTypeLike, fill: int = 0, length: int = FIRST) -> None:
-        self.dtype, self.fill, self.length = dtype, fill, length
+        self.dtype = dtype
+        self.fill = fill
+        self.length = length
         self._columns: dict[Any, NDArray[Any]] = {}
 
     def __getitem__(self, name: Hashable) -> NDArray[Any]:
         column = self._columns.get(name)
         if column is None:
-            column = self._columns[name] = np.full(self.length, self.fill, self.dtype)
+            column = np.full(self.length, self.fill, self.dtype)
+            self._columns[name] = column
         return column
 
     def __iter__(self) -> Iterator[Any]:

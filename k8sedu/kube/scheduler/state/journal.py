@@ -27,7 +27,7 @@ class Journal:
         self._entries: list[Entry] = []
         self._first = 0
         self._followers: dict[int, tuple[weakref.ref[Any], int]] = {}
-        self._numbered = 0
+        self._last_number = 0
         self.is_paused = False
 
     def __len__(self) -> int:
@@ -40,23 +40,27 @@ class Journal:
 
     def follow(self, follower: object) -> int:
         """Add a follower, which receives all later changes. Return its number."""
-        self._numbered += 1
-        self._followers[self._numbered] = (weakref.ref(follower), self._first + len(self._entries))
-        return self._numbered
+        self._last_number += 1
+        # A weak reference, so that an abandoned snapshot does not make the journal grow forever.
+        self._followers[self._last_number] = (
+            weakref.ref(follower),
+            self._first + len(self._entries),
+        )
+        return self._last_number
 
-    def news(self, number: int) -> list[Entry]:
+    def read_changes(self, number: int) -> list[Entry]:
         """Return the changes that this follower has not read. O(these changes + followers)"""
         reference, position = self._followers[number]
         entries = self._entries[position - self._first :]
         self._followers[number] = (reference, self._first + len(self._entries))
-        self._forget()
+        self._drop_read_entries()
         return entries
 
-    def _forget(self) -> None:
+    def _drop_read_entries(self) -> None:
         self._followers = {
-            number: follower
-            for number, follower in self._followers.items()
-            if follower[0]() is not None
+            number: (reference, position)
+            for number, (reference, position) in self._followers.items()
+            if reference() is not None
         }
         oldest = min(
             (position for _, position in self._followers.values()),
@@ -113,7 +117,8 @@ class Trial:
     def undo(self) -> None:
         """Undo all changes."""
         while self._undo:
-            self._undo.pop()()
+            undo_last_change = self._undo.pop()
+            undo_last_change()
 
 
 @contextmanager
@@ -121,7 +126,8 @@ def on_trial(table: PodTable) -> Iterator[Trial]:
     """Change a table within a `with` block. All changes are undone at the end, and followers never
     see them.
     """
-    trial, was_paused = Trial(table), table.journal.is_paused
+    trial = Trial(table)
+    was_paused = table.journal.is_paused
     table.journal.is_paused = True
     try:
         yield trial

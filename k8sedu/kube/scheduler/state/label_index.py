@@ -68,7 +68,7 @@ class BySelector(Generic[Item]):
         if pairs is None:
             del self._others[item]
         for pair in pairs or ():
-            _take_out(self._by_pair, pair, item)
+            _remove_item(self._by_pair, pair, item)
 
     def candidates(self, labels: Mapping[str, str]) -> Iterator[Item]:
         """Yield each item whose selector may match these labels, once."""
@@ -102,7 +102,7 @@ class ByLabels(Generic[Item]):
         """Remove an item."""
         del self._all[item]
         for pair in labels.items():
-            _take_out(self._by_pair, pair, item)
+            _remove_item(self._by_pair, pair, item)
 
     def candidates(self, selector: Selector) -> Iterator[Item]:
         """Yield each item that the selector may match, once."""
@@ -113,7 +113,7 @@ class ByLabels(Generic[Item]):
             yield from self._by_pair.get(pair, ())
 
 
-def _take_out(by_pair: dict[Pair, dict[Item, None]], pair: Pair, item: Item) -> None:
+def _remove_item(by_pair: dict[Pair, dict[Item, None]], pair: Pair, item: Item) -> None:
     del by_pair[pair][item]
     if not by_pair[pair]:
         del by_pair[pair]

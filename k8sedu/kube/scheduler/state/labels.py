@@ -64,7 +64,7 @@ class Labels:
         call for a key costs O(rows).
         """
         if key not in self._values:
-            values = self._values[key] = {}
+            values = self._values.setdefault(key, {})
             column = self._codes[key]
             for row, labels in self._rows.items():
                 if key in labels:
@@ -81,12 +81,14 @@ class Labels:
         for a missing label.
         """
         codes = self.codes(key)
+        # The answer for a missing label comes last, where the code -1 selects it.
         answers: list[Any] = [*map(test, self._values[key]), test(None)]
         return np.array(answers, dtype=bool)[codes]
 
     def one_of(self, key: str, values: tuple[str, ...]) -> Truth:
         """Return the rows whose label has one of these values. O(rows) per value."""
-        codes, known = self.codes(key), self.values(key)
+        codes = self.codes(key)
+        known = self.values(key)
         wanted = [known[value] for value in values if value in known]
         is_one: Truth = np.isin(codes, wanted) if len(wanted) != 1 else codes == wanted[0]
         return is_one

@@ -2,8 +2,8 @@
 
 Topology spread and Pod affinity need this number for every Pod on every node; counting each time
 would take quadratic time. So Pods with the same namespace, labels and deletion state form a group,
-a *kin*, and each query has a column that is updated for every added or removed Pod. The first
-answer costs O(kins that may match + matching Pods), later ones O(1).
+and each query has a column that is updated for every added or removed Pod. The first answer costs
+O(groups that may match + matching Pods), later ones O(1).
 
 The affinity terms of running Pods are stored once per term: a thousand replicas with the same
 anti-affinity term share one entry.
@@ -24,14 +24,14 @@ from numpy.typing import NDArray
 from k8sedu.kube.api.selectors import Selector
 from k8sedu.kube.scheduler.state.columns import Columns
 from k8sedu.kube.scheduler.state.label_index import ByLabels, BySelector, anchors
-from k8sedu.kube.scheduler.state.pods import Kin, PodInfo
+from k8sedu.kube.scheduler.state.pods import PodGroup, PodInfo
 from k8sedu.kube.scheduler.state.terms import NO_TERMS, Term, Terms
 
 Counts = NDArray[np.int32]
 
 REMEMBERED = 4096
-"""Number of kins whose matching terms are cached."""
-QUESTIONS = 2048
+"""Number of groups whose matching terms are cached."""
+MAX_QUERIES = 2048
 """Number of queries with a column (40 MB at 5,000 nodes). The least recently used one is dropped
 first.
 """
@@ -48,8 +48,8 @@ class Condition(NamedTuple):
     namespaces: tuple[str, ...] | None = None
 
 
-class Question(NamedTuple):
-    """A query that selects the Pods that meet all of these conditions."""
+class PodQuery(NamedTuple):
+    """Selects the Pods that meet all of these conditions."""
 
     conditions: tuple[Condition, ...]
     counts_terminating: bool = True
@@ -68,28 +68,28 @@ class Question(NamedTuple):
             self.conditions[0].selector,
         )
 
-    def matches(self, kin: Kin) -> bool:
-        """Return whether Pods of this kin match."""
-        namespace, labels, terminating = kin
+    def matches(self, group: PodGroup) -> bool:
+        """Return whether Pods of this group match."""
+        namespace, labels, terminating = group
         if terminating and not self.counts_terminating:
             return False
         return all(
-            (known is None or namespace in known) and selector.matches(labels)
-            for selector, known in self.conditions
+            (namespaces is None or namespace in namespaces) and selector.matches(labels)
+            for selector, namespaces in self.conditions
         )
 
 
-class _Family:
-    """The Pods of one kin: their number per row, and the queries that they match."""
+class _GroupCounts:
+    """The Pods of one group: their number per row, and the queries that they match."""
 
-    __slots__ = ("questions", "rows")
+    __slots__ = ("queries", "rows")
 
-    def __init__(self, questions: list[Question]) -> None:
+    def __init__(self, queries: list[PodQuery]) -> None:
         self.rows: dict[int, int] = {}
-        self.questions = questions
+        self.queries = queries
 
 
-class Held(NamedTuple):
+class ExistingTerm(NamedTuple):
     """An affinity term of running Pods, and the kind of the term."""
 
     sort: str
@@ -105,14 +105,14 @@ class Neighbours:
     """
 
     def __init__(self, length: int) -> None:
-        self._families: dict[Kin, _Family] = {}
-        self._by_labels: ByLabels[Kin] = ByLabels()
-        self._by_selector: BySelector[Question] = BySelector()
+        self._groups: dict[PodGroup, _GroupCounts] = {}
+        self._groups_by_labels: ByLabels[PodGroup] = ByLabels()
+        self._queries_by_selector: BySelector[PodQuery] = BySelector()
         self._columns = Columns(np.int32, length=length)
-        self._asked: OrderedDict[Question, None] = OrderedDict()
-        self._held: dict[Held, dict[int, int]] = {}
-        self._held_by_selector: BySelector[Held] = BySelector()
-        self._matching: dict[tuple[Kin, Mapping[str, str]], tuple[Held, ...]] = {}
+        self._queries: OrderedDict[PodQuery, None] = OrderedDict()
+        self._term_counts: dict[ExistingTerm, dict[int, int]] = {}
+        self._terms_by_selector: BySelector[ExistingTerm] = BySelector()
+        self._matching: dict[tuple[PodGroup, Mapping[str, str]], tuple[ExistingTerm, ...]] = {}
 
     def resize(self, length: int) -> None:
         """Extend the columns for more rows."""
@@ -120,133 +120,134 @@ class Neighbours:
 
     def add(self, info: PodInfo, row: int) -> None:
         """Add a Pod. O(queries that match it + its affinity terms)."""
-        family = self._families.get(info.kin)
-        if family is None:
-            family = self._new_family(info.kin)
-        family.rows[row] = family.rows.get(row, 0) + 1
-        for question in family.questions:
-            self._columns[question][row] += 1
+        counts = self._groups.get(info.group)
+        if counts is None:
+            counts = self._add_group(info.group)
+        counts.rows[row] = counts.rows.get(row, 0) + 1
+        for query in counts.queries:
+            self._columns[query][row] += 1
         if info.terms is not NO_TERMS:
-            for held in _held_by(info.terms):
-                self._hold(held, row)
+            for held in _flatten_terms(info.terms):
+                self._add_term(held, row)
 
-    def _new_family(self, kin: Kin) -> _Family:
-        possible = self._by_selector.candidates(kin[1])
-        family = self._families[kin] = _Family(
-            [question for question in possible if question.matches(kin)]
-        )
-        self._by_labels.add(kin[1], kin)
-        return family
+    def _add_group(self, group: PodGroup) -> _GroupCounts:
+        candidates = self._queries_by_selector.candidates(group.labels)
+        counts = _GroupCounts([query for query in candidates if query.matches(group)])
+        self._groups[group] = counts
+        self._groups_by_labels.add(group.labels, group)
+        return counts
 
     def remove(self, info: PodInfo, row: int) -> None:
         """Remove a Pod. O(queries that match it + its affinity terms)."""
-        family = self._families[info.kin]
-        _less(family.rows, row)
-        for question in family.questions:
-            self._columns[question][row] -= 1
-        if not family.rows:
-            del self._families[info.kin]
-            self._by_labels.remove(info.kin[1], info.kin)
+        counts = self._groups[info.group]
+        _decrement(counts.rows, row)
+        for query in counts.queries:
+            self._columns[query][row] -= 1
+        if not counts.rows:
+            del self._groups[info.group]
+            self._groups_by_labels.remove(info.group.labels, info.group)
         if info.terms is not NO_TERMS:
-            for held in _held_by(info.terms):
-                self._let_go(held, row)
+            for held in _flatten_terms(info.terms):
+                self._remove_term(held, row)
 
-    def _hold(self, held: Held, row: int) -> None:
-        rows = self._held.get(held)
+    def _add_term(self, held: ExistingTerm, row: int) -> None:
+        rows = self._term_counts.get(held)
         if rows is None:
-            rows = self._held[held] = {}
-            self._held_by_selector.add(held.term.selector, held)
+            rows = {}
+            self._term_counts[held] = rows
+            self._terms_by_selector.add(held.term.selector, held)
             self._matching.clear()
         rows[row] = rows.get(row, 0) + 1
 
-    def _let_go(self, held: Held, row: int) -> None:
-        rows = self._held[held]
-        _less(rows, row)
+    def _remove_term(self, held: ExistingTerm, row: int) -> None:
+        rows = self._term_counts[held]
+        _decrement(rows, row)
         if not rows:
-            del self._held[held]
-            self._held_by_selector.remove(held.term.selector, held)
+            del self._term_counts[held]
+            self._terms_by_selector.remove(held.term.selector, held)
             self._matching.clear()
 
     # -- counting running Pods ---------------------------------------------------------------------
 
-    def count(self, question: Question) -> Counts:
+    def count(self, query: PodQuery) -> Counts:
         """Return the number of matching Pods per row, as a read-only column."""
-        try:
-            self._asked.move_to_end(question)
-        except KeyError:
-            if next(self._by_labels.candidates(question.anchor), None) is None:
-                return self._columns[NOBODY]  # no Pod can match yet, so the query needs no column
-            self._learn(question)
-        column: Counts = self._columns[question]
+        if query in self._queries:
+            self._queries.move_to_end(query)
+        elif next(self._groups_by_labels.candidates(query.anchor), None) is None:
+            # No Pod can match yet, so the query needs no column of its own.
+            return self._columns[NOBODY]
+        else:
+            self._add_query(query)
+        column: Counts = self._columns[query]
         return column
 
-    def _learn(self, question: Question) -> None:
-        if len(self._asked) >= QUESTIONS:
-            self._unlearn(next(iter(self._asked)))
-        self._asked[question] = None
-        self._by_selector.add(question.anchor, question)
-        column = self._columns[question]
-        for kin in self._by_labels.candidates(question.anchor):
-            if question.matches(kin):
-                family = self._families[kin]
-                family.questions.append(question)
-                for row, number in family.rows.items():
+    def _add_query(self, query: PodQuery) -> None:
+        if len(self._queries) >= MAX_QUERIES:
+            self._drop_query(next(iter(self._queries)))
+        self._queries[query] = None
+        self._queries_by_selector.add(query.anchor, query)
+        column = self._columns[query]
+        for group in self._groups_by_labels.candidates(query.anchor):
+            if query.matches(group):
+                counts = self._groups[group]
+                counts.queries.append(query)
+                for row, number in counts.rows.items():
                     column[row] += number
 
-    def _unlearn(self, question: Question) -> None:
-        del self._asked[question]
-        self._columns.drop(question)
-        self._by_selector.remove(question.anchor, question)
-        for kin in self._by_labels.candidates(question.anchor):
-            if question.matches(kin):
-                self._families[kin].questions.remove(question)
+    def _drop_query(self, query: PodQuery) -> None:
+        del self._queries[query]
+        self._columns.drop(query)
+        self._queries_by_selector.remove(query.anchor, query)
+        for group in self._groups_by_labels.candidates(query.anchor):
+            if query.matches(group):
+                self._groups[group].queries.remove(query)
 
     # -- the terms of running Pods -----------------------------------------------------------------
 
-    def terms_that_mean(
+    def terms_matching(
         self, info: PodInfo, namespace_labels: Mapping[str, str]
-    ) -> tuple[Held, ...]:
-        """Return the terms of running Pods that match this Pod. The first call for a kin costs
+    ) -> tuple[ExistingTerm, ...]:
+        """Return the terms of running Pods that match this Pod. The first call for a group costs
         O(different terms that may match).
         """
-        asked = (info.kin, namespace_labels)
-        matching = self._matching.get(asked)
+        cache_key = (info.group, namespace_labels)
+        matching = self._matching.get(cache_key)
         if matching is None:
             if len(self._matching) > REMEMBERED:
                 self._matching.clear()
-            possible = self._held_by_selector.candidates(info.labels)
+            possible = self._terms_by_selector.candidates(info.labels)
             matching = tuple(
                 held
                 for held in possible
                 if held.term.matches(info.namespace, info.labels, namespace_labels)
             )
-            self._matching[asked] = matching
+            self._matching[cache_key] = matching
         return matching
 
-    def holders(self, held: Held) -> Mapping[int, int]:
+    def holders(self, held: ExistingTerm) -> Mapping[int, int]:
         """Return the number of Pods with this term per row."""
-        return self._held[held]
+        return self._term_counts[held]
 
     def check(self, pods: Iterator[tuple[PodInfo, int]]) -> None:
         """Check that the index equals a new index built from these Pods."""
         fresh = Neighbours(self._columns.length)
         for info, row in pods:
             fresh.add(info, row)
-        assert {kin: family.rows for kin, family in self._families.items()} == {
-            kin: family.rows for kin, family in fresh._families.items()
+        assert {group: counts.rows for group, counts in self._groups.items()} == {
+            group: counts.rows for group, counts in fresh._groups.items()
         }
-        assert self._held == fresh._held
-        for question in self._asked:
-            assert (self._columns[question] == fresh.count(question)).all()
+        assert self._term_counts == fresh._term_counts
+        for query in self._queries:
+            assert (self._columns[query] == fresh.count(query)).all()
 
 
-def _held_by(terms: Terms) -> Iterator[Held]:
+def _flatten_terms(terms: Terms) -> Iterator[ExistingTerm]:
     for sort, terms_of_sort in zip(Terms._fields, terms, strict=True):
         for term in terms_of_sort:
-            yield Held(sort, term)
+            yield ExistingTerm(sort, term)
 
 
-def _less(counts: dict[int, int], row: int) -> None:
+def _decrement(counts: dict[int, int], row: int) -> None:
     counts[row] -= 1
     if not counts[row]:
         del counts[row]

@@ -33,22 +33,22 @@ NAME_FIELD = "metadata.name"
 
 def matches_required(table: NodeTable, spec: PodSpec) -> Truth:
     """Return the rows that match a Pod's `nodeSelector` and required node affinity."""
-    needed = required_terms(spec)
-    question = ("required", spec.node_selector, needed)
+    required = required_terms(spec)
+    cache_key = ("required", spec.node_selector, required)
     is_matching: Truth = table.remember(
-        question, lambda: _selected(table, spec) & matches_selector(table, needed)
+        cache_key, lambda: _matches_node_selector(table, spec) & matches_selector(table, required)
     )
     return is_matching
 
 
-def _selected(table: NodeTable, spec: PodSpec) -> Truth:
-    is_selected = everywhere(table)
+def _matches_node_selector(table: NodeTable, spec: PodSpec) -> Truth:
+    is_selected = all_rows(table)
     for key, value in spec.node_selector.items():
         is_selected &= table.labels.one_of(key, (value,))[: table.size]
     return is_selected
 
 
-def everywhere(table: NodeTable) -> Truth:
+def all_rows(table: NodeTable) -> Truth:
     """Return every row."""
     return np.ones(table.size, dtype=bool)
 
@@ -56,7 +56,7 @@ def everywhere(table: NodeTable) -> Truth:
 def matches_selector(table: NodeTable, selector: NodeSelector | None) -> Truth:
     """Return the rows that match any term. Without a selector, return every row."""
     if selector is None:
-        return everywhere(table)
+        return all_rows(table)
     is_matching = np.zeros(table.size, dtype=bool)
     for term in selector.node_selector_terms:
         is_matching |= matches_term(table, term)
@@ -69,19 +69,19 @@ def matches_term(table: NodeTable, term: NodeSelectorTerm) -> Truth:
     """
     if not term.match_expressions and not term.match_fields:
         return np.zeros(table.size, dtype=bool)
-    is_matching = everywhere(table)
+    is_matching = all_rows(table)
     try:
         for requirement in term.match_fields:
-            is_matching &= _field(table, requirement)
+            is_matching &= _matches_field(table, requirement)
         for requirement in term.match_expressions:
-            is_matching &= _expression(table, requirement)
+            is_matching &= _matches_expression(table, requirement)
     except SelectorError:
         return np.zeros(table.size, dtype=bool)
     return is_matching
 
 
-def _expression(table: NodeTable, found: NodeSelectorRequirement) -> Truth:
-    requirement = selectors.node_requirement(found)
+def _matches_expression(table: NodeTable, condition: NodeSelectorRequirement) -> Truth:
+    requirement = selectors.node_requirement(condition)
     if requirement.operator == "In":
         return table.labels.one_of(requirement.key, requirement.values)[: table.size]
     test = selectors.TESTS[requirement.operator]
@@ -90,20 +90,24 @@ def _expression(table: NodeTable, found: NodeSelectorRequirement) -> Truth:
     ]
 
 
-def _field(table: NodeTable, found: NodeSelectorRequirement) -> Truth:
+def _matches_field(table: NodeTable, condition: NodeSelectorRequirement) -> Truth:
     """Return the rows that match a field condition. Only `metadata.name` with a single value is
     supported.
     """
-    if found.key != NAME_FIELD or found.operator not in {"In", "NotIn"} or len(found.values) != 1:
+    if (
+        condition.key != NAME_FIELD
+        or condition.operator not in {"In", "NotIn"}
+        or len(condition.values) != 1
+    ):
         raise SelectorError(
-            f"got the field {found.key!r} {found.operator} {list(found.values)}, expected"
+            f"got the field {condition.key!r} {condition.operator} {list(condition.values)}, expected"
             f" {NAME_FIELD} with In or NotIn and one name"
         )
-    (name,) = found.values
-    here = np.zeros(table.size, dtype=bool)
+    (name,) = condition.values
+    is_named = np.zeros(table.size, dtype=bool)
     if name in table:
-        here[table.row(name)] = True
-    return here if found.operator == "In" else ~here
+        is_named[table.row(name)] = True
+    return is_named if condition.operator == "In" else ~is_named
 
 
 def tainted_rows(table: NodeTable) -> dict[tuple[Taint, ...], list[int]]:
@@ -111,7 +115,7 @@ def tainted_rows(table: NodeTable) -> dict[tuple[Taint, ...], list[int]]:
     nodes have the same taints, so there are few lists.
     """
 
-    def ask() -> dict[tuple[Taint, ...], list[int]]:
+    def compute() -> dict[tuple[Taint, ...], list[int]]:
         rows_by_taints: dict[tuple[Taint, ...], list[int]] = {}
         for row in table.rows.tolist():
             taints = table.node_at(row).spec.taints
@@ -119,19 +123,19 @@ def tainted_rows(table: NodeTable) -> dict[tuple[Taint, ...], list[int]]:
                 rows_by_taints.setdefault(taints, []).append(row)
         return rows_by_taints
 
-    answer: dict[tuple[Taint, ...], list[int]] = table.remember("taints", ask)
+    answer: dict[tuple[Taint, ...], list[int]] = table.remember("taints", compute)
     return answer
 
 
-def bears_taints(table: NodeTable, tolerations: tuple[Toleration, ...]) -> Truth:
+def tolerated_rows(table: NodeTable, tolerations: tuple[Toleration, ...]) -> Truth:
     """Return the rows whose NoSchedule and NoExecute taints are all tolerated."""
 
-    def ask() -> Truth:
-        is_tolerated = everywhere(table)
+    def compute() -> Truth:
+        is_tolerated = all_rows(table)
         for taints, rows in tainted_rows(table).items():
             if first_untolerated(tolerations, taints) is not None:
                 is_tolerated[rows] = False
         return is_tolerated
 
-    answer: Truth = table.remember(("bears", tolerations), ask)
+    answer: Truth = table.remember(("bears", tolerations), compute)
     return answer

@@ -65,23 +65,23 @@ class NodeTree:
 
     def order(self) -> list[str]:
         """Return the names in the order of the search."""
-        waiting = [iter(nodes) for nodes in self._zones.values()]
+        zones = [iter(nodes) for nodes in self._zones.values()]
         names: list[str] = []
-        while waiting:
-            still = []
-            for zone in waiting:
+        while zones:
+            unfinished = []
+            for zone in zones:
                 name = next(zone, None)
                 if name is not None:
                     names.append(name)
-                    still.append(zone)
-            waiting = still
+                    unfinished.append(zone)
+            zones = unfinished
         return names
 
     def check(self) -> None:
         """Check that every node is only in its recorded zone, and that no zone is empty.
         O(nodes)
         """
-        standing = {name: zone for zone, nodes in self._zones.items() for name in nodes}
-        assert standing == self._zone_of
+        actual = {name: zone for zone, nodes in self._zones.items() for name in nodes}
+        assert actual == self._zone_of
         assert all(self._zones.values()), "a zone without nodes"
         assert sorted(self.order()) == sorted(self._zone_of)

@@ -31,7 +31,7 @@ from k8sedu.kube.api import selectors
 from k8sedu.kube.api.objects.cluster import Node
 from k8sedu.kube.api.selectors import Selector
 from k8sedu.kube.scheduler.state.labels import Codes
-from k8sedu.kube.scheduler.state.neighbours import Condition, Question
+from k8sedu.kube.scheduler.state.neighbours import Condition, PodQuery
 from k8sedu.kube.scheduler.state.table import NodeTable, Rows
 from k8sedu.kube.scheduler.statuses import Ints, Truth
 
@@ -46,9 +46,9 @@ class Nodes:
 
     def __init__(self, table: NodeTable, rows: Rows | None = None) -> None:
         self.table = table
-        self._all = rows is None and table.is_dense
+        self._has_all_rows = rows is None and table.is_dense
         self.rows: Rows = table.rows if rows is None else rows
-        self._kept: dict[Any, Any] = {}
+        self._cache: dict[Any, Any] = {}
 
     def __len__(self) -> int:
         """Return the number of nodes."""
@@ -60,12 +60,13 @@ class Nodes:
 
     def pick(self, column: NDArray[Any]) -> NDArray[Any]:
         """Return the values for these nodes from a column with all rows of the table."""
-        return column[: self.table.size] if self._all else column[self.rows]
+        return column[: self.table.size] if self._has_all_rows else column[self.rows]
 
-    def _keep(self, name: Any, column: Callable[[], NDArray[Any]]) -> NDArray[Any]:
-        cached = self._kept.get(name)
+    def _cached_column(self, name: Any, column: Callable[[], NDArray[Any]]) -> NDArray[Any]:
+        cached = self._cache.get(name)
         if cached is None:
-            cached = self._kept[name] = self.pick(column())
+            cached = self.pick(column())
+            self._cache[name] = cached
         return cached
 
     # -- allocatable and requested resources -------------------------------------------------------
@@ -84,27 +85,31 @@ class Nodes:
         """Return the allocatable amount per node: cpu in millicores, `pods` and devices as counts,
         the rest in bytes.
         """
-        return self._keep(("allocatable", resource), lambda: self.table.allocatable(resource))
+        return self._cached_column(
+            ("allocatable", resource), lambda: self.table.allocatable(resource)
+        )
 
     def requested(self, resource: str) -> Ints:
         """Return the amount requested by the Pods on each node, in the same units."""
-        return self._keep(("requested", resource), lambda: self.table.requested(resource))
+        return self._cached_column(("requested", resource), lambda: self.table.requested(resource))
 
     def nonzero_requested(self, resource: str) -> Ints:
         """Return the requested amount per node. A container without a request counts as 100m cpu
         and 200 MB memory.
         """
-        return self._keep(("nonzero", resource), lambda: self.table.nonzero_requested(resource))
+        return self._cached_column(
+            ("nonzero", resource), lambda: self.table.nonzero_requested(resource)
+        )
 
     @property
     def pod_count(self) -> Ints:
         """Number of Pods per node."""
-        return self._keep("pod_count", lambda: self.table.pod_count)
+        return self._cached_column("pod_count", lambda: self.table.pod_count)
 
     @property
     def unschedulable(self) -> Truth:
         """The cordoned nodes."""
-        return self._keep("unschedulable", lambda: self.table.unschedulable)
+        return self._cached_column("unschedulable", lambda: self.table.unschedulable)
 
     # -- labels ------------------------------------------------------------------------------------
 
@@ -112,7 +117,7 @@ class Nodes:
         """Return the topology domain of each node as a number. Equal label values have equal
         numbers; -1 if the label is missing.
         """
-        return self._keep(("domain", key), lambda: self.table.labels.codes(key))
+        return self._cached_column(("domain", key), lambda: self.table.labels.codes(key))
 
     def has_label(self, key: str) -> Truth:
         """Return which nodes have this label."""
@@ -120,6 +125,7 @@ class Nodes:
 
     def labels(self, key: str) -> NDArray[Any]:
         """Return the value of the label on each node as a string; "" if it is missing."""
+        # A node without the label has the code -1, which selects the last element.
         values = np.array([*self.table.labels.values(key), ""], dtype=object)
         column: NDArray[Any] = values[self.domain(key)]
         return column
@@ -139,8 +145,8 @@ class Nodes:
             selector = selectors.parse(selector)
         elif not isinstance(selector, Selector):
             selector = selectors.of_labels(selector)
-        question = Question((Condition(selector, None if namespace is None else (namespace,)),))
-        return self.pick(self.table.neighbours.count(question)).astype(np.int64)
+        query = PodQuery((Condition(selector, None if namespace is None else (namespace,)),))
+        return self.pick(self.table.neighbours.count(query)).astype(np.int64)
 
     # -- slow, for any function --------------------------------------------------------------------
 

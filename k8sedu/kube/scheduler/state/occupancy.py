@@ -69,16 +69,13 @@ class Occupancy:
 
     # -- images ------------------------------------------------------------------------------------
 
-    def store(self, node: Node, row: int) -> None:
+    def add_images(self, node: Node, row: int) -> None:
         """Add the images of a node. O(their names)."""
         for image in node.status.images:
             for name in image.names:
-                known = self._images.get(name)
-                if known is None:
-                    known = self._images[name] = Image(image.size_bytes, {})
-                known.rows[row] = None
+                self._images.setdefault(name, Image(image.size_bytes, {})).rows[row] = None
 
-    def unstore(self, node: Node, row: int) -> None:
+    def remove_images(self, node: Node, row: int) -> None:
         """Remove the images of a node. O(their names)."""
         for image in node.status.images:
             for name in image.names:

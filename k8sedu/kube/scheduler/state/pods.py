@@ -61,6 +61,14 @@ class Amounts(NamedTuple):
     """The images of the Pod's containers, with their tags."""
 
 
+class PodGroup(NamedTuple):
+    """Pods that no selector can tell apart. This is unrelated to the groups of gang scheduling."""
+
+    namespace: str
+    labels: Mapping[str, str]
+    terminating: bool
+
+
 class PodInfo:
     """A Pod with the values that the scheduler computes from it.
 
@@ -81,8 +89,8 @@ class PodInfo:
 
     __slots__ = (
         "amounts",
+        "group",
         "key",
-        "kin",
         "labels",
         "namespace",
         "pod",
@@ -92,8 +100,10 @@ class PodInfo:
     )
 
     def __init__(self, pod: Pod, release: str = "1.35") -> None:
-        self.pod, self.release = pod, release
-        metadata, spec = pod.metadata, pod.spec
+        self.pod = pod
+        self.release = release
+        metadata = pod.metadata
+        spec = pod.spec
         self.namespace = metadata.namespace or "default"
         self.labels: Mapping[str, str] = metadata.labels
         self.key = f"{self.namespace}/{metadata.name}"
@@ -106,10 +116,10 @@ class PodInfo:
             if affinity is None
             else terms_of(affinity, self.namespace, self.labels, with_label_keys=with_keys)
         )
-        self.kin: Kin = (
-            self.namespace,
-            self.labels if isinstance(self.labels, Frozen) else Frozen(self.labels),
-            self.terminating,
+        self.group = PodGroup(
+            namespace=self.namespace,
+            labels=self.labels if isinstance(self.labels, Frozen) else Frozen(self.labels),
+            terminating=self.terminating,
         )
 
     def on(self, node_name: str) -> PodInfo:
@@ -149,12 +159,6 @@ class PodInfo:
         return f"PodInfo({self.key})"
 
 
-Kin = tuple[str, Mapping[str, str], bool]
-"""(namespace, labels, is terminating). Selectors cannot distinguish Pods for which these are
-equal.
-"""
-
-
 def info_of(pod: Pod | PodInfo, release: str) -> PodInfo:
     """Return the `PodInfo` of a Pod."""
     return pod if isinstance(pod, PodInfo) else PodInfo(pod, release)
@@ -164,36 +168,40 @@ def amounts_of(spec: PodSpec, release: str = "1.35") -> Amounts:
     """Return the requests of a Pod with this spec. They are cached for Pods of the same
     template, on any node.
     """
-    return _of_spec(spec, release)
+    return _spec_amounts(spec, release)
 
 
 @memoized
-def _of_spec(spec: PodSpec, release: str) -> Amounts:
+def _spec_amounts(spec: PodSpec, release: str) -> Amounts:
     """Store the result with the spec, because hashing a spec is slow."""
-    return _of_template(spec.without("node_name"), release)
+    return _template_amounts(spec.without("node_name"), release)
 
 
 @lru_cache(maxsize=1024)
-def _of_template(spec: PodSpec, release: str) -> Amounts:
-    spec = _as_stored(spec)
-    asked = whole(pod_requests(spec))
-    nonzero = _guessing(spec, asked)
-    scored = nonzero if spec.resources is None else _guessing(spec.without("resources"), asked)
+def _template_amounts(spec: PodSpec, release: str) -> Amounts:
+    spec = _default_requests_to_limits(spec)
+    requests = whole(pod_requests(spec))
+    nonzero = _nonzero_requests(spec, requests)
+    scored = (
+        nonzero
+        if spec.resources is None
+        else _nonzero_requests(spec.without("resources"), requests)
+    )
     return Amounts(
-        Frozen(asked),
+        Frozen(requests),
         Frozen(nonzero),
         Frozen(scored),
-        tuple(_ports(spec)),
+        tuple(_host_ports(spec)),
         tuple(_images(spec, release)),
     )
 
 
-def _guessing(spec: PodSpec, asked: Mapping[str, int]) -> dict[str, int]:
-    guessed = whole(pod_requests(_with_guesses(spec)))
-    return {**asked, "cpu": guessed.get("cpu", 0), "memory": guessed.get("memory", 0)}
+def _nonzero_requests(spec: PodSpec, requests: Mapping[str, int]) -> dict[str, int]:
+    defaulted = whole(pod_requests(_with_default_requests(spec)))
+    return {**requests, "cpu": defaulted.get("cpu", 0), "memory": defaulted.get("memory", 0)}
 
 
-def _as_stored(spec: PodSpec) -> PodSpec:
+def _default_requests_to_limits(spec: PodSpec) -> PodSpec:
     """Return the spec with missing requests set to the limits, as the API server does. Specs from
     the API server do not change.
     """
@@ -203,15 +211,15 @@ def _as_stored(spec: PodSpec) -> PodSpec:
     return with_defaults(Pod(spec=spec)).spec if is_lacking or is_limited else spec
 
 
-def _with_guesses(spec: PodSpec) -> PodSpec:
+def _with_default_requests(spec: PodSpec) -> PodSpec:
     changed = {
-        "containers": tuple(map(_guessed, spec.containers)),
-        "init_containers": tuple(map(_guessed, spec.init_containers)),
+        "containers": tuple(map(_fill_missing_requests, spec.containers)),
+        "init_containers": tuple(map(_fill_missing_requests, spec.init_containers)),
     }
     return spec.evolve(**changed)
 
 
-def _guessed(container: Container) -> Container:
+def _fill_missing_requests(container: Container) -> Container:
     requests = container.resources.requests
     lacking = {name: amount for name, amount in MISSING.items() if name not in requests}
     return (
@@ -221,10 +229,12 @@ def _guessed(container: Container) -> Container:
     )
 
 
-def _ports(spec: PodSpec) -> Iterator[HostPort]:
+def _host_ports(spec: PodSpec) -> Iterator[HostPort]:
+    # Other init containers exit before the Pod runs, so they do not keep a port.
     running = [*spec.containers, *filter(is_sidecar, spec.init_containers)]
     for container in running:
         for port in container.ports:
+            # With hostNetwork, a container's ports are ports of the node.
             number = port.host_port or (port.container_port if spec.host_network else 0)
             if number > 0:
                 yield HostPort(port.host_ip or ANY_IP, port.protocol, number)
@@ -241,4 +251,5 @@ def normalized_image(name: str) -> str:
     >>> normalized_image("registry.local:5000/web"), normalized_image("web:1")
     ('registry.local:5000/web:latest', 'web:1')
     """
+    # A colon before the last slash belongs to the registry's port, not to a tag.
     return name if name.rfind(":") > name.rfind("/") else f"{name}:latest"

@@ -27,11 +27,11 @@ class Snapshot(NodeTable):
         for info, node_name in source.pods():
             self.add_pod(info, node_name)
         self._source = source
-        self._number = source.journal.follow(self)
+        self._follower_id = source.journal.follow(self)
 
     def refresh(self) -> int:
         """Apply the changes since the last call. Return their number. O(these changes)"""
-        news = self._source.journal.news(self._number)
-        for name, arguments in news:
+        changes = self._source.journal.read_changes(self._follower_id)
+        for name, arguments in changes:
             getattr(self, name)(*arguments)
-        return len(news)
+        return len(changes)

@@ -81,17 +81,17 @@ class NodeTable:
         self._amounts = {
             name: Columns(np.int64) for name in ("allocatable", "requested", "nonzero")
         }
-        self._plain = Columns(np.int64)
+        self._node_columns = Columns(np.int64)
         self._row: dict[str, int] = {}
         self._names: list[str] = []
         self._nodes: list[Node | None] = []
-        self._on: list[dict[str, PodInfo]] = []
+        self._pods_by_row: list[dict[str, PodInfo]] = []
         self._pods: dict[str, int] = {}
-        self._free: list[int] = []
+        self._free_rows: list[int] = []
         self._rows: Rows | None = None
         self._in_order = True
-        self._remembered: dict[Any, Any] = {}
-        self._remembered_at = 0
+        self._cache: dict[Any, Any] = {}
+        self._cache_version = 0
         for node in nodes:
             self.add_node(node)
 
@@ -112,64 +112,69 @@ class NodeTable:
         """Add a node. O(its labels, resources and images)."""
         if node.name in self._row:
             raise SchedulerError(f"a node named {node.name!r} already exists")
-        self._write(self._new_row(node.name), node)
-        self._changed("add_node", node, nodes=True)
+        self._write_row(self._new_row(node.name), node)
+        self._record_change("add_node", node, nodes=True)
 
     def update_node(self, node: Node) -> None:
         """Update the labels, taints and resources of a node; its Pods stay. O(its labels, resources
         and images).
         """
         row = self.row(node.name)
-        self._erase(row)
-        self._write(row, node)
-        self._changed("update_node", node, nodes=True)
+        self._clear_row(row)
+        self._write_row(row, node)
+        self._record_change("update_node", node, nodes=True)
 
     def remove_node(self, name: str) -> tuple[Pod, ...]:
         """Remove a node with its Pods, and return the Pods. O(its Pods)."""
         row = self.row(name)
-        gone = tuple(info.pod for info in self._on[row].values())
-        for info in list(self._on[row].values()):
-            self._count(info, row, -1)
+        removed = tuple(info.pod for info in self._pods_by_row[row].values())
+        for info in list(self._pods_by_row[row].values()):
+            self._update_usage(info, row, -1)
             del self._pods[info.key]
-        self._erase(row)
-        self._on[row] = {}
+        self._clear_row(row)
+        self._pods_by_row[row] = {}
         del self._row[name]
-        self._names[row], self._nodes[row], self._rows = "", None, None
-        self._free.append(row)
-        self._changed("remove_node", name, nodes=True)
-        return gone
+        self._names[row] = ""
+        self._nodes[row] = None
+        self._rows = None
+        # The row stays empty for the next node: closing the gap would renumber all later rows.
+        self._free_rows.append(row)
+        self._record_change("remove_node", name, nodes=True)
+        return removed
 
     def _new_row(self, name: str) -> int:
-        row = self._free.pop() if self._free else len(self._names)
+        row = self._free_rows.pop() if self._free_rows else len(self._names)
         if row == len(self._names):
             self._names.append(name)
             self._nodes.append(None)
-            self._on.append({})
-            if row >= self._plain.length:
-                self._grow(2 * self._plain.length)
-        self._names[row], self._row[name], self._rows = name, row, None
+            self._pods_by_row.append({})
+            if row >= self._node_columns.length:
+                self._grow(2 * self._node_columns.length)
+        self._names[row] = name
+        self._row[name] = row
+        self._rows = None
         return row
 
     def _grow(self, length: int) -> None:
-        for columns in (*self._amounts.values(), self._plain):
+        for columns in (*self._amounts.values(), self._node_columns):
             columns.resize(length)
         self.labels.resize(length)
         self.neighbours.resize(length)
 
-    def _write(self, row: int, node: Node) -> None:
+    def _write_row(self, row: int, node: Node) -> None:
         self._nodes[row] = node
         for resource, amount in whole(node.status.allocatable).items():
             self._amounts["allocatable"][resource][row] = amount
-        self._plain["unschedulable"][row] = node.spec.unschedulable
+        self._node_columns["unschedulable"][row] = node.spec.unschedulable
         self.labels.set(row, node.labels)
-        self.occupancy.store(node, row)
+        self.occupancy.add_images(node, row)
 
-    def _erase(self, row: int) -> None:
+    def _clear_row(self, row: int) -> None:
         node = self._nodes[row]
         assert node is not None
         self._amounts["allocatable"].clear(row)
         self.labels.clear(row)
-        self.occupancy.unstore(node, row)
+        self.occupancy.remove_images(node, row)
 
     # -- Pods --------------------------------------------------------------------------------------
 
@@ -180,9 +185,9 @@ class NodeTable:
         if info.key in self._pods:
             raise SchedulerError(f"the Pod {info.key} is already on {self.where(info.key)}")
         self._pods[info.key] = row
-        self._on[row][info.key] = info
-        self._count(info, row, +1)
-        self._changed("add_pod", info, self._names[row])
+        self._pods_by_row[row][info.key] = info
+        self._update_usage(info, row, +1)
+        self._record_change("add_pod", info, self._names[row])
 
     def remove_pod(self, pod: Pod | PodInfo | str) -> PodInfo:
         """Remove a Pod, given as an object or a key. O(its requests)"""
@@ -190,9 +195,9 @@ class NodeTable:
         row = self._pods.pop(key, None)
         if row is None:
             raise SchedulerError(f"the Pod {key} is not on any node")
-        info = self._on[row].pop(key)
-        self._count(info, row, -1)
-        self._changed("remove_pod", key)
+        info = self._pods_by_row[row].pop(key)
+        self._update_usage(info, row, -1)
+        self._record_change("remove_pod", key)
         return info
 
     def update_pod(self, pod: Pod) -> None:
@@ -202,14 +207,13 @@ class NodeTable:
         self.remove_pod(info)
         self.add_pod(info, node_name)
 
-    def _count(self, info: PodInfo, row: int, sign: int) -> None:
+    def _update_usage(self, info: PodInfo, row: int, sign: int) -> None:
         amounts = self._amounts
         for resource, amount in info.requests.items():
             amounts["requested"][resource][row] += sign * amount
-        nonzero, guessed = amounts["nonzero"], info.nonzero
-        nonzero["cpu"][row] += sign * guessed["cpu"]
-        nonzero["memory"][row] += sign * guessed["memory"]
-        self._plain["pod_count"][row] += sign
+        amounts["nonzero"]["cpu"][row] += sign * info.nonzero["cpu"]
+        amounts["nonzero"]["memory"][row] += sign * info.nonzero["memory"]
+        self._node_columns["pod_count"][row] += sign
         if sign > 0:
             self.neighbours.add(info, row)
             self.occupancy.add(info, row)
@@ -217,9 +221,10 @@ class NodeTable:
             self.neighbours.remove(info, row)
             self.occupancy.remove(info, row)
 
-    def _changed(self, name: str, *arguments: Any, nodes: bool = False) -> None:
+    def _record_change(self, name: str, *arguments: Any, nodes: bool = False) -> None:
         self.version += 1
-        self.nodes_version += nodes
+        if nodes:
+            self.nodes_version += 1
         self.journal.write(name, arguments)
 
     # -- reading -----------------------------------------------------------------------------------
@@ -247,12 +252,10 @@ class NodeTable:
     def check(self) -> None:
         """Check that the columns agree with the nodes and Pods."""
         for name, row in self._row.items():
-            infos, node = self._on[row].values(), self.node_at(row)
-            assert (self._names[row], node.name, int(self.pod_count[row])) == (
-                name,
-                name,
-                len(infos),
-            )
+            infos = self._pods_by_row[row].values()
+            node = self.node_at(row)
+            assert self._names[row] == node.name == name
+            assert self.pod_count[row] == len(infos)
             for resource in sorted({*self._amounts["requested"], *node.status.allocatable}):
                 assert self.requested(resource)[row] == sum(
                     info.requests.get(resource, 0) for info in infos
@@ -265,8 +268,12 @@ class NodeTable:
                     info.nonzero[resource] for info in infos
                 )
             assert all(self._pods[info.key] == row for info in infos)
-        assert sum(map(len, self._on)) == len(self._pods) == int(self.pod_count[self.rows].sum())
-        self.neighbours.check((self._on[row][key], row) for key, row in self._pods.items())
+        assert (
+            sum(map(len, self._pods_by_row))
+            == len(self._pods)
+            == int(self.pod_count[self.rows].sum())
+        )
+        self.neighbours.check((self._pods_by_row[row][key], row) for key, row in self._pods.items())
 
     def row(self, name: str) -> int:
         """Return the row of a node."""
@@ -299,19 +306,19 @@ class NodeTable:
 
     def infos_on(self, name: str) -> tuple[PodInfo, ...]:
         """Return the Pods on a node, with their computed values."""
-        return tuple(self._on[self.row(name)].values())
+        return tuple(self._pods_by_row[self.row(name)].values())
 
     def pods_on(self, name: str) -> tuple[Pod, ...]:
         """Return the Pods on a node."""
-        return tuple(info.pod for info in self._on[self.row(name)].values())
+        return tuple(info.pod for info in self._pods_by_row[self.row(name)].values())
 
     def infos_at(self, row: int) -> Iterable[PodInfo]:
         """Return the Pods in a row."""
-        return self._on[row].values()
+        return self._pods_by_row[row].values()
 
     def pods(self) -> Iterator[tuple[PodInfo, str]]:
         """Return every Pod on a node, with the name of the node."""
-        return ((self._on[row][key], self._names[row]) for key, row in self._pods.items())
+        return ((self._pods_by_row[row][key], self._names[row]) for key, row in self._pods.items())
 
     def has_pod(self, key: str) -> bool:
         """Return whether a Pod with this key (namespace/name) is on a node."""
@@ -319,7 +326,7 @@ class NodeTable:
 
     def pod(self, key: str) -> Pod:
         """Return the Pod with this key (namespace/name)."""
-        return self._on[self._pods[key]][key].pod
+        return self._pods_by_row[self._pods[key]][key].pod
 
     def where(self, key: str) -> str:
         """Return the node of a Pod; "" if it has none."""
@@ -349,13 +356,13 @@ class NodeTable:
     @property
     def pod_count(self) -> Ints:
         """Number of Pods per row."""
-        return self._plain["pod_count"][: len(self._names)]
+        return self._node_columns["pod_count"][: len(self._names)]
 
     @property
     def unschedulable(self) -> Truth:
         """The cordoned rows."""
         column: Truth = self.remember(
-            "unschedulable", lambda: self._plain["unschedulable"][: len(self._names)] != 0
+            "unschedulable", lambda: self._node_columns["unschedulable"][: len(self._names)] != 0
         )
         return column
 
@@ -376,9 +383,11 @@ class NodeTable:
 
     def remember(self, question: Any, answer: Any) -> Any:
         """Cache the result of `answer()`, which must depend only on nodes, until a node changes."""
-        if self._remembered_at != self.nodes_version or len(self._remembered) > REMEMBERED:
-            self._remembered, self._remembered_at = {}, self.nodes_version
-        remembered = self._remembered.get(question)
-        if remembered is None:
-            remembered = self._remembered[question] = answer()
-        return remembered
+        if self._cache_version != self.nodes_version or len(self._cache) > REMEMBERED:
+            self._cache = {}
+            self._cache_version = self.nodes_version
+        cached = self._cache.get(question)
+        if cached is None:
+            cached = answer()
+            self._cache[question] = cached
+        return cached

@@ -46,11 +46,11 @@ class Term(NamedTuple):
         """Return whether the term selects a Pod with these labels, in a namespace with these
         labels.
         """
-        there = namespace in self.namespaces or (
+        in_namespace = namespace in self.namespaces or (
             self.namespace_selector is not None
             and self.namespace_selector.matches(namespace_labels)
         )
-        return there and self.selector.matches(labels)
+        return in_namespace and self.selector.matches(labels)
 
 
 class Terms(NamedTuple):
@@ -75,16 +75,18 @@ def terms_of(
     """Return the affinity terms of a Pod."""
     if affinity is None or (affinity.pod_affinity is None and affinity.pod_anti_affinity is None):
         return NO_TERMS
-    near, far = affinity.pod_affinity or PodAffinity(), affinity.pod_anti_affinity or PodAffinity()
+    pod_affinity = affinity.pod_affinity or PodAffinity()
+    anti_affinity = affinity.pod_anti_affinity or PodAffinity()
 
     def required(terms: Iterable[PodAffinityTerm]) -> tuple[Term, ...]:
         return tuple(
-            _term(term, namespace, labels, 0, with_label_keys=with_label_keys) for term in terms
+            _read_term(term, namespace, labels, 0, with_label_keys=with_label_keys)
+            for term in terms
         )
 
     def preferred(terms: Iterable[WeightedPodAffinityTerm]) -> tuple[Term, ...]:
         return tuple(
-            _term(
+            _read_term(
                 term.pod_affinity_term,
                 namespace,
                 labels,
@@ -95,14 +97,22 @@ def terms_of(
         )
 
     return Terms(
-        required(near.required_during_scheduling_ignored_during_execution),
-        required(far.required_during_scheduling_ignored_during_execution),
-        preferred(near.preferred_during_scheduling_ignored_during_execution),
-        preferred(far.preferred_during_scheduling_ignored_during_execution),
+        required_affinity=required(
+            pod_affinity.required_during_scheduling_ignored_during_execution
+        ),
+        required_anti_affinity=required(
+            anti_affinity.required_during_scheduling_ignored_during_execution
+        ),
+        preferred_affinity=preferred(
+            pod_affinity.preferred_during_scheduling_ignored_during_execution
+        ),
+        preferred_anti_affinity=preferred(
+            anti_affinity.preferred_during_scheduling_ignored_during_execution
+        ),
     )
 
 
-def _term(
+def _read_term(
     found: PodAffinityTerm,
     namespace: str,
     labels: Mapping[str, str],
@@ -115,10 +125,12 @@ def _term(
         named = (namespace,)
     selector = selector_of(found.label_selector)
     if with_label_keys:
-        selector = narrowed(selector, found.match_label_keys, labels)
-        selector = narrowed(selector, found.mismatch_label_keys, labels, operator="NotIn")
+        selector = narrow_selector(selector, found.match_label_keys, labels)
+        selector = narrow_selector(selector, found.mismatch_label_keys, labels, operator="NotIn")
     others = None if found.namespace_selector is None else selector_of(found.namespace_selector)
-    return Term(found.topology_key, selector, named, others, weight)
+    return Term(
+        found.topology_key, selector, namespaces=named, namespace_selector=others, weight=weight
+    )
 
 
 @lru_cache(maxsize=4096)
@@ -130,7 +142,7 @@ def selector_of(found: LabelSelector | None) -> Selector:
         return NOTHING
 
 
-def narrowed(
+def narrow_selector(
     selector: Selector, keys: Iterable[str], labels: Mapping[str, str], *, operator: str = "In"
 ) -> Selector:
     """Return the selector, restricted to the Pod's own values of these labels

@@ -58,17 +58,20 @@ class Claims(NamedTuple):
 
 def claims_of(cluster: Cluster, pod: PodInfo) -> Claims:
     """Return the claims of a Pod, all of which must exist."""
-    bound, to_bind, immediate = [], [], []
+    bound = []
+    to_bind = []
+    immediate = []
     for use in uses_of(cluster, pod):
         claim = use.claim
         assert claim is not None
         if is_bound(claim):
             bound.append(claim)
+        # A claim that already names its volume leaves the scheduler nothing to choose.
         elif waits_for_consumer(cluster, claim) and not claim.spec.volume_name:
             to_bind.append(claim)
         else:
             immediate.append(claim)
-    return Claims(tuple(bound), tuple(to_bind), tuple(immediate))
+    return Claims(bound=tuple(bound), to_bind=tuple(to_bind), immediate=tuple(immediate))
 
 
 def class_of(cluster: Cluster, claim: PersistentVolumeClaim) -> StorageClass | None:

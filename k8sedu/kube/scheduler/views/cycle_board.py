@@ -7,7 +7,7 @@ from collections.abc import Iterator, Mapping, Sequence
 from typing import Any
 
 from k8sedu.kube.scheduler.explain.explanation import Explanation
-from k8sedu.kube.scheduler.preemption.victims import NOBODY
+from k8sedu.kube.scheduler.preemption.victims import NO_VICTIMS_STATUS
 from k8sedu.kube.scheduler.views import node_rows as nodes
 from k8sedu.kube.scheduler.views.chosen import shown_nodes
 from k8sedu.kube.scheduler.views.moment import Moment
@@ -172,7 +172,7 @@ class CycleBoards:
         if search is None:
             return row._replace(verdict=verdict)
         if search.candidate is None:
-            why = NO_VICTIMS if search.status.reasons == NOBODY.reasons else IN_VAIN
+            why = NO_VICTIMS if search.status.reasons == NO_VICTIMS_STATUS.reasons else IN_VAIN
             return row._replace(verdict=verdict._replace(reasons=(*verdict.reasons, why)))
         victims = [short(pod.key) for pod in search.candidate.victims]
         verdict = nodes.without(victims)

@@ -7,7 +7,7 @@ from collections.abc import Iterable
 
 from k8sedu.kube.scheduler.explain.explanation import Explanation
 from k8sedu.kube.scheduler.preemption.evaluator import Preemption
-from k8sedu.kube.scheduler.preemption.victims import NOBODY, priority_of
+from k8sedu.kube.scheduler.preemption.victims import NO_VICTIMS_STATUS, priority_of
 from k8sedu.kube.scheduler.statuses import Code
 from k8sedu.kube.scheduler.views.plugin_colors import asked, said
 from k8sedu.kube.scheduler.views.winning import Scores
@@ -197,7 +197,7 @@ def searched(found: Preemption, lowest: int | None = None) -> Words:
     priority in the cluster, if it is known.
     """
     number = sum(search.candidate is not None for search in found.searches)
-    if not found.was_looked_for:
+    if not found.was_eligible:
         return Words(
             f"**The Pod may not preempt:** {found.status.message}",
             f"**这个 Pod 不能抢占：** {found.status.message}",
@@ -226,7 +226,7 @@ def _in_vain(found: Preemption, lowest: int | None) -> Words:
             f"It may evict only Pods with a priority below its own, {mine}, and there are none.",
             f"它只能驱逐优先级低于自己（{mine}）的 Pod，而这样的 Pod 一个也没有。",
         )
-    if all(search.status.reasons == NOBODY.reasons for search in found.searches):
+    if all(search.status.reasons == NO_VICTIMS_STATUS.reasons for search in found.searches):
         return Words(
             f"Where an eviction could help, no Pod has a priority below its own, {mine}.",
             f"在驱逐可能有用的节点上，没有 Pod 的优先级低于它（{mine}）。",

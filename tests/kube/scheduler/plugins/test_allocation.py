@@ -11,10 +11,10 @@ from hypothesis import strategies as st
 from k8sedu.kube.scheduler.plugins.allocation import (
     Point,
     Share,
-    balanced,
-    broken_line,
+    balance_score,
     least_allocated,
     most_allocated,
+    piecewise_linear,
     weighted_mean,
 )
 
@@ -28,7 +28,9 @@ def test_broken_lines(conformance_path: Path | None) -> None:
     """A shape is linear between its points and constant outside, and values are truncated."""
     assert conformance_path is not None
     for case in json.loads(conformance_path.read_text())["cases"]:
-        line = broken_line([Point(each["utilization"], each["score"]) for each in case["points"]])
+        line = piecewise_linear(
+            [Point(each["utilization"], each["score"]) for each in case["points"]]
+        )
         asked = np.array([each["p"] for each in case["assertions"]])
         assert line(asked).tolist() == [each["value"] for each in case["assertions"]], case["name"]
 
@@ -88,5 +90,5 @@ def test_balance_of_three_is_the_standard_deviation_and_of_one_it_is_perfect() -
         Share(np.array([100, 0]), np.array([60, 7])),
     ]
     deviation = float(np.std([0.2, 0.4, 0.6]))
-    assert balanced(shares).tolist() == [int((1 - deviation) * 100), 100]
-    assert balanced(shares[:1]).tolist() == [100, 100]
+    assert balance_score(shares).tolist() == [int((1 - deviation) * 100), 100]
+    assert balance_score(shares[:1]).tolist() == [100, 100]

@@ -139,7 +139,7 @@ def test_whose_policy_is_never_does_not_preempt() -> None:
     patient = pod("p", cpu="2", priority=9, preemptionPolicy="Never")
     _, decision, found = _decide(patient, node("n1"), pod("low", cpu="4", priority=1, node="n1"))
     assert found.status.message.endswith("preemption: not eligible due to preemptionPolicy=Never.")
-    assert not decision.cycle.state["DefaultPreemption"].was_looked_for
+    assert not decision.cycle.state["DefaultPreemption"].was_eligible
 
 
 def test_while_victims_still_end_no_others_are_sought() -> None:

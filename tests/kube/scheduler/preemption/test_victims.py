@@ -14,11 +14,11 @@ from k8sedu.kube.scheduler.builders import budget, node, pod
 from k8sedu.kube.scheduler.framework.runtime import Framework
 from k8sedu.kube.scheduler.preemption.victims import (
     Search,
-    by_budget,
     importance,
     priority_of,
     select_together,
     select_victims,
+    split_by_pdb_violation,
     started_ns,
 )
 from k8sedu.kube.scheduler.state.cluster import Cluster
@@ -111,14 +111,14 @@ def test_a_budget_is_used_up() -> None:
     """
     pods = [pod(f"w{number}", labels={"app": "web"}) for number in range(3)]
     stranger = pods[0].evolve(metadata=pods[0].metadata.evolve(namespace="other"))
-    protected, others = by_budget(
+    protected, others = split_by_pdb_violation(
         [*pods, stranger, pod("bare")], [budget("keep", {"app": "web"}, allowed=2)]
     )
     assert ([found.name for found in protected], [found.name for found in others]) == (
         ["w2"],
         ["w0", "w1", "w0", "bare"],
     )
-    assert by_budget(pods, [budget("none", {}, allowed=0)])[0] == []
+    assert split_by_pdb_violation(pods, [budget("none", {}, allowed=0)])[0] == []
 
 
 def test_somebody_may_be_let_off() -> None:
@@ -231,7 +231,7 @@ def test_a_budget_with_an_invalid_selector_protects_no_pod() -> None:
     selector = {"matchExpressions": [{"key": "app", "operator": "In", "values": []}]}
     broken = PodDisruptionBudget.of({"spec": {"selector": selector}})
     web = pod("web", labels={"app": "web"})
-    assert by_budget([web], [broken]) == ([], [web])
+    assert split_by_pdb_violation([web], [broken]) == ([], [web])
 
 
 def test_a_victim_leaves_its_room_to_less_important_pods() -> None:

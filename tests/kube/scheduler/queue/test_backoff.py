@@ -35,7 +35,7 @@ def test_the_tick_is_the_first_at_which_it_is_over(
     """The backoff ends exactly at the predicted tick, and not at the one before."""
     backoff = Backoff(windows=windows)
     until_ms = backoff.until_ms(count, since_ms)
-    tick_ms = backoff.flushed_ms(until_ms)
+    tick_ms = backoff.flush_time_ms(until_ms)
     assert tick_ms % 1_000 == 0
     assert backoff.is_over(until_ms, tick_ms)
     assert not backoff.is_over(until_ms, tick_ms - 1_000)

@@ -9,7 +9,7 @@ from k8sedu.kube.api.fields import EMPTY
 from k8sedu.kube.api.objects import Pod
 from k8sedu.kube.api.selectors import parse
 from k8sedu.kube.scheduler.state import neighbours
-from k8sedu.kube.scheduler.state.neighbours import Condition, Neighbours, Question
+from k8sedu.kube.scheduler.state.neighbours import Condition, Neighbours, PodQuery
 from k8sedu.kube.scheduler.state.pods import PodInfo
 
 
@@ -29,10 +29,10 @@ def info(app: str, namespace: str = "a", *, terminating: bool = False, number: i
     )
 
 
-QUESTIONS = [
-    Question((Condition(parse("app=web")),)),
-    Question((Condition(parse("app=web"), ("a",)),), counts_terminating=False),
-    Question((Condition(parse("app!=db")), Condition(parse("app in (web, job)"), ("b",)))),
+QUERIES = [
+    PodQuery((Condition(parse("app=web")),)),
+    PodQuery((Condition(parse("app=web"), ("a",)),), counts_terminating=False),
+    PodQuery((Condition(parse("app!=db")), Condition(parse("app in (web, job)"), ("b",)))),
 ]
 
 
@@ -55,8 +55,8 @@ def test_a_question_asked_early_and_one_asked_late_have_the_same_answer(
     as an earlier one.
     """
     early, late = Neighbours(8), Neighbours(8)
-    for question in QUESTIONS:
-        early.count(question)
+    for query in QUERIES:
+        early.count(query)
     pods = [
         (info(app, namespace, terminating=gone, number=number), row)
         for number, (app, namespace, gone, row) in enumerate(found)
@@ -67,12 +67,12 @@ def test_a_question_asked_early_and_one_asked_late_have_the_same_answer(
         for each, row in pods[:removed]:
             index.remove(each, row)
     left = pods[removed:]
-    for question in QUESTIONS:
+    for query in QUERIES:
         plain = [
-            sum(question.matches(each.kin) for each, where in left if where == row)
+            sum(query.matches(each.group) for each, where in left if where == row)
             for row in range(8)
         ]
-        assert early.count(question).tolist() == late.count(question).tolist() == plain
+        assert early.count(query).tolist() == late.count(query).tolist() == plain
     early.check(iter(left))
 
 
@@ -80,14 +80,14 @@ def test_the_question_not_asked_for_longest_makes_room(monkeypatch: Any) -> None
     """The least recently used query is removed to limit the memory, and computed again if
     needed.
     """
-    monkeypatch.setattr(neighbours, "QUESTIONS", 2)
+    monkeypatch.setattr(neighbours, "MAX_QUERIES", 2)
     index = Neighbours(4)
     index.add(info("web"), 1)
-    for question in (*QUESTIONS, QUESTIONS[0]):
-        index.count(question)
+    for query in (*QUERIES, QUERIES[0]):
+        index.count(query)
     index.add(info("web", number=1), 2)
     assert len(index._columns) == 2
-    assert index.count(QUESTIONS[0]).tolist() == [0, 1, 1, 0]
+    assert index.count(QUERIES[0]).tolist() == [0, 1, 1, 0]
 
 
 def test_terms_of_pods_that_run_are_found_by_whom_they_mean() -> None:
@@ -105,13 +105,13 @@ def test_terms_of_pods_that_run_are_found_by_whom_they_mean() -> None:
     ]
     for number, each in enumerate(holders):
         index.add(each, number // 2)
-    (held,) = index.terms_that_mean(info("db"), EMPTY)
+    (held,) = index.terms_matching(info("db"), EMPTY)
     assert (held.sort, dict(index.holders(held))) == ("required_anti_affinity", {0: 2, 1: 1})
     assert (
-        index.terms_that_mean(info("db", "b"), EMPTY)
-        == index.terms_that_mean(info("web"), EMPTY)
+        index.terms_matching(info("db", "b"), EMPTY)
+        == index.terms_matching(info("web"), EMPTY)
         == ()
     )
     for number, each in enumerate(holders):
         index.remove(each, number // 2)
-    assert index.terms_that_mean(info("db"), EMPTY) == ()
+    assert index.terms_matching(info("db"), EMPTY) == ()

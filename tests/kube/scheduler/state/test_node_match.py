@@ -15,7 +15,7 @@ from k8sedu.kube.api.objects.affinity import (
     Taint,
     Toleration,
 )
-from k8sedu.kube.scheduler.state.node_match import bears_taints, matches_required, matches_term
+from k8sedu.kube.scheduler.state.node_match import matches_required, matches_term, tolerated_rows
 from k8sedu.kube.scheduler.state.table import NodeTable
 
 VALUES = st.sampled_from(["1", "5", "10", "x"])
@@ -123,4 +123,4 @@ def test_which_toleration_bears_which_taint(toleration: Any, bears: bool) -> Non
     table = NodeTable(
         [Node.of({"metadata": {"name": "n"}, "spec": {"taints": [taint.document()]}})]
     )
-    assert bears_taints(table, (Toleration.of(toleration),)).tolist() == [bears]
+    assert tolerated_rows(table, (Toleration.of(toleration),)).tolist() == [bears]
