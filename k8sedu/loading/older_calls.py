@@ -116,6 +116,10 @@ KEYWORDS = {
         "missing": {"told": "context"},
     },
     "k8sedu.kube.proxy.iptables.conditions": {"State": {"doubts": "unknown"}},
+    "k8sedu.kube.proxy.iptables.dumped_node": {
+        "settings_of": {"told": "facts"},
+        "site_of": {"told": "facts"},
+    },
     "k8sedu.kube.proxy.iptables.walk": {
         "IptablesPath": {"doubts": "unknown"},
         "follow": {"doubts": "unknown"},
@@ -270,7 +274,9 @@ MEMBERS = {
             "verdict": "syncer.generator.eviction",
         }
     },
-    "k8sedu.kube.proxy.iptables.conditions": {"State": {"doubts": "unknown"}},
+    "k8sedu.kube.proxy.iptables.conditions": {"State": {"doubts": "unknown", "is_so": "assume()"}},
+    "k8sedu.kube.proxy.iptables.rules": {"Rule": {"objection": "first_mismatch()"}},
+    "k8sedu.kube.proxy.iptables.tables": {"ServiceTables": {"left": "unused_chains"}},
     "k8sedu.kube.proxy.lab.chapters": {"Chapter": {"bench": "state"}},
     "k8sedu.kube.rest.messages": {"Request": {"says": "has_flag()"}},
     "k8sedu.kube.rest.routes": {"Place": {"door": "subresource"}},

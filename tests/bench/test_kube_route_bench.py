@@ -16,7 +16,7 @@ from timing.goals import Expect
 from k8sedu.kube.proxy.backends import Backend
 from k8sedu.kube.proxy.changes import ChangeTracker, Update
 from k8sedu.kube.proxy.conntrack import Conntrack
-from k8sedu.kube.proxy.iptables.dumped_node import Told, settings_of, site_of
+from k8sedu.kube.proxy.iptables.dumped_node import NodeFacts, settings_of, site_of
 from k8sedu.kube.proxy.iptables.dumps import is_dump, read_dump
 from k8sedu.kube.proxy.iptables.possible_paths import possible_paths
 from k8sedu.kube.proxy.iptables.proxier import Iptables
@@ -91,7 +91,7 @@ def routed(text: str, target: str) -> None:
     """Do everything that the command does after opening the file."""
     assert is_dump(text)
     (ruleset,) = read_dump(text).rulesets
-    told = Told(("192.168.10.11/24",))
+    told = NodeFacts(("192.168.10.11/24",))
     kernel = Kernel(ruleset, settings_of(ruleset, CLIENT, told), Conntrack(), Recent())
     found = possible_paths(
         kernel,

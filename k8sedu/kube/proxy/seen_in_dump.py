@@ -16,16 +16,16 @@ from typing import NamedTuple
 from k8sedu.kube.proxy.iptables.chains import UNTRACKED
 from k8sedu.kube.proxy.iptables.dumped_node import (
     NODE_CACHE,
-    blind_spot,
     is_inside,
     is_service_address,
+    missing_filter_note,
     pod_networks,
     ports_of,
-    refuses_elsewhere,
+    why_no_services,
 )
 from k8sedu.kube.proxy.iptables.possible_paths import PossiblePath, PossiblePaths
 from k8sedu.kube.proxy.iptables.ruleset import Ruleset
-from k8sedu.kube.proxy.iptables.unknown_matches import Question
+from k8sedu.kube.proxy.iptables.unknown_matches import UnknownCondition
 from k8sedu.kube.proxy.packet import Packet, Walk, socket_text
 from k8sedu.kube.proxy.reasons import dropped
 from k8sedu.kube.proxy.seen import Seen, refusal
@@ -58,7 +58,7 @@ class Branch(NamedTuple):
 
     seen: Seen
     walk: Walk
-    needs: tuple[tuple[Question, bool], ...] = ()
+    needs: tuple[tuple[UnknownCondition, bool], ...] = ()
     """The conditions of this path: each one with the value that leads here."""
 
 
@@ -98,7 +98,7 @@ def outcome_of(found: PossiblePaths, see: Callable[[Walk], Seen]) -> Outcome:
 
 def _parted(
     paths: Sequence[PossiblePath], kinds: Sequence[Hashable]
-) -> list[tuple[int, tuple[tuple[Question, bool], ...]]]:
+) -> list[tuple[int, tuple[tuple[UnknownCondition, bool], ...]]]:
     """For each kind of outcome, return the path that depends on the fewest answers: its index, and
     these answers.
     """
@@ -106,7 +106,7 @@ def _parted(
         return [(0, ())]
     answers, best = (
         [dict(path.assumed) for path in paths],
-        dict[Hashable, tuple[int, tuple[tuple[Question, bool], ...]]](),
+        dict[Hashable, tuple[int, tuple[tuple[UnknownCondition, bool], ...]]](),
     )
     for place, (mine, kind) in enumerate(zip(answers, kinds, strict=True)):
         others = (
@@ -123,7 +123,9 @@ def _parted(
     return list(best.values())
 
 
-def _only_difference(one: dict[Question, bool], other: dict[Question, bool]) -> Question | None:
+def _only_difference(
+    one: dict[UnknownCondition, bool], other: dict[UnknownCondition, bool]
+) -> UnknownCondition | None:
     """Return the only condition on which two paths differ, or None if there is not exactly
     one.
     """
@@ -239,7 +241,7 @@ class RulesView:
         ):
             return Seen("answered" if walk.is_answered else "timed out", walk.outcome, walk.reason)
         why = (
-            blind_spot(self.ruleset)
+            why_no_services(self.ruleset)
             if is_inside(packet.destination) or self.ruleset.is_cut_off
             else None
         )
@@ -249,7 +251,7 @@ class RulesView:
             if why is None:
                 return Seen("not known", "unserved", at_this_node(place))
         if why is None and self._is_for_services(packet.destination):
-            why = refuses_elsewhere(self.ruleset)
+            why = missing_filter_note(self.ruleset)
             if why is None:
                 return Seen("timed out", "lost", no_such_service(packet.destination))
         return Seen(

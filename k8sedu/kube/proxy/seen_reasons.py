@@ -4,7 +4,7 @@ Chinese.
 
 from __future__ import annotations
 
-from k8sedu.kube.proxy.iptables.unknown_matches import Question
+from k8sedu.kube.proxy.iptables.unknown_matches import UnknownCondition
 from k8sedu.kube.proxy.packet import Step, Walk
 from k8sedu.language import Words
 
@@ -289,7 +289,7 @@ def unknown_address(name: str) -> Words:
 # -- in a dump -------------------------------------------------------------------------------------
 
 
-def hangs_on(question: Question, *, is_all: bool) -> Words:
+def hangs_on(question: UnknownCondition, *, is_all: bool) -> Words:
     """Explain that the outcome is unknown, because it depends on a condition that the dump does not
     show.
     """
@@ -303,7 +303,7 @@ def hangs_on(question: Question, *, is_all: bool) -> Words:
     )
 
 
-def sender_hangs_on(walk: Walk, question: Question) -> Words:
+def sender_hangs_on(walk: Walk, question: UnknownCondition) -> Words:
     """Explain a response for which the dump leaves only one thing open: the source address that the
     endpoint sees.
     """

@@ -8,7 +8,7 @@ from typing import Any
 
 from k8sedu.cli.kube.route.request import Request
 from k8sedu.kube.proxy.addressing import NoSuchNameError
-from k8sedu.kube.proxy.iptables.unknown_matches import Question
+from k8sedu.kube.proxy.iptables.unknown_matches import UnknownCondition
 from k8sedu.kube.proxy.packet import Packet, Step, Walk, socket_of, socket_text
 from k8sedu.kube.proxy.seen import SIGHTS, Seen
 from k8sedu.kube.proxy.seen_in_dump import Branch, Outcome
@@ -171,7 +171,7 @@ def _end(seen: Seen) -> dict[str, Any]:
     return {"outcome": seen.outcome, "client_sees": seen.client, "reason": seen.reason._asdict()}
 
 
-def _condition(question: Question, is_so: bool) -> dict[str, Any]:
+def _condition(question: UnknownCondition, is_so: bool) -> dict[str, Any]:
     return (question.yes if is_so else question.no)._asdict()
 
 

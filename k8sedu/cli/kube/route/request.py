@@ -29,11 +29,11 @@ from k8sedu.kube.proxy.addressing import (
 from k8sedu.kube.proxy.cluster import ProxyCluster
 from k8sedu.kube.proxy.conntrack import Conntrack
 from k8sedu.kube.proxy.iptables.dumped_node import (
-    Told,
-    blind_spot,
+    NodeFacts,
     services_in,
     settings_of,
     site_of,
+    why_no_services,
 )
 from k8sedu.kube.proxy.iptables.possible_paths import possible_paths
 from k8sedu.kube.proxy.iptables.proxier import Iptables
@@ -258,7 +258,7 @@ def _named(files: Files, options: RouteOptions) -> tuple[Service, ...]:
         [files.rulesets[family]] if family in files.rulesets else list(files.rulesets.values())
     )
     services = tuple(service for ruleset in rulesets for service in services_in(ruleset))
-    why = next(filter(None, map(blind_spot, rulesets)), None) if not services else None
+    why = next(filter(None, map(why_no_services, rulesets)), None) if not services else None
     if why is not None:
         raise RouteError(
             f"cannot resolve --to {options.target!r}, because no rule names a Service ({why.en});"
@@ -273,7 +273,7 @@ def _in_dump(ruleset: Ruleset, files: Files, options: RouteOptions, asked: Asked
             f"--mode is {options.mode}, but an iptables-save dump requires --mode iptables"
         )
     client, cluster = asked.client, asked.cluster
-    node_data = Told(options.addresses, _routes(options, client.ip), files.sets)
+    node_data = NodeFacts(options.addresses, _routes(options, client.ip), files.sets)
     is_described = bool(cluster.pods or cluster.nodes) and not options.addresses
     if not is_described:
         asked = asked._replace(client=client._replace(node="the node of the dump"))

@@ -14,7 +14,7 @@ from collections.abc import Sequence
 from typing import Any
 
 from k8sedu.homework.assignment.judging import Judge, gave, shown
-from k8sedu.kube.proxy.iptables.probability import chances, written
+from k8sedu.kube.proxy.iptables.probability import chances, rule_probability
 from k8sedu.language import Words
 
 
@@ -22,7 +22,7 @@ def probabilities(count: int) -> list[str]:
     """Return the probabilities of a chain with this many endpoints, as kube-proxy writes them; its
     last rule has none.
     """
-    return [written(count - place) for place in range(count - 1)]
+    return [rule_probability(count - place) for place in range(count - 1)]
 
 
 def shares(given: Sequence[float]) -> list[float]:

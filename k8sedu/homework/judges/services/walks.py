@@ -25,7 +25,7 @@ from k8sedu.kube.proxy.iptables.chains import ChainWalker
 from k8sedu.kube.proxy.iptables.conditions import State
 from k8sedu.kube.proxy.iptables.probability import SCALE
 from k8sedu.kube.proxy.iptables.proxier import Iptables
-from k8sedu.kube.proxy.iptables.syntax import Parts, take_apart
+from k8sedu.kube.proxy.iptables.syntax import Parts, parse_rule
 from k8sedu.kube.proxy.node import ProxyNode, route
 from k8sedu.kube.proxy.packet import Packet, Walk, socket_text
 
@@ -79,7 +79,7 @@ def rules(text: str, node: str) -> dict[str, list[dict[str, Any]]]:
     _, mode = _iptables(text, node)
     chains = mode.ruleset().tables["nat"]
     rules = {
-        chain: [_plain(take_apart(line)) for line in lines]
+        chain: [_plain(parse_rule(line)) for line in lines]
         for chain, lines in chains.items()
         if chain.startswith(SHOWN)
     }

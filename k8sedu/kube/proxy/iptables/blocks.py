@@ -27,7 +27,7 @@ from k8sedu.kube.proxy.iptables.names import (
     chains_of,
     endpoint_chain,
 )
-from k8sedu.kube.proxy.iptables.probability import written
+from k8sedu.kube.proxy.iptables.probability import rule_probability
 from k8sedu.kube.proxy.ports import ServicePort
 from k8sedu.kube.proxy.rule_texts import NO_ENDPOINTS, NO_LOCAL_ENDPOINTS, NOT_ACCEPTED
 from k8sedu.kube.proxy.settings import ProxySettings, family_of
@@ -61,32 +61,32 @@ class _Plan(NamedTuple):
     names: ChainNames
     match: str
     """The part of a rule that matches the protocol."""
-    inside: _Way
+    internal: _Route
     """The chain for traffic to the cluster IP."""
-    outside: _Way
+    external: _Route
     counts_localhost: bool
     """Whether packets to node ports on 127.0.0.1 are counted."""
 
     @property
-    def has_door(self) -> bool:
+    def has_external_chain(self) -> bool:
         """Whether there is a chain for traffic from outside."""
         return self.choice.has_any and self.port.is_externally_accessible
 
     @property
-    def has_guard(self) -> bool:
+    def has_firewall_chain(self) -> bool:
         """Whether there are load balancer source ranges."""
         return self.choice.has_any and bool(
             self.port.load_balancer_vips and self.port.load_balancer_source_ranges
         )
 
 
-class _Way(NamedTuple):
+class _Route(NamedTuple):
     """The chain for one kind of traffic, and the target that rejects this traffic if there is no
     endpoint.
     """
 
     chain: str
-    is_open: bool
+    has_endpoints: bool
     """Whether there is an endpoint for this traffic."""
     refusal: str
     """`REJECT` if there is no endpoint at all, `DROP` if there are endpoints only on other
@@ -122,8 +122,9 @@ class BlockMaker:
     """
 
     def __init__(self, settings: ProxySettings, *, is_large: bool) -> None:
-        self.settings, self.is_large = settings, is_large
-        self._can_tell = settings.can_tell_local
+        self.settings = settings
+        self.is_large = is_large
+        self._detects_pod_traffic = settings.can_tell_local
         self._counts_localhost = settings.is_at_least("1.31") and settings.nodeports_on_localhost
 
     @cached_property
@@ -141,128 +142,156 @@ class BlockMaker:
 
     def block(self, port: ServicePort, backends: tuple[Backend, ...]) -> Block:
         """Return all rules of a Service port."""
-        plan = _plan(
+        plan = _plan_port(
             port, choose(backends, port, self.settings), counts_localhost=self._counts_localhost
         )
-        chains, rules = self._own(plan)
+        chains, rules = self._port_chains(plan)
         return Block(
-            lines_of(_shared(plan)), lines_of(_filters(plan)), tuple(chains), lines_of(rules)
+            shared=lines_of(_shared_rules(plan)),
+            filters=lines_of(_filter_rules(plan)),
+            chains=tuple(chains),
+            rules=lines_of(rules),
         )
 
-    def _own(self, plan: _Plan) -> tuple[list[str], list[str]]:
+    def _port_chains(self, plan: _Plan) -> tuple[list[str], list[str]]:
         """Return the port's own chains with their rules."""
-        port, choice, names, match, inside, outside, _ = plan
+        port = plan.port
+        choice = plan.choice
+        names = plan.names
         chains: list[str] = []
         rules: list[str] = []
-        if inside.is_open and (self.settings.masquerade_all or self._can_tell):
-            where = f'"{port.text} cluster IP" {match} -d {port.cluster_ip} --dport {port.port}'
+        if plan.internal.has_endpoints and (
+            self.settings.masquerade_all or self._detects_pod_traffic
+        ):
+            # A client outside the Pod network can reach a cluster IP through any node. Without
+            # masquerading, an endpoint on another node would reply directly, bypassing the node
+            # that must undo the DNAT.
+            destination = (
+                f'"{port.text} cluster IP" {plan.match} -d {port.cluster_ip} --dport {port.port}'
+            )
             rules.append(
-                f"-A {inside.chain} -m comment --comment {where}{self._not_from_pods} -j"
+                f"-A {plan.internal.chain} -m comment --comment {destination}{self._not_from_pods} -j"
                 f" {MARK_MASQ}"
             )
-        if plan.has_door:
+        if plan.has_external_chain:
             chains.append(names.external)
-            rules += self._external(port, names, outside)
-        if plan.has_guard:
+            rules += self._external_rules(port, names, plan.external)
+        if plan.has_firewall_chain:
             chains.append(names.firewall)
-            rules += self._firewall(port, names)
-        sends = [
+            rules += self._firewall_rules(port, names)
+        endpoint_chains = [
             (backend, endpoint_chain(port.text, port.protocol.lower(), backend.text))
             for backend in choice.reachable
         ]
-        chain_of = {backend.text: chain for backend, chain in sends}
+        chain_of = {backend.text: chain for backend, chain in endpoint_chains}
         for chain, backends, is_used in (
             (names.cluster, choice.cluster, port.uses_cluster_endpoints),
             (names.local, choice.local, port.uses_local_endpoints),
         ):
             if backends and is_used:
                 chains.append(chain)
-                rules += self._choosing(port, chain, backends, chain_of)
-        for backend, chain in sends:
+                rules += self._balancing_rules(port, chain, backends, chain_of)
+        for backend, chain in endpoint_chains:
             chains.append(chain)
-            rules += self._sending(port, chain, backend, match)
+            rules += self._endpoint_rules(port, chain, backend, plan.match)
         return chains, rules
 
-    def _external(self, port: ServicePort, names: ChainNames, outside: _Way) -> list[str]:
+    def _external_rules(self, port: ServicePort, names: ChainNames, external: _Route) -> list[str]:
         """Return the rules for external traffic, which is masqueraded unless the policy is
         Local.
         """
-        begin, where = (
-            f"-A {names.external} -m comment --comment",
-            f"for {port.text} external destinations",
-        )
+        prefix = f"-A {names.external} -m comment --comment"
+        destination = f"for {port.text} external destinations"
         from_node = "-m addrtype --src-type LOCAL"
         if not port.is_external_local:
-            rules = [f'{begin} "masquerade traffic {where}" -j {MARK_MASQ}']
+            # The endpoint may be on another node, and its reply must return through this one. The
+            # price is that the endpoint does not see the client's address.
+            rules = [f'{prefix} "masquerade traffic {destination}" -j {MARK_MASQ}']
         else:
-            rules = (
-                [f'{begin} "pod traffic {where}" {self._from_pods} -j {names.cluster}']
-                if self._can_tell
-                else []
+            rules = []
+            if self._detects_pod_traffic:
+                # A Pod's packet is intercepted before it reaches the load balancer, which could
+                # have sent it to any node. So the Pod may use all endpoints despite the policy.
+                rules.append(
+                    f'{prefix} "pod traffic {destination}" {self._from_pods} -j {names.cluster}'
+                )
+            # The node's own programs also use all endpoints. They need masquerading, because
+            # their source address may be the load balancer's IP.
+            rules.append(
+                f'{prefix} "masquerade LOCAL traffic {destination}" {from_node} -j {MARK_MASQ}'
             )
-            rules.append(f'{begin} "masquerade LOCAL traffic {where}" {from_node} -j {MARK_MASQ}')
-            rules.append(f'{begin} "route LOCAL traffic {where}" {from_node} -j {names.cluster}')
-        return [*rules, f"-A {names.external} -j {outside.chain}"] if outside.is_open else rules
+            rules.append(
+                f'{prefix} "route LOCAL traffic {destination}" {from_node} -j {names.cluster}'
+            )
+        if external.has_endpoints:
+            rules.append(f"-A {names.external} -j {external.chain}")
+        return rules
 
-    def _firewall(self, port: ServicePort, names: ChainNames) -> list[str]:
+    def _firewall_rules(self, port: ServicePort, names: ChainNames) -> list[str]:
         """Return the rules for the load balancer's source ranges. Other clients reach the end of
         the chain and are dropped in the filter table.
         """
-        begin = f'-A {names.firewall} -m comment --comment "{port.text} loadbalancer IP"'
+        prefix = f'-A {names.firewall} -m comment --comment "{port.text} loadbalancer IP"'
         rules = [
-            f"{begin} -s {source} -j {names.external}"
+            f"{prefix} -s {source} -j {names.external}"
             for source in port.load_balancer_source_ranges
         ]
         node_ip = ip_address(self.settings.node_ip)
-        same = (
+        same_family = (
             text
             for text in port.load_balancer_source_ranges
             if family_of(text) == family_of(self.settings.node_ip)
         )
-        if any(node_ip in ip_network(text) for text in same):
-            rules += [f"{begin} -s {ip} -j {names.external}" for ip in port.load_balancer_vips]
+        if any(node_ip in ip_network(text) for text in same_family):
+            # Some load balancers make their IP a local address of the node. The node's own requests
+            # then have that IP as their source, so allowing the node means allowing this IP.
+            rules += [f"{prefix} -s {ip} -j {names.external}" for ip in port.load_balancer_vips]
         comment = f'"other traffic to {port.text} will be dropped by {PROXY_FIREWALL}"'
         return [*rules, f"-A {names.firewall} -m comment --comment {comment}"]
 
-    def _choosing(
+    def _balancing_rules(
         self, port: ServicePort, chain: str, backends: tuple[Backend, ...], chain_of: dict[str, str]
     ) -> list[str]:
         """Return the rules that choose the endpoint: the client's previous one if there is session
         affinity, otherwise a random one.
         """
-        begins = [
-            (self._begin(chain, f'"{port.text} -> {backend.text}"'), chain_of[backend.text])
+        jumps = [
+            (self._rule_prefix(chain, f'"{port.text} -> {backend.text}"'), chain_of[backend.text])
             for backend in backends
         ]
         rules = []
         if port.affinity_seconds:
-            how = f"--rcheck --seconds {port.affinity_seconds} --reap"
+            check = f"--rcheck --seconds {port.affinity_seconds} --reap"
             rules = [
-                f"{begin} -m recent --name {target} {how} -j {target}" for begin, target in begins
+                f"{prefix} -m recent --name {target} {check} -j {target}"
+                for prefix, target in jumps
             ]
-        left = len(begins)
-        for begin, target in begins[:-1]:
+        remaining = len(jumps)
+        for prefix, target in jumps[:-1]:
             rules.append(
-                f"{begin} -m statistic --mode random --probability {written(left)} -j {target}"
+                f"{prefix} -m statistic --mode random --probability {rule_probability(remaining)} -j {target}"
             )
-            left -= 1
-        begin, target = begins[-1]
-        return [*rules, f"{begin} -j {target}"]
+            remaining -= 1
+        prefix, target = jumps[-1]
+        # The last endpoint needs no probability: it gets every packet that is left.
+        return [*rules, f"{prefix} -j {target}"]
 
-    def _sending(
+    def _endpoint_rules(
         self, port: ServicePort, chain: str, backend: Backend, match: str
     ) -> tuple[str, str]:
         """Return the rules of an endpoint: DNAT, and masquerading for a Pod that connects to
         itself.
         """
-        begin = self._begin(chain, port.text)
+        prefix = self._rule_prefix(chain, port.text)
         recent = f" -m recent --name {chain} --set" if port.affinity_seconds else ""
         return (
-            f"{begin} -s {backend.ip} -j {MARK_MASQ}",
-            f"{begin}{recent} {match} -j DNAT --to-destination {backend.text}",
+            # Hairpin traffic: a Pod that saw its own address as the source would answer itself
+            # directly, and the DNAT would never be undone.
+            f"{prefix} -s {backend.ip} -j {MARK_MASQ}",
+            f"{prefix}{recent} {match} -j DNAT --to-destination {backend.text}",
         )
 
-    def _begin(self, chain: str, comment: str) -> str:
+    def _rule_prefix(self, chain: str, comment: str) -> str:
         return f"-A {chain}" if self.is_large else f"-A {chain} -m comment --comment {comment}"
 
 
@@ -271,92 +300,103 @@ def lines_of(lines: Iterable[str]) -> str:
     return "".join([f"{line}\n" for line in lines])
 
 
-def _plan(port: ServicePort, choice: Choice, *, counts_localhost: bool) -> _Plan:
-    names, protocol = chains_of(port.name), port.name.protocol.lower()
-    inside, outside = (
-        _way(port, choice, names, is_local=is_local)
-        for is_local in (port.is_internal_local, port.is_external_local)
-    )
+def _plan_port(port: ServicePort, choice: Choice, *, counts_localhost: bool) -> _Plan:
+    names = chains_of(port.name)
+    protocol = port.name.protocol.lower()
     return _Plan(
-        port, choice, names, f"-m {protocol} -p {protocol}", inside, outside, counts_localhost
+        port=port,
+        choice=choice,
+        names=names,
+        match=f"-m {protocol} -p {protocol}",
+        internal=_plan_route(port, choice, names, is_local=port.is_internal_local),
+        external=_plan_route(port, choice, names, is_local=port.is_external_local),
+        counts_localhost=counts_localhost,
     )
 
 
-def _way(port: ServicePort, choice: Choice, names: ChainNames, *, is_local: bool) -> _Way:
+def _plan_route(port: ServicePort, choice: Choice, names: ChainNames, *, is_local: bool) -> _Route:
     why = NO_LOCAL_ENDPOINTS if choice.has_any else NO_ENDPOINTS
-    return _Way(
+    return _Route(
         chain=names.local if is_local else names.cluster,
-        is_open=choice.has_any and (bool(choice.local) or not is_local),
+        has_endpoints=choice.has_any and (bool(choice.local) or not is_local),
         refusal="DROP" if choice.has_any else "REJECT",
         comment=f'"{why.format(port=port.text)}"',
     )
 
 
-def _shared(plan: _Plan) -> list[str]:
+def _shared_rules(plan: _Plan) -> list[str]:
     """Return the rules that jump from an address to the port's chain."""
-    port, names = plan.port, plan.names
-    lines = (
-        [_service_rule(plan, "cluster IP", port.cluster_ip, plan.inside.chain)]
-        if plan.inside.is_open
-        else []
-    )
-    if plan.has_door:
+    port = plan.port
+    names = plan.names
+    lines = []
+    # Without endpoints the packet keeps its destination, so that the filter table can refuse it.
+    if plan.internal.has_endpoints:
+        lines.append(_service_rule(plan, "cluster IP", port.cluster_ip, plan.internal.chain))
+    if plan.has_external_chain:
         lines += [
             _service_rule(plan, "external IP", ip, names.external) for ip in port.external_ips
         ]
-        door = names.firewall if plan.has_guard else names.external
+        first_chain = names.firewall if plan.has_firewall_chain else names.external
         lines += [
-            _service_rule(plan, "loadbalancer IP", ip, door) for ip in port.load_balancer_vips
+            _service_rule(plan, "loadbalancer IP", ip, first_chain)
+            for ip in port.load_balancer_vips
         ]
         if port.node_port:
-            begin, there = (
-                f"-A {NODEPORTS} -m comment --comment {port.text} {plan.match}",
-                f"--dport {port.node_port}",
-            )
+            prefix = f"-A {NODEPORTS} -m comment --comment {port.text} {plan.match}"
+            dport = f"--dport {port.node_port}"
             if plan.counts_localhost:
                 lines.append(
-                    f"{begin} -d 127.0.0.0/8 {there} -m nfacct --nfacct-name {LOCALHOST_COUNTER} -j"
+                    f"{prefix} -d 127.0.0.0/8 {dport} -m nfacct --nfacct-name {LOCALHOST_COUNTER} -j"
                     f" {names.external}"
                 )
-            lines.append(f"{begin} {there} -j {names.external}")
+            # Node ports bypass the firewall chain: source ranges protect only the load balancer's
+            # IP.
+            lines.append(f"{prefix} {dport} -j {names.external}")
     return lines
 
 
-def _filters(plan: _Plan) -> list[str]:
+def _filter_rules(plan: _Plan) -> list[str]:
     """Return the rules that reject or drop packets, and the one that accepts the load balancer's
     health checks.
     """
-    port, match, outside = plan.port, plan.match, plan.outside
-    lines = (
-        []
-        if plan.inside.is_open
-        else [_refusal(SERVICES, plan.inside, f"{match} -d {port.cluster_ip} --dport {port.port}")]
-    )
-    if not outside.is_open:
+    port = plan.port
+    match = plan.match
+    external = plan.external
+    lines = []
+    if not plan.internal.has_endpoints:
+        lines.append(
+            _refusal_rule(
+                SERVICES, plan.internal, f"{match} -d {port.cluster_ip} --dport {port.port}"
+            )
+        )
+    if not external.has_endpoints:
         lines += [
-            _refusal(EXTERNAL_SERVICES, outside, f"{match} -d {ip} --dport {port.port}")
+            _refusal_rule(EXTERNAL_SERVICES, external, f"{match} -d {ip} --dport {port.port}")
             for ip in port.external_ips
         ]
-    if plan.has_guard:
+    if plan.has_firewall_chain:
+        # The packets of allowed clients have an endpoint's address by now, so they do not match.
         why = NOT_ACCEPTED.format(port=port.text, chain=plan.names.firewall)
-        begin = f'-A {PROXY_FIREWALL} -m comment --comment "{why}" {match}'
-        lines += [f"{begin} -d {ip} --dport {port.port} -j DROP" for ip in port.load_balancer_vips]
-    if not outside.is_open:
+        prefix = f'-A {PROXY_FIREWALL} -m comment --comment "{why}" {match}'
+        lines += [f"{prefix} -d {ip} --dport {port.port} -j DROP" for ip in port.load_balancer_vips]
+    if not external.has_endpoints:
         lines += [
-            _refusal(EXTERNAL_SERVICES, outside, f"{match} -d {ip} --dport {port.port}")
+            _refusal_rule(EXTERNAL_SERVICES, external, f"{match} -d {ip} --dport {port.port}")
             for ip in port.load_balancer_vips
         ]
         if port.node_port:
             lines.append(
-                _refusal(
+                _refusal_rule(
                     EXTERNAL_SERVICES,
-                    outside,
+                    external,
                     f"-m addrtype --dst-type LOCAL {match} --dport {port.node_port}",
                 )
             )
+    # This port is open even without local endpoints: the check is how the load balancer learns to
+    # avoid this node.
     if port.health_check_node_port:
-        begin = f'-A {NODEPORTS} -m comment --comment "{port.text} health check node port"'
-        lines.append(f"{begin} -m tcp -p tcp --dport {port.health_check_node_port} -j ACCEPT")
+        prefix = f'-A {NODEPORTS} -m comment --comment "{port.text} health check node port"'
+        lines.append(f"{prefix} -m tcp -p tcp --dport {port.health_check_node_port} -j ACCEPT")
     return lines
 
 
@@ -368,5 +408,5 @@ def _service_rule(plan: _Plan, what: str, ip: str, target: str) -> str:
     )
 
 
-def _refusal(chain: str, way: _Way, where: str) -> str:
-    return f"-A {chain} -m comment --comment {way.comment} {where} -j {way.refusal}"
+def _refusal_rule(chain: str, route: _Route, destination: str) -> str:
+    return f"-A {chain} -m comment --comment {route.comment} {destination} -j {route.refusal}"

@@ -22,11 +22,11 @@ from k8sedu.kube.proxy.iptables.ruleset import Tables
 from k8sedu.kube.proxy.iptables.targets import (
     HANDED_OVER,
     PASSES,
-    connection_marked,
+    apply_connmark,
+    apply_mark,
     is_untracked,
-    marked,
 )
-from k8sedu.kube.proxy.iptables.unknown_matches import Question
+from k8sedu.kube.proxy.iptables.unknown_matches import UnknownCondition
 from k8sedu.kube.proxy.netfilter_path import freed, node_address
 from k8sedu.kube.proxy.packet import (
     NO_REASON,
@@ -42,7 +42,7 @@ from k8sedu.kube.proxy.rule_texts import POLICY_DROP
 from k8sedu.kube.proxy.settings import ProxySettings
 from k8sedu.language import Words
 
-DEEPEST = 64
+MAX_DEPTH = 64
 """Maximum depth of nested chains. Rules that exceed this depth contain a loop, which the kernel
 would not accept.
 """
@@ -62,7 +62,7 @@ class ChainLoopError(K8sEduError, ValueError):
     """Raised if chains contain a loop."""
 
 
-class Ended(NamedTuple):
+class ChainResult(NamedTuple):
     """The result of sending a packet through a chain."""
 
     packet: Packet
@@ -82,8 +82,8 @@ class ChainWalker:
     >>> settings = ProxySettings()
     >>> tables = Ruleset.of({"nat": {"PREROUTING": rules}})
     >>> walker = ChainWalker(tables, State(settings.is_local_address, Random(1)), settings)
-    >>> ended = walker.enter("nat", "PREROUTING", Packet("10.244.1.9", 40001, "10.96.0.7", 80))
-    >>> str(ended.packet), ended.verdict, [step.verdict for step in walker.steps]
+    >>> result = walker.enter("nat", "PREROUTING", Packet("10.244.1.9", 40001, "10.96.0.7", 80))
+    >>> str(result.packet), result.verdict, [step.verdict for step in walker.steps]
     ('TCP 10.244.1.9:40001 → 10.244.1.3:8080', 'ACCEPT', ['DNAT to 10.244.1.3:8080'])
     """
 
@@ -96,12 +96,10 @@ class ChainWalker:
         with_misses: bool = False,
         is_free: Callable[[Packet], bool] = lambda _: True,
     ) -> None:
-        self.tables, self.state, self.settings, self.with_misses = (
-            tables,
-            state,
-            settings,
-            with_misses,
-        )
+        self.tables = tables
+        self.state = state
+        self.settings = settings
+        self.with_misses = with_misses
         self.is_free = is_free
         """Returns whether the replies to a masqueraded packet are distinct from those of other
         connections.
@@ -109,65 +107,45 @@ class ChainWalker:
         self.steps: list[Step] = []
         self.asked = 0
 
-    def enter(self, table: str, hook: Hook, packet: Packet) -> Ended:
+    def enter(self, table: str, hook: Hook, packet: Packet) -> ChainResult:
         """Send a packet through one of a table's built-in chains. If the packet reaches
         the end of the chain, the chain's policy decides.
         """
         if self.tables.rules(table, hook) is None:
-            return Ended(packet, "")
-        ended = self.chain(table, hook, packet, hook=hook)
-        if not ended.verdict and self.tables.policy(table, hook) == "DROP":
-            self._tell(
-                Step(
-                    hook,
-                    table,
-                    hook,
-                    0,
-                    POLICY_DROP,
-                    is_match=True,
-                    verdict=PASSED_BY,
-                    packet=ended.packet,
-                ),
-                Verdict("DROP"),
-                ended.packet,
+            return ChainResult(packet, "")
+        result = self.chain(table, hook, packet, hook=hook)
+        if not result.verdict and self.tables.policy(table, hook) == "DROP":
+            step = Step(
+                hook,
+                table,
+                chain=hook,
+                number=0,
+                rule=POLICY_DROP,
+                is_match=True,
+                verdict=PASSED_BY,
+                packet=result.packet,
             )
-            return Ended(ended.packet, "DROP")
-        return ended
+            self._record_step(step, Verdict("DROP"), result.packet)
+            return ChainResult(result.packet, "DROP")
+        return result
 
-    def chain(self, table: str, chain: str, packet: Packet, *, hook: Hook, depth: int = 0) -> Ended:
+    def chain(
+        self, table: str, chain: str, packet: Packet, *, hook: Hook, depth: int = 0
+    ) -> ChainResult:
         """Send a packet through any chain.
 
         Raises:
             ChainLoopError: the chains contain a loop.
         """
-        if depth > DEEPEST:
+        if depth > MAX_DEPTH:
             raise ChainLoopError(
                 f"chain {chain} of table {table} jumps back to itself, which is an endless loop"
             )
         state = self.state
         for number, rule in enumerate(self.tables.rules(table, chain) or (), 1):
             self.asked += 1
-            objection = rule.objection(packet, state)
-            if objection is not None:
-                if self.with_misses:
-                    why = (
-                        state.drawn
-                        if objection.text.startswith("--probability")
-                        else Reason(f"not {objection.text}")
-                    )
-                    self.steps.append(
-                        Step(
-                            hook,
-                            table,
-                            chain,
-                            number,
-                            rule.text,
-                            is_match=False,
-                            verdict=PASSED_BY,
-                            packet=packet,
-                            why=why,
-                        )
-                    )
+            mismatch = rule.first_mismatch(packet, state)
+            if mismatch is not None and not self.with_misses:
                 continue
             step = Step(
                 hook,
@@ -175,106 +153,121 @@ class ChainWalker:
                 chain,
                 number,
                 rule.text,
-                is_match=True,
+                is_match=mismatch is None,
                 verdict=PASSED_BY,
                 packet=packet,
             )
-            ended = self._do(rule, step, depth)
-            packet = ended.packet
-            if ended.verdict == "RETURN":
-                return Ended(packet, "")
-            if ended.verdict:
-                return ended
-        return Ended(packet, "")
+            if mismatch is not None:
+                is_random = mismatch.text.startswith("--probability")
+                why = state.drawn if is_random else Reason(f"not {mismatch.text}")
+                self.steps.append(step._replace(why=why))
+                continue
+            result = self._apply_target(rule, step, depth)
+            packet = result.packet
+            # RETURN ends only this chain. Any other verdict also ends the chains that jumped here.
+            if result.verdict == "RETURN":
+                return ChainResult(packet, "")
+            if result.verdict:
+                return result
+        return ChainResult(packet, "")
 
     # -- targets -----------------------------------------------------------------------------------
 
-    def _do(self, rule: Rule, step: Step, depth: int) -> Ended:
+    def _apply_target(self, rule: Rule, step: Step, depth: int) -> ChainResult:
         """Apply the target of a matching rule."""
-        target, packet = rule.target, step.packet
+        target = rule.target
+        packet = step.packet
         if (
             target == "DROP"
             and self.state.unknown is not None
             and DISPATCH.match(step.chain)
             and not rule.parts.head
         ):
-            self._tell(
+            self._record_step(
                 step, Verdict("skipped: the chain for this interface is not in the dump"), packet
             )
-            return Ended(packet, "RETURN")
+            return ChainResult(packet, "RETURN")
         if target in {"", "ACCEPT", "DROP", "REJECT", "RETURN"}:
-            self._tell(step, Verdict(target), packet)
-            return Ended(packet, target)
+            self._record_step(step, Verdict(target), packet)
+            return ChainResult(packet, target)
         if target in NAT:
             after = NAT[target](self, rule, packet, step.hook)
-            self._tell(step, _rewriting(target, packet, after), after)
-            return Ended(after, "ACCEPT")
+            self._record_step(step, _nat_verdict(target, packet, after), after)
+            # A NAT target is final, so a rule that marks the packet must come before it.
+            return ChainResult(after, "ACCEPT")
         if target in PASSES:
-            return Ended(self._pass(rule, step), "")
+            return ChainResult(self._apply_non_terminating(rule, step), "")
         if target in HANDED_OVER:
-            self._tell(step, Verdict(target), packet)
-            return Ended(
-                packet, "ACCEPT" if self.state.is_so(_let_through(target), default=True) else "DROP"
+            self._record_step(step, Verdict(target), packet)
+            return ChainResult(
+                packet,
+                "ACCEPT" if self.state.assume(_program_accepts(target), default=True) else "DROP",
             )
-        self._tell(step, Verdict("goto" if rule.parts.is_goto else "jump", target), packet)
-        ended = self.chain(step.table, target, packet, hook=step.hook, depth=depth + 1)
-        return (
-            ended._replace(verdict="RETURN") if rule.parts.is_goto and not ended.verdict else ended
-        )
+        self._record_step(step, Verdict("goto" if rule.parts.is_goto else "jump", target), packet)
+        result = self.chain(step.table, target, packet, hook=step.hook, depth=depth + 1)
+        if rule.parts.is_goto and not result.verdict:
+            # Unlike a jump, a goto does not come back to the next rule of this chain.
+            return result._replace(verdict="RETURN")
+        return result
 
-    def _pass(self, rule: Rule, step: Step) -> Packet:
+    def _apply_non_terminating(self, rule: Rule, step: Step) -> Packet:
         """Apply a target that only marks the packet or its connection, or disables conntrack for
         it.
         """
-        packet, verdict = step.packet, Verdict(rule.target)
+        packet = step.packet
+        verdict = Verdict(rule.target)
         if rule.target == "MARK":
-            packet = marked(packet, rule.parts)
+            packet = apply_mark(packet, rule.parts)
             verdict = Verdict("MARK", f"{packet.mark:#x}")
         elif rule.target == "CONNMARK":
-            packet, self.state.connection_mark = connection_marked(
+            packet, self.state.connection_mark = apply_connmark(
                 packet, self.state.connection_mark, rule.parts
             )
         elif is_untracked(rule.parts):
-            self.state.ct_states, verdict = frozenset({"UNTRACKED"}), UNTRACKED
-        self._tell(step, verdict, packet)
+            self.state.ct_states = frozenset({"UNTRACKED"})
+            verdict = UNTRACKED
+        self._record_step(step, verdict, packet)
         return packet
 
-    def _tell(self, step: Step, verdict: Verdict, packet: Packet) -> None:
-        drawn, self.state.drawn = self.state.drawn, NO_REASON
+    def _record_step(self, step: Step, verdict: Verdict, packet: Packet) -> None:
+        drawn = self.state.drawn
+        self.state.drawn = NO_REASON
         why = drawn if "--probability" in step.rule else NO_REASON
         self.steps.append(step._replace(verdict=verdict, packet=packet, why=why))
 
     def _dnat(self, rule: Rule, packet: Packet, hook: Hook) -> Packet:  # noqa: ARG002 (all targets are called alike)
-        ip, port = _where(
-            _option(rule, "--to-destination"), packet.destination, packet.destination_port
+        ip, port = _parse_nat_address(
+            _target_option(rule, "--to-destination"), packet.destination, packet.destination_port
         )
         self.state.ct_states |= {"DNAT"}
         return packet._replace(destination=ip, destination_port=port)
 
     def _redirect(self, rule: Rule, packet: Packet, hook: Hook) -> Packet:
         """Redirect a packet to the node itself, at the address of the incoming interface."""
-        port = int(_option(rule, "--to-ports").partition("-")[0] or packet.destination_port)
+        port = int(_target_option(rule, "--to-ports").partition("-")[0] or packet.destination_port)
         self.state.ct_states |= {"DNAT"}
-        own = (
-            ("::1" if self.settings.is_ipv6 else "127.0.0.1")
-            if hook == "OUTPUT"
-            else node_address(self.settings, packet.in_interface)
-        )
-        return packet._replace(destination=own, destination_port=port)
+        if hook == "OUTPUT":
+            # A packet from the node itself has no incoming interface.
+            address = "::1" if self.settings.is_ipv6 else "127.0.0.1"
+        else:
+            address = node_address(self.settings, packet.in_interface)
+        return packet._replace(destination=address, destination_port=port)
 
     def _netmap(self, rule: Rule, packet: Packet, hook: Hook) -> Packet:
         """Map an address to a different network and keep its host part: the destination of incoming
         packets, the source of outgoing ones.
         """
-        network = ip_network(_option(rule, "--to"), strict=False)
+        network = ip_network(_target_option(rule, "--to"), strict=False)
         if hook in {"PREROUTING", "OUTPUT"}:
             self.state.ct_states |= {"DNAT"}
-            return packet._replace(destination=_mapped(packet.destination, network))
+            return packet._replace(destination=_map_address(packet.destination, network))
         self.state.ct_states |= {"SNAT"}
-        return packet._replace(source=_mapped(packet.source, network))
+        return packet._replace(source=_map_address(packet.source, network))
 
     def _snat(self, rule: Rule, packet: Packet, hook: Hook) -> Packet:  # noqa: ARG002 (as above)
-        ip, port = _where(_option(rule, "--to-source"), packet.source, packet.source_port)
+        ip, port = _parse_nat_address(
+            _target_option(rule, "--to-source"), packet.source, packet.source_port
+        )
         self.state.ct_states |= {"SNAT"}
         return freed(packet._replace(source=ip, source_port=port), self.is_free)
 
@@ -298,9 +291,9 @@ NAT: dict[str, Callable[[ChainWalker, Rule, Packet, Hook], Packet]] = {
 }
 
 
-def _let_through(target: str) -> Question:
+def _program_accepts(target: str) -> UnknownCondition:
     """Return the unknown condition: whether a program accepts a packet that is passed to it."""
-    return Question(
+    return UnknownCondition(
         Words(
             f"the program behind {target} lets the packet through",
             f"{target} 背后的程序放行该数据包",
@@ -309,31 +302,34 @@ def _let_through(target: str) -> Question:
     )
 
 
-def _option(rule: Rule, name: str) -> str:
+def _target_option(rule: Rule, name: str) -> str:
     return next((option.value for option in rule.parts.options if option.name == name), "")
 
 
-def _where(text: str, kept: str, port: int) -> tuple[str, int]:
+def _parse_nat_address(text: str, default_ip: str, port: int) -> tuple[str, int]:
     """Return address and port of `10.0.0.1:80`, `10.0.0.1`, `:80` or `[fd00::1]:80`; for a range,
     its first values.
     """
     if text.startswith("["):
-        ip, _, given = text[1:].partition("]")
-        given = given.removeprefix(":")
+        ip, _, port_text = text[1:].partition("]")
+        port_text = port_text.removeprefix(":")
     elif text.count(":") > 1:
-        ip, given = text, ""
+        # An IPv6 address has a port only if it is in brackets.
+        ip = text
+        port_text = ""
     else:
-        ip, _, given = text.partition(":")
-    return ip.partition("-")[0] or kept, int(given.partition("-")[0]) if given else port
+        ip, _, port_text = text.partition(":")
+    return ip.partition("-")[0] or default_ip, int(
+        port_text.partition("-")[0]
+    ) if port_text else port
 
 
-def _mapped(address: str, network: IPv4Network | IPv6Network) -> str:
-    return str(
-        ip_address(int(network.network_address) | int(ip_address(address)) & int(network.hostmask))
-    )
+def _map_address(address: str, network: IPv4Network | IPv6Network) -> str:
+    host_bits = int(ip_address(address)) & int(network.hostmask)
+    return str(ip_address(int(network.network_address) | host_bits))
 
 
-def _rewriting(target: str, before: Packet, after: Packet) -> Verdict:
+def _nat_verdict(target: str, before: Packet, after: Packet) -> Verdict:
     if target in {"DNAT", "REDIRECT"} or before.destination != after.destination:
         to = socket_text(after.destination, after.destination_port)
         return Verdict(target, to, link="to")

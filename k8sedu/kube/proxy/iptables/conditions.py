@@ -14,7 +14,11 @@ from typing import NamedTuple
 
 from k8sedu.kube.proxy.iptables.recent import Recent
 from k8sedu.kube.proxy.iptables.syntax import Module, Option
-from k8sedu.kube.proxy.iptables.unknown_matches import Question, UnknownMatches, is_interface
+from k8sedu.kube.proxy.iptables.unknown_matches import (
+    UnknownCondition,
+    UnknownMatches,
+    is_interface,
+)
 from k8sedu.kube.proxy.packet import NO_REASON, Packet, Reason, is_inside
 
 Matcher = Callable[[Module, Packet], bool]
@@ -48,7 +52,7 @@ class State:
     interface_with: Callable[[str], str] = lambda _: ""
     """Returns the interface that has an address of the node."""
 
-    def is_so(self, question: Question, *, default: bool = False) -> bool:
+    def assume(self, question: UnknownCondition, *, default: bool = False) -> bool:
         """Return the assumed result of an unknown condition, or the default."""
         return default if self.unknown is None else self.unknown.ask(question)
 
@@ -71,14 +75,14 @@ class Condition(NamedTuple):
     test: Test
 
 
-def negated(option: Option, test: Test) -> Test:
+def apply_negation(option: Option, test: Test) -> Test:
     """Return the test, negated if the option has a `!`."""
     if not option.is_negated:
         return test
     return lambda packet, state: not test(packet, state)
 
 
-def said(option: Option) -> str:
+def format_option(option: Option) -> str:
     """Return the option as text."""
     return " ".join([*(["!"] if option.is_negated else []), option.name, *option.values])
 
@@ -86,12 +90,12 @@ def said(option: Option) -> str:
 # -- the header ------------------------------------------------------------------------------------
 
 
-def about_the_header(option: Option) -> Condition:
+def header_condition(option: Option) -> Condition:
     """Return the condition for an option that concerns the packet's header."""
-    return Condition(said(option), negated(option, HEAD[option.name](option.value)))
+    return Condition(format_option(option), apply_negation(option, HEAD[option.name](option.value)))
 
 
-def _single(text: str) -> str | None:
+def _single_address(text: str) -> str | None:
     """Return the address if the text denotes a single one.
 
     Raises:
@@ -99,44 +103,39 @@ def _single(text: str) -> str | None:
     """
     ip_network(text, strict=False)
     ip, _, length = text.partition("/")
-    return str(ip_address(ip)) if length in {"", "32" if ":" not in ip else "128"} else None
+    full_length = "128" if ":" in ip else "32"
+    return str(ip_address(ip)) if length in {"", full_length} else None
 
 
-def _destination(text: str) -> Test:
-    ip = _single(text)
-    return (
-        (lambda packet, _: packet.destination == ip)
-        if ip is not None
-        else lambda packet, _: is_inside(packet.destination, text)
-    )
+def _destination_test(text: str) -> Test:
+    ip = _single_address(text)
+    if ip is not None:
+        return lambda packet, _: packet.destination == ip
+    return lambda packet, _: is_inside(packet.destination, text)
 
 
-def _source(text: str) -> Test:
-    ip = _single(text)
-    return (
-        (lambda packet, _: packet.source == ip)
-        if ip is not None
-        else lambda packet, _: is_inside(packet.source, text)
-    )
+def _source_test(text: str) -> Test:
+    ip = _single_address(text)
+    if ip is not None:
+        return lambda packet, _: packet.source == ip
+    return lambda packet, _: is_inside(packet.source, text)
 
 
 NUMBERS = {"6": "TCP", "17": "UDP", "132": "SCTP"}
 
 
-def _protocol(text: str) -> Test:
+def _protocol_test(text: str) -> Test:
     name = NUMBERS.get(text, text.upper())
-    return (
-        (lambda _packet, _state: True)
-        if name in {"ALL", "0"}
-        else lambda packet, _: packet.protocol == name
-    )
+    if name in {"ALL", "0"}:
+        return lambda _packet, _state: True
+    return lambda packet, _: packet.protocol == name
 
 
-def _in_interface(text: str) -> Test:
+def _in_interface_test(text: str) -> Test:
     return lambda packet, state: state.is_behind(packet.source, packet.in_interface, text)
 
 
-def _out_interface(text: str) -> Test:
+def _out_interface_test(text: str) -> Test:
     return lambda packet, state: state.is_behind(packet.destination, packet.out_interface, text)
 
 
@@ -148,10 +147,10 @@ def never(_packet: Packet, _state: State) -> bool:
 
 
 HEAD: dict[str, Callable[[str], Test]] = {
-    "-s": _source,
-    "-d": _destination,
-    "-p": _protocol,
-    "-i": _in_interface,
-    "-o": _out_interface,
+    "-s": _source_test,
+    "-d": _destination_test,
+    "-p": _protocol_test,
+    "-i": _in_interface_test,
+    "-o": _out_interface_test,
     "-f": lambda _: never,
 }

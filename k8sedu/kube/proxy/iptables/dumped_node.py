@@ -71,7 +71,7 @@ class NodeError(K8sEduError, ValueError):
     """Raised if an address or an interface is not valid."""
 
 
-class Told(NamedTuple):
+class NodeFacts(NamedTuple):
     """Properties of the node that the user specifies."""
 
     addresses: tuple[str, ...] = ()
@@ -93,7 +93,7 @@ def is_inside(ip: str) -> bool:
 
 
 def settings_of(
-    ruleset: Ruleset, client: str, told: Told, *, is_outside: bool = False
+    ruleset: Ruleset, client: str, facts: NodeFacts, *, is_outside: bool = False
 ) -> ProxySettings:
     """Return the settings of a dump's node. They are derived from the user's data, the rules, and
     the client's address, which is assumed to be that of a Pod.
@@ -102,27 +102,28 @@ def settings_of(
         NodeError: an address is not valid.
     """
     try:
-        whole = [ip_interface(text) for text in told.addresses or (UNKNOWN,)]
+        addresses = [ip_interface(text) for text in facts.addresses or (UNKNOWN,)]
     except ValueError as error:
         raise NodeError(f"--address: {error} (a valid one looks like 192.168.10.11/24)") from None
     interfaces = {
         "lo": ("127.0.0.1/8", "::1/128"),
-        UPLINK: tuple(map(str, whole)),
+        UPLINK: tuple(map(str, addresses)),
         **_bridges(ruleset),
     }
-    interfaces |= {NODE_CACHE: cached} if (cached := _node_cache(ruleset)) else {}
-    asker = ip_address(client)
+    if cache_addresses := _dns_cache_addresses(ruleset):
+        interfaces[NODE_CACHE] = cache_addresses
+    client_ip = ip_address(client)
     known = [ip_interface(text).network for texts in interfaces.values() for text in texts]
-    if not is_outside and is_inside(client) and all(asker not in network for network in known):
-        interfaces[PODS] = (_gateway(client),)
+    if not is_outside and is_inside(client) and all(client_ip not in network for network in known):
+        interfaces[PODS] = (_guess_gateway(client),)
     family: IpFamily = "IPv6" if ":" in client else "IPv4"
     return ProxySettings(
-        node_name="the node", node_ip=str(whole[0].ip), ip_family=family, interfaces=interfaces
+        node_name="the node", node_ip=str(addresses[0].ip), ip_family=family, interfaces=interfaces
     )
 
 
 def site_of(
-    ruleset: Ruleset, client: str, destination: str, told: Told, *, is_described: bool = False
+    ruleset: Ruleset, client: str, destination: str, facts: NodeFacts, *, is_described: bool = False
 ) -> Site:
     """Return what is known, and what is open, about the properties that the rules may depend on.
     Manifests contain the node's addresses, but not the names of its interfaces.
@@ -133,7 +134,8 @@ def site_of(
         if " -i " in line or " -o " in line
         for name in INTERFACE.findall(line)
     )
-    is_sure = bool(told.addresses) or is_described or is_service_address(ruleset, destination)
+    # A destination that is not a cluster IP may be the node itself, as for a node port.
+    is_sure = bool(facts.addresses) or is_described or is_service_address(ruleset, destination)
     unsure = frozenset(() if is_sure else (destination,))
     pod = (
         client
@@ -141,13 +143,13 @@ def site_of(
         else ""
     )
     return Site(
-        told.sets,
-        tuple(names),
-        frozenset({PODS, UPLINK, "cbr0"}),
-        unsure,
-        told.routes,
-        _bridges(ruleset),
-        pod,
+        sets=facts.sets,
+        interfaces=tuple(names),
+        unnamed=frozenset({PODS, UPLINK, "cbr0"}),
+        unsure=unsure,
+        via=facts.routes,
+        networks=_bridges(ruleset),
+        pod=pod,
     )
 
 
@@ -185,12 +187,13 @@ def pod_networks(ruleset: Ruleset, client: str) -> tuple[str, ...]:
     networks = dict.fromkeys(
         match[1] for match in map(PODS_OF_CLUSTER.match, lines) if match is not None
     )
-    return tuple(networks) or (
-        (f"{client}/{128 if ':' in client else 32}",) if is_inside(client) else ()
-    )
+    if networks or not is_inside(client):
+        return tuple(networks)
+    length = 128 if ":" in client else 32
+    return (f"{client}/{length}",)
 
 
-def _node_cache(ruleset: Ruleset) -> tuple[str, ...]:
+def _dns_cache_addresses(ruleset: Ruleset) -> tuple[str, ...]:
     """Return the addresses of the node's own DNS cache. Packets to these addresses are not
     translated.
     """
@@ -202,7 +205,7 @@ def _node_cache(ruleset: Ruleset) -> tuple[str, ...]:
     )
 
 
-def _gateway(client: str) -> str:
+def _guess_gateway(client: str) -> str:
     """Return the address that the node probably has in the client's network, with the prefix
     length.
     """
@@ -216,7 +219,7 @@ def _gateway(client: str) -> str:
 
 def is_service_address(ruleset: Ruleset, ip: str) -> bool:
     """Return whether an address is a cluster IP in the rules."""
-    return any("cluster IP" in line for line in _about(ruleset, ip))
+    return any("cluster IP" in line for line in _service_rules_for(ruleset, ip))
 
 
 def services_in(ruleset: Ruleset) -> Iterator[Service]:
@@ -260,13 +263,15 @@ def ports_of(ruleset: Ruleset, ip: str) -> tuple[str, ...]:
     >>> ports_of(Ruleset.of({"nat": {"KUBE-SERVICES": rules}}), "10.96.0.7")
     ('80/TCP',)
     """
-    matches = [re.search(r"-p (\w+) .*--dport (\d+)", line) for line in _about(ruleset, ip)]
+    matches = [
+        re.search(r"-p (\w+) .*--dport (\d+)", line) for line in _service_rules_for(ruleset, ip)
+    ]
     return tuple(
         dict.fromkeys(f"{match[2]}/{match[1].upper()}" for match in matches if match is not None)
     )
 
 
-def _about(ruleset: Ruleset, ip: str) -> list[str]:
+def _service_rules_for(ruleset: Ruleset, ip: str) -> list[str]:
     lines = [
         line
         for table in ("nat", "filter")
@@ -275,11 +280,11 @@ def _about(ruleset: Ruleset, ip: str) -> list[str]:
     return [line for line in lines if f"-d {ip}/" in line or f"-d {ip} " in line]
 
 
-def blind_spot(ruleset: Ruleset) -> Words | None:
+def why_no_services(ruleset: Ruleset) -> Words | None:
     """Return why these rules contain no Services: kube-proxy uses a different mode on that node, or
     a table is missing.
 
-    >>> blind_spot(Ruleset.of({"filter": {"FORWARD": []}})).en
+    >>> why_no_services(Ruleset.of({"filter": {"FORWARD": []}})).en
     'the dump does not contain the nat table, which translates the addresses of Services: run
     `iptables-save` without -t to include it'
     """
@@ -316,7 +321,7 @@ def blind_spot(ruleset: Ruleset) -> Words | None:
     return None
 
 
-def refuses_elsewhere(ruleset: Ruleset) -> Words | None:
+def missing_filter_note(ruleset: Ruleset) -> Words | None:
     """Return a note if the filter table is missing: Services without endpoints have no rules in the
     nat table.
     """

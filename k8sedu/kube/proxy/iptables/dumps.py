@@ -16,7 +16,7 @@ import re
 from collections.abc import Iterator
 from typing import NamedTuple
 
-from k8sedu.kube.proxy.iptables.ruleset import BUILT_IN, Ruleset, RulesetError, is_of_six
+from k8sedu.kube.proxy.iptables.ruleset import BUILT_IN, Ruleset, RulesetError, is_ipv6_dump
 
 BEGINNING = 1 << 16
 """Number of characters that are checked to recognize the format of the input."""
@@ -103,7 +103,8 @@ def is_dump(text: str, source: str = "the text") -> bool:
         RulesetError: the text is the output of a tool that is not supported.
     """
     beginning = text[:BEGINNING]
-    table, manifest = TABLE.search(beginning), MANIFEST.search(beginning)
+    table = TABLE.search(beginning)
+    manifest = MANIFEST.search(beginning)
     if manifest is not None and (table is None or manifest.start() < table.start()):
         return False
     if OF_FRAMES.search(beginning) is None and (
@@ -124,17 +125,19 @@ def read_dump(text: str, source: str = "the dump") -> Dump:
             family.
     """
     text = (COLOURS.sub("", text) if "\x1b" in text else text).replace("\xa0", " ")
-    text = _without_half_a_line(text) if TABLE.search(text) else text
+    text = _drop_incomplete_line(text) if TABLE.search(text) else text
     by_family: dict[bool, list[_Part]] = {}
-    for part in _saved_parts(text) if TABLE.search(text) else _listed_parts(text, source):
-        by_family.setdefault(is_of_six(part.text), []).append(part)
+    for part in (
+        _split_save_output(text) if TABLE.search(text) else _split_list_output(text, source)
+    ):
+        by_family.setdefault(is_ipv6_dump(part.text), []).append(part)
     rulesets = tuple(
-        _ruleset(parts, source, is_ipv6=is_ipv6) for is_ipv6, parts in by_family.items()
+        _build_ruleset(parts, source, is_ipv6=is_ipv6) for is_ipv6, parts in by_family.items()
     )
     return Dump(rulesets, tuple(_notes(text, source, rulesets)))
 
 
-def _without_half_a_line(text: str) -> str:
+def _drop_incomplete_line(text: str) -> str:
     """Remove an incomplete last line. A dump ends with COMMIT, so a last line without a line break
     was cut off.
     """
@@ -155,67 +158,81 @@ class _Part(NamedTuple):
     """
 
 
-def _ruleset(parts: list[_Part], source: str, *, is_ipv6: bool) -> Ruleset:
-    made, seen = Ruleset(is_ipv6=is_ipv6), set[str]()
+def _build_ruleset(parts: list[_Part], source: str, *, is_ipv6: bool) -> Ruleset:
+    ruleset = Ruleset(is_ipv6=is_ipv6)
+    seen = set[str]()
     for part in parts:
         if seen and (not part.table or part.table in seen):
+            # The same dump, pasted twice, is harmless.
             if part.text.strip() == parts[0].text.strip():
                 continue
             raise RulesetError(
                 f"{source}, line {part.line}: a second dump begins here; give the dump of only one"
                 " node"
             )
-        made.restore(part.text, source, is_whole=True, first_line=part.line, table=part.table)
-        seen |= set(made.tables)
-    return made
+        ruleset.restore(part.text, source, is_whole=True, first_line=part.line, table=part.table)
+        seen |= set(ruleset.tables)
+    return ruleset
 
 
-def _saved_parts(text: str) -> Iterator[_Part]:
+def _split_save_output(text: str) -> Iterator[_Part]:
     """Yield each complete dump in the input. A new dump begins at a repeated table, or at the
     name of the tool for the other IP family.
     """
-    begin, header, family, seen = 0, -1, "", set[str]()
+    begin = 0
+    header = -1
+    family = ""
+    seen = set[str]()
     for head in HEADS.finditer(text):
-        if head[1] is not None:
-            header, again = head.start(), family not in {"", head[1]}
-            family = head[1]
+        tool, table = head.groups()
+        if tool is not None:
+            header = head.start()
+            starts_new_dump = family not in {"", tool}
+            family = tool
         else:
-            again = head[2] in seen
-        if again and seen:
+            starts_new_dump = table in seen
+        if starts_new_dump and seen:
             end = header if header > begin else head.start()
-            yield _Part(text[begin:end], _line(text, begin))
-            begin, seen = end, set()
-        if head[2] is not None:
-            seen.add(head[2])
+            yield _Part(text[begin:end], _line_number(text, begin))
+            begin = end
+            seen = set()
+        if table is not None:
+            seen.add(table)
             header = -1
-    yield _Part(text[begin:], _line(text, begin))
+    yield _Part(text[begin:], _line_number(text, begin))
 
 
-def _line(text: str, place: int) -> int:
+def _line_number(text: str, place: int) -> int:
     return text.count("\n", 0, place) + 1
 
 
-def _listed_parts(text: str, source: str) -> Iterator[_Part]:
+def _split_list_output(text: str, source: str) -> Iterator[_Part]:
     """Yield the tables of one or more outputs of `iptables -S`, which are recognized by the
     built-in chains.
     """
     lines = [line if line.lstrip().startswith(("-", "[")) else "" for line in text.split("\n")]
-    begin, has_rules = 0, False
+    begin = 0
+    has_rules = False
+    # Each table starts with its policies. The extra "-P" ends the last table.
     for place, line in enumerate([*lines, "-P"]):
         if line.startswith("-P") and has_rules:
             yield _Part(
-                "\n".join(lines[begin:place]), begin + 1, _table_of(lines[begin:place], source)
+                "\n".join(lines[begin:place]), begin + 1, _guess_table(lines[begin:place], source)
             )
-            begin, has_rules = place, False
+            begin = place
+            has_rules = False
         has_rules = has_rules or (line != "" and not line.startswith("-P"))
 
 
-def _table_of(lines: list[str], source: str) -> str:
-    own = {line.split()[1] for line in lines if line.startswith("-P ")}
-    if not own:
+def _guess_table(lines: list[str], source: str) -> str:
+    built_in = {line.split()[1] for line in lines if line.startswith("-P ")}
+    if not built_in:
         raise RulesetError(f"{source} contains only part of a node's rules: {WANTED}")
-    fitting = [table for table, chains in BUILT_IN.items() if own == set(chains)]
-    return "filter" if "filter" in fitting else fitting[0] if fitting else "nat"
+    fitting = [table for table, chains in BUILT_IN.items() if built_in == set(chains)]
+    # The security table has the same chains, but `iptables -S` lists the filter table by default.
+    if "filter" in fitting:
+        return "filter"
+    return fitting[0] if fitting else "nat"
 
 
 def _notes(text: str, source: str, rulesets: tuple[Ruleset, ...]) -> Iterator[str]:

@@ -64,6 +64,7 @@ JUMPS = (
     Jump("filter", "INPUT", PROXY_FIREWALL, "kubernetes load balancer firewall", only_new=True),
     Jump("filter", "OUTPUT", PROXY_FIREWALL, "kubernetes load balancer firewall", only_new=True),
     Jump("filter", "FORWARD", PROXY_FIREWALL, "kubernetes load balancer firewall", only_new=True),
+    # The node's own packets never pass PREROUTING, so Services need a jump in both chains.
     Jump("nat", "OUTPUT", SERVICES, "kubernetes service portals"),
     Jump("nat", "PREROUTING", SERVICES, "kubernetes service portals"),
     Jump("nat", "POSTROUTING", POSTROUTING, "kubernetes postrouting rules"),
@@ -73,11 +74,11 @@ JUMPS = (
 """The jumps in the order in which kube-proxy inserts them."""
 
 
-def ensured(jumps: tuple[Jump, ...] = JUMPS) -> tuple[str, ...]:
+def jump_commands(jumps: tuple[Jump, ...] = JUMPS) -> tuple[str, ...]:
     """Return two commands for each jump: one creates the target chain, and the other inserts the
     jump.
 
-    >>> ensured()[:2][0]
+    >>> jump_commands()[0]
     '-t filter -N KUBE-EXTERNAL-SERVICES'
     """
     return tuple(command for jump in jumps for command in _commands(jump))

@@ -17,10 +17,10 @@ from k8sedu.kube.proxy.iptables.conditions import (
     Condition,
     State,
     Test,
-    about_the_header,
-    negated,
+    apply_negation,
+    format_option,
+    header_condition,
     never,
-    said,
 )
 from k8sedu.kube.proxy.iptables.open_matches import open_condition
 from k8sedu.kube.proxy.iptables.probability import SCALE, threshold
@@ -42,19 +42,22 @@ CHANGING = {"statistic", "recent"}
 def conditions(parts: Parts) -> tuple[Condition, ...]:
     """Return the conditions of a rule in the order in which they are checked.
 
-    >>> from k8sedu.kube.proxy.iptables.syntax import take_apart
+    >>> from k8sedu.kube.proxy.iptables.syntax import parse_rule
     >>> match = "-s 10.0.0.0/8 -i eth0 -m set --match-set POOLS src -p tcp -m tcp --dport 80"
     >>> line = f"-A A {match} -j ACCEPT"
-    >>> [condition.text for condition in conditions(take_apart(line))]
+    >>> [condition.text for condition in conditions(parse_rule(line))]
     ['-s 10.0.0.0/8', '-p tcp', '--dport 80', '-i eth0', '-m set --match-set POOLS src']
     """
-    head = sorted(parts.head, key=lambda option: "-d-s-p-f-i-o".index(option.name))
-    plain = [about_the_header(option) for option in head if option.name not in {"-i", "-o"}]
-    late = [about_the_header(option) for option in head if option.name in {"-i", "-o"}]
+    order = ("-d", "-s", "-p", "-f", "-i", "-o")
+    head = sorted(parts.head, key=lambda option: order.index(option.name))
+    plain = [header_condition(option) for option in head if option.name not in {"-i", "-o"}]
+    late = [header_condition(option) for option in head if option.name in {"-i", "-o"}]
     last: list[Condition] = []
     for module in parts.modules:
-        if module.name in MODULES:
-            (last if module.name in CHANGING else plain).extend(MODULES[module.name](module))
+        if module.name in CHANGING:
+            last.extend(MODULES[module.name](module))
+        elif module.name in MODULES:
+            plain.extend(MODULES[module.name](module))
         elif module.name not in SILENT:
             late.append(open_condition(module))
     if parts.target in NOTED or not parts.target:
@@ -68,21 +71,22 @@ def _without_unknown(test: Test) -> Test:
     for the opposite answer.
     """
 
-    def asked(packet: Packet, state: State) -> bool:
-        unknown, state.unknown = state.unknown, None
+    def test_with_defaults(packet: Packet, state: State) -> bool:
+        unknown = state.unknown
+        state.unknown = None
         try:
             return test(packet, state)
         finally:
             state.unknown = unknown
 
-    return asked
+    return test_with_defaults
 
 
 # -- ports -----------------------------------------------------------------------------------------
 
 
 @lru_cache(maxsize=4096)
-def _ports(text: str) -> tuple[tuple[int, int], ...]:
+def _parse_ports(text: str) -> tuple[tuple[int, int], ...]:
     """Parse ranges of ports: `80`, `30000:32767`, `80,443`."""
     pairs = (part.partition(":") for part in text.split(","))
     return tuple(
@@ -91,55 +95,55 @@ def _ports(text: str) -> tuple[tuple[int, int], ...]:
     )
 
 
-def _is_among(port: int, text: str) -> bool:
-    return any(first <= port <= last for first, last in _ports(text))
+def _is_in_ranges(port: int, text: str) -> bool:
+    return any(first <= port <= last for first, last in _parse_ports(text))
 
 
 def _port_conditions(module: Module) -> Iterator[Condition]:
     for option in module.options:
         if option.name in {"--dport", "--dports", "--destination-port", "--destination-ports"}:
-            test = _to_port(option.value)
+            test = _destination_port_test(option.value)
         elif option.name in {"--sport", "--sports", "--source-port", "--source-ports"}:
-            test = _from_port(option.value)
+            test = _source_port_test(option.value)
         elif option.name in {"--port", "--ports"}:
-            test = _either_port(option.value)
+            test = _either_port_test(option.value)
         else:
-            test = _with_flags(option)
-        yield Condition(said(option), negated(option, test))
+            test = _flags_test(option)
+        yield Condition(format_option(option), apply_negation(option, test))
 
 
-def _to_port(text: str) -> Test:
+def _destination_port_test(text: str) -> Test:
     if text.isdigit():
         port = int(text)
         return lambda packet, _: packet.destination_port == port
-    return lambda packet, _: _is_among(packet.destination_port, text)
+    return lambda packet, _: _is_in_ranges(packet.destination_port, text)
 
 
-def _from_port(text: str) -> Test:
-    return lambda packet, _: _is_among(packet.source_port, text)
+def _source_port_test(text: str) -> Test:
+    return lambda packet, _: _is_in_ranges(packet.source_port, text)
 
 
-def _either_port(text: str) -> Test:
+def _either_port_test(text: str) -> Test:
     return lambda packet, _: (
-        _is_among(packet.source_port, text) or _is_among(packet.destination_port, text)
+        _is_in_ranges(packet.source_port, text) or _is_in_ranges(packet.destination_port, text)
     )
 
 
-def _with_flags(option: Option) -> Test:
+def _flags_test(option: Option) -> Test:
     """Return the test for TCP flags. The first packet of a connection has SYN, its reply SYN and
     ACK; no other flags occur in this model.
     """
     if option.name not in {"--syn", "--tcp-flags"}:
         return never
-    looked_at, wanted = map(
-        _flags, ("FIN,SYN,RST,ACK", "SYN") if option.name == "--syn" else option.values
+    mask, wanted = map(
+        _parse_flags, ("FIN,SYN,RST,ACK", "SYN") if option.name == "--syn" else option.values
     )
     return lambda _, state: (
-        looked_at & ({"SYN", "ACK"} if "ESTABLISHED" in state.ct_states else {"SYN"}) == wanted
+        mask & ({"SYN", "ACK"} if "ESTABLISHED" in state.ct_states else {"SYN"}) == wanted
     )
 
 
-def _flags(text: str) -> frozenset[str]:
+def _parse_flags(text: str) -> frozenset[str]:
     """Parse flag names, including ALL and NONE."""
     return frozenset(
         {"SYN", "ACK", "FIN", "RST", "URG", "PSH"}
@@ -151,22 +155,23 @@ def _flags(text: str) -> frozenset[str]:
 # -- addresses -------------------------------------------------------------------------------------
 
 
-def _address_type(module: Module) -> Iterator[Condition]:
+def _addrtype_conditions(module: Module) -> Iterator[Condition]:
     side = next(
         (option.name for option in module.options if option.name.startswith("--limit-iface-")), ""
     )
     for option in module.options:
         if option.name in {"--src-type", "--dst-type"}:
-            text = f"{said(option)} {side}".rstrip()
+            text = f"{format_option(option)} {side}".rstrip()
             yield Condition(
                 text,
-                negated(
-                    option, _of_type(option.value, side, is_source=option.name == "--src-type")
+                apply_negation(
+                    option,
+                    _addrtype_test(option.value, side, is_source=option.name == "--src-type"),
                 ),
             )
 
 
-def _of_type(wanted: str, side: str, *, is_source: bool) -> Test:
+def _addrtype_test(wanted: str, side: str, *, is_source: bool) -> Test:
     """Return the test for an address type. With `--limit-iface-in` or `-out`, an address of the
     node is LOCAL only on its own interface.
     """
@@ -177,34 +182,34 @@ def _of_type(wanted: str, side: str, *, is_source: bool) -> Test:
         is_local = state.is_local(address) and (
             not side or state.interface_with(address) in {"", interface}
         )
-        return ("LOCAL" if is_local else _kind(address)) in wanted.split(",")
+        return ("LOCAL" if is_local else _remote_address_type(address)) in wanted.split(",")
 
     return test
 
 
 @lru_cache(maxsize=4096)
-def _kind(address: str) -> str:
+def _remote_address_type(address: str) -> str:
     """Return the type of an address that does not belong to the node; the default is UNICAST."""
-    return (
-        "MULTICAST"
-        if ip_address(address).is_multicast
-        else "BROADCAST"
-        if address == "255.255.255.255"
-        else "UNICAST"
-    )
+    if ip_address(address).is_multicast:
+        return "MULTICAST"
+    if address == "255.255.255.255":
+        return "BROADCAST"
+    return "UNICAST"
 
 
-def _range(module: Module) -> Iterator[Condition]:
+def _iprange_conditions(module: Module) -> Iterator[Condition]:
     for option in module.options:
         first, _, last = option.value.partition("-")
         is_source = option.name == "--src-range"
         yield Condition(
-            said(option), negated(option, _between(first, last or first, is_source=is_source))
+            format_option(option),
+            apply_negation(option, _iprange_test(first, last or first, is_source=is_source)),
         )
 
 
-def _between(first: str, last: str, *, is_source: bool) -> Test:
-    low, high = int(ip_address(first)), int(ip_address(last))
+def _iprange_test(first: str, last: str, *, is_source: bool) -> Test:
+    low = int(ip_address(first))
+    high = int(ip_address(last))
     return lambda packet, _: (
         low <= int(ip_address(packet.source if is_source else packet.destination)) <= high
     )
@@ -213,29 +218,33 @@ def _between(first: str, last: str, *, is_source: bool) -> Test:
 # -- random choice and session affinity ------------------------------------------------------------
 
 
-def _statistic(module: Module) -> Iterator[Condition]:
+def _statistic_conditions(module: Module) -> Iterator[Condition]:
     if module.value("--mode") == "random":
         probability = module.value("--probability")
-        yield Condition(f"--probability {probability}", _draw(threshold(probability), probability))
+        yield Condition(
+            f"--probability {probability}", _random_test(threshold(probability), probability)
+        )
     else:
+        # The mode `nth` depends on how many packets the kernel has seen.
         yield open_condition(module)
 
 
-def _draw(limit: int, probability: str) -> Test:
+def _random_test(limit: int, probability: str) -> Test:
     def test(_: Packet, state: State) -> bool:
         drawn = state.rng.getrandbits(31)
-        number, limit_text = f"{drawn / SCALE:.4f}", f"{float(probability):.4f}"
+        number = f"{drawn / SCALE:.4f}"
+        limit_text = f"{float(probability):.4f}"
         is_below = drawn < limit
         state.drawn = Reason(
             f"drew {number}, {'below' if is_below else 'not below'} {limit_text}",
             f"抽到 {number}，{'小于' if is_below else '不小于'} {limit_text}",
         )
-        return drawn < limit
+        return is_below
 
     return test
 
 
-def _recent(module: Module) -> Iterator[Condition]:
+def _recent_conditions(module: Module) -> Iterator[Condition]:
     verb = next(
         (
             option
@@ -246,28 +255,33 @@ def _recent(module: Module) -> Iterator[Condition]:
     )
     if verb is None:
         return
-    seconds, name = module.value("--seconds"), module.value("--name")
+    seconds = module.value("--seconds")
+    name = module.value("--name")
     within_ms = int(seconds) * 1000 if seconds else None
-    text = f"recent {said(verb)} {name}" + (f" within {seconds} s" if seconds else "")
+    text = f"recent {format_option(verb)} {name}" + (f" within {seconds} s" if seconds else "")
     yield Condition(
         text,
-        negated(verb, _look(verb.name, name, within_ms, reap=module.option("--reap") is not None)),
+        apply_negation(
+            verb, _recent_test(verb.name, name, within_ms, reap=module.option("--reap") is not None)
+        ),
     )
 
 
-def _look(verb: str, name: str, within_ms: int | None, *, reap: bool) -> Test:
+def _recent_test(verb: str, name: str, within_ms: int | None, *, reap: bool) -> Test:
     def test(packet: Packet, state: State) -> bool:
         if verb == "--set":
             state.recent.set(name, packet.source, now_ms=state.now_ms)
             return True
         if verb == "--remove":
             return state.recent.remove(name, packet.source)
-        is_here = state.recent.check(
+        is_listed = state.recent.check(
             name, packet.source, within_ms=within_ms, now_ms=state.now_ms, reap=reap
         )
-        if is_here and verb == "--update":
+        # kube-proxy uses --rcheck, which renews nothing. The --set in the endpoint's chain restarts
+        # the affinity timeout.
+        if is_listed and verb == "--update":
             state.recent.set(name, packet.source, now_ms=state.now_ms)
-        return is_here
+        return is_listed
 
     return test
 
@@ -275,18 +289,18 @@ def _look(verb: str, name: str, within_ms: int | None, *, reap: bool) -> Test:
 # -- the connection --------------------------------------------------------------------------------
 
 
-def _connection(module: Module) -> Iterator[Condition]:
+def _conntrack_conditions(module: Module) -> Iterator[Condition]:
     for option in module.options:
         test = CONNECTION[option.name](option.value) if option.name in CONNECTION else never
-        yield Condition(said(option), negated(option, test))
+        yield Condition(format_option(option), apply_negation(option, test))
 
 
-def _in_state(text: str) -> Test:
+def _state_test(text: str) -> Test:
     wanted = frozenset(text.split(","))
     return lambda _, state: bool(wanted & state.ct_states)
 
 
-def _in_direction(wanted: str) -> Test:
+def _direction_test(wanted: str) -> Test:
     return lambda packet, state: (
         (state.asked is None or packet.source == state.asked.source)
         == (wanted.upper() == "ORIGINAL")
@@ -298,19 +312,21 @@ def _first_packet(option: str) -> Callable[[str], Test]:
     The test is the header condition `option`, applied to the first packet of the connection.
     """
 
-    def made(value: str) -> Test:
+    def make_test(value: str) -> Test:
         test = (
-            _to_port(value) if option == "port" else about_the_header(Option(option, (value,))).test
+            _destination_port_test(value)
+            if option == "port"
+            else header_condition(Option(option, (value,))).test
         )
         return lambda _, state: state.asked is not None and test(state.asked, state)
 
-    return made
+    return make_test
 
 
 CONNECTION: dict[str, Callable[[str], Test]] = {
-    "--ctstate": _in_state,
-    "--state": _in_state,
-    "--ctdir": _in_direction,
+    "--ctstate": _state_test,
+    "--state": _state_test,
+    "--ctdir": _direction_test,
     "--ctproto": _first_packet("-p"),
     "--ctorigsrc": _first_packet("-s"),
     "--ctorigdst": _first_packet("-d"),
@@ -318,18 +334,21 @@ CONNECTION: dict[str, Callable[[str], Test]] = {
 }
 
 
-def _mark(module: Module) -> Iterator[Condition]:
+def _mark_conditions(module: Module) -> Iterator[Condition]:
     for option in module.options:
         if option.name == "--mark":
             value, _, mask = option.value.partition("/")
-            wanted, bits = int(value, 0), int(mask or "0xffffffff", 0)
+            wanted = int(value, 0)
+            bits = int(mask or "0xffffffff", 0)
             yield Condition(
-                said(option),
-                negated(option, _with_mark(wanted, bits, of_connection=module.name == "connmark")),
+                format_option(option),
+                apply_negation(
+                    option, _mark_test(wanted, bits, of_connection=module.name == "connmark")
+                ),
             )
 
 
-def _with_mark(wanted: int, bits: int, *, of_connection: bool) -> Test:
+def _mark_test(wanted: int, bits: int, *, of_connection: bool) -> Test:
     if of_connection:
         return lambda _, state: state.connection_mark & bits == wanted
     return lambda packet, _: packet.mark & bits == wanted
@@ -338,12 +357,13 @@ def _with_mark(wanted: int, bits: int, *, of_connection: bool) -> Test:
 # -- limits, and properties that all packets in this model have ------------------------------------
 
 
-def _bound(module: Module) -> Iterator[Condition]:
+def _limit_conditions(module: Module) -> Iterator[Condition]:
     """Yield the test for a rate or connection limit, which packets in this model never exceed."""
     for option in module.options:
         if option.name.endswith(("-above", "-upto")) or option.name == "--hashlimit":
             yield Condition(
-                said(option), negated(option, never if option.name.endswith("-above") else _always)
+                format_option(option),
+                apply_negation(option, never if option.name.endswith("-above") else _always),
             )
 
 
@@ -351,7 +371,7 @@ def _always(_packet: Packet, _state: State) -> bool:
     return True
 
 
-def _back_there(module: Module) -> Iterator[Condition]:
+def _rpfilter_conditions(module: Module) -> Iterator[Condition]:
     """Yield the test for reverse path filtering, which all packets in this model pass."""
     yield Condition(
         "-m rpfilter --invert" if module.option("--invert") else "-m rpfilter",
@@ -359,14 +379,15 @@ def _back_there(module: Module) -> Iterator[Condition]:
     )
 
 
-def _packet_type(module: Module) -> Iterator[Condition]:
+def _pkttype_conditions(module: Module) -> Iterator[Condition]:
     for option in module.options:
         yield Condition(
-            said(option), negated(option, _always if option.value == "unicast" else never)
+            format_option(option),
+            apply_negation(option, _always if option.value == "unicast" else never),
         )
 
 
-def _unencrypted(module: Module) -> Iterator[Condition]:
+def _ipsec_conditions(module: Module) -> Iterator[Condition]:
     wanted = module.value("--pol")
     yield Condition(f"-m policy --pol {wanted}", _always if wanted == "none" else never)
 
@@ -378,17 +399,17 @@ MODULES: dict[str, Callable[[Module], Iterator[Condition]]] = {
     "udplite": _port_conditions,
     "dccp": _port_conditions,
     "multiport": _port_conditions,
-    "addrtype": _address_type,
-    "iprange": _range,
-    "statistic": _statistic,
-    "recent": _recent,
-    "conntrack": _connection,
-    "state": _connection,
-    "mark": _mark,
-    "connmark": _mark,
-    "hashlimit": _bound,
-    "connlimit": _bound,
-    "rpfilter": _back_there,
-    "pkttype": _packet_type,
-    "policy": _unencrypted,
+    "addrtype": _addrtype_conditions,
+    "iprange": _iprange_conditions,
+    "statistic": _statistic_conditions,
+    "recent": _recent_conditions,
+    "conntrack": _conntrack_conditions,
+    "state": _conntrack_conditions,
+    "mark": _mark_conditions,
+    "connmark": _mark_conditions,
+    "hashlimit": _limit_conditions,
+    "connlimit": _limit_conditions,
+    "rpfilter": _rpfilter_conditions,
+    "pkttype": _pkttype_conditions,
+    "policy": _ipsec_conditions,
 }

@@ -2,9 +2,8 @@
 
 A chain's name can have 28 characters, but a Service's name can be longer. So a chain's name
 consists of a prefix that shows the chain's purpose, and a 16-character hash that identifies the
-Service. The hash depends
-only on names and addresses: the chain of `default/kubernetes:https` is called
-KUBE-SVC-NPX46M4PTMTKRN6Y in every cluster.
+Service. The hash depends only on names and addresses: the chain of `default/kubernetes:https` is
+called KUBE-SVC-NPX46M4PTMTKRN6Y in every cluster.
 
 Source: kubernetes 1.30, pkg/proxy/iptables/proxier.go (portProtoHash,
 servicePortEndpointChainName).
@@ -32,7 +31,7 @@ PER_SERVICE = ("KUBE-SVC-", "KUBE-SVL-", "KUBE-EXT-", "KUBE-FW-", "KUBE-SEP-", "
 
 
 LETTERS = "ABCDEFGHIJKLMNOPQRSTUVWXYZ234567"
-PAIRS = tuple(letter + two for letter in LETTERS for two in LETTERS)
+PAIRS = tuple(first + second for first in LETTERS for second in LETTERS)
 """All pairs of base32 digits. Names are built from pairs for speed, because a large cluster has a
 hundred thousand of them.
 """
@@ -45,19 +44,8 @@ def chain_hash(text: str) -> str:
     'NPX46M4PTMTKRN6Y'
     """
     bits = int.from_bytes(sha256(text.encode()).digest()[:10], "big")
-    first = (
-        PAIRS[bits >> 70]
-        + PAIRS[bits >> 60 & 1023]
-        + PAIRS[bits >> 50 & 1023]
-        + PAIRS[bits >> 40 & 1023]
-    )
-    return (
-        first
-        + PAIRS[bits >> 30 & 1023]
-        + PAIRS[bits >> 20 & 1023]
-        + PAIRS[bits >> 10 & 1023]
-        + PAIRS[bits & 1023]
-    )
+    # A base32 digit encodes 5 bits, so a pair encodes 10.
+    return "".join([PAIRS[(bits >> shift) % 1024] for shift in range(70, -1, -10)])
 
 
 class ChainNames(NamedTuple):
@@ -82,7 +70,10 @@ def chains_of(port: ServicePortName) -> ChainNames:
     """
     digest = chain_hash(f"{port}{port.protocol.lower()}")
     return ChainNames(
-        f"KUBE-SVC-{digest}", f"KUBE-SVL-{digest}", f"KUBE-EXT-{digest}", f"KUBE-FW-{digest}"
+        cluster=f"KUBE-SVC-{digest}",
+        local=f"KUBE-SVL-{digest}",
+        external=f"KUBE-EXT-{digest}",
+        firewall=f"KUBE-FW-{digest}",
     )
 
 

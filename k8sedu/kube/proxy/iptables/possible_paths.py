@@ -14,7 +14,7 @@ from random import Random
 from typing import NamedTuple
 
 from k8sedu.kube.proxy.conntrack import Conntrack
-from k8sedu.kube.proxy.iptables.unknown_matches import Question, Site, UnknownMatches
+from k8sedu.kube.proxy.iptables.unknown_matches import Site, UnknownCondition, UnknownMatches
 from k8sedu.kube.proxy.iptables.walk import Kernel, follow
 from k8sedu.kube.proxy.packet import Packet, Walk
 
@@ -30,7 +30,7 @@ class PossiblePath(NamedTuple):
     """One path of the packet, with the answers that were assumed for it."""
 
     walk: Walk
-    assumed: tuple[tuple[Question, bool], ...] = ()
+    assumed: tuple[tuple[UnknownCondition, bool], ...] = ()
 
 
 class PossiblePaths(NamedTuple):
@@ -65,27 +65,31 @@ def possible_paths(
     >>> found = possible_paths(
     ...     kernel, Packet("10.244.1.9", 40001, "10.244.1.3", 80), Site(), rng=Random(1)
     ... )
-    >>> [(way.walk.outcome, [is_so for _, is_so in way.assumed]) for way in found.tried]
+    >>> [(path.walk.outcome, [answer for _, answer in path.assumed]) for path in found.tried]
     [('dropped', [False]), ('unserved', [True])]
     """
-    drawn, recent = rng.getstate(), kernel.recent.copy()
+    rng_state = rng.getstate()
+    recent = kernel.recent.copy()
     unknown = UnknownMatches(site)
     first = follow(kernel, packet, rng=rng, with_misses=with_misses, unknown=unknown)
     tried = [PossiblePath(first, tuple(unknown.answers.items()))]
-    waiting, rules_asked = _others((), unknown), first.rules_asked
-    while waiting and len(tried) < MOST_PATHS and rules_asked < MOST_RULES:
-        assumed = waiting.pop()
-        unknown, again = UnknownMatches(site, assumed), Random(0)
-        again.setstate(drawn)
+    untried = _next_assumptions((), unknown)
+    rules_asked = first.rules_asked
+    while untried and len(tried) < MOST_PATHS and rules_asked < MOST_RULES:
+        assumed = untried.pop()
+        unknown = UnknownMatches(site, assumed)
+        replay_rng = Random(0)
+        replay_rng.setstate(rng_state)
+        # A connection or an affinity entry from an earlier walk would decide this one.
         fresh = kernel._replace(conntrack=Conntrack(), recent=recent.copy())
-        walk = follow(fresh, packet, rng=again, with_misses=with_misses, unknown=unknown)
+        walk = follow(fresh, packet, rng=replay_rng, with_misses=with_misses, unknown=unknown)
         tried.append(PossiblePath(walk, tuple(unknown.answers.items())))
-        waiting += _others(assumed, unknown)
+        untried += _next_assumptions(assumed, unknown)
         rules_asked += walk.rules_asked
-    return PossiblePaths(tuple(tried), is_all=not waiting)
+    return PossiblePaths(tuple(tried), is_all=not untried)
 
 
-def _others(assumed: tuple[bool, ...], unknown: UnknownMatches) -> list[tuple[bool, ...]]:
+def _next_assumptions(assumed: tuple[bool, ...], unknown: UnknownMatches) -> list[tuple[bool, ...]]:
     """Return the values to assume in the next walks. For each condition that was new in this walk,
     there is one further walk, in which this condition is true instead of false.
     """

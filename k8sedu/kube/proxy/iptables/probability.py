@@ -22,10 +22,10 @@ digits.
 
 
 @lru_cache(maxsize=4096)
-def written(choices: int) -> str:
+def rule_probability(choices: int) -> str:
     """Return the probability that kube-proxy writes for the first of `choices` endpoints.
 
-    >>> [written(n) for n in (3, 2)]
+    >>> [rule_probability(n) for n in (3, 2)]
     ['0.3333333333', '0.5000000000']
     """
     return f"{1 / choices:.10f}"
@@ -36,10 +36,10 @@ def threshold(probability: str | float) -> int:
     return round(float(probability) * SCALE)
 
 
-def shown(probability: str | float) -> str:
+def saved_probability(probability: str | float) -> str:
     """Return a probability as `iptables-save` prints it.
 
-    >>> shown("0.3333333333"), shown("0.33333")
+    >>> saved_probability("0.3333333333"), saved_probability("0.33333")
     ('0.33333333349', '0.33332999982')
     """
     return f"{threshold(probability) / SCALE:.11f}"
@@ -72,11 +72,12 @@ def chances(
     given = (
         probabilities
         if probabilities is not None
-        else tuple(written(count - place) for place in range(count - 1))
+        else tuple(rule_probability(count - place) for place in range(count - 1))
     )
-    left, shares = 1.0, []
+    remaining = 1.0
+    shares = []
     for probability in given:
-        share = left * threshold(probability) / SCALE
+        share = remaining * threshold(probability) / SCALE
         shares.append(share)
-        left -= share
-    return (*shares, left)
+        remaining -= share
+    return (*shares, remaining)

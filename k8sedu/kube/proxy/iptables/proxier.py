@@ -18,7 +18,7 @@ from typing import NamedTuple
 from k8sedu.kube.proxy.changes import ChangeTracker, Update, stale_connections
 from k8sedu.kube.proxy.conntrack import Conntrack
 from k8sedu.kube.proxy.iptables.blocks import BlockMaker
-from k8sedu.kube.proxy.iptables.jumps import ensured
+from k8sedu.kube.proxy.iptables.jumps import jump_commands
 from k8sedu.kube.proxy.iptables.recent import Recent
 from k8sedu.kube.proxy.iptables.ruleset import Ruleset
 from k8sedu.kube.proxy.iptables.tables import ServiceTables
@@ -95,11 +95,13 @@ class Iptables:
 
     def sync(self, tracker: ChangeTracker, update: Update, *, now_ms: int = 0) -> Sync:
         """Write the rules for the tracker's Services and endpoints into the tables."""
-        self.settings = self.tables.settings = tracker.settings
+        self.settings = tracker.settings
+        self.tables.settings = self.settings
+        # A full sync also visits the stored ports, to remove those that no longer exist.
         names: Mapping[ServicePortName, object] = (
             {**self.tables.blocks, **tracker.ports} if update.is_full else update.ports
         )
-        self._count(tracker, names)
+        self._count_endpoints(tracker, names)
         self.is_large = self._endpoints > LARGE_ENDPOINTS
         maker = BlockMaker(self.settings, is_large=self.is_large)
         for name in names:
@@ -107,21 +109,31 @@ class Iptables:
             self.tables.store(
                 name, None if port is None else maker.block(port, tracker.backends.get(name, ()))
             )
-        deleted = self._clean(now_ms)
+        deleted = self._delete_unused_chains(now_ms)
         restore = self.tables.text(names, deleted)
+        # New rules affect only new connections. A UDP flow never closes, so it would keep going to
+        # a removed endpoint.
         stale = stale_connections(update, tracker.ports, self.settings)
         self.conntrack.clean(stale)
-        return Sync(update.is_full, restore, ensured() if update.is_full else (), deleted, stale)
+        return Sync(
+            is_full=update.is_full,
+            restore=restore,
+            ensured=jump_commands() if update.is_full else (),
+            deleted=deleted,
+            stale=stale,
+        )
 
-    def _count(self, tracker: ChangeTracker, names: Iterable[ServicePortName]) -> None:
+    def _count_endpoints(self, tracker: ChangeTracker, names: Iterable[ServicePortName]) -> None:
         """Update the total number of endpoints after these Service ports have changed."""
         for name in names:
             count = len(tracker.backends.get(name, ())) if name in tracker.ports else 0
             self._endpoints += count - self._counts.get(name, 0)
             self._counts[name] = count
 
-    def _clean(self, now_ms: int) -> tuple[str, ...]:
+    def _delete_unused_chains(self, now_ms: int) -> tuple[str, ...]:
         is_due = self._cleaned_ms is None or now_ms - self._cleaned_ms > SYNC_PERIOD_MS
+        # kube-proxy finds unused chains with `iptables-save`, which is slow on a large node.
+        # Nothing jumps to these chains, so they can wait.
         if self.is_large and not is_due:
             return ()
         self._cleaned_ms = now_ms

@@ -31,6 +31,7 @@ class Recent:
     def set(self, name: str, client: str, *, now_ms: int) -> None:
         """Add a client to a list, or renew the client's entry."""
         clients = self._lists.setdefault(name, {})
+        # Removing the client first keeps the dictionary in order of age.
         clients.pop(client, None)
         if len(clients) >= LIST_LENGTH:
             del clients[next(iter(clients))]
@@ -44,12 +45,12 @@ class Recent:
         """
         clients = self._lists.get(name, {})
         last_ms = clients.get(client)
-        is_here = last_ms is not None and (within_ms is None or now_ms - last_ms <= within_ms)
+        is_listed = last_ms is not None and (within_ms is None or now_ms - last_ms <= within_ms)
         if reap and within_ms is not None and clients:
             oldest = next(iter(clients))
             if now_ms - clients[oldest] > within_ms:
                 del clients[oldest]
-        return is_here
+        return is_listed
 
     def remove(self, name: str, client: str) -> bool:
         """Remove a client from a list. Return whether the client had an entry."""
@@ -57,9 +58,9 @@ class Recent:
 
     def copy(self) -> Recent:
         """Return an independent copy of the lists."""
-        made = Recent()
-        made._lists = {name: dict(clients) for name, clients in self._lists.items()}
-        return made
+        duplicate = Recent()
+        duplicate._lists = {name: dict(clients) for name, clients in self._lists.items()}
+        return duplicate
 
     def drop(self, names: Iterable[str]) -> None:
         """Delete lists that no rule uses anymore."""

@@ -11,12 +11,9 @@ import re
 from collections.abc import Iterable
 from functools import cached_property
 
-from k8sedu.kube.proxy.iptables.conditions import Condition, State
+from k8sedu.kube.proxy.iptables.conditions import Condition, State, never
 from k8sedu.kube.proxy.iptables.matches import conditions
-from k8sedu.kube.proxy.iptables.syntax import Parts, RuleError, take_apart
-from k8sedu.kube.proxy.iptables.targets import (
-    marked as marked,  # noqa: PLC0414 (it is asked for here, beside the rules)
-)
+from k8sedu.kube.proxy.iptables.syntax import Parts, RuleError, parse_rule
 from k8sedu.kube.proxy.packet import Packet
 
 ADDRESS = re.compile(
@@ -32,8 +29,10 @@ class Rule:
     def __init__(self, text: str) -> None:
         self.text = text
         match = ADDRESS.match(text)
-        self._only = match[2] if match is not None else ""
-        self._objection = Condition(f"-d {match[1]}", _is_elsewhere) if match is not None else None
+        self._destination = match[2] if match is not None else ""
+        self._destination_mismatch = (
+            Condition(f"-d {match[1]}", never) if match is not None else None
+        )
 
     def __repr__(self) -> str:
         return f"Rule({self.text!r})"
@@ -45,7 +44,7 @@ class Rule:
         Raises:
             RuleError: the text is not a rule.
         """
-        return take_apart(self.text)
+        return parse_rule(self.text)
 
     @cached_property
     def conditions(self) -> tuple[Condition, ...]:
@@ -66,19 +65,14 @@ class Rule:
         """The target of the rule, or the chain that it jumps to."""
         return self.parts.target
 
-    def objection(self, packet: Packet, state: State) -> Condition | None:
+    def first_mismatch(self, packet: Packet, state: State) -> Condition | None:
         """Return the first condition that the packet does not meet, or None if the rule matches."""
-        if self._only and packet.destination != self._only:
-            return self._objection
+        if self._destination and packet.destination != self._destination:
+            return self._destination_mismatch
         for condition in self.conditions:
             if not condition.test(packet, state):
                 return condition
         return None
-
-
-def _is_elsewhere(_packet: Packet, _state: State) -> bool:
-    """Return False, since the packet is for a different address."""
-    return False
 
 
 def rule(line: str) -> Rule:
@@ -87,9 +81,10 @@ def rule(line: str) -> Rule:
     Raises:
         RuleError: the line is not a rule.
     """
-    made = Rule(line)
-    _ = made.conditions
-    return made
+    parsed = Rule(line)
+    # Parsing is lazy, so force it to report an invalid rule now.
+    _ = parsed.conditions
+    return parsed
 
 
 def rules(lines: Iterable[str]) -> tuple[Rule, ...]:

@@ -13,8 +13,8 @@ from typing import NamedTuple, Protocol
 
 from k8sedu.errors import K8sEduError
 from k8sedu.kube.proxy.iptables.rules import Rule, rules
-from k8sedu.kube.proxy.iptables.saved import saved
-from k8sedu.kube.proxy.iptables.syntax import RuleError, take_apart
+from k8sedu.kube.proxy.iptables.saved import format_saved_rule
+from k8sedu.kube.proxy.iptables.syntax import RuleError, parse_rule
 from k8sedu.kube.proxy.iptables.targets import ENDS, PASSES
 
 BUILT_IN = {
@@ -51,7 +51,7 @@ class Tables(Protocol):
         """Return the policy of one of the kernel's chains: ACCEPT or DROP."""
 
 
-class _Place(NamedTuple):
+class _Position(NamedTuple):
     """The position in the text that is being read, for error messages."""
 
     source: str
@@ -96,7 +96,7 @@ class Ruleset:
             RulesetError: a line is not valid, a jump leads to a missing chain, or there is no table
                 at all.
         """
-        ruleset = cls(is_ipv6=is_of_six(text))
+        ruleset = cls(is_ipv6=is_ipv6_dump(text))
         ruleset.restore(text, source, is_whole=True)
         return ruleset
 
@@ -120,7 +120,8 @@ class Ruleset:
             lines = self.tables.get(table, {}).get(chain)
             if lines is None:
                 return None
-            chain_rules = self._rules[key] = rules(lines)
+            chain_rules = rules(lines)
+            self._rules[key] = chain_rules
         return chain_rules
 
     def policy(self, table: str, chain: str) -> str:
@@ -155,11 +156,11 @@ class Ruleset:
         self._rules.clear()
         reader = _Reader(self, source, table, is_whole=is_whole)
         for number, line in enumerate(text.split("\n"), first_line):
-            if not reader.takes(line, number):
-                reader.take(line.strip(), _Place(source, number))
+            if not reader.try_add_rule(line, number):
+                reader.read_line(line.strip(), _Position(source, number))
         if is_whole:
             self.is_cut_off = self.is_cut_off or (reader.name != table)
-            reader.refuse_lost_jumps()
+            reader.check_jump_targets()
 
     # -- saving ------------------------------------------------------------------------------------
 
@@ -170,33 +171,29 @@ class Ruleset:
         return "".join(self._save_table(name) for name in sorted(self.tables))
 
     def _save_table(self, name: str) -> str:
-        table, own = self.tables[name], BUILT_IN.get(name, ())
-        order = [*own, *sorted(chain for chain in table if chain not in own)]
+        table = self.tables[name]
+        built_in = BUILT_IN.get(name, ())
+        order = [*built_in, *sorted(chain for chain in table if chain not in built_in)]
         heads = [
-            f":{chain} {self.policy(name, chain) if chain in own else '-'} [0:0]" for chain in order
+            f":{chain} {self.policy(name, chain) if chain in built_in else '-'} [0:0]"
+            for chain in order
         ]
-        return "\n".join(
-            [
-                f"*{name}",
-                *heads,
-                *(self._saved(line) for chain in order for line in table.get(chain, ())),
-                "COMMIT",
-                "",
-            ]
-        )
-
-    def _saved(self, line: str) -> str:
-        return saved(line, is_ipv6=self.is_ipv6)
+        lines = [
+            format_saved_rule(line, is_ipv6=self.is_ipv6)
+            for chain in order
+            for line in table.get(chain, ())
+        ]
+        return "\n".join([f"*{name}", *heads, *lines, "COMMIT", ""])
 
     def rule_count(self) -> int:
         """Return the number of rules."""
         return sum(len(lines) for table in self.tables.values() for lines in table.values())
 
 
-def is_of_six(text: str) -> bool:
+def is_ipv6_dump(text: str) -> bool:
     """Return whether the input is an ip6tables dump, from its first address or the tool's name.
 
-    >>> is_of_six("-A A -d fd00::1/128 -j RETURN"), is_of_six("-A A -d 10.0.0.1/32 -j RETURN")
+    >>> is_ipv6_dump("-A A -d fd00::1/128 -j RETURN"), is_ipv6_dump("-A A -d 10.0.0.1/32 -j RETURN")
     (True, False)
     """
     match = FAMILY.search(text)
@@ -209,22 +206,24 @@ class _Reader:
     """
 
     def __init__(self, ruleset: Ruleset, source: str, table: str, *, is_whole: bool) -> None:
-        self.ruleset, self.source, self.is_whole = ruleset, source, is_whole
-        self.goals: dict[str, dict[str, tuple[str, int]]] = {}
+        self.ruleset = ruleset
+        self.source = source
+        self.is_whole = is_whole
+        self.targets: dict[str, dict[str, tuple[str, int]]] = {}
         """Table → target of its rules → the first chain with that target, and its line."""
         self.stray: tuple[str, int] | None = None
         """The first line outside all tables."""
         self.name = ""
-        self._enter(table)
+        self._enter_table(table)
 
-    def _enter(self, name: str) -> None:
+    def _enter_table(self, name: str) -> None:
         self.name = name
         self.chains = self.ruleset.tables.setdefault(name, {}) if name else {}
-        self.seen = self.goals.setdefault(name, {})
+        self.seen = self.targets.setdefault(name, {})
 
-    def takes(self, line: str, number: int) -> bool:
-        """Add a line if it is obviously a well-formed rule. Return whether it was added; `take`
-        handles all other lines.
+    def try_add_rule(self, line: str, number: int) -> bool:
+        """Add a line if it is obviously a well-formed rule. Return whether it was added;
+        `read_line` handles all other lines.
         """
         end = line.find(" ", 3)
         rules = self.chains.get(line[3:end]) if line.startswith("-A ") else None
@@ -232,46 +231,50 @@ class _Reader:
         if (
             rules is None
             or jump < 0
+            # A later quote means that this " -j " may be part of a comment.
             or line.find('"', jump) > 0
             or not line.startswith(BEGINNINGS, end)
         ):
             return False
-        goal = line[jump + 4 :].partition(" ")[0]
-        if goal not in self.seen:
-            self.seen[goal] = (line[3:end], number)
+        target = line[jump + 4 :].partition(" ")[0]
+        if target not in self.seen:
+            self.seen[target] = (line[3:end], number)
         rules.append(line)
         return True
 
-    def take(self, line: str, place: _Place) -> None:
+    def read_line(self, line: str, position: _Position) -> None:
         """Add a line of any kind."""
         if not line or line.startswith("#"):
             return
         if TABLE.fullmatch(line):
-            self._enter(line[1:])
+            self._enter_table(line[1:])
         elif line == "COMMIT":
-            self._enter("")
+            self._enter_table("")
         elif self.name:
-            self._line(line, place)
+            self._read_table_line(line, position)
         elif not self.is_whole or line.startswith(("-A ", ":")):
-            raise place.error(
+            raise position.error(
                 f"{line[:60]!r} comes before the first table; a line such as *nat must precede it"
             )
         else:
-            self.stray = self.stray or (line, place.number)
+            self.stray = self.stray or (line, position.number)
 
-    def _line(self, line: str, place: _Place) -> None:
+    def _read_table_line(self, line: str, position: _Position) -> None:
         if line.startswith(":"):
+            # Declaring a chain empties it, even with --noflush. A partial sync relies on this.
             chain, _, rest = line[1:].partition(" ")
             self.chains[chain] = []
+            # Only built-in chains have a policy; all others have a dash in its place.
             if not rest.startswith("-"):
                 self.ruleset.policies[self.name, chain] = rest.split(" ", 1)[0]
             return
         if line.startswith("["):
+            # `iptables-save -c` puts the counters before each rule.
             line = line.partition("] ")[2]
         verb, _, rest = line.partition(" ")
         chain, _, rest = rest.partition(" ")
         if verb not in {"-A", "-X", "-F", "-N", "-P"}:
-            raise place.error(
+            raise position.error(
                 f"{line[:60]!r} is not a line of a dump, expected :CHAIN, -A CHAIN … or COMMIT"
             )
         if (
@@ -279,34 +282,34 @@ class _Reader:
             and verb not in {"-N", "-P"}
             and chain not in BUILT_IN.get(self.name, ())
         ):
-            raise place.error(
+            raise position.error(
                 f"table {self.name} has no chain {chain}; a line :{chain} must declare it first"
             )
-        self._apply(verb, chain, line, place)
+        self._apply_command(verb, chain, line, position)
 
-    def _apply(self, verb: str, chain: str, line: str, place: _Place) -> None:
+    def _apply_command(self, verb: str, chain: str, line: str, position: _Position) -> None:
         if verb == "-X":
             del self.chains[chain]
         elif verb == "-A":
             try:
-                goal = take_apart(line).target
+                target = parse_rule(line).target
             except RuleError as error:
-                raise place.error(str(error)) from None
-            self.seen.setdefault(goal, (chain, place.number))
+                raise position.error(str(error)) from None
+            self.seen.setdefault(target, (chain, position.number))
             self.chains.setdefault(chain, []).append(line)
         else:
             self.chains[chain] = []
             if verb == "-P":
                 self.ruleset.policies[self.name, chain] = line.split()[2]
 
-    def refuse_lost_jumps(self) -> None:
+    def check_jump_targets(self) -> None:
         """Raise an error if a rule jumps to a missing chain, since an incomplete dump would give
         wrong results.
         """
         if not self.ruleset.tables:
             line, number = self.stray or ("", 0)
             if line:
-                raise _Place(self.source, number).error(
+                raise _Position(self.source, number).error(
                     f"{line[:60]!r} comes before the first table; a line such as *nat must precede"
                     " it"
                 )
@@ -314,10 +317,14 @@ class _Reader:
                 f"{self.source} contains no table; the output of iptables-save has a line such as"
                 " *nat or *filter"
             )
-        for table, goals in self.goals.items():
-            for goal, (chain, number) in goals.items():
-                if goal and goal not in self.ruleset.tables[table] and goal not in ENDS | PASSES:
-                    where = f"a rule of {chain} in table {table} jumps to {goal}"
-                    raise _Place(self.source, number).error(
+        for table, targets in self.targets.items():
+            for target, (chain, number) in targets.items():
+                if (
+                    target
+                    and target not in self.ruleset.tables[table]
+                    and target not in ENDS | PASSES
+                ):
+                    where = f"a rule of {chain} in table {table} jumps to {target}"
+                    raise _Position(self.source, number).error(
                         f"{where}, which is neither a chain of that table nor a target"
                     )

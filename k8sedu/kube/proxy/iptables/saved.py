@@ -14,8 +14,8 @@ from __future__ import annotations
 import re
 from collections.abc import Callable, Iterator
 
-from k8sedu.kube.proxy.iptables.probability import shown
-from k8sedu.kube.proxy.iptables.syntax import Module, Option, Parts, take_apart
+from k8sedu.kube.proxy.iptables.probability import saved_probability
+from k8sedu.kube.proxy.iptables.syntax import Module, Option, Parts, parse_rule
 
 PLAIN = re.compile(r"[A-Za-z0-9_-]+")
 ORDER = ("-s", "-d", "-i", "-o", "-p", "-f")
@@ -23,69 +23,67 @@ ESCAPED = re.compile(r"([\"\\'])")
 STATES = ("INVALID", "NEW", "RELATED", "ESTABLISHED", "UNTRACKED", "SNAT", "DNAT")
 
 
-def saved(line: str, *, is_ipv6: bool = False) -> str:
+def format_saved_rule(line: str, *, is_ipv6: bool = False) -> str:
     """Return a rule as `iptables-save` or `ip6tables-save` prints it.
 
-    >>> saved(
+    >>> format_saved_rule(
     ...     '-A KUBE-SERVICES -m comment --comment "ns1/svc1 cluster IP"'
     ...     " -m tcp -p tcp -d 172.30.1.1 --dport 80 -j KUBE-SVC-X"
     ... )
     '-A KUBE-SERVICES -d 172.30.1.1/32 -p tcp -m comment --comment "ns1/svc1 cluster IP" -m tcp
     --dport 80 -j KUBE-SVC-X'
-    >>> saved("-A KUBE-MARK-MASQ -j MARK --or-mark 0x00004000")
+    >>> format_saved_rule("-A KUBE-MARK-MASQ -j MARK --or-mark 0x00004000")
     '-A KUBE-MARK-MASQ -j MARK --set-xmark 0x4000/0x4000'
     """
-    parts = take_apart(line)
+    parts = parse_rule(line)
     head = sorted(parts.head, key=lambda option: ORDER.index(option.name))
-    words = [f"-A {parts.chain}", *map(_head, head)]
-    words += [_module(module, is_ipv6=is_ipv6) for module in parts.modules]
-    return " ".join([*words, *_target(parts, is_ipv6=is_ipv6)])
+    words = [f"-A {parts.chain}", *map(_format_header, head)]
+    words += [_format_module(module, is_ipv6=is_ipv6) for module in parts.modules]
+    return " ".join([*words, *_format_target(parts, is_ipv6=is_ipv6)])
 
 
 def _negation(option: Option) -> str:
     return "! " if option.is_negated else ""
 
 
-def _head(option: Option) -> str:
+def _format_header(option: Option) -> str:
     value = option.value
     if option.name in {"-s", "-d"} and "/" not in value:
         value += "/128" if ":" in value else "/32"
     return f"{_negation(option)}{option.name} {value}".rstrip()
 
 
-def _module(module: Module, *, is_ipv6: bool) -> str:
+def _format_module(module: Module, *, is_ipv6: bool) -> str:
     if module.name in MODULES:
         return MODULES[module.name](module, is_ipv6)
-    return " ".join([f"-m {module.name}", *map(_option, module.options)])
+    return " ".join([f"-m {module.name}", *map(_format_option, module.options)])
 
 
-def _option(option: Option) -> str:
-    return " ".join([f"{_negation(option)}{option.name}", *map(_quoted, option.values)])
+def _format_option(option: Option) -> str:
+    return " ".join([f"{_negation(option)}{option.name}", *map(_quote, option.values)])
 
 
-def _quoted(text: str) -> str:
-    return (
-        text
-        if PLAIN.fullmatch(text) or text[:1].isdigit() or "," in text
-        else f'"{text}"'
-        if " " in text or "/" in text
-        else text
-    )
+def _quote(text: str) -> str:
+    if PLAIN.fullmatch(text) or text[:1].isdigit() or "," in text:
+        return text
+    if " " in text or "/" in text:
+        return f'"{text}"'
+    return text
 
 
-def _comment(module: Module, _: bool) -> str:  # noqa: FBT001 (all printers of modules are called alike)
+def _format_comment(module: Module, _: bool) -> str:  # noqa: FBT001 (all printers of modules are called alike)
     text = module.value("--comment")
     quoted = text if PLAIN.fullmatch(text) else '"' + ESCAPED.sub(r"\\\1", text) + '"'
     return f"-m comment --comment {quoted}"
 
 
-def _statistic(module: Module, _: bool) -> str:  # noqa: FBT001 (as above)
+def _format_statistic(module: Module, _: bool) -> str:  # noqa: FBT001 (as above)
     if module.value("--mode") != "random":
-        return " ".join(["-m statistic", *map(_option, module.options)])
-    return f"-m statistic --mode random --probability {shown(module.value('--probability'))}"
+        return " ".join(["-m statistic", *map(_format_option, module.options)])
+    return f"-m statistic --mode random --probability {saved_probability(module.value('--probability'))}"
 
 
-def _recent(module: Module, is_ipv6: bool) -> str:  # noqa: FBT001 (as above)
+def _format_recent(module: Module, is_ipv6: bool) -> str:  # noqa: FBT001 (as above)
     verb = next(
         option
         for option in module.options
@@ -93,8 +91,11 @@ def _recent(module: Module, is_ipv6: bool) -> str:  # noqa: FBT001 (as above)
     )
     seconds = module.option("--seconds")
     words = ["-m recent", f"{_negation(verb)}{verb.name}"]
-    words += [f"--seconds {seconds.value}"] if seconds is not None else []
-    words += ["--reap"] if module.option("--reap") is not None else []
+    if seconds is not None:
+        words.append(f"--seconds {seconds.value}")
+    if module.option("--reap") is not None:
+        words.append("--reap")
+    # `iptables-save` also prints the defaults that kube-proxy leaves out: --mask and --rsource.
     mask = "ffff:ffff:ffff:ffff:ffff:ffff:ffff:ffff" if is_ipv6 else "255.255.255.255"
     return " ".join(
         [
@@ -106,10 +107,11 @@ def _recent(module: Module, is_ipv6: bool) -> str:  # noqa: FBT001 (as above)
     )
 
 
-def _conntrack(module: Module, _: bool) -> str:  # noqa: FBT001 (as above)
+def _format_conntrack(module: Module, _: bool) -> str:  # noqa: FBT001 (as above)
     option = module.option("--ctstate")
     if option is None:
-        return " ".join(["-m conntrack", *map(_option, module.options)])
+        return " ".join(["-m conntrack", *map(_format_option, module.options)])
+    # The kernel stores the states as bits, so their original order is lost.
     wanted = option.value.split(",")
     return (
         f"-m conntrack {_negation(option)}--ctstate"
@@ -117,19 +119,19 @@ def _conntrack(module: Module, _: bool) -> str:  # noqa: FBT001 (as above)
     )
 
 
-def _mark(module: Module, _: bool) -> str:  # noqa: FBT001 (as above)
+def _format_mark(module: Module, _: bool) -> str:  # noqa: FBT001 (as above)
     option = module.option("--mark")
     assert option is not None, module
-    value, mask = option.value.partition("/")[::2]
+    value, _slash, mask = option.value.partition("/")
     return f"-m mark {_negation(option)}--mark {_hex(value)}" + (f"/{_hex(mask)}" if mask else "")
 
 
 MODULES: dict[str, Callable[[Module, bool], str]] = {
-    "comment": _comment,
-    "statistic": _statistic,
-    "recent": _recent,
-    "conntrack": _conntrack,
-    "mark": _mark,
+    "comment": _format_comment,
+    "statistic": _format_statistic,
+    "recent": _format_recent,
+    "conntrack": _format_conntrack,
+    "mark": _format_mark,
 }
 
 
@@ -137,12 +139,12 @@ def _hex(text: str) -> str:
     return f"{int(text, 0):#x}"
 
 
-def _target(parts: Parts, *, is_ipv6: bool) -> Iterator[str]:
+def _format_target(parts: Parts, *, is_ipv6: bool) -> Iterator[str]:
     if not parts.target:
         return
     yield f"{'-g' if parts.is_goto else '-j'} {parts.target}"
     if parts.target == "MARK" and parts.options and parts.options[0].name != "--set-xmark":
-        yield f"--set-xmark {_xmark(parts.options[0])}"
+        yield f"--set-xmark {_format_xmark(parts.options[0])}"
         return
     if parts.target == "REJECT" and not parts.options:
         yield f"--reject-with {'icmp6' if is_ipv6 else 'icmp'}-port-unreachable"
@@ -150,7 +152,7 @@ def _target(parts: Parts, *, is_ipv6: bool) -> Iterator[str]:
     yield from (" ".join([f"{option.name}", *option.values]) for option in parts.options)
 
 
-def _xmark(option: Option) -> str:
+def _format_xmark(option: Option) -> str:
     """Return the value and the mask of the kernel's only operation for marks: it clears the bits of
     the mask, then flips the bits of the value.
     """

@@ -42,8 +42,8 @@ class SavedSet:
         self.parts = tuple(kind.partition(":")[2].split(","))
         """The parts of a member: `ip`, `net` or `port`; a list holds a `set`."""
         self._others = others
-        self._single: set[tuple[str, ...]] = set()
-        self._wide: list[tuple[tuple[str, ...], bool]] = []
+        self._exact: set[tuple[str, ...]] = set()
+        self._ranges: list[tuple[tuple[str, ...], bool]] = []
 
     def add(self, member: str, *, is_exception: bool = False) -> None:
         """Add a member, or a network that is an exception (`nomatch`)."""
@@ -51,9 +51,9 @@ class SavedSet:
         if is_exception or (
             self.parts != ("set",) and any("/" in part or "-" in part for part in parts)
         ):
-            self._wide.append((parts, not is_exception))
+            self._ranges.append((parts, not is_exception))
         else:
-            self._single.add(parts)
+            self._exact.add(parts)
 
     def has(self, packet: Packet, ways: str) -> bool:
         """Return whether a packet's source or destination (`src`, `dst,dst`) is in the set. If two
@@ -62,26 +62,26 @@ class SavedSet:
         if self.parts == ("set",):
             return any(
                 self._others[name].has(packet, ways)
-                for (name,) in self._single
+                for (name,) in self._exact
                 if name in self._others
             )
         given = tuple(
-            self._part(packet, kind, way)
-            for kind, way in zip(self.parts, ways.split(","), strict=False)
+            self._packet_field(packet, kind, direction)
+            for kind, direction in zip(self.parts, ways.split(","), strict=False)
         )
-        if given in self._single:
+        if given in self._exact:
             return True
         fitting = [
-            (_narrowness(member), is_in)
-            for member, is_in in self._wide
-            if all(map(_holds, self.parts, member, given))
+            (_prefix_length(member), is_in)
+            for member, is_in in self._ranges
+            if all(map(_contains, self.parts, member, given))
         ]
         return max(fitting)[1] if fitting else False
 
-    def _part(self, packet: Packet, kind: str, way: str) -> str:
+    def _packet_field(self, packet: Packet, kind: str, direction: str) -> str:
         ip, port = (
             (packet.source, packet.source_port)
-            if way == "src"
+            if direction == "src"
             else (packet.destination, packet.destination_port)
         )
         if kind != "port":
@@ -89,28 +89,24 @@ class SavedSet:
         return f"{packet.protocol.lower()}:{port}" if len(self.parts) > 1 else str(port)
 
 
-def _narrowness(member: tuple[str, ...]) -> int:
+def _prefix_length(member: tuple[str, ...]) -> int:
     return sum(int(part.rpartition("/")[2]) for part in member if "/" in part)
 
 
-def _holds(kind: str, part: str, given: str) -> bool:
+def _contains(kind: str, part: str, given: str) -> bool:
     """Return whether one part of a member of the set, such as a network or a range of ports,
     contains the same part of a packet's address.
     """
-    first, dash, last = (
-        part.rpartition(":")[2].partition("-") if kind == "port" else part.partition("-")
-    )
     if kind == "port":
-        port = int(given.rpartition(":")[2])
-        return given.rpartition(":")[0] == part.rpartition(":")[0] and int(first) <= port <= int(
-            last or first
-        )
+        protocol, _, ports = part.rpartition(":")
+        first, _, last = ports.partition("-")
+        given_protocol, _, port = given.rpartition(":")
+        return given_protocol == protocol and int(first) <= int(port) <= int(last or first)
     address = ip_address(given)
-    return (
-        int(ip_address(first)) <= int(address) <= int(ip_address(last))
-        if dash
-        else address in _network(part)
-    )
+    first, dash, last = part.partition("-")
+    if dash:
+        return int(ip_address(first)) <= int(address) <= int(ip_address(last))
+    return address in _network(part)
 
 
 @lru_cache(maxsize=4096)
@@ -130,7 +126,8 @@ def read_sets(text: str, source: str = "the text") -> dict[str, SavedSet]:
         SavedSetError: a member belongs to an unknown set.
     """
     saved: dict[str, SavedSet] = {}
-    name, is_listed = "", False
+    name = ""
+    is_listed = False
     for number, line in enumerate(text.split("\n"), 1):
         verb, _, rest = line.strip().partition(" ")
         words = rest.split()
@@ -144,7 +141,8 @@ def read_sets(text: str, source: str = "the text") -> dict[str, SavedSet]:
                 )
             saved[words[0]].add(words[1], is_exception="nomatch" in words)
         elif verb == "Name:":
-            name, is_listed = rest, False
+            name = rest
+            is_listed = False
         elif verb == "Type:":
             saved[name] = SavedSet(rest, saved)
         elif verb == "Members:":

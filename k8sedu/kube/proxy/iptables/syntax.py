@@ -99,13 +99,13 @@ class _Token(NamedTuple):
     is_quoted: bool
 
 
-def take_apart(line: str) -> Parts:
+def parse_rule(line: str) -> Parts:
     """Parse a rule.
 
     >>> comment = '-m comment --comment "ns1/svc1 cluster IP"'
     >>> match = f"{comment} -m tcp -p tcp -d 172.30.1.1 --dport 80"
     >>> line = f"-A KUBE-SERVICES {match} -j KUBE-SVC-X"
-    >>> parts = take_apart(line)
+    >>> parts = parse_rule(line)
     >>> (
     ...     parts.comment,
     ...     parts.target,
@@ -118,7 +118,7 @@ def take_apart(line: str) -> Parts:
         RuleError: the line does not begin with `-A CHAIN`.
     """
     tokens = [
-        _Token(bare, is_quoted=False) if bare else _Token(_unescaped(quoted), is_quoted=True)
+        _Token(bare, is_quoted=False) if bare else _Token(_unescape(quoted), is_quoted=True)
         for quoted, bare in TOKEN.findall(line)
     ]
     if len(tokens) < 2 or tokens[0].text not in {"-A", "-I"}:
@@ -128,7 +128,7 @@ def take_apart(line: str) -> Parts:
     return _Reader(tokens[1].text, tokens[2:]).parts()
 
 
-def _unescaped(text: str) -> str:
+def _unescape(text: str) -> str:
     return ESCAPED.sub(r"\1", text) if "\\" in text else text
 
 
@@ -136,65 +136,77 @@ class _Reader:
     """Reads the tokens of a rule."""
 
     def __init__(self, chain: str, tokens: list[_Token]) -> None:
-        self.chain, self.tokens, self.place = chain, tokens, 0
+        self.chain = chain
+        self.tokens = tokens
+        self.position = 0
         self.head: list[Option] = []
         self.modules: list[tuple[str, list[Option]]] = []
-        self.target, self.is_goto = "", False
+        self.target = ""
+        self.is_goto = False
         self.options: list[Option] = []
 
     def parts(self) -> Parts:
         """Parse all tokens."""
-        while self.place < len(self.tokens):
-            self._option()
+        while self.position < len(self.tokens):
+            self._read_option()
         modules = tuple(Module(name, tuple(options)) for name, options in self.modules)
         return Parts(
-            self.chain, tuple(self.head), modules, self.target, self.is_goto, tuple(self.options)
+            chain=self.chain,
+            head=tuple(self.head),
+            modules=modules,
+            target=self.target,
+            is_goto=self.is_goto,
+            options=tuple(self.options),
         )
 
-    def _option(self) -> None:
-        is_negated = self._next().text == "!"
-        name = self._next().text if is_negated else self.tokens[self.place - 1].text
-        option = Option(name, tuple(self._values()), is_negated)
+    def _read_option(self) -> None:
+        name = self._read_token().text
+        is_negated = name == "!"
+        if is_negated:
+            name = self._read_token().text
+        option = Option(name, tuple(self._read_values()), is_negated)
         if name in HEAD:
             self.head.append(option._replace(name=HEAD[name]))
         elif name in {"-m", "--match"}:
             self.modules.append((option.value, []))
         elif name in {"-j", "--jump", "-g", "--goto"}:
-            self.target, self.is_goto = option.value, name in {"-g", "--goto"}
+            self.target = option.value
+            self.is_goto = name in {"-g", "--goto"}
         elif name in COUNTERS:
             return
         elif self.target:
             self.options.append(option)
         else:
-            self._of_module(option)
+            self._add_module_option(option)
 
-    def _of_module(self, found: Option) -> None:
-        protocol = next((option.value for option in self.head if option.name == "-p"), "")
+    def _add_module_option(self, option: Option) -> None:
+        protocol = next((header.value for header in self.head if header.name == "-p"), "")
         if protocol and (
             not self.modules
-            or (found.name in PORTS and self.modules[-1][0] not in {protocol, "multiport"})
+            or (option.name in PORTS and self.modules[-1][0] not in {protocol, "multiport"})
         ):
+            # `-p tcp --dport 80` needs no `-m tcp`: iptables loads the protocol's module by itself.
             self.modules.append((protocol, []))
         if not self.modules:
             raise RuleError(
-                f"expected -m MODULE before {found.name}, which is an option of a module"
+                f"expected -m MODULE before {option.name}, which is an option of a module"
             )
-        self.modules[-1][1].append(found)
+        self.modules[-1][1].append(option)
 
-    def _next(self) -> _Token:
-        if self.place == len(self.tokens):
+    def _read_token(self) -> _Token:
+        if self.position == len(self.tokens):
             raise RuleError("expected an option after '!', but the rule ends there")
-        self.place += 1
-        return self.tokens[self.place - 1]
+        self.position += 1
+        return self.tokens[self.position - 1]
 
-    def _values(self) -> list[str]:
+    def _read_values(self) -> list[str]:
         values = []
-        while self.place < len(self.tokens):
-            token = self.tokens[self.place]
+        while self.position < len(self.tokens):
+            token = self.tokens[self.position]
             if not token.is_quoted and (
                 token.text == "!" or (token.text.startswith("-") and token.text != "-")
             ):
                 break
             values.append(token.text)
-            self.place += 1
+            self.position += 1
         return values

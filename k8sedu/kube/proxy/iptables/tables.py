@@ -44,7 +44,7 @@ class ServiceTables:
     def __init__(self, settings: ProxySettings) -> None:
         self.settings = settings
         self.blocks: dict[ServicePortName, Block] = {}
-        self.left: dict[str, tuple[str, ...]] = {}
+        self.unused_chains: dict[str, tuple[str, ...]] = {}
         """Unused chains that have not been deleted yet."""
         self._shared: dict[ServicePortName, str] = {}
         self._filters: dict[ServicePortName, str] = {}
@@ -57,30 +57,33 @@ class ServiceTables:
     def store(self, name: ServicePortName, new: Block | None) -> None:
         """Store, replace or remove the block of a Service port."""
         old = self.blocks.get(name)
-        for chain in old.chains if old is not None else ():
-            if new is None or chain not in new.chains:
-                self.left[chain] = rules_of(chain, old.rules) if old is not None else ()
-            self._owners.pop(chain, None)
-            self._rules.pop(("nat", chain), None)
+        if old is not None:
+            for chain in old.chains:
+                # With --noflush, a chain stays in the kernel until it is deleted explicitly.
+                if new is None or chain not in new.chains:
+                    self.unused_chains[chain] = rules_of(chain, old.rules)
+                self._owners.pop(chain, None)
+                self._rules.pop(("nat", chain), None)
         self._filters.pop(name, None)
         self._shared_rules.pop(name, None)
         if new is None:
             self.blocks.pop(name, None)
             self._shared.pop(name, None)
             return
-        self.blocks[name], self._shared[name] = new, new.shared
+        self.blocks[name] = new
+        self._shared[name] = new.shared
         if new.filters:
             self._filters[name] = new.filters
         for chain in new.chains:
             self._owners[chain] = name
-            self.left.pop(chain, None)
+            self.unused_chains.pop(chain, None)
 
     def clean(self) -> tuple[str, ...]:
         """Remove the chains that no Service uses. Return their names."""
-        removed = tuple(sorted(self.left))
+        removed = tuple(sorted(self.unused_chains))
         for chain in removed:
             self._rules.pop(("nat", chain), None)
-        self.left = {}
+        self.unused_chains = {}
         return removed
 
     def text(self, changed: Iterable[ServicePortName], deleted: tuple[str, ...]) -> str:
@@ -91,7 +94,8 @@ class ServiceTables:
             self._rules.pop(("filter", chain), None)
         for chain in NAT_CHAINS:
             self._rules.pop(("nat", chain), None)
-        parts, chains = dict(self._shared), list(NAT_CHAINS)
+        parts = dict(self._shared)
+        chains = list(NAT_CHAINS)
         for name in changed:
             if (block := self.blocks.get(name)) is not None:
                 chains += block.chains
@@ -104,11 +108,12 @@ class ServiceTables:
                 *self._filters.values(),
                 lines_of(self._filter_tail()),
                 "COMMIT\n*nat\n",
+                # Only an empty chain can be deleted, and declaring a chain empties it.
                 *map(_chain_line, [*chains, *deleted]),
                 lines_of(self._nat_head()),
                 *parts.values(),
                 lines_of(f"-X {chain}" for chain in deleted),
-                lines_of(self._last_rules()),
+                lines_of(self._nodeport_jumps()),
                 "COMMIT\n",
             ]
         )
@@ -136,13 +141,17 @@ class ServiceTables:
 
     def _filter_tail(self) -> Iterator[str]:
         mark = self.settings.mark
+        # conntrack does not translate a packet that it considers invalid. The client would get it
+        # from an unknown address and answer with a reset, which ends the connection.
         if not self.settings.conntrack_tcp_be_liberal:
-            counted = (
+            counter = (
                 f" -m nfacct --nfacct-name {INVALID_COUNTER}"
                 if self.settings.is_at_least("1.31")
                 else ""
             )
-            yield f"-A {FORWARD} -m conntrack --ctstate INVALID{counted} -j DROP"
+            yield f"-A {FORWARD} -m conntrack --ctstate INVALID{counter} -j DROP"
+        # The next two rules keep node ports working if the policy of FORWARD is DROP. Only the
+        # first packet of a connection has the mark, so later packets need the second rule.
         yield (
             f'-A {FORWARD} -m comment --comment "kubernetes forwarding rules" -m mark --mark'
             f" {mark}/{mark} -j ACCEPT"
@@ -153,32 +162,35 @@ class ServiceTables:
     def _nat_head(self) -> Iterator[str]:
         mark = self.settings.mark
         yield f"-A {POSTROUTING} -m mark ! --mark {mark}/{mark} -j RETURN"
+        # Clear the mark, or a packet that passes the hooks again would be masqueraded twice.
         yield f"-A {POSTROUTING} -j MARK --xor-mark {mark}"
         randomly = " --random-fully" if self.settings.has_random_fully else ""
         yield (
             f'-A {POSTROUTING} -m comment --comment "kubernetes service traffic requiring SNAT" -j'
             f" MASQUERADE{randomly}"
         )
+        # MASQUERADE works only in POSTROUTING, so earlier chains request it with a mark.
         yield f"-A {MARK_MASQ} -j MARK --or-mark {mark}"
 
-    def _last_rules(self) -> Iterator[str]:
+    def _nodeport_jumps(self) -> Iterator[str]:
         """Yield the last rules of KUBE-SERVICES, which look for a node port if a packet is for the
         node itself. The rules for the addresses of Services come before them.
         """
-        settings, begin = self.settings, f'-A {SERVICES} -m comment --comment "{LAST}"'
+        settings = self.settings
+        prefix = f'-A {SERVICES} -m comment --comment "{LAST}"'
         if settings.nodeports_everywhere:
-            but = (
-                " ! -d ::1/128"
-                if settings.is_ipv6
-                else ""
-                if settings.nodeports_on_localhost
-                else " ! -d 127.0.0.0/8"
-            )
-            yield f"{begin} -m addrtype --dst-type LOCAL{but} -j {NODEPORTS}"
+            if settings.is_ipv6:
+                # Node ports on localhost need the setting route_localnet, which IPv6 lacks.
+                exception = " ! -d ::1/128"
+            elif settings.nodeports_on_localhost:
+                exception = ""
+            else:
+                exception = " ! -d 127.0.0.0/8"
+            yield f"{prefix} -m addrtype --dst-type LOCAL{exception} -j {NODEPORTS}"
             return
         for ip in settings.nodeport_ips:
             if ip != "::1" and (settings.nodeports_on_localhost or not ip.startswith("127.")):
-                yield f"{begin} -d {ip} -j {NODEPORTS}"
+                yield f"{prefix} -d {ip} -j {NODEPORTS}"
 
     # -- reading -----------------------------------------------------------------------------------
 
@@ -188,7 +200,7 @@ class ServiceTables:
         chain_rules = self._rules.get(key)
         if chain_rules is None:
             if key == ("nat", SERVICES):
-                chain_rules = self._services()
+                chain_rules = self._services_chain()
             else:
                 lines = self._lines(table, chain)
                 if lines is None:
@@ -201,16 +213,15 @@ class ServiceTables:
         """Return ACCEPT, since kube-proxy does not change policies."""
         return "ACCEPT"
 
-    def _services(self) -> tuple[Rule, ...]:
+    def _services_chain(self) -> tuple[Rule, ...]:
         """Return the rules of KUBE-SERVICES, the only long chain. The rules of unchanged ports are
         not parsed again.
         """
         for name, text in self._shared.items():
             if name not in self._shared_rules:
                 self._shared_rules[name] = rules(rules_of(SERVICES, text))
-        return tuple(rule for name in self._shared for rule in self._shared_rules[name]) + rules(
-            self._last_rules()
-        )
+        port_rules = tuple(rule for name in self._shared for rule in self._shared_rules[name])
+        return port_rules + rules(self._nodeport_jumps())
 
     def _lines(self, table: str, chain: str) -> tuple[str, ...] | None:
         if chain in BUILT_IN.get(table, ()):
@@ -222,17 +233,13 @@ class ServiceTables:
         if chain in self._owners:
             return rules_of(chain, self.blocks[self._owners[chain]].rules)
         if chain in NAT_CHAINS:
-            return rules_of(
-                chain,
-                "".join(
-                    [
-                        lines_of(self._nat_head()),
-                        *self._shared.values(),
-                        lines_of(self._last_rules()),
-                    ]
-                ),
-            )
-        return self.left.get(chain)
+            texts = [
+                lines_of(self._nat_head()),
+                *self._shared.values(),
+                lines_of(self._nodeport_jumps()),
+            ]
+            return rules_of(chain, "".join(texts))
+        return self.unused_chains.get(chain)
 
     def ruleset(self) -> Ruleset:
         """Return everything as plain tables, including the jumps from the built-in chains."""
@@ -242,9 +249,10 @@ class ServiceTables:
                 chain: self._lines(table, chain) or () for chain in (*BUILT_IN[table], *chains)
             }
         for block in self.blocks.values():
-            tables["nat"] |= grouped(block.rules, block.chains)
+            tables["nat"] |= group_by_chain(block.rules, block.chains)
         return Ruleset.of(
-            {**tables, "nat": {**tables["nat"], **self.left}}, is_ipv6=self.settings.is_ipv6
+            {**tables, "nat": {**tables["nat"], **self.unused_chains}},
+            is_ipv6=self.settings.is_ipv6,
         )
 
     def rule_counts(self) -> dict[str, int]:
@@ -258,9 +266,9 @@ class ServiceTables:
                 + sum(text.count("\n") for text in self._filters.values())
             ),
             "nat": (
-                len([*self._nat_head(), *self._last_rules()])
+                len([*self._nat_head(), *self._nodeport_jumps()])
                 + own
-                + sum(map(len, self.left.values()))
+                + sum(map(len, self.unused_chains.values()))
             ),
         }
 
@@ -271,13 +279,14 @@ def _chain_line(chain: str) -> str:
 
 def rules_of(chain: str, text: str) -> tuple[str, ...]:
     """Return the rules of one chain in `iptables-restore` input."""
-    begin = f"-A {chain} "
-    return tuple(rule for rule in text.splitlines() if rule.startswith(begin))
+    prefix = f"-A {chain} "
+    return tuple(rule for rule in text.splitlines() if rule.startswith(prefix))
 
 
-def grouped(text: str, chains: Iterable[str]) -> dict[str, tuple[str, ...]]:
+def group_by_chain(text: str, chains: Iterable[str]) -> dict[str, tuple[str, ...]]:
     """Return a mapping from each chain to its rules in `iptables-restore` input."""
-    lines_of: dict[str, list[str]] = {chain: [] for chain in chains}
+    by_chain: dict[str, list[str]] = {chain: [] for chain in chains}
     for line in text.splitlines():
-        lines_of.setdefault(line.split(" ", 2)[1], []).append(line)
-    return {chain: tuple(lines) for chain, lines in lines_of.items()}
+        chain = line.split(" ", 2)[1]
+        by_chain.setdefault(chain, []).append(line)
+    return {chain: tuple(lines) for chain, lines in by_chain.items()}

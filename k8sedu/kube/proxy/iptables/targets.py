@@ -58,9 +58,9 @@ def is_untracked(parts: Parts) -> bool:
     """Return whether the rule disables conntrack for the packet, which then never reaches the nat
     table.
 
-    >>> from k8sedu.kube.proxy.iptables.syntax import take_apart
+    >>> from k8sedu.kube.proxy.iptables.syntax import parse_rule
     >>> [
-    ...     is_untracked(take_apart(f"-A PREROUTING -p udp -j {target}"))
+    ...     is_untracked(parse_rule(f"-A PREROUTING -p udp -j {target}"))
     ...     for target in ("NOTRACK", "CT --notrack", "CT --zone 1")
     ... ]
     [True, True, False]
@@ -70,19 +70,15 @@ def is_untracked(parts: Parts) -> bool:
     )
 
 
-def marked(packet: Packet, parts: Parts) -> Packet:
+def apply_mark(packet: Packet, parts: Parts) -> Packet:
     """Return the packet after `-j MARK`."""
-    return next(
-        (
-            packet._replace(mark=_changed(packet.mark, option))
-            for option in parts.options
-            if option.name in SETS
-        ),
-        packet,
-    )
+    for option in parts.options:
+        if option.name in SETS:
+            return packet._replace(mark=_new_mark(packet.mark, option))
+    return packet
 
 
-def connection_marked(packet: Packet, mark: int, parts: Parts) -> tuple[Packet, int]:
+def apply_connmark(packet: Packet, mark: int, parts: Parts) -> tuple[Packet, int]:
     """Return the packet and its connection's mark after `-j CONNMARK`, which can also copy one mark
     to the other.
     """
@@ -91,22 +87,25 @@ def connection_marked(packet: Packet, mark: int, parts: Parts) -> tuple[Packet, 
         for option in parts.options
         if option.name in {"--nfmask", "--ctmask", "--mask"}
     }
-    every = masks.get("--mask", 0xFFFFFFFF)
-    of_packet, of_connection = masks.get("--nfmask", every), masks.get("--ctmask", every)
+    default_mask = masks.get("--mask", 0xFFFFFFFF)
+    packet_mask = masks.get("--nfmask", default_mask)
+    connection_mask = masks.get("--ctmask", default_mask)
     for option in parts.options:
         if option.name == "--save-mark":
-            return packet, (mark & ~of_connection) ^ (packet.mark & of_packet)
+            return packet, (mark & ~connection_mask) ^ (packet.mark & packet_mask)
         if option.name == "--restore-mark":
-            return packet._replace(mark=(packet.mark & ~of_packet) ^ (mark & of_connection)), mark
+            return packet._replace(
+                mark=(packet.mark & ~packet_mask) ^ (mark & connection_mask)
+            ), mark
         if option.name in SETS:
-            return packet, _changed(mark, option)
+            return packet, _new_mark(mark, option)
     return packet, mark
 
 
 SETS = {"--or-mark", "--and-mark", "--set-mark", "--xor-mark", "--set-xmark"}
 
 
-def _changed(mark: int, option: Option) -> int:
+def _new_mark(mark: int, option: Option) -> int:
     """Return the new value of a mark after the operation that the option specifies."""
     value, _, mask = option.value.partition("/")
     number = int(value, 0)
@@ -116,5 +115,7 @@ def _changed(mark: int, option: Option) -> int:
         return mark & number
     if option.name == "--set-mark":
         return (mark & ~int(mask or "0xffffffff", 0)) | number
-    clears = int(mask, 0) if mask else 0 if option.name == "--xor-mark" else 0xFFFFFFFF
-    return (mark & ~clears) ^ number
+    if option.name == "--xor-mark" and not mask:
+        return mark ^ number
+    # --set-xmark is the general form, in which `iptables-save` prints all the others.
+    return (mark & ~int(mask or "0xffffffff", 0)) ^ number

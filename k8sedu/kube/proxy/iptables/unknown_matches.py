@@ -37,7 +37,7 @@ class Members(Protocol):
         """Return whether a packet's source or destination is in the set (`src`, `dst,dst`)."""
 
 
-class Question(NamedTuple):
+class UnknownCondition(NamedTuple):
     """A match condition that cannot be evaluated from the dump alone. It is stored as two
     statements, one of which is true.
     """
@@ -84,11 +84,12 @@ class UnknownMatches:
     """
 
     def __init__(self, site: Site, assumed: Sequence[bool] = ()) -> None:
-        self.site, self._assumed = site, assumed
-        self.answers: dict[Question, bool] = {}
-        self._behind: dict[str, frozenset[str]] = {}
+        self.site = site
+        self._assumed = assumed
+        self.answers: dict[UnknownCondition, bool] = {}
+        self._interfaces_by_address: dict[str, frozenset[str]] = {}
 
-    def ask(self, question: Question) -> bool:
+    def ask(self, question: UnknownCondition) -> bool:
         """Return the assumed value of a condition, which stays the same throughout a walk."""
         if question not in self.answers:
             place = len(self.answers)
@@ -102,20 +103,18 @@ class UnknownMatches:
             return known.has(packet, ways)
         first, _, second = ways.partition(",")
         address = packet.source if first == "src" else packet.destination
-        address += (
-            f" port {packet.source_port if second == 'src' else packet.destination_port}"
-            if second
-            else ""
-        )
-        told_by = Words(
+        if second:
+            port = packet.source_port if second == "src" else packet.destination_port
+            address += f" port {port}"
+        hint = Words(
             "`ipset save` prints its members; pass them as an additional file",
             "`ipset save` 会打印其成员，可作为另一个文件给出",
         )
         return self.ask(
-            Question(
+            UnknownCondition(
                 Words(f"{address} is in the ipset {name}", f"{address} 在 ipset {name} 中"),
                 Words(f"{address} is not in the ipset {name}", f"{address} 不在 ipset {name} 中"),
-                told_by,
+                hint,
             )
         )
 
@@ -125,14 +124,12 @@ class UnknownMatches:
         """
         if address not in self.site.unsure:
             return False
-        told_by = Words(
-            "specify the node's addresses with --address", "用 --address 说明节点的地址"
-        )
+        hint = Words("specify the node's addresses with --address", "用 --address 说明节点的地址")
         return self.ask(
-            Question(
+            UnknownCondition(
                 Words(f"{address} is an address of this node", f"{address} 是本节点的地址"),
                 Words(f"{address} is not an address of this node", f"{address} 不是本节点的地址"),
-                told_by,
+                hint,
             )
         )
 
@@ -140,17 +137,19 @@ class UnknownMatches:
         """Return whether an address is reached through an interface with this name or prefix
         (`cali+`).
         """
-        candidates = self._behind.get(address) or self._candidates(address)
+        candidates = self._interfaces_by_address.get(address) or self._candidates(address)
         fitting = frozenset(name for name in candidates if is_interface(name, wanted))
+        # The answer is open only if some candidates match and others do not. Each answer narrows
+        # the candidates, so that later answers cannot contradict it.
         if fitting and fitting != candidates:
             name = next(iter(fitting)) if len(fitting) == 1 else wanted
-            told_by = Words(
+            hint = Words(
                 f"specify it with --route {address}=INTERFACE; on the node, `ip route get"
                 f" {address}` prints it",
                 f"用 --route {address}=接口 说明；在节点上 `ip route get {address}` 会打印它",
             )
-            is_so = self.ask(
-                Question(
+            is_match = self.ask(
+                UnknownCondition(
                     Words(
                         f"{address} is reached through the interface {name}",
                         f"{address} 经接口 {name} 到达",
@@ -159,18 +158,18 @@ class UnknownMatches:
                         f"{address} is not reached through the interface {name}",
                         f"{address} 不经接口 {name} 到达",
                     ),
-                    told_by,
+                    hint,
                 )
             )
-            candidates = fitting if is_so else candidates - fitting
-        self._behind[address] = candidates
+            candidates = fitting if is_match else candidates - fitting
+        self._interfaces_by_address[address] = candidates
         return bool(fitting) and candidates <= fitting
 
     def may_be_bridged(self, address: str) -> bool:
         """Return whether an address may be reached through a bridge."""
         return any(
             name == ANOTHER or name.startswith(BRIDGES)
-            for name in self._behind.get(address) or self._candidates(address)
+            for name in self._interfaces_by_address.get(address) or self._candidates(address)
         )
 
     def _candidates(self, address: str) -> frozenset[str]:
@@ -182,40 +181,45 @@ class UnknownMatches:
             return frozenset({interfaces})
         taken = {
             *self.site.via.values(),
-            *(name for names in self._behind.values() if len(names) == 1 for name in names),
+            *(
+                name
+                for names in self._interfaces_by_address.values()
+                if len(names) == 1
+                for name in names
+            ),
         }
+        # A veth leads to a single Pod, so it cannot also lead to a second address.
         free = [
             name
-            for name in _named(self.site.interfaces)
+            for name in _interface_names(self.site.interfaces)
             if name not in taken or not VETH.match(name)
         ]
-        possible = {name for name in free if self._may_hold(name, address)}
-        if (
-            address == self.site.pod
-        ):  # network plugins connect a Pod either with its own interface or through a bridge
-            lines = {name for name in possible if VETH.match(name)} or {
+        possible = {name for name in free if self._may_reach(name, address)}
+        if address == self.site.pod:
+            # Network plugins connect a Pod either with its own interface or through a bridge.
+            pod_interfaces = {name for name in possible if VETH.match(name)} or {
                 name for name in possible if name.startswith(BRIDGES)
             }
             if any(
                 is_interface(name, wanted)
-                for name in lines
+                for name in pod_interfaces
                 for wanted in self.site.interfaces
                 if wanted.endswith("+")
             ):
-                return frozenset(
-                    lines
-                )  # a rule for all interfaces shows that the other rules are for single ones
-            possible = lines or possible
+                # Beside a rule for all Pod interfaces, such as `cali+`, the other rules name each
+                # single one. So the Pod cannot be behind an interface that no rule names.
+                return frozenset(pod_interfaces)
+            possible = pod_interfaces or possible
         return frozenset(possible | {ANOTHER})
 
-    def _may_hold(self, name: str, address: str) -> bool:
+    def _may_reach(self, name: str, address: str) -> bool:
         known = self.site.networks.get(name)
         return known is None or any(
             ip_address(address) in ip_interface(text).network for text in known
         )
 
 
-def _named(wanted: Iterable[str]) -> list[str]:
+def _interface_names(wanted: Iterable[str]) -> list[str]:
     """Return the interface names in the rules. A prefix such as `eni+` counts as a name if no other
     name matches it.
     """

@@ -25,7 +25,7 @@ from k8sedu.kube.proxy.iptables.chains import ChainWalker
 from k8sedu.kube.proxy.iptables.conditions import State
 from k8sedu.kube.proxy.iptables.recent import Recent
 from k8sedu.kube.proxy.iptables.ruleset import Tables
-from k8sedu.kube.proxy.iptables.syntax import take_apart
+from k8sedu.kube.proxy.iptables.syntax import parse_rule
 from k8sedu.kube.proxy.iptables.unknown_matches import UnknownMatches
 from k8sedu.kube.proxy.netfilter_path import Ended, NetfilterPath
 from k8sedu.kube.proxy.packet import Hook, Packet, Step, Walk
@@ -148,28 +148,41 @@ class IptablesPath(NetfilterPath):
         """
         for table in ORDER[hook]:
             if table == "conntrack":
-                self.sent = None if self.is_untracked else self.sent
-                packet = packet if self.is_untracked else self.redirected(packet, hook)
+                if self.is_untracked:
+                    self.sent = None
+                else:
+                    packet = self.redirected(packet, hook)
             elif table == "reroute":
+                # The node's own packets are routed before OUTPUT, so DNAT can outdate their route.
                 packet = self.routed(packet)
+            # Only the first packet of a tracked connection sees the nat table. That is why all
+            # packets of a connection reach the same endpoint.
             elif table != "nat" or (self.sent is None and not self.is_untracked):
-                ended = self._enter(table, hook, packet)
+                ended = self._run_table(table, hook, packet)
                 packet = ended.packet
                 if ended.verdict:
                     return ended
         return Ended(packet)
 
-    def _enter(self, table: str, hook: Hook, packet: Packet) -> Ended:
-        self._walker.steps, before = self.steps, self._walker.asked
+    def _run_table(self, table: str, hook: Hook, packet: Packet) -> Ended:
+        self._walker.steps = self.steps
+        before = self._walker.asked
         entered = self._walker.enter(table, hook, packet)
         self.asked += self._walker.asked - before
-        return Ended(
-            entered.packet, entered.verdict if entered.verdict in {"DROP", "REJECT"} else ""
-        )
+        # ACCEPT ends only this table; a later table can still drop the packet.
+        verdict = entered.verdict if entered.verdict in {"DROP", "REJECT"} else ""
+        return Ended(entered.packet, verdict)
 
     def service_named(self, steps: tuple[Step, ...]) -> str:
         """Return the Service port in the comment of the first matching rule."""
-        return _service_named(steps)
+        for step in steps:
+            if (
+                step.is_match
+                and "--comment" in step.rule
+                and (name := _service_in_comment(step.rule))
+            ):
+                return name
+        return ""
 
     def refused(self, packet: Packet, service: str, ended: Ended) -> Words:
         """Return the reason why the path ended. If a rule for a Service without endpoints matched,
@@ -183,26 +196,11 @@ class IptablesPath(NetfilterPath):
             ),
             self.steps[-1],
         )
-        return (dropped if ended.verdict == "DROP" else rejected)(
-            service or str(packet), rejecting_step
-        )
-
-
-def _service_named(steps: tuple[Step, ...]) -> str:
-    """Return the Service port in the comment of the first matching rule."""
-    return next(
-        (
-            name
-            for step in steps
-            if step.is_match and "--comment" in step.rule
-            for name in [_named_in(step.rule)]
-            if name
-        ),
-        "",
-    )
+        explain = dropped if ended.verdict == "DROP" else rejected
+        return explain(service or str(packet), rejecting_step)
 
 
 @lru_cache(maxsize=4096)
-def _named_in(rule: str) -> str:
-    match = NAMED.match(take_apart(rule).comment)
+def _service_in_comment(rule: str) -> str:
+    match = NAMED.match(parse_rule(rule).comment)
     return match.group().rstrip(":") if match is not None else ""

@@ -164,7 +164,7 @@ class IpvsPath(NetfilterPath):
         if (
             self._known is not None
             and packet.source == self._known.sent.destination
-            and not self._is_question(packet)
+            and not self._is_original_direction(packet)
         ):
             return Ended(self._server_part(ended.packet, "INPUT"))
         return self._take(ended.packet, "INPUT") or Ended(ended.packet)
@@ -224,12 +224,12 @@ class IpvsPath(NetfilterPath):
         """Restore the client's address in a reply to a masqueraded packet, as conntrack does. The
         director rewrites the other addresses of a known connection.
         """
-        if self.sent is not None and self._is_question(packet):
+        if self.sent is not None and self._is_original_direction(packet):
             self._tell(hook, packet, KNOWN)
             return packet
         return self.redirected(packet, hook)
 
-    def _is_question(self, packet: Packet) -> bool:
+    def _is_original_direction(self, packet: Packet) -> bool:
         """Return whether a packet belongs to a known connection and goes from the client to the
         server.
         """

@@ -12,7 +12,7 @@ from typing import NamedTuple
 
 from k8sedu.kube.proxy.backends import Backend
 from k8sedu.kube.proxy.iptables.names import chains_of, endpoint_chain
-from k8sedu.kube.proxy.iptables.probability import written
+from k8sedu.kube.proxy.iptables.probability import rule_probability
 from k8sedu.kube.proxy.nftables.names import base_of, endpoint_base_of
 from k8sedu.kube.proxy.packet import socket_of, socket_text
 from k8sedu.kube.proxy.ports import ServicePortName
@@ -259,7 +259,9 @@ def _iptables(
     protocol = port.protocol.lower()
     target = endpoint_chain(str(port), protocol, endpoint)
     left = len(peers) - peers.index(endpoint)
-    chance = f" -m statistic --mode random --probability {written(left)}" if left > 1 else ""
+    chance = (
+        f" -m statistic --mode random --probability {rule_probability(left)}" if left > 1 else ""
+    )
     recent = f" -m recent --name {target}"
     if seconds:
         yield f"-A {chain}{recent} --rcheck --seconds {seconds} --reap -j {target}"

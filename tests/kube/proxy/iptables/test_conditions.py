@@ -16,7 +16,7 @@ PACKET = Packet(
 
 def answer(options: str, packet: Packet = PACKET, **state: Any) -> bool:
     found = State(lambda ip: ip in {"192.168.10.11", "127.0.0.1"}, Random(1), **state)
-    return rule(f"-A A {options} -j ACCEPT").objection(packet, found) is None
+    return rule(f"-A A {options} -j ACCEPT").first_mismatch(packet, found) is None
 
 
 @pytest.mark.parametrize(
@@ -145,7 +145,7 @@ def test_chance(seed: int) -> None:
     """
     found, draws = rule("-A A -m statistic --mode random --probability 0.3333333333 -j B"), 20_000
     state = State(lambda _: False, Random(seed))
-    hits = sum(found.objection(PACKET, state) is None for _ in range(draws))
+    hits = sum(found.first_mismatch(PACKET, state) is None for _ in range(draws))
     assert abs(hits - draws / 3) < 5 * (draws * 2 / 9) ** 0.5
     assert not answer("-m statistic --mode random --probability 0.0000000000")
     assert answer("-m statistic --mode random --probability 1.0000000000")

@@ -11,10 +11,10 @@ from hypothesis import strategies as st
 from k8sedu.kube.proxy.iptables.probability import (
     SCALE,
     chances,
-    shown,
+    rule_probability,
+    saved_probability,
     stands_for,
     threshold,
-    written,
 )
 
 
@@ -24,9 +24,9 @@ def test_written_and_shown(conformance_path: Path) -> None:
     real tables.
     """
     for case in json.loads(conformance_path.read_text(encoding="utf-8"))["groups"]["probabilities"]:
-        ours = [written(case["n"] - place) for place in range(case["n"] - 1)]
+        ours = [rule_probability(case["n"] - place) for place in range(case["n"] - 1)]
         assert [*ours, None] == case["probabilities"]
-        assert [*map(shown, ours), None] == case["iptables_save"]
+        assert [*map(saved_probability, ours), None] == case["iptables_save"]
 
 
 @given(st.integers(1, 1000))
@@ -51,17 +51,19 @@ def test_misses_multiply(count: int) -> None:
 @given(st.floats(0, 1))
 def test_what_is_shown_is_kept(probability: float) -> None:
     """The kernel treats the value shown by iptables-save like the original one."""
-    assert abs(threshold(shown(probability)) - threshold(probability)) <= SCALE * 5e-12 + 1
+    assert (
+        abs(threshold(saved_probability(probability)) - threshold(probability)) <= SCALE * 5e-12 + 1
+    )
 
 
 @given(st.integers(1, 90))
 def test_however_it_is_written(choices: int) -> None:
     """Every notation of 1/n is recognised as n choices."""
     for text in (
-        written(choices),
-        shown(written(choices)),
+        rule_probability(choices),
+        saved_probability(rule_probability(choices)),
         f"{1 / choices:.5f}",
-        shown(f"{1 / choices:.5f}"),
+        saved_probability(f"{1 / choices:.5f}"),
     ):
         assert stands_for(text, choices)
         assert not stands_for(text, choices + 1)

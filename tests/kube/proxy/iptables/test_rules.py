@@ -2,7 +2,8 @@ from __future__ import annotations
 
 import pytest
 
-from k8sedu.kube.proxy.iptables.rules import marked, rule
+from k8sedu.kube.proxy.iptables.rules import rule
+from k8sedu.kube.proxy.iptables.targets import apply_mark
 from k8sedu.kube.proxy.packet import Packet
 
 PACKET = Packet("10.0.0.1", 1, "10.0.0.2", 2, mark=0x4001)
@@ -25,4 +26,4 @@ def test_marks(options: str, expected: int) -> None:
     """Each way to set a mark has the effect in the manual; that of kube-proxy and that of
     iptables-save have the same effect.
     """
-    assert marked(PACKET, rule(f"-A A -j MARK {options}").parts).mark == expected
+    assert apply_mark(PACKET, rule(f"-A A -j MARK {options}").parts).mark == expected

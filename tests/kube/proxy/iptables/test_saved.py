@@ -7,7 +7,7 @@ import pytest
 
 from k8sedu.kube.proxy.iptables.proxier import Iptables
 from k8sedu.kube.proxy.iptables.ruleset import Ruleset
-from k8sedu.kube.proxy.iptables.saved import saved
+from k8sedu.kube.proxy.iptables.saved import format_saved_rule
 
 
 @pytest.mark.parametrize(
@@ -64,14 +64,14 @@ from k8sedu.kube.proxy.iptables.saved import saved
 )
 def test_as_the_kernel_shows_it(written: str, shown: str) -> None:
     """Each rule has the same format as in iptables-save on real nodes."""
-    assert saved(written) == shown
-    assert saved(shown) == shown, "what is shown is shown again so"
+    assert format_saved_rule(written) == shown
+    assert format_saved_rule(shown) == shown, "what is shown is shown again so"
 
 
 def test_six() -> None:
     """ip6tables-save prints longer addresses and a different rejection."""
     assert (
-        saved("-A X -d fd00::1 -j REJECT", is_ipv6=True)
+        format_saved_rule("-A X -d fd00::1 -j REJECT", is_ipv6=True)
         == "-A X -d fd00::1/128 -j REJECT --reject-with icmp6-port-unreachable"
     )
 

@@ -4,17 +4,17 @@ import pytest
 from hypothesis import given
 from hypothesis import strategies as st
 
-from k8sedu.kube.proxy.iptables.syntax import Option, RuleError, take_apart
+from k8sedu.kube.proxy.iptables.syntax import Option, RuleError, parse_rule
 
 
 def test_two_writings_of_one_rule() -> None:
     """A rule has the same parts as written by kube-proxy and as printed by iptables-save, except
     for the length of the network.
     """
-    ours = take_apart(
+    ours = parse_rule(
         '-A A -m comment --comment "a/b cluster IP" -m tcp -p tcp -d 10.0.0.1 --dport 80 -j B'
     )
-    real = take_apart(
+    real = parse_rule(
         '-A A -d 10.0.0.1/32 -p tcp -m comment --comment "a/b cluster IP" -m tcp --dport 80 -j B'
     )
     assert ours.modules == real.modules
@@ -24,7 +24,7 @@ def test_two_writings_of_one_rule() -> None:
 
 def test_a_port_without_its_module() -> None:
     """A port after a protocol belongs to the module of that protocol, even if it is not named."""
-    parts = take_apart("-A A -p udp --dport 53 -j B")
+    parts = parse_rule("-A A -p udp --dport 53 -j B")
     assert [(module.name, module.options) for module in parts.modules] == [
         ("udp", (Option("--dport", ("53",)),))
     ]
@@ -32,7 +32,7 @@ def test_a_port_without_its_module() -> None:
 
 def test_negation() -> None:
     """An exclamation mark negates the next option, in the header and in modules."""
-    parts = take_apart("-A A ! -s 127.0.0.0/8 -m conntrack ! --ctstate NEW -g B")
+    parts = parse_rule("-A A ! -s 127.0.0.0/8 -m conntrack ! --ctstate NEW -g B")
     assert parts.head[0].is_negated
     assert parts.modules[0].options[0].is_negated
     assert parts.is_goto
@@ -40,7 +40,7 @@ def test_negation() -> None:
 
 def test_options_of_the_target() -> None:
     """Options after the target belong to it."""
-    parts = take_apart("-A A -j DNAT --to-destination 10.0.0.1:80 --persistent")
+    parts = parse_rule("-A A -j DNAT --to-destination 10.0.0.1:80 --persistent")
     assert [option.name for option in parts.options] == ["--to-destination", "--persistent"]
 
 
@@ -54,7 +54,7 @@ def test_options_of_the_target() -> None:
 )
 def test_comments(comment: str) -> None:
     """A comment in quotes is read unchanged, whatever it contains."""
-    assert take_apart(f'-A A -m comment --comment "{comment}" -j B').comment == comment
+    assert parse_rule(f'-A A -m comment --comment "{comment}" -j B').comment == comment
 
 
 @pytest.mark.parametrize(
@@ -63,4 +63,4 @@ def test_comments(comment: str) -> None:
 def test_what_is_no_rule(wrong: str) -> None:
     """An invalid rule is rejected with what was expected."""
     with pytest.raises(RuleError, match="expected"):
-        take_apart(wrong)
+        parse_rule(wrong)

@@ -2,8 +2,8 @@ from __future__ import annotations
 
 import pytest
 
-from k8sedu.kube.proxy.iptables.syntax import take_apart
-from k8sedu.kube.proxy.iptables.targets import connection_marked
+from k8sedu.kube.proxy.iptables.syntax import parse_rule
+from k8sedu.kube.proxy.iptables.targets import apply_connmark
 from k8sedu.kube.proxy.packet import Packet
 
 PACKET = Packet("10.0.0.1", 1, "10.0.0.2", 2, mark=0x4001)
@@ -22,5 +22,5 @@ PACKET = Packet("10.0.0.1", 1, "10.0.0.2", 2, mark=0x4001)
 )
 def test_marks_of_connections(options: str, of_packet: int, of_connection: int) -> None:
     """A connection has its own mark, which can be set, copied from a packet, or copied to one."""
-    packet, mark = connection_marked(PACKET, 0x11, take_apart(f"-A A -j CONNMARK {options}"))
+    packet, mark = apply_connmark(PACKET, 0x11, parse_rule(f"-A A -j CONNMARK {options}"))
     assert (packet.mark, mark) == (of_packet, of_connection)
