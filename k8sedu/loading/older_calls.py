@@ -143,10 +143,13 @@ KEYWORDS = {
     "k8sedu.kube.scheduler.plugins.inter_pod_affinity": {
         "pods_by_domain": {"question": "query"},
         "in_domains": {"found": "domains"},
+        "holders_by_domain": {"held": "existing"},
     },
     "k8sedu.kube.scheduler.state.neighbours": {
         "Neighbours.count": {"question": "query"},
         "PodQuery.matches": {"kin": "group"},
+        "ExistingTerm": {"sort": "kind"},
+        "Neighbours.holders": {"held": "existing"},
     },
     "k8sedu.kube.scheduler.views.plugin_colors": {
         "brief": {"reasons": "messages"},
@@ -295,7 +298,8 @@ MEMBERS = {
     },
     "k8sedu.kube.scheduler.state.journal": {"Journal": {"news": "read_changes()"}},
     "k8sedu.kube.scheduler.state.neighbours": {
-        "Neighbours": {"terms_that_mean": "terms_matching()"}
+        "Neighbours": {"terms_that_mean": "terms_matching()"},
+        "ExistingTerm": {"sort": "kind"},
     },
     "k8sedu.kube.scheduler.state.occupancy": {
         "Occupancy": {"store": "add_images()", "unstore": "remove_images()"}

@@ -772,6 +772,7 @@ RENAMED = {
     "k8sedu.kube.scheduler.sketch.SketchError": "k8sedu.kube.scheduler.builders.BuilderError",
     "k8sedu.kube.scheduler.snapshot": "k8sedu.kube.scheduler.state.snapshot",
     "k8sedu.kube.scheduler.state.neighbours.Held": "k8sedu.kube.scheduler.state.neighbours.ExistingTerm",
+    "k8sedu.kube.scheduler.state.neighbours.NOBODY": "k8sedu.kube.scheduler.state.neighbours.ZERO_COLUMN",
     "k8sedu.kube.scheduler.state.neighbours.QUESTIONS": "k8sedu.kube.scheduler.state.neighbours.MAX_QUERIES",
     "k8sedu.kube.scheduler.state.neighbours.Question": "k8sedu.kube.scheduler.state.neighbours.PodQuery",
     "k8sedu.kube.scheduler.state.node_match.bears_taints": "k8sedu.kube.scheduler.state.node_match.tolerated_rows",

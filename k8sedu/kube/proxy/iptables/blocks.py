@@ -169,10 +169,8 @@ class BlockMaker:
             destination = (
                 f'"{port.text} cluster IP" {plan.match} -d {port.cluster_ip} --dport {port.port}'
             )
-            rules.append(
-                f"-A {plan.internal.chain} -m comment --comment {destination}{self._not_from_pods} -j"
-                f" {MARK_MASQ}"
-            )
+            prefix = f"-A {plan.internal.chain} -m comment --comment"
+            rules.append(f"{prefix} {destination}{self._not_from_pods} -j {MARK_MASQ}")
         if plan.has_external_chain:
             chains.append(names.external)
             rules += self._external_rules(port, names, plan.external)
@@ -268,9 +266,9 @@ class BlockMaker:
             ]
         remaining = len(jumps)
         for prefix, target in jumps[:-1]:
-            rules.append(
-                f"{prefix} -m statistic --mode random --probability {rule_probability(remaining)} -j {target}"
-            )
+            # A rule sees only the packets that earlier rules left, so 1/3, 1/2, 1 are equal shares.
+            draw = f"-m statistic --mode random --probability {rule_probability(remaining)}"
+            rules.append(f"{prefix} {draw} -j {target}")
             remaining -= 1
         prefix, target = jumps[-1]
         # The last endpoint needs no probability: it gets every packet that is left.
@@ -345,10 +343,8 @@ def _shared_rules(plan: _Plan) -> list[str]:
             prefix = f"-A {NODEPORTS} -m comment --comment {port.text} {plan.match}"
             dport = f"--dport {port.node_port}"
             if plan.counts_localhost:
-                lines.append(
-                    f"{prefix} -d 127.0.0.0/8 {dport} -m nfacct --nfacct-name {LOCALHOST_COUNTER} -j"
-                    f" {names.external}"
-                )
+                counter = f"-m nfacct --nfacct-name {LOCALHOST_COUNTER}"
+                lines.append(f"{prefix} -d 127.0.0.0/8 {dport} {counter} -j {names.external}")
             # Node ports bypass the firewall chain: source ranges protect only the load balancer's
             # IP.
             lines.append(f"{prefix} {dport} -j {names.external}")

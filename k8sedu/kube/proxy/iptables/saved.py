@@ -80,7 +80,8 @@ def _format_comment(module: Module, _: bool) -> str:  # noqa: FBT001 (all printe
 def _format_statistic(module: Module, _: bool) -> str:  # noqa: FBT001 (as above)
     if module.value("--mode") != "random":
         return " ".join(["-m statistic", *map(_format_option, module.options)])
-    return f"-m statistic --mode random --probability {saved_probability(module.value('--probability'))}"
+    probability = saved_probability(module.value("--probability"))
+    return f"-m statistic --mode random --probability {probability}"
 
 
 def _format_recent(module: Module, is_ipv6: bool) -> str:  # noqa: FBT001 (as above)

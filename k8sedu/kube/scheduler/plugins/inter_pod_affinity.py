@@ -210,10 +210,10 @@ def preferred_terms_of_pod(cycle: Cycle) -> Iterator[tuple[str, Ints, int]]:
 def forbidden_domains(cycle: Cycle) -> dict[str, Truth]:
     """Return topology key → the label values with Pods whose anti-affinity excludes this Pod."""
     by_topology: dict[str, Truth] = {}
-    for held in _existing_terms(cycle, ("required_anti_affinity",)):
-        counts = holders_by_domain(cycle, held) > 0
-        by_topology[held.term.topology_key] = (
-            by_topology.get(held.term.topology_key, False) | counts
+    for existing in _existing_terms(cycle, ("required_anti_affinity",)):
+        counts = holders_by_domain(cycle, existing) > 0
+        by_topology[existing.term.topology_key] = (
+            by_topology.get(existing.term.topology_key, False) | counts
         )
     return by_topology
 
@@ -232,36 +232,36 @@ def preferred_terms_of_existing_pods(
     """Yield (topology key, Pods per domain, weight) for each preferred term of existing Pods that
     matches this Pod.
     """
-    for held in _existing_terms(
+    for existing in _existing_terms(
         cycle, ("required_affinity", "preferred_affinity", "preferred_anti_affinity")
     ):
-        if held.sort == "preferred_affinity":
-            weight = held.term.weight
-        elif held.sort == "preferred_anti_affinity":
-            weight = -held.term.weight
+        if existing.kind == "preferred_affinity":
+            weight = existing.term.weight
+        elif existing.kind == "preferred_anti_affinity":
+            weight = -existing.term.weight
         elif hard_weight:
             # A required term has no weight of its own. It does not bind the new Pod either, so it
             # only counts as a preference.
             weight = hard_weight
         else:
             continue
-        counts = holders_by_domain(cycle, held)
+        counts = holders_by_domain(cycle, existing)
         if counts.any():
-            yield held.term.topology_key, counts, weight
+            yield existing.term.topology_key, counts, weight
 
 
-def _existing_terms(cycle: Cycle, sorts: Iterable[str]) -> Iterator[ExistingTerm]:
+def _existing_terms(cycle: Cycle, kinds: Iterable[str]) -> Iterator[ExistingTerm]:
     terms = cycle.table.neighbours.terms_matching(cycle.pod, cycle.namespace_labels)
-    return (held for held in terms if held.sort in sorts)
+    return (existing for existing in terms if existing.kind in kinds)
 
 
-def holders_by_domain(cycle: Cycle, held: ExistingTerm) -> Ints:
+def holders_by_domain(cycle: Cycle, existing: ExistingTerm) -> Ints:
     """Return the number of Pods that have this term, for each value of its topology key. The last
     element is for nodes without the label and is 0.
     """
-    rows = cycle.table.neighbours.holders(held)
-    codes = cycle.table.labels.codes(held.term.topology_key)
-    number = len(cycle.table.labels.values(held.term.topology_key))
+    rows = cycle.table.neighbours.holders(existing)
+    codes = cycle.table.labels.codes(existing.term.topology_key)
+    number = len(cycle.table.labels.values(existing.term.topology_key))
     places = np.fromiter(rows, dtype=np.intp, count=len(rows))
     counts = per_domain(
         codes[places], np.fromiter(rows.values(), dtype=np.int64, count=len(rows)), number

@@ -75,8 +75,8 @@ def filter_plugin(
                 passes = _as_column(name, function(cycle.pod, nodes), nodes)
                 if passes.dtype != np.bool_:
                     raise PluginError(
-                        f"the filter {name} returned {_describe_type(passes)}, expected True or False for"
-                        " each node"
+                        f"the filter {name} returned {_describe_type(passes)}, expected True or False"
+                        " for each node"
                     )
                 return [Rejection(~passes, code, message)]
 
@@ -139,14 +139,14 @@ def checked_rejections(name: str, found: Any, nodes: Nodes) -> Sequence[Rejectio
     """
     if not isinstance(found, tuple | list):
         raise PluginError(
-            f"the filter {name} returned {_describe_type(found)}, expected a list of Rejection(where, code,"
-            " reason)"
+            f"the filter {name} returned {_describe_type(found)}, expected a list of"
+            " Rejection(where, code, reason)"
         )
     for rejection in found:
         if not isinstance(rejection, Rejection):
             raise PluginError(
-                f"the filter {name} returned a list with {_describe_type(rejection)}, expected Rejection(where,"
-                " code, reason)"
+                f"the filter {name} returned a list with {_describe_type(rejection)}, expected"
+                " Rejection(where, code, reason)"
             )
         if len(rejection.where) != len(nodes):
             raise PluginError(
@@ -165,8 +165,8 @@ def checked_scores(name: str, found: Any, nodes: Nodes) -> Ints:
     column: Ints = _as_column(name, found, nodes)
     if column.dtype.kind not in "iu":
         raise PluginError(
-            f"the score plugin {name} returned {_describe_type(column)}, expected integers; use `//` to"
-            " divide, or `.astype(int)`"
+            f"the score plugin {name} returned {_describe_type(column)}, expected integers; use"
+            " `//` to divide, or `.astype(int)`"
         )
     return column
 

@@ -211,5 +211,4 @@ class SchedulerCache:
     def _drop(self, pod: Pod) -> None:
         self._assumed.pop(pod.key, None)
         known = self._pods.pop(pod.key)
-        # Only the cached copy of an assumed Pod has the node's name.
         self.cluster.remove(known)

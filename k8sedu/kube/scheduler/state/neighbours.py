@@ -37,7 +37,7 @@ first.
 """
 
 
-NOBODY = "nobody"
+ZERO_COLUMN = "nobody"
 """The name of a column that is always 0, for queries that match no Pod."""
 
 
@@ -92,7 +92,7 @@ class _GroupCounts:
 class ExistingTerm(NamedTuple):
     """An affinity term of running Pods, and the kind of the term."""
 
-    sort: str
+    kind: str
     """The name of a field of `Terms`."""
     term: Term
 
@@ -127,8 +127,8 @@ class Neighbours:
         for query in counts.queries:
             self._columns[query][row] += 1
         if info.terms is not NO_TERMS:
-            for held in _flatten_terms(info.terms):
-                self._add_term(held, row)
+            for existing in _flatten_terms(info.terms):
+                self._add_term(existing, row)
 
     def _add_group(self, group: PodGroup) -> _GroupCounts:
         candidates = self._queries_by_selector.candidates(group.labels)
@@ -147,24 +147,24 @@ class Neighbours:
             del self._groups[info.group]
             self._groups_by_labels.remove(info.group.labels, info.group)
         if info.terms is not NO_TERMS:
-            for held in _flatten_terms(info.terms):
-                self._remove_term(held, row)
+            for existing in _flatten_terms(info.terms):
+                self._remove_term(existing, row)
 
-    def _add_term(self, held: ExistingTerm, row: int) -> None:
-        rows = self._term_counts.get(held)
+    def _add_term(self, existing: ExistingTerm, row: int) -> None:
+        rows = self._term_counts.get(existing)
         if rows is None:
             rows = {}
-            self._term_counts[held] = rows
-            self._terms_by_selector.add(held.term.selector, held)
+            self._term_counts[existing] = rows
+            self._terms_by_selector.add(existing.term.selector, existing)
             self._matching.clear()
         rows[row] = rows.get(row, 0) + 1
 
-    def _remove_term(self, held: ExistingTerm, row: int) -> None:
-        rows = self._term_counts[held]
+    def _remove_term(self, existing: ExistingTerm, row: int) -> None:
+        rows = self._term_counts[existing]
         _decrement(rows, row)
         if not rows:
-            del self._term_counts[held]
-            self._terms_by_selector.remove(held.term.selector, held)
+            del self._term_counts[existing]
+            self._terms_by_selector.remove(existing.term.selector, existing)
             self._matching.clear()
 
     # -- counting running Pods ---------------------------------------------------------------------
@@ -175,7 +175,7 @@ class Neighbours:
             self._queries.move_to_end(query)
         elif next(self._groups_by_labels.candidates(query.anchor), None) is None:
             # No Pod can match yet, so the query needs no column of its own.
-            return self._columns[NOBODY]
+            return self._columns[ZERO_COLUMN]
         else:
             self._add_query(query)
         column: Counts = self._columns[query]
@@ -217,16 +217,16 @@ class Neighbours:
                 self._matching.clear()
             possible = self._terms_by_selector.candidates(info.labels)
             matching = tuple(
-                held
-                for held in possible
-                if held.term.matches(info.namespace, info.labels, namespace_labels)
+                existing
+                for existing in possible
+                if existing.term.matches(info.namespace, info.labels, namespace_labels)
             )
             self._matching[cache_key] = matching
         return matching
 
-    def holders(self, held: ExistingTerm) -> Mapping[int, int]:
+    def holders(self, existing: ExistingTerm) -> Mapping[int, int]:
         """Return the number of Pods with this term per row."""
-        return self._term_counts[held]
+        return self._term_counts[existing]
 
     def check(self, pods: Iterator[tuple[PodInfo, int]]) -> None:
         """Check that the index equals a new index built from these Pods."""
@@ -242,9 +242,9 @@ class Neighbours:
 
 
 def _flatten_terms(terms: Terms) -> Iterator[ExistingTerm]:
-    for sort, terms_of_sort in zip(Terms._fields, terms, strict=True):
-        for term in terms_of_sort:
-            yield ExistingTerm(sort, term)
+    for kind, terms_of_kind in zip(Terms._fields, terms, strict=True):
+        for term in terms_of_kind:
+            yield ExistingTerm(kind, term)
 
 
 def _decrement(counts: dict[int, int], row: int) -> None:

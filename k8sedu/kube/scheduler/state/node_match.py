@@ -100,8 +100,8 @@ def _matches_field(table: NodeTable, condition: NodeSelectorRequirement) -> Trut
         or len(condition.values) != 1
     ):
         raise SelectorError(
-            f"got the field {condition.key!r} {condition.operator} {list(condition.values)}, expected"
-            f" {NAME_FIELD} with In or NotIn and one name"
+            f"got the field {condition.key!r} {condition.operator} {list(condition.values)},"
+            f" expected {NAME_FIELD} with In or NotIn and one name"
         )
     (name,) = condition.values
     is_named = np.zeros(table.size, dtype=bool)

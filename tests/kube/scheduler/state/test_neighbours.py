@@ -105,8 +105,11 @@ def test_terms_of_pods_that_run_are_found_by_whom_they_mean() -> None:
     ]
     for number, each in enumerate(holders):
         index.add(each, number // 2)
-    (held,) = index.terms_matching(info("db"), EMPTY)
-    assert (held.sort, dict(index.holders(held))) == ("required_anti_affinity", {0: 2, 1: 1})
+    (existing,) = index.terms_matching(info("db"), EMPTY)
+    assert (existing.kind, dict(index.holders(existing))) == (
+        "required_anti_affinity",
+        {0: 2, 1: 1},
+    )
     assert (
         index.terms_matching(info("db", "b"), EMPTY)
         == index.terms_matching(info("web"), EMPTY)
