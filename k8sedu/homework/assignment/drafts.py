@@ -43,7 +43,7 @@ MISWRITTEN = re.compile(
     re.MULTILINE | re.IGNORECASE,
 )
 """Matches other attempts at a named code block. As part of the text, it would be handed out."""
-IMPORT = "from k8sedu.course.homework import any_order, check, close_to, earned, one_of"
+IMPORT = "from k8sedu.homework import any_order, check, close_to, earned, one_of"
 """The older path, so that a lecturer's text gives the same edition as before an upgrade."""
 KINDS = {"python": "code", "text": "markdown", "markdown": "markdown"}
 CHECKS = "-tests"
