@@ -45,7 +45,7 @@ if TYPE_CHECKING:
 @click.option(
     "--scale",
     is_flag=True,
-    help="Scale the marks if the platform has a different maximum for the assignment.",
+    help="Scale the marks if the platform or a student's edition has a different maximum.",
 )
 @click.option(
     "--gradebook",
@@ -106,6 +106,7 @@ def command(
     for result in pending:
         until = f"until {result.due[:10]} {result.due[11:16]}" if result.deadline else "at any time"
         click.echo(f"unchanged: {result.student!r} can submit {until}", err=True)
+    results = _with_one_maximum(results, store, scale=options["scale"])
     if form == "gradescope-autograder":
         loaded = assignment.load(store.folder / sources.KEPT)._replace(name=store.assignment)
         _autograder(output, loaded, options["secret"], results, listed)
@@ -118,6 +119,24 @@ def command(
         click.echo(f"{gradebook}: {count} submissions")
     elif not _filled(form, results, students or store.class_list, output, store, options):
         _table(output or Path(f"{form}.csv"), form, results, listed, store, options["column"])
+
+
+def _with_one_maximum(results: list[Result], store: Store, *, scale: bool) -> list[Result]:
+    """Convert the results of other editions to the class's maximum, if the user has agreed."""
+    from k8sedu.homework.marking.editions import load_kept
+    from k8sedu.homework.marking.own_edition import scale_to
+    from k8sedu.homework.marking.unfinished import listed
+
+    if not store.rule.get("editions"):
+        return results
+    usual, others = load_kept(store, results)
+    unequal = [one.student for one in results if one.edition in others and one.max != usual.points]
+    if unequal and not scale:
+        raise click.ClickException(
+            f"the edition of {listed(unequal)} has a different maximum than the class's"
+            f" {usual.points:g} points; use --scale to convert their grades"
+        )
+    return [scale_to(one, usual.points) if one.student in unequal else one for one in results]
 
 
 def _print_skipped(

@@ -43,15 +43,14 @@ def command(
     Submissions", in Moodle with "Upload multiple feedback files in a zip".
     """
     from k8sedu.course.output_kinds import PAGE
-    from k8sedu.homework.assignment import assignment
     from k8sedu.homework.judges import remembered
+    from k8sedu.homework.marking.editions import load_kept
     from k8sedu.homework.reports import disclosed, feedback, own_files, sending
-    from k8sedu.homework.submissions import sources
     from k8sedu.homework.submissions.students import place_name
 
     store = open_results(grades, with_answers=True)
     results = disclosed.until_the_deadline(store.latest(), datetime.now(UTC))
-    loaded = assignment.load(store.folder / sources.KEPT)._replace(name=store.assignment)
+    loaded, others = load_kept(store, results)
     remembered.keep_in(store.folder)
     if not reveal and results and results[0].until:
         last = feedback.minute(results[0].until)
@@ -62,7 +61,9 @@ def command(
     if platform is None:
         for result in results:
             claim(output / f"{place_name(result.student)}.html", PAGE)
-        pages = feedback.write(loaded, results, output, language=language, reveal=reveal)
+        pages = feedback.write(
+            loaded, results, output, language=language, reveal=reveal, editions=others
+        )
         click.echo(f"{output}: {_number(pages, len(results), 'page')} pages")
         return
     returned, target = (
@@ -70,7 +71,14 @@ def command(
         claim(output.with_name(f"{output.name}.zip"), own_files.FEEDBACK_ARCHIVE),
     )
     written = sending.write(
-        target, platform, loaded, results, returned.names, language=language, reveal=reveal
+        target,
+        platform,
+        loaded,
+        results,
+        returned.names,
+        language=language,
+        reveal=reveal,
+        editions=others,
     )
     click.echo(
         f"{target}: {_number(written, len(returned.names), 'file')} files for {platform.title()}"

@@ -41,6 +41,7 @@ if TYPE_CHECKING:
     from k8sedu.homework.assignment.assignment import Assignment
     from k8sedu.homework.marking.grade import Again
     from k8sedu.homework.marking.late import LatePolicy
+    from k8sedu.homework.marking.own_edition import Editions
     from k8sedu.homework.marking.results import Store
     from k8sedu.homework.submissions.roster import Entry, Student, Submission
 
@@ -184,7 +185,7 @@ def command(
     zone = _zone(options, noted.zone)
     handed_in = roster.entries(folder, zone=zone)
     listed = _read_class(students, handed_in)
-    loaded = _assignment(options, handed_in, store)
+    loaded, published = _assignment(options, handed_in, store)
     together = _groups(options["groups"], listed, noted.groups or store.groups)
     submissions = roster.with_times(
         roster.matched(handed_in, assignment=loaded.name, students=listed, groups=together),
@@ -202,9 +203,9 @@ def command(
     )
     owners.expect_secret(roster.owners(handed_in), loaded.name, settings.secret, where=str(secret))
     _use_sandbox(options)
-    again = _to_regrade(options, loaded, people)
+    again = _to_regrade(options, loaded, people, store)
     inputs = belongings.of_run(handed_in, loaded, options["source"], store, options["notebook"])
-    table = _prepare(store, output, loaded, inputs, is_whole=again is None)
+    table = _prepare(store, output, loaded, inputs, published, is_whole=again is None)
     before = {result.student for result in store.readable()}
     runs = unfinished.runs(store)
     options["inputs"] = belongings.noted(store, inputs, secret, students)
@@ -222,6 +223,7 @@ def command(
                 "regrade": options["regrade"],
                 "progress": lambda _: update(),
                 "again": again,
+                "published": published,
             }
             graded = grade.grade(loaded, submissions, store, settings, **how)
     except KeyboardInterrupt:
@@ -300,7 +302,7 @@ def _rule(options: dict[str, Any], policy: LatePolicy) -> dict[str, Any]:
     stored with its offset.
     """
     due = options["due"] if options["zone"] or not policy.due else policy.due.isoformat()
-    names = (*RULE, *OWN, "sent", "notebook", "inputs")
+    names = (*RULE, *OWN, "sent", "notebook", "inputs", "editions")
     return {name: options[name] for name in names} | {"due": due}
 
 
@@ -331,14 +333,17 @@ def _student_id(name: str, people: Sequence[Student]) -> str:
 
 
 def _to_regrade(
-    options: dict[str, Any], loaded: Assignment, people: Sequence[Student]
+    options: dict[str, Any], loaded: Assignment, people: Sequence[Student], store: Store
 ) -> Again | None:
     """Return the students and questions to grade again, or None if the call does not name any."""
     from k8sedu.homework.marking.grade import Again
 
     if not options["again"] and not options["questions"]:
         return None
-    known = [question.id for question in loaded.questions]
+    known = dict.fromkeys(question.id for question in loaded.questions)
+    for result in store.readable():
+        if result.edition in options["editions"]:
+            known |= dict.fromkeys(question.id for question in result.questions)
     for name in (name for name in options["questions"] if name not in known):
         raise click.UsageError(f"unknown question {name!r}, expected one of {', '.join(known)}")
     return Again(
@@ -359,9 +364,15 @@ def _read_class(path: Path | None, found: Sequence[Entry]) -> tuple[Student, ...
     return with_zeros(students, (owner.student for owner in roster.owners(found)))
 
 
-def _assignment(options: dict[str, Any], found: Sequence[Entry], store: Store) -> Assignment:
-    """Return the assignment, and store its location in `options` for the next call."""
+def _assignment(
+    options: dict[str, Any], found: Sequence[Entry], store: Store
+) -> tuple[Assignment, Editions]:
+    """Return the class's assignment and all editions that a student may have. Note both in
+    `options` for later calls.
+    """
     from k8sedu.homework.marking import editions
+    from k8sedu.homework.marking.own_edition import Editions
+    from k8sedu.homework.reports.variants import published_editions
     from k8sedu.homework.submissions import roster
 
     source = options["source"]
@@ -374,22 +385,35 @@ def _assignment(options: dict[str, Any], found: Sequence[Entry], store: Store) -
     notebooks = [notebook.path for entry in found for notebook in entry.notebooks if notebook.path]
     owners = list(roster.owners(found))
     loaded = editions.find(store, source, owners, notebooks)
-    if not source and (other := editions.unused(loaded)):
+    other = None if source else editions.unused(loaded)
+    # A file that the instructor names grades everyone.
+    published = Editions() if source and Path(source).is_file() else published_editions(loaded)
+    if published.notebooks:
+        loaded = published.most_common(loaded, notebooks, store.readable())
+    options["editions"] = list(published.notebooks)
+    if other:
         click.echo(f"note: {other} is not used; to use it, add --assignment {other}", err=True)
     options["notebook"] = editions.place(store, loaded, source)
     is_first = not source and not store.assignment
     if is_first and options["notebook"] and editions.has_changed(loaded, owners):
         click.echo(f"note: {loaded.notebook.name} has changed since its release", err=True)
-    return loaded
+    return loaded, published
 
 
 def _prepare(
-    store: Store, output: Path, loaded: Assignment, inputs: Iterable[Path], *, is_whole: bool
+    store: Store,
+    output: Path,
+    loaded: Assignment,
+    inputs: Iterable[Path],
+    published: Editions,
+    *,
+    is_whole: bool,
 ) -> Path:
     """Create the folder for the results and save the assignment's notebook in it. If the notebook
     has changed, print how to use the previous version. `is_whole` is False if only some students or
     questions are graded again. Return the path of the table.
     """
+    from k8sedu.homework.assignment import notebook
     from k8sedu.homework.marking import editions, unfinished
 
     if store.assignment not in ("", loaded.name):
@@ -398,7 +422,9 @@ def _prepare(
     outputs().reads(*inputs)
     table = claim_table(output, store)
     unfinished.begin(store)
-    if previous := editions.keep(store, loaded):
+    previous = editions.keep(store, loaded)
+    # If only the most common edition has changed, each student still has the same one.
+    if previous and notebook.read(previous).edition not in published.notebooks:
         again = (
             ", so everything is graded again"
             if is_whole

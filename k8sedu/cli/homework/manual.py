@@ -153,6 +153,8 @@ def set_points(grades: Path, student: str, question: str, points: str, why: str,
         raise click.UsageError(
             f"{grades} has no student {student!r}; pass a student's id or name, or {EVERYONE!r}"
         )
+    if not matched:
+        results = hands.with_question(results, question)
     is_auto = points == hands.AUTO
     chosen = [
         result

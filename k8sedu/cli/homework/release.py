@@ -17,7 +17,7 @@ from k8sedu.cli.options import (
     secret_option,
     students_option,
 )
-from k8sedu.cli.output import claim, outputs
+from k8sedu.cli.output import claim, note, outputs
 from k8sedu.cli.progress import counted
 
 if TYPE_CHECKING:
@@ -65,8 +65,9 @@ def command(
     With a class list, each student gets different parameters, in OUTPUT/STUDENT/ASSIGNMENT.ipynb.
     Without one, all students get the same notebook.
 
-    To add a late student, run the command again. If the assignment has changed since the others got
-    their notebooks, name that student with --student instead of the class list.
+    To add a late student, run the command again. The course's assignments keep the edition that is
+    already in OUTPUT. If you have changed your own NOTEBOOK since, name that student with --student
+    instead of the class list.
 
     With --for moodle, upload the archive to the assignment with "Upload multiple feedback files in
     a zip".
@@ -86,11 +87,13 @@ def command(
     if check:
         _expect_no_faults(path, _all_faults(path, seed_count))
         return
+    if not Path(notebook).is_file() and not outputs().force:
+        path = _edition_of_class(path, output, language)
     loaded = assignment.load(path)
     _expect_no_faults(path, assignment.rehearse(loaded))
     listed_class = class_list.read_class(students) if students else class_list.ClassList(())
-    for note in listed_class.notes:
-        click.echo(f"note: {note}", err=True)
+    for guess in listed_class.notes:
+        note(guess)
     wanted = [*(student.id for student in listed_class.students), *names] or [roster.EVERYONE]
     owners.expect_first_secret(secret, output)
     outputs().reads(*paths_of(loaded.notebook, path))
@@ -114,6 +117,27 @@ def command(
         click.echo(f"{target}: {count} notebooks for Moodle to distribute")
 
 
+def _edition_of_class(current: Path, folder: Path, language: str) -> Path:
+    """Return the edition of one of the course's assignments that was already released into a
+    folder, so that a student who joins after an upgrade gets the same questions as the others.
+    """
+    from statistics import mode
+
+    from k8sedu.homework.submissions import owners, sources
+
+    editions = [
+        owners.read_owner(path).edition for path in sorted(folder.glob(f"*/{current.name}"))
+    ]
+    earlier = sources.find_edition(current.stem, mode(editions)) if editions else None
+    path = sources.translation(earlier or current, language)
+    if path != current:
+        note(
+            f"using the earlier edition of {current.stem} that is already in {folder}; for the"
+            " newest one, use another folder or --force"
+        )
+    return path
+
+
 def _claim_notebooks(loaded: Assignment, students: list[str], folder: Path) -> None:
     """Claim all files of a release, and say which notebooks of an earlier release it replaces."""
     from k8sedu.homework.reports import handed_out
@@ -122,8 +146,8 @@ def _claim_notebooks(loaded: Assignment, students: list[str], folder: Path) -> N
     for place in places:
         for path, kind, content in place.files:
             claim(path, kind, content)
-    if note := handed_out.replacing(loaded, places, force=outputs().force):
-        click.echo(f"note: {note}", err=True)
+    if warning := handed_out.replacing(loaded, places, force=outputs().force):
+        note(warning)
 
 
 def _with_files(loaded: Assignment) -> str:

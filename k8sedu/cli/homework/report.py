@@ -10,7 +10,7 @@ import click
 
 from k8sedu.cli.homework.graded import open_results
 from k8sedu.cli.options import OUTPUT_FILE, grades_argument, language_option, output_option
-from k8sedu.cli.output import claim
+from k8sedu.cli.output import claim, note
 
 
 @click.command("report", short_help="Write a report about the class.")
@@ -23,7 +23,7 @@ def command(grades: Path, output: Path | None, language: str | None, reveal: boo
     check that most students failed, and the time spent.
     """
     from k8sedu.course.output_kinds import PAGE
-    from k8sedu.homework.assignment import assignment
+    from k8sedu.homework.marking.editions import load_kept
     from k8sedu.homework.marking.unfinished import is_unfinished
     from k8sedu.homework.reports import feedback, report
     from k8sedu.homework.submissions import sources
@@ -32,8 +32,13 @@ def command(grades: Path, output: Path | None, language: str | None, reveal: boo
     store = open_results(grades, with_answers=True)
     target = claim(output or grades.with_suffix(".report.html"), PAGE)
     results = store.latest()
-    loaded = sources.in_language(assignment.load(store.folder / sources.KEPT), language)
-    rows = report.report(loaded, results, language=language)
+    usual, others = load_kept(store, results)
+    loaded = sources.in_language(usual, language)
+    rows = report.report(loaded, results, language=language, editions=others)
+    asked = {(question.id, question.points) for question in usual.questions}
+    for edition, other in others.items():
+        if extra := [one.id for one in other.questions if (one.id, one.points) not in asked]:
+            note(f"the report leaves out {', '.join(extra)} of edition {edition}")
     for line in report.lines(rows):
         click.echo(line)
     if rows and not any(row.minutes for row in rows):

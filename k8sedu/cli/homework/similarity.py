@@ -31,18 +31,17 @@ def command(grades: Path, output: Path | None, at_least: float) -> None:
     solutions. All findings are reasons to look, not proof.
     """
     from k8sedu.course.output_kinds import PAGE
-    from k8sedu.homework.assignment import assignment
+    from k8sedu.homework.marking.editions import load_kept
     from k8sedu.homework.reports import signs, similarity
-    from k8sedu.homework.submissions import sources
     from k8sedu.host.files import write_whole
 
     store = open_results(grades)
     output = claim(output, PAGE) if output else None
     results = store.latest()
-    loaded = assignment.load(store.folder / sources.KEPT)
-    report = similarity.of_class(loaded, results, at_least=at_least)
-    copied = similarity.of_solutions(loaded, results, at_least=at_least)
-    seen = signs.signs(loaded, results)
+    loaded, others = load_kept(store, results)
+    report = similarity.of_class(loaded, results, at_least=at_least, editions=others)
+    copied = similarity.of_solutions(loaded, results, at_least=at_least, editions=others)
+    seen = signs.signs(loaded, results, others)
     if output:
         write_whole(output, similarity.page([*copied, *report], seen))
     for pair in (*copied[:SHOWN], *report[:SHOWN]):

@@ -139,7 +139,7 @@ class Assignment(NamedTuple):
         """Return a short hash of the assignment's text. Submissions and results record this hash to
         identify the edition of the assignment.
         """
-        return self.notebook.digest[:12]
+        return self.notebook.edition
 
     def namespace(self, *, student: str, seed: int, given: Any = None) -> dict[str, Any]:
         """Return the names that the locked cells bind for a student: `given`, and what the tests

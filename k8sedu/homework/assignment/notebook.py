@@ -140,6 +140,11 @@ class Notebook(NamedTuple):
     """The file's bytes, which are sent to a worker."""
 
     @property
+    def edition(self) -> str:
+        """Return the short hash that identifies an instructor's notebook."""
+        return self.digest[:12]
+
+    @property
     def homework(self) -> Mapping[str, Any]:
         """Return the homework's entry in the notebook's metadata: name, student, edition."""
         metadata = _mapping(_mapping(_mapping(self.data).get("metadata")).get("k8sedu")).get(

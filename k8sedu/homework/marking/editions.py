@@ -6,15 +6,15 @@ first call: a check was wrong, a question is worth more points. The next call us
 notebook, and the copy of the previous version is kept under its own name. You can grade with it
 again, and it shows which parameters its students were given.
 
-Left out: corrections of the course's own assignments in a newer k8sedu. A class keeps the version
-that it began with.
+Left out: corrections of the course's own assignments in a newer k8sedu. Each student keeps the
+edition that they received (`own_edition`).
 """
 
 from __future__ import annotations
 
 import os
 from collections import Counter
-from collections.abc import Iterator, Sequence
+from collections.abc import Iterable, Iterator, Sequence
 from contextlib import suppress
 from pathlib import Path
 
@@ -23,7 +23,7 @@ from k8sedu.homework.assignment import beside
 from k8sedu.homework.assignment import notebook as nb
 from k8sedu.homework.assignment.assignment import Assignment, AssignmentError, load
 from k8sedu.homework.assignment.notebook import Notebook
-from k8sedu.homework.marking.results import Store
+from k8sedu.homework.marking.results import Result, Store
 from k8sedu.homework.submissions import sources
 from k8sedu.homework.submissions.owners import Owner
 from k8sedu.host.files import write_whole
@@ -156,6 +156,25 @@ def keep(store: Store, loaded: Assignment) -> Path | None:
         write_whole(earlier, content)
     write_whole(kept, loaded.notebook.content)
     return earlier
+
+
+def keep_others(store: Store, usual: Assignment, contents: Iterable[bytes]) -> None:
+    """Store a copy of each edition that students have instead of the class's."""
+    store.folder.mkdir(parents=True, exist_ok=True)
+    for content in contents:
+        if content != usual.notebook.content:
+            write_whole(store.folder / EARLIER.format(nb.digest_of(content)[:12]), content)
+
+
+def load_kept(store: Store, results: Iterable[Result]) -> tuple[Assignment, dict[str, Assignment]]:
+    """Return the class's assignment, and the other editions by which students were graded."""
+    usual = load(store.folder / sources.KEPT)._replace(name=store.assignment)
+    used = {result.edition for result in results} - {usual.edition}
+    return usual, {
+        edition: load(store.folder / EARLIER.format(edition))._replace(name=usual.name)
+        for edition in store.rule.get("editions", ())
+        if edition in used
+    }
 
 
 def known(store: Store, name: str) -> Iterator[Assignment]:

@@ -35,6 +35,7 @@ from k8sedu.homework.marking.hands import (
     with_marks_for_everyone,
 )
 from k8sedu.homework.marking.marking import Settings, Task, import_models, mark_task
+from k8sedu.homework.marking.own_edition import Editions, with_current_notes
 from k8sedu.homework.marking.parameters import handed_out
 from k8sedu.homework.marking.results import NO_DEADLINE, Result, ResultError, Store
 from k8sedu.homework.sandbox.time_left import BUSY
@@ -109,6 +110,7 @@ def grade(
     regrade: bool = False,
     progress: Progress | None = None,
     again: Again | None = None,
+    published: Editions | None = None,
 ) -> Graded:
     """Grade all submissions of a folder. Results that are up to date are kept, unless `regrade` is
     set.
@@ -124,14 +126,12 @@ def grade(
         regrade: grade everything again; older results stay in the history.
         progress: called with every result, first with those that are kept, then with each new one.
         again: grade only these students or questions again, and students without a result.
+        published: the editions that students may have; each notebook is graded by its own.
     """
     settings = settings._replace(simulated=store.folder)
     sent = {submission.student: submission for submission in submissions}
-    tasks = handed_out(
-        assignment,
-        [task_of(assignment, submission, settings) for submission in sent.values()],
-        lambda: editions.known(store, assignment.name),
-    )
+    tasks = [task_of(assignment, submission, settings) for submission in sent.values()]
+    tasks = _as_released(assignment, tasks, store, published or Editions())
     waiting = unfinished.begin(store)
     open_tasks, kept, here = [], {}, {nb.digest_of(task.content) for task in tasks if task.content}
     for task in tasks:
@@ -144,7 +144,8 @@ def grade(
         if old is None:
             open_tasks.append(task)
         else:
-            new = kept[task.student] = _with_facts(old, sent[task.student], settings)
+            new = _with_facts(with_current_notes(old, task), sent[task.student], settings)
+            kept[task.student] = new
             if new != old:
                 store.write(new, keep=False)
             if progress is not None:
@@ -170,6 +171,15 @@ def grade(
     if not waiting:
         unfinished.end(store)
     return Graded(tuple(done[task.student] for task in tasks), len(kept))
+
+
+def _as_released(
+    assignment: Assignment, tasks: Sequence[Task], store: Store, published: Editions
+) -> list[Task]:
+    """Give each task the edition and the parameters that its student received."""
+    tasks = [published.assign(task, assignment) for task in tasks]
+    editions.keep_others(store, assignment, {task.assignment for task in tasks})
+    return handed_out(assignment, tasks, lambda: editions.known(store, assignment.name))
 
 
 def _of_another_folder(task: Task, store: Store, here: Collection[str]) -> Result | None:
@@ -242,7 +252,7 @@ def up_to_date(assignment: Assignment, task: Task, store: Store) -> Result | Non
         return None
     same = (old.assignment, old.edition, old.submission) == (
         assignment.name,
-        assignment.edition,
+        task.edition,
         nb.digest_of(task.content or b""),
     )
     same_seed = old.status != "graded" or old.seed == task.seed
@@ -395,9 +405,10 @@ def _row(result: Result, name: str, questions: list[str]) -> list[Any]:
     # a student's error message must not look like a second note
     others = (one_line(note).replace(";", ",") for note in (*result.flags, *result.notes))
     notes = "; ".join((*told(result), *others))
+    not_asked = "" if result.status == "graded" else 0  # a question of another edition
     cells = [
         *head,
-        *(points.get(question, 0) for question in questions),
+        *(points.get(question, not_asked) for question in questions),
         str(result.change or ""),
         result.change.at[: len("2026-12-01 18:00:00")].replace("T", " ") if result.change else "",
         "yes" if result.sandboxed else "NO",

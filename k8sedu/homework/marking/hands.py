@@ -77,6 +77,16 @@ def changed(result: Result, question: str, points: str, *, why: str = "", by: st
     )
 
 
+def with_question(results: Mapping[str, Result], question: str) -> dict[str, Result]:
+    """Return the results whose edition has this question; all of them if none has it."""
+    asked = {
+        student: result
+        for student, result in results.items()
+        if any(folded(one.id) == folded(question) for one in result.questions)
+    }
+    return asked or dict(results)
+
+
 def name_of(result: Result, question: str) -> str:
     """Return the name of a question, or `bonus`, in its own spelling.
 

@@ -130,6 +130,11 @@ class Task(NamedTuple):
     """The released cell that generated the student's parameters."""
 
     @property
+    def edition(self) -> str:
+        """Return the edition of the assignment by which the submission is graded."""
+        return nb.digest_of(self.assignment)[:12]
+
+    @property
     def seed(self) -> int:
         """Return the seed of the notebook's parameters. If it is not genuine, because the cell was
         changed, return the seed that belongs to the student.

@@ -14,6 +14,7 @@ If a single student changes this cell, the change has no effect.
 
 from __future__ import annotations
 
+import re
 from collections import Counter
 from collections.abc import Callable, Iterable, Mapping, Sequence
 from contextlib import suppress
@@ -72,7 +73,11 @@ def handed_out(
     original parameters are not known, the task gets a note for the grader.
     """
     today = _setup_of(assignment)
-    older = [task for task in tasks if task.content and task.owner.edition != assignment.edition]
+    older = [
+        task
+        for task in tasks
+        if task.content and task.owner.edition != task.edition == assignment.edition
+    ]
     if not older or not today.text:
         return list(tasks)
     known = {version.edition: _setup_of(version) for version in versions()}
@@ -103,7 +108,19 @@ def _of_submission(task: Task, known: Mapping[str, Setup]) -> Setup:
         text = setup_text(nb.parse(task.content or b"", name=task.file), known)
     except NotebookError:  # the error is reported when the submission is marked
         return Setup("")
-    return known.get(text) or Setup(text)
+    if text in known:
+        return known[text]
+    alike = {without_module_paths(setup.text): setup for setup in known.values()}
+    return alike.get(without_module_paths(text), Setup(""))._replace(text=text)
+
+
+def without_module_paths(source: str) -> str:
+    """Return code in a form that stays the same when a module of k8sedu moves.
+
+    >>> without_module_paths("from k8sedu.raft.log import Entry")
+    'from k8sedu import Entry'
+    """
+    return re.sub(r"\bfrom k8sedu[\w.]* import", "from k8sedu import", source)
 
 
 def _with_parameters(assignment: Assignment, task: Task, setup: Setup, *, is_common: bool) -> Task:

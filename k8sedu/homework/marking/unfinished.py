@@ -69,10 +69,11 @@ def doubt(store: Store, results: Sequence[Result], table: Path) -> str:
     """
     kept = store.folder / KEPT
     edition = nb.digest_of(kept.read_bytes()) if kept.is_file() else ""
+    current = {edition[:12], *store.rule.get("editions", ())}
     older = [
         result.student
         for result in results
-        if edition and result.status == "graded" and not edition.startswith(result.edition)
+        if edition and result.status == "graded" and result.edition not in current
     ]
     if older:
         return (

@@ -536,30 +536,25 @@ def write(
     *,
     language: str | None = None,
     reveal: bool = False,
+    editions: Mapping[str, Assignment] = {},
 ) -> Iterator[Path]:
     """Write the pages to `FOLDER/STUDENT.html`, and yield each one. The pages of a class are
-    written on all processors.
+    written on all processors. `editions` has the other editions by which students were graded.
     """
     folder.mkdir(parents=True, exist_ok=True)
     all_results = list(results)
-    task = partial(
-        _written,
-        assignment.notebook.content,
-        f"{assignment.name}.ipynb",
-        folder,
-        language=language,
-        reveal=reveal,
-    )
+    contents = [editions.get(one.edition, assignment).notebook.content for one in all_results]
+    task = partial(_written, f"{assignment.name}.ipynb", folder, language=language, reveal=reveal)
     if len(all_results) < A_CLASS:
-        yield from map(task, all_results)
+        yield from map(task, contents, all_results)
         return
     import_models(assignment.notebook.content, f"{assignment.name}.ipynb")
     with pool(min(processors(), len(all_results)), fork=True) as processes:
-        yield from processes.map(task, all_results)
+        yield from processes.map(task, contents, all_results)
 
 
 def _written(
-    content: bytes, name: str, folder: Path, result: Result, *, language: str | None, reveal: bool
+    name: str, folder: Path, content: bytes, result: Result, *, language: str | None, reveal: bool
 ) -> Path:
     """Write one page. This can run in any process."""
     path = folder / f"{place_name(result.student)}.html"

@@ -16,7 +16,7 @@ from __future__ import annotations
 
 import re
 from collections import Counter
-from collections.abc import Iterable, Iterator, Sequence
+from collections.abc import Iterable, Iterator, Mapping, Sequence
 from html import escape
 from importlib.resources import files
 from statistics import fmean, median
@@ -94,23 +94,38 @@ class Row(NamedTuple):
 
 
 def report(
-    assignment: Assignment, results: Iterable[Result], *, language: str | None = None
+    assignment: Assignment,
+    results: Iterable[Result],
+    *,
+    language: str | None = None,
+    editions: Mapping[str, Assignment] = {},
 ) -> list[Row]:
     """Return a row for each question. Titles are in the assignment's language, and checks in the
-    given one.
+    given one. An answer to one of the other `editions` counts if it is worth the same points.
     """
     graded = [result for result in results if result.status == "graded"]
-    labels, rows = _labels(assignment, language or assignment.language), []
+    language = language or assignment.language
+    usual = _labels(assignment, language)
+    labels = {edition: _labels(other, language) for edition, other in editions.items()}
+    rows = []
     for question in assignment.questions:
         answers = [
-            answered
+            _relabel(answer, labels.get(result.edition, usual).get(question.id, ()))
             for result in graded
-            for answered in result.questions
-            if answered.id == question.id
+            for answer in result.questions
+            if answer.id == question.id
+            and (result.edition not in editions or answer.max == question.points)
         ]
         if answers:
-            rows.append(_row(without_points(question.title), answers, labels[question.id]))
+            rows.append(_row(without_points(question.title), answers))
     return rows
+
+
+def _relabel(answer: QuestionResult, labels: Sequence[str]) -> QuestionResult:
+    """Give the checks the labels that the class shares, instead of those of one student."""
+    pairs = zip(answer.checks, labels, strict=False)
+    shared = (check._replace(label=label) for check, label in pairs)
+    return answer._replace(checks=(*shared, *answer.checks[len(labels) :]))
 
 
 def _labels(assignment: Assignment, language: str) -> dict[str, list[str]]:
@@ -127,7 +142,7 @@ def _labels(assignment: Assignment, language: str) -> dict[str, list[str]]:
         }
 
 
-def _row(title: str, answers: Sequence[QuestionResult], labels: Sequence[str]) -> Row:
+def _row(title: str, answers: Sequence[QuestionResult]) -> Row:
     first, unread = (
         answers[0],
         sum(
@@ -147,7 +162,7 @@ def _row(title: str, answers: Sequence[QuestionResult], labels: Sequence[str]) -
         full,
         len(points) - full - none,
         none,
-        _missed(answers, labels),
+        _missed(answers),
         median(spent) if spent else None,
         None if unread else _words(answers),
         unread,
@@ -163,18 +178,17 @@ def _words(answers: Sequence[QuestionResult]) -> tuple[float, float] | None:
     return (fmean(map(sum, read)), sum(text.max for text in answers[0].manual)) if read else None
 
 
-def _missed(answers: Iterable[QuestionResult], labels: Sequence[str]) -> Missed | None:
+def _missed(answers: Iterable[QuestionResult]) -> Missed | None:
     counted = Counter(
-        at
+        (place, check.label, check.hidden)
         for answer in answers
-        for at, check in enumerate(answer.checks)
+        for place, check in enumerate(answer.checks)
         if check.fault and check.fault not in UNANSWERED
     )
     if not counted:
         return None
-    ((place, count),) = counted.most_common(1)
-    check = next(answer.checks[place] for answer in answers if len(answer.checks) > place)
-    return Missed(labels[place] if place < len(labels) else check.label, check.hidden, count)
+    (_, label, hidden), count = counted.most_common(1)[0]
+    return Missed(label, hidden, count)
 
 
 # -- the page --------------------------------------------------------------------------------------

@@ -156,9 +156,10 @@ def write(
     *,
     language: str | None = None,
     reveal: bool = False,
+    editions: Mapping[str, Assignment] = {},
 ) -> Iterator[str]:
     """Write the archive, completely or not at all. Yield each student whose feedback has been
-    written.
+    written. `editions` has the other editions by which students were graded.
     """
     chosen = [result for result in results if result.student in names]
     with TemporaryDirectory(prefix="k8sedu-") as place:
@@ -166,13 +167,22 @@ def write(
         if platform == "canvas":
             pages = (
                 _for_canvas(
-                    assignment, result, names[result.student], language=language, reveal=reveal
+                    editions.get(result.edition, assignment),
+                    result,
+                    names[result.student],
+                    language=language,
+                    reveal=reveal,
                 )
                 for result in chosen
             )
         else:
             drawn = feedback.write(
-                assignment, chosen, Path(place, "pages"), language=language, reveal=reveal
+                assignment,
+                chosen,
+                Path(place, "pages"),
+                language=language,
+                reveal=reveal,
+                editions=editions,
             )
             pages = (page.read_bytes() for page in drawn)
         with zipfile.ZipFile(packed, "w", zipfile.ZIP_DEFLATED) as archive:

@@ -56,10 +56,15 @@ class Sign(NamedTuple):
         return f"{self.what} ({', '.join(self.answers)})"
 
 
-def signs(assignment: Assignment, results: Iterable[Result]) -> list[Sign]:
-    """Return signs of copying in a class's answers. A group counts as one student."""
+def signs(
+    assignment: Assignment, results: Iterable[Result], editions: Mapping[str, Assignment] = {}
+) -> list[Sign]:
+    """Return signs of copying in a class's answers. A group counts as one student. `editions` has
+    the other editions by which students were graded.
+    """
     chosen = [result for result in once(results) if result.status == "graded"]
-    typed = {result.student: set(_typed(assignment, result)) for result in chosen}
+    own = {result.student: editions.get(result.edition, assignment) for result in chosen}
+    typed = {result.student: set(_typed(own[result.student], result)) for result in chosen}
     count = Counter(name for names in typed.values() for name in names)
     usual = {name for name, number in count.items() if number > max(2, len(chosen) / 2)}
     found, unsandboxed = [], not has_sandbox()  # only the instructor's own code runs
@@ -67,8 +72,8 @@ def signs(assignment: Assignment, results: Iterable[Result]) -> list[Sign]:
         packed = [name for name, source in result.code if runs_a_text(source)]
         for names, what in (
             (packed, PACKED),
-            (_same_texts(assignment, result, unsandboxed=unsandboxed), SAME),
-            (_quotes(assignment, result), QUOTED),
+            (_same_texts(own[result.student], result, unsandboxed=unsandboxed), SAME),
+            (_quotes(own[result.student], result), QUOTED),
             (sorted(typed[result.student] - usual), TYPED),
         ):
             if names:

@@ -213,23 +213,31 @@ def _begins(code: str, lines: Iterable[int]) -> tuple[str, ...]:
 
 
 def of_class(
-    assignment: Assignment, results: Iterable[Result], *, at_least: float = 0.3
+    assignment: Assignment,
+    results: Iterable[Result],
+    *,
+    at_least: float = 0.3,
+    editions: Mapping[str, Assignment] = {},
 ) -> list[Pair]:
     """Return the pairs in a class, from the code in its results. A group counts as one student, and
     short answers, which everybody writes alike, do not count.
     """
-    codes, known = _codes(assignment, results)
+    codes, known = _codes([assignment, *editions.values()], results)
     found = pairs(codes, known=known, at_least=at_least)
     return [pair for pair in found if pair.shared > BY_CHANCE]
 
 
 def of_solutions(
-    assignment: Assignment, results: Iterable[Result], *, at_least: float = 0.3
+    assignment: Assignment,
+    results: Iterable[Result],
+    *,
+    at_least: float = 0.3,
+    editions: Mapping[str, Assignment] = {},
 ) -> list[Pair]:
     """Return the students of a class whose code matches the reference solutions, the most similar
     first.
     """
-    codes, known = _codes(assignment, results)
+    codes, known = _codes([assignment, *editions.values()], results)
     solutions = {
         f"{cell.grade_id} {number}": cell.source
         for number, notebook in enumerate(releases(assignment))
@@ -251,10 +259,13 @@ def releases(assignment: Assignment) -> list[Notebook]:
     ]
 
 
-def _codes(assignment: Assignment, results: Iterable[Result]) -> tuple[dict[str, str], list[str]]:
+def _codes(
+    editions: Iterable[Assignment], results: Iterable[Result]
+) -> tuple[dict[str, str], list[str]]:
     """Return the code that each student wrote, and the code that all students were given."""
-    empty = released(assignment, student="everyone", seed=0)
-    known = ["".join(cell["source"]) for cell in empty["cells"] if cell["cell_type"] == "code"]
+    empty = (released(edition, student="everyone", seed=0) for edition in editions)
+    cells = [cell for notebook in empty for cell in notebook["cells"]]
+    known = ["".join(cell["source"]) for cell in cells if cell["cell_type"] == "code"]
     untouched = {source.strip() for source in known}
     written = {
         result.student: [

@@ -21,6 +21,7 @@ import copy
 import re
 from collections.abc import Iterator
 from itertools import groupby
+from pathlib import Path
 from random import Random
 from typing import Any, NamedTuple
 
@@ -33,7 +34,8 @@ from k8sedu.homework.assignment.assignment import (
 )
 from k8sedu.homework.marking.evidence import has_sandbox
 from k8sedu.homework.marking.marking import mark
-from k8sedu.homework.submissions.sources import find, own
+from k8sedu.homework.marking.own_edition import Editions
+from k8sedu.homework.submissions.sources import own, releases, translation
 
 VARIANT_OF = "variant_of"
 """The field in the notebook's metadata that names the original assignment."""
@@ -65,12 +67,24 @@ def changes(name: str, choose: Random) -> dict[str, list[Change]]:
     Raises:
         AssignmentError: the course has no such assignment.
     """
+    return _read_changes(_current_file(name), choose)
+
+
+def _current_file(name: str) -> Path:
     if name not in own():
         raise AssignmentError(
             f"there is no assignment {name!r}, expected one of {', '.join(own())}"
         )
+    return own()[name]
+
+
+def _changes_file(path: Path) -> Path:
+    return path.with_name(f"{path.stem}_variants.diff")
+
+
+def _read_changes(path: Path, choose: Random) -> dict[str, list[Change]]:
     table: dict[str, list[Change]] = {}
-    text = own()[name].with_name(f"{name}_variants.diff").read_text(encoding="utf-8")
+    text = _changes_file(path).read_text(encoding="utf-8")
     _, *parts = re.split(r"^(?=@@ )", text, flags=re.MULTILINE)
     for part in parts:
         change = parsed(part, choose.random())
@@ -106,10 +120,29 @@ def varied(name: str, *, seed: str, language: str = "en") -> Variant:
         AssignmentError: there is no such assignment, or its text has changed since its variants
             were written.
     """
+    return _vary_file(_current_file(name), seed=seed, language=language)
+
+
+def published_editions(assignment: Assignment) -> Editions:
+    """Return all editions of one of the course's assignments, or of a variant under the name that
+    `vary` gives it. Return none for a notebook that an instructor has written or changed.
+    """
+    notebooks = [nb.read(path) for path in releases(assignment.name)]
+    original, _, seed = assignment.name.partition("-")
+    for path in releases(original) if seed else ():
+        for language in ("en", "zh") if _changes_file(path).is_file() else ():
+            text = nb.to_text(_vary_file(path, seed=seed, language=language).data)
+            notebooks.append(nb.parse(text.encode(), name=f"{assignment.name}.ipynb"))
+    is_published = any(notebook.edition == assignment.edition for notebook in notebooks)
+    return Editions(notebooks if is_published else ())
+
+
+def _vary_file(path: Path, *, seed: str, language: str) -> Variant:
+    name = path.stem
     choose = Random(f"{seed} {name}")
-    table = changes(name, choose)
+    table = _read_changes(path, choose)
     original, other = (
-        nb.read(find(name, language=spoken))
+        nb.read(translation(path, spoken))
         for spoken in (language, "en" if language == "zh" else "zh")
     )
     elsewhere = "\n".join(cell.source for cell in other.cells)
@@ -136,7 +169,14 @@ def _replace(cells: list[dict[str, Any]], old: str, new: str) -> bool:
 def original_of(assignment: Assignment) -> Assignment | None:
     """Return the original assignment if this one is a variant, otherwise None."""
     name = str(assignment.notebook.homework.get(VARIANT_OF, ""))
-    return load(find(name, language=assignment.language)) if name in own() else None
+    if name not in own():
+        return None
+    # The variant may have been made by an earlier release.
+    texts = {cell.source for cell in assignment.notebook.cells}
+    shared = {
+        path: sum(cell.source in texts for cell in nb.read(path).cells) for path in releases(name)
+    }
+    return load(max(shared, key=shared.__getitem__))
 
 
 def public_points(

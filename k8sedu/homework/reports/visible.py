@@ -28,7 +28,7 @@ from k8sedu.homework.marking.evidence import has_sandbox
 from k8sedu.homework.marking.marking import mark
 from k8sedu.homework.marking.results import QuestionResult, Result
 from k8sedu.homework.reports.release import released
-from k8sedu.homework.submissions.sources import own
+from k8sedu.homework.submissions.sources import find_edition
 from k8sedu.language import Words
 
 BEGINS = 60
@@ -60,11 +60,9 @@ def check_file(path: Path) -> Result:
 
 def _visible(submitted: Notebook, student: str, seed: int) -> Assignment:
     homework = submitted.homework
-    known = own().get(str(homework.get("name", "")))
-    for source in (known, known.parent / "zh" / known.name) if known else ():
-        if source.is_file() and load(source).edition == homework.get("edition"):
-            text = nb.to_text(released(load(source), student=student, seed=seed)).encode()
-            return assemble(nb.parse(text, name=submitted.name))
+    if source := find_edition(str(homework.get("name")), str(homework.get("edition"))):
+        text = nb.to_text(released(load(source), student=student, seed=seed)).encode()
+        return assemble(nb.parse(text, name=submitted.name))
     return assemble(submitted)
 
 

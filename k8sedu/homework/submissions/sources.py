@@ -69,8 +69,7 @@ def find(name: str, *, language: str = "en") -> Path:
             f"{name!r} is neither a file nor an assignment, expected one of"
             f" {', '.join(['a notebook file', *own()])}"
         )
-    chinese = own_path.parent / "zh" / own_path.name
-    return chinese if language == "zh" and chinese.is_file() else own_path
+    return translation(own_path, language)
 
 
 def is_there(name: str) -> bool:
@@ -84,13 +83,26 @@ def in_language(assignment: Assignment, language: str | None) -> Assignment:
     """
     if language in (None, assignment.language) or assignment.name not in own():
         return assignment
-    other = load(find(assignment.name, language=str(language)))
+    path = find_edition(assignment.name, assignment.edition) or find(assignment.name)
+    other = load(translation(path, str(language)))
     return (
         other
         if [question.id for question in other.questions]
         == [question.id for question in assignment.questions]
         else assignment
     )
+
+
+def find_edition(name: str, edition: str) -> Path | None:
+    """Return the file of one edition of the course's own assignment, if the package has it."""
+    return next((path for path in releases(name) if nb.read(path).edition == edition), None)
+
+
+def translation(path: Path, language: str) -> Path:
+    """Return the file of the same release of one of the course's assignments in a language."""
+    folder = path.parent.parent if path.parent.name == "zh" else path.parent
+    chinese = folder / "zh" / path.name
+    return chinese if language == "zh" and chinese.is_file() else folder / path.name
 
 
 def of_submissions(submissions: Iterable[Submission]) -> Path:

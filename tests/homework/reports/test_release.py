@@ -55,7 +55,7 @@ def test_nothing_hidden_is_left(path: Path) -> None:
     assert seen > 15, "there is something to hide in each of them"
 
 
-@pytest.mark.parametrize("name", sorted(path.name for path in SOURCES if path.parent.name != "zh"))
+@pytest.mark.parametrize("name", sorted({path.name for path in SOURCES}))
 def test_both_languages_are_one_homework(name: str) -> None:
     """The Chinese notebook has the same cells, code and points; only the text differs, and all of
     it is translated.
@@ -73,7 +73,7 @@ def test_both_languages_are_one_homework(name: str) -> None:
             ]
 
 
-@pytest.mark.parametrize("name", sorted(path.name for path in SOURCES if path.parent.name == "zh"))
+@pytest.mark.parametrize("name", sorted({path.name for path in SOURCES}))
 def test_every_label_and_hint_is_in_both_languages(name: str) -> None:
     """Labels and hints are in the language of the notebook, including those of hidden checks."""
     told = {}

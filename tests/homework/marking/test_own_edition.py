@@ -1,0 +1,195 @@
+"""Tests for a class whose students received different editions of an assignment."""
+
+from __future__ import annotations
+
+import csv
+import json
+import zipfile
+from pathlib import Path
+
+import pytest
+from click.testing import CliRunner
+from support.mini_assignment import SECRET, cell, grade, marks, write
+from support.needs import has_sandbox
+
+from k8sedu.cli import main
+from k8sedu.course.lessons import home
+from k8sedu.homework.assignment import notebook as nb
+from k8sedu.homework.assignment.assignment import load
+from k8sedu.homework.assignment.seeds import seed
+from k8sedu.homework.marking.own_edition import Editions
+from k8sedu.homework.reports import autograder
+from k8sedu.homework.submissions import sources
+from tests.homework.conftest import hand_in, reference
+
+NEW = Path("package/mini.ipynb")
+OLD = Path("package/earlier/0.4.0/mini.ipynb")
+LENIENT = Path("package/earlier/0.3.0/mini.ipynb")
+CORRECTED = ("half(7), 4", "half(7), 3")
+
+
+def publish(path: Path, *changes: tuple[str, str]) -> None:
+    """Put an edition of the assignment into the package."""
+    write(*changes)
+    path.parent.mkdir(parents=True, exist_ok=True)
+    Path("mini.ipynb").replace(path)
+    variants = "@@ q2 @@ two more / 多二\n-] + 1\n+] + 2\n"
+    path.with_name("mini_variants.diff").write_text(variants, encoding="utf-8")
+
+
+def submit(student: str, edition: Path, *, claims: Path | None = None, **answers: str) -> Path:
+    """Submit the reference answers of an edition, with metadata that may claim another one."""
+    assignment = load(edition)
+    number = seed(SECRET, assignment.name, student)
+    notebook = hand_in(assignment, reference(assignment) | answers, student=student, seed=number)
+    named = load(claims or edition).edition
+    path = Path("in", student, "mini.ipynb")
+    path.parent.mkdir(parents=True, exist_ok=True)
+    path.write_bytes(notebook.content.replace(assignment.edition.encode(), named.encode()))
+    return path
+
+
+def call(line: str, code: int = 0) -> str:
+    """Return the output of a homework command."""
+    result = CliRunner().invoke(main, ["homework", *line.split()])
+    assert result.exit_code == code, result.output or result.exception
+    return result.output
+
+
+@pytest.fixture(autouse=True)
+def mixed_class(tmp_path: Path, monkeypatch: pytest.MonkeyPatch) -> None:
+    """Two students have an edition with 6 points, and one has the next edition with 10."""
+    monkeypatch.chdir(tmp_path)
+    monkeypatch.setattr(sources, "own", lambda: {"mini": tmp_path / NEW})
+    Path("course.secret").write_bytes(SECRET)
+    publish(LENIENT, ("half(7), 4", "half(8), 4"))
+    publish(OLD, CORRECTED)
+    publish(NEW, CORRECTED, ("half(", "halve("), ("1. Half", "1. Halve"), ("9000", "50"))
+    data = json.loads(NEW.read_text())
+    answer = "### BEGIN SOLUTION\nBecause.\n- 4: gives a reason\n### END SOLUTION"
+    written = cell(answer, "q3-why", 4, is_answer=True) | {"cell_type": "markdown"}
+    data["cells"] += [cell("## 3. Explain it"), written]
+    NEW.write_text(json.dumps(data))
+    submit("ada", OLD)
+    submit("bo", OLD)
+    submit("chen", NEW)
+
+
+@pytest.mark.parametrize("options", [(), ("--assignment", "mini")])
+def test_each_notebook_is_graded_by_its_edition(options: tuple[str, ...]) -> None:
+    """The grader hears about the other edition, and a second run has nothing to do."""
+    output = grade(*options)
+    assert marks() == ["6.0"] * 3
+    assert list(map(float, marks("max"))) == [6, 6, 10]
+    assert marks("q3")[:2] == marks("notes")[:2] == ["", ""]
+    assert f"look at chen: graded by edition {load(NEW).edition}, which has other" in output
+    assert "3 graded earlier" in grade()
+    assert "changed points" not in grade("--regrade") + grade("--question", "q3")
+
+
+def test_later_commands_use_each_students_edition() -> None:
+    """They need only the results, and do not mistake the other edition for unfinished grading."""
+    grade()
+    NEW.write_bytes(OLD.read_bytes())
+    for command in ("feedback", "similarity", "manual out"):
+        assert "unfinished" not in call(f"{command} mini.csv")
+    assert "Explain it" in Path("feedback/chen.html").read_text(encoding="utf-8")
+    assert "Halve" not in Path("feedback/ada.html").read_text(encoding="utf-8")
+    assert "4: gives a reason" in Path("manual.csv").read_text(encoding="utf-8")
+    assert "the report leaves out q3" in call("report mini.csv")
+    call("manual set mini.csv everyone q3 2 --why unclear")
+    assert marks() == ["6.0", "6.0", "8.0"]
+    assert "edition of chen has a different maximum" in call("export canvas mini.csv", code=1)
+    call("export canvas mini.csv --scale")
+    rows = csv.reader(Path("canvas.csv").read_text(encoding="utf-8").splitlines())
+    assert [row[-1] for row in rows] == ["mini", "6", "6", "6", "4.8"]
+
+
+def test_a_new_majority_changes_no_grade() -> None:
+    """Only the note moves to those who are now in the minority."""
+    grade()
+    for student in ("dara", "eli", "fay"):
+        submit(student, NEW)
+    output = grade()
+    assert "3 graded earlier" in output
+    assert "graded again" not in output
+    assert [bool(note) for note in marks("notes")] == [True] * 2 + [False] * 4
+
+
+def test_editing_the_metadata_gains_nothing() -> None:
+    """It selects neither easier hidden checks nor other questions."""
+    only_even = "def half(size):\n    return size / 2"
+    for student, claims in (("dara", OLD), ("eli", LENIENT), ("fay", NEW)):
+        submit(student, OLD, claims=claims, q1=only_even)
+    grade()
+    assert len(set(marks()[3:])) == 1
+    assert float(marks()[3]) < 6
+    assert "although its metadata names" in marks("notes")[5]
+
+
+def test_a_notebook_without_metadata_is_recognized() -> None:
+    """Some editors drop it."""
+    path = submit("chen", NEW)
+    path.write_text(json.dumps(json.loads(path.read_text()) | {"metadata": {}}))
+    grade()
+    assert marks() == ["6.0"] * 3
+
+
+def test_a_named_file_grades_everyone() -> None:
+    """This is the way out if a student has swapped the notebook."""
+    grade()
+    grade("--assignment", str(OLD))
+    assert list(map(float, marks("q1"))) == [4, 4, 0]
+
+
+@pytest.mark.parametrize("options", [(), ("--assignment", str(OLD))])
+def test_a_moved_import_needs_no_note(options: tuple[str, ...]) -> None:
+    """This holds for a published edition, and for an instructor's own notebook."""
+    publish(NEW, CORRECTED, ("k8sedu.homework", "k8sedu.course.homework"))
+    submit("chen", NEW)
+    if options:
+        publish(NEW, CORRECTED)
+    grade(*options)
+    assert (marks(), marks("notes")) == (["6.0"] * 3, [""] * 3)
+
+
+def test_a_variant_that_is_made_again_keeps_its_editions() -> None:
+    """`vary` with the same seed writes another notebook after an upgrade."""
+    for student, content in (("ada", OLD.read_bytes()), ("bo", NEW.read_bytes())):
+        NEW.write_bytes(content)
+        call("vary mini --seed x --force")
+        submit(student, Path("mini-x.ipynb"))
+    submit("chen", Path("mini-x.ipynb"))
+    grade()
+    assert marks() == ["6.0"] * 3
+
+
+def test_a_late_student_gets_the_edition_of_the_class() -> None:
+    """An upgrade replaces the released notebooks only with --force."""
+    call(f"release {OLD} --student ada")
+    for option, edition in (("", OLD), ("--force", NEW)):
+        call(f"release mini --student ada --student bo {option}")
+        editions = [nb.read(path).homework["edition"] for path in Path("release").glob("*/*")]
+        assert editions == [load(edition).edition] * 2
+
+
+def test_the_autograder_knows_the_editions(capsys: pytest.CaptureFixture[str]) -> None:
+    """An archive that is exported after an upgrade still grades the notebooks of the class."""
+    call("export gradescope-autograder mini")
+    with zipfile.ZipFile("autograder.zip") as archive:
+        private = [name for name in archive.namelist() if name.startswith("homework/")]
+        archive.extractall("source", private)
+    Path("in/ada").rename("submission")
+    autograder.run(".", unsandboxed=not has_sandbox())
+    result = json.loads(Path("results/results.json").read_text(encoding="utf-8"))
+    assert (result["score"], result["extra_data"]["edition"]) == (10, load(OLD).edition)
+    assert "make sure that you handed it out" in capsys.readouterr().out
+
+
+@pytest.mark.parametrize("name", sorted(sources.own()))
+def test_every_packaged_edition_is_recognized(name: str) -> None:
+    """No released notebook is mistaken for another edition or language."""
+    assignments = [load(path) for path in sorted((home() / "homework").rglob(f"{name}.ipynb"))]
+    editions = Editions(assignment.notebook for assignment in assignments)
+    for assignment in assignments:
+        assert editions.identify(hand_in(assignment, {}), assignments[0]) == assignment.edition
