@@ -6,7 +6,7 @@ gives the same exam, and does not replace the key of sheets that are already pri
 
 from __future__ import annotations
 
-from collections.abc import Callable, Iterator
+from collections.abc import Callable, Iterable, Iterator
 from functools import partial
 from pathlib import Path
 from typing import TYPE_CHECKING, NamedTuple
@@ -33,6 +33,7 @@ class File(NamedTuple):
     kind: Kind
     write: Callable[[Edition], bytes]
     purpose: str
+    has_answers: bool = True
 
 
 @click.command(epilog=f"Topics: {', '.join(TOPICS)}.")
@@ -91,6 +92,7 @@ def command(
     wanted = {output / f"{stem}{file.ending}": file for file in _files(formats or FORMATS, paper)}
     targets = {path: claim(path, file.kind) for path, file in wanted.items()}
     seed_target = claim(seed_file, output_kinds.QUIZ_SEED)
+    _expect_no_fewer(wanted, variants)
     with interruptible():
         quiz = make(topic, variants=variants, seed=stored if seed is None else seed)
         with progress.doing("Writing the quiz"):
@@ -100,12 +102,32 @@ def command(
         note(f"{output} had another quiz on {topic}; --seed {stored} makes that one again")
     write_whole(seed_target, f"{quiz.seed}\n", private=True)
     for path, content in contents.items():
-        write_whole(targets[path], content)
+        write_whole(targets[path], content, private=wanted[path].has_answers)
         click.echo(f"{path}: {wanted[path].purpose}.", err=True)
     click.echo(f"{seed_file}: the seed of this quiz; keep it as secret as the key.", err=True)
     if seed is not None and abs(seed) < 10**9:
         note(
             f"students can guess --seed {seed} and make the key; for an exam, omit --seed and use a new folder"
+        )
+
+
+def _expect_no_fewer(paths: Iterable[Path], variants: int) -> None:
+    """Refuse to replace a file with more variants, because their sheets may be printed."""
+    from k8sedu.quiz.coverage import count_variants
+
+    if outputs().force:
+        return
+    counts = {path: count_variants(path) for path in paths}
+    largest = max(counts, key=lambda path: counts[path] or 0)
+    if (most := counts[largest] or 0) > variants:
+        raise click.ClickException(
+            f"{largest} has {most} variants, but the new quiz has only {variants}; use --variants"
+            f" {most} or another folder, or replace it with --force"
+        )
+    for path in (path for path, count in counts.items() if count is None):
+        raise click.ClickException(
+            f"{path} may have more variants than the new quiz; use another folder, or replace it"
+            " with --force"
         )
 
 
@@ -124,7 +146,13 @@ def _files(formats: tuple[str, ...], paper: str) -> Iterator[File]:
     from k8sedu.quiz import moodle, qti, sheets
 
     if "pdf" in formats:
-        yield File(".pdf", QUIZ_PDF, partial(sheets.write, paper=paper), "the students' sheets")
+        yield File(
+            ".pdf",
+            QUIZ_PDF,
+            partial(sheets.write, paper=paper),
+            "the students' sheets",
+            has_answers=False,
+        )
         yield File("-key.pdf", QUIZ_PDF, partial(sheets.write_key, paper=paper), "the answer key")
     if "moodle" in formats:
         yield File("-moodle.xml", MOODLE_QUIZ, moodle.write, "import it into Moodle as Moodle XML")

@@ -8,6 +8,7 @@ from __future__ import annotations
 import json
 from collections.abc import Callable
 from pathlib import Path
+from tempfile import TemporaryDirectory
 from typing import TYPE_CHECKING, Any
 
 import click
@@ -119,8 +120,14 @@ def _write(name: str, path: Path, exam: Situation, run: Trace, options: dict[str
         write_whole(path, raft.scenario_of(run).format())
     elif name == "lab":
         write_whole(path, _notebook(exam, options["language"], options["seed"]))
+    elif name == "key":
+        # Only its owner can enter a temporary folder, so nobody else can ever read the answers.
+        with TemporaryDirectory(prefix="k8sedu-") as folder:
+            draft = Path(folder, path.name)
+            raft.views.situation_figure(exam, answers=True, **look).save(draft)
+            write_whole(path, draft.read_bytes(), private=True)
     else:
-        raft.views.situation_figure(exam, answers=name == "key", **look).save(path)
+        raft.views.situation_figure(exam, **look).save(path)
 
 
 def _notebook(exam: Situation, language: str, seed: int) -> str:

@@ -7,6 +7,7 @@ Read in this order:
 3. `variants`, `exam`: drawing different variants from a seed, and saving them
 4. `edition`: the variants in one language, as the writers get them
 5. `typesetting`, `sheets`: PDF; `markup`, `moodle`, `qti`: Moodle and Canvas
+6. `coverage`: how many variants an existing file has
 
 >>> from k8sedu import quiz
 >>> quiz.make("autoscaling", variants=2)

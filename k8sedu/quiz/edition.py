@@ -5,7 +5,7 @@ from __future__ import annotations
 from collections.abc import Iterator
 from typing import NamedTuple
 
-from k8sedu.language import Words, in_language
+from k8sedu.language import LANGUAGES, Words, in_language
 from k8sedu.quiz.model import Choice, Question, Text, Topic, Variant
 from k8sedu.sim.seeds import derive
 
@@ -34,8 +34,8 @@ class Edition(NamedTuple):
 
     @property
     def code(self) -> str:
-        """Six characters that tell which sheets and key belong together. Students may see them,
-        because they are too few to reveal the seed.
+        """Six characters that identify the seed and the topic. Students may see them, because they
+        are too few to reveal the seed.
         """
         return f"{derive(self.seed, 'code', self.topic.name) >> 40:06X}"
 
@@ -43,6 +43,17 @@ class Edition(NamedTuple):
     def title(self) -> str:
         """The topic and the code, which keeps two quizzes on one topic apart."""
         return f"{self.says(self.topic.title)} {self.code}"
+
+    def sheet_code(self, variant: Variant) -> str:
+        """Return the code that tells which sheet and key belong together. It depends on everything
+        that the sheet asks, because another release may draw other questions from the same seed.
+        It is the same in both languages, and for any number of variants.
+        """
+        texts = [variant.situation, variant.listing, variant.description]
+        for asked in variant.questions:
+            texts += [asked.text, *(choice.text for choice in asked.choices)]
+        words = (in_language(text, language) for text in texts for language in LANGUAGES)
+        return f"{self.code}-{derive(self.seed, 'sheet', *words) >> 48:04X}"
 
     def says(self, text: Text, *values: object) -> str:
         """Return a text in this language. With `values`, it is a template."""

@@ -70,7 +70,8 @@ class Quiz:
                     f"cannot save a quiz as {path.name!r}, expected .pdf (paper), .xml (Moodle) or"
                     " .zip (Canvas)"
                 )
-        write_whole(path, content)
+        # The files for Moodle and Canvas contain the answers.
+        write_whole(path, content, private=path.suffix.lower() != ".pdf")
         return path
 
     def save_key(self, path: str | Path, *, language: str | None = None, paper: str = "a4") -> Path:
@@ -82,7 +83,7 @@ class Quiz:
         path = Path(path)
         if path.suffix.lower() != ".pdf":
             raise QuizError(f"cannot save an answer key as {path.name!r}, expected .pdf")
-        write_whole(path, sheets.write_key(self.edition(language), paper))
+        write_whole(path, sheets.write_key(self.edition(language), paper), private=True)
         return path
 
 

@@ -37,6 +37,8 @@ KEY_SIZE = 9
 INDENT = 20
 FIGURE_LETTERS = 13.5
 """A figure is scaled so that letters of this many px are as large as the text."""
+SUBJECT = "Variants: {}"
+"""The PDF property from which `coverage` reads the number of variants."""
 
 NAME, STUDENT = Words("Name", "姓名"), Words("Student ID", "学号")
 ADVICE = Words("Mark one answer for each question.", "以下均为单项选择题，请标出你的答案。")
@@ -68,12 +70,11 @@ def write(edition: Edition, paper: str) -> bytes:
         ]
         if all(len(pages) == 1 for pages in sheets):
             break
-    framed = [
-        page
-        for number, pages in enumerate(sheets, 1)
-        for page in _framed(edition, pages, (title, edition.says(VARIANT, number)), size)
-    ]
-    return pdf(framed, size, edition.title)
+    framed: list[Block] = []
+    for number, (variant, pages) in enumerate(zip(edition.variants, sheets, strict=True), 1):
+        heading = (title, edition.says(VARIANT, number))
+        framed += _framed(edition, pages, heading, size, edition.sheet_code(variant))
+    return pdf(framed, size, edition.title, SUBJECT.format(len(edition.variants)))
 
 
 def write_key(edition: Edition, paper: str) -> bytes:
@@ -86,7 +87,8 @@ def write_key(edition: Edition, paper: str) -> bytes:
         first, *others = (_explained(edition, *each) for each in enumerate(variant.questions, 1))
         blocks += [stacked((heading, first)), *others]
     pages = paginated(blocks, _height(size))
-    return pdf(_framed(edition, pages, (title, ""), size), size, title)
+    framed = _framed(edition, pages, (title, ""), size, edition.code)
+    return pdf(framed, size, title, SUBJECT.format(len(edition.variants)))
 
 
 def _height(size: tuple[float, float]) -> float:
@@ -94,13 +96,17 @@ def _height(size: tuple[float, float]) -> float:
 
 
 def _framed(
-    edition: Edition, pages: Sequence[Block], heading: tuple[str, str], size: tuple[float, float]
+    edition: Edition,
+    pages: Sequence[Block],
+    heading: tuple[str, str],
+    size: tuple[float, float],
+    code: str,
 ) -> Iterator[Block]:
     """Yield pages with their header and footer, in their place on the paper."""
     header = stacked((_sides(*heading, 14, "bold"), Block(3), rule(ROOM)))
     for number, page in enumerate(pages, 1):
         count = edition.says(PAGE, number, len(pages))
-        footer = _sides(edition.says(SET, edition.code), count, 8, "plain")
+        footer = _sides(edition.says(SET, code), count, 8, "plain")
         whole = overlaid(header, page.moved(0, HEADER), footer.moved(0, size[1] - 2 * MARGIN - 10))
         yield whole.moved((size[0] - ROOM) / 2, MARGIN)
 
@@ -167,7 +173,8 @@ def _letters(edition: Edition) -> Iterator[Block]:
         overlaid(
             paragraph(edition.says(VARIANT, number), ROOM, 10),
             listing(" ".join(asked.letter for asked in variant.questions), 80, 11).moved(72, -1),
-        ).moved((number - 1) % 3 * ROOM / 3, 3)
+            paragraph(edition.says(SET, edition.sheet_code(variant)), ROOM, 8).moved(0, 14),
+        ).moved((number - 1) % 3 * ROOM / 3, 6)
         for number, variant in enumerate(edition.variants, 1)
     ]
     return (overlaid(*cells[at : at + 3]) for at in range(0, len(cells), 3))

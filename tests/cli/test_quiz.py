@@ -2,6 +2,8 @@
 
 from __future__ import annotations
 
+import os
+import shutil
 from pathlib import Path
 
 import pytest
@@ -76,3 +78,36 @@ def test_a_file_name_does_not_become_a_folder() -> None:
     answer = CliRunner().invoke(main, ["quiz", "rollouts", "-o", "exam.xml"])
     assert "expected a folder" in answer.stderr
     assert not Path("exam.xml").exists()
+
+
+@pytest.mark.parametrize("form", ["pdf", "moodle", "qti"])
+def test_a_larger_key_is_replaced_only_by_force(form: str) -> None:
+    """This also holds after the sheets were moved away for printing."""
+    call(f"--format {form} --variants 2")
+    Path("quiz/rollouts.pdf").unlink(missing_ok=True)
+    before = {path: path.read_bytes() for path in Path("quiz").iterdir()}
+    answer = CliRunner().invoke(main, ["quiz", "rollouts", "--variants", "1"])
+    assert answer.exit_code == 1
+    assert "has 2 variants, but the new quiz has only 1" in answer.stderr
+    assert {path: path.read_bytes() for path in Path("quiz").iterdir()} == before
+    call(f"--format {form} --force")
+
+
+def test_the_files_of_0_4_0_are_protected_too() -> None:
+    """Their key states no number of variants, so the sheets beside it are counted."""
+    shutil.copytree(Path(__file__).parents[1] / "compat" / "0.4.0" / "quiz", "quiz")
+    line = ["quiz", "elections", "--variants", "1", "--format"]
+    for form in ("pdf", "moodle", "qti"):
+        assert "has 2 variants" in CliRunner().invoke(main, [*line, form]).stderr
+    Path("quiz/elections.pdf").unlink()
+    assert "may have more variants" in CliRunner().invoke(main, [*line, "pdf"]).stderr
+
+
+@pytest.mark.skipif(os.name == "nt", reason="Windows has no such permissions")
+def test_only_the_owner_can_read_answers() -> None:
+    """Of all files, other users of the machine can read at most the sheets."""
+    call()
+    situation = ["raft", "situation", "--logs", "S1: 1; S2: 1; S3: 1", "--key", "quiz/key.svg"]
+    assert CliRunner().invoke(main, situation).exit_code == 0
+    readable = {path.name for path in Path("quiz").iterdir() if path.stat().st_mode & 0o077}
+    assert readable <= {"rollouts.pdf"}

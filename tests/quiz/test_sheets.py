@@ -48,7 +48,9 @@ def test_a_sheet_has_its_whole_variant_and_no_answer(edition: Edition) -> None:
     assert b"/MediaBox [ 0 0 612 792 ]" in content
     pages = pages_of(content, edition)
     for number, (variant, page) in enumerate(zip(edition.variants, pages, strict=True), 1):
-        assert re.search(f"(Variant{number}Name|第{number}卷姓名).*{edition.code}", page)
+        assert re.search(
+            f"(Variant{number}Name|第{number}卷姓名).*{edition.sheet_code(variant)}", page
+        )
         assert printed(edition, variant.situation, variant.listing) in page
         for asked in variant.questions:
             lettered = zip("ABCD", asked.choices, strict=True)
@@ -67,6 +69,7 @@ def test_the_key_has_letters_reasons_and_the_seed(edition: Edition) -> None:
     for number, variant in enumerate(edition.variants, 1):
         letters = "".join(asked.letter for asked in variant.questions)
         assert re.search(f"(Variant{number}|第{number}卷){letters}", text)
+        assert edition.sheet_code(variant) in text
         for asked in variant.questions:
             for letter, choice in zip("ABCD", asked.choices, strict=True):
                 start = printed(edition, "✓" if choice.is_right else "✗", letter, choice.text, "—")
@@ -100,3 +103,13 @@ def test_a_long_variant_continues_on_another_page(
     assert len(pages) > 1
     assert all({"Variant 1", "第 1 卷"} & set(page) for page in texts)
     assert {f"{number}." for number in range(1, 21)} <= {text for page in texts for text in page}
+
+
+def test_a_sheets_code_depends_on_its_questions(edition: Edition) -> None:
+    """Another question or order of choices changes it; the language and other variants do not."""
+    variant = edition.variants[0]
+    first, *others = variant.questions
+    code = edition.sheet_code(variant)
+    for asked in (replace(first, text=others[0].text), replace(first, choices=first.choices[::-1])):
+        assert edition.sheet_code(replace(variant, questions=(asked, *others))) != code
+    assert edition._replace(language="zh", variants=(variant,)).sheet_code(variant) == code

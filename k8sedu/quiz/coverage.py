@@ -1,0 +1,32 @@
+"""Count the variants in a quiz file, so that a smaller quiz does not replace it by accident."""
+
+from __future__ import annotations
+
+import re
+from pathlib import Path
+
+from k8sedu.course.output_kinds import QUIZ_PDF, member
+
+KEY_ENDING = "-key.pdf"
+
+
+def count_variants(path: Path) -> int | None:
+    """Return the number of variants in a file of `k8sedu quiz`: 0 if there is no file, and None if
+    the file does not reveal the number.
+    """
+    content = path.read_bytes() if path.is_file() else b""
+    if not content:
+        return 0
+    if path.suffix == ".zip":  # each variant has one figure
+        return member(content, "imsmanifest.xml").count(b'type="webcontent"')
+    if path.suffix == ".xml":  # each category has one question of every variant
+        categories = content.count(b'<question type="category"')
+        return content.count(b'<question type="multichoice"') // max(categories, 1)
+    if not QUIZ_PDF.has_form(content):
+        return None
+    if stated := re.search(rb"/Subject \(Variants: (\d+)\)", content):
+        return int(stated[1])
+    # The PDF files of 0.4.0 state no number, but their sheets have one page for each variant.
+    if path.name.endswith(KEY_ENDING):
+        return count_variants(path.with_name(path.name.replace(KEY_ENDING, ".pdf"))) or None
+    return len(re.findall(rb"/Type /Page\b", content))
