@@ -14,7 +14,7 @@ import click
 
 from k8sedu.cli.homework.graded import expect_own_marks, open_results, students_of
 from k8sedu.cli.options import grades_argument, output_option, secret_option, students_option
-from k8sedu.cli.output import claim, outputs
+from k8sedu.cli.output import claim, note, outputs
 
 if TYPE_CHECKING:
     from collections.abc import Sequence
@@ -93,7 +93,7 @@ def command(
         source = sources.find(str(grades))
         loaded = assignment.load(source)
         outputs().reads(*beside.paths_of(loaded.notebook, source))
-        _autograder(output, loaded, options["secret"], ())
+        _autograder(output, loaded, options["secret"], (), by_edition=not grades.is_file())
         return
     open_results(grades, must_be_finished=not options["unfinished"])
     listed = students_of(students, store)
@@ -109,7 +109,8 @@ def command(
     results = _with_one_maximum(results, store, scale=options["scale"])
     if form == "gradescope-autograder":
         loaded = assignment.load(store.folder / sources.KEPT)._replace(name=store.assignment)
-        _autograder(output, loaded, options["secret"], results, listed)
+        by_edition = not Path(store.rule.get("source") or "").is_file()
+        _autograder(output, loaded, options["secret"], results, listed, by_edition=by_edition)
     elif form == "gradescope":
         _gradescope(output or Path("gradescope"), results)
     elif gradebook:
@@ -170,13 +171,22 @@ def _autograder(
     secret: Path,
     results: Sequence[Result],
     listed: Sequence[Student] = (),
+    *,
+    by_edition: bool,
 ) -> None:
     from k8sedu.homework.assignment import seeds
-    from k8sedu.homework.reports import autograder, own_files
+    from k8sedu.homework.reports import autograder, own_files, requirements, variants
     from k8sedu.host.files import write_whole
 
     target = claim(output or Path("autograder.zip"), own_files.AUTOGRADER)
-    package = autograder.package(loaded, seeds.read_secret(secret), results, listed)
+    published = variants.published_editions(loaded) if by_edition else None
+    package = autograder.package(loaded, seeds.read_secret(secret), results, listed, published)
+    if unknown := requirements.requirements_of(loaded.notebook).unknown:
+        note(
+            f"the assignment imports {', '.join(unknown)}, which the autograder will not install;"
+            " install the package here from PyPI and export again, or add it to requirements.txt"
+            " in the archive"
+        )
     write_whole(target, package, private=True)  # it contains the course's secret
     common = {student: result for result in autograder.shared(results) for student in result.group}
     for result in results:

@@ -1,19 +1,20 @@
 """Gradescope's autograder: an archive that marks every notebook when it is submitted, or returns
 the marks that a person has reviewed.
 
-    setup.sh           Gradescope runs it once, when it builds the machine: Python, bubblewrap, and
-                       what k8sedu needs
+    setup.sh           Gradescope runs it once, when it builds the machine: Python, the sandboxes,
+                       and the packages that k8sedu and the assignment need
     run_autograder     ... and this for each submission: /autograder/submission →
                        /autograder/results/results.json
     k8sedu/            this version of k8sedu
-    homework/          the assignment, the course's secret, and the existing marks
+    homework/          the assignment's editions, the course's secret, and the existing marks
 
 A notebook that `grade` has marked gets the same marks, including those set by hand. It is
 identified by its digest, and also by the student if several submitted the same file. So you can
 grade on your own machine, read the written answers, upload the archive again, and let Gradescope
 regrade. Its gradebook then has the final marks.
 
-Containers rarely allow bubblewrap, so a student's code usually runs in Landlock.
+Gradescope promises no kernel feature, and may build the machine on another kernel than it runs it
+on. So `setup.sh` always builds the WebAssembly sandbox, too, and a run uses the first that works.
 
 Source: Gradescope, "Autograder specifications" and "Submission metadata".
 Left out: marks without a sandbox, unless you ask for them in `run_autograder`. The answers are then
@@ -38,9 +39,12 @@ from k8sedu.homework.assignment import notebook as nb
 from k8sedu.homework.assignment.assignment import Assignment
 from k8sedu.homework.marking import grade
 from k8sedu.homework.marking.marking import Settings, Task, assembled, mark_task
+from k8sedu.homework.marking.own_edition import Editions, scale_to
 from k8sedu.homework.marking.results import Result
 from k8sedu.homework.reports.export import as_text, gradescope
 from k8sedu.homework.reports.feedback import WORDS
+from k8sedu.homework.reports.requirements import requirements_of
+from k8sedu.homework.sandbox.webassembly import CAUSE
 from k8sedu.homework.submissions.roster import in_folder
 from k8sedu.homework.submissions.students import Directory, Student
 from k8sedu.host.files import write_whole
@@ -58,6 +62,10 @@ NO_SANDBOX = (
     " again with the marks, or set unsandboxed=True in run_autograder, which lets students forge"
     " their marks"
 )
+DENO = "deno>=2.9.8"
+EDITION = ".edition"
+"""The suffix of the assignment's published editions in the private folder."""
+ENVIRONMENT = f"PYTHONPATH={ROOT}/source PYTHONDONTWRITEBYTECODE=1 XDG_CACHE_HOME={ROOT}/cache"
 EXECUTABLE = 0o100755 << 16
 
 SETUP = f"""#!/usr/bin/env bash
@@ -70,10 +78,16 @@ if [ "$python" = none ]; then apt-get install -y python3.11; python=python3.11; 
 apt-get install -y bubblewrap "$python-venv"
 "$python" -m venv {ROOT}/python
 {ROOT}/python/bin/python -m pip install -r {ROOT}/source/requirements.txt
+# The sandbox for a kernel that allows neither bubblewrap nor Landlock. npm downloads its Python.
+export {ENVIRONMENT}
+{{ command -v npm || apt-get install -y --no-install-recommends npm; }} &&
+    {ROOT}/python/bin/python -m pip install --no-cache-dir "{DENO}" &&
+    K8SEDU_SANDBOX=webassembly {ROOT}/python/bin/python -c "from k8sedu.homework import sandbox; sandbox.expect()" ||
+    echo "warning: there is no WebAssembly sandbox, so grading needs bubblewrap or Landlock" >&2
 """
 RUN = f"""#!/usr/bin/env bash
 # Gradescope runs this for each submission.
-export PYTHONPATH={ROOT}/source PYTHONDONTWRITEBYTECODE=1
+export {ENVIRONMENT}
 exec {ROOT}/python/bin/python -c "from k8sedu.homework.reports import autograder; autograder.run('{ROOT}', unsandboxed=False)"
 """
 
@@ -83,8 +97,11 @@ def package(
     secret: bytes,
     results: Iterable[Result] = (),
     students: Sequence[Student] = (),
+    published: Editions | None = None,
 ) -> bytes:
-    """Create the archive to upload, with both scripts at its root, as Gradescope requires."""
+    """Create the archive to upload, with both scripts at its root, as Gradescope requires.
+    `published` has the editions that students may have received.
+    """
     people = Directory(students)
     marks = [
         {
@@ -99,13 +116,16 @@ def package(
         for result in shared(results)
         if result.status != "missing"
     ]
+    packages = [*needed(), *requirements_of(assignment.notebook).packages]
     files: dict[str, str | bytes] = {
-        "requirements.txt": "\n".join(needed()) + "\n",
+        "requirements.txt": "\n".join(packages) + "\n",
         f"{PRIVATE}/{assignment.name}.ipynb": assignment.notebook.content,
         f"{PRIVATE}/course.secret": secret,
         f"{PRIVATE}/marks.json": as_text(marks),
         **dict(_own_files()),
     }
+    for number, notebook in enumerate(published.notebooks.values() if published else ()):
+        files[f"{PRIVATE}/{number:03}{EDITION}"] = notebook.content
     packed = io.BytesIO()
     with zipfile.ZipFile(packed, "w", zipfile.ZIP_DEFLATED) as archive:
         for name, text in (("setup.sh", SETUP), ("run_autograder", RUN)):
@@ -185,13 +205,16 @@ def _marked(folder: Path, private: Mapping[str, bytes], *, unsandboxed: bool) ->
         folder / "submission", assignment=assignment.name, student=next(iter(senders), "student")
     )
     settings = Settings(private["course.secret"].strip(), unsandboxed=unsandboxed)
-    task = grade.task_of(assignment, submission, settings)
+    published = Editions(
+        nb.parse(private[file], name=name) for file in sorted(private) if file.endswith(EDITION)
+    )
+    task = published.assign(grade.task_of(assignment, submission, settings), assignment)
     return known(
         json.loads(private["marks.json"]), nb.digest_of(task.content or b""), senders
-    ) or _fresh(task)
+    ) or _fresh(task, assignment.points)
 
 
-def _fresh(task: Task) -> Any:
+def _fresh(task: Task, total: float) -> Any:
     """Grade a notebook that has no stored result, and return the marks. If grading fails, there are
     no marks; Gradescope reports the error and can run the autograder again.
     """
@@ -208,11 +231,22 @@ def _fresh(task: Task) -> Any:
             f"this notebook could not be graded, so it gets no marks: {'; '.join(result.flags)}."
             " Let Gradescope run it again"
         )
-    marks = gradescope(result)
+    _expect_nothing_lacking(result)
+    marks = gradescope(scale_to(result, total))
     marks["extra_data"]["sandbox"] = name
     if task.settings.unsandboxed:
         marks["output"] = f"{WORDS['unsandboxed'].in_(result.language)}\n{marks['output']}".strip()
     return marks
+
+
+def _expect_nothing_lacking(result: Result) -> None:
+    """Give no marks if the student may have lost points only because of WebAssembly."""
+    lacking = [flag for flag in result.flags if CAUSE.partition("{}")[2] in flag]
+    if lacking and not all(check.holds for one in result.questions for check in one.checks):
+        sys.exit(
+            f"this notebook gets no marks ({lacking[0]}). Then upload the autograder again with"
+            " the marks"
+        )
 
 
 def known(marks: Iterable[Mapping[str, Any]], notebook: str, senders: Iterable[str]) -> Any:

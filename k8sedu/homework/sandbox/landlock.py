@@ -1,8 +1,9 @@
 """The sandbox for machines that allow no namespaces, such as Docker, JupyterHub and Ubuntu 24.04.
 
-It needs Linux 5.13, and neither root nor another program. A student's code may read the same files
-as in bubblewrap (`contents`). Landlock can only allow a folder with everything in it. So a folder
-that contains something hidden is replaced by its other entries.
+It needs Linux 5.13 with Landlock and a seccomp listener, but neither root nor another program. A
+student's code may read the same files as in bubblewrap (`contents`). Landlock can only allow a
+folder with everything in it. So a folder that contains something hidden is replaced by its other
+entries.
 
 Left out: processors other than x86-64 and arm64, for which there is no filter.
 """
@@ -38,9 +39,12 @@ ABOUT_THE_MACHINE = (
 )
 """Files that psutil and programs such as `whoami` read."""
 REMEDIES = {
-    errno.ENOSYS: "it needs Linux 5.13 or newer, and Docker 23 or newer in a container",
+    errno.ENOSYS: (
+        "this kernel or container does not provide it; it needs Linux 5.13 or newer built with"
+        " Landlock, and a runtime that passes it on, such as Docker 23 or newer without gVisor"
+    ),
     errno.EOPNOTSUPP: "it is turned off; add landlock to the kernel's option lsm=",
-    errno.EPERM: "this container's seccomp profile forbids it; use Docker 23 or newer",
+    errno.EPERM: "this container's seccomp profile forbids it; the default one of Docker 23 allows it",
 }
 """The error with which the kernel refuses Landlock → the cause and the solution."""
 

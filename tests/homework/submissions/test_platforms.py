@@ -303,7 +303,11 @@ mkdir -p "$3/bin"
 printf '#!/bin/sh\\n[ "$2" = pip ] && exit\\nexec {} "$@"\\n' > "$3/bin/python"
 chmod +x "$3/bin/python"
 """
-INSTALLERS = {"apt-get": 'echo "apt-get $*" >> installed\n', "python3.14": PYTHON}
+INSTALLERS = {
+    "apt-get": 'echo "apt-get $*" >> installed\n',
+    "npm": "exit 1\n",
+    "python3.14": PYTHON,
+}
 """Replacements for Ubuntu's package manager and for a new Python, so that tests download
 nothing.
 """

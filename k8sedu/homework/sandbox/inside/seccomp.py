@@ -204,8 +204,14 @@ def install_with_listener(found: Any) -> int:
         OSError: the kernel does not support this, or the container has such a filter already.
     """
     listener: int = _syscall(_SECCOMP, 1, NEW_LISTENER, found)
+    if listener < 0 and ctypes.get_errno() == errno.EBUSY:
+        raise OSError(
+            errno.EBUSY,
+            "Linux allows only one seccomp listener, and this system already has one, as WSL 2 does"
+            " with networkingMode=mirrored",
+        )
     if listener < 0:
-        raise OSError(ctypes.get_errno(), "the kernel does not accept the filter")
+        raise OSError(ctypes.get_errno(), "this kernel or container allows no seccomp listener")
     return listener
 
 

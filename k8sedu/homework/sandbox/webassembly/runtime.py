@@ -89,7 +89,8 @@ def compile_once(built: Runtime, module: str) -> None:
 @cache
 def _names(source: str) -> tuple[str, str]:
     """Return the names of both folders."""
-    stamps = (f"{path} {path.stat().st_mtime_ns}" for path in _installed().values())
+    # A container image may keep only whole seconds, and its cache must stay valid.
+    stamps = (f"{path} {int(path.stat().st_mtime)}" for path in _installed().values())
     made_of = (pyodide.SHA512, pyodide.NUMPY_SHA512, source, *stamps, *LEFT_OUT)
     python = _digest(map(str.encode, made_of))
     parts = (part for name, data in _models().items() for part in (name.encode(), data))
