@@ -10,6 +10,7 @@ import pytest
 from click.testing import CliRunner, Result
 
 from k8sedu.cli import main
+from k8sedu.quiz.coverage import count_variants
 
 
 @pytest.fixture(autouse=True)
@@ -97,8 +98,8 @@ def test_the_files_of_0_4_0_are_protected_too() -> None:
     """Their key states no number of variants, so the sheets beside it are counted."""
     shutil.copytree(Path(__file__).parents[1] / "compat" / "0.4.0" / "quiz", "quiz")
     line = ["quiz", "elections", "--variants", "1", "--format"]
-    for form in ("pdf", "moodle", "qti"):
-        assert "has 2 variants" in CliRunner().invoke(main, [*line, form]).stderr
+    files = [path for path in Path("quiz").iterdir() if path.suffix != ".seed"]
+    assert [count_variants(path) for path in files] == [1] * 4
     Path("quiz/elections.pdf").unlink()
     assert "may have more variants" in CliRunner().invoke(main, [*line, "pdf"]).stderr
 

@@ -12,6 +12,7 @@ import zipfile
 from pathlib import Path
 
 import pytest
+from k8sedu.homework.sandbox.webassembly import runtime
 from support.mini_assignment import SECRET, write
 
 from k8sedu.homework.assignment.assignment import load
@@ -43,6 +44,7 @@ LACKS = {
 @pytest.fixture(autouse=True)
 def no_bubblewrap(tmp_path: Path, monkeypatch: pytest.MonkeyPatch) -> None:
     """Work in an empty folder, which is also the only one with programs."""
+    runtime.runtime()  # as setup.sh does, while npm is still on the path
     monkeypatch.chdir(tmp_path)
     monkeypatch.setenv("PATH", str(tmp_path))
     monkeypatch.delenv("K8SEDU_SANDBOX", raising=False)
