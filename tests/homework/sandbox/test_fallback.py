@@ -12,11 +12,11 @@ import zipfile
 from pathlib import Path
 
 import pytest
-from k8sedu.homework.sandbox.webassembly import runtime
 from support.mini_assignment import SECRET, write
 
 from k8sedu.homework.assignment.assignment import load
 from k8sedu.homework.reports import autograder
+from k8sedu.homework.sandbox.webassembly import runtime
 from tests.homework.conftest import hand_in, reference
 
 pytestmark = pytest.mark.needs("landlock", "webassembly")
