@@ -148,7 +148,7 @@ def test_only_one_target_locks_anew(fresh: Path) -> None:
     assert "lock.py" in make(fresh, "-n", "lock").stdout
 
 
-CI_STEPS = ["bare make test", "make slow"]
+CI_STEPS = ["bare make test", "wheel", "make slow"]
 
 
 @pytest.mark.needs("bash")

@@ -177,7 +177,9 @@ def path_of(name: str) -> str:
 
     An undeclared use fails on every machine, not only on one that lacks the program.
     """
-    if _running and name not in needs_of(_running[-1]):
+    if not _running:
+        pytest.fail(f"the path of {name} is known only inside a test or a fixture")
+    if name not in needs_of(_running[-1]):
         pytest.fail(f'this test uses {name}; add @pytest.mark.needs("{name}")')
     path = _find(name)
     assert path is not None, describe_missing(name)

@@ -63,10 +63,7 @@ def put(folder: Path, text: str, monkeypatch: pytest.MonkeyPatch) -> None:
 @pytest.mark.parametrize(
     ("program", "reason"),
     [
-        (
-            WITHOUT_RIGHTS.format(python=sys.executable, bwrap=path_of("bubblewrap")),
-            "cannot isolate students' code",
-        ),
+        (WITHOUT_RIGHTS, "cannot isolate students' code"),
         (SAYS.format(said=TOO_OLD), REMEDIES["old"]),
         (SAYS.format(said=REFUSED), REFUSED),
         (NO_PROGRAM, REMEDIES["broken"]),
@@ -82,7 +79,7 @@ def test_a_machine_without_a_sandbox_gives_no_marks(
     monkeypatch.chdir(tmp_path)
     call = CliRunner().invoke
     call(main, ["homework", "release", "etcd", "--student", "ada", "-o", "in"])
-    put(tmp_path, program, monkeypatch)
+    put(tmp_path, program.format(python=sys.executable, bwrap=path_of("bubblewrap")), monkeypatch)
     said = call(main, ["homework", "grade", "in", "--workers", "1"])
     assert (said.exit_code, reason in said.output) == (1, True), said.output
     assert not (tmp_path / "grades.csv").exists()
