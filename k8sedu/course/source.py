@@ -32,10 +32,10 @@ LANGUAGES = ("en", "zh")
 SLIDES = ("slide", "subslide", "fragment", "skip", "notes", "same-slide")
 BEGIN = "begin"
 """The id of the cell that is added after the title."""
-MARKER = re.compile(r"<!--(.*)-->\s*")
+MARKER = re.compile(r"<!--(.*)-->")
 ID = re.compile(r"[A-Za-z0-9_-]{1,64}")
 """What the notebook format allows as the id of a cell."""
-FENCED = re.compile(r"```python *\n(.*)\n``` *", re.DOTALL)
+FENCED = re.compile(r"```python\n(.*)\n```", re.DOTALL)
 LINK = re.compile(r"\[([^\]]*)\]\(lesson:([^)]*)\)")
 
 
@@ -208,7 +208,9 @@ class _Part(NamedTuple):
 
 def _parts(text: str, path: Path) -> Iterator[_Part]:
     part = None
-    for number, line in enumerate(re.split(r"\r?\n", text), 1):
+    # Editors do not show trailing spaces, so they mean nothing, not even Markdown's line break.
+    lines = (line.rstrip() for line in re.split(r"\r\n?|\n", text))
+    for number, line in enumerate(lines, 1):
         marker = MARKER.fullmatch(line)
         words = marker[1].split() if marker else []
         if words[:1] == ["note:"]:

@@ -4,6 +4,7 @@ from __future__ import annotations
 
 import re
 import traceback
+from itertools import cycle
 from pathlib import Path
 
 import pytest
@@ -12,6 +13,7 @@ from k8sedu.course import lessons, source
 from k8sedu.course.lesson_cells import cells
 from k8sedu.course.lesson_list import named
 from k8sedu.course.source import SourceError
+from k8sedu.course.steps import markup
 
 TITLE = "<!-- text title -->\n# Votes\n"
 
@@ -102,3 +104,18 @@ def test_a_missing_step_is_explained(lesson, said, tmp_path, monkeypatch):
     monkeypatch.setattr(lessons._Current, "source", None)
     with pytest.raises(SourceError, match=said):
         lessons.step("gone")
+
+
+@pytest.mark.parametrize("name", source.names())
+def test_trailing_spaces_change_nothing(name):
+    """Sections, questions and tasks stay the same, whatever invisible characters end the lines."""
+    clean = source.of(name)
+    ends = cycle([" ", "\t", "  ", " \t \r", "\u00a0", "\u3000", ""])
+
+    def pad(text):
+        return "\n".join(line + next(ends) for line in text.split("\n"))
+
+    assert source.parse(pad(clean.path.read_text(encoding="utf-8")), clean.path) == clean
+    for section in clean.sections:
+        for text in section.texts.values():
+            assert markup.parts(pad(text)) == markup.parts(text)

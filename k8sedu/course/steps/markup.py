@@ -85,7 +85,8 @@ def parts(text: str) -> Marked:
     Marked(body='Who chooses a node?', items=(Item(mark='( )', text='the kubelet', more='It starts
     containers.'), Item(mark='(x)', text='the scheduler', more='')), answer='')
     """
-    question, _, answer = dedent(text).strip().partition("\n---\n")
+    trimmed = "\n".join(line.rstrip() for line in text.split("\n"))
+    question, _, answer = dedent(trimmed).strip().partition("\n---\n")
     body: list[str] = []
     items: list[tuple[str, str, list[str]]] = []
     in_code = False
