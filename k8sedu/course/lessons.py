@@ -15,6 +15,7 @@ from k8sedu.course.reader.copies import home as home  # noqa: PLC0414 (public he
 from k8sedu.course.reader.copies import lay_out as lay_out  # noqa: PLC0414 (public here, too)
 from k8sedu.course.steps.predictions import Comparison, Kind, Memory, Prediction, Text, question_of
 from k8sedu.course.steps.verdict import verdict as verdict  # noqa: PLC0414 (lessons call it)
+from k8sedu.host.format_numbers import report_unsaved
 from k8sedu.language import Words, language
 
 if TYPE_CHECKING:
@@ -186,6 +187,7 @@ class _Current:
     @classmethod
     def enter(cls, lesson: str, spoken: str | None, source: Path | None) -> None:
         """Begin a lesson, or begin it again."""
+        report_unsaved.cache_clear()  # running the cells again erases the earlier message
         cls.steps.clear()
         cls.score = None
         cls.lesson, cls.source = lesson, source

@@ -20,6 +20,7 @@ from contextlib import contextmanager, suppress
 from pathlib import Path
 from typing import IO, Any
 
+from k8sedu.host.format_numbers import FOLDER_FORMAT, NewerFormatError, check_format, report_unsaved
 from k8sedu.limits import FILE_SIZE, LINE_SIZE, MIB, LimitError
 from k8sedu.text.decoding import (
     TextInputError,
@@ -157,7 +158,7 @@ def _unpacked(raw: io.BufferedReader) -> io.BufferedReader | gzip.GzipFile:
     return gzip.GzipFile(fileobj=raw) if raw.peek(2).startswith(GZIP) else raw
 
 
-def read_record(path: Path) -> dict[str, Any]:
+def read_record(path: Path, supported: int | str = 1) -> dict[str, Any]:
     """Return the JSON object in a small file that k8sedu keeps beside a user's files. A missing or
     damaged file counts as empty.
 
@@ -167,12 +168,35 @@ def read_record(path: Path) -> dict[str, Any]:
     Raises:
         OSError: the file exists, but cannot be read. Do not write it now: its content would be
             lost.
+        NewerFormatError: its format is newer than the `supported` one.
     """
     try:
-        content = loads(path.read_text(encoding="utf-8"))
+        content = loads(path.read_text(encoding="utf-8-sig"))
     except (FileNotFoundError, ValueError):
         return {}
-    return content if isinstance(content, dict) else {}
+    record = content if isinstance(content, dict) else {}
+    check_format(path, record.get("format"), supported)
+    return record
+
+
+def read_progress(path: Path, supported: int = 1) -> dict[str, Any]:
+    """Return a record of a student's work. The student can continue without it, so a file from a
+    newer release is reported, and then counts as one that cannot be opened.
+
+    Raises:
+        OSError: the file must not be written now.
+    """
+    try:
+        return read_record(path, supported)
+    except NewerFormatError as error:
+        report_unsaved(str(error))
+        raise PermissionError(str(error)) from error
+
+
+def check_data_folder(folder: Path | None) -> None:
+    """Raise `NewerFormatError` if a server's data folder is from a newer release."""
+    if folder is not None and folder.is_dir():
+        read_record(folder / FOLDER_FORMAT)
 
 
 def is_stream(path: Path) -> bool:

@@ -13,10 +13,11 @@ from collections import defaultdict
 from collections.abc import Iterator, Mapping
 from dataclasses import replace
 
+from k8sedu.host.format_numbers import check_format
 from k8sedu.language import Words
 from k8sedu.stage.axis import TimeAxis
 from k8sedu.stage.document import Document, Frame, Jump, Mark
-from k8sedu.stage.encoding import TYPES, Json
+from k8sedu.stage.encoding import TYPES, VERSION, Json
 from k8sedu.stage.motion import Countdown, Ramp
 from k8sedu.stage.scene import Scene
 from k8sedu.stage.shapes import Detail, Group, Shape
@@ -33,6 +34,7 @@ def decode(film: Mapping[str, Json]) -> Document:
     >>> decode(encode(Document(title="One node", frames=(frame,)))).frames == (frame,)
     True
     """
+    check_format("the animation", film.get("version"), VERSION)
     decoder = _Decoder(film)
     text = decoder.text
     lecture = film.get("lecture")

@@ -20,7 +20,7 @@ from collections.abc import Iterable
 from pathlib import Path
 from typing import Any, TypeAlias
 
-from k8sedu.host.files import read_record, write_whole
+from k8sedu.host.files import read_progress, write_whole
 
 FILE = ".k8sedu-laboratories.json"
 FORMAT = 1
@@ -100,7 +100,7 @@ class Session:
 
     def _part(self, name: str) -> dict[str, Any]:
         """Return one part of the file, which has an entry for each laboratory."""
-        entries = read_record(self._file).get(name)
+        entries = read_progress(self._file, FORMAT).get(name)
         return entries if isinstance(entries, dict) else {}
 
 

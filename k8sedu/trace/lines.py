@@ -23,6 +23,7 @@ from typing import Any
 
 from k8sedu.errors import K8sEduError
 from k8sedu.host.files import read_text, write_whole
+from k8sedu.host.format_numbers import check_format
 from k8sedu.host.suffixes import suffix_for
 from k8sedu.limits import MIB, TRACE_SIZE, LimitError
 from k8sedu.text.decoding import TextInputError
@@ -187,13 +188,10 @@ class _Reader:
 
     def read_header(self, content: bytes) -> Frozen:
         expected = f"the header of a {FORMAT}"
-        match self.decode(1, content, expected):
-            case {"format": "k8sedu trace", "version": int(version)} if version > VERSION:
-                raise self.error(
-                    1,
-                    f"version {version} of the format is newer than this k8sedu",
-                    f"version {VERSION}; a newer k8sedu reads it",
-                )
+        first = self.decode(1, content, expected)
+        if isinstance(first, dict) and first.get("format") == FORMAT:
+            check_format(self.name, first.get("version"), VERSION, TraceFormatError)
+        match first:
             case {
                 "format": "k8sedu trace",
                 "version": 1,

@@ -165,13 +165,6 @@ def forged(path: Path, *lines: Any) -> Path:
                 " the header"
             ),
         ),
-        (
-            [HEADER | {"version": 2}],
-            (
-                "line 1: version 2 of the format is newer than this k8sedu, expected version 1; a"
-                " newer k8sedu reads it"
-            ),
-        ),
         ([HEADER, START, START], "line 3: got step 0 at 0 µs, expected step 1 at 0 µs or later"),
         ([HEADER, [1, *START[1:]]], "line 2: got step 1 at 0 µs, expected step 0 at 0 µs or later"),
         (

@@ -21,7 +21,7 @@ from k8sedu.cli.serving import LOOPBACK, stop_event, typed_lines
 from k8sedu.course.claims import Outputs
 from k8sedu.course.output_kinds import DATA_KUBECONFIG, KUBECONFIG, RUN
 from k8sedu.errors import K8sEduError
-from k8sedu.host.files import write_whole
+from k8sedu.host.files import check_data_folder, write_whole
 from k8sedu.host.operating_system import make_private_folder, restrict_to_owner
 from k8sedu.kube.apiserver import cel
 from k8sedu.kube.lab.served import add_film_page, environment_lines, write_config
@@ -98,6 +98,7 @@ def command(
     run that you can play and step through.
     """
     host, port = listen
+    check_data_folder(data)
     if kubeconfig:
         kubeconfig = Outputs(force=force).claim(kubeconfig, KUBECONFIG)
     elif data:

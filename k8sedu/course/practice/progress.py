@@ -6,8 +6,7 @@ import json
 from pathlib import Path
 
 from k8sedu.course.claims import user_folder
-from k8sedu.host.files import write_whole
-from k8sedu.text.json_input import loads
+from k8sedu.host.files import read_progress, write_whole
 
 FILE = "practice.json"
 
@@ -22,19 +21,25 @@ def folder() -> Path:
 def times() -> dict[str, float]:
     """Return the name of each solved task with its best time in seconds."""
     try:
-        found = loads((folder() / FILE).read_text(encoding="utf-8"))
-    except (OSError, ValueError):  # a damaged file counts as empty
+        return _stored_times()
+    except OSError:
         return {}
+
+
+def _stored_times() -> dict[str, float]:
     return {
-        str(name): float(seconds)
-        for name, seconds in (found.items() if isinstance(found, dict) else ())
-        if isinstance(seconds, int | float)
+        name: float(seconds)
+        for name, seconds in read_progress(folder() / FILE).items()
+        if isinstance(seconds, int | float) and name != "format"
     }
 
 
 def solved(name: str, seconds: float) -> bool:
     """Record a solved task. Return whether this is the best time so far."""
-    known = times()
+    try:
+        known = _stored_times()
+    except PermissionError:
+        return False
     if known.get(name, float("inf")) <= seconds:
         return False
     place = folder() / FILE

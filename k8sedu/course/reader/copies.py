@@ -21,6 +21,7 @@ import k8sedu
 from k8sedu.course.reader.digests import digest, is_unchanged
 from k8sedu.errors import K8sEduError
 from k8sedu.host.files import read_record, write_whole
+from k8sedu.host.format_numbers import NewerFormatError
 from k8sedu.stage import sessions
 
 FOLDER = "k8sedu-notebooks"
@@ -170,7 +171,10 @@ class _Renumbering:
         finds its actions under the old name.
         """
         file = self._target / folder / sessions.FILE
-        stored = read_record(file)
+        try:
+            stored = read_record(file, sessions.FORMAT)
+        except NewerFormatError:  # the lessons still open, and their first lab reports the file
+            return
         carried = {part: self._with_new_keys(each, folder) for part, each in stored.items()}
         if carried != stored:
             write_whole(file, json.dumps(carried, ensure_ascii=False) + "\n")

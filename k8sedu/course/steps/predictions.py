@@ -22,7 +22,7 @@ from pathlib import Path
 from typing import Any, Literal, NamedTuple, TypeAlias
 
 from k8sedu.errors import K8sEduError
-from k8sedu.host.files import read_record, write_whole
+from k8sedu.host.files import read_progress, write_whole
 from k8sedu.language import Words
 
 Text: TypeAlias = str | tuple[str, str]
@@ -93,7 +93,7 @@ class Memory:
         question.
         """
         try:
-            answer = read_record(self._file).get(question.text.en) if self.is_on else None
+            answer = read_progress(self._file).get(question.text.en) if self.is_on else None
         except OSError:
             return None
         if isinstance(answer, list):
@@ -103,7 +103,7 @@ class Memory:
     def keep(self, question: Question, answer: Answer | None) -> None:
         """Store an answer; None deletes it."""
         try:
-            answers = read_record(self._file) | {question.text.en: answer}
+            answers = read_progress(self._file) | {question.text.en: answer}
             kept = {name: answer for name, answer in answers.items() if answer is not None}
             write_whole(self._file, json.dumps(kept, ensure_ascii=False, indent=1) + "\n")
         except OSError:

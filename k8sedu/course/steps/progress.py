@@ -2,7 +2,7 @@
 
 The file is `.k8sedu-progress.json`: lesson → its answers, finished tasks, and whether the reader
 has finished it. It is written atomically, and a damaged file counts as empty. If the folder is
-read-only, only the notebook stores the answers.
+read-only or the file is from a newer release, only the notebook stores the answers.
 
 A question or a task is stored under the id of its step. Release 0.3.0 stored it under its text;
 `earlier_texts.json` has the id for each of these texts, and never changes. In a notebook without
@@ -20,7 +20,7 @@ from pathlib import Path
 from typing import Any
 
 from k8sedu.course.steps.carried import ALIKE, carried, outline, similarity
-from k8sedu.host.files import read_record, write_whole
+from k8sedu.host.files import read_progress, write_whole
 
 FILE = ".k8sedu-progress.json"
 FORMAT = 2
@@ -147,7 +147,7 @@ def _earlier(lesson: str, text: str) -> dict[str, Any]:
 
 
 def _lessons(folder: Path) -> dict[str, Any]:
-    lessons = _part(read_record(folder / FILE), "lessons")
+    lessons = _part(read_progress(folder / FILE, FORMAT), "lessons")
     return {
         name: _under_ids(name, entry) for name, entry in lessons.items() if isinstance(entry, dict)
     }

@@ -31,6 +31,7 @@ from k8sedu.etcd.errors import EtcdError
 from k8sedu.etcd.etcdserver.server import Server
 from k8sedu.etcd.releases import Release, ReleaseError
 from k8sedu.etcd.wire.json_form import FormError, from_json, to_json
+from k8sedu.host.format_numbers import check_format
 from k8sedu.text.json_input import loads
 
 FORMAT = "k8sedu etcd transcript 1"
@@ -85,6 +86,7 @@ def replay(lines: Iterable[str], *, name: str = "transcript") -> Iterator[Step]:
 
 def _release(line: str, where: str) -> str:
     header = _object(line, where)
+    check_format(where, header.get("format"), FORMAT, TranscriptError)
     if header.get("format") != FORMAT:
         raise TranscriptError(f"{where}: got format {header.get('format')!r}, expected {FORMAT!r}.")
     try:

@@ -39,6 +39,7 @@ from k8sedu.etcd.inspection.reconstruction import MemberError
 from k8sedu.etcd.serving.memberdir import MemberFolder
 from k8sedu.etcd.serving.metrics import exposition
 from k8sedu.etcd.wire.crc32c import crc32c
+from k8sedu.host.files import check_data_folder
 from k8sedu.raft.algorithm.config import Config
 
 TICK_MS = 100
@@ -362,6 +363,7 @@ def _disks(folder: Path | None, names: tuple[str, ...], cluster_id: int) -> dict
     """
     if folder is None:
         return {name: MemoryDisk(names) for name in names}
+    check_data_folder(folder)
     single, several = (folder / "member").is_dir(), (folder / "n1").is_dir()
     if (single and len(names) > 1) or (several and len(names) == 1):
         stored, wanted = ("several members", "one") if several else ("one member", "several")

@@ -24,7 +24,8 @@ from k8sedu.errors import K8sEduError
 from k8sedu.homework.assignment.check_data import Data, restored, stored
 from k8sedu.homework.assignment.constants import UNEARNED
 from k8sedu.homework.submissions.students import Student, known_student, place_name
-from k8sedu.host.files import write_whole
+from k8sedu.host.files import read_record, write_whole
+from k8sedu.host.format_numbers import check_format
 from k8sedu.text.control_characters import escaped_in
 
 FORMAT = "k8sedu homework result 1"
@@ -444,10 +445,9 @@ class Store:
 
     def _told(self) -> dict[str, Any]:
         try:
-            data = json.loads((self.folder / CLASS).read_text(encoding="utf-8"))
-        except (OSError, ValueError):
+            return read_record(self.folder / CLASS)
+        except OSError:
             return {}
-        return data if isinstance(data, dict) else {}
 
     def readable(self) -> Iterator[Result]:
         """Return the same results as `latest`, but ignore damaged files."""
@@ -469,6 +469,8 @@ class Store:
                 f"{path.name} is not a result ({type(error).__name__}); remove it to grade the"
                 " submission again"
             ) from None
+        if isinstance(data, dict):
+            check_format(path, data.get("format"), FORMAT)
         if not isinstance(data, dict) or data.get("format") != FORMAT:
             raise ResultError(f"{path.name} has a different format, expected {FORMAT!r}")
         return data

@@ -23,6 +23,9 @@ NAMED = 3
 
 def begin(store: Store) -> set[str]:
     """Record that a run has started. Return the students whom an earlier run did not reach."""
+    # Reading refuses a result from a newer release, which must happen before anything changes.
+    for _ in store.readable():
+        pass
     waiting = _recorded(store, "waiting")
     store.folder.mkdir(parents=True, exist_ok=True)
     record(store, waiting)

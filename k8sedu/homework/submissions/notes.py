@@ -12,7 +12,7 @@ from collections.abc import Mapping
 from pathlib import Path
 from typing import NamedTuple
 
-from k8sedu.host.files import write_whole
+from k8sedu.host.files import read_record, write_whole
 
 FILE = "_collected.json"
 """The name of the file with the notes. It begins with an underscore, like all files that are not
@@ -33,7 +33,7 @@ class Notes(NamedTuple):
 def read(folder: Path) -> Notes:
     """Return the notes in a folder of submissions; empty if `collect` did not create it."""
     try:
-        data = json.loads((folder / FILE).read_text(encoding="utf-8"))
+        data = read_record(folder / FILE)
         return Notes(
             dict(data["sent"]),
             {name: tuple(students) for name, students in data["groups"].items()},

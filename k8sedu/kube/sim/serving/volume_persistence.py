@@ -15,10 +15,10 @@ import json
 from collections.abc import Callable
 from hashlib import sha256
 from pathlib import Path
-from typing import TYPE_CHECKING, Any, NamedTuple
+from typing import TYPE_CHECKING, NamedTuple
 
 from k8sedu.errors import K8sEduError
-from k8sedu.host.files import write_whole
+from k8sedu.host.files import read_record, write_whole
 from k8sedu.kube.kubelet.volumes import Contents, Place, Scope
 from k8sedu.kube.sim.disks import owner_of
 from k8sedu.kube.sim.serving.time_shift import text_moved
@@ -130,7 +130,7 @@ class PersistentVolumes:
     def _read(self, path: Path) -> tuple[VolumeId, Contents]:
         """Read the file of a volume, and convert its times to the clock of this cluster."""
         try:
-            stored: Any = json.loads(path.read_bytes())
+            stored = read_record(path)
             volume = VolumeId(*(stored[name] for name in VolumeId._fields))
             if volume.file_name != path.name:
                 raise KeyError(path.name)
