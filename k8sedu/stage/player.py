@@ -37,6 +37,7 @@ from k8sedu.stage.embedding import page_of
 from k8sedu.stage.encoding import Encoder, encode, phone_of
 from k8sedu.stage.export.options import Choices, options_of
 from k8sedu.stage.frame_progress import DRAWING
+from k8sedu.stage.front_end import extension_check
 from k8sedu.stage.patches import Encoded, next_film, whole
 from k8sedu.stage.sentence import NO_RUN, Sentence
 from k8sedu.stage.source import module, page_script
@@ -360,7 +361,7 @@ def show_beside(widget: DOMWidget, page: str, **more: str) -> None:
     from IPython.display import display
 
     show: Callable[..., object] = display
-    show({"text/plain": "", **more, "text/html": page}, raw=True)
+    show({"text/plain": "", **more, "text/html": page + extension_check()}, raw=True)
     show(view_of(widget), raw=True)
 
 

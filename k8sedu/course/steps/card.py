@@ -20,6 +20,7 @@ import traitlets
 from k8sedu.course.steps.predictions import display
 from k8sedu.course.steps.progress import Progress
 from k8sedu.language import Words
+from k8sedu.stage.front_end import extension_check
 
 Kind: TypeAlias = Literal["question", "answer", "task", "score"]
 WIDGET = "application/vnd.jupyter.widget-view+json"
@@ -87,6 +88,7 @@ class Card(anywidget.AnyWidget):
         self.plain = plain
         self._place: Any = None
         self._is_carried = False
+        self._check = ""
         self.observe(lambda _: self._update(), ["state", "card"])
 
     def change(self, **state: Any) -> None:
@@ -102,6 +104,7 @@ class Card(anywidget.AnyWidget):
             display(self._forms(), raw=True)
             return
         self._is_carried = is_carried
+        self._check = extension_check()
         self._place = display(self._forms(), raw=True, display_id=True, metadata=self._marks())
         bundle: Any = self._repr_mimebundle_() or {}
         live = bundle[0] if isinstance(bundle, tuple) else bundle
@@ -121,7 +124,7 @@ class Card(anywidget.AnyWidget):
         return {"k8sedu": {"waits": is_open, "beside": self._is_carried}}
 
     def _forms(self) -> dict[str, str]:
-        return {"text/html": self.to_html(), "text/plain": text_of(self.plain)}
+        return {"text/html": self.to_html() + self._check, "text/plain": text_of(self.plain)}
 
     def to_html(self) -> str:
         """Return the card as a part of a page."""

@@ -16,6 +16,7 @@ from ipywidgets import Button, HBox, Layout, RadioButtons, Text, Textarea, VBox
 
 from k8sedu.course.steps.predictions import Prediction, display, show_live
 from k8sedu.language import Words
+from k8sedu.stage.front_end import IPYWIDGETS, extension_check
 from k8sedu.stage.player import view_of
 
 WIDE = {"width": "auto"}
@@ -26,7 +27,7 @@ NO_NUMBER = Words("This is not a number. Enter one, such as 120.", "这不是数
 
 def ask(prediction: Prediction) -> None:
     """Show the question, and the control that answers it."""
-    show_live(prediction, prediction)
+    show_live(prediction, prediction, extension_check(IPYWIDGETS))
     control = VBox(
         [
             {"choice": _choice, "order": _order, "number": _number, "words": _words}[

@@ -199,9 +199,13 @@ class Comparison(NamedTuple):
         return "; ".join(f"{name}: {text}" for name, text in self.rows())
 
 
-def show_live(shown: Prediction | Comparison, prediction: Prediction) -> None:
-    """Show an output that is updated whenever the prediction changes."""
-    place = display(_forms(shown), raw=True, display_id=True)
+def show_live(shown: Prediction | Comparison, prediction: Prediction, check: str = "") -> None:
+    """Show an output that is updated whenever the prediction changes. `check` is added to its
+    HTML until then.
+    """
+    forms = _forms(shown)
+    forms["text/html"] += check
+    place = display(forms, raw=True, display_id=True)
     if place is not None:
         prediction.listeners.append(lambda: place.update(_forms(shown), raw=True))
 

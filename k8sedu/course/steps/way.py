@@ -19,6 +19,7 @@ from k8sedu.course.steps.predictions import display
 from k8sedu.course.steps.progress import Progress, read
 from k8sedu.course.syllabus import FOUNDATIONS, KUBERNETES, PATHS, Path
 from k8sedu.language import Words
+from k8sedu.stage.front_end import extension_check
 
 NEXT = Words("Next", "下一课")
 GO_ON = Words("Continue here", "从这里继续")
@@ -135,7 +136,7 @@ def show_overview(folder: Folder) -> None:
     from k8sedu.course.first_screen.order import Order
 
     order = Order(standing.path.title.en, Progress(folder, MAP.name).keep_order)
-    screen = {"text/html": page.screen(standing, order.key), "text/plain": text}
+    screen = {"text/html": page.screen(standing, order.key) + extension_check(), "text/plain": text}
     display(screen, raw=True, metadata={"k8sedu": {"refreshes": True}})
     view = {"model_id": order.key, "version_major": 2, "version_minor": 1}
     forms = {"application/vnd.jupyter.widget-view+json": view, "text/plain": ""}
