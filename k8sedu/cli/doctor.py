@@ -294,9 +294,6 @@ def chinese_font() -> str | None:
 
 
 def _font_of_matplotlib() -> str | None:
-    from matplotlib import font_manager
+    from k8sedu.stage.fonts import installed_cjk_font
 
-    from k8sedu.stage.charts import CJK_FONTS
-
-    names = {font.name for font in font_manager.fontManager.ttflist}
-    return next((name for name in CJK_FONTS if name in names), None)
+    return installed_cjk_font()

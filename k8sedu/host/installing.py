@@ -169,6 +169,8 @@ PROGRAMS = {
         {"debian": "fonts-noto-cjk", "fedora": "google-noto-sans-cjk-fonts"}
         | {"arch": "noto-fonts-cjk", "macos": "--cask font-noto-sans-cjk-sc"},
     ),
+    "noto": Program("see https://fonts.google.com/noto", {"debian": "fonts-noto-core"}),
+    "symbols": Program("Noto Emoji has the emoji, too", {"debian": "fonts-symbola"}),
 }
 
 
@@ -188,6 +190,17 @@ def for_program(name: str) -> str:
         return program.otherwise
     sudo = "sudo " if is_linux and not is_root() else ""
     return f"{sudo}{MANAGERS[manager]} {package}"
+
+
+def for_font(family: str) -> str:
+    """Return how to install Symbola or a Noto font, or general advice if `family` is empty."""
+    if not family:
+        return "install the font that the text was written for"
+    if family == "Symbola":
+        return f"install a black-and-white symbol font such as Symbola ({for_program('symbols')})"
+    advice = f"install the font {family}"
+    command = for_program("font" if "CJK" in family else "noto")
+    return advice if command == advice else f"{advice} ({command})"
 
 
 def for_extra(extra: str) -> str:

@@ -1035,6 +1035,8 @@ RENAMED = {
     "k8sedu.sim.network_faults.at_the_end": "k8sedu.sim.network_faults.schedule_end",
     "k8sedu.sim.recorder.LOOK_EVERY": "k8sedu.sim.recorder.CHECK_INTERVAL",
     "k8sedu.spelling": "k8sedu.text.spelling",
+    "k8sedu.stage.charts.CJK_FONTS": "k8sedu.stage.fonts.CJK_FONTS",
+    "k8sedu.stage.charts.cjk_font": "k8sedu.stage.fonts.installed_cjk_font",
     "k8sedu.stage.drawing.arc_path": "k8sedu.stage.outlines.arc_path",
     "k8sedu.stage.drawing.tail_direction": "k8sedu.stage.marks.tail_direction",
     "k8sedu.stage.lettering": "k8sedu.stage.text_metrics",

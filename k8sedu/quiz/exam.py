@@ -15,14 +15,13 @@ from pathlib import Path
 from k8sedu import limits
 from k8sedu.host import progress
 from k8sedu.host.files import write_whole
-from k8sedu.host.installing import for_program
 from k8sedu.language import Words, known_language
 from k8sedu.language import language as chosen_language
 from k8sedu.quiz import moodle, qti, sheets
 from k8sedu.quiz.edition import Edition
 from k8sedu.quiz.model import QuizError, Topic, Variant
 from k8sedu.quiz.variants import topic_named, variants_of
-from k8sedu.stage.charts import installed_cjk_font
+from k8sedu.stage.fonts import explain_missing, unlisted_letters
 
 SEEDS = range(10**17, 10**18)
 
@@ -43,11 +42,11 @@ class Quiz:
         """Return the quiz in one language; by default, in the chosen one.
 
         Raises:
-            QuizError: the language is Chinese, and no font for it is installed.
+            QuizError: no font for the language is installed.
         """
         code = chosen_language() if language is None else known_language(language)
-        if code == "zh" and installed_cjk_font() is None:
-            raise QuizError(f"a quiz in Chinese needs a Chinese font: {for_program('font')}")
+        if missing := unlisted_letters(self.topic.title.in_(code)):
+            raise QuizError(explain_missing(missing))
         return Edition(self.topic, self.variants, self.seed, code)
 
     def save(self, path: str | Path, *, language: str | None = None, paper: str = "a4") -> Path:

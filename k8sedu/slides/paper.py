@@ -14,15 +14,22 @@ from pathlib import Path
 from typing import Any
 
 from k8sedu.host.files import write_whole
+from k8sedu.stage.fonts import report_missing, unlisted_letters
+
+OWN_TEXT = """(elements) => elements.flatMap((element) => [...element.childNodes])
+    .filter((node) => node.nodeType === Node.TEXT_NODE).map((node) => node.data).join("")"""
+"""Joins the texts of elements. `innerText` would miss the players, which have shadow roots."""
 
 
 def prepare(page: Any) -> list[str]:
     """Make a deck in print layout show what belongs on paper, and return remarks on the rest."""
     script = (files("k8sedu.slides") / "paper.js").read_text(encoding="utf-8")
-    return [
+    remarks = [
         f"slide {number}: the content of <details> does not fit, so PDF and PowerPoint omit it"
         for number in page.evaluate(script)
     ]
+    report_missing(unlisted_letters(page.locator(".slides *:visible").evaluate_all(OWN_TEXT)))
+    return remarks
 
 
 def pdf_of(page: Any) -> bytes:

@@ -19,43 +19,30 @@ from __future__ import annotations
 import io
 import warnings
 from collections.abc import Iterator, Sequence
-from contextlib import contextmanager, suppress
-from functools import cache
+from contextlib import contextmanager
+from functools import cache, partial
 from pathlib import Path
 from typing import Any, Literal
 
 import matplotlib as mpl
 import matplotlib.pyplot as plt
-from matplotlib import font_manager
 from matplotlib.axes import Axes
+from matplotlib.axis import Axis
 from matplotlib.figure import Figure
 from matplotlib.rcsetup import cycler
+from matplotlib.text import Text
 from matplotlib.ticker import FuncFormatter, MaxNLocator
 
 from k8sedu.errors import K8sEduError
 from k8sedu.host.files import write_whole
 from k8sedu.host.suffixes import suffix_for
-from k8sedu.language import Words, in_language, language
+from k8sedu.language import Words, in_language
 from k8sedu.stage.dark_theme import on_both_papers, redressed
+from k8sedu.stage.fonts import installed_cjk_font, report_missing, with_fallbacks
 from k8sedu.stage.text_metrics import wrap
 from k8sedu.stage.theme import PALETTE, PAPER, TERM_COLOURS, Theme, colour
 
 SUFFIXES = (".svg", ".png", ".pdf")
-CJK_FONTS = (
-    "Noto Sans CJK SC",
-    "Noto Sans SC",
-    "Source Han Sans SC",
-    "PingFang SC",
-    "Hiragino Sans GB",
-    "Microsoft YaHei",
-    "WenQuanYi Micro Hei",
-    "Noto Sans CJK JP",
-    "SimHei",
-    "Arial Unicode MS",
-)
-"""Fonts with Chinese characters for Linux, macOS and Windows, the most likely first."""
-
-
 ON_SLIDES = 0.72, 0.82
 """Width and height of a chart on a slide, relative to the same chart in a notebook. The slide
 enlarges the smaller figure, so its letters become larger, too.
@@ -166,6 +153,10 @@ def axes(
         ax.set_title(_fitted(in_language(title), _root(ax).get_figwidth()))
         ax.set_xlabel(in_language(x))
         ax.set_ylabel(in_language(y))
+    # Texts can be added until the figure is drawn, and matplotlib has no event before that. A
+    # subclass would not do, because the figure may be the user's.
+    for method in ("draw", "get_tightbbox", "tight_layout"):
+        setattr(_root(ax), method, partial(_with_fonts, _root(ax), method))
     return ax
 
 
@@ -237,56 +228,28 @@ def term_colour(term: int) -> str:
 
 
 def families(first: Sequence[str] = ("DejaVu Sans",)) -> list[str]:
-    """Return the font families, with an installed Chinese font at the end."""
-    return [*(name for name in first if name != cjk_font()), *filter(None, [cjk_font()])]
-
-
-def cjk_font() -> str | None:
-    """Return the installed font for Chinese labels, or None. Without one, the first
-    Chinese chart prints a warning.
+    """Return the font families, with an installed Chinese font at the end. A reader's own plots in
+    a Chinese lesson need it there, because they do not come from `axes`.
     """
-    font = installed_cjk_font()
-    if font is None and language() == "zh":
-        _say_that_there_is_none()
-    return font
+    chinese = installed_cjk_font()
+    return [*(name for name in first if name != chinese), *filter(None, [chinese])]
 
 
-@cache
-def _say_that_there_is_none() -> None:
-    """Warn about a missing Chinese font, only once."""
-    warnings.warn(
-        "no font with Chinese characters is installed, so charts will show boxes. Install one of:"
-        f" {', '.join(CJK_FONTS[:3])}",
-        stacklevel=3,
-    )
-
-
-@cache
-def installed_cjk_font() -> str | None:
-    """Find an installed Chinese font. The search takes a moment, so the result is cached."""
-    font = _first_cjk_font()
-    if font is None:
-        _look_again()
-        font = _first_cjk_font()
-    return font
-
-
-def _first_cjk_font() -> str | None:
-    known = {font.name for font in font_manager.fontManager.ttflist}
-    return next((name for name in CJK_FONTS if name in known), None)
-
-
-def _look_again() -> None:
-    """Add newly installed fonts to matplotlib's list, which matplotlib creates only once, at its
-    very first start.
-    """
-    known = {font.fname for font in font_manager.fontManager.ttflist}
-    for path in font_manager.findSystemFonts():
-        if path not in known:
-            with suppress(
-                OSError, RuntimeError, ValueError
-            ):  # matplotlib does not support this font
-                font_manager.fontManager.addfont(path)
+def _with_fonts(figure: Figure, method: str, *args: Any, **options: Any) -> Any:
+    """Give each text of a figure the fonts that it needs, and then call a method of the figure."""
+    for axis in figure.findobj(Axis):
+        axis.get_ticklabels(which="both")  # ticks get their texts only when asked
+    missing = ""
+    for text in figure.findobj(Text):
+        if text.get_visible() and not text.get_text().isascii():
+            font, letters = with_fallbacks(text.get_fontproperties(), text.get_text())
+            text.set_fontproperties(font)
+            missing += letters
+    report_missing(missing)
+    with warnings.catch_warnings():
+        if missing:  # matplotlib would repeat the report for each letter
+            warnings.filterwarnings("ignore", r"Glyph \d+ |Matplotlib currently does not support")
+        return getattr(type(figure), method)(figure, *args, **options)
 
 
 def svg(ax: Axes | Figure) -> str:

@@ -1,8 +1,6 @@
 """The fonts of exported pictures, and text as outlines.
 
-Latin letters are DejaVu Sans, which comes with matplotlib, so they are the same on every machine.
-Chinese needs a font of the system. Without one, matplotlib would draw empty boxes, so the export is
-refused.
+A letter that no installed font has would stay a box on every machine, so the export is refused.
 """
 
 from __future__ import annotations
@@ -16,12 +14,10 @@ from matplotlib.font_manager import FontProperties
 from matplotlib.path import Path
 from matplotlib.textpath import text_to_path
 
-from k8sedu.host.installing import for_program
-from k8sedu.stage.charts import installed_cjk_font
 from k8sedu.stage.export.options import ExportError
+from k8sedu.stage.fonts import LATIN, explain_missing, with_fallbacks
 from k8sedu.stage.marks import Run
 
-LATIN = "DejaVu Sans"
 EM = 100
 """The font size of the outlines."""
 
@@ -38,19 +34,21 @@ def font_of(run: Run, size: float) -> FontProperties:
     """Return the font for a part of a text.
 
     Raises:
-        ExportError: the text is Chinese, and no font for it is installed.
+        ExportError: no installed font has one of its letters.
     """
-    families = [LATIN]
-    if wide := [letter for letter in run.text if unicodedata.east_asian_width(letter) in "WF"]:
-        chinese = installed_cjk_font()
-        if chinese is None:
-            raise ExportError(
-                f"no installed font has the character {wide[0]!r}, so save as .svg or .html, or"
-                f" add a Chinese font: {for_program('font')}"
-            )
-        families.append(chinese)
+    font = _font_for(run).copy()
+    font.set_size(size)
+    return font
+
+
+@lru_cache(maxsize=4096)
+def _font_for(run: Run) -> FontProperties:
     weight = "bold" if run.is_bold else "normal"
-    return FontProperties(family=families, style="normal", weight=weight, size=size)
+    latin = FontProperties(family=[LATIN], style="normal", weight=weight, size=EM)
+    font, missing = with_fallbacks(latin, run.text)
+    if missing:
+        raise ExportError(explain_missing(missing))
+    return font
 
 
 @lru_cache(maxsize=4096)
@@ -62,6 +60,10 @@ def letters_of(run: Run) -> Letters:
     """
     font = font_of(run, EM)
     text = "".join(max(letter, " ") for letter in run.text)
+    directions = (way for way in map(unicodedata.bidirectional, text) if way in ("L", "R", "AL"))
+    if next(directions, "L") != "L":
+        # The line must run from left to right, or the bar would come before Arabic or Hebrew.
+        text = f"\N{LRM}\N{RLE}{text}\N{PDF}"
     # An outline does not include spaces at its end, so a bar after it marks the end.
     points, codes = text_to_path.get_text_path(font, text + "|", ismath=False)
     bar, _ = text_to_path.get_text_path(font, "|", ismath=False)

@@ -19,6 +19,7 @@ from k8sedu.stage.export import drawingml, native_shapes
 from k8sedu.stage.export.drawingml import SPACES, Box, Table, TextBox, emu, writable
 from k8sedu.stage.export.native_shapes import Drawn
 from k8sedu.stage.export.options import ExportError
+from k8sedu.stage.fonts import report_missing, unlisted_letters
 from k8sedu.stage.theme import Theme, colour
 
 WIDTH, HEIGHT = 1280, 720
@@ -93,6 +94,8 @@ def presentation(slides: Iterable[Slide], *, title: str, language: str, theme: T
     _describe(show, title, language)
     for slide in slides:
         _add(show, slide)
+    texts = (text for page in show.slides for text in page.element.xpath(".//a:t/text()"))
+    report_missing(unlisted_letters("".join(texts)))
     _list_notes_master(show)
     parts = show.part.package.iter_parts()
     checksums = {part.partname.membername: zlib.crc32(part.blob) for part in parts}

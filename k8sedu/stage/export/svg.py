@@ -8,6 +8,7 @@ from __future__ import annotations
 
 import re
 from collections.abc import Callable, Iterator, Sequence
+from contextlib import suppress
 from html import escape
 from typing import NamedTuple
 
@@ -53,9 +54,15 @@ _SIZES = {
 def write(pages: Pages) -> bytes:
     """Return the chosen step, or the animation if there are several steps."""
     if len(pages) == 1:
-        return still(pages, pages.first).encode()
-    playback = Playback(pages)
-    return _document(pages, playback.shots(PER_SECOND), pages.last).encode()
+        text = still(pages, pages.first)
+    else:
+        text = _document(pages, Playback(pages).shots(PER_SECOND), pages.last)
+    # A page with its own Python has neither matplotlib nor access to the reader's fonts.
+    with suppress(ImportError):
+        from k8sedu.stage.fonts import report_missing, unlisted_letters
+
+        report_missing(unlisted_letters(text))
+    return text.encode()
 
 
 def still(pages: Pages, step: int) -> str:
