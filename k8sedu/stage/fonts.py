@@ -131,7 +131,7 @@ def _can_draw(font: FontProperties, letter: str) -> bool:
             if index := face.get_char_index(ord(letter)):
                 face.set_size(100, 72)
                 face.load_glyph(index, LoadFlags.NO_HINTING)
-                return letter.isspace() or len(face.get_path()[0]) > 0
+                return family == LATIN or letter.isspace() or len(face.get_path()[0]) > 0
     return False
 
 

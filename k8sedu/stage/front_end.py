@@ -17,6 +17,7 @@ from k8sedu.stage.source import FOLDER
 IPYWIDGETS = {"@jupyter-widgets/jupyterlab-manager": "jupyterlab_widgets"}
 ANYWIDGET = {"anywidget": "anywidget", **IPYWIDGETS}
 """The extensions that players and cards need → their Python packages."""
+KEY = "k8sedu-extensions-"
 MISSING = Words(
     "Questions and labs cannot work here, because this Jupyter server's {} extension is missing or"
     " disabled. Run `pip install {}` in the server's environment, not just the kernel's, and reload"
@@ -32,8 +33,13 @@ def extension_check(extensions: dict[str, str] = ANYWIDGET) -> str:
     """
     if not cell_id():
         return ""
-    key = f"k8sedu-{os.urandom(8).hex()}"
+    key = f"{KEY}{os.urandom(8).hex()}"
     script = (FOLDER / "extensions.js").read_text(encoding="utf-8")
     arguments = json.dumps([key, extensions, MISSING.in_()], ensure_ascii=False)
     call = f"checkExtensions(...{arguments});"
     return f'<div class="{key}"></div><script type="module">\n{script}{call}</script>'
+
+
+def without_check(html: str) -> str:
+    """Return a saved output without the check at its end."""
+    return html.partition(f'<div class="{KEY}')[0]

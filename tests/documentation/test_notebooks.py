@@ -24,7 +24,7 @@ from k8sedu.course.steps.markup import parts
 from k8sedu.slides.build import Order, inspect
 from k8sedu.slides.deck import html_of
 from k8sedu.slides.structure import deck_of
-from k8sedu.stage.charts import CJK_FONTS, cjk_font
+from k8sedu.stage.fonts import CJK_FONTS, installed_cjk_font
 from k8sedu.web.pages.notebook import Notebook, read
 
 ROOT = Path(__file__).parents[2]
@@ -299,7 +299,9 @@ def test_the_stills_are_those_of_today(ran: Notebook, name: str, language: str) 
     lesson = source.of(name)
     stills = previews.stills(lesson, ran)
     charts = [one.id for one in ran.cells if "<?xml" in json.dumps(one.outputs)]
-    if language == "zh" and cjk_font() != CJK_FONTS[0]:  # the stored charts have that font
+    if (
+        language == "zh" and installed_cjk_font() != CJK_FONTS[0]
+    ):  # the stored charts have that font
         stored = previews.stored_stills(read(generate.notebook_path(lesson, language)))
         stills |= {cell: stored[cell] for cell in charts if cell in stills}
     text = generate.notebook(lesson, language, stills)

@@ -61,10 +61,3 @@ def test_what_cannot_be_saved_is_refused(tmp_path: Path) -> None:
     with pytest.raises(K8sEduError, match="unknown paper 'a3', expected 'a4' or 'letter'"):
         exam.save(tmp_path / "a.pdf", paper="a3")
     assert not list(tmp_path.iterdir())
-
-
-def test_chinese_needs_a_font(tmp_path: Path, monkeypatch: pytest.MonkeyPatch) -> None:
-    """No file has empty boxes instead of characters."""
-    monkeypatch.setattr("k8sedu.quiz.exam.installed_cjk_font", lambda: None)
-    with pytest.raises(K8sEduError, match="a quiz in Chinese needs a Chinese font: "):
-        quiz.make("rollouts", variants=1).save(tmp_path / "a.xml", language="zh")

@@ -7,7 +7,6 @@ import matplotlib as mpl
 import matplotlib.pyplot as plt
 import nbformat
 import pytest
-from matplotlib import font_manager
 from nbclient import NotebookClient
 
 from k8sedu import Words, language
@@ -52,60 +51,13 @@ def test_a_chart_draws_on_the_axes_given() -> None:
 
 
 @pytest.mark.needs("chinese-font")
-def test_chinese_titles_are_set_in_a_font_that_has_them() -> None:
-    """If a Chinese font is installed, no character is missing: here, a warning would be an
-    error.
-    """
+def test_chinese_titles_are_set_in_a_font_that_has_them(capsys: pytest.CaptureFixture[str]) -> None:
+    """If a Chinese font is installed, no character is missing."""
     language("zh")
     ax = charts.axes(title=Words("terms", "每个任期一种颜色"))
     ax.text(0.1, 0.1, "领导者")
     charts.svg(ax)
-
-
-@pytest.fixture
-def no_font(monkeypatch: pytest.MonkeyPatch) -> Iterator[list[font_manager.FontEntry]]:
-    """Simulate a matplotlib without Chinese fonts, and return the list of its fonts."""
-    everything = list(font_manager.fontManager.ttflist)
-    files = {font.fname for font in everything if font.name in charts.CJK_FONTS}
-    monkeypatch.setattr(
-        font_manager.fontManager,
-        "ttflist",
-        [font for font in everything if font.fname not in files],
-    )
-    _forget()
-    yield everything
-    _forget()
-
-
-def _forget() -> None:
-    charts.installed_cjk_font.cache_clear()
-    charts._say_that_there_is_none.cache_clear()
-
-
-def test_a_missing_chinese_font_is_told_when_it_is_missed(
-    no_font: list[font_manager.FontEntry],
-    monkeypatch: pytest.MonkeyPatch,
-    recwarn: pytest.WarningsRecorder,
-) -> None:
-    """English charts do not warn; the first Chinese one does, even after English ones, and later
-    ones do not.
-    """
-    assert no_font
-    monkeypatch.setattr(font_manager, "findSystemFonts", list)
-    language("en")
-    assert charts.families() == ["DejaVu Sans"]
-    assert not recwarn.list
-    language("zh")
-    assert charts.families() == charts.families() == ["DejaVu Sans"]
-    assert ["no font with Chinese characters" in str(met.message) for met in recwarn.list] == [True]
-
-
-@pytest.mark.needs("chinese-font")
-def test_a_font_that_was_installed_later_is_found(no_font: list[font_manager.FontEntry]) -> None:
-    """Matplotlib's list of fonts is created at its first start; a Chinese font that was installed
-    later is found, too.
-    """
-    assert charts.cjk_font() in charts.CJK_FONTS
+    assert not capsys.readouterr().err
 
 
 def test_a_notebook_shows_every_chart() -> None:

@@ -81,7 +81,7 @@ def _find_webkit() -> str | None:
 
 
 def _find_chinese_font() -> str | None:
-    from k8sedu.stage.charts import installed_cjk_font
+    from k8sedu.stage.fonts import installed_cjk_font
 
     return installed_cjk_font()
 

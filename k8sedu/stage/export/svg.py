@@ -57,12 +57,17 @@ def write(pages: Pages) -> bytes:
         text = still(pages, pages.first)
     else:
         text = _document(pages, Playback(pages).shots(PER_SECOND), pages.last)
+    check_fonts(text)
+    return text.encode()
+
+
+def check_fonts(text: str) -> None:
+    """Say what to install if an SVG would show boxes on this machine."""
     # A page with its own Python has neither matplotlib nor access to the reader's fonts.
     with suppress(ImportError):
         from k8sedu.stage.fonts import report_missing, unlisted_letters
 
         report_missing(unlisted_letters(text))
-    return text.encode()
 
 
 def still(pages: Pages, step: int) -> str:

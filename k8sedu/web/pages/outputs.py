@@ -18,6 +18,7 @@ from typing import Any, NamedTuple
 from k8sedu.course.steps.card import PAGE_SCRIPT
 from k8sedu.stage.dark_theme import redressed
 from k8sedu.stage.forms import ON_PHONE
+from k8sedu.stage.front_end import without_check
 from k8sedu.stage.source import page_script
 from k8sedu.stage.theme import PAPER, Theme
 from k8sedu.web.contents import charts, diagrams, formulas
@@ -191,6 +192,7 @@ def _of_text(bundle: Mapping[str, Any]) -> Shown:
 
 
 def _of_html(html: str) -> Shown:
+    html = without_check(html)
     if FILM in html:
         # A saved output has the player of its own release, and no widget is next to it here.
         alone = re.sub(r' data-(beside|recipe)="[^"]*"', "", _without_player(html))

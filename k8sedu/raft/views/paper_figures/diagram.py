@@ -23,6 +23,7 @@ from k8sedu.raft.algorithm.roles import ROLE_WORDS, ROLES, TRANSITIONS
 from k8sedu.stage import export
 from k8sedu.stage.dark_theme import on_both_papers
 from k8sedu.stage.document import Document, Frame
+from k8sedu.stage.export.svg import check_fonts
 from k8sedu.stage.outlines import arrow_head, fixed
 from k8sedu.stage.scene import Scene
 from k8sedu.stage.shapes import Anchor, Circle, Icon, Label, Line, Path, Shape
@@ -64,7 +65,9 @@ class Picture:
                 title=self.title, frames=frames, language=self.language, theme=self.theme
             )
             return export.save(film, path)
-        write_whole(File(path), self.svg())
+        text = self.svg()
+        check_fonts(text)
+        write_whole(File(path), text)
         return File(path)
 
     def _repr_svg_(self) -> str:
