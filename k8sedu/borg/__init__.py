@@ -2,10 +2,10 @@
 
 Read in this order:
 
-1. `cluster_state/`: jobs, priority bands, quota, allocs and the cell
+1. `cluster_state/`: jobs, task states, priority bands, quota, allocs and the cell
 2. `scheduling/`: the pending queue, feasibility checking, scoring and preemption; `invariants` has
    its guarantees
-3. `machine/`: the Borglet and resource reclamation
+3. `machine/`: the Borglet, resource reclamation, and what happens under resource pressure
 4. `master/`: the Borgmaster, its checkpoints and link shards, and the name service
 5. `sim/`: the whole system in simulated time, and the paper's experiments on a `synthetic` cell;
    `frames`: the fields that a run records
@@ -35,6 +35,7 @@ if TYPE_CHECKING:
     from k8sedu.borg.cluster_state.jobs import Constraint as Constraint
     from k8sedu.borg.cluster_state.jobs import Task as Task
     from k8sedu.borg.lab import lab as lab
+    from k8sedu.borg.machine import pressure as pressure
     from k8sedu.borg.machine.borglet import Borglet as Borglet
     from k8sedu.borg.master import name_service as _name_service
     from k8sedu.borg.master import polling as polling

@@ -7,7 +7,8 @@ limit, then the others from the lowest priority up.
 
 Source: Verma et al., EuroSys 2015, sections 6.1 and 6.2. Here, tasks in the prod bands are
 latency-sensitive.
-Left out: cgroups, and how the kernel measures usage.
+Left out: cgroups, and how the kernel measures usage. `borg.simulate` has no load spikes and does
+not apply these rules; call them with your own demands.
 """
 
 from __future__ import annotations
@@ -74,7 +75,8 @@ def kill(capacity: int, demands: Sequence[Demand]) -> tuple[str, ...]:
     """
     over = [demand.task for demand in demands if demand.wants > demand.limit]
     rest = [demand for demand in demands if demand.wants <= demand.limit]
-    total, killed = sum(demand.wants for demand in rest), list(over)
+    total = sum(demand.wants for demand in rest)
+    killed = list(over)
     rest.reverse()
     for demand in sorted(rest, key=lambda each: each.priority):
         if total <= capacity:

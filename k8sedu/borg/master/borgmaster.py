@@ -24,6 +24,7 @@ from collections.abc import Callable, Iterable, Mapping
 from typing import Any, NamedTuple
 
 from k8sedu.borg.cluster_state.bands import is_prod
+from k8sedu.borg.cluster_state.task_states import next_state
 from k8sedu.errors import K8sEduError
 from k8sedu.trace import Frozen
 from k8sedu.workload.cluster import Cluster
@@ -139,8 +140,7 @@ class CellState:
         if refused:
             return Outcome(refused)
         for victim in victims:
-            self._unplace(victim)
-            self.pending[victim] = None
+            self._stop_task(victim, "evict")
         self.books.place(task, self.job_of(task), machine)
         del self.pending[task]
         return Outcome(tasks=(task, *victims))
@@ -174,14 +174,17 @@ class CellState:
         lacking = job.request.lacking(free)
         return f"no room for {task} on {machine}: {too_little(lacking)}" if lacking else ""
 
-    def _unplace(self, task: str) -> bool:
-        if task not in self.books:
-            return False
-        self.books.remove(task)
-        return True
+    def _stop_task(self, task: str, event: str) -> None:
+        """Take a running task off its machine. Its life cycle decides whether it runs again."""
+        if task in self.books:
+            self.books.remove(task)
+        if next_state("running", event) == "pending":
+            self.pending[task] = None
 
     def _finish(self, fields: Mapping[str, Any]) -> Outcome:
-        done = tuple(task for task in fields["tasks"] if self._unplace(task))
+        done = tuple(task for task in dict.fromkeys(fields["tasks"]) if task in self.books)
+        for task in done:
+            self._stop_task(task, "finish")
         return Outcome(tasks=done)
 
     def _fail(self, fields: Mapping[str, Any]) -> Outcome:
@@ -189,8 +192,7 @@ class CellState:
         if self.avoids_crashed_pairs:
             self.crashed[task, machine] = None
         if self.books.where(task) == machine:
-            self._unplace(task)
-            self.pending[task] = None
+            self._stop_task(task, "fail")
             return Outcome(tasks=(task,))
         return Outcome()
 
@@ -202,13 +204,13 @@ class CellState:
             task for task in fields["tasks"] if self.books.where(task) == fields["machine"]
         )
         for task in lost:
-            self._unplace(task)
-            self.pending[task] = None
+            self._stop_task(task, "lost")
         return Outcome(tasks=lost)
 
     def _down(self, fields: Mapping[str, Any]) -> Outcome:
         lost = tuple(placed.task for placed in self.books.lose(fields["machine"]))
-        self.pending.update(dict.fromkeys(lost))
+        for task in lost:
+            self._stop_task(task, "lost")
         return Outcome(tasks=lost)
 
     def _up(self, fields: Mapping[str, Any]) -> Outcome:

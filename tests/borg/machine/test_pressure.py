@@ -4,6 +4,7 @@ from random import Random
 
 import pytest
 
+from k8sedu import borg
 from k8sedu.borg.machine.pressure import Demand, kill, relieve, throttle
 
 
@@ -54,3 +55,9 @@ def test_memory_is_settled_before_time_is_shared() -> None:
         ("batch/0",),
         {"web/0": 1_000},
     )
+
+
+def test_the_package_offers_the_rules() -> None:
+    """The manual's `borg.pressure` is listed in the package, and is this module."""
+    assert "pressure" in dir(borg)
+    assert borg.pressure.relieve is relieve
