@@ -16,8 +16,8 @@ import numpy as np
 from k8sedu.borg.cluster_state.bands import PRODUCTION, band_of, is_prod
 from k8sedu.borg.cluster_state.cell import Cell
 from k8sedu.borg.cluster_state.jobs import COLUMNS, Task
-from k8sedu.borg.scheduling.equivalence_classes import Group
-from k8sedu.borg.scheduling.feasibility import feasible
+from k8sedu.borg.scheduling.equivalence_classes import EquivalenceClass
+from k8sedu.borg.scheduling.feasibility import check_feasibility
 from k8sedu.borg.scheduling.scheduler import Decision
 
 
@@ -100,7 +100,7 @@ def no_priority_inversion(cell: Cell, pending: Iterable[Task]) -> str:
     for task in pending:
         if task.requirement.alloc_set:
             continue
-        where = np.flatnonzero(feasible(Group(cell, task.requirement)))
+        where = np.flatnonzero(check_feasibility(EquivalenceClass(cell, task.requirement)))
         if len(where):
             return f"{task.name} waits, but could run on {cell.names[int(where[0])]}"
     return ""

@@ -179,6 +179,18 @@ KEYWORDS = {
 MEMBERS = {
     "k8sedu.borg.cluster_state.cell": {"Cell": {"room": "free_capacity"}},
     "k8sedu.borg.master.reachability": {"Reachability": {"begin_anew": "reset()"}},
+    "k8sedu.borg.scheduling.equivalence_classes": {
+        "EquivalenceClass": {"asked": "requests", "other": "other_kind"}
+    },
+    "k8sedu.borg.scheduling.examine": {"Examiner": {"everything": "all_machines"}},
+    "k8sedu.borg.scheduling.score_cache": {
+        "Sample": {
+            "answers": "searches",
+            "crowds": "spread_penalties",
+            "feasible": "feasible_count",
+        },
+        "Table": {"seen": "versions"},
+    },
     "k8sedu.borg.sim.world": {"World": {"desk": "scheduler_process"}},
     "k8sedu.etcd.etcdserver.replica": {
         "Replica": {"ask_again": "retry_requests()", "take_back": "take_dropped_proposals()"}
@@ -187,6 +199,10 @@ MEMBERS = {
     "k8sedu.etcd.sim.member": {"Member": {"snapshot": "compact()"}},
     "k8sedu.etcd.sim.watching": {"Environment": {"tell": "record_member()"}},
     "k8sedu.etcd.sim.world": {"Cluster": {"tell": "record_member()"}},
+    "k8sedu.etcd.store.btree": {"BTree": {"least": "min_keys", "most": "max_keys"}},
+    "k8sedu.etcd.store.watchers": {
+        "Watcher": {"kept": "unsent_response", "tells_progress": "needs_progress"}
+    },
     "k8sedu.kube.controllers.autoscaling.controller": {
         "Options": {"patience": "cpu_initialization"}
     },

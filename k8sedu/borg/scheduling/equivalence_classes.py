@@ -1,8 +1,9 @@
 """Equivalence classes: the requirements shared by many tasks, prepared for the columns of one cell.
 
 Most tasks of a job have the same requirements, and so do the tasks of many different jobs. A
-machine's score is the same for all of them, so the scheduler computes it once per class. A `Group`
-is such a class: its requirement, with everything precomputed that is the same for all machines.
+machine's score is the same for all of them, so the scheduler computes it once per class. An
+`EquivalenceClass` holds the requirement of such a group of tasks, with everything precomputed that
+is the same for all machines.
 
 Source: Verma et al., EuroSys 2015, section 3.4.
 """
@@ -24,24 +25,24 @@ Where: TypeAlias = NDArray[np.int64] | slice
 ALL = slice(None)
 
 
-class Group:
+class EquivalenceClass:
     """One equivalence class in one cell.
 
     >>> from k8sedu.workload.jobs import Machine
     >>> from k8sedu.workload.resources import Resources
     >>> cell = Cell([Machine("m1", Resources.of(cpu="4"))])
-    >>> Group(cell, Requirement((500, 0, 0, 0, 0), 200)).asked
+    >>> EquivalenceClass(cell, Requirement((500, 0, 0, 0, 0), 200)).requests
     [(0, 500)]
     """
 
     __slots__ = (
-        "asked",
         "base",
         "cell",
         "hard",
         "level",
-        "other",
+        "other_kind",
         "packages",
+        "requests",
         "requirement",
         "scored",
         "soft",
@@ -52,14 +53,17 @@ class Group:
         self.cell = cell
         self.requirement = requirement
         self.level = cell.level(requirement.priority)
+        """The level of the cell's free capacity in which evictable tasks count as free."""
         self.threshold = preempts_below(requirement.priority)
+        """Tasks below this priority may be evicted."""
         self.base = cell.base(requirement.priority)
-        self.asked = [(row, amount) for row, amount in enumerate(requirement.limit) if amount]
+        """The level of the cell's free capacity without evictions."""
+        self.requests = [(row, amount) for row, amount in enumerate(requirement.limit) if amount]
         """Pairs (row, amount), one for each requested resource."""
-        self.hard = [_column(cell, constraint) for constraint in requirement.hard]
-        self.soft = [_column(cell, constraint) for constraint in requirement.soft]
+        self.hard = [_constraint_column(cell, constraint) for constraint in requirement.hard]
+        self.soft = [_constraint_column(cell, constraint) for constraint in requirement.soft]
         self.packages = [cell.package(name) for name in requirement.packages]
-        self.other = 0 if is_prod(requirement.priority) else 1
+        self.other_kind = 0 if is_prod(requirement.priority) else 1
         """The other kind of task (prod or non-prod), as a row of `Cell.kinds`. Machines that run
         such tasks get a higher score.
         """
@@ -72,5 +76,6 @@ class Group:
         return self.cell.lowest < self.threshold
 
 
-def _column(cell: Cell, constraint: Constraint) -> tuple[Truth, bool]:
+def _constraint_column(cell: Cell, constraint: Constraint) -> tuple[Truth, bool]:
+    """Return which machines have a constraint's attribute, and whether they should have it."""
     return cell.attribute(constraint.key, constraint.value), constraint.wanted

@@ -19,8 +19,8 @@ from numpy.typing import NDArray
 
 from k8sedu.borg.cluster_state.cell import Cell, Truth
 from k8sedu.borg.cluster_state.free_capacity import Whole
-from k8sedu.borg.scheduling.equivalence_classes import ALL, Group, Where
-from k8sedu.borg.scheduling.feasibility import feasible, fits, is_feasible
+from k8sedu.borg.scheduling.equivalence_classes import ALL, EquivalenceClass, Where
+from k8sedu.borg.scheduling.feasibility import check_feasibility, fits, is_feasible
 from k8sedu.borg.scheduling.preemption import victims
 from k8sedu.borg.scheduling.scoring import Scorer, hybrid
 from k8sedu.borg.scheduling.weights import Weights, eviction_cost
@@ -40,7 +40,9 @@ class Examiner:
     >>> examiner = Examiner(
     ...     Cell([Machine("m1", Resources.of(cpu="4")), Machine("m2", Resources.of(cpu="1"))])
     ... )
-    >>> scores = examiner.examine(Group(examiner.cell, Requirement((2000, 0, 0, 0, 0), 200)))
+    >>> scores = examiner.examine(
+    ...     EquivalenceClass(examiner.cell, Requirement((2000, 0, 0, 0, 0), 200))
+    ... )
     >>> scores.tolist(), examiner.feasibility_checks, examiner.scorings
     ([0.5, -inf], 2, 1)
     """
@@ -57,10 +59,12 @@ class Examiner:
         self.weights = weights
         self.feasibility_checks = 0
         self.scorings = 0
-        self.everything: Whole = np.arange(len(cell), dtype=np.int64)
+        self.all_machines: Whole = np.arange(len(cell), dtype=np.int64)
+        # Scorers compare shares of a machine's capacity, because cores and bytes cannot be added.
+        # Multiplying by the inverse turns an amount into a share.
         with np.errstate(divide="ignore"):
-            self._inverse = np.where(cell.capacity > 0, 1.0 / cell.capacity, 0.0)
-        self._inverses: list[list[float]] = self._inverse.T.tolist()
+            self._inverse_by_resource = np.where(cell.capacity > 0, 1.0 / cell.capacity, 0.0)
+        self._inverse_by_machine: list[list[float]] = self._inverse_by_resource.T.tolist()
 
     @property
     def examinations(self) -> int:
@@ -69,84 +73,100 @@ class Examiner:
 
     # -- many machines -----------------------------------------------------------------------------
 
-    def examine(self, group: Group, where: Where = ALL) -> Scores:
+    def examine(self, group: EquivalenceClass, where: Where = ALL) -> Scores:
         """Return the scores of these machines; `OUT` for those that are not feasible. The whole
         calculation takes a dozen operations on columns.
         """
-        possible = feasible(group, where)
-        self.feasibility_checks += len(possible)
-        self.scorings += int(np.count_nonzero(possible))
-        scores = self._fit(group, where)
-        self._add_wishes(scores, group, where)
+        feasible = check_feasibility(group, where)
+        self.feasibility_checks += len(feasible)
+        self.scorings += int(np.count_nonzero(feasible))
+        # Whole columns are scored, and infeasible machines are masked at the end. The count above
+        # is that of Borg, which scores only feasible machines (section 3.2).
+        scores = self._score_fit(group, where)
+        self._add_preferences(scores, group, where)
         if group.evicts:
-            self._subtract_evictions(scores, group, where, possible)
-        np.copyto(scores, OUT, where=~possible)
+            self._subtract_evictions(scores, group, where, feasible)
+        np.copyto(scores, OUT, where=~feasible)
         return scores
 
-    def _fit(self, group: Group, where: Where) -> Scores:
+    def _score_fit(self, group: EquivalenceClass, where: Where) -> Scores:
         if not group.scored:
             return np.zeros(len(self.cell.up[where]))
-        room, before, after = self.cell.free_capacity.columns[group.base], [], []
+        room = self.cell.free_capacity.columns[group.base]
+        before = []
+        after = []
         for row, amount in group.scored:
-            free, inverse = room[row][where], self._inverse[row][where]
+            free = room[row][where]
+            inverse = self._inverse_by_resource[row][where]
+            # Where the task needs evictions, a share would be negative. It counts as full.
             before.append(np.maximum(free * inverse, 0.0))
             after.append(np.maximum((free - amount) * inverse, 0.0))
         return np.asarray(self.weights.fit * self.scorer(before, after), dtype=np.float64)
 
-    def _add_wishes(self, scores: Scores, group: Group, where: Where) -> None:
+    def _add_preferences(self, scores: Scores, group: EquivalenceClass, where: Where) -> None:
+        """Add the bonuses for soft constraints, installed packages and a mix of priorities."""
         weights = self.weights
         if group.soft and weights.soft:
             for column, wanted in group.soft:
                 scores += np.where(column[where] == wanted, weights.soft / len(group.soft), 0.0)
+        # Installing packages takes about 80 % of a task's startup time (section 3.2).
         if group.packages and weights.packages:
             for column in group.packages:
                 scores += np.where(column[where], weights.packages / len(group.packages), 0.0)
+        # In a load spike, a prod task can take resources from non-prod neighbors (section 3.2).
         if weights.mix:
-            scores += np.where(self.cell.kinds[group.other][where] > 0, weights.mix, 0.0)
+            scores += np.where(self.cell.kinds[group.other_kind][where] > 0, weights.mix, 0.0)
 
     def _subtract_evictions(
-        self, scores: Scores, group: Group, where: Where, possible: Truth
+        self, scores: Scores, group: EquivalenceClass, where: Where, feasible: Truth
     ) -> None:
         """Subtract the cost of evictions from the scores. Only feasible machines without enough
         free resources have this cost, so only their tasks are checked one by one.
         """
-        costly = possible & ~fits(self.cell.free_capacity.columns[group.base], group.asked, where)
-        numbers = self.everything[where]
-        for position in np.flatnonzero(costly).tolist():
-            scores[position] -= self._eviction(group, int(numbers[position]))
+        needs_eviction = feasible & ~fits(
+            self.cell.free_capacity.columns[group.base], group.requests, where
+        )
+        machines = self.all_machines[where]
+        for position in np.flatnonzero(needs_eviction).tolist():
+            scores[position] -= self._eviction_penalty(group, int(machines[position]))
 
     # -- one machine -------------------------------------------------------------------------------
 
-    def examine_one(self, group: Group, at: int) -> float:
+    def examine_one(self, group: EquivalenceClass, at: int) -> float:
         """Return the score of one machine, or `OUT`. The score is the same as in the result of
         `examine`, but this function avoids the overhead of columns.
         """
         self.feasibility_checks += 1
-        evicts, free = group.evicts, self.cell.free_capacity.free(at, group.base)
-        if not is_feasible(
-            group, at, self.cell.free_capacity.free(at, group.level) if evicts else free
-        ):
+        evicts = group.evicts
+        free = self.cell.free_capacity.free(at, group.base)
+        # Feasibility counts the resources of possible victims as available; the fit does not.
+        available = self.cell.free_capacity.free(at, group.level) if evicts else free
+        if not is_feasible(group, at, available):
             return OUT
         self.scorings += 1
-        score = self._wishes_one(self._fit_one(group, free, self._inverses[at]), group, at)
-        if evicts and any(free[row] < amount for row, amount in group.asked):
-            score -= self._eviction(group, at)
+        score = self._score_fit_one(group, free, self._inverse_by_machine[at])
+        score = self._add_preferences_one(score, group, at)
+        if evicts and any(free[row] < amount for row, amount in group.requests):
+            score -= self._eviction_penalty(group, at)
         return score
 
-    def _fit_one(self, group: Group, free: list[int], inverse: list[float]) -> float:
+    def _score_fit_one(
+        self, group: EquivalenceClass, free: list[int], inverse: list[float]
+    ) -> float:
         if not group.scored:
             return 0.0
         before = [free[row] * inverse[row] for row, _ in group.scored]
         after = [(free[row] - amount) * inverse[row] for row, amount in group.scored]
-        if min(after) < 0.0:  # only if a task is evicted, or if reservations have risen
-            before, after = (
-                [max(share, 0.0) for share in before],
-                [max(share, 0.0) for share in after],
-            )
+        # A share is negative only if the task needs evictions, or if reservations have risen.
+        if min(after) < 0.0:
+            before = [max(share, 0.0) for share in before]
+            after = [max(share, 0.0) for share in after]
         score: float = self.weights.fit * self.scorer(before, after)
         return score
 
-    def _wishes_one(self, score: float, group: Group, at: int) -> float:
+    def _add_preferences_one(self, score: float, group: EquivalenceClass, at: int) -> float:
+        # The additions have the same order as for columns. A different order would round
+        # differently, and could break a tie between two machines the other way.
         weights = self.weights
         if group.soft and weights.soft:
             for column, wanted in group.soft:
@@ -155,30 +175,33 @@ class Examiner:
             for column in group.packages:
                 score += weights.packages / len(group.packages) if column[at] else 0.0
         if weights.mix:
-            score += weights.mix if self.cell.kinds[group.other, at] > 0 else 0.0
+            score += weights.mix if self.cell.kinds[group.other_kind, at] > 0 else 0.0
         return score
 
-    def _eviction(self, group: Group, at: int) -> float:
+    def _eviction_penalty(self, group: EquivalenceClass, at: int) -> float:
         """Return the cost of the victims on one machine. A feasible machine always has enough
         victims.
         """
-        chosen = victims(self.cell, group.requirement.priority, group.requirement.limit, at)
-        return self.weights.eviction * eviction_cost(chosen or ())
+        to_evict = victims(self.cell, group.requirement.priority, group.requirement.limit, at)
+        return self.weights.eviction * eviction_cost(to_evict or ())
 
     # -- explanations ------------------------------------------------------------------------------
 
-    def explain(self, group: Group, at: int) -> dict[str, float]:
+    def explain(self, group: EquivalenceClass, at: int) -> dict[str, float]:
         """Return the parts of a feasible machine's score by weight, for lessons and pictures. This
         is not counted in `examinations`.
         """
-        free, weights = self.cell.free_capacity.free(at, group.base), self.weights
+        free = self.cell.free_capacity.free(at, group.base)
+        weights = self.weights
         soft = sum(column[at] == wanted for column, wanted in group.soft) / max(len(group.soft), 1)
-        there = sum(bool(column[at]) for column in group.packages) / max(len(group.packages), 1)
-        needy = any(free[row] < amount for row, amount in group.asked)
+        installed_share = sum(bool(column[at]) for column in group.packages) / max(
+            len(group.packages), 1
+        )
+        needs_eviction = any(free[row] < amount for row, amount in group.requests)
         return {
-            "fit": self._fit_one(group, free, self._inverses[at]),
+            "fit": self._score_fit_one(group, free, self._inverse_by_machine[at]),
             "soft": weights.soft * float(soft),
-            "packages": weights.packages * there,
-            "mix": weights.mix if self.cell.kinds[group.other, at] > 0 else 0.0,
-            "eviction": -self._eviction(group, at) if needy else 0.0,
+            "packages": weights.packages * installed_share,
+            "mix": weights.mix if self.cell.kinds[group.other_kind, at] > 0 else 0.0,
+            "eviction": -self._eviction_penalty(group, at) if needs_eviction else 0.0,
         }

@@ -9,6 +9,7 @@ Source: Verma et al., EuroSys 2015, section 3.2.
 
 from __future__ import annotations
 
+from collections import Counter
 from collections.abc import Sequence
 
 import numpy as np
@@ -16,11 +17,11 @@ import numpy as np
 from k8sedu.borg.cluster_state.cell import Cell, Truth
 from k8sedu.borg.cluster_state.free_capacity import Whole
 from k8sedu.borg.cluster_state.jobs import COLUMNS, Constraint, Task
-from k8sedu.borg.scheduling.equivalence_classes import ALL, Group, Where
+from k8sedu.borg.scheduling.equivalence_classes import ALL, EquivalenceClass, Where
 from k8sedu.workload.reasons import DOWN, UNMET, too_little
 
 
-def feasible(group: Group, where: Where = ALL) -> Truth:
+def check_feasibility(group: EquivalenceClass, where: Where = ALL) -> Truth:
     """Return, for each of these machines, whether tasks of this class can run there. O(machines ×
     requests).
 
@@ -28,15 +29,18 @@ def feasible(group: Group, where: Where = ALL) -> Truth:
     >>> from k8sedu.workload.jobs import Machine
     >>> from k8sedu.workload.resources import Resources
     >>> cell = Cell([Machine("m1", Resources.of(cpu="4")), Machine("m2", Resources.of(cpu="2"))])
-    >>> feasible(Group(cell, Requirement((3000, 0, 0, 0, 0), 200))).tolist()
+    >>> check_feasibility(EquivalenceClass(cell, Requirement((3000, 0, 0, 0, 0), 200))).tolist()
     [True, False]
     """
     cell = group.cell
-    possible = fits(cell.free_capacity.columns[group.level], group.asked, where)
-    possible &= cell.up[where]
+    # At this level, a prod task sees the limits of the running tasks, and a non-prod task sees
+    # their reservations. So only non-prod tasks depend on reclaimed resources (section 5.5).
+    feasible = fits(cell.free_capacity.columns[group.level], group.requests, where)
+    feasible &= cell.up[where]
+    # Soft constraints are preferences: they change the score, but exclude no machine.
     for column, wanted in group.hard:
-        possible &= column[where] == wanted
-    return possible
+        feasible &= column[where] == wanted
+    return feasible
 
 
 def fits(room: Whole, asked: Sequence[tuple[int, int]], where: Where = ALL) -> Truth:
@@ -57,53 +61,49 @@ def fits(room: Whole, asked: Sequence[tuple[int, int]], where: Where = ALL) -> T
     return enough
 
 
-def is_feasible(group: Group, at: int, room: Sequence[int]) -> bool:
+def is_feasible(group: EquivalenceClass, at: int, room: Sequence[int]) -> bool:
     """Return whether one machine is feasible. `room` is its free capacity for this class, one
     number per resource.
     """
-    for row, amount in group.asked:
+    for row, amount in group.requests:
         if room[row] < amount:
             return False
     return bool(group.cell.up[at]) and all(column[at] == wanted for column, wanted in group.hard)
 
 
-def why_not(group: Group, at: int) -> str:
+def why_not(group: EquivalenceClass, at: int) -> str:
     """Return the first reason why a machine is not feasible; "" if it is feasible.
 
     >>> from k8sedu.borg.cluster_state.jobs import Requirement
     >>> from k8sedu.workload.jobs import Machine
     >>> from k8sedu.workload.resources import Resources
     >>> cell = Cell([Machine("m1", Resources.of(cpu="4"))])
-    >>> why_not(Group(cell, Requirement((5000, 0, 0, 0, 0), 200)), 0)
+    >>> why_not(EquivalenceClass(cell, Requirement((5000, 0, 0, 0, 0), 200)), 0)
     'too little cpu'
     """
     cell = group.cell
     if not cell.up[at]:
         return DOWN
-    constraint = unmet(group, at)
+    constraint = unmet_constraint(group, at)
     if constraint is not None:
         return UNMET.format(constraint=constraint)
     room = cell.free_capacity.free(at, group.level)
-    lacking = [COLUMNS[row] for row, amount in group.asked if room[row] < amount]
+    lacking = [COLUMNS[row] for row, amount in group.requests if room[row] < amount]
     return too_little(lacking) if lacking else ""
 
 
-def unmet(group: Group, at: int) -> Constraint | None:
+def unmet_constraint(group: EquivalenceClass, at: int) -> Constraint | None:
     """Return the first constraint that a machine does not meet."""
-    pairs = zip(group.requirement.hard, group.hard, strict=True)
-    return next(
-        (constraint for constraint, (column, wanted) in pairs if column[at] != wanted), None
-    )
+    for constraint, (column, wanted) in zip(group.requirement.hard, group.hard, strict=True):
+        if column[at] != wanted:
+            return constraint
+    return None
 
 
 def reasons(cell: Cell, task: Task) -> dict[str, int]:
     """Return the reasons why a task fits nowhere, each with the number of machines that it applies
     to, in the order in which the reasons first appear. O(machines).
     """
-    group = Group(cell, task.requirement)
-    counted: dict[str, int] = {}
-    for at in range(len(cell)):
-        reason = why_not(group, at)
-        if reason:
-            counted[reason] = counted.get(reason, 0) + 1
-    return counted
+    group = EquivalenceClass(cell, task.requirement)
+    per_machine = (why_not(group, at) for at in range(len(cell)))
+    return dict(Counter(reason for reason in per_machine if reason))

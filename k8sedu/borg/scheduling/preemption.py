@@ -10,8 +10,6 @@ Left out: the SIGTERM before the SIGKILL, and victims that stop slowly.
 
 from __future__ import annotations
 
-from operator import gt
-
 from k8sedu.borg.cluster_state.bands import is_prod, may_preempt
 from k8sedu.borg.cluster_state.cell import Cell
 from k8sedu.borg.cluster_state.jobs import Task, Vector
@@ -37,29 +35,37 @@ def victims(
     """
     at = cell.number(machine)
     free = cell.free_capacity.free(at, cell.base(task_priority))
-    if not any(map(gt, limit, free)):
-        return ()
-    short = {
+    # Free capacity can be negative, but that matters only for resources that the task requests.
+    shortfall = {
         row: need - have
         for row, (need, have) in enumerate(zip(limit, free, strict=True))
         if need and need > have
     }
-    chosen: list[Task] = []
-    # An evicted alloc takes its tasks with it.
+    if not shortfall:
+        return ()
+    to_evict: list[Task] = []
     for candidate in candidates(cell, task_priority, at):
-        if not short:
+        if not shortfall:
             break
-        held = candidate.limit if is_prod(task_priority) else cell.reservation(candidate)
-        short = {row: still for row, lack in short.items() if (still := lack - held[row]) > 0}
-        chosen += [*cell.allocs.inside(candidate), candidate]
-    return None if short else tuple(chosen)
+        # A prod task is placed by the limits of the other tasks, and a non-prod task by their
+        # reservations (section 5.5). An eviction frees the amount that was counted.
+        freed = candidate.limit if is_prod(task_priority) else cell.reservation(candidate)
+        shortfall = {row: lack - freed[row] for row, lack in shortfall.items() if lack > freed[row]}
+        # The order alone decides (section 3.2), so a victim may free nothing that is missing. An
+        # evicted alloc takes its tasks with it (section 2.4).
+        to_evict += [*cell.allocs.inside(candidate), candidate]
+    return None if shortfall else tuple(to_evict)
 
 
 def candidates(cell: Cell, priority: int, machine: str | int) -> list[Task]:
     """Return the tasks on a machine that this priority may evict, in the order of eviction."""
-    below = [
+    # A lower priority is not always enough: production tasks never evict each other, which prevents
+    # most preemption cascades (section 2.5). Evicting a task inside an alloc would free nothing,
+    # because the alloc keeps its resources (section 2.4).
+    evictable = [
         task
         for task in reversed(cell.on(machine))
         if may_preempt(priority, task.priority) and task not in cell.allocs
     ]
-    return sorted(below, key=lambda task: task.priority)
+    # The sort is stable, so the newest task stays first within its priority.
+    return sorted(evictable, key=lambda task: task.priority)

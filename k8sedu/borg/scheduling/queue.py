@@ -48,23 +48,24 @@ class PendingQueue:
     def __init__(self, tasks: Iterable[Task] = ()) -> None:
         self._lines: dict[int, dict[str, deque[Task]]] = {}
         """priority → user → tasks, with the users in the order of their turns."""
-        self._waiting: dict[Task, None] = {}
+        self._pending: dict[Task, None] = {}
         self._kept: dict[Task, None] = {}
+        """Tasks that fit nowhere. They wait here until the scan ends, or it would never end."""
         self.extend(tasks)
 
     def __len__(self) -> int:
         """Return the number of pending tasks."""
-        return len(self._waiting)
+        return len(self._pending)
 
     def __contains__(self, task: Task) -> bool:
         """Return whether a task is pending."""
-        return task in self._waiting
+        return task in self._pending
 
     def __iter__(self) -> Iterator[Task]:
         """Iterate over the pending tasks in order of arrival. `order` gives the order in which a
         scan considers them.
         """
-        return iter(self._waiting)
+        return iter(self._pending)
 
     def line_of(self, task: Task) -> str:
         """Return the name of the line that a task joins: its user."""
@@ -76,12 +77,10 @@ class PendingQueue:
         Raises:
             QueueError: the task is already in the queue.
         """
-        if task in self._waiting:
+        if task in self._pending:
             raise QueueError(f"{task.name} is already in the queue")
-        self._waiting[task] = None
-        self._lines.setdefault(task.job.priority, {}).setdefault(
-            self.line_of(task), deque()
-        ).append(task)
+        self._pending[task] = None
+        self._ensure_line(task.job.priority, self.line_of(task)).append(task)
 
     def extend(self, tasks: Iterable[Task]) -> None:
         """Add several tasks in this order."""
@@ -94,10 +93,11 @@ class PendingQueue:
         Raises:
             QueueError: the task is not in the queue.
         """
-        if task not in self._waiting:
+        if task not in self._pending:
             raise QueueError(f"{task.name} is not in the queue")
-        del self._waiting[task]
-        lines, user = self._lines[task.job.priority], self.line_of(task)
+        del self._pending[task]
+        lines = self._lines[task.job.priority]
+        user = self.line_of(task)
         lines[user].remove(task)
         if not lines[user]:
             del lines[user]
@@ -119,21 +119,25 @@ class PendingQueue:
         scan if its turn has not passed. You can stop a scan at any time; the remaining tasks keep
         their places.
         """
-        done: dict[int, None] = {}
+        scanned: set[int] = set()
         try:
-            while (
-                priority := max((level for level in self._lines if level not in done), default=None)
-            ) is not None:
-                done[priority] = None
-                yield from self._turns(priority)
+            # The priorities cannot be sorted in advance: a victim may bring a new one.
+            while remaining := self._lines.keys() - scanned:
+                priority = max(remaining)
+                scanned.add(priority)
+                yield from self._scan_round_robin(priority)
         finally:
-            self._put_back()
+            self._requeue_kept_tasks()
 
     def keep(self, task: Task) -> None:
         """Let a task that fits nowhere keep its place in the line."""
         self._kept[task] = None
 
-    def _turns(self, priority: int) -> Iterator[Task]:
+    def _ensure_line(self, priority: int, user: str) -> deque[Task]:
+        """Return a user's line; a new line gets the last turn within its priority."""
+        return self._lines.setdefault(priority, {}).setdefault(user, deque())
+
+    def _scan_round_robin(self, priority: int) -> Iterator[Task]:
         lines = self._lines[priority]
         while lines:
             user = next(iter(lines))
@@ -141,34 +145,33 @@ class PendingQueue:
             line = lines.pop(user)
             if line:
                 lines[user] = line  # the user's next turn comes after all other users
-            del self._waiting[task]
+            del self._pending[task]
             yield task
+            # Head-of-line blocking: smaller tasks behind this one might fit, but must wait.
             if self.blocking and task in self._kept:
                 break
         if not lines:
             del self._lines[priority]
 
-    def _put_back(self) -> None:
+    def _requeue_kept_tasks(self) -> None:
         """Put the kept tasks back at the front in their old order. The turns of the users do not
         change.
         """
         kept: dict[tuple[int, str], list[Task]] = {}
         for task in self._kept:
-            self._waiting[task] = None
+            self._pending[task] = None
             kept.setdefault((task.job.priority, self.line_of(task)), []).append(task)
         for (priority, user), tasks in kept.items():
-            self._lines.setdefault(priority, {}).setdefault(user, deque()).extendleft(
-                reversed(tasks)
-            )
+            self._ensure_line(priority, user).extendleft(reversed(tasks))
         self._kept.clear()
 
     def check(self) -> None:
         """Assert that the lines and the set of pending tasks agree. O(tasks)."""
-        standing = [
+        queued = [
             task for lines in self._lines.values() for line in lines.values() for task in line
         ]
-        assert len(standing) == len(self._waiting), (standing, list(self._waiting))
-        assert all(task in self._waiting for task in standing)
+        assert len(queued) == len(self._pending), (queued, list(self._pending))
+        assert all(task in self._pending for task in queued)
         assert all(
             task.job.priority == priority
             for priority, lines in self._lines.items()

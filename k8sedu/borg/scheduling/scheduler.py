@@ -32,11 +32,11 @@ import numpy as np
 
 from k8sedu.borg.cluster_state.cell import Cell
 from k8sedu.borg.cluster_state.jobs import Requirement, Task
-from k8sedu.borg.scheduling.equivalence_classes import Group
+from k8sedu.borg.scheduling.equivalence_classes import EquivalenceClass
 from k8sedu.borg.scheduling.examine import Examiner
 from k8sedu.borg.scheduling.preemption import victims
 from k8sedu.borg.scheduling.queue import PendingQueue
-from k8sedu.borg.scheduling.score_cache import Found, Sample, Table
+from k8sedu.borg.scheduling.score_cache import Sample, ScoredMachine, Table
 from k8sedu.borg.scheduling.scoring import Scorer, hybrid
 from k8sedu.borg.scheduling.weights import Weights
 from k8sedu.loading.settings_classes import settings_class
@@ -120,8 +120,10 @@ class Scheduler:
         self.examiner = Examiner(cell, scorer=scorer, weights=weights)
         self.switches = switches
         self.rng = rng
-        self._groups: dict[Requirement, Group] = {}
-        self._memory: dict[Hashable, Table | Sample] = {}
+        self._groups: dict[Requirement, EquivalenceClass] = {}
+        self._score_caches: dict[Hashable, Table | Sample] = {}
+        # A shuffle for each search would cost O(machines), which relaxed randomization is meant to
+        # avoid. So there is one random order, and each sample starts at a random point in it.
         ring = list(range(len(cell)))
         rng.shuffle(ring)
         self._ring = np.array(ring, dtype=np.int64)
@@ -132,13 +134,13 @@ class Scheduler:
         """Run one pass over all pending tasks. Placements and evictions are applied to the cell and
         the queue.
         """
-        done = Pass([], [])
+        result = Pass(placed=[], refused=[])
         for task, decision in self.run(queue):
             if decision is None:
-                done.refused.append(task)
+                result.refused.append(task)
             else:
-                done.placed.append(decision)
-        return done
+                result.placed.append(decision)
+        return result
 
     def run(self, queue: PendingQueue) -> Iterator[tuple[Task, Decision | None]]:
         """Run one pass as a generator, task by task, so that the caller can stop the pass or let
@@ -151,6 +153,8 @@ class Scheduler:
                     queue.keep(task)
                 else:
                     self.apply(decision)
+                    # Borg does not migrate victims; they become pending (section 3.2). This
+                    # pass has yet to scan the lower priorities, so it may place them again.
                     queue.extend(decision.victims)
                 yield task, decision
         finally:
@@ -165,12 +169,12 @@ class Scheduler:
         else:
             self.cell.place_inside(decision.task, decision.alloc)
         if not self.switches.equivalence_classes:
-            self._memory.pop(decision.task, None)  # these scores were only for this task
+            self._score_caches.pop(decision.task, None)  # these scores were only for this task
 
     def forget(self) -> None:
         """End the pass. Without score caching, all scores are discarded."""
         if not self.switches.score_caching:
-            self._memory.clear()
+            self._score_caches.clear()
 
     # -- a decision --------------------------------------------------------------------------------
 
@@ -178,50 +182,58 @@ class Scheduler:
         """Return the best machine for a task with its victims, or None if the task fits nowhere.
         The cell does not change.
         """
+        # An alloc has already reserved its resources on a machine (section 2.4), so a task inside
+        # it needs no scoring and no victims.
         if task.requirement.alloc_set:
             alloc = self.cell.allocs.choose(task)
-            return (
-                None
-                if alloc is None
-                else Decision(task, self.cell.where(alloc) or "", 0.0, alloc=alloc)
-            )
-        best = self._memory_of(task).best(task.job)
+            if alloc is None:
+                return None
+            return Decision(task, machine=self.cell.where(alloc) or "", score=0.0, alloc=alloc)
+        best = self._get_cache(task).best(task.job)
         if best is None:
             return None
-        return Decision(task, self.cell.names[best.at], best.score, self._victims(task, best))
+        return Decision(
+            task, self.cell.names[best.at], best.score, self._select_victims(task, best)
+        )
 
-    def _victims(self, task: Task, best: Found) -> tuple[Task, ...]:
+    def _select_victims(self, task: Task, best: ScoredMachine) -> tuple[Task, ...]:
         if self.cell.lowest >= task.priority:
             return ()
-        chosen = victims(self.cell, task.priority, task.limit, best.at)
-        assert chosen is not None, (
+        # The cache holds only scores, so the victims are computed again for the winner.
+        to_evict = victims(self.cell, task.priority, task.limit, best.at)
+        assert to_evict is not None, (
             f"{self.cell.names[best.at]} was considered feasible for {task.name}, but is not"
         )
-        return chosen
+        return to_evict
 
-    def group(self, requirement: Requirement) -> Group:
+    def group(self, requirement: Requirement) -> EquivalenceClass:
         """Return the equivalence class of a requirement, prepared for this cell."""
         if requirement not in self._groups:
-            self._groups[requirement] = Group(self.cell, requirement)
+            self._groups[requirement] = EquivalenceClass(self.cell, requirement)
         return self._groups[requirement]
 
-    def _memory_of(self, task: Task) -> Table | Sample:
+    def _get_cache(self, task: Task) -> Table | Sample:
         """Return the cached scores for this task; an empty cache if there are none."""
         switches = self.switches
         if not (switches.equivalence_classes or switches.score_caching):
-            return self._blank(task)
-        spreads = bool(self.examiner.weights.spread)
-        key: Hashable = (
-            (task.requirement, task.job.name if spreads else "")
-            if switches.equivalence_classes
-            else task
-        )
-        known = self._memory.get(key)
-        if known is None:
-            known = self._memory[key] = self._blank(task)
-        return known
+            return self._create_cache(task)
+        key = self._cache_key(task)
+        cache = self._score_caches.get(key)
+        if cache is None:
+            cache = self._create_cache(task)
+            self._score_caches[key] = cache
+        return cache
 
-    def _blank(self, task: Task) -> Table | Sample:
+    def _cache_key(self, task: Task) -> Hashable:
+        """Return a value that is equal for all tasks that can share their scores."""
+        if not self.switches.equivalence_classes:
+            return task
+        # Spreading depends on where the job's other tasks run, so two jobs score the same machine
+        # differently even if their requirements are equal.
+        job_name = task.job.name if self.examiner.weights.spread else ""
+        return task.requirement, job_name
+
+    def _create_cache(self, task: Task) -> Table | Sample:
         group = self.group(task.requirement)
         if not self.switches.relaxed_randomization:
             return Table(self.examiner, group)

@@ -19,7 +19,7 @@ import numpy as np
 
 from k8sedu.borg.cluster_state.free_capacity import Whole
 from k8sedu.borg.cluster_state.jobs import BorgJob
-from k8sedu.borg.scheduling.equivalence_classes import Group
+from k8sedu.borg.scheduling.equivalence_classes import EquivalenceClass
 from k8sedu.borg.scheduling.examine import OUT, Examiner, Scores
 
 REFRESH = 32
@@ -28,10 +28,10 @@ REFRESH = 32
 FEW = 6
 """Maximum number of machines to examine one by one; for so few, columns are slower."""
 
-NOBODY: Whole = np.zeros(0, dtype=np.int64)
+NO_MACHINES: Whole = np.zeros(0, dtype=np.int64)
 
 
-class Found(NamedTuple):
+class ScoredMachine(NamedTuple):
     """The best machine for a task, and its score."""
 
     at: int
@@ -43,59 +43,61 @@ class Table:
     the best machine takes O(machines), with column operations.
     """
 
-    def __init__(self, examiner: Examiner, group: Group) -> None:
+    def __init__(self, examiner: Examiner, group: EquivalenceClass) -> None:
         self.examiner = examiner
         self.group = group
-        self.machines: Whole = NOBODY
+        self.machines: Whole = NO_MACHINES
         self.scores: Scores = np.zeros(0)
-        self.seen: Whole = NOBODY
+        self.versions: Whole = NO_MACHINES
+        """The version that each machine had when it was scored."""
 
-    def best(self, job: BorgJob) -> Found | None:
+    def best(self, job: BorgJob) -> ScoredMachine | None:
         """Return the machine with the highest score; if several have this score, the first of them.
         Return None if no machine is feasible.
         """
         if len(self.machines):
             self._refresh()
         else:
-            self.machines, self.seen = (
-                self.examiner.everything,
-                self.examiner.cell.free_capacity.version.copy(),
-            )
+            self.machines = self.examiner.all_machines
+            self.versions = self.examiner.cell.free_capacity.version.copy()
             self.scores = self.examiner.examine(self.group)
-        return self._highest(job)
+        return self._select_highest(job)
 
-    def _highest(self, job: BorgJob) -> Found | None:
-        scores, weight = self.scores, self.examiner.weights.spread
+    def _select_highest(self, job: BorgJob) -> ScoredMachine | None:
+        scores = self.scores
+        weight = self.examiner.weights.spread
         if not len(scores):
             return None
+        # This penalty is not cached: a placement changes it for the whole failure domain, but
+        # changes the version of only one machine.
         if weight:
-            scores = scores - weight * self.examiner.cell.domains.crowds(
-                job.name, self.machines, tasks=job.tasks
-            )
-        place = int(scores.argmax())
-        score = float(scores[place])
-        return None if score == OUT else Found(int(self.machines[place]), score)
+            crowds = self.examiner.cell.domains.crowds(job.name, self.machines, tasks=job.tasks)
+            scores = scores - weight * crowds
+        position = int(scores.argmax())
+        score = float(scores[position])
+        return None if score == OUT else ScoredMachine(int(self.machines[position]), score)
 
-    def _add(self, machines: Whole) -> int:
+    def _add_machines(self, machines: Whole) -> int:
         """Examine new machines and return how many of them are feasible."""
         scores = self.examiner.examine(self.group, machines)
         self.machines = np.concatenate([self.machines, machines])
         self.scores = np.concatenate([self.scores, scores])
-        self.seen = np.concatenate([self.seen, self.examiner.cell.free_capacity.version[machines]])
+        self.versions = np.concatenate(
+            [self.versions, self.examiner.cell.free_capacity.version[machines]]
+        )
         return int(np.count_nonzero(scores != OUT))
 
     def _refresh(self) -> None:
         """Examine changed machines again."""
         version = self.examiner.cell.free_capacity.version[self.machines]
-        changed = np.flatnonzero(self.seen != version)
+        changed = np.flatnonzero(self.versions != version)
         if len(changed) <= FEW:
-            for place in changed.tolist():
-                self.scores[place] = self.examiner.examine_one(
-                    self.group, int(self.machines[place])
-                )
+            for position in changed.tolist():
+                at = int(self.machines[position])
+                self.scores[position] = self.examiner.examine_one(self.group, at)
         else:
             self.scores[changed] = self.examiner.examine(self.group, self.machines[changed])
-        self.seen[changed] = version[changed]
+        self.versions[changed] = version[changed]
 
 
 class Sample(Table):
@@ -110,87 +112,102 @@ class Sample(Table):
     """
 
     def __init__(
-        self, examiner: Examiner, group: Group, *, ring: Whole, start: int, enough: int
+        self, examiner: Examiner, group: EquivalenceClass, *, ring: Whole, start: int, enough: int
     ) -> None:
         super().__init__(examiner, group)
         self.ring = ring
         self.start = start
         self.enough = enough
-        self.feasible = 0
+        self.feasible_count = 0
         """Number of machines in the sample that were feasible when last examined."""
-        self.crowds: Scores = np.zeros(0)
+        self.spread_penalties: Scores = np.zeros(0)
         """The penalty subtracted from each machine's score to spread the tasks of a job."""
         self.gains = -1
-        self.answers = 0
+        """The value of `Cell.gains` at the last refresh; -1 before the first."""
+        self.searches = 0
         self.top = -1
         """Index of the highest score; -1 if scores have changed since the last search."""
 
-    def best(self, job: BorgJob) -> Found | None:
+    def best(self, job: BorgJob) -> ScoredMachine | None:
         """Return the best machine of the sample; None if no machine of the cell is feasible."""
-        if self.feasible <= self.enough // 4 and len(self.machines) < len(self.ring):
-            self._walk(job)
-        if self.answers % REFRESH == 0 or not self.feasible:
+        # The sample grows before it is used up, so that its last tasks still have a choice. The
+        # paper gives no threshold; the quarter is ours.
+        if self.feasible_count <= self.enough // 4 and len(self.machines) < len(self.ring):
+            self._grow(job)
+        if self.searches % REFRESH == 0 or not self.feasible_count:
             self._refresh_all(job)
-        self.answers += 1
-        versions = self.examiner.cell.free_capacity.versions
-        while self.feasible:
-            place = self.top = self.top if self.top >= 0 else int(self.scores.argmax())
-            at = self.machines.item(place)
-            crowd = self._crowd(job, at)
-            if self.seen.item(place) == versions[at] and self.crowds.item(place) == crowd:
-                return Found(at, self.scores.item(place))
-            self._look_again(place, at, crowd)
-        all_known = len(self.machines) == len(self.ring) and self.gains == self.examiner.cell.gains
-        return (
-            None if all_known else self.best(job)
-        )  # no machine is left: examine those again that have gained free capacity
+        self.searches += 1
+        current_versions = self.examiner.cell.free_capacity.versions
+        # Between refreshes, only the winner is checked for changes. An outdated score elsewhere may
+        # hide a better machine, but never puts a task where it does not fit.
+        while self.feasible_count:
+            if self.top < 0:
+                self.top = int(self.scores.argmax())
+            position = self.top
+            at = self.machines.item(position)
+            penalty = self._spread_penalty(job, at)
+            if (
+                self.versions.item(position) == current_versions[at]
+                and self.spread_penalties.item(position) == penalty
+            ):
+                return ScoredMachine(at, self.scores.item(position))
+            self._rescore(position, at, penalty)
+        if len(self.machines) == len(self.ring) and self.gains == self.examiner.cell.gains:
+            return None
+        # The relaxation may cost a task the best machine, but never its only one. Try again with
+        # the rest of the ring, and with machines that have gained free capacity.
+        return self.best(job)
 
-    def _crowd(self, job: BorgJob, at: int) -> float:
+    def _spread_penalty(self, job: BorgJob, at: int) -> float:
         spread = self.examiner.weights.spread
-        return (
-            spread * self.examiner.cell.domains.crowd(job.name, at, tasks=job.tasks)
-            if spread
-            else 0.0
-        )
+        if not spread:
+            return 0.0
+        return spread * self.examiner.cell.domains.crowd(job.name, at, tasks=job.tasks)
 
-    def _look_again(self, place: int, at: int, crowd: float) -> None:
-        """Examine the best machine again if it has changed since it was last checked."""
+    def _rescore(self, position: int, at: int, penalty: float) -> None:
+        """Replace the outdated score of one machine."""
         score = self.examiner.examine_one(self.group, at)
-        self.feasible -= score == OUT
+        if score == OUT:
+            self.feasible_count -= 1
         self.top = -1
-        self.scores[place], self.crowds[place] = score - crowd, crowd
-        self.seen[place] = self.examiner.cell.free_capacity.versions[at]
+        self.scores[position] = score - penalty
+        self.spread_penalties[position] = penalty
+        self.versions[position] = self.examiner.cell.free_capacity.versions[at]
 
-    def _walk(self, job: BorgJob) -> None:
+    def _grow(self, job: BorgJob) -> None:
         """Examine more machines of the ring until enough of them are feasible, or until all have
         been examined.
         """
         self.top = -1
-        while self.feasible < self.enough and len(self.machines) < len(self.ring):
+        while self.feasible_count < self.enough and len(self.machines) < len(self.ring):
             begin = (self.start + len(self.machines)) % len(self.ring)
-            block = self.ring[begin : begin + min(self.enough, len(self.ring) - len(self.machines))]
-            self.feasible += self._add(block)
-            self.crowds = np.concatenate([self.crowds, np.zeros(len(block))])
-            self._spread(job, slice(len(self.machines) - len(block), None))
+            size = min(self.enough, len(self.ring) - len(self.machines))
+            # At the end of the array, the block is shorter; the next one wraps around.
+            block = self.ring[begin : begin + size]
+            self.feasible_count += self._add_machines(block)
+            self.spread_penalties = np.concatenate([self.spread_penalties, np.zeros(len(block))])
+            self._apply_spread_penalties(job, slice(len(self.machines) - len(block), None))
 
     def _refresh_all(self, job: BorgJob) -> None:
         """Examine all changed machines again, so that improved ones are found from time to time.
 
-        If no machine is feasible, examine only those that have gained free capacity.
+        If no machine is feasible, this can help only after the cell has gained free capacity.
         """
-        if self.gains == self.examiner.cell.gains and not self.feasible:
+        if self.gains == self.examiner.cell.gains and not self.feasible_count:
             return
-        self.gains, self.top = self.examiner.cell.gains, -1
-        self.scores += self.crowds
-        self.crowds[:] = 0.0
+        self.gains = self.examiner.cell.gains
+        self.top = -1
+        # A penalty can change while its machine does not, so all penalties are replaced.
+        self.scores += self.spread_penalties
+        self.spread_penalties[:] = 0.0
         self._refresh()
-        self._spread(job, slice(None))
-        self.feasible = int(np.count_nonzero(self.scores != OUT))
+        self._apply_spread_penalties(job, slice(None))
+        self.feasible_count = int(np.count_nonzero(self.scores != OUT))
 
-    def _spread(self, job: BorgJob, part: slice) -> None:
+    def _apply_spread_penalties(self, job: BorgJob, part: slice) -> None:
         spread = self.examiner.weights.spread
         if spread:
-            self.crowds[part] = spread * self.examiner.cell.domains.crowds(
+            self.spread_penalties[part] = spread * self.examiner.cell.domains.crowds(
                 job.name, self.machines[part], tasks=job.tasks
             )
-            self.scores[part] -= self.crowds[part]
+            self.scores[part] -= self.spread_penalties[part]

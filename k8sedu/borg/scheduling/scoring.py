@@ -40,6 +40,7 @@ EPVM_MACHINES = 10_000
 """The n of E-PVM: the number of machines in a median cell."""
 
 STEPS = 65_536
+"""Number of steps between 0 and 100 % utilization in the table of E-PVM costs."""
 
 STRANDED = 2.0
 """The weight of a stranded share in the hybrid score, compared with a free share that tasks can
@@ -54,9 +55,10 @@ def epvm(before: Shares, after: Shares) -> Share:
     >>> epvm([1.0, 1.0], [0.75, 0.75]) > epvm([0.5, 0.5], [0.25, 0.25])
     True
     """
-    return -reduce(
-        add, [_cost(end) - _cost(start) for start, end in zip(before, after, strict=True)]
-    )
+    increases = [
+        _epvm_cost(end) - _epvm_cost(start) for start, end in zip(before, after, strict=True)
+    ]
+    return -reduce(add, increases)
 
 
 def best_fit(_before: Shares, after: Shares) -> Share:
@@ -79,18 +81,20 @@ def hybrid(before: Shares, after: Shares) -> Share:
     True
     """
     left = mean(after)
-    return 1.0 - left - STRANDED * (left - scarcest(after) - mean(before) + scarcest(before))
+    # Only the change counts, so a task that uses up stranded resources earns a bonus.
+    newly_stranded = left - scarcest(after) - mean(before) + scarcest(before)
+    return 1.0 - left - STRANDED * newly_stranded
 
 
 SCORERS: dict[str, Scorer] = {"epvm": epvm, "best_fit": best_fit, "hybrid": hybrid}
 """Name → scorer, in the order in which Borg used them."""
 
 
-def stranded(free: Shares) -> Share:
+def stranded_share(free: Shares) -> Share:
     """Return the free share that cannot be used because a different resource is scarcer: the mean,
     over all resources, of the excess over the scarcest one.
 
-    >>> stranded([0.5, 0.0]), stranded([0.25, 0.25])
+    >>> stranded_share([0.5, 0.0]), stranded_share([0.25, 0.25])
     (0.25, 0.0)
     """
     return mean(free) - scarcest(free)
@@ -98,6 +102,8 @@ def stranded(free: Shares) -> Share:
 
 def mean(shares: Shares) -> Share:
     """Return the mean of several shares for each machine."""
+    # Not `sum`: since Python 3.12 it corrects rounding errors for floats but not for arrays, so one
+    # machine and a column could get different scores.
     return reduce(add, shares) / len(shares)
 
 
@@ -117,35 +123,30 @@ def one_by_one(scorer: Callable[[Sequence[float], Sequence[float]], float]) -> S
     def score(before: Shares, after: Shares) -> Share:
         if not isinstance(after[0], np.ndarray):
             return float(scorer(before, after))
-        rows = zip(_rows(before), _rows(after), strict=True)
+        rows = zip(_transpose(before), _transpose(after), strict=True)
         return np.array([float(scorer(start, end)) for start, end in rows])
 
     return score
 
 
-def _rows(columns: Shares) -> list[tuple[float, ...]]:
+def _transpose(columns: Shares) -> list[tuple[float, ...]]:
     return list(zip(*(column.tolist() for column in columns), strict=True))
 
 
-def _cost(free: Share) -> Share:
+def _epvm_cost(free: Share) -> Share:
     """Return the cost of a resource with this free share. The cost comes from a table, so that
     every computer gets the same result.
     """
-    table = _table(EPVM_MACHINES)
+    table = _cost_table(EPVM_MACHINES)
     if isinstance(free, np.ndarray):
         return table[((1.0 - free) * STEPS).astype(np.int64)]
     return float(table[int((1.0 - free) * STEPS)])
 
 
 @cache
-def _table(machines: int) -> NDArray[np.float64]:
+def _cost_table(machines: int) -> NDArray[np.float64]:
     """Return n^u for utilizations u from 0 to 1, rounded to thousandths, so that rounding errors of
     the power function do not matter.
     """
-    return (
-        np.array(
-            [round(machines ** (step / STEPS) * 1_000) for step in range(STEPS + 1)],
-            dtype=np.float64,
-        )
-        / 1_000
-    )
+    thousandths = [round(machines ** (step / STEPS) * 1_000) for step in range(STEPS + 1)]
+    return np.array(thousandths, dtype=np.float64) / 1_000

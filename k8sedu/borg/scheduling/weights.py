@@ -50,4 +50,5 @@ def eviction_cost(victims: Iterable[Task]) -> float:
     >>> eviction_cost([Task(BorgJob("batch", "ann", Resources(), priority=100), 0)])
     1.1
     """
+    # The sum is in integers, so the order of the victims cannot change its rounding.
     return sum(1_000 + victim.priority for victim in victims) / 1_000

@@ -25,9 +25,9 @@ from k8sedu.borg.invariants import (
 )
 from k8sedu.borg.master.borgmaster import CellState, change
 from k8sedu.borg.master.cached_copy import CRASHED, UNREACHABLE, CachedCopy
-from k8sedu.borg.scheduling.equivalence_classes import Group
+from k8sedu.borg.scheduling.equivalence_classes import EquivalenceClass
 from k8sedu.borg.scheduling.examine import OUT, Examiner
-from k8sedu.borg.scheduling.feasibility import unmet, why_not
+from k8sedu.borg.scheduling.feasibility import unmet_constraint, why_not
 from k8sedu.borg.scheduling.queue import FifoQueue, PendingQueue
 from k8sedu.borg.scheduling.scheduler import Decision, Scheduler
 from k8sedu.borg.scheduling.scoring import SCORERS
@@ -287,11 +287,11 @@ class SchedulerProcess:
         return verdicts
 
 
-def _why_not(group: Group, at: int) -> str:
+def _why_not(group: EquivalenceClass, at: int) -> str:
     """Return why a machine is not feasible. The two constraints that only the cached copy adds are
     described in words.
     """
-    constraint = unmet(group, at) if group.cell.up[at] else None
+    constraint = unmet_constraint(group, at) if group.cell.up[at] else None
     if constraint == UNREACHABLE:
         return reasons.UNREACHABLE
     if constraint is not None and constraint.key == CRASHED:

@@ -1,9 +1,9 @@
 """A B-tree: a sorted map whose nodes have many keys, so that a search among a million keys takes
 four steps.
 
-This is the blue tree in the films, key → history. Every node has up to `order` children; a node
-that overflows splits and moves its middle key up, and a node that gets too small borrows from a
-neighbor or merges with it. So all leaves are at the same depth. Unlike in the B+tree, inner nodes
+This is the blue tree in the animations, key → history. Every node has up to `order` children; a
+node that overflows splits and moves its middle key up, and a node that gets too small borrows from
+a neighbor or merges with it. So all leaves are at the same depth. Unlike in the B+tree, inner nodes
 contain keys too.
 
 Why not a hash table? Because range requests such as "all keys from /pods/ to /pods0" need keys in
@@ -17,7 +17,7 @@ from __future__ import annotations
 from bisect import bisect_left
 from collections.abc import Callable, Iterator
 from itertools import pairwise
-from typing import Any, Generic, NamedTuple, TypeVar
+from typing import Any, Generic, NamedTuple, TypeAlias, TypeVar
 
 from k8sedu.errors import K8sEduError
 
@@ -48,6 +48,11 @@ class Node(Generic[Key, Value]):
         self.keys: list[Any] = []
         self.values: list[Value] = []
         self.children: list[Node[Key, Value]] = []
+        """`children[i]` has the keys between `keys[i - 1]` and `keys[i]`."""
+
+
+_Ancestors: TypeAlias = list[tuple[Node[Key, Value], int]]
+"""The nodes above a node, from the root down, each with the position of its child on the path."""
 
 
 class BTree(Generic[Key, Value]):
@@ -67,15 +72,16 @@ class BTree(Generic[Key, Value]):
                 " split."
             )
         self.order = order
-        self.most, self.least = order - 1, (order + 1) // 2 - 1
-        """Maximum and minimum number of keys in a node, except for the root."""
+        self.max_keys = order - 1
+        self.min_keys = (order + 1) // 2 - 1
+        """The root may have fewer. A split leaves at least this many keys in each half."""
         self.events: list[TreeEvent] | None = [] if traced else None
         """Changes to the tree's shape since the list was last cleared; None if the tree is not
         traced.
         """
-        self._nodes = 0
+        self._last_node_id = 0
         self.size = 0
-        self.root: Node[Key, Value] = self._new()
+        self.root: Node[Key, Value] = self._create_node()
 
     def __len__(self) -> int:
         return self.size
@@ -87,24 +93,25 @@ class BTree(Generic[Key, Value]):
         node = self.root
         while True:
             keys = node.keys
-            place = bisect_left(keys, key)
-            if place < len(keys) and keys[place] == key:
-                return node.values[place]
-            children = node.children
-            if not children:
+            position = bisect_left(keys, key)
+            # Unlike in the B+tree, a search can end in an inner node.
+            if position < len(keys) and keys[position] == key:
+                return node.values[position]
+            if not node.children:
                 return default
-            node = children[place]
+            node = node.children[position]
 
     def path(self, key: Any) -> tuple[int, ...]:
         """Return the nodes on the search path to a key, from the root down."""
-        node, walked = self.root, []
+        node = self.root
+        node_ids = []
         while True:
-            walked.append(node.id)
-            place = bisect_left(node.keys, key)
-            is_match = place < len(node.keys) and node.keys[place] == key
+            node_ids.append(node.id)
+            position = bisect_left(node.keys, key)
+            is_match = position < len(node.keys) and node.keys[position] == key
             if is_match or not node.children:
-                return tuple(walked)
-            node = node.children[place]
+                return tuple(node_ids)
+            node = node.children[position]
 
     def items(self, start: Any = None, end: Any = None) -> Iterator[tuple[Any, Value]]:
         """Yield keys and values in order, from `start` up to but not including `end`; None for no
@@ -117,140 +124,152 @@ class BTree(Generic[Key, Value]):
 
     def nodes(self) -> Iterator[Node[Key, Value]]:
         """Yield all nodes, each before its children, from left to right."""
-        waiting = [self.root]
-        while waiting:
-            node = waiting.pop()
+        stack = [self.root]
+        while stack:
+            node = stack.pop()
             yield node
-            waiting.extend(reversed(node.children))
+            stack.extend(reversed(node.children))
 
     # -- inserting ---------------------------------------------------------------------------------
 
     def insert(self, key: Any, value: Value) -> None:
         """Add a key, or replace its value."""
-        node, place, is_there = self._search(key)
-        if is_there:
-            node.values[place] = value
+        node, position, exists = self._search(key)
+        if exists:
+            node.values[position] = value
         else:
-            self._add(node, place, key, value)
+            self._insert_into_leaf(node, position, key, value)
 
     def setdefault(self, key: Any, make: Callable[[Any], Value]) -> Value:
         """Return the value of a key; a new key gets `make(key)`. This needs one search, while `get`
         and `insert` need two.
         """
-        node, place, is_there = self._search(key)
-        if is_there:
-            return node.values[place]
+        node, position, exists = self._search(key)
+        if exists:
+            return node.values[position]
         value = make(key)
-        self._add(node, place, key, value)
+        self._insert_into_leaf(node, position, key, value)
         return value
 
     def _search(self, key: Any) -> tuple[Node[Key, Value], int, bool]:
-        """Return the node and position of a key, and True; for a missing key, return its place in a
-        leaf, and False.
+        """Return the node and position of a key, and True; for a missing key, return its position
+        in a leaf, and False.
         """
         node = self.root
         while True:
             keys = node.keys
-            place = bisect_left(keys, key)
-            if place < len(keys) and keys[place] == key:
-                return node, place, True
+            position = bisect_left(keys, key)
+            if position < len(keys) and keys[position] == key:
+                return node, position, True
             if not node.children:
-                return node, place, False
-            node = node.children[place]
+                return node, position, False
+            node = node.children[position]
 
-    def _add(self, leaf: Node[Key, Value], place: int, key: Any, value: Value) -> None:
-        leaf.keys.insert(place, key)
-        leaf.values.insert(place, value)
+    def _insert_into_leaf(
+        self, leaf: Node[Key, Value], position: int, key: Any, value: Value
+    ) -> None:
+        leaf.keys.insert(position, key)
+        leaf.values.insert(position, value)
         self.size += 1
-        if len(leaf.keys) > self.most:
-            self._split_up(leaf, self._way_to(leaf, key))
+        if len(leaf.keys) > self.max_keys:
+            # Nodes have no link to their parent. Splits are rare, so only a split pays for a second
+            # search that collects the ancestors.
+            self._split(leaf, self._find_ancestors(leaf, key))
 
-    def _way_to(self, node: Node[Key, Value], key: Any) -> list[tuple[Node[Key, Value], int]]:
-        """Return the ancestors of the key's node, each with the position of the child on the
-        path.
-        """
-        above, way = self.root, []
-        while above is not node:
-            place = bisect_left(above.keys, key)
-            way.append((above, place))
-            above = above.children[place]
-        return way
+    def _find_ancestors(self, node: Node[Key, Value], key: Any) -> _Ancestors[Key, Value]:
+        """Return the ancestors of the node that contains a key."""
+        ancestor = self.root
+        ancestors = []
+        while ancestor is not node:
+            position = bisect_left(ancestor.keys, key)
+            ancestors.append((ancestor, position))
+            ancestor = ancestor.children[position]
+        return ancestors
 
-    def _split_up(self, node: Node[Key, Value], way: list[tuple[Node[Key, Value], int]]) -> None:
+    def _split(self, node: Node[Key, Value], ancestors: _Ancestors[Key, Value]) -> None:
         """Split a node that is too full, and its ancestors if necessary."""
-        while len(node.keys) > self.most:
+        while len(node.keys) > self.max_keys:
             middle = len(node.keys) // 2
-            right = self._new()
-            key, value = node.keys[middle], node.values[middle]
-            right.keys, right.values, right.children = (
-                node.keys[middle + 1 :],
-                node.values[middle + 1 :],
-                node.children[middle + 1 :],
-            )
+            right = self._create_node()
+            key = node.keys[middle]
+            value = node.values[middle]
+            right.keys = node.keys[middle + 1 :]
+            right.values = node.values[middle + 1 :]
+            right.children = node.children[middle + 1 :]
+            # Neither half keeps the middle key: it moves up and separates them in the parent.
             del node.keys[middle:], node.values[middle:], node.children[middle + 1 :]
             self._record_event("split", node, right)
-            if way:
-                parent, place = way.pop()
+            if ancestors:
+                parent, position = ancestors.pop()
             else:
-                parent, place = self._new(), 0
+                # The tree grows only at the root, so all leaves move down one level together.
+                parent = self._create_node()
+                position = 0
                 parent.children.append(node)
                 self.root = parent
                 self._record_event("grow_root", parent)
-            parent.keys.insert(place, key)
-            parent.values.insert(place, value)
-            parent.children.insert(place + 1, right)
+            parent.keys.insert(position, key)
+            parent.values.insert(position, value)
+            parent.children.insert(position + 1, right)
             node = parent
 
     # -- deleting ----------------------------------------------------------------------------------
 
     def delete(self, key: Any) -> bool:
         """Remove a key; return False if the tree does not contain the key."""
-        node, place, is_there = self._search(key)
-        if not is_there:
+        node, position, exists = self._search(key)
+        if not exists:
             return False
-        way = self._way_to(node, key)
+        ancestors = self._find_ancestors(node, key)
         if node.children:
-            node, place = self._take_from_leaf(node, place, way)
-        del node.keys[place], node.values[place]
+            # A key in an inner node separates two children, so it cannot simply disappear. Its
+            # predecessor separates them equally well, and is always in a leaf.
+            node, position = self._replace_with_predecessor(node, position, ancestors)
+        del node.keys[position], node.values[position]
         self.size -= 1
-        self._fill_up(node, way)
+        self._rebalance(node, ancestors)
         return True
 
-    def _take_from_leaf(
-        self, node: Node[Key, Value], place: int, way: list[tuple[Node[Key, Value], int]]
+    def _replace_with_predecessor(
+        self, node: Node[Key, Value], position: int, ancestors: _Ancestors[Key, Value]
     ) -> tuple[Node[Key, Value], int]:
-        """Replace a key in an inner node with the previous key of the tree; return the place of
-        that key in its leaf, from which the caller removes it.
+        """Replace a key in an inner node with its predecessor; return the position of the
+        predecessor in its leaf, from which the caller removes it.
         """
-        way.append((node, place))
-        leaf = node.children[place]
+        ancestors.append((node, position))
+        leaf = node.children[position]
         while leaf.children:
-            way.append((leaf, len(leaf.keys)))
+            ancestors.append((leaf, len(leaf.keys)))
             leaf = leaf.children[-1]
-        node.keys[place], node.values[place] = leaf.keys[-1], leaf.values[-1]
+        node.keys[position] = leaf.keys[-1]
+        node.values[position] = leaf.values[-1]
         return leaf, len(leaf.keys) - 1
 
-    def _fill_up(self, node: Node[Key, Value], way: list[tuple[Node[Key, Value], int]]) -> None:
+    def _rebalance(self, node: Node[Key, Value], ancestors: _Ancestors[Key, Value]) -> None:
         """Refill a node that is too small, and its ancestors if necessary."""
-        while way and len(node.keys) < self.least:
-            parent, place = way.pop()
-            left = parent.children[place - 1] if place else None
-            right = parent.children[place + 1] if place + 1 < len(parent.children) else None
-            if left is not None and len(left.keys) > self.least:
-                self._borrow(parent, place - 1, giver=left, taker=node)
-            elif right is not None and len(right.keys) > self.least:
-                self._borrow(parent, place, giver=right, taker=node)
+        while ancestors and len(node.keys) < self.min_keys:
+            parent, position = ancestors.pop()
+            left = parent.children[position - 1] if position else None
+            right = parent.children[position + 1] if position + 1 < len(parent.children) else None
+            # Borrowing comes first because it ends the repair. A merge takes a key from the parent,
+            # which may then be too small itself.
+            if left is not None and len(left.keys) > self.min_keys:
+                self._borrow(parent, position - 1, giver=left, taker=node)
+            elif right is not None and len(right.keys) > self.min_keys:
+                self._borrow(parent, position, giver=right, taker=node)
             else:
-                self._merge(parent, place - 1 if left is not None else place)
+                # No neighbor can spare a key, so two nodes and their separator fit into one.
+                self._merge(parent, position - 1 if left is not None else position)
             node = parent
         if not self.root.keys and self.root.children:
+            # A merge took the root's last key. This is the only way that the tree loses a level.
             self._record_event("shrink_root", self.root)
             self.root = self.root.children[0]
 
     def _borrow(
         self,
         parent: Node[Key, Value],
-        place: int,
+        position: int,
         *,
         giver: Node[Key, Value],
         taker: Node[Key, Value],
@@ -258,30 +277,33 @@ class BTree(Generic[Key, Value]):
         """Move one key through the parent: the neighbor's key goes up, and the parent's key comes
         down.
         """
-        from_left = giver is parent.children[place]
-        source, target = (-1, 0) if from_left else (0, len(taker.keys))
-        taker.keys.insert(target, parent.keys[place])
-        taker.values.insert(target, parent.values[place])
-        parent.keys[place], parent.values[place] = giver.keys.pop(source), giver.values.pop(source)
+        from_left = giver is parent.children[position]
+        source = -1 if from_left else 0
+        target = 0 if from_left else len(taker.keys)
+        taker.keys.insert(target, parent.keys[position])
+        taker.values.insert(target, parent.values[position])
+        parent.keys[position] = giver.keys.pop(source)
+        parent.values[position] = giver.values.pop(source)
         if giver.children:
-            taker.children.insert(
-                0 if from_left else len(taker.children), giver.children.pop(source)
-            )
+            # The subtree between the old separator and the new one is now on the taker's side.
+            subtree = giver.children.pop(source)
+            taker.children.insert(0 if from_left else len(taker.children), subtree)
         self._record_event("borrow", giver, taker)
 
-    def _merge(self, parent: Node[Key, Value], place: int) -> None:
+    def _merge(self, parent: Node[Key, Value], position: int) -> None:
         """Merge two neighbors and the parent's key between them, and remove the right one."""
-        left, right = parent.children[place], parent.children.pop(place + 1)
-        left.keys += [parent.keys.pop(place), *right.keys]
-        left.values += [parent.values.pop(place), *right.values]
+        left = parent.children[position]
+        right = parent.children.pop(position + 1)
+        left.keys += [parent.keys.pop(position), *right.keys]
+        left.values += [parent.values.pop(position), *right.values]
         left.children += right.children
         self._record_event("merge", left, right)
 
-    # -- its shape ---------------------------------------------------------------------------------
+    # -- structure ---------------------------------------------------------------------------------
 
-    def _new(self) -> Node[Key, Value]:
-        self._nodes += 1
-        return Node(self._nodes)
+    def _create_node(self) -> Node[Key, Value]:
+        self._last_node_id += 1
+        return Node(self._last_node_id)
 
     def _record_event(self, kind: str, *nodes: Node[Key, Value]) -> None:
         if self.events is not None:
@@ -296,27 +318,31 @@ class BTree(Generic[Key, Value]):
         assert len(depths) <= 1, f"leaves at the depths {sorted(filter(None, depths))}"
 
     def _check_node(self, node: Node[Key, Value], depth: int) -> int | None:
-        least = 0 if node is self.root else self.least
-        assert least <= len(node.keys) <= self.most, f"node {node.id} has {len(node.keys)} keys"
+        min_keys = 0 if node is self.root else self.min_keys
+        assert min_keys <= len(node.keys) <= self.max_keys, (
+            f"node {node.id} has {len(node.keys)} keys"
+        )
         assert len(node.values) == len(node.keys)
         assert not node.children or len(node.children) == len(node.keys) + 1
         return None if node.children else depth
 
 
 def _walk(node: Node[Any, Value], start: Any) -> Iterator[tuple[Any, Value]]:
-    place = bisect_left(node.keys, start) if start is not None else 0
+    """Yield the keys and values of a subtree in order, from `start` onward."""
+    position = bisect_left(node.keys, start) if start is not None else 0
     if not node.children:
-        yield from zip(node.keys[place:], node.values[place:], strict=True)
+        yield from zip(node.keys[position:], node.values[position:], strict=True)
         return
-    yield from _walk(node.children[place], start)
-    for number in range(place, len(node.keys)):
+    yield from _walk(node.children[position], start)
+    for number in range(position, len(node.keys)):
         yield node.keys[number], node.values[number]
+        # Only the first child can have keys before `start`.
         yield from _walk(node.children[number + 1], None)
 
 
 def _with_depth(root: Node[Any, Any]) -> Iterator[tuple[Node[Any, Any], int]]:
-    waiting = [(root, 1)]
-    while waiting:
-        node, depth = waiting.pop()
+    stack = [(root, 1)]
+    while stack:
+        node, depth = stack.pop()
         yield node, depth
-        waiting += [(child, depth + 1) for child in node.children]
+        stack += [(child, depth + 1) for child in node.children]

@@ -10,6 +10,8 @@ therefore somewhat larger.
 
 from __future__ import annotations
 
+from math import ceil
+
 from k8sedu.etcd.api import KeyValue
 from k8sedu.etcd.store.bptree import BPlusTree, Page
 
@@ -30,12 +32,12 @@ def used_bytes(backend: BPlusTree[KeyValue]) -> int:
     >>> used_bytes(backend)
     12288
     """
-    return _pages(backend.root) * PAGE_BYTES
+    return _count_pages(backend.root) * PAGE_BYTES
 
 
-def _pages(page: Page[KeyValue]) -> int:
+def _count_pages(page: Page[KeyValue]) -> int:
     """Count the pages of a subtree, including overflow pages."""
     if not page.is_leaf:
-        return 1 + sum(map(_pages, page.items))
-    size = HEADER_BYTES + sum(RECORD_BYTES + len(kv.key) + len(kv.value) for kv in page.items)
-    return -(-size // PAGE_BYTES)
+        return 1 + sum(map(_count_pages, page.items))
+    size_bytes = HEADER_BYTES + sum(RECORD_BYTES + len(kv.key) + len(kv.value) for kv in page.items)
+    return ceil(size_bytes / PAGE_BYTES)

@@ -37,32 +37,40 @@ def hash_records(
     `available` contains the compacted revisions whose records compaction keeps; if it is empty, no
     records are skipped.
     """
-    kept = (
-        (revision, kv)
-        for revision, kv in records
-        if revision.main > compact_revision
-        or (
-            (not available or revision in available)
-            and (kv.version or revision.main < compact_revision)
-        )
-    )
-    return hash_after(crc32c(BUCKET), kept)
+
+    def is_hashed(revision: Revision, kv: KeyValue) -> bool:
+        if revision.main > compact_revision:
+            return True
+        if available and revision not in available:
+            return False
+        # Only newer releases keep a tombstone at exactly the compacted revision. The hash skips
+        # it, so that members with different releases still agree.
+        is_tombstone = not kv.version
+        return not (is_tombstone and revision.main == compact_revision)
+
+    hashed_records = ((revision, kv) for revision, kv in records if is_hashed(revision, kv))
+    return hash_after(crc32c(BUCKET), hashed_records)
 
 
 def hash_after(crc: int, records: Iterable[tuple[Revision, KeyValue]]) -> int:
     """Continue the hash of a store with newly written records."""
     for revision, kv in records:
-        is_small = len(kv.key) + len(kv.value) <= SMALL_BYTES
-        crc = (_with_small_record if is_small else _with_record)(crc, revision, kv)
+        # The cache keeps its records in memory, so large ones bypass it.
+        if len(kv.key) + len(kv.value) <= SMALL_BYTES:
+            crc = _hash_record_cached(crc, revision, kv)
+        else:
+            crc = _hash_record(crc, revision, kv)
     return crc
 
 
-def _with_record(crc: int, revision: Revision, kv: KeyValue) -> int:
-    return crc32c(record_bytes(kv), crc32c(revision.to_bytes(tombstone=not kv.version), crc))
+def _hash_record(crc: int, revision: Revision, kv: KeyValue) -> int:
+    # In the backend, the revision is the key, and the client's key is part of the value.
+    crc = crc32c(revision.to_bytes(tombstone=not kv.version), crc)
+    return crc32c(record_bytes(kv), crc)
 
 
 # A simulation hashes each member after each write, so it has seen all records but the last.
-_with_small_record = lru_cache(maxsize=4_096)(_with_record)
+_hash_record_cached = lru_cache(maxsize=4_096)(_hash_record)
 
 
 def record_bytes(kv: KeyValue) -> bytes:

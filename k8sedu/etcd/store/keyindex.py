@@ -73,7 +73,8 @@ class KeyIndex:
         """The revision of the last change."""
         self.newest: Revision | None = None
         """The revision of the current value; None if the key is deleted."""
-        self.created, self.version = NEVER, 0
+        self.created = NEVER
+        self.version = 0
         self.several: list[Revision] | None = None
         """The revisions of the current generation; None if there are fewer than two."""
         self.ended: list[Generation] | None = None
@@ -84,10 +85,12 @@ class KeyIndex:
         """All generations, the current one last. The current generation is empty while the key is
         deleted.
         """
-        return [*(self.ended or ()), self._present()]
+        return [*(self.ended or ()), self._current_generation()]
 
-    def _present(self) -> Generation:
-        revisions = self.several or ([self.newest] if self.newest is not None else [])
+    def _current_generation(self) -> Generation:
+        if self.newest is None:
+            return Generation(self.created, self.version, revisions=[])
+        revisions = self.several or [self.newest]
         return Generation(self.created, self.version, revisions)
 
     def put(self, revision: Revision) -> tuple[Revision, int]:
@@ -102,13 +105,16 @@ class KeyIndex:
                 f" {self.modified}."
             )
         if self.newest is None:
-            self.created, self.version = revision, 0
+            # A key that is created again does not inherit its old creation revision or version.
+            self.created = revision
+            self.version = 0
         elif self.several is None:
             self.several = [self.newest, revision]
         else:
             self.several.append(revision)
         self.version += 1
-        self.modified = self.newest = revision
+        self.modified = revision
+        self.newest = revision
         return self.created, self.version
 
     def tombstone(self, revision: Revision) -> None:
@@ -121,24 +127,27 @@ class KeyIndex:
             raise KeyIndexError(
                 f"cannot delete {self.key!r} at revision {revision}: the key does not exist."
             )
+        # A tombstone needs no flag: it is the last revision of a generation that has ended.
         self.put(revision)
         self.ended = self.ended or []
-        self.ended.append(self._present())
-        self._live(Generation(NEVER, 0, []))
+        self.ended.append(self._current_generation())
+        self._set_current_generation(Generation(created=NEVER, version=0, revisions=[]))
 
     def restore(self, created: Revision, modified: Revision, version: int) -> None:
         """Start with the oldest put on disk; after a restart, nothing older is known."""
-        self._live(Generation(created, version, [modified]))
+        self._set_current_generation(Generation(created, version, revisions=[modified]))
         self.modified = modified
 
     def restore_tombstone(self, revision: Revision) -> None:
         """Start with a tombstone, if nothing older is on disk."""
-        self.ended = [Generation(revision, 1, [revision])]
+        self.ended = [Generation(created=revision, version=1, revisions=[revision])]
         self.modified = revision
 
-    def _live(self, present: Generation) -> None:
+    def _set_current_generation(self, current: Generation) -> None:
         """Make this the current generation."""
-        self.created, self.version, revisions = present
+        self.created = current.created
+        self.version = current.version
+        revisions = current.revisions
         self.newest = revisions[-1] if revisions else None
         self.several = revisions if len(revisions) > 1 else None
 
@@ -158,20 +167,27 @@ class KeyIndex:
         """Return the key at a main revision; None if the key did not exist, or if that revision is
         compacted.
         """
-        generation = self._generation(main)
+        generation = self._find_generation(main)
         if generation is None:
             return None
-        later = len(generation.revisions) - bisect_left(generation.revisions, Revision(main + 1))
+        # A generation stores only its latest version. Count backward from it, because compaction
+        # may have removed the first revisions.
+        later_changes = len(generation.revisions) - bisect_left(
+            generation.revisions, Revision(main + 1)
+        )
         return Found(
-            generation.revisions[-1 - later], generation.created, generation.version - later
+            modified=generation.revisions[-1 - later_changes],
+            created=generation.created,
+            version=generation.version - later_changes,
         )
 
-    def _generation(self, main: int) -> Generation | None:
+    def _find_generation(self, main: int) -> Generation | None:
         """Return the generation at a main revision; None if the key was deleted then."""
-        present = self._present()
-        if present.revisions and present.revisions[0].main <= main:
-            return present
+        current = self._current_generation()
+        if current.revisions and current.revisions[0].main <= main:
+            return current
         for generation in reversed(self.ended or ()):
+            # From its tombstone until the next generation begins, the key does not exist.
             if generation.revisions[-1].main <= main:
                 return None
             if generation.revisions[0].main <= main:
@@ -207,14 +223,19 @@ class KeyIndex:
         """
         if self.is_empty:
             return
-        number, position = self._cut(main, available, keeps_tombstone=keeps_tombstone)
-        lives = self.generations[number:]
+        number, position = self._find_compaction_point(
+            main, available, keeps_tombstone=keeps_tombstone
+        )
+        generations = self.generations[number:]
+        # The newest revision up to `main` stays, however old: it is the key's value at `main`.
         if position >= 0:
-            del lives[0].revisions[:position]
-        if not keeps_tombstone and len(lives[0].revisions) == 1 and len(lives) > 1:
-            available.discard(lives.pop(0).revisions[0])
-        self.ended = lives[:-1] or None
-        self._live(lives[-1])
+            del generations[0].revisions[:position]
+        # An ended generation with one revision has only its tombstone left. Older releases drop it,
+        # although a watch that starts at `main` then misses the deletion.
+        if not keeps_tombstone and len(generations[0].revisions) == 1 and len(generations) > 1:
+            available.discard(generations.pop(0).revisions[0])
+        self.ended = generations[:-1] or None
+        self._set_current_generation(generations[-1])
 
     def keep(self, main: int, available: set[Revision]) -> None:
         """Add to `available` what `compact` would keep, without changing anything; a tombstone
@@ -222,25 +243,27 @@ class KeyIndex:
         """
         if self.is_empty:
             return
-        number, position = self._cut(main, available, keeps_tombstone=True)
-        if (
-            self.ended
-            and number < len(self.ended)
-            and position == len(self.ended[number].revisions) - 1
-        ):
-            available.discard(self.ended[number].revisions[position])
+        number, position = self._find_compaction_point(main, available, keeps_tombstone=True)
+        ended = self.ended or []
+        # HashKV uses this method, and must agree with older releases, which drop the tombstone.
+        if number < len(ended) and position == len(ended[number].revisions) - 1:
+            available.discard(ended[number].revisions[position])
 
-    def _cut(
+    def _find_compaction_point(
         self, main: int, available: set[Revision], *, keeps_tombstone: bool
     ) -> tuple[int, int]:
         """Return the first generation to keep, and in it the position of the newest revision up to
         `main` (-1 for none).
         """
-        last = main if keeps_tombstone else main + 1
-        lives, number = self.generations, 0
-        while number < len(lives) - 1 and lives[number].revisions[-1].main < last:
+        oldest_tombstone = main if keeps_tombstone else main + 1
+        generations = self.generations
+        number = 0
+        # No read can reach a generation that ended before `main`. The current one always stays.
+        for generation in generations[:-1]:
+            if generation.revisions[-1].main >= oldest_tombstone:
+                break
             number += 1
-        revisions = lives[number].revisions
+        revisions = generations[number].revisions
         position = bisect_left(revisions, Revision(main + 1)) - 1
         if position >= 0:
             available.add(revisions[position])
@@ -255,29 +278,30 @@ class KeyIndex:
                 str(revision.main) if not revision.sub else str(revision)
                 for revision in generation.revisions
             ]
-            has_ended = bool(names) and generation.revisions[-1] != self.newest
-            yield (*names[:-1], f"{names[-1]}t") if has_ended else tuple(names)
+            if names and generation.revisions[-1] != self.newest:
+                names[-1] += "t"
+            yield tuple(names)
 
     lives = generation_texts  # its name in release 0.2.0
 
     def __str__(self) -> str:
-        return " ".join(f"{{{', '.join(life)}}}" for life in self.generation_texts())
+        return " ".join("{" + ", ".join(names) + "}" for names in self.generation_texts())
 
     def check(self) -> None:
         """Assert that revisions increase, that all generations but the last have ended, and that
         the cached values are correct.
         """
-        *ended, present = self.generations
+        *ended, current = self.generations
         revisions = [
-            revision for generation in (*ended, present) for revision in generation.revisions
+            revision for generation in (*ended, current) for revision in generation.revisions
         ]
         assert revisions == sorted(set(revisions)), f"{self.key!r} has the revisions {revisions}"
         assert all(generation.revisions for generation in ended), (
             f"{self.key!r} has an empty generation in the middle"
         )
         assert not revisions or self.modified == revisions[-1]
-        assert self.newest == (present.revisions[-1] if present.revisions else None)
+        assert self.newest == (current.revisions[-1] if current.revisions else None)
         assert self.several is None or len(self.several) > 1
         assert all(
-            generation.version >= len(generation.revisions) for generation in (*ended, present)
+            generation.version >= len(generation.revisions) for generation in (*ended, current)
         )

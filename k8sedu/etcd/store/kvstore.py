@@ -38,6 +38,9 @@ from k8sedu.etcd.store.keyindex import KeyIndex
 from k8sedu.etcd.store.lease import LeaseKeeper
 from k8sedu.etcd.store.ranges import arrange, bounds, fetch_limit
 
+LAST_SUB = 2**62
+"""Larger than every real sub-revision, so `Revision(main, LAST_SUB)` ends a transaction."""
+
 
 class Record(NamedTuple):
     """The backend's record for one revision: the key that was put, or a tombstone, which contains
@@ -70,21 +73,20 @@ class KVStore:
         leases: LeaseKeeper | None = None,
         traced: bool = False,
     ) -> None:
-        self.order, self.page_records, self.leases, self.traced = (
-            order,
-            page_records,
-            leases,
-            traced,
-        )
+        self.order = order
+        self.page_records = page_records
+        self.leases = leases
+        self.traced = traced
         self.index: BTree[bytes, KeyIndex] = BTree(order=order, traced=traced)
         self.backend: BPlusTree[KeyValue] = BPlusTree(
             page_records=page_records, branch_keys=page_records, traced=traced
         )
+        # etcd starts at 1, so the first write has revision 2. In a request, 0 means "now".
         self.revision = 1
         """The main revision of the last transaction that changed something."""
         self.compact_revision = -1
         """Up to this revision, the history is compacted; -1 if it was never compacted."""
-        self._written: list[tuple[Revision, KeyValue]] = []  # by the open transaction
+        self._open_writes: list[tuple[Revision, KeyValue]] = []  # by the open transaction
         self.news: list[tuple[Revision, KeyValue]] = []
         """The changes of the last transaction, so that watches need not search for them."""
 
@@ -96,11 +98,12 @@ class KVStore:
         Raises:
             FutureRevisionError, CompactedError: the revision does not exist yet, or is compacted.
         """
-        history = self.index.get(key if type(key) is bytes else to_bytes(key))
+        history = self.index.get(to_bytes(key))
         if revision <= 0:
+            # Most reads want the current value, which needs no search through the history.
             newest = history.newest if history is not None else None
             return self.backend.get(newest) if newest is not None else None
-        return self._read(history, self._readable(revision))
+        return self._read(history, self._resolve_revision(revision))
 
     def find(self, key: Text, range_end: Text = b"") -> list[KeyValue]:
         """Return the current keys of a range, in key order; inside a transaction, with its writes
@@ -109,7 +112,11 @@ class KVStore:
         if not range_end:
             kv = self.get(key)
             return [kv] if kv is not None else []
-        return self._visible(*bounds(key, range_end), self._now)
+        first, end = bounds(key, range_end)
+        return [
+            self._fetch_record(revision)
+            for revision in self._find_revisions(first, end, self._read_revision)
+        ]
 
     def at(self, key: bytes, main: int) -> KeyValue | None:
         """Return a key at a main revision, without checking whether the revision is compacted."""
@@ -119,26 +126,30 @@ class KVStore:
         """Yield the changes from one main revision to another, inclusive, in order of (main, sub),
         without compacted ones.
         """
-        end = Revision(last, 2**62) if last is not None and last < self.revision else None
+        end = Revision(last, LAST_SUB) if last is not None and last < self.revision else None
         for revision, kv in self.backend.items(Revision(first), end):
-            yield revision, Record(kv, not kv.version)
+            # A put has at least version 1, so version 0 marks a tombstone.
+            yield revision, Record(kv, is_tombstone=not kv.version)
 
     def knows_lease(self, lease_id: int) -> bool:
         """Return whether a key can be put with this lease."""
         return self.leases is not None and lease_id in self.leases
 
     @property
-    def _now(self) -> int:
+    def _read_revision(self) -> int:
         """The revision for reads; inside a transaction that has already written, this is the
         new one.
         """
-        return self.revision + 1 if self._written else self.revision
+        return self.revision + 1 if self._open_writes else self.revision
 
-    def _readable(self, revision: int) -> int:
+    def _resolve_revision(self, revision: int) -> int:
+        """Return the main revision at which a request reads, or raise if it cannot be read."""
         if revision <= 0:
-            return self._now
-        if revision > self._now:
+            return self._read_revision
+        if revision > self._read_revision:
             raise FutureRevisionError
+        # The compacted revision itself stays readable: compaction keeps the value that each key had
+        # then.
         if revision < self.compact_revision:
             raise CompactedError
         return revision
@@ -147,101 +158,113 @@ class KVStore:
         revision = history.at(main) if history is not None else None
         return self.backend.get(revision) if revision is not None else None
 
-    def _visible(self, first: bytes, end: bytes | None, main: int) -> list[KeyValue]:
-        return [self._record(revision) for revision in self._revisions(first, end, main)]
-
-    def _revisions(self, first: bytes, end: bytes | None, main: int) -> list[Revision]:
+    def _find_revisions(self, first: bytes, end: bytes | None, main: int) -> list[Revision]:
         """Return the revisions of the keys in a range, in key order."""
+        # No key sorts between `first` and `first` plus a zero byte, so this range is one key.
         if end == first + b"\0":
             history = self.index.get(first)
             revision = history.at(main) if history is not None else None
             return [revision] if revision is not None else []
-        places = (history.at(main) for _, history in self.index.items(first, end))
-        return [revision for revision in places if revision is not None]
+        revisions = (history.at(main) for _, history in self.index.items(first, end))
+        return [revision for revision in revisions if revision is not None]
 
-    def _record(self, revision: Revision) -> KeyValue:
+    def _fetch_record(self, revision: Revision) -> KeyValue:
         kv = self.backend.get(revision)
         assert kv is not None, f"revision {revision} is in the index but not in the backend"
         return kv
 
     def do_range(self, request: RangeRequest) -> RangeResponse:
         """Answer a range request, including inside a transaction."""
-        main = self._readable(request.revision)
-        header = Header(self._now)
-        revisions = self._revisions(*bounds(request.key, request.range_end), main)
+        main = self._resolve_revision(request.revision)
+        # The header has the store's current revision even if the request reads an older one.
+        header = Header(self._read_revision)
+        first, end = bounds(request.key, request.range_end)
+        revisions = self._find_revisions(first, end, main)
+        # The index alone gives the count, so it ignores the limit and the filters.
+        count = len(revisions)
         if request.count_only:
-            return RangeResponse(header, count=len(revisions))
-        limit = fetch_limit(request)
-        arranged, more = arrange(
-            [self._record(revision) for revision in (revisions[:limit] if limit else revisions)],
-            request,
-        )
-        return RangeResponse(header, arranged, more, len(revisions))
+            return RangeResponse(header, count=count)
+        if limit := fetch_limit(request):
+            revisions = revisions[:limit]
+        kvs, more = arrange([self._fetch_record(revision) for revision in revisions], request)
+        return RangeResponse(header, kvs, more, count)
 
     # -- writing -----------------------------------------------------------------------------------
 
     def close(self) -> None:
         """End a transaction; if the transaction changed anything, create a new revision."""
-        if self._written:
+        if self._open_writes:
             self.revision += 1
-            self.news, self._written = self._written, []
+            self.news = self._open_writes
+            self._open_writes = []
 
     def do_put(self, request: PutRequest) -> PutResponse:
         """Put a key inside an open transaction."""
-        key, value, lease, wants_previous, keeps_value, keeps_lease = request
-        key = key if type(key) is bytes else to_bytes(key)
+        key = to_bytes(request.key)
+        value = request.value
+        lease = request.lease
         previous = None
-        if wants_previous or keeps_value or keeps_lease:
-            previous = self._read(self.index.get(key), self._now)
-            if previous is None and (keeps_value or keeps_lease):
+        if request.prev_kv or request.ignore_value or request.ignore_lease:
+            previous = self._read(self.index.get(key), self._read_revision)
+        # "Ignore" means "keep what the key has", so the key must exist.
+        if request.ignore_value or request.ignore_lease:
+            if previous is None:
                 raise KeyNotFoundError
-            if previous is not None and keeps_value:
+            if request.ignore_value:
                 value = previous.value
-            if previous is not None and keeps_lease:
+            if request.ignore_lease:
                 lease = previous.lease
-        self._write(key, value if type(value) is bytes else to_bytes(value), lease)
-        return PutResponse(Header(self.revision + 1), previous if wants_previous else None)
+        self._append_put(key, to_bytes(value), lease)
+        # The transaction is still open, so the header has the revision that `close` will create.
+        return PutResponse(Header(self.revision + 1), previous if request.prev_kv else None)
 
-    def _write(self, key: bytes, value: bytes, lease: int) -> None:
+    def _append_put(self, key: bytes, value: bytes, lease: int) -> None:
         """Append a record, and add its revision to the index."""
-        main = self.revision + 1
-        revision = Revision(main, len(self._written))
+        revision = self._next_revision()
         created, version = self.index.setdefault(key, KeyIndex).put(revision)
-        kv = KeyValue(key, created.main, main, version, value, lease)
+        create_revision = created.main
+        mod_revision = revision.main
+        self._append(revision, KeyValue(key, create_revision, mod_revision, version, value, lease))
+
+    def _next_revision(self) -> Revision:
+        """Return the revision of the next write; its sub-revision counts the earlier writes of the
+        open transaction.
+        """
+        return Revision(self.revision + 1, len(self._open_writes))
+
+    def _append(self, revision: Revision, kv: KeyValue) -> None:
+        """Add a record to the backend and to the open transaction."""
         self.backend.append(revision, kv)
-        self._written.append((revision, kv))
-        if self.leases is not None:
-            self._move_lease(key, lease)
+        self._open_writes.append((revision, kv))
+        # Every write replaces the key's lease. A put without one makes the key permanent.
+        self._move_lease(kv.key, kv.lease)
 
     def _move_lease(self, key: bytes, lease: int) -> None:
-        leases = self.leases
-        assert leases is not None
-        old = leases.lease_of(key)
-        if old:
-            leases.detach(old, key)
+        if self.leases is None:
+            return
+        if old_lease := self.leases.lease_of(key):
+            self.leases.detach(old_lease, key)
         if lease:
-            leases.attach(lease, key)
+            self.leases.attach(lease, key)
 
     def do_delete_range(self, request: DeleteRangeRequest) -> DeleteRangeResponse:
         """Delete keys inside an open transaction."""
-        keys = self.find(request.key, request.range_end)
-        for kv in keys:
+        kvs = self.find(request.key, request.range_end)
+        for kv in kvs:
             self._append_tombstone(kv.key)
         return DeleteRangeResponse(
-            Header(self._now), len(keys), tuple(keys) if request.prev_kv else ()
+            Header(self._read_revision),
+            deleted=len(kvs),
+            prev_kvs=tuple(kvs) if request.prev_kv else (),
         )
 
     def _append_tombstone(self, key: bytes) -> None:
-        """Append a tombstone."""
-        revision = Revision(self.revision + 1, len(self._written))
+        """Record a deletion. The key's older records stay, for watches and reads of the past."""
+        revision = self._next_revision()
         history = self.index.get(key)
         assert history is not None
         history.tombstone(revision)
-        kv = KeyValue(key, mod_revision=revision.main)
-        self.backend.append(revision, kv)
-        self._written.append((revision, kv))
-        if self.leases is not None:
-            self._move_lease(key, 0)
+        self._append(revision, KeyValue(key, mod_revision=revision.main))
 
     def delete_keys(self, keys: tuple[bytes, ...]) -> int:
         """Delete these keys as one revision, as when a lease is revoked; return the number of
@@ -250,7 +273,7 @@ class KVStore:
         for key in keys:
             if self.find(key):
                 self._append_tombstone(key)
-        deleted = len(self._written)
+        deleted = len(self._open_writes)
         self.close()
         return deleted
 
@@ -260,18 +283,18 @@ class KVStore:
         """Assert that both trees are valid and consistent; O(records)."""
         self.index.check()
         self.backend.check()
-        known: dict[Revision, bytes] = {}
+        indexed: dict[Revision, bytes] = {}
         for key, history in self.index.items():
             history.check()
-            known |= {
+            indexed |= {
                 revision: key
                 for generation in history.generations
                 for revision in generation.revisions
             }
-        stored = {revision: kv.key for revision, kv in self.backend.items(Revision(0))}
-        lost = {revision: key for revision, key in known.items() if stored.get(revision) != key}
+        stored = {revision: kv.key for revision, kv in self.backend.items()}
+        lost = {revision: key for revision, key in indexed.items() if stored.get(revision) != key}
         assert not lost, f"{lost} is in the index but not in the backend"
-        assert not self._written, "a transaction was left open"
+        assert not self._open_writes, "a transaction was left open"
         assert all(revision.main <= self.revision for revision in stored)
 
     def dump(self) -> dict[str, Any]:
@@ -286,7 +309,7 @@ class KVStore:
                 kv.value.decode("latin-1"),
                 kv.lease,
             ]
-            for revision, kv in self.backend.items(Revision(0))
+            for revision, kv in self.backend.items()
         ]
         return {
             "revision": self.revision,
@@ -302,14 +325,17 @@ class KVStore:
         self.backend = BPlusTree(
             page_records=self.page_records, branch_keys=self.page_records, traced=self.traced
         )
-        self.revision, self.compact_revision, self.news = (
-            dump["revision"],
-            dump["compact_revision"],
-            [],
-        )
+        self.revision = dump["revision"]
+        self.compact_revision = dump["compact_revision"]
+        self.news = []
         for main, sub, key, created, version, value, lease in dump["records"]:
             kv = KeyValue(
-                key.encode("latin-1"), created, main, version, value.encode("latin-1"), lease
+                key=key.encode("latin-1"),
+                create_revision=created,
+                mod_revision=main,
+                version=version,
+                value=value.encode("latin-1"),
+                lease=lease,
             )
             self.put_back(Revision(main, sub), kv)
 
@@ -318,6 +344,8 @@ class KVStore:
         self.backend.append(revision, kv)
         history = self.index.setdefault(kv.key, KeyIndex)
         if history.is_empty:
+            # Compaction may have removed the start of the history. The oldest record then supplies
+            # the creation revision and the version, which can no longer be counted.
             if kv.version:
                 history.restore(Revision(kv.create_revision), revision, kv.version)
             else:
@@ -326,5 +354,6 @@ class KVStore:
             history.put(revision)
         else:
             history.tombstone(revision)
+        # An old record may name a lease that has since been revoked.
         if self.leases is not None and (kv.lease in self.leases or not kv.lease):
             self._move_lease(kv.key, kv.lease)

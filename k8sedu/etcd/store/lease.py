@@ -29,9 +29,11 @@ EXPIRED_MAX = 500
 RETRY_MS = 3_000
 """Time after which an unsuccessful revocation is proposed again."""
 CHECKPOINT_S = 300
+"""Time between two checkpoints of a lease."""
 SPREAD_FROM = 1_000
 """Minimum number of leases for which a new leader spreads the expiry."""
 SPREAD_PER_S = 750
+"""Less than the 1,000 revocations allowed per second, so that other leases can expire, too."""
 
 
 class LeaseKeeper(Protocol):
@@ -62,6 +64,13 @@ class Lease(NamedTuple):
     keys: tuple[bytes, ...] = ()
 
 
+class _Timer(NamedTuple):
+    """An entry in a heap: the time at which a lease needs attention."""
+
+    due_ms: int
+    lease_id: int
+
+
 class _Countdown:
     """The lessor's state of a lease. Keys are in a dict, because its order is the same in every
     run.
@@ -70,7 +79,8 @@ class _Countdown:
     __slots__ = ("expiry_ms", "keys", "remaining_s", "ttl_s")
 
     def __init__(self, ttl_s: int, remaining_s: int = 0) -> None:
-        self.ttl_s, self.remaining_s = ttl_s, remaining_s
+        self.ttl_s = ttl_s
+        self.remaining_s = remaining_s
         self.expiry_ms: int | None = None
         self.keys: dict[bytes, None] = {}
 
@@ -97,14 +107,16 @@ class Lessor:
     def __init__(
         self, *, min_ttl_s: int = 2, is_primary: bool = True, checkpoints: bool = False
     ) -> None:
-        self.min_ttl_s, self.is_primary, self.checkpoints = min_ttl_s, is_primary, checkpoints
+        self.min_ttl_s = min_ttl_s
+        self.is_primary = is_primary
+        self.checkpoints = checkpoints
         self._countdowns: dict[int, _Countdown] = {}
         self._lease_of: dict[bytes, int] = {}
-        self._due: list[
-            tuple[int, int]
-        ] = []  # a heap of (time, lease); outdated entries are skipped
-        self._asked: dict[int, int] = {}  # lease → time to propose its revocation again
-        self._checkpoints: list[tuple[int, int]] = []  # a heap of (time, lease), too
+        self._expiry_timers: list[_Timer] = []
+        """A heap. Renewals and revocations leave outdated timers in it, which are skipped later."""
+        self._retry_at_ms: dict[int, int] = {}
+        """Expired lease → the time at which to propose its revocation again."""
+        self._checkpoint_timers: list[_Timer] = []
 
     def __contains__(self, lease_id: object) -> bool:
         return lease_id in self._countdowns
@@ -124,6 +136,8 @@ class Lessor:
             raise LeaseTTLTooLargeError
         if lease_id in self._countdowns:
             raise LeaseExistsError
+        # Clients cannot renew during an election. etcd's minimum TTL is longer than that: 1.5
+        # election timeouts, rounded up to whole seconds.
         self._countdowns[lease_id] = _Countdown(max(ttl_s, self.min_ttl_s))
         if self.is_primary:
             self._start_countdown(lease_id, now_ms)
@@ -135,9 +149,12 @@ class Lessor:
         Raises:
             LeaseNotFoundError: the lease was never granted, was revoked, or has expired.
         """
-        countdown = self._find(lease_id)
+        countdown = self._find_countdown(lease_id)
+        # An expired lease still exists until its revocation is committed. That entry may already be
+        # in the log, so a renewal could not keep its promise.
         if countdown.expiry_ms is not None and countdown.expiry_ms <= now_ms:
             raise LeaseNotFoundError
+        # Otherwise the countdown would restart from the last checkpoint, not from the full TTL.
         countdown.remaining_s = 0
         if self.is_primary:
             self._start_countdown(lease_id, now_ms)
@@ -150,14 +167,15 @@ class Lessor:
         Raises:
             LeaseNotFoundError: the lease does not exist.
         """
-        keys = tuple(sorted(self._find(lease_id).keys))
+        # Every member must give each tombstone the same sub-revision, or their hashes differ.
+        keys = tuple(sorted(self._find_countdown(lease_id).keys))
         del self._countdowns[lease_id]
-        self._asked.pop(lease_id, None)
+        self._retry_at_ms.pop(lease_id, None)
         for key in keys:
             del self._lease_of[key]
         return keys
 
-    def _find(self, lease_id: int) -> _Countdown:
+    def _find_countdown(self, lease_id: int) -> _Countdown:
         countdown = self._countdowns.get(lease_id)
         if countdown is None:
             raise LeaseNotFoundError
@@ -167,10 +185,10 @@ class Lessor:
         """Start the countdown, and schedule a checkpoint."""
         countdown = self._countdowns[lease_id]
         countdown.expiry_ms = now_ms + extend_ms + countdown.remaining_ttl_s * 1000
-        self._asked.pop(lease_id, None)
-        heappush(self._due, (countdown.expiry_ms, lease_id))
+        self._retry_at_ms.pop(lease_id, None)
+        heappush(self._expiry_timers, _Timer(countdown.expiry_ms, lease_id))
         if self.checkpoints and countdown.remaining_ttl_s > CHECKPOINT_S:
-            heappush(self._checkpoints, (now_ms + CHECKPOINT_S * 1000, lease_id))
+            heappush(self._checkpoint_timers, _Timer(now_ms + CHECKPOINT_S * 1000, lease_id))
 
     # -- keys --------------------------------------------------------------------------------------
 
@@ -180,10 +198,10 @@ class Lessor:
         Raises:
             LeaseNotFoundError: the lease does not exist.
         """
-        countdown = self._find(lease_id)
-        old = self._lease_of.get(key)
-        if old is not None:
-            self.detach(old, key)
+        countdown = self._find_countdown(lease_id)
+        old_lease = self._lease_of.get(key)
+        if old_lease is not None:
+            self.detach(old_lease, key)
         countdown.keys[key] = None
         self._lease_of[key] = lease_id
 
@@ -204,24 +222,33 @@ class Lessor:
         not revoked is returned again after `RETRY_MS`.
         """
         expired_ids: list[int] = []
-        while self._due and self._due[0][0] <= now_ms and len(expired_ids) < limit:
-            when_ms, lease_id = heappop(self._due)
-            if self._is_up_to_date(when_ms, lease_id):
-                self._asked[lease_id] = now_ms + RETRY_MS
-                heappush(self._due, (now_ms + RETRY_MS, lease_id))
-                expired_ids.append(lease_id)
+        while (
+            self._expiry_timers
+            and self._expiry_timers[0].due_ms <= now_ms
+            and len(expired_ids) < limit
+        ):
+            timer = heappop(self._expiry_timers)
+            if self._is_up_to_date(timer):
+                # Raft may drop the proposal, so the lease keeps a timer until it is revoked.
+                self._retry_at_ms[timer.lease_id] = now_ms + RETRY_MS
+                heappush(self._expiry_timers, _Timer(now_ms + RETRY_MS, timer.lease_id))
+                expired_ids.append(timer.lease_id)
         return expired_ids
 
     def next_due_ms(self) -> int | None:
         """Return the time for the next call of `expired` or `due_checkpoints`; None for never."""
-        while self._due and not self._is_up_to_date(*self._due[0]):
-            heappop(self._due)
-        times = [queue[0][0] for queue in (self._due, self._checkpoints) if queue]
+        while self._expiry_timers and not self._is_up_to_date(self._expiry_timers[0]):
+            heappop(self._expiry_timers)
+        times = [
+            queue[0].due_ms for queue in (self._expiry_timers, self._checkpoint_timers) if queue
+        ]
         return min(times, default=None)
 
-    def _is_up_to_date(self, when_ms: int, lease_id: int) -> bool:
-        countdown = self._countdowns.get(lease_id)
-        return countdown is not None and when_ms == self._asked.get(lease_id, countdown.expiry_ms)
+    def _is_up_to_date(self, timer: _Timer) -> bool:
+        countdown = self._countdowns.get(timer.lease_id)
+        if countdown is None:
+            return False
+        return timer.due_ms == self._retry_at_ms.get(timer.lease_id, countdown.expiry_ms)
 
     def remaining_s(self, lease_id: int, *, now_ms: int) -> int:
         """Return the remaining TTL in whole seconds; on members other than the leader, return the
@@ -230,12 +257,10 @@ class Lessor:
         Raises:
             LeaseNotFoundError: the lease does not exist.
         """
-        countdown = self._find(lease_id)
-        return (
-            countdown.remaining_ttl_s
-            if countdown.expiry_ms is None
-            else (countdown.expiry_ms - now_ms) // 1000
-        )
+        countdown = self._find_countdown(lease_id)
+        if countdown.expiry_ms is None:
+            return countdown.remaining_ttl_s
+        return (countdown.expiry_ms - now_ms) // 1000
 
     # -- changes of leadership ---------------------------------------------------------------------
 
@@ -247,26 +272,35 @@ class Lessor:
         750 expire per second.
         """
         self.is_primary = True
+        # Renewals do not go through the log, so the new leader must assume that each lease was
+        # renewed a moment ago. Only a checkpoint tells it otherwise.
         for lease_id in self._countdowns:
             self._start_countdown(lease_id, now_ms, extend_ms=extend_ms)
         if len(self._countdowns) >= SPREAD_FROM:
-            self._spread(now_ms, extend_ms)
+            self._spread_expiries(now_ms, extend_ms)
 
-    def _spread(self, now_ms: int, extend_ms: int) -> None:
-        rests_ms = sorted(
+    def _spread_expiries(self, now_ms: int, extend_ms: int) -> None:
+        """Delay the leases that exceed `SPREAD_PER_S` in a burst of expiries."""
+        by_expiry = sorted(
             ((countdown.expiry_ms or 0) - now_ms, lease_id)
             for lease_id, countdown in self._countdowns.items()
         )
-        base_ms = rests_ms[0][0]
-        window_ms, count = base_ms + 1_000, 0
-        for rest_ms, lease_id in rests_ms:
-            if rest_ms > window_ms:
-                base_ms, window_ms, count = rest_ms, rest_ms + 1_000, 1
+        base_ms, _ = by_expiry[0]
+        window_end_ms = base_ms + 1_000
+        count = 0
+        for remaining_ms, lease_id in by_expiry:
+            if remaining_ms > window_end_ms:
+                # This lease expires after the burst, so it begins a new one.
+                base_ms = remaining_ms
+                window_end_ms = remaining_ms + 1_000
+                count = 1
                 continue
             count += 1
             if count > SPREAD_PER_S:
-                delay_ms = 1_000 * count // SPREAD_PER_S - (rest_ms - base_ms)
-                window_ms = base_ms + delay_ms
+                # The n-th lease of a burst is due n / SPREAD_PER_S seconds after the first. A lease
+                # that already expires later than the first needs only the difference.
+                delay_ms = 1_000 * count // SPREAD_PER_S - (remaining_ms - base_ms)
+                window_end_ms = base_ms + delay_ms
                 self._start_countdown(lease_id, now_ms, extend_ms=delay_ms + extend_ms)
 
     def demote(self) -> None:
@@ -274,19 +308,21 @@ class Lessor:
         self.is_primary = False
         for countdown in self._countdowns.values():
             countdown.expiry_ms = None
-        self._due.clear()
-        self._asked.clear()
-        self._checkpoints.clear()
+        self._expiry_timers.clear()
+        self._retry_at_ms.clear()
+        self._checkpoint_timers.clear()
 
     def due_checkpoints(self, *, now_ms: int) -> list[tuple[int, int]]:
         """Return the leases that need a checkpoint now, each with its remaining TTL in seconds."""
         checkpoints = {}
-        while self._checkpoints and self._checkpoints[0][0] <= now_ms:
-            _, lease_id = heappop(self._checkpoints)
+        while self._checkpoint_timers and self._checkpoint_timers[0].due_ms <= now_ms:
+            lease_id = heappop(self._checkpoint_timers).lease_id
             countdown = self._countdowns.get(lease_id)
             if countdown is None or countdown.expiry_ms is None or countdown.expiry_ms <= now_ms:
                 continue
+            # Round up, because a lease may last longer than granted but never shorter.
             remaining_ttl_s = ceil((countdown.expiry_ms - now_ms) / 1000)
+            # A new leader assumes the full TTL anyway, so that is not worth a log entry.
             if remaining_ttl_s < countdown.ttl_s:
                 checkpoints[lease_id] = remaining_ttl_s
         return sorted(checkpoints.items())
@@ -297,9 +333,9 @@ class Lessor:
         Raises:
             LeaseNotFoundError: the lease does not exist.
         """
-        self._find(lease_id).remaining_s = remaining_s
+        self._find_countdown(lease_id).remaining_s = remaining_s
         if self.checkpoints and self.is_primary and remaining_s > CHECKPOINT_S:
-            heappush(self._checkpoints, (now_ms + CHECKPOINT_S * 1000, lease_id))
+            heappush(self._checkpoint_timers, _Timer(now_ms + CHECKPOINT_S * 1000, lease_id))
 
     # -- leases as values --------------------------------------------------------------------------
 
@@ -309,13 +345,13 @@ class Lessor:
         Raises:
             LeaseNotFoundError: the lease does not exist.
         """
-        countdown = self._find(lease_id)
+        countdown = self._find_countdown(lease_id)
         return Lease(
             lease_id,
-            countdown.ttl_s,
-            countdown.expiry_ms,
-            countdown.remaining_s,
-            tuple(sorted(countdown.keys)),
+            ttl_s=countdown.ttl_s,
+            expiry_ms=countdown.expiry_ms,
+            remaining_s=countdown.remaining_s,
+            keys=tuple(sorted(countdown.keys)),
         )
 
     @property
@@ -342,8 +378,8 @@ class Lessor:
             self.promote(now_ms=now_ms)
 
     def check(self) -> None:
-        """Assert that leases and keys refer to each other, and that every expiry is scheduled; O(n
-        log n).
+        """Assert that leases and keys refer to each other, and that every expiry is scheduled;
+        O(n log n).
         """
         pairs = {
             key: lease_id
@@ -356,5 +392,6 @@ class Lessor:
             assert (countdown.expiry_ms is not None) == self.is_primary
             assert (
                 countdown.expiry_ms is None
-                or (self._asked.get(lease_id, countdown.expiry_ms), lease_id) in self._due
+                or (self._retry_at_ms.get(lease_id, countdown.expiry_ms), lease_id)
+                in self._expiry_timers
             )

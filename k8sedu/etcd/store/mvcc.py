@@ -34,11 +34,10 @@ from k8sedu.etcd.releases import Release
 from k8sedu.etcd.revision import Revision
 from k8sedu.etcd.store.file_size import used_bytes
 from k8sedu.etcd.store.hashkv import hash_records
-from k8sedu.etcd.store.kvstore import KVStore
+from k8sedu.etcd.store.kvstore import LAST_SUB, KVStore
 from k8sedu.etcd.store.lease import LeaseKeeper
 from k8sedu.etcd.store.request_validation import check
-from k8sedu.etcd.store.txn import check_runs, choose, run
-from k8sedu.raft.algorithm.messages import new
+from k8sedu.etcd.store.txn import check_operations, choose, run
 
 
 class Store(KVStore):
@@ -49,7 +48,7 @@ class Store(KVStore):
     (2, 3)
     >>> store.get("a").value, store.get("a", revision=2).value
     (b'2', b'1')
-    >>> store.range("a", prev := "b").count, store.delete_range("zz").header.revision
+    >>> store.range("a", "b").count, store.delete_range("zz").header.revision
     (1, 3)
 
     Keys and values are bytes; strings are encoded as UTF-8. `order` and `page_records` are the node
@@ -68,7 +67,8 @@ class Store(KVStore):
         traced: bool = False,
     ) -> None:
         super().__init__(order=order, page_records=page_records, leases=leases, traced=traced)
-        self.release, self.max_txn_ops = Release.parse(release), max_txn_ops
+        self.release = Release.parse(release)
+        self.max_txn_ops = max_txn_ops
         self.allocated_bytes = 0
         """The largest size that the file had before a compaction. It keeps this size until it is
         defragmented.
@@ -132,6 +132,7 @@ class Store(KVStore):
     # -- one transaction each ----------------------------------------------------------------------
 
     def _put(self, request: PutRequest) -> PutResponse:
+        # `check` cannot do this: the lease may be revoked while the request is in the Raft log.
         if request.lease and not self.knows_lease(request.lease):
             raise LeaseNotFoundError
         response = self.do_put(request)
@@ -145,10 +146,11 @@ class Store(KVStore):
 
     def _txn(self, request: TxnRequest) -> TxnResponse:
         choice = choose(self, request)
-        check_runs(self, request, choice)
+        # The store has no rollback, so every error must be found before the first write.
+        check_operations(self, request, choice)
         responses = run(self, request, choice)
         self.close()
-        return new(TxnResponse, (Header(self.revision), choice.succeeded, responses))
+        return TxnResponse(Header(self.revision), choice.succeeded, responses)
 
     # -- compaction --------------------------------------------------------------------------------
 
@@ -159,44 +161,46 @@ class Store(KVStore):
         if request.revision > self.revision:
             raise FutureRevisionError
         self.compact_revision = request.revision
+        # Compaction frees pages inside the file. Only defragmentation makes the file smaller.
         self.allocated_bytes = max(self.allocated_bytes, used_bytes(self.backend))
-        available: set[Revision] = set()
-        gone = []
-        for key, history in self.index.items():
-            history.compact(
-                request.revision, available, keeps_tombstone=self.release.keeps_tombstone
-            )
-            if history.is_empty:
-                gone.append(key)
-        for key in gone:
-            self.index.delete(key)
-        last = Revision(request.revision, 2**62)
-        for revision in [
-            revision
-            for revision, _ in self.backend.items(Revision(0), last)
-            if revision not in available
-        ]:
-            self.backend.delete(revision)
+        # The index goes first: the backend is ordered by revision, so it cannot tell whether a
+        # record is the newest one of its key.
+        available = self._compact_index(request.revision)
+        old_records = list(self.backend.items(last=Revision(request.revision, LAST_SUB)))
+        for revision, _ in old_records:
+            if revision not in available:
+                self.backend.delete(revision)
         return CompactionResponse(Header(self.revision))
 
-    def _hash_kv(self, request: HashKVRequest) -> HashKVResponse:
-        revision, first = request.revision, self.compact_revision
-        if 0 < revision < first or (0 < revision == first and not self.release.hashes_compacted):
-            raise CompactedError
-        if revision > self.revision:
-            raise FutureRevisionError
-        revision = revision or self.revision
+    def _compact_index(self, main: int) -> set[Revision]:
+        """Compact the history of every key; return the revisions up to `main` that remain."""
         available: set[Revision] = set()
-        for (
-            _key,
-            history,
-        ) in self.index.items():  # noqa: PERF102 (this tree is not a dict and has no values())
-            history.keep(revision, available)
-        value = hash_records(
-            self.backend.items(Revision(0), Revision(revision, 2**62)),
-            compact_revision=first,
-            available=available,
-        )
+        empty_keys = []
+        for key, history in self.index.items():
+            history.compact(main, available, keeps_tombstone=self.release.keeps_tombstone)
+            if history.is_empty:
+                empty_keys.append(key)
+        # A deleted key leaves the index only now, together with its last tombstone.
+        for key in empty_keys:
+            self.index.delete(key)
+        return available
+
+    def _hash_kv(self, request: HashKVRequest) -> HashKVResponse:
+        if 0 < request.revision < self.compact_revision:
+            raise CompactedError
+        # Older releases can read the compacted revision itself, but refuse to hash it.
+        if 0 < request.revision == self.compact_revision and not self.release.hashes_compacted:
+            raise CompactedError
+        if request.revision > self.revision:
+            raise FutureRevisionError
+        main = request.revision or self.revision
+        available: set[Revision] = set()
+        for _, history in self.index.items():  # noqa: PERF102 (a BTree has no values())
+            history.keep(main, available)
+        records = self.backend.items(last=Revision(main, LAST_SUB))
         return HashKVResponse(
-            Header(self.revision), value, first, revision if self.release.tells_hash_revision else 0
+            Header(self.revision),
+            hash=hash_records(records, compact_revision=self.compact_revision, available=available),
+            compact_revision=self.compact_revision,
+            hash_revision=main if self.release.tells_hash_revision else 0,
         )

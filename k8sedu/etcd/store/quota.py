@@ -32,7 +32,8 @@ class Quota:
     """
 
     def __init__(self, store: Store, *, limit_bytes: int = 0) -> None:
-        self.store, self.limit_bytes = store, limit_bytes
+        self.store = store
+        self.limit_bytes = limit_bytes
         self.alarms: dict[Alarm, None] = {}
 
     @property
@@ -43,9 +44,10 @@ class Quota:
     def is_exceeded_by(self, request: Any) -> bool:
         """Return whether a request would exceed the quota, so that the member raises the alarm."""
         cost_bytes = _cost_bytes(request)
-        return bool(self.limit_bytes and cost_bytes) and (
-            self.size_bytes + cost_bytes >= self.limit_bytes
-        )
+        # Reads and deletes cost nothing. They must pass, or a full database could not recover.
+        if not self.limit_bytes or not cost_bytes:
+            return False
+        return self.size_bytes + cost_bytes >= self.limit_bytes
 
     def check(self, request: Any) -> None:
         """Reject a request that needs space during the alarm.
@@ -53,15 +55,17 @@ class Quota:
         Raises:
             NoSpaceError: the alarm is active.
         """
+        # The alarm decides, not this member's size: files differ in size, but all members must
+        # reject the same requests.
         if self.alarms and _cost_bytes(request):
             raise NoSpaceError
 
     def handle(self, request: AlarmRequest) -> tuple[Alarm, ...]:
         """Raise, disarm or list alarms, and return them."""
-        asked = Alarm(request.memberID, request.alarm)
+        alarm = Alarm(request.memberID, request.alarm)
         if request.action == "ACTIVATE":
-            self.alarms[asked] = None
-            return (asked,)
+            self.alarms[alarm] = None
+            return (alarm,)
         alarms = tuple(self.alarms)
         if request.action == "DEACTIVATE":
             self.alarms.clear()
@@ -77,6 +81,7 @@ def _cost_bytes(request: Any) -> int:
     if isinstance(request, PutRequest):
         return PUT_BYTES + len(request.key) + len(request.value)
     if isinstance(request, TxnRequest):
+        # The comparisons have not run yet, so the larger branch counts (etcd's costTxn).
         branches = (request.success, request.failure)
         return max(sum(map(_cost_bytes, operations)) for operations in branches)
     return PUT_BYTES if isinstance(request, LeaseGrantRequest) else 0

@@ -37,9 +37,12 @@ def bounds(key: Text, range_end: Text) -> Bounds:
     >>> bounds("a", ""), bounds("a", "c"), bounds("a", b"\0")
     ((b'a', b'a\x00'), (b'a', b'c'), (b'a', None))
     """
-    first, end = to_bytes(key), to_bytes(range_end)
+    first = to_bytes(key)
+    end = to_bytes(range_end)
     if not end:
+        # Without an end, the request means one key. Adding a zero byte gives the next key.
         return first, first + b"\0"
+    # No range can end at a single zero byte, the smallest key, so the API uses it for "no end".
     return first, None if end == NO_END else end
 
 
@@ -47,42 +50,43 @@ def fetch_limit(request: RangeRequest) -> int:
     """Return the number of keys to read; 0 for all. One key more than the limit is read, to find
     out whether there are more.
     """
-    return (
-        0
-        if request.limit <= 0 or request.sort_order != "NONE" or _has_filters(request)
-        else request.limit + 1
-    )
+    if request.limit <= 0:
+        return 0
+    # After sorting or filtering, any key of the range may come first, so all must be read.
+    if request.sort_order != "NONE" or _has_filters(request):
+        return 0
+    return request.limit + 1
 
 
 def arrange(kvs: list[KeyValue], request: RangeRequest) -> tuple[tuple[KeyValue, ...], bool]:
     """Filter, sort and limit the keys; also return whether the limit left keys out."""
-    kept = [kv for kv in kvs if _passes(kv, request)] if _has_filters(request) else kvs
-    order = (
-        "ASCEND"
-        if request.sort_order == "NONE" and request.sort_target != "KEY"
-        else request.sort_order
-    )
+    results = [kv for kv in kvs if _passes_filters(kv, request)] if _has_filters(request) else kvs
+    order = request.sort_order
+    # The index already returns keys in ascending order. Other targets need a sort to match that.
+    if order == "NONE" and request.sort_target != "KEY":
+        order = "ASCEND"
     if order != "NONE":
-        kept = sorted(kept, key=SORT_KEYS[request.sort_target], reverse=order == "DESCEND")
-    more = 0 < request.limit < len(kept)
+        results = sorted(results, key=SORT_KEYS[request.sort_target], reverse=order == "DESCEND")
+    more = 0 < request.limit < len(results)
     if more:
-        kept = kept[: request.limit]
+        results = results[: request.limit]
     if request.keys_only:
-        kept = [kv._replace(value=b"") for kv in kept]
-    return tuple(kept), more
+        results = [kv._replace(value=b"") for kv in results]
+    return tuple(results), more
 
 
 def _has_filters(request: RangeRequest) -> bool:
-    by_change = request.min_mod_revision or request.max_mod_revision
-    return bool(by_change or request.min_create_revision or request.max_create_revision)
+    by_mod_revision = request.min_mod_revision or request.max_mod_revision
+    return bool(by_mod_revision or request.min_create_revision or request.max_create_revision)
 
 
-def _passes(kv: KeyValue, request: RangeRequest) -> bool:
+def _passes_filters(kv: KeyValue, request: RangeRequest) -> bool:
     """Return whether the key passes all filters of the request."""
     limits = (
         (kv.mod_revision, request.min_mod_revision, request.max_mod_revision),
         (kv.create_revision, request.min_create_revision, request.max_create_revision),
     )
+    # A bound of 0 is not set, because protobuf does not distinguish 0 from a missing field.
     return all(
         (not low or revision >= low) and (not high or revision <= high)
         for revision, low, high in limits

@@ -52,6 +52,7 @@ def check(request: Any, *, max_txn_ops: int) -> None:
     if isinstance(request, TxnRequest):
         _check_txn(request, max_txn_ops)
         for branch in (request.success, request.failure):
+            # A conflict takes two operations, but a nested transaction may contain both.
             if len(branch) > 1 or (branch and isinstance(branch[0], TxnRequest)):
                 _check_intervals(branch)
     elif type(request) in RULES:
@@ -59,16 +60,17 @@ def check(request: Any, *, max_txn_ops: int) -> None:
 
 
 def _check_delete(request: DeleteRangeRequest) -> None:
-    _need_key(request.key)
+    _require_key(request.key)
 
 
-def _need_key(key: bytes | str) -> None:
+def _require_key(key: bytes | str) -> None:
     if not key:
         raise EmptyKeyError
 
 
 def _check_put(request: PutRequest) -> None:
-    _need_key(request.key)
+    _require_key(request.key)
+    # A put cannot both keep the old value and set a new one. The same holds for its lease.
     if request.ignore_value and request.value:
         raise ValueProvidedError
     if request.ignore_lease and request.lease:
@@ -76,21 +78,22 @@ def _check_put(request: PutRequest) -> None:
 
 
 def _check_range(request: RangeRequest) -> None:
-    _need_key(request.key)
+    _require_key(request.key)
     if request.sort_target not in SORT_KEYS or request.sort_order not in SORT_ORDERS:
         raise InvalidSortOptionError
 
 
-def _check_txn(request: TxnRequest, room: int) -> None:
+def _check_txn(request: TxnRequest, max_ops: int) -> None:
     """Check a transaction; a nested one shares the operation limit of the outer one."""
+    # The limit applies to each of the three lists, not to their sum.
     used = max(len(request.compare), len(request.success), len(request.failure))
-    if used > room:
+    if used > max_ops:
         raise TooManyOpsError
     for compare in request.compare:
-        _need_key(compare.key)
+        _require_key(compare.key)
     for operation in (*request.success, *request.failure):
         if isinstance(operation, TxnRequest):
-            _check_txn(operation, room - used)
+            _check_txn(operation, max_ops - used)
         else:
             RULES[type(operation)](operation)
 
@@ -100,42 +103,45 @@ def _check_intervals(operations: Iterable[RequestOp]) -> tuple[set[bytes], list[
     they overlap.
     """
     operations = tuple(operations)
-    deleted = [
-        _interval(operation)
+    # All deletes are collected first, so a put conflicts with a later delete, too.
+    deleted_ranges = [
+        _deleted_interval(operation)
         for operation in operations
         if isinstance(operation, DeleteRangeRequest)
     ]
-    written: set[bytes] = set()
+    put_keys: set[bytes] = set()
     for operation in operations:
         if isinstance(operation, TxnRequest):
-            _check_branches(operation, written, deleted)
+            _check_branches(operation, put_keys, deleted_ranges)
     for operation in operations:
         if isinstance(operation, PutRequest):
-            _add(to_bytes(operation.key), written, deleted)
-    return written, deleted
+            _claim_key(to_bytes(operation.key), put_keys, deleted_ranges)
+    return put_keys, deleted_ranges
 
 
-def _check_branches(request: TxnRequest, written: set[bytes], deleted: list[Interval]) -> None:
+def _check_branches(
+    request: TxnRequest, put_keys: set[bytes], deleted_ranges: list[Interval]
+) -> None:
     """Check a nested transaction against the outer one; its two branches can write the same keys,
     since only one runs.
     """
     on_success, deleted_on_success = _check_intervals(request.success)
     on_failure, deleted_on_failure = _check_intervals(request.failure)
     for key in sorted(on_success):
-        _add(key, written, deleted)
+        _claim_key(key, put_keys, deleted_ranges)
     for key in sorted(on_failure):
-        _add(key, written - on_success, deleted)
-    written |= on_failure
-    deleted += deleted_on_success + deleted_on_failure
+        _claim_key(key, put_keys - on_success, deleted_ranges)
+    put_keys |= on_failure
+    deleted_ranges += deleted_on_success + deleted_on_failure
 
 
-def _add(key: bytes, written: set[bytes], deleted: list[Interval]) -> None:
-    if key in written or any(_covers(interval, key) for interval in deleted):
+def _claim_key(key: bytes, put_keys: set[bytes], deleted_ranges: list[Interval]) -> None:
+    if key in put_keys or any(_covers(interval, key) for interval in deleted_ranges):
         raise DuplicateKeyError
-    written.add(key)
+    put_keys.add(key)
 
 
-def _interval(request: DeleteRangeRequest) -> Interval:
+def _deleted_interval(request: DeleteRangeRequest) -> Interval:
     key = to_bytes(request.key)
     return key, to_bytes(request.range_end) or key + b"\0"
 

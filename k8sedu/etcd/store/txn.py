@@ -35,7 +35,6 @@ from k8sedu.etcd.errors import (
     LeaseNotFoundError,
 )
 from k8sedu.etcd.store.kvstore import KVStore
-from k8sedu.raft.algorithm.messages import new
 
 RESULTS = {
     "EQUAL": operator.eq,
@@ -53,6 +52,7 @@ FIELDS = {
 """Compare target → the field of `KeyValue` and `Compare` that it uses."""
 
 ABSENT = KeyValue(b"")
+"""Stands for a missing key. Its numbers are 0, so `create_revision = 0` means "does not exist"."""
 
 
 class Choice(NamedTuple):
@@ -80,26 +80,26 @@ def holds(compare: Compare, kvs: list[KeyValue]) -> bool:
     ... )
     (True, False)
     """
+    # In gRPC, a missing value looks like an empty one, so etcd refuses to compare it.
     if not kvs and compare.target == "VALUE":
         return False
-    field, result = FIELDS[compare.target], RESULTS[compare.result]
+    field = FIELDS[compare.target]
+    relation = RESULTS[compare.result]
     operand = to_bytes(compare.value) if compare.target == "VALUE" else getattr(compare, field)
-    return not [kv for kv in kvs or (ABSENT,) if not result(getattr(kv, field), operand)]
+    return all(relation(getattr(kv, field), operand) for kv in kvs or [ABSENT])
 
 
 def choose(store: KVStore, request: TxnRequest) -> Choice:
     """Evaluate all comparisons on the current store, including those in nested transactions."""
-    succeeded = True
-    for compare in request.compare:
-        if not holds(compare, store.find(compare.key, compare.range_end)):
-            succeeded = False
-            break
+    succeeded = all(
+        holds(compare, store.find(compare.key, compare.range_end)) for compare in request.compare
+    )
     branch = request.success if succeeded else request.failure
     inner = [choose(store, operation) for operation in branch if type(operation) is TxnRequest]
-    return new(Choice, (succeeded, tuple(inner)))
+    return Choice(succeeded, tuple(inner))
 
 
-def check_runs(store: KVStore, request: TxnRequest, choice: Choice) -> None:
+def check_operations(store: KVStore, request: TxnRequest, choice: Choice) -> None:
     """Before the first write, check that no operation in the chosen branches will fail: first all
     puts, then all ranges.
 
@@ -107,7 +107,9 @@ def check_runs(store: KVStore, request: TxnRequest, choice: Choice) -> None:
         KeyNotFoundError, LeaseNotFoundError, FutureRevisionError, CompactedError: an operation
             would fail, so none runs.
     """
-    operations = tuple(chosen(request, choice)) if choice.inner else choice.branch(request)
+    operations = tuple(chosen_operations(request, choice))
+    # Two passes, as in etcd: if a put and a range are both invalid, the client gets the put's error
+    # even if the range comes first.
     for operation in operations:
         if isinstance(operation, PutRequest):
             _check_put(store, operation)
@@ -116,12 +118,12 @@ def check_runs(store: KVStore, request: TxnRequest, choice: Choice) -> None:
             _check_range(store, operation)
 
 
-def chosen(request: TxnRequest, choice: Choice) -> Iterator[RequestOp]:
+def chosen_operations(request: TxnRequest, choice: Choice) -> Iterator[RequestOp]:
     """Return the operations that will run; nested transactions are replaced by their operations."""
     inner = iter(choice.inner)
     for operation in choice.branch(request):
         if isinstance(operation, TxnRequest):
-            yield from chosen(operation, next(inner))
+            yield from chosen_operations(operation, next(inner))
         else:
             yield operation
 
@@ -146,10 +148,10 @@ def _check_range(store: KVStore, request: RangeRequest) -> None:
 def run(store: KVStore, request: TxnRequest, choice: Choice) -> tuple[ResponseOp, ...]:
     """Run the chosen branch; the caller opens and closes the revision."""
     inner = iter(choice.inner)
-    return tuple([_run_one(store, operation, inner) for operation in choice.branch(request)])
+    return tuple([_run_operation(store, operation, inner) for operation in choice.branch(request)])
 
 
-def _run_one(store: KVStore, operation: RequestOp, inner: Iterator[Choice]) -> ResponseOp:
+def _run_operation(store: KVStore, operation: RequestOp, inner: Iterator[Choice]) -> ResponseOp:
     if isinstance(operation, PutRequest):
         return store.do_put(operation)
     if isinstance(operation, RangeRequest):
@@ -157,4 +159,5 @@ def _run_one(store: KVStore, operation: RequestOp, inner: Iterator[Choice]) -> R
     if isinstance(operation, DeleteRangeRequest):
         return store.do_delete_range(operation)
     choice = next(inner)
+    # A nested transaction has no revision of its own, and etcd leaves its header empty.
     return TxnResponse(Header(), choice.succeeded, run(store, operation, choice))

@@ -27,12 +27,12 @@ class Watcher:
         "bounds",
         "filters",
         "group",
-        "kept",
         "min_revision",
+        "needs_progress",
         "request",
         "start_revision",
         "stream",
-        "tells_progress",
+        "unsent_response",
         "wants_previous",
         "watch_id",
     )
@@ -47,20 +47,26 @@ class Watcher:
         start_revision: int,
         group: str,
     ) -> None:
-        self.watch_id, self.stream, self.request, self.bounds = watch_id, stream, request, bounds
-        self.start_revision = self.min_revision = start_revision
+        self.watch_id = watch_id
+        self.stream = stream
+        self.request = request
+        self.bounds = bounds
+        self.start_revision = start_revision
+        self.min_revision = start_revision
+        """The first revision that the watcher has not seen yet."""
         self.filters: frozenset[FilterType] = frozenset(request.filters)
         self.wants_previous = request.prev_kv
         self.group = group
-        self.kept: WatchResponse | None = None
+        self.unsent_response: WatchResponse | None = None
         """The response of a victim that did not fit into its stream."""
-        self.tells_progress = True
+        self.needs_progress = True
         """Whether nothing has been sent since the last progress notification, so that a new one is
         useful.
         """
 
     def wants(self, event: Event) -> bool:
         """Return whether the event passes the filters of the watch."""
+        # A filter names the events to leave out: NOPUT or NODELETE.
         return not self.filters or f"NO{event.type}" not in self.filters
 
     def covers(self, key: bytes) -> bool:
@@ -75,24 +81,26 @@ class Watchers:
     """
 
     def __init__(self) -> None:
-        self._of_key: dict[bytes, dict[tuple[int, int], Watcher]] = {}
+        self._by_key: dict[bytes, dict[tuple[int, int], Watcher]] = {}
         self._ranges: dict[tuple[int, int], Watcher] = {}
         self._sorted: list[Watcher] | None = None
+        """The range watchers by their first key; None after a change, until the next search."""
         self._starts: list[bytes] = []
         self._reach: list[bytes | None] = []
+        """For each sorted range, the furthest end of the ranges up to it; None for no end."""
 
     def __bool__(self) -> bool:
-        return bool(self._of_key or self._ranges)
+        return bool(self._by_key or self._ranges)
 
     def __len__(self) -> int:
-        return len(self._ranges) + sum(map(len, self._of_key.values()))
+        return len(self._ranges) + sum(map(len, self._by_key.values()))
 
     def add(self, watcher: Watcher) -> None:
         """Add a watcher."""
         first, end = watcher.bounds
         name = (watcher.stream, watcher.watch_id)
         if end == first + b"\0":
-            self._of_key.setdefault(first, {})[name] = watcher
+            self._by_key.setdefault(first, {})[name] = watcher
         else:
             self._ranges[name] = watcher
             self._sorted = None
@@ -102,39 +110,41 @@ class Watchers:
         first, end = watcher.bounds
         name = (watcher.stream, watcher.watch_id)
         if end == first + b"\0":
-            of_key = self._of_key.get(first, {})
-            of_key.pop(name, None)
-            if not of_key:
-                self._of_key.pop(first, None)
+            key_watchers = self._by_key.get(first, {})
+            key_watchers.pop(name, None)
+            if not key_watchers:
+                self._by_key.pop(first, None)
         elif self._ranges.pop(name, None) is not None:
             self._sorted = None
 
     def of(self, key: bytes) -> list[Watcher]:
         """Return the watchers of a key."""
-        watching = list(self._of_key[key].values()) if key in self._of_key else []
-        ranges = self._sorted if self._sorted is not None else self._sort()
-        place, reach = bisect_right(self._starts, key), self._reach
-        while place:
-            place -= 1  # this range starts at the key or before it
-            furthest = reach[place]
+        matches = list(self._by_key[key].values()) if key in self._by_key else []
+        ranges = self._sorted if self._sorted is not None else self._sort_ranges()
+        # Only ranges that start at the key or before it can include the key.
+        for position in reversed(range(bisect_right(self._starts, key))):
+            # A range that ends too early does not stop the search: a longer one may precede it.
+            furthest = self._reach[position]
             if furthest is not None and furthest <= key:
                 break
-            end = ranges[place].bounds[1]
-            if end is None or key < end:
-                watching.append(ranges[place])
-        return watching
+            if ranges[position].covers(key):
+                matches.append(ranges[position])
+        return matches
 
-    def _sort(self) -> list[Watcher]:
-        ordered = sorted(
-            self._ranges.values(),
-            key=lambda watcher: (watcher.bounds[0], watcher.stream, watcher.watch_id),
-        )
-        self._starts = [watcher.bounds[0] for watcher in ordered]
+    def _sort_ranges(self) -> list[Watcher]:
+        ordered = sorted(self._ranges.values(), key=_sort_key)
+        self._starts = []
         self._reach = []
         furthest: bytes | None = b""
         for watcher in ordered:
-            end = watcher.bounds[1]
+            first, end = watcher.bounds
+            self._starts.append(first)
             furthest = None if end is None or furthest is None else max(furthest, end)
             self._reach.append(furthest)
         self._sorted = ordered
         return ordered
+
+
+def _sort_key(watcher: Watcher) -> tuple[bytes, int, int]:
+    first, _ = watcher.bounds
+    return first, watcher.stream, watcher.watch_id

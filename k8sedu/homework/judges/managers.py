@@ -105,7 +105,7 @@ def played(cell: Cell, value: Any) -> Outcome | str:
         _shares(left, machine["capacity"])
         for left, machine in zip(free, cell["machines"], strict=True)
     ]
-    lost = sum(scoring.stranded(share) for share in shares) / len(shares)
+    lost = sum(scoring.stranded_share(share) for share in shares) / len(shares)
     return Outcome(sum(place is not None for place in value), lost)
 
 

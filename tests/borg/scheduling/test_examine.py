@@ -6,7 +6,7 @@ import pytest
 
 from k8sedu.borg.cluster_state.cell import Cell
 from k8sedu.borg.cluster_state.jobs import BorgJob, Constraint, Task
-from k8sedu.borg.scheduling.equivalence_classes import Group
+from k8sedu.borg.scheduling.equivalence_classes import EquivalenceClass
 from k8sedu.borg.scheduling.examine import OUT, Examiner
 from k8sedu.borg.scheduling.scoring import Share, Shares, best_fit
 from k8sedu.borg.scheduling.weights import Weights
@@ -64,7 +64,7 @@ def test_a_score_is_the_sum_of_its_weighted_parts(
 ) -> None:
     """Wishes count in proportion, the other kind of task earns a bonus, and each victim costs."""
     judge = examiner()
-    group = Group(judge.cell, wanted.requirement)
+    group = EquivalenceClass(judge.cell, wanted.requirement)
     explained = {name: part for name, part in judge.explain(group, at).items() if part}
     assert explained == pytest.approx(parts)
     assert (
@@ -77,7 +77,7 @@ def test_a_score_is_the_sum_of_its_weighted_parts(
 def test_each_check_and_each_scoring_is_counted() -> None:
     """Every machine is checked, and only the feasible ones are scored, in columns or one by one."""
     judge = examiner()
-    group = Group(judge.cell, task("t", 3_000, 0).requirement)
+    group = EquivalenceClass(judge.cell, task("t", 3_000, 0).requirement)
     for _ in range(2):
         assert judge.examine(group).tolist()[1:] == [OUT, OUT]
         assert [judge.examine_one(group, at) for at in range(3)][1:] == [OUT, OUT]
@@ -93,7 +93,7 @@ def test_a_scorer_never_sees_a_negative_share() -> None:
     cell = Cell([Machine("m1", SIZE)])
     cell.adopt(task("large", 2_000, 5_000), "m1")
     judge = Examiner(cell, scorer=free_before)
-    group = Group(cell, task("t", 1_000, 0).requirement)
+    group = EquivalenceClass(cell, task("t", 1_000, 0).requirement)
     assert judge.examine(group).tolist() == [judge.examine_one(group, 0)] == [0.5]
 
 
@@ -102,5 +102,5 @@ def test_only_resources_of_all_machines_are_scored(gpus: tuple[int, int], score:
     """A cell without a common resource has no fit; the smallest amount is enough for one."""
     cell = Cell([Machine(f"m{at}", Resources(0, 0, 0, gpu)) for at, gpu in enumerate(gpus)])
     judge = Examiner(cell, scorer=best_fit)
-    group = Group(cell, Task(BorgJob("t", "ann", Resources(0, 0, 0, 1)), 0).requirement)
+    group = EquivalenceClass(cell, Task(BorgJob("t", "ann", Resources(0, 0, 0, 1)), 0).requirement)
     assert judge.examine(group)[0] == judge.examine_one(group, 0) == score

@@ -4,8 +4,8 @@ from __future__ import annotations
 
 from k8sedu.borg.cluster_state.cell import Cell
 from k8sedu.borg.cluster_state.jobs import BorgJob, Constraint, Task
-from k8sedu.borg.scheduling.equivalence_classes import Group
-from k8sedu.borg.scheduling.feasibility import feasible, is_feasible, reasons
+from k8sedu.borg.scheduling.equivalence_classes import EquivalenceClass
+from k8sedu.borg.scheduling.feasibility import check_feasibility, is_feasible, reasons
 from k8sedu.trace import Frozen
 from k8sedu.workload import Machine, Resources
 
@@ -25,9 +25,9 @@ def test_a_feasible_machine_is_up_suitable_and_large_enough() -> None:
     )
     cell.lose("down")
     task = Task(BorgJob("t", "ann", exact, hard=(Constraint("flash", "yes"),)), 0)
-    group = Group(cell, task.requirement)
+    group = EquivalenceClass(cell, task.requirement)
     one_by_one = [
         is_feasible(group, at, cell.free_capacity.free(at, group.level)) for at in range(5)
     ]
-    assert feasible(group).tolist() == one_by_one == [True, False, False, False, False]
+    assert check_feasibility(group).tolist() == one_by_one == [True, False, False, False, False]
     assert reasons(cell, task) == {"down": 1, "is not flash=yes": 1, "too little memory": 2}

@@ -6,7 +6,7 @@ import pytest
 
 from k8sedu.borg.cluster_state.cell import Cell
 from k8sedu.borg.cluster_state.jobs import BorgJob, Task
-from k8sedu.borg.scheduling.equivalence_classes import Group
+from k8sedu.borg.scheduling.equivalence_classes import EquivalenceClass
 from k8sedu.borg.scheduling.preemption import victims
 from k8sedu.workload import Machine, Resources
 
@@ -34,7 +34,7 @@ def test_only_a_lower_priority_is_evicted(priority: int, running: int, may: bool
     cell = full(other=running)
     task = Task(BorgJob("t", "bob", Resources(1_000), priority=priority), 0)
     assert evicted(cell, priority, 1_000) == (["other"] if may else None)
-    assert Group(cell, task.requirement).evicts == may
+    assert EquivalenceClass(cell, task.requirement).evicts == may
 
 
 def test_the_lowest_and_newest_go_first_until_there_is_room() -> None:

@@ -11,10 +11,10 @@ import pytest
 
 from k8sedu.borg.cluster_state.cell import Cell
 from k8sedu.borg.cluster_state.jobs import BorgJob, Task, tasks_of
-from k8sedu.borg.scheduling.equivalence_classes import Group
+from k8sedu.borg.scheduling.equivalence_classes import EquivalenceClass
 from k8sedu.borg.scheduling.examine import Examiner
 from k8sedu.borg.scheduling.scheduler import ALL_OFF, ALL_ON, Scheduler, Switches
-from k8sedu.borg.scheduling.score_cache import REFRESH, Found, Sample, Table
+from k8sedu.borg.scheduling.score_cache import REFRESH, Sample, ScoredMachine, Table
 from k8sedu.borg.scheduling.scoring import best_fit
 from k8sedu.borg.scheduling.weights import Weights
 from k8sedu.workload import Machine, Resources
@@ -54,7 +54,7 @@ def _caches(
 ) -> tuple[Cell, Table, Sample]:
     """Return empty machines with both caches; the ring has the machines in their own order."""
     cell = Cell(Machine(f"m{at}", FOUR) for at in range(size))
-    group = Group(cell, Task(JOB, 0).requirement)
+    group = EquivalenceClass(cell, Task(JOB, 0).requirement)
     first, second = (
         Examiner(cell, scorer=best_fit, weights=Weights(spread=spread)) for _ in range(2)
     )
@@ -71,9 +71,9 @@ def _fill(cell: Cell, *machines: int, cpu: str = "4") -> None:
 def test_a_table_examines_each_change_once(changed: int) -> None:
     """Only changed machines are examined again, whether they are few or many."""
     cell, table, _ = _caches(9)
-    assert table.best(JOB) == Found(0, 0.25)
+    assert table.best(JOB) == ScoredMachine(0, 0.25)
     _fill(cell, *range(changed))
-    assert [table.best(JOB), table.best(JOB)] == [Found(changed, 0.25)] * 2
+    assert [table.best(JOB), table.best(JOB)] == [ScoredMachine(changed, 0.25)] * 2
     assert table.examiner.feasibility_checks == 9 + changed
 
 
@@ -91,7 +91,7 @@ def test_a_sample_walks_around_the_ring_until_it_has_enough(
     """It examines blocks of machines from its start, and no machine twice."""
     cell, _, sample = _caches(10, start=8)
     _fill(cell, *full)
-    assert sample.best(JOB) == Found(8, 0.25)
+    assert sample.best(JOB) == ScoredMachine(8, 0.25)
     assert (sample.machines.tolist(), sample.examiner.feasibility_checks) == (seen, len(seen))
 
 
@@ -124,7 +124,7 @@ def test_a_full_cell_is_examined_again_only_after_a_gain() -> None:
     _fill(cell, 0, cpu="100m")
     assert (sample.best(JOB), sample.examiner.feasibility_checks) == (None, 2)
     cell.remove(cell.on(1)[0])
-    assert sample.best(JOB) == Found(1, 0.25)
+    assert sample.best(JOB) == ScoredMachine(1, 0.25)
 
 
 @pytest.mark.parametrize("is_known", [False, True])
@@ -132,10 +132,10 @@ def test_both_caches_subtract_the_share_of_the_job_on_a_machine(is_known: bool) 
     """The penalty counts once, whether the task was placed before the first search or after it."""
     cell, table, sample = _caches(1, spread=0.5)
     if is_known:
-        assert table.best(JOB) == sample.best(JOB) == Found(0, 0.25)
+        assert table.best(JOB) == sample.best(JOB) == ScoredMachine(0, 0.25)
     cell.place(Task(JOB, 0), 0)
     for _ in range(REFRESH + 1):
-        assert table.best(JOB) == sample.best(JOB) == Found(0, 0.5 - 0.5 / 2)
+        assert table.best(JOB) == sample.best(JOB) == ScoredMachine(0, 0.5 - 0.5 / 2)
     assert sample.examiner.feasibility_checks == 1 + is_known
 
 
@@ -150,5 +150,5 @@ def test_a_growing_sample_compares_old_and_new_machines_fairly() -> None:
         assert sample.best(JOB).at == at
         _fill(cell, at, cpu="3" if at < 3 else "4")
     checks = sample.examiner.feasibility_checks
-    assert sample.best(JOB) == Found(5, 1 - 0.25 / 2)
+    assert sample.best(JOB) == ScoredMachine(5, 1 - 0.25 / 2)
     assert sample.examiner.feasibility_checks == checks + 2

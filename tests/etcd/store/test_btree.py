@@ -139,7 +139,7 @@ def test_a_node_borrows_from_a_neighbor_that_can_spare_a_key() -> None:
 
 def test_a_node_is_at_least_half_full() -> None:
     """A node of order m has from ⌈m/2⌉ − 1 to m − 1 keys."""
-    assert [(tree.least, tree.most) for tree in (BTree(order=m) for m in (3, 4, 5))] == [
+    assert [(tree.min_keys, tree.max_keys) for tree in (BTree(order=m) for m in (3, 4, 5))] == [
         (1, 2),
         (1, 3),
         (2, 4),

@@ -25,7 +25,7 @@ from k8sedu.etcd.errors import (
     LeaseNotFoundError,
 )
 from k8sedu.etcd.store.mvcc import Store
-from k8sedu.etcd.store.txn import FIELDS, choose, chosen, holds
+from k8sedu.etcd.store.txn import FIELDS, choose, chosen_operations, holds
 
 KEYS = ["a", "b", "c"]
 MEANS = {"EQUAL": {0}, "GREATER": {1}, "LESS": {-1}, "NOT_EQUAL": {-1, 1}}
@@ -141,7 +141,8 @@ def test_all_or_nothing_as_one_revision(keys: list[str], request: TxnRequest) ->
     store = store_of(keys)
     before, choice = store.dump(), choose(store, request)
     planned = [
-        type(operation).__name__.removesuffix("Request") for operation in chosen(request, choice)
+        type(operation).__name__.removesuffix("Request")
+        for operation in chosen_operations(request, choice)
     ]
     try:
         response = store.txn(request)
