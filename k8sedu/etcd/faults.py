@@ -4,7 +4,6 @@ or pause.
 
 from __future__ import annotations
 
-import sys
 from collections.abc import Sequence
 from typing import TYPE_CHECKING
 
@@ -121,7 +120,7 @@ def _endangers_majority(world: Cluster, voters: Sequence[str], learners: Sequenc
     return (adds and len(active) < needed) or (removes and len(active) - 1 < majority(size - 1))
 
 
-FAULTS = Kinds(*raft.FAULTS, *Kinds.of(sys.modules[__name__]))
+FAULTS = Kinds(*raft.FAULTS, *Kinds.of(__name__))
 
 register("etcd", FAULTS)
 

@@ -919,6 +919,7 @@ RENAMED = {
     "k8sedu.raft.faults.network.loss": "k8sedu.sim.network_faults.loss",
     "k8sedu.raft.faults.network.partition": "k8sedu.sim.network_faults.partition",
     "k8sedu.raft.faults.network.reordering": "k8sedu.sim.network_faults.reordering",
+    "k8sedu.raft.faults.servers.at_the_end": "k8sedu.sim.network_faults.schedule_end",
     "k8sedu.raft.frame_server": "k8sedu.raft.safety.frame_server",
     "k8sedu.raft.given": "k8sedu.raft.situations.given",
     "k8sedu.raft.group": "k8sedu.raft.drivers.group",

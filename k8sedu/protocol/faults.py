@@ -12,7 +12,6 @@ like any other. Disk faults, because a handler writes its durable variables in n
 
 from __future__ import annotations
 
-import sys
 from typing import TYPE_CHECKING
 
 from k8sedu.language import Words
@@ -135,6 +134,6 @@ def clock_drift(world: World, *, node: str, ppm: int) -> None:
     world.record("clock_drift", node, ppm=ppm)
 
 
-FAULTS = Kinds.of(network_faults, sys.modules[__name__])
+FAULTS = Kinds.of(network_faults, __name__)
 
 register("protocol", FAULTS)

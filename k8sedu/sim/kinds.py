@@ -10,7 +10,7 @@ Scenario files, programs, runs, animations, slides and the manual all read these
         '''Water comes into the machine.'''
         world.machines[node].water = level
 
-    FAULTS = Kinds.of(sys.modules[__name__])
+    FAULTS = Kinds.of(__name__)
     register("pond", FAULTS)
 
 Call a kind like a function to create a fault: `flood("n1", level=3, at_ms=900)` is the line
@@ -29,6 +29,7 @@ from __future__ import annotations
 import math
 from collections.abc import Callable, Iterator, Mapping
 from dataclasses import dataclass, replace
+from importlib import import_module
 from inspect import Parameter, Signature
 from types import ModuleType
 from typing import Any, cast
@@ -286,16 +287,16 @@ class Kinds:
         """A second system, whose vocabulary is accepted in addition to these faults."""
 
     @classmethod
-    def of(cls, *modules: ModuleType) -> Kinds:
-        """Collect the kinds in these modules. A later kind replaces an earlier one of its name."""
-        return cls(
-            *(
-                value
-                for module in modules
-                for value in vars(module).values()
-                if isinstance(value, Kind)
-            )
-        )
+    def of(cls, *modules: ModuleType | str) -> Kinds:
+        """Collect the kinds in these modules; a module passes `__name__` to collect its own.
+
+        A later kind replaces an earlier one of the same name.
+        """
+        kinds = []
+        for source in modules:
+            module = import_module(source) if isinstance(source, str) else source
+            kinds += [value for value in vars(module).values() if isinstance(value, Kind)]
+        return cls(*kinds)
 
     @property
     def names(self) -> dict[str, Kind]:

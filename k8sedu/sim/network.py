@@ -142,7 +142,7 @@ class Wire:
 
     def _plain_delays(self) -> tuple[int, int] | None:
         """Return the shortest delay and the number of possible delays if messages are currently
-        only delayed; a driver can then draw a delay without calling `plan`.
+        only delayed; otherwise, return None.
         """
         if self.network.loss or self.network.duplication or not self.network.reordering:
             return None

@@ -18,7 +18,6 @@ If several Pods have a container with the same name, write `POD/CONTAINER`.
 
 from __future__ import annotations
 
-import sys
 from typing import TYPE_CHECKING
 
 from k8sedu.language import Words
@@ -153,5 +152,5 @@ def reconnect(run: NodeActions) -> None:
     run.reconnect()
 
 
-FAULTS = Kinds.of(sys.modules[__name__])
+FAULTS = Kinds.of(__name__)
 register(SYSTEM, FAULTS)

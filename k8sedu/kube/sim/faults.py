@@ -27,7 +27,6 @@ To add a fault, declare it here: scenarios, runs, animations, slides and the lab
 
 from __future__ import annotations
 
-import sys
 from typing import TYPE_CHECKING, Any, cast
 
 from k8sedu.errors import choices
@@ -562,7 +561,7 @@ PLACED = (
 """Faults in the work of a component. Their lines only plan them. The run records a step when they
 happen.
 """
-FAULTS = Kinds.of(sys.modules[__name__])
+FAULTS = Kinds.of(__name__)
 
 
 def fault_of(step: Step) -> Fault:
