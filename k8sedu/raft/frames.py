@@ -169,20 +169,19 @@ def message_frame(
     message: Message, number: int, *, sent_us: int, due_us: int, lost: bool
 ) -> Frozen:
     """Build the frame of a message in flight."""
-    kind, sender, receiver, term, _, _, entries, _, reject, _, _, _ = message
     return Frozen(
         {
             "id": number,
-            "kind": kind,
-            "sender": sender,
-            "receiver": receiver,
-            "term": term,
+            "kind": message.kind,
+            "sender": message.sender,
+            "receiver": message.receiver,
+            "term": message.term,
             "sent_us": sent_us,
             "due_us": due_us,
             "lost": lost,
-            "reject": reject,
-            "reply": kind in REPLIES,
-            "entries": len(entries),
+            "reject": message.reject,
+            "reply": message.kind in REPLIES,
+            "entries": len(message.entries),
             "text": message.line(),
         }
     )
