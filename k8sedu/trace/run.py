@@ -228,7 +228,7 @@ class Trace:
                 warnings.warn(sentence, MisspelledNameWarning, stacklevel=2)
         return steps
 
-    def to_dataframe(self) -> DataFrame:
+    def to_dataframe(self, what: str = "steps") -> DataFrame:
         """Return the steps as a pandas DataFrame, with one row per step.
 
         The index is the number of the step. The columns are `time_ms`, `kind`, `actor`, and one for
@@ -240,10 +240,52 @@ class Trace:
         >>> steps[steps.kind == "become_leader"].term.tolist()
         [1]
         """
+        if what != "steps":
+            return self._show("table", what)
         # Imported here, because loading pandas is slow.
         from k8sedu.trace.data_frame import data_frame
 
         return data_frame(self.steps)
+
+    def play(
+        self, view: str | None = None, *, start: Any = None, end: Any = None, **options: Any
+    ) -> Any:
+        """Show the run as an animation."""
+        from pkgutil import resolve_name
+
+        film = self._show("animation", view, start_ms=_ms(start), end_ms=_ms(end), **options)
+        player = resolve_name("k8sedu.stage.player:Player")(film)
+        player.is_private = self.is_private
+        return player
+
+    def plot(
+        self, view: str | None = None, *, start: Any = None, end: Any = None, **options: Any
+    ) -> Any:
+        """Draw the run with matplotlib, and return the Axes."""
+        return self._show("chart", view, start_ms=_ms(start), end_ms=_ms(end), **options)
+
+    def to_networkx(self, view: str | None = None, *, at: Any = None) -> Any:
+        """Return one moment of the run as a graph; by default, its end."""
+        step = self.steps[-1] if at is None else self.at_ms(_ms(at))
+        return self._show("graph", view, at if isinstance(at, Step) else step)
+
+    def lab(self, view: str | None = None, **options: Any) -> Any:
+        """Open a lab that continues the run."""
+        return self._show("lab", view, **options)
+
+    def fork(self, script: Any = "", *, at: Any = None, duration: Any = None) -> Any:
+        """Return a changed or longer run."""
+        from pkgutil import resolve_name
+
+        from k8sedu.trace.verbs import verbs_of
+
+        fork = resolve_name(verbs_of(self.system).fork)
+        return fork(self, script, at_ms=_ms(at), duration_ms=_ms(duration))
+
+    def _show(self, form: Any, view: str | None, *arguments: Any, **options: Any) -> Any:
+        from k8sedu.trace.verbs import call_view, find_view
+
+        return call_view(find_view(self.system, form, view), self, *arguments, **options)
 
     def _steps_of_kind(self, kind: str) -> tuple[Step, ...]:
         searched, matches = self._kinds.get(kind, (0, ()))
@@ -327,6 +369,15 @@ class Trace:
         from k8sedu.trace.summary import summary
 
         return summary(self, self.digest()[:16])
+
+
+def _ms(moment: Any) -> Any:
+    """Return a number of milliseconds, a time with a unit or a step as milliseconds."""
+    from k8sedu.sim.grammar import parse_time
+
+    if isinstance(moment, Step):
+        return moment.time_ms
+    return parse_time(moment) / 1000 if isinstance(moment, str) else moment
 
 
 def _event(step: Step) -> tuple[int, str, str, Frozen]:
