@@ -10,8 +10,10 @@ since they also come from outside at a given time.
 This module has `crash`, `restart`, `pause`, `resume` and `request`, and the faults of Raft and
 etcd, such as `partition`. Other systems define more kinds (`k8sedu.sim.kinds`).
 
-Left out: faults that depend on the run ("crash the new leader"). Run the simulation once, find out
-which node it is, and name the node and the time.
+A *script* is the same plan as a text, or as a list of lines and faults. `read_faults` reads the
+scripts of all systems:
+
+    at 900ms crash n1 n2 until 2s; pause n3
 """
 
 from __future__ import annotations
@@ -24,8 +26,8 @@ from typing import Any, NamedTuple, Protocol, TypeAlias, cast
 from k8sedu.limits import LINES
 from k8sedu.loading.contents import missing, special_names
 from k8sedu.sim.grammar import FaultError as FaultError  # noqa: PLC0414 (exported from here)
-from k8sedu.sim.grammar import format_ms, split_time
-from k8sedu.sim.vocabulary import Vocabulary, vocabulary_of
+from k8sedu.sim.grammar import format_ms, has_time, split_script, split_time
+from k8sedu.sim.vocabulary import Shorthands, Vocabulary, vocabulary_of
 from k8sedu.trace import Frozen
 
 _OWN_NAMES = ("Fault", "FaultError", "check_faults", "read_faults")
@@ -95,7 +97,7 @@ class FaultMaker(Protocol):
 
 
 OneOrMoreFaults: TypeAlias = Fault | str | Iterable[Fault | str]
-"""One fault, a text with one fault on each line, or a list of faults and lines."""
+"""A script: one fault, a text with line breaks or semicolons, or a list of faults and lines."""
 
 
 def each_fault(faults: OneOrMoreFaults) -> Iterable[Fault | str]:
@@ -108,7 +110,7 @@ def each_fault(faults: OneOrMoreFaults) -> Iterable[Fault | str]:
         NoFaultsError: this is neither a fault nor a list.
     """
     if isinstance(faults, str):
-        return [line.strip() for line in faults.splitlines() if line.strip()]
+        return split_script(faults)
     # A fault is a tuple, so the check below would take it for a list of faults.
     if isinstance(faults, Fault):
         return [faults]
@@ -119,21 +121,57 @@ def each_fault(faults: OneOrMoreFaults) -> Iterable[Fault | str]:
     return faults
 
 
-def read_faults(faults: OneOrMoreFaults, system: str = "") -> tuple[Fault, ...]:
-    """Return faults as values. Strings are parsed with the system's vocabulary.
+def script_lines(script: OneOrMoreFaults) -> list[Fault | str]:
+    """Return the faults of a script, and those of its lines that are not empty.
 
-    >>> read_faults(["at 900 crash n1"])[0].kind
-    'crash'
+    Raises:
+        NoFaultsError: an item is neither a fault nor a line.
+        LimitError: there are too many.
+    """
+    # Stop just past the limit: the faults may come from an endless generator.
+    given = tuple(islice(each_fault(script), LINES.most + 1))
+    if len(given) > LINES.most:
+        raise LINES.error(f"got more than {LINES.most:,} faults")
+    for line in given:
+        if not isinstance(line, Fault | str):
+            raise NoFaultsError(f"got {line!r}, expected a line such as 'at 900 crash n1'")
+    return [line for line in given if isinstance(line, Fault) or line.strip()]
+
+
+def read_faults(
+    faults: OneOrMoreFaults, system: str = "", *, start_us: int = 0, gap_us: int = 0
+) -> tuple[Fault, ...]:
+    """Return the faults of a script, whose lines are parsed with the system's vocabulary.
+
+    A line without a time runs `gap_us` after the previous line, or at `start_us` if it is the
+    first.
+
+    >>> [fault.format() for fault in read_faults("at 1s crash n1 until 2s; pause n2 n3")]
+    ['at 1000 crash n1', 'at 2000 restart n1', 'at 1000 pause n2', 'at 1000 pause n3']
 
     Raises:
         FaultError: a line is not valid.
         LimitError: there are too many faults.
     """
-    # Stop just past the limit: the faults may come from an endless generator.
-    given = tuple(islice(each_fault(faults), LINES.most + 1))
-    if len(given) > LINES.most:
-        raise LINES.error(f"got more than {LINES.most:,} faults")
-    return tuple(Fault.parse(fault, system) if isinstance(fault, str) else fault for fault in given)
+    vocabulary = vocabulary_of(system)
+    planned: list[Fault] = []
+    next_us = start_us
+    for line in script_lines(faults):
+        of_line = _read_line(line, vocabulary, next_us)
+        next_us = of_line[0].at_us + gap_us
+        planned += of_line
+    return tuple(planned)
+
+
+def _read_line(line: Fault | str, vocabulary: Vocabulary[Fault], default_us: int) -> list[Fault]:
+    """Return the faults that one line stands for."""
+    if isinstance(line, Fault):
+        return vocabulary.split_until(line) if isinstance(vocabulary, Shorthands) else [line]
+    at_us, text = split_time(line) if has_time(line) else (default_us, line.strip())
+    if not isinstance(vocabulary, Shorthands):
+        return [vocabulary.read(text, at_us)]
+    faults = vocabulary.read_each(text, at_us)
+    return [part for fault in faults for part in vocabulary.split_until(fault)]
 
 
 def check_faults(

@@ -33,10 +33,29 @@ RESERVED = frozenset({"at", "by", "from", "in", "to", "until"})
 _NAME = re.compile(r"[^\W\d][\w.-]*")
 _UNQUOTED = re.compile(r'[^\s"#|,]+')
 _WORD = re.compile(r'\s*("(?:[^"\\]|\\.)*"(?=\s|$)|[^\s"]+(?=\s|$))')
+_QUOTED = r""""(?:[^"\\]|\\.)*"|(?<!\w)'[^']*'"""
+_SHELL_COMMAND = r"\bexec\s(?:(?!;\s*at\s).)*"
+_SEPARATOR = re.compile(rf"({_QUOTED}|{_SHELL_COMMAND})|;(?=\s|$|at\s)|(?<!\S)#.*")
+"""A semicolon between lines, or a comment. The group matches text in which neither counts."""
 _TIME = re.compile(r"([0-9]+)(?:\.([0-9]{1,9}))?(ms|s|m|h|)", re.IGNORECASE)
 _UNITS_US = {"h": 3_600_000_000, "m": 60_000_000, "s": 1_000_000, "ms": 1_000, "": 1_000}
 
 # -- words and times -------------------------------------------------------------------------------
+
+
+def split_script(text: str) -> list[str]:
+    """Split a script at line breaks and semicolons, and drop its comments and empty lines.
+
+    >>> split_script('at 1s crash n1; put a "b; c"  # a comment')
+    ['at 1s crash n1', 'put a "b; c"']
+    """
+    rows = (_SEPARATOR.sub(lambda match: match[1] or "\n", row) for row in text.splitlines())
+    return [line.strip() for row in rows for line in row.split("\n") if line.strip()]
+
+
+def has_time(line: str) -> bool:
+    """Return whether a line says when it runs."""
+    return line.lower().split(maxsplit=1)[:1] == ["at"]
 
 
 def words(line: str) -> list[str]:
@@ -137,7 +156,7 @@ def split_time(line: str) -> tuple[int, str]:
         FaultError: the line does not begin with `at TIME`, or nothing follows.
     """
     match line.split(maxsplit=2):
-        case ["at", time, rest]:
+        case [_, time, rest] if has_time(line):
             return parse_time(time), rest
     raise FaultError(f"{line.strip()!r} is not a fault, expected 'at MS KIND …'")
 

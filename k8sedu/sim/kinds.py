@@ -19,9 +19,7 @@ kind with this system's effect.
 
 A name can have several words ("cut off"). A fault with a duration names the kind that ends it: with
 `undo=reconnect`, the line `cut off n1 until 900` reconnects n1 at 900.
-
-Left out: faults that depend on the run ("crash the new leader"). Run the simulation once, find out
-which node it is, and name the node and the time.
+With `opposite="restart {node}"`, the simulation needs no code for that: the parser adds the line.
 """
 
 from __future__ import annotations
@@ -31,14 +29,15 @@ from collections.abc import Callable, Iterator, Mapping
 from dataclasses import dataclass, replace
 from importlib import import_module
 from inspect import Parameter, Signature
+from itertools import takewhile
 from types import ModuleType
 from typing import Any, cast
 
 from k8sedu.language import Words, both
 from k8sedu.loading.suggestions import UNEXPECTED, expected
 from k8sedu.sim.faults import Fault
-from k8sedu.sim.grammar import FORMS, FaultError, Part, exact_us, format_ms, words
-from k8sedu.sim.vocabulary import vocabulary_of
+from k8sedu.sim.grammar import FORMS, RESERVED, FaultError, Part, exact_us, format_ms, words
+from k8sedu.sim.vocabulary import Shorthands, vocabulary_of
 from k8sedu.text.spelling import nearest
 from k8sedu.trace import Frozen
 
@@ -80,6 +79,8 @@ class Kind:
     """The fault's claim to one of the few slides of a run: lower ranks come first, and None is
     never shown.
     """
+    opposite: str = ""
+    """The line that runs at the time of `until`, with this fault's arguments in braces."""
 
     def __post_init__(self) -> None:
         """Set the attributes that a function has, because `help` and editors read them."""
@@ -154,6 +155,24 @@ class Kind:
             raise FaultError(f"{line!r}: {error}, expected {self.usage()!r}") from None
         return self._build_fault(at_us, arguments)
 
+    def split_names(self, left: list[str]) -> list[list[str]]:
+        """Return the words after the name once for each target, if they begin with several.
+
+        >>> from k8sedu.sim.grammar import NODE, UNTIL
+        >>> Kind("pause", (NODE, UNTIL)).split_names(["n1", "n2", "until", "2s"])
+        [['n1', 'until', '2s'], ['n2', 'until', '2s']]
+        """
+        stops = {part.keyword for part in self.parts[1:]}
+        has_target = self.parts and self.parts[0].form in ("node", "name", "component")
+        # Only a keyword can show where the names end and the next argument begins.
+        if not has_target or self.parts[0].keyword or "" in stops:
+            return [left]
+        names = list(takewhile(lambda word: word.lower() not in stops, left))
+        # In `crash n1 for 2s`, the mistake is not a wrong name.
+        if len(names) < 2 or any(name[0].isdigit() or name in RESERVED for name in names):
+            return [left]
+        return [[name.removesuffix(","), *left[len(names) :]] for name in names]
+
     def write(self, fault: Fault) -> str:
         """Format a fault as a line; `read` returns an equal fault."""
         return f"at {format_ms(fault.at_us)} {self.words(fault)}"
@@ -202,6 +221,8 @@ class Kind:
 
     def _build_fault(self, at_us: int, arguments: dict[str, Any]) -> Fault:
         """Return the fault if its arguments are valid together, and otherwise raise an error."""
+        if self.opposite and arguments["until_us"] is None:
+            del arguments["until_us"]  # the action of such a kind does not take it
         fault = Fault(self.name, at_us, Frozen(arguments))
         names = self.names(fault)
         keywords = {part.keyword for part in self.parts}
@@ -270,7 +291,7 @@ def _parameter_name(part: Part) -> str:
     return f"{part.field.removesuffix('_us')}_ms" if is_time else part.field
 
 
-class Kinds:
+class Kinds(Shorthands[Fault]):
     """The faults that a system supports: a vocabulary in which a line begins with the name of a
     kind.
 
@@ -338,6 +359,24 @@ class Kinds:
         # An unknown first word is looked up anyway: the fallback may know it.
         name = self.name_in(text) or words(text)[0]
         return self[name].read(words(text[len(name) :]), at_us)
+
+    def read_each(self, text: str, at_us: int) -> list[Fault]:
+        """Parse a line that may have several names, as `crash n1 n2` does."""
+        name = self.name_in(text)
+        lines = self[name].split_names(words(text[len(name) :])) if name else []
+        if len(lines) < 2:
+            return [self.read(text, at_us)]
+        return [self.read(" ".join([name, *left]), at_us) for left in lines]
+
+    def split_until(self, fault: Fault) -> list[Fault]:
+        """Return a fault, followed by its opposite if it has one and an `until`."""
+        until_us = fault.arguments.get("until_us")
+        kind = self.kinds.get(fault.kind)
+        if until_us is None or kind is None or not kind.opposite:
+            return [fault]
+        start = fault._replace(arguments=fault.arguments.without("until_us"))
+        texts = {part.field: part.write(fault.arguments[part.field]) for part in kind.parts}
+        return [start, self.read(kind.opposite.format_map(texts), until_us)]
 
     def write(self, fault: Fault) -> str:
         """Format a fault as a line."""

@@ -19,14 +19,15 @@ simulate only from there. A plain run takes none and costs no more for it.
 from __future__ import annotations
 
 import warnings
-from collections.abc import Callable
+from collections.abc import Callable, Iterable
 from itertools import zip_longest
 from pathlib import Path
 from typing import Any, NamedTuple, Protocol, SupportsIndex
 
 from k8sedu.loading.suggestions import expected, suggests_keywords
 from k8sedu.sim.checkpoints import Checkpoints
-from k8sedu.sim.faults import OneOrMoreFaults, read_faults
+from k8sedu.sim.durations import covering_ms
+from k8sedu.sim.faults import Fault, OneOrMoreFaults, read_faults
 from k8sedu.sim.saved_state import Accesses
 from k8sedu.sim.scenario import Scenario, SimulationError, read
 from k8sedu.trace import Step, Trace, TraceStepError
@@ -88,6 +89,47 @@ class Reruns(NamedTuple):
     """Converts a scenario to parameters and a seed."""
     run: Run
     resumable: Resumable | None = None
+    margin_ms: float = 1_000
+    """How long a fork goes on after a line that prolongs it."""
+    read_script: Callable[..., tuple[Fault, ...]] | None = None
+    """`(script, parameters, *, seed, start_us) -> faults`, if `read_faults` is not enough."""
+
+    def fork_script(
+        self,
+        trace: Trace,
+        script: OneOrMoreFaults = (),
+        *,
+        at_ms: float | None = None,
+        duration_ms: float | None = None,
+    ) -> Trace:
+        """Repeat a run with more lines in its script; this is `Trace.fork`.
+
+        With `at_ms`, the run's own lines from that time on are dropped. A first line without a time
+        runs at `at_ms`, or else at the end of the run. A line beyond the end prolongs the run.
+
+        Raises:
+            SimulationError, FaultError: a line is before `at_ms`, or not valid for this run.
+            DifferentPastError: this release does not reproduce the run up to the first change.
+        """
+        old = self.parameters_of(trace)
+        start_us = old.duration_us if at_ms is None else round(at_ms * 1000)
+        kept = tuple(fault for fault in old.faults if at_ms is None or fault.at_us < start_us)
+        if self.read_script is None:
+            added = read_faults(script, self.system, start_us=start_us)
+        else:
+            past = old._replace(faults=kept)
+            added = self.read_script(script, past, seed=trace.seed, start_us=start_us)
+        if at_ms is not None:
+            self._check_not_before(added, start_us)
+        if duration_ms is None:
+            late = (fault for fault in added if fault.end_us >= old.duration_us)
+            least_ms = old.duration_us / 1000
+            duration_ms = covering_ms(late, least_ms=least_ms, margin_ms=self.margin_ms)
+        duration_us = round(duration_ms * 1000)
+        kept = tuple(fault for fault in kept if fault.at_us <= duration_us)
+        parameters = old._replace(faults=kept + added, duration_us=duration_us).checked()
+        future_us = min([start_us, *(fault.at_us for fault in added)])
+        return self._continue_run(trace, parameters, future_us)
 
     @suggests_keywords
     def fork(
@@ -119,12 +161,8 @@ class Reruns(NamedTuple):
             at_us = trace.step(step).time_us
         except TraceStepError as error:
             raise SimulationError(str(error)) from None
-        added = read_faults(faults, self.system)
-        early = next((fault for fault in added if fault.at_us < at_us), None)
-        if early is not None:
-            raise SimulationError(
-                f"{early.format(self.system)!r} is before the fork at {at_us / 1000:g} ms."
-            )
+        added = read_faults(faults, self.system, start_us=at_us)
+        self._check_not_before(added, at_us)
         kept = tuple(fault for fault in old.faults if fault.at_us <= at_us)
         duration_us = old.duration_us if duration_ms is None else round(duration_ms * 1000)
         parameters = old._replace(faults=kept + added, duration_us=duration_us).checked()
@@ -184,6 +222,13 @@ class Reruns(NamedTuple):
                 f"this run can be played but not continued: expected the settings of"
                 f" {self.system}.simulate, but a search or a newer release of k8sedu recorded it."
             ) from None
+
+    def _check_not_before(self, added: Iterable[Fault], at_us: int) -> None:
+        early = next((fault for fault in added if fault.at_us < at_us), None)
+        if early is not None:
+            raise SimulationError(
+                f"{early.format(self.system)!r} is before the fork at {at_us / 1000:g} ms."
+            )
 
     def _continue_run(self, trace: Trace, parameters: Any, future_us: int) -> Trace:
         """Return the run with these parameters, whose steps before `future_us` must be those of

@@ -36,7 +36,7 @@ from k8sedu.host.files import read_text
 from k8sedu.language import Words
 from k8sedu.limits import LINES, MIB, SCENARIO_SIZE, LimitError, check_digits, check_numbers
 from k8sedu.loading.settings_classes import settings_class
-from k8sedu.sim.faults import Fault
+from k8sedu.sim.faults import Fault, read_faults
 from k8sedu.sim.grammar import FaultError, quote, unquote
 from k8sedu.sim.vocabulary import is_system
 from k8sedu.text.decoding import TextInputError
@@ -132,7 +132,7 @@ def parse(text: str, *, where: str = "scenario") -> Scenario:
     >>> parse("system raft\nat 900 crash\n", where="split.scenario")
     Traceback (most recent call last):
     k8sedu.sim.scenario.ScenarioError: split.scenario, line 2: 'at 900 crash': 'NAME' is missing,
-    expected 'at MS crash NAME'
+    expected 'at MS crash NAME [until MS]'
 
     Raises:
         ScenarioError: a line is not valid; the message names the file, the line and what was
@@ -149,7 +149,7 @@ def parse(text: str, *, where: str = "scenario") -> Scenario:
             check_digits(line)
             first, *rest = line.split(maxsplit=1) or [""]
             if first.lower() == "at":
-                faults.append(Fault.parse(" ".join(["at", *rest]), system))
+                faults += read_faults([line], system)
             elif first.lower() == "system":
                 _store_parameter(settings, " ".join(["system", *rest]))
             # Text that was copied from a chat may still have its code fence.

@@ -16,9 +16,10 @@ from k8sedu.sim.vocabulary import register
 
 crash = Kind(
     "crash",
-    (NODE,),
+    (NODE, UNTIL),
     Words("{n} crashes", "{n} 崩溃"),
     icon="cross",
+    opposite="restart {node}",
     meaning="The node stops and loses everything that is not on its disk.",
 )
 restart = Kind(

@@ -29,8 +29,9 @@ from __future__ import annotations
 import importlib
 import importlib.util
 import re
+from abc import ABC, abstractmethod
 from pkgutil import resolve_name
-from typing import Any, Protocol, TypeVar
+from typing import Any, Generic, Protocol, TypeVar
 
 FaultT = TypeVar("FaultT")
 _SYSTEM = re.compile(r"[a-z]\w*(\.[a-z]\w*)*")
@@ -49,6 +50,18 @@ class Vocabulary(Protocol[FaultT]):
 
     def write(self, fault: FaultT, /) -> str:
         """Format the whole line, starting with `at`; `read` returns an equal fault."""
+
+
+class Shorthands(ABC, Generic[FaultT]):
+    """A vocabulary in which one line can stand for several faults."""
+
+    @abstractmethod
+    def read_each(self, text: str, at_us: int) -> list[FaultT]:
+        """Parse a line that may have several names, and return a fault for each."""
+
+    def split_until(self, fault: FaultT) -> list[FaultT]:
+        """Return a fault, followed by its opposite if the simulation does not end it by itself."""
+        return [fault]
 
 
 def register(system: str, vocabulary: Vocabulary[Any] | str) -> None:

@@ -120,11 +120,11 @@ def test_one_title_serves_both_languages() -> None:
         ),
         (
             "at 9 crash",
-            "t.scenario, line 1: 'at 9 crash': 'NAME' is missing, expected 'at MS crash NAME'",
+            "t.scenario, line 1: 'at 9 crash': 'NAME' is missing, expected 'at MS crash NAME",
         ),
         (
-            "at 9 crash n1 n2",
-            "t.scenario, line 1: 'at 9 crash n1 n2': unexpected 'n2', expected 'at MS crash NAME'",
+            "at 9 crash n1 2s",
+            "t.scenario, line 1: 'at 9 crash n1 2s': unexpected '2s', expected 'at MS crash NAME",
         ),
         (
             "at 9 explode n1",

@@ -72,6 +72,7 @@ the package that it loads on first use.
 PLANS = {
     f"k8sedu.sim.{name}"
     for name in (
+        "durations",
         "faults",
         "grammar",
         "kinds",

@@ -1,0 +1,53 @@
+"""How long a run lasts: as long as the user says, or long enough for its script."""
+
+from __future__ import annotations
+
+from collections.abc import Iterable
+from numbers import Real
+from typing import TypeAlias
+
+from k8sedu.limits import check_numbers
+from k8sedu.sim.faults import Fault
+from k8sedu.sim.grammar import FaultError, parse_time
+from k8sedu.sim.scenario import SimulationError
+
+Duration: TypeAlias = float | str
+"""Milliseconds, or a text with a unit, such as "10s"."""
+
+
+def read_duration_ms(duration: Duration | None, duration_ms: float | None = None) -> float | None:
+    """Return the milliseconds that one of these arguments of `simulate` gives, or None.
+
+    >>> read_duration_ms("1.5s"), read_duration_ms(None, 900), read_duration_ms(None)
+    (1500, 900, None)
+
+    Raises:
+        SimulationError: both are given, or `duration` is not a time.
+    """
+    if duration is None:
+        return duration_ms
+    if duration_ms is not None:
+        raise SimulationError("got both duration and duration_ms, expected only one of them.")
+    check_numbers(duration=duration)
+    if isinstance(duration, Real) and not isinstance(duration, bool):
+        return _to_ms(round(float(duration) * 1000))
+    try:
+        return _to_ms(parse_time(str(duration).replace(" ", "")))
+    except FaultError:
+        raise SimulationError(
+            f"duration is {duration!r}, expected milliseconds, or a time such as '10s' or '2m'."
+        ) from None
+
+
+def covering_ms(faults: Iterable[Fault], *, least_ms: float, margin_ms: float) -> float:
+    """Return a duration that leaves `margin_ms` after the last fault, to show its consequences.
+
+    >>> covering_ms([Fault.parse("at 1s pause n1 until 5s")], least_ms=3_000, margin_ms=1_000)
+    6000
+    """
+    return max([least_ms, *(_to_ms(fault.end_us) + margin_ms for fault in faults)])
+
+
+def _to_ms(time_us: int) -> float:
+    # A trace stores 2000 and 2000.0 differently, and "2s" must give the same run as 2000.
+    return time_us / 1000 if time_us % 1000 else time_us // 1000
