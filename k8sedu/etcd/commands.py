@@ -38,6 +38,7 @@ from k8sedu.etcd.api import (
     prefix_end,
     to_bytes,
 )
+from k8sedu.sim.grammar import split_script
 
 FORMS = {
     "put": "put KEY VALUE [lease ID]",
@@ -76,7 +77,7 @@ class CommandError(K8sEduError, ValueError):
 
 def commands_in(lines: str | Iterable[str]) -> Iterator[str]:
     """Yield the commands in a string or a sequence of lines, without comments and empty lines."""
-    for line in lines.splitlines() if isinstance(lines, str) else lines:
+    for line in split_script(lines) if isinstance(lines, str) else lines:
         command = line.partition("#")[0].strip()
         if command:
             yield command

@@ -9,20 +9,27 @@ from typing import TYPE_CHECKING
 
 from k8sedu.etcd import commands
 from k8sedu.etcd.errors import UnhealthyError
+from k8sedu.etcd.etcdctl import short_form
 from k8sedu.raft import faults as raft
 from k8sedu.raft.algorithm.quorum import majority
 from k8sedu.raft.faults import orders, servers
+from k8sedu.raft.faults.roles import GroupFaults
 from k8sedu.sim import shared_faults as shared
 from k8sedu.sim.faults import Fault
+from k8sedu.sim.grammar import FaultError, format_ms, quote, split_script
 from k8sedu.sim.kinds import Kinds
 from k8sedu.sim.network_faults import schedule_end
 from k8sedu.sim.vocabulary import register
+from k8sedu.text.spelling import nearest
 
 if TYPE_CHECKING:
     from k8sedu.etcd.sim.world import Cluster
 
 OF_CLIENTS = ("keep", "leave", "unwatch", "use")
 """Commands for clients, besides those in `k8sedu.etcd.commands`."""
+VERBS = (*commands.FORMS, *OF_CLIENTS)
+CLIENT = "client"
+"""The name that a script uses for the client that sends its commands."""
 
 
 @shared.crash.does
@@ -120,7 +127,46 @@ def _endangers_majority(world: Cluster, voters: Sequence[str], learners: Sequenc
     return (adds and len(active) < needed) or (removes and len(active) - 1 < majority(size - 1))
 
 
-FAULTS = Kinds(*raft.FAULTS, *Kinds.of(__name__))
+class ClusterFaults(GroupFaults):
+    """The faults of a cluster. A line can also be a command, which the script's client sends.
+
+    >>> fault = Fault.parse("at 3s put a 1", "etcd")
+    >>> fault.arguments, fault.format("etcd")
+    (Frozen(data='put a 1', node='client'), 'at 3000 put a 1')
+    """
+
+    def spell_out(self, text: str) -> str:
+        """Return a command as a `request` to the script's client."""
+        command = short_form(text).strip()
+        verb = command.partition(" ")[0]
+        if verb in VERBS:
+            return f"request {quote(command)} to {CLIENT}"
+        if meant := nearest(verb, (*self.names, *VERBS)):
+            raise FaultError(f"unknown fault {verb!r}, expected {meant}")
+        raise FaultError(
+            f"unknown fault {verb!r}, expected one of {', '.join(self.kinds)}, or a command:"
+            f" {', '.join(VERBS)}"
+        )
+
+    def write(self, fault: Fault) -> str:
+        """Format a fault as a line."""
+        if fault.kind == "request" and fault.arguments["node"] == CLIENT:
+            command = fault.arguments["data"]
+            # Without quotes, a part of the command could be read as a comment.
+            if split_script(command) == [command]:
+                return f"at {format_ms(fault.at_us)} {command}"
+        return super().write(fault)
+
+    def find_holders(self, world: Cluster, fault: Fault) -> dict[str, str]:
+        """Return each role in a fault → who has it now; `client` is the first operator."""
+        holders = super().find_holders(world, fault)
+        if CLIENT in self[fault.kind].names(fault):
+            operators = (name for name, each in world.people.items() if each.kind == "operator")
+            holders[CLIENT] = next(operators, "")
+        return holders
+
+
+FAULTS = ClusterFaults(*raft.FAULTS, *Kinds.of(__name__))
 
 register("etcd", FAULTS)
 

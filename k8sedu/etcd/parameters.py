@@ -8,19 +8,20 @@ from collections.abc import Mapping
 from functools import lru_cache
 from typing import Any, NamedTuple
 
-from k8sedu.etcd.faults import FAULTS, check_line
+from k8sedu.etcd.faults import CLIENT, FAULTS, check_line
 from k8sedu.etcd.releases import Release
 from k8sedu.limits import CLIENTS, KEYS
 from k8sedu.loading.settings_classes import documents_fields, settings_class
 from k8sedu.raft.algorithm.config import Config
 from k8sedu.raft.algorithm.rules import ALL_RULES, Rules
+from k8sedu.raft.faults.roles import ROLES
 from k8sedu.raft.parameters import ClientsError, check_limits, check_size, expect, frozen, thawed
 from k8sedu.sim.faults import Fault, FaultError, check_faults
 from k8sedu.sim.network import Network
 from k8sedu.trace import Frozen
 
 MEMBERS_MAX = 9
-BEHAVIORS = ("writer", "watcher", "keeper", "counter", "guest")
+BEHAVIORS = ("writer", "watcher", "keeper", "counter", "guest", "operator")
 """The behaviors of clients."""
 OF_CLIENTS = ("crash", "restart", "pause", "resume", "partition", "block", "drop_next")
 """The faults that can name a client, besides requests."""
@@ -53,6 +54,8 @@ class Clients(NamedTuple):
         keys_per_lease: Number of keys that a keeper attaches to its lease.
         retries: Whether a client sends a request again after a timeout. The request can then take
             effect twice.
+        operators: Guests that avoid crashed members and do not pause between commands. A script
+            with a line such as `put a 1` gets one by itself.
 
     >>> Clients(writers=2, watchers=1).names
     {'c1': 'writer', 'c2': 'writer', 'c3': 'watcher'}
@@ -75,6 +78,7 @@ class Clients(NamedTuple):
     ttl_s: int = 3
     keys_per_lease: int = 1
     retries: bool = False
+    operators: int = 0
 
     @property
     def names(self) -> dict[str, str]:
@@ -164,12 +168,14 @@ class Parameters(NamedTuple):
         return self.names[: self.size]
 
     def checked(self) -> Parameters:
-        """Return these parameters if they are valid.
+        """Return these parameters if they are valid, with a client if their script needs one.
 
         Raises:
             SimulationError: a number out of range.
             FaultError, CommandError: an unknown name, a fault after the end, or an invalid request.
         """
+        if not self.clients.operators and any(map(_needs_operator, self.faults)):
+            return self._replace(clients=self.clients._replace(operators=1)).checked()
         check_limits(self)
         check_size(self, MEMBERS_MAX, "members")
         expect(self.quota_bytes >= 0, f"quota_bytes is {self.quota_bytes}", "0 or more")
@@ -201,6 +207,8 @@ class Parameters(NamedTuple):
         Release.parse(self.release)
         self.config.checked()
         clients = tuple(self.clients.checked().names)
+        if self.clients.operators:
+            clients += (CLIENT,)
         members = self.names
         late = (fault for fault in self.faults if fault.at_us > self.duration_us)
         check_faults(late, nodes=(*members, *clients), duration_us=self.duration_us, system="etcd")
@@ -218,12 +226,24 @@ class Parameters(NamedTuple):
         return thawed(cls, frozen, "etcd")
 
 
+@lru_cache(maxsize=4_096)
+def _needs_operator(fault: Fault) -> bool:
+    return CLIENT in fault.names("etcd")
+
+
 @lru_cache(maxsize=4_096)  # a lab checks its whole plan again for each action
 def _check_fault(fault: Fault, members: tuple[str, ...], clients: tuple[str, ...]) -> None:
-    check_faults([fault], nodes=(*members, *clients), duration_us=fault.at_us, system="etcd")
+    check_faults(
+        [fault], nodes=(*members, *clients, *ROLES), duration_us=fault.at_us, system="etcd"
+    )
     named = [name for name in fault.names("etcd") if name in clients]
     if fault.kind == "request":
         check_line(fault, clients=clients)
+        verb, _, member = fault.arguments["data"].partition(" ")
+        if verb == "use" and member not in members:
+            raise FaultError(
+                f"{fault.format('etcd')!r} names no member, expected one of {', '.join(members)}"
+            )
     elif named and fault.kind not in OF_CLIENTS:
         raise FaultError(
             f"{fault.format('etcd')!r} names the client {named[0]!r}, expected a member:"

@@ -17,7 +17,7 @@ from typing import TYPE_CHECKING
 from k8sedu.language import Words
 from k8sedu.sim import network_faults
 from k8sedu.sim import shared_faults as shared
-from k8sedu.sim.grammar import NODE, Part
+from k8sedu.sim.grammar import NODE, UNTIL, Part
 from k8sedu.sim.kinds import Kind, Kinds
 from k8sedu.sim.vocabulary import register
 
@@ -125,8 +125,9 @@ def spread_timers(world: World) -> None:
 
 @Kind(
     "clock_drift",
-    (NODE, Part("ppm", "ppm")),
+    (NODE, Part("ppm", "ppm"), UNTIL),
     Words("{n}’s clock drifts by {ppm} ppm", "{n} 的时钟漂移 {ppm} ppm"),
+    opposite="clock_drift {node} 0",
 ).does
 def clock_drift(world: World, *, node: str, ppm: int) -> None:
     """Speed up the node's clock by this many microseconds per second, or slow it down."""

@@ -24,6 +24,7 @@ from typing import Any, NamedTuple, cast
 from k8sedu.errors import K8sEduError
 from k8sedu.language import Words
 from k8sedu.raft.algorithm.config import Config
+from k8sedu.raft.faults.roles import ROLES
 from k8sedu.raft.frames import GroupFrame, frame_of
 from k8sedu.raft.parameters import Parameters
 from k8sedu.raft.sim import RERUNS, Clients, fork, rerun, run_scenario, scenario_of, simulate
@@ -369,7 +370,8 @@ def again(trace: Trace, **changes: Any) -> Trace:
     faults = tuple(
         fault
         for fault in old.faults
-        if names.issuperset(fault.names()) and fault.kind not in ("drop", "delay_message")
+        if names.union(ROLES).issuperset(fault.names())
+        and fault.kind not in ("drop", "delay_message")
     )
     return rerun(trace, **{"logs": logs, "faults": faults, **changes})
 

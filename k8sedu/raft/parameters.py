@@ -22,6 +22,7 @@ from k8sedu.loading.settings_classes import documents_fields, settings_class
 from k8sedu.raft.algorithm.config import Config
 from k8sedu.raft.algorithm.rules import ALL_RULES, Rules
 from k8sedu.raft.faults.orders import check_command
+from k8sedu.raft.faults.roles import ROLES
 from k8sedu.raft.situations.given import Given, checked
 from k8sedu.raft.situations.situation import Situation
 from k8sedu.sim.faults import Fault, OneOrMoreFaults, check_faults, read_faults
@@ -166,7 +167,7 @@ class Parameters(NamedTuple):
         self._check_start()
         self.config.checked()
         self.clients.checked()
-        check_faults(self.faults, nodes=self.names, duration_us=self.duration_us)
+        check_faults(self.faults, nodes=(*self.names, *ROLES), duration_us=self.duration_us)
         for fault in self.faults:
             check_command(fault)
         return self
@@ -222,7 +223,7 @@ def gather(
     kind: type[P],
     system: str,
     *,
-    duration_ms: float,
+    duration_ms: float | None,
     faults: OneOrMoreFaults,
     clients: Any,
     disk_ms: float | Sequence[float],
@@ -235,6 +236,8 @@ def gather(
         SimulationError: a value has the wrong type, or is not valid.
     """
     usual: Any = kind()
+    if duration_ms is None:
+        duration_ms = usual.duration_us / 1000
     check_numbers(duration_ms=duration_ms, disk_ms=disk_ms, clients=clients, **rest)
     for name, value in rest.items():
         if type(getattr(usual, name)) is int and type(value) is not int:
@@ -339,7 +342,7 @@ NEWER_SETTINGS = {
         "change_before_own_entry",
         "lease_reads",
     ),
-    "clients": ("follower_reads",),
+    "clients": ("follower_reads", "operators"),
     "raft": ("situation",),
     "etcd": ("spares", "lease_checkpoints", "quota_bytes", "strict_reconfig_check"),
 }
@@ -358,7 +361,7 @@ def thawed(kind: type[P], plain: Mapping[str, Any], system: str) -> P:
     return kind(
         **{
             **plain,
-            "faults": read_faults(map(partial(_parsed, system), plain["faults"])),
+            "faults": read_faults(map(partial(_parsed, system), plain["faults"]), system),
             "clients": type(usual.clients)(**{**clients, "keys": tuple(clients["keys"])}),
             "network": Network(**network, slow_links=links),
             "config": Config(**plain["config"]),

@@ -31,7 +31,7 @@ from importlib import import_module
 from inspect import Parameter, Signature
 from itertools import takewhile
 from types import ModuleType
-from typing import Any, cast
+from typing import Any, Self, cast
 
 from k8sedu.language import Words, both
 from k8sedu.loading.suggestions import UNEXPECTED, expected
@@ -308,7 +308,7 @@ class Kinds(Shorthands[Fault]):
         """A second system, whose vocabulary is accepted in addition to these faults."""
 
     @classmethod
-    def of(cls, *modules: ModuleType | str) -> Kinds:
+    def of(cls, *modules: ModuleType | str) -> Self:
         """Collect the kinds in these modules; a module passes `__name__` to collect its own.
 
         A later kind replaces an earlier one of the same name.

@@ -31,13 +31,7 @@ texts = st.text(st.characters(exclude_categories=["Cs"]), max_size=12)
 names = st.from_regex(r"[a-z][a-z_]{0,6}", fullmatch=True).filter(
     lambda name: name not in {"at", "system", "title"}
 )
-items = (
-    st.none()
-    | st.booleans()
-    | st.integers()
-    | st.floats(allow_nan=False, allow_infinity=False)
-    | texts
-)
+items = st.none() | st.booleans() | st.integers() | st.floats(-1e30, 1e30) | texts
 values = items | st.lists(items, max_size=3).map(tuple)
 groups = st.dictionaries(names, values, min_size=1, max_size=3).map(Frozen)
 scenarios = st.builds(

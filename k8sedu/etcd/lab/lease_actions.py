@@ -300,7 +300,8 @@ class Crosses:
         if not number.isdecimal() or int(number) >= len(places):
             raise LaboratoryError(f"this run has no crash {control.removeprefix(MOVE)!r} to move.")
         place = places[int(number)]
-        old, new = self.faults[place], make.crash(node, at_ms=to_ms)
+        old = self.faults[place]
+        new = old._replace(at_us=make.crash(node, at_ms=to_ms).at_us)
         low_us, high_us = self._limits(place)
         if not low_us < new.at_us < high_us:
             raise LaboratoryError(
@@ -320,6 +321,8 @@ class Crosses:
 
     def _times_of(self, crash: Fault) -> Iterator[int]:
         for fault in self.faults:
-            is_own = fault.kind in ("crash", "restart") and fault.arguments == crash.arguments
+            is_own = fault.kind in ("crash", "restart") and fault.names() == crash.names()
             if is_own and fault is not crash:
                 yield fault.at_us
+            if is_own and fault.end_us > fault.at_us:
+                yield fault.end_us

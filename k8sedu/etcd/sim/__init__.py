@@ -17,6 +17,8 @@ every machine.
 
 from __future__ import annotations
 
+import re
+import warnings
 from functools import partial
 
 from k8sedu.etcd.agreement import Agreement, Applied
@@ -24,7 +26,7 @@ from k8sedu.etcd.api import KeyValue
 from k8sedu.etcd.faults import FAULTS
 from k8sedu.etcd.parameters import Clients, Parameters
 from k8sedu.etcd.revision import Revision
-from k8sedu.etcd.sim.clients import Client
+from k8sedu.etcd.sim.clients import Client, Operator
 from k8sedu.etcd.sim.member import Member, Wal
 from k8sedu.etcd.sim.replay import run_commands
 from k8sedu.etcd.sim.wal_recovery import write_log
@@ -33,12 +35,15 @@ from k8sedu.limits import check_numbers
 from k8sedu.raft.algorithm.config import Config
 from k8sedu.raft.algorithm.messages import Entry, Message, Snapshot
 from k8sedu.raft.algorithm.rules import ALL_RULES, Rules
+from k8sedu.raft.flat_settings import Range, change_config, change_network
 from k8sedu.raft.parameters import ClientsError, check_steps, gather
 from k8sedu.raft.safety.checker import Checker
 from k8sedu.raft.scenario_settings import read_settings, write_settings
 from k8sedu.raft.sim import judged_invariants
 from k8sedu.raft.sim.driver import drive
-from k8sedu.sim.faults import OneOrMoreFaults
+from k8sedu.raft.sim.pacing import Pacing, warn_of_vacant_roles
+from k8sedu.sim.durations import Duration, read_duration_ms
+from k8sedu.sim.faults import Fault, OneOrMoreFaults
 from k8sedu.sim.network import Network, Wire
 from k8sedu.sim.recorder import Recorder
 from k8sedu.sim.reruns import Fork, Reruns, Resumable
@@ -63,10 +68,19 @@ __all__ = [
 
 
 def simulate(
+    script: OneOrMoreFaults = (),
     *,
     size: int = 3,
     seed: int = 0,
-    duration_ms: float = 10_000,
+    duration: Duration | None = None,
+    pre_vote: bool | None = None,
+    check_quorum: bool | None = None,
+    election_timeout_ms: Range | None = None,
+    heartbeat_ms: float | None = None,
+    delay_ms: Range | None = None,
+    loss: float | None = None,
+    duplication: float | None = None,
+    duration_ms: float | None = None,
     faults: OneOrMoreFaults = (),
     clients: int | Clients = 0,
     network: Network = Network(),
@@ -88,6 +102,18 @@ def simulate(
     check: bool | None = None,
 ) -> Trace:
     """Run an etcd cluster and record everything that happens.
+
+    >>> simulate("put a 1; crash leader; get a").where("client_reply")[-1].detail.answer
+    '1'
+
+    The `script` is a text or a list of lines: faults, and commands such as `at 3s put a 1`, which
+    get a client by themselves. `leader`, `follower` and `client` are names. A line without a time
+    follows the previous one and its answer, and waits for a leader if it needs one. Without a
+    `duration` such as "30s", the run lasts 10 s, or until 4 s after the script.
+
+    `pre_vote` and `check_quorum` (both on), `election_timeout_ms` (1,000 to 2,000; one number means
+    up to twice as much), `heartbeat_ms` (100), `delay_ms` (0.5 to 6), `loss` and `duplication`
+    (both 0) each change one value of `config` or `network`.
 
     The members are called n1 to nN, clients c1 to cM. `faults` are those of `k8sedu.sim.faults`; a
     request is a command of `k8sedu.etcd.commands`, for a client, a member, or the current leader.
@@ -111,6 +137,7 @@ def simulate(
         SimulationError, FaultError, CommandError, ConfigError, ClientsError: the parameters are not
             valid.
     """
+    duration_ms = read_duration_ms(duration, duration_ms)
     parameters = gather(
         Parameters,
         "etcd",
@@ -134,7 +161,21 @@ def simulate(
         quota_bytes=quota_bytes,
         strict_reconfig_check=strict_reconfig_check,
     )
-    return _run(parameters, seed=seed, frames=frames, check=check)
+    config = change_config(
+        config,
+        parameters.tick_us,
+        election_timeout_ms=election_timeout_ms,
+        heartbeat_ms=heartbeat_ms,
+        pre_vote=pre_vote,
+        check_quorum=check_quorum,
+    )
+    network = change_network(network, delay_ms=delay_ms, loss=loss, duplication=duplication)
+    parameters = parameters._replace(config=config, network=network)
+    parameters = PACING.add_script(script, parameters, seed=seed, prolongs=duration_ms is None)
+    _warn_of_raft_timers(parameters)
+    trace = _run(parameters, seed=seed, frames=frames, check=check)
+    warn_of_vacant_roles(trace)
+    return trace
 
 
 def scenario_of(trace: Trace, *, name: str = "scenario") -> Scenario:
@@ -187,9 +228,9 @@ def _world(parameters: Parameters, recorder: Recorder, *, seed: int, checks: boo
     )
     for name, behavior in parameters.clients.names.items():
         world.network_rng[name] = stream(seed, "network", name)
-        world.add_client(
-            Client(name, world, parameters.clients, stream(seed, "client", name), behavior=behavior)
-        )
+        kind = Operator if behavior == "operator" else Client
+        generator = stream(seed, "client", name)
+        world.add_client(kind(name, world, parameters.clients, generator, behavior=behavior))
     return world
 
 
@@ -219,12 +260,46 @@ def _member(name: str, number: int, parameters: Parameters, seed: int) -> Member
     )
 
 
+def _warn_of_raft_timers(parameters: Parameters) -> None:
+    """Warn if a `Config` that was made for one switch has also replaced etcd's timers."""
+    has_raft_timers = parameters.config[:3] == Config()[:3]
+    if has_raft_timers and parameters.tick_us == Parameters().tick_us:
+        warnings.warn(
+            "This config has Raft's timers, which mean an election timeout of 15 to 30 s in etcd's"
+            " ticks; to change one setting, pass it directly, as in pre_vote=False.",
+            stacklevel=3,
+        )
+
+
+def _margin_ms(fault: Fault) -> float:
+    """Return how long a run goes on after a line; a lease of up to a minute gets time to expire."""
+    grant = re.fullmatch(r"grant\s+\S+\s+([0-9]{1,2})", fault.arguments.get("data", ""))
+    ttl_s = int(grant[1]) if grant else 0
+    return max(MARGIN_MS, (ttl_s + 2) * 1000) if ttl_s <= 60 else MARGIN_MS
+
+
+def _awaits_answer(world: Cluster) -> bool:
+    return any(isinstance(each, Operator) and each.command for each in world.people.values())
+
+
+def _setup(parameters: Parameters) -> object:
+    """Return what a script decides before the run starts; its first command adds a client."""
+    return judged_invariants(parameters.faults), parameters.clients
+
+
+MARGIN_MS = 4_000
+"""How long a run goes on after its last line: enough for an election with a split vote."""
+PACING = Pacing(
+    "etcd", FAULTS, _world, gap_us=250_000, margin_ms=_margin_ms, is_busy=_awaits_answer
+)
 ACCESSES = Accesses(Entry, Message, Rules, Network, Revision, KeyValue, Applied)
 RERUNS = Reruns(
     "etcd",
     Parameters.thaw,
     partial(read_settings, kind=Parameters, system="etcd"),
     _run,
-    Resumable(_run, ACCESSES, lambda parameters: judged_invariants(parameters.faults)),
+    Resumable(_run, ACCESSES, _setup),
+    margin_ms=MARGIN_MS,
+    read_script=PACING.read_script,
 )
 fork, rerun, run_scenario = RERUNS.fork, RERUNS.rerun, RERUNS.run_scenario

@@ -173,5 +173,6 @@ BEHAVIORS: dict[str, Callable[[Controlled], Behavior]] = {
     "keeper": LeaseHolder,
     "counter": Counter,
     "guest": Behavior,
+    "operator": Behavior,
 }
 """All behaviors by name."""

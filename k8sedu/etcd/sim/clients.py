@@ -292,6 +292,26 @@ class Client:
         return self.frame
 
 
+class Operator(Client):
+    """The client that sends the commands of a script, strictly in their order."""
+
+    def do(self, line: str) -> None:
+        """Run a command on a member that is running, or queue it behind an unanswered one."""
+        if self.command:
+            self.todo.append(line)
+            return
+        # A crashed member refuses the connection, so a client that knows all members moves on.
+        running = [name for name in self.members if self.world.members[name].status != "stopped"]
+        if running and self.world.members[self.target].status == "stopped":
+            self.target = running[0]
+        super().do(line)
+
+    def think(self) -> None:
+        """Go on with the queued commands at once."""
+        while self.todo and not self.command:
+            self.do(self.todo.popleft())
+
+
 def _plain(answer: dict[str, Any]) -> dict[str, Any]:
     """Convert a response to the detail of a step: lists become tuples, and `answer` is the value of
     a read.

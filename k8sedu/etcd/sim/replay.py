@@ -36,6 +36,7 @@ from k8sedu.etcd.frames import readable, store_frame, written_frame
 from k8sedu.etcd.revision import Revision
 from k8sedu.etcd.store.ranges import bounds
 from k8sedu.loading.suggestions import suggests_keywords
+from k8sedu.sim.scenario import SimulationError
 from k8sedu.trace import Frozen, Step, Trace
 
 STEP_US = 1_000_000
@@ -67,6 +68,34 @@ def run_commands(
         OrderError, PageSizeError: the size of a tree is not valid.
     """
     return Replay(order=order, page_records=page_records, release=release).run(lines)
+
+
+def fork_commands(
+    trace: Trace,
+    script: str | Iterable[str] = (),
+    *,
+    at_ms: float | None = None,
+    duration_ms: float | None = None,
+) -> Trace:
+    """Repeat a run of `run_commands` with more commands; this is `Trace.fork`.
+
+    With `at_ms`, the commands that begin at this time or later are dropped.
+
+    >>> fork_commands(run_commands("put a 1"), "put a 2; get a").parameters.lines
+    ('put a 1', 'put a 2', 'get a')
+
+    Raises:
+        CommandError: a line is not a command.
+        SimulationError: a duration is given.
+    """
+    if duration_ms is not None:
+        raise SimulationError(
+            "a run of run_commands has no duration; use etcd.simulate to let time pass."
+        )
+    kept = trace.parameters.lines
+    if at_ms is not None:
+        kept = kept[: sum(step.time_ms < at_ms for step in trace.where("ask"))]
+    return run_commands([*kept, *commands_in(script)], **trace.parameters.without("lines"))
 
 
 class Replay:

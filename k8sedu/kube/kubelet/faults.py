@@ -21,7 +21,7 @@ from __future__ import annotations
 from typing import TYPE_CHECKING
 
 from k8sedu.language import Words
-from k8sedu.sim.grammar import Part
+from k8sedu.sim.grammar import UNTIL, Part
 from k8sedu.sim.kinds import Kind, Kinds
 from k8sedu.sim.vocabulary import register
 
@@ -92,9 +92,10 @@ def fill(run: NodeActions, *, container: str) -> None:
 
 @Kind(
     "break",
-    (CONTAINER, Part("probe", "text")),
+    (CONTAINER, Part("probe", "text"), UNTIL),
     Words("**{n} no longer passes** its {probe} probe.", "**{n} 不再通过** {probe} 探针。"),
     icon="bolt",
+    opposite="mend {container}",
 ).does
 def fail(run: NodeActions, *, container: str, probe: str) -> None:
     """Make one of a container's probes fail until the container is restarted."""
@@ -140,7 +141,7 @@ def send(run: NodeActions, *, pod: str, rate: int) -> None:
     run.send(pod, rate)
 
 
-@Kind("disconnect", (), PULLED, icon="bolt").does
+@Kind("disconnect", (UNTIL,), PULLED, icon="bolt", opposite="reconnect").does
 def disconnect(run: NodeActions) -> None:
     """Disconnect the node from the network: it can neither send nor receive."""
     run.disconnect()

@@ -36,6 +36,7 @@ from k8sedu.kube.sim.load import LoadError, read_load
 from k8sedu.limits import check_digits
 from k8sedu.sim.faults import Fault
 from k8sedu.sim.grammar import FaultError, format_time
+from k8sedu.sim.vocabulary import Shorthands
 from k8sedu.text.spelling import nearest
 from k8sedu.trace import Frozen
 
@@ -49,7 +50,7 @@ _REQUESTS = re.compile(
 _BEFORE = re.compile(r"before write (\d+) of (\S+?)\s*[:：]\s*(\S.*)", re.IGNORECASE)
 
 
-class Lines:
+class Lines(Shorthands[Fault]):
     """Reads and writes the lines of a cluster's scenario.
 
     >>> fault = LINES.read("stop kube-scheduler until 80s", 60_000_000)
@@ -82,6 +83,10 @@ class Lines:
             arguments = Frozen(count=int(before[1]), target=before[2], text=command)
             return Fault("before write", at_us, arguments)
         return Fault("command", at_us, _command(words))
+
+    def read_each(self, text: str, at_us: int) -> list[Fault]:
+        """Parse a line; a fault may have several targets."""
+        return FAULTS.read_each(text, at_us) if FAULTS.name_in(text) else [self.read(text, at_us)]
 
     def write(self, fault: Fault) -> str:
         """Return the line of a fault."""

@@ -4,6 +4,7 @@
 2. `network`, `k8sedu.sim.network_faults` - partitions; lost, delayed and duplicated messages
 3. `timers` - which server starts an election, and when
 4. `orders` - requests, leadership transfers, membership changes, snapshots
+5. `roles` - `leader` and `follower` as names
 
 To add a fault, declare it in one of these files; CONTRIBUTING.md has an example.
 
@@ -14,10 +15,10 @@ To add a fault, declare it in one of these files; CONTRIBUTING.md has an example
 from __future__ import annotations
 
 from k8sedu.raft.faults import network, orders, servers, timers
+from k8sedu.raft.faults.roles import GroupFaults
 from k8sedu.sim import network_faults
-from k8sedu.sim.kinds import Kinds
 from k8sedu.sim.vocabulary import register
 
-FAULTS = Kinds.of(servers, network_faults, network, timers, orders)
+FAULTS = GroupFaults.of(servers, network_faults, network, timers, orders)
 
 register("raft", FAULTS)

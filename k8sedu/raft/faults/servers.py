@@ -96,7 +96,7 @@ def slow_disk(world: World, *, node: str, write_us: int, until_us: int | None = 
 
 @Kind(
     "unsafe_disk",
-    (NODE, Part("writes", "number", "loses")),
+    (NODE, Part("writes", "number", "loses"), UNTIL),
     Words("{n}’s disk confirms too early", "{n} 的磁盘过早确认"),
     icon="disk",
     explanation=Words(
@@ -104,6 +104,7 @@ def slow_disk(world: World, *, node: str, write_us: int, until_us: int | None = 
         " of them.",
         "**{n} 的磁盘还没存好就确认写入。**一旦崩溃，最后 {writes} 次写入会丢失。",
     ),
+    opposite="unsafe_disk {node} loses 0",
 ).does
 def unsafe_disk(world: World, *, node: str, writes: int) -> None:
     """Let the node's disk confirm writes before they are stored, so that each crash loses the last
@@ -145,9 +146,10 @@ def force_new_cluster(world: World, *, node: str) -> None:
 
 @Kind(
     "clock_drift",
-    (NODE, Part("ppm", "ppm")),
+    (NODE, Part("ppm", "ppm"), UNTIL),
     Words("{n}’s clock drifts", "{n} 的时钟漂移"),
     icon="bolt",
+    opposite="clock_drift {node} 0",
 ).does
 def clock_drift(world: World, *, node: str, ppm: int) -> None:
     """Speed up the node's clock by this many microseconds per second; a negative number slows it

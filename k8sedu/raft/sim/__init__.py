@@ -3,6 +3,7 @@
 1. `simulate` runs a group and returns its `Trace`; `fork` repeats a trace with a different future
 2. `server`, `clients`, `world`, `given` - the actors in a run; see also `k8sedu.raft.parameters`
    and `k8sedu.raft.faults`
+   (`pacing` finds the times of lines that have none)
 3. `experiments` - the measurements of the papers, repeated
 4. `replicas` - a few servers in another system's simulation, such as the replicated state of a
    cluster manager
@@ -22,6 +23,7 @@ from k8sedu.raft.algorithm.messages import Entry, Message
 from k8sedu.raft.algorithm.rules import ALL_RULES, Rules
 from k8sedu.raft.algorithm.storage import Storage
 from k8sedu.raft.faults import FAULTS
+from k8sedu.raft.flat_settings import Range, change_config, change_network
 from k8sedu.raft.parameters import Clients, Parameters, check_steps, gather
 from k8sedu.raft.safety.checker import Checker
 from k8sedu.raft.safety.invariants import PROMISES
@@ -29,9 +31,11 @@ from k8sedu.raft.scenario_settings import read_settings, write_settings
 from k8sedu.raft.sim.clients import Client
 from k8sedu.raft.sim.driver import drive
 from k8sedu.raft.sim.given import ExamServer, assign_roles, create_disks
+from k8sedu.raft.sim.pacing import Pacing, warn_of_vacant_roles
 from k8sedu.raft.sim.server import Server
 from k8sedu.raft.sim.world import World
 from k8sedu.raft.situations.situation import Situation
+from k8sedu.sim.durations import Duration, read_duration_ms
 from k8sedu.sim.faults import Fault, OneOrMoreFaults, each_fault
 from k8sedu.sim.network import Network, Wire
 from k8sedu.sim.recorder import Recorder
@@ -54,10 +58,19 @@ __all__ = [
 
 
 def simulate(
+    script: OneOrMoreFaults = (),
     *,
     size: int = 5,
     seed: int = 0,
-    duration_ms: float = 3_000,
+    duration: Duration | None = None,
+    pre_vote: bool | None = None,
+    check_quorum: bool | None = None,
+    election_timeout_ms: Range | None = None,
+    heartbeat_ms: float | None = None,
+    delay_ms: Range | None = None,
+    loss: float | None = None,
+    duplication: float | None = None,
+    duration_ms: float | None = None,
     faults: OneOrMoreFaults = (),
     clients: int | Clients = 0,
     network: Network = Network(),
@@ -72,6 +85,19 @@ def simulate(
     check: bool | None = None,
 ) -> Trace:
     """Run a Raft group and record everything that happens.
+
+    >>> run = simulate("at 900ms crash leader until 2s", seed=7, pre_vote=True)
+    >>> run.where("crash")[0].actor == run.where("restart")[0].actor
+    True
+
+    The `script` is a text or a list of lines: faults, and writes such as `x=4`. `leader` and
+    `follower` are names. A line without a time follows the previous one, and waits for a leader if
+    it needs one. Without a `duration` such as "5s", the run lasts 3 s, or until 1 s after the
+    script.
+
+    `pre_vote` and `check_quorum` (both off), `election_timeout_ms` (150 to 300; one number means up
+    to twice as much), `heartbeat_ms` (75), `delay_ms` (0.5 to 6), `loss` and `duplication` (both 0)
+    each change one value of `config` or `network`.
 
     The servers are called n1 to nN, clients c1 to cM. `logs` gives servers initial logs, as the
     terms of their entries. A `situation` (a `Situation` or its text) replaces `size` and `logs`: it
@@ -99,6 +125,7 @@ def simulate(
             situation = Situation(situation, rules=rules)
         size = len(situation.servers)
         faults = chain(situation.faults, each_fault(faults))
+    duration_ms = read_duration_ms(duration, duration_ms)
     parameters = gather(
         Parameters,
         "raft",
@@ -115,7 +142,20 @@ def simulate(
         logs=tuple((name, tuple(terms)) for name, terms in (logs or {}).items()),
         situation=situation.lines() if situation else (),
     )
-    return _run(parameters, seed=seed, frames=frames, check=check)
+    config = change_config(
+        config,
+        parameters.tick_us,
+        election_timeout_ms=election_timeout_ms,
+        heartbeat_ms=heartbeat_ms,
+        pre_vote=pre_vote,
+        check_quorum=check_quorum,
+    )
+    network = change_network(network, delay_ms=delay_ms, loss=loss, duplication=duplication)
+    parameters = parameters._replace(config=config, network=network)
+    parameters = PACING.add_script(script, parameters, seed=seed, prolongs=duration_ms is None)
+    trace = _run(parameters, seed=seed, frames=frames, check=check)
+    warn_of_vacant_roles(trace)
+    return trace
 
 
 def scenario_of(trace: Trace, *, name: str = "scenario") -> Scenario:
@@ -192,12 +232,17 @@ def _create_server(name: str, storage: Storage, parameters: Parameters, seed: in
 
 
 ACCESSES = Accesses(Entry, Message, Rules, Network)
+MARGIN_MS = 1_000
+"""How long a run goes on after its last line: enough for an election with split votes."""
+PACING = Pacing("raft", FAULTS, _create_world, gap_us=100_000, margin_ms=lambda _: MARGIN_MS)
 RERUNS = Reruns(
     "raft",
     Parameters.thaw,
     partial(read_settings, kind=Parameters, system="raft"),
     _run,
     Resumable(_run, ACCESSES, lambda parameters: judged_invariants(parameters.faults)),
+    margin_ms=MARGIN_MS,
+    read_script=PACING.read_script,
 )
 fork = RERUNS.fork
 rerun = RERUNS.rerun

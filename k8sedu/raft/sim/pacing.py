@@ -1,0 +1,136 @@
+"""When the lines without a time run. etcd uses this, too.
+
+Such a line follows the previous one after a short gap. If it needs a leader, it also waits for one.
+A rehearsal without frames finds these times, and the run stores them, so that it can be saved and
+forked like any other.
+"""
+
+from __future__ import annotations
+
+import warnings
+from collections.abc import Callable
+from functools import partial
+from typing import Any, NamedTuple
+
+from k8sedu.raft.faults.orders import current_leader
+from k8sedu.raft.faults.roles import ROLES, GroupFaults
+from k8sedu.raft.sim.world import World
+from k8sedu.sim.agenda import AFTER_ALL
+from k8sedu.sim.faults import Fault, OneOrMoreFaults, read_faults, script_lines
+from k8sedu.sim.grammar import has_time
+from k8sedu.sim.recorder import Recorder
+from k8sedu.trace import Trace
+
+PATIENCE_TIMEOUTS = 5
+"""After this many of the longest election timeouts, a line stops waiting and runs anyway."""
+
+
+class Pacing(NamedTuple):
+    """What a system provides so that its scripts can leave out times."""
+
+    system: str
+    kinds: GroupFaults
+    create_world: Callable[..., World]
+    gap_us: int
+    """The time between two lines, and between two checks whether a line can run."""
+    margin_ms: Callable[[Fault], float]
+    """Returns how long a run must go on after a line to show its consequences."""
+    is_busy: Callable[[Any], bool] = lambda _: False
+    """Returns whether an earlier command of the script still waits for its answer in a world."""
+
+    def add_script(
+        self, script: OneOrMoreFaults, parameters: Any, *, seed: int, prolongs: bool
+    ) -> Any:
+        """Return checked parameters with these lines; if it `prolongs`, the run covers them."""
+        added = self.read_script(script, parameters, seed=seed)
+        ends_us = [fault.end_us + round(self.margin_ms(fault) * 1000) for fault in added]
+        if prolongs:
+            parameters = parameters._replace(duration_us=max([parameters.duration_us, *ends_us]))
+        return parameters._replace(faults=parameters.faults + added).checked()
+
+    def read_script(
+        self, script: OneOrMoreFaults, parameters: Any, *, seed: int, start_us: int = 0
+    ) -> tuple[Fault, ...]:
+        """Return the faults of a script that is added to a run with these parameters.
+
+        Raises:
+            FaultError, CommandError: a line is not valid for this run.
+        """
+        lines = script_lines(script)
+        earliest = read_faults(lines, self.system, start_us=start_us)
+        if all(map(_is_timed, lines)):
+            return earliest
+        end_us = max(parameters.duration_us, *(fault.at_us for fault in earliest))
+        whole = parameters._replace(faults=parameters.faults + earliest, duration_us=end_us)
+        whole = whole.checked()
+        recorder = Recorder(self.system, seed=seed, parameters=whole.frozen(), frames=False)
+        world = self.create_world(whole, recorder, seed=seed, checks=False)
+        patience_us = PATIENCE_TIMEOUTS * whole.config.election_ticks_max * whole.tick_us
+        with recorder.running(end_us):
+            world.start()
+            self._schedule(world, parameters.faults)
+            faults = self._rehearse(world, lines, start_us=start_us, patience_us=patience_us)
+        world.clear()
+        return faults
+
+    def _rehearse(
+        self, world: World, lines: list[Fault | str], *, start_us: int, patience_us: int
+    ) -> tuple[Fault, ...]:
+        """Run the world until every line has its time."""
+        planned: dict[int, tuple[Fault, ...]] = {}
+        # The number of a line → the time of its next attempt, and the time of its first.
+        waiting = {} if _is_timed(lines[0]) else {0: (start_us, start_us)}
+
+        def plan(number: int, faults: tuple[Fault, ...]) -> None:
+            planned[number] = faults
+            self._schedule(world, faults)
+            if number + 1 < len(lines) and not _is_timed(lines[number + 1]):
+                next_us = faults[0].at_us + self.gap_us
+                waiting[number + 1] = next_us, next_us
+
+        for number, line in enumerate(lines):
+            if _is_timed(line):
+                plan(number, read_faults([line], self.system))
+        while waiting:
+            number = min(waiting, key=waiting.__getitem__)
+            now_us, first_us = waiting.pop(number)
+            world.run(now_us)
+            faults = read_faults([lines[number]], self.system, start_us=now_us)
+            if now_us - first_us >= patience_us or self._can_run(world, faults):
+                plan(number, faults)
+            else:
+                waiting[number] = now_us + self.gap_us, first_us
+        return tuple(fault for number in sorted(planned) for fault in planned[number])
+
+    def _can_run(self, world: World, faults: tuple[Fault, ...]) -> bool:
+        if self.is_busy(world):
+            return False
+        return current_leader(world) is not None or not any(map(self._needs_leader, faults))
+
+    def _needs_leader(self, fault: Fault) -> bool:
+        if fault.kind in ("restart", "resume"):
+            return False
+        names_role = any(name in ROLES for name in fault.names(self.system))
+        return names_role or fault.kind in ("request", "transfer", "change")
+
+    def _schedule(self, world: World, faults: tuple[Fault, ...]) -> None:
+        apply = partial(self.kinds.do, world)
+        for fault in faults:
+            world.after(fault.at_us - world.now_us, apply, fault, priority=AFTER_ALL)
+
+
+def warn_of_vacant_roles(trace: Trace) -> None:
+    """Warn the caller of `simulate` about the first line that named a role which no server had."""
+    for step in trace.where("client_request"):
+        role = step.detail.get("why", "").removeprefix("no ")
+        if role in ROLES and role in step.detail.command.split():
+            warnings.warn(
+                f"{step.detail.command!r} did nothing, because there was no {role} at"
+                f" {step.time_ms:g} ms; a line without a time waits for the election.",
+                stacklevel=3,
+            )
+            return
+
+
+def _is_timed(line: Fault | str) -> bool:
+    return isinstance(line, Fault) or has_time(line)
