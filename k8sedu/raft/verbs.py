@@ -2,4 +2,7 @@
 
 from k8sedu.trace.verbs import Verbs, View
 
-VERBS = Verbs({"election": View(animation="k8sedu.raft.views.election.film:film")})
+VERBS = Verbs(
+    {"election": View(animation="k8sedu.raft.views.election.film:film")},
+    fork="k8sedu.raft.sim:RERUNS.fork_script",
+)

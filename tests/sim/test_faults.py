@@ -306,3 +306,19 @@ def test_one_fault_needs_no_list() -> None:
     assert read_faults("\n  at 900 crash n1\n  at 900 crash n1\n") == (fault, fault)
     with pytest.raises(FaultError, match=r"got 5, expected a fault .* or a list"):
         read_faults(5)  # type: ignore[arg-type] # the mistake under test
+
+
+@pytest.mark.parametrize(
+    ("system", "script", "lines"),
+    [
+        ("", "at 1s crash n1, n2 # both; really", ["at 1000 crash n1", "at 1000 crash n2"]),
+        ("borg", "crash m1 until 2s", ["at 0 crash m1", "at 2000 restart m1"]),
+        ("raft", 'at 5 request "x=a; b"; heal', ['at 5 request "x=a; b"', "at 5 heal"]),
+        ("kube", "at 1s cut off a b", ["at 1s cut off a", "at 1s cut off b"]),
+        ("kube.kubelet", "disconnect until 9", ["at 0 disconnect", "at 9 reconnect"]),
+        ("kube.kubelet", "exec a ls; ps; at 9 kill a", ["at 0 exec a ls; ps", "at 9 kill a"]),
+    ],
+)
+def test_a_script_is_spelled_out(system: str, script: str, lines: list[str]) -> None:
+    """Each shorthand stands for plain lines, and quotes and shell commands stay whole."""
+    assert read_faults(script, system) == tuple(Fault.parse(line, system) for line in lines)

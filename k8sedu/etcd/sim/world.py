@@ -60,6 +60,7 @@ class SimulatedClient(Receiver, Protocol):
     """A client: it runs the commands of a scenario, and it can crash."""
 
     name: str
+    kind: str
     status: str
 
     def do(self, line: str) -> None:

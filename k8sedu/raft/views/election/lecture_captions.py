@@ -316,6 +316,12 @@ def _receives(m: Moment) -> Words | None:
     if m.get("client") and m.get("index") is None:
         return None  # a member of etcd reads, or waits for a leader: nothing is written
     written = fit(word(m.get("command", "")), VALUE)
+    if not m.actor:
+        return say(
+            "**Nothing happens:** no server can take {v} now.",
+            "**什么也没发生：**现在没有节点能执行 {v}。",
+            v=word(m.get("command", "")),
+        )
     if not m.get("accepted", True):
         return say(
             "**{n} refuses {v}:** it is not the leader.",

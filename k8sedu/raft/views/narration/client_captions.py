@@ -130,6 +130,8 @@ def client_request(m: Moment) -> Words:
 
 
 def _no_leader(m: Moment) -> Words:
+    if m.get("why") == "no follower":
+        return Words("there is no follower", "目前没有跟随者")
     busy = values_of(BUSY, str(m.get("why", "")))
     if busy is None:
         return Words("there is no leader", "目前没有领导者")
