@@ -12,6 +12,7 @@ Each system is a package that you can read as a lesson or import as a library:
 - `k8sedu.borg`: a master with five replicas that manages thousands of machines
 - `k8sedu.kube`: Kubernetes: objects, the API server that stores them, and the components that watch
   it
+- `k8sedu.scheduler`, `k8sedu.service`: short names of `kube.scheduler` and `kube.proxy`
 - `k8sedu.workload`: resources, jobs and machines in a format for all cluster managers
 - `k8sedu.trace`: a run as a value, which can be stepped, saved, forked and compared
 - `k8sedu.sim`: networks that lose messages, faults, seeds
@@ -51,10 +52,14 @@ if TYPE_CHECKING:
     from k8sedu import trace as trace
     from k8sedu import workload as workload
     from k8sedu.errors import K8sEduError as K8sEduError
+    from k8sedu.kube import proxy as _proxy
+    from k8sedu.kube import scheduler as scheduler
     from k8sedu.language import Words as Words
     from k8sedu.language import language as language
     from k8sedu.trace import Trace as Trace
     from k8sedu.versions import show_versions as show_versions
+
+    service = _proxy
 
 __version__ = "0.4.0"
 

@@ -32,9 +32,10 @@ from k8sedu.host.files import write_whole
 from k8sedu.host.gc_pauses import collector_asleep
 from k8sedu.host.progress import doing
 from k8sedu.language import in_language, language
-from k8sedu.stage.document import Document, DocumentError
+from k8sedu.stage.document import Document, DocumentError, Frame
 from k8sedu.stage.embedding import page_of
 from k8sedu.stage.encoding import Encoder, encode, phone_of
+from k8sedu.stage.excerpts import cut_film, frame_for
 from k8sedu.stage.export.options import Choices, options_of
 from k8sedu.stage.frame_progress import DRAWING
 from k8sedu.stage.front_end import extension_check
@@ -43,6 +44,9 @@ from k8sedu.stage.sentence import NO_RUN, Sentence
 from k8sedu.stage.source import module, page_script
 from k8sedu.stage.svg import film_strip, still
 from k8sedu.stage.theme import Theme
+from k8sedu.trace import Step
+from k8sedu.trace.moments import read_time_us
+from k8sedu.trace.verbs import PERIOD, pop_unsupported
 
 if TYPE_CHECKING:
     from ipywidgets import DOMWidget
@@ -202,10 +206,18 @@ class Player(anywidget.AnyWidget):
         return player
 
     def still(
-        self, step: int | None = None, *, theme: Theme = "light", language: str | None = None
+        self,
+        step: int | str | Step | None = None,
+        *,
+        theme: Theme = "light",
+        language: str | None = None,
     ) -> str:
-        """Return one step as SVG."""
-        frame = self.film.frames[_known(self.film, self.step if step is None else step)]
+        """Return one picture as SVG.
+
+        `step` is a step of the run, a time such as "1.5s", or the number of a step of the
+        animation. Negative numbers count from the end.
+        """
+        frame = self._frame(step)
         return still(
             frame.scene,
             frame.time_us,
@@ -216,17 +228,16 @@ class Player(anywidget.AnyWidget):
 
     def figure(
         self,
-        step: int | None = None,
+        step: int | str | Step | None = None,
         *,
         ax: Axes | None = None,
         theme: Theme = "light",
         language: str | None = None,
     ) -> Axes:
-        """Draw one step with matplotlib, for a paper. Negative steps count from the end."""
+        """Draw one picture with matplotlib, for a paper. `step` is as in `still`."""
         from k8sedu.stage.figure import figure
 
-        number = self.step if step is None else step
-        frame = self.film.frames[_known(self.film, number + len(self.film.frames) * (number < 0))]
+        frame = self._frame(step)
         return figure(
             frame.scene,
             frame.time_us,
@@ -235,6 +246,16 @@ class Player(anywidget.AnyWidget):
             theme=theme,
             language=language or self.film.language,
         )
+
+    def _frame(self, step: int | str | Step | None) -> Frame:
+        film = self.film
+        if isinstance(step, str | Step):
+            time_us = read_time_us("step", step)
+            return frame_for(film, step if isinstance(step, Step) else time_us)
+        number = self.step if step is None else step
+        if -len(film.frames) <= number < 0:
+            number += len(film.frames)
+        return film.frames[_known(film, number)]
 
     def film_strip(
         self,
@@ -341,7 +362,8 @@ def player_of(film: Callable[Given, Document], name: str) -> Callable[Given, Pla
         if args and args[0] is None:
             return cast(Player, Sentence(NO_RUN))
         with doing(DRAWING), collector_asleep():
-            player = Player(film(*args, **options))
+            period = pop_unsupported(film, options, PERIOD)
+            player = Player(cut_film(film(*args, **options), **period))
         player.is_private = any(getattr(given, "is_private", False) for given in args)
         return player
 

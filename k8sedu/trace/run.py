@@ -17,22 +17,40 @@ import stat
 import sys
 import warnings
 from bisect import bisect_left, bisect_right
-from collections.abc import Iterator
+from collections.abc import Iterable, Iterator
 from dataclasses import dataclass, field, replace
 from functools import partial
 from operator import attrgetter
 from pathlib import Path
-from typing import TYPE_CHECKING, Any, NamedTuple, NoReturn, SupportsIndex, overload
+from pkgutil import resolve_name
+from typing import (
+    TYPE_CHECKING,
+    Any,
+    Literal,
+    NamedTuple,
+    NoReturn,
+    SupportsIndex,
+    TypeAlias,
+    overload,
+)
 
 from k8sedu.errors import K8sEduError
 from k8sedu.host.progress import doing
 from k8sedu.language import Words
-from k8sedu.loading.suggestions import no_attribute
+from k8sedu.loading.suggestions import no_attribute, suggests_keywords
 from k8sedu.trace import lines
 from k8sedu.trace.frozen import Frozen
+from k8sedu.trace.moments import read_period, read_time_us, time_in
+from k8sedu.trace.verbs import VerbError, collect_options, find_fork, find_view
 
 if TYPE_CHECKING:
+    # Only for the signatures of the verbs, so that editors can complete their results.
+    from matplotlib.axes import Axes
+    from networkx import Graph
     from pandas import DataFrame
+
+    from k8sedu.sim import Fault
+    from k8sedu.stage import Explorer, Player
 
 READING = Words("Reading the saved run", "正在读取保存的运行")
 _TIME = attrgetter("time_us")
@@ -80,6 +98,10 @@ class Step(NamedTuple):
                 " frames=True."
             )
         return self.frame
+
+
+Moment: TypeAlias = float | str | Step
+"""Milliseconds, a time with a unit such as "1.5s", or a step of the run."""
 
 
 @dataclass(frozen=True, slots=True, repr=False)
@@ -228,12 +250,17 @@ class Trace:
                 warnings.warn(sentence, MisspelledNameWarning, stacklevel=2)
         return steps
 
-    def to_dataframe(self, what: str = "steps") -> DataFrame:
-        """Return the steps as a pandas DataFrame, with one row per step.
+    def to_dataframe(self, what: str = "steps", **options: Any) -> DataFrame:
+        """Return the steps, or another table of the run, as a pandas DataFrame.
 
-        The index is the number of the step. The columns are `time_ms`, `kind`, `actor`, and one for
-        each key of the steps' `detail`, which is empty where a step does not have the key. A key
-        with the name of an earlier column gets a prefix: `detail_kind`.
+        In "steps", the index is the number of the step. The columns are `time_ms`, `kind`, `actor`,
+        and one for each key of the steps' `detail`, which is empty where a step does not have the
+        key. A key with the name of an earlier column gets a prefix: `detail_kind`.
+
+        Args:
+            what: "steps", or a table of the system, such as "terms", "requests", "leases",
+                "placements" or "connections".
+            options: the table's own options.
 
         >>> from k8sedu import raft
         >>> steps = raft.simulate(size=3, seed=7, duration_ms=500).to_dataframe()
@@ -241,51 +268,126 @@ class Trace:
         [1]
         """
         if what != "steps":
-            return self._show("table", what)
+            table: DataFrame = find_view(self, what, "table").call(self, **options)
+            return table
+        if options:
+            raise VerbError(f"the table 'steps' has no option {min(options)!r}; it has no options")
         # Imported here, because loading pandas is slow.
         from k8sedu.trace.data_frame import data_frame
 
         return data_frame(self.steps)
 
     def play(
-        self, view: str | None = None, *, start: Any = None, end: Any = None, **options: Any
-    ) -> Any:
-        """Show the run as an animation."""
-        from pkgutil import resolve_name
+        self,
+        view: str | None = None,
+        *,
+        start: Moment | None = None,
+        end: Moment | None = None,
+        only: str | Iterable[str] | None = None,
+        title: str | Words | None = None,
+        language: str | None = None,
+        theme: Literal["auto", "light", "dark"] | None = None,
+        **options: Any,
+    ) -> Player:
+        """Show the run as an animation. Its `.save("run.gif")` also writes .html, .pptx and more.
 
-        film = self._show("animation", view, start_ms=_ms(start), end_ms=_ms(end), **options)
-        player = resolve_name("k8sedu.stage.player:Player")(film)
-        player.is_private = self.is_private
+        Args:
+            view: what to show, such as "election", "terms", "trees", "leases", "scheduling" or
+                "routing". An unknown name lists the views of this run.
+            start: where to begin: milliseconds, a time such as "1.5s", or a step of the run.
+            end: where to stop, in the same forms.
+            only: the names to show, if the view can choose.
+            title: replaces the headline of every step.
+            language: "en" or "zh"; by default, that of the page.
+            theme: by default, that of the page.
+            options: the view's own options.
+        """
+        options = collect_options(options, only=only, title=title, language=language, theme=theme)
+        options |= read_period(self, start, end)
+        player: Player = resolve_name("k8sedu.stage.verbs:play")(self, view, options)
         return player
 
     def plot(
-        self, view: str | None = None, *, start: Any = None, end: Any = None, **options: Any
-    ) -> Any:
-        """Draw the run with matplotlib, and return the Axes."""
-        return self._show("chart", view, start_ms=_ms(start), end_ms=_ms(end), **options)
+        self,
+        view: str | None = None,
+        *,
+        at: Moment | None = None,
+        ax: Axes | None = None,
+        start: Moment | None = None,
+        end: Moment | None = None,
+        only: str | Iterable[str] | None = None,
+        title: str | Words | None = None,
+        language: str | None = None,
+        theme: Literal["light", "dark"] | None = None,
+        **options: Any,
+    ) -> Axes:
+        """Draw the run with matplotlib, and return the Axes. A time axis is in seconds.
 
-    def to_networkx(self, view: str | None = None, *, at: Any = None) -> Any:
-        """Return one moment of the run as a graph; by default, its end."""
-        step = self.steps[-1] if at is None else self.at_ms(_ms(at))
-        return self._show("graph", view, at if isinstance(at, Step) else step)
+        Args:
+            view: what to show, as in `play`. A view without a chart shows its last moment.
+            at: draw the animation's picture of this moment instead of the whole run: milliseconds,
+                a time such as "1.5s", or a step of the run.
+            ax: the Axes to draw in; by default, those of a new figure.
+            start: the first moment to show, in the same forms as `at`.
+            end: the last moment to show.
+            only: the lanes to show.
+            title: replaces the headline.
+            language: "en" or "zh".
+            theme: "light" by default.
+            options: the view's own options.
+        """
+        options = collect_options(
+            options, at=at, ax=ax, only=only, title=title, language=language, theme=theme
+        )
+        options |= read_period(self, start, end)
+        drawn: Axes = resolve_name("k8sedu.stage.verbs:plot")(self, view, options)
+        return drawn
 
-    def lab(self, view: str | None = None, **options: Any) -> Any:
-        """Open a lab that continues the run."""
-        return self._show("lab", view, **options)
+    @suggests_keywords
+    def to_networkx(self, view: str | None = None, *, at: Moment | None = None) -> Graph[Any]:
+        """Return one moment of the run as a networkx graph.
 
-    def fork(self, script: Any = "", *, at: Any = None, duration: Any = None) -> Any:
-        """Return a changed or longer run."""
-        from pkgutil import resolve_name
+        Args:
+            view: which graph. An unknown name lists the graphs of this run.
+            at: milliseconds, a time such as "1.5s", or a step of the run; by default, the end.
+        """
+        chosen = find_view(self, view, "graph")
+        time_us = self.duration_us if at is None else time_in(self, "at", at)
+        step = at if isinstance(at, Step) else self.at(max(time_us, self.step(0).time_us))
+        graph: Graph[Any] = chosen.call(self, step)
+        return graph
 
-        from k8sedu.trace.verbs import verbs_of
+    def lab(self, view: str | None = None, **options: Any) -> Explorer:
+        """Open a lab in which you continue the run by hand.
 
-        fork = resolve_name(verbs_of(self.system).fork)
-        return fork(self, script, at_ms=_ms(at), duration_ms=_ms(duration))
+        Args:
+            view: which lab, named as in `play`.
+            options: the lab's own options.
+        """
+        lab: Explorer = find_view(self, view, "lab").call(self, **options)
+        lab.is_private |= self.is_private
+        return lab
 
-    def _show(self, form: Any, view: str | None, *arguments: Any, **options: Any) -> Any:
-        from k8sedu.trace.verbs import call_view, find_view
+    @suggests_keywords
+    def fork(
+        self,
+        script: str | Fault | Iterable[str | Fault] = "",
+        *,
+        at: Moment | None = None,
+        duration: float | str | None = None,
+    ) -> Trace:
+        """Return a changed or longer run with the same seed and settings.
 
-        return call_view(find_view(self.system, form, view), self, *arguments, **options)
+        Args:
+            script: lines to add to the run's own script, such as "at 1.5s crash leader".
+            at: drop the run's own lines from this moment on.
+            duration: the length of the new run, in milliseconds or as "5s". By default, the run is
+                prolonged only if a line lies beyond its end.
+        """
+        at_ms = None if at is None else time_in(self, "at", at) / 1000
+        duration_ms = None if duration is None else read_time_us("duration", duration) / 1000
+        fork: Trace = find_fork(self)(self, script, at_ms=at_ms, duration_ms=duration_ms)
+        return replace(fork, is_private=True) if self.is_private else fork
 
     def _steps_of_kind(self, kind: str) -> tuple[Step, ...]:
         searched, matches = self._kinds.get(kind, (0, ()))
@@ -369,15 +471,6 @@ class Trace:
         from k8sedu.trace.summary import summary
 
         return summary(self, self.digest()[:16])
-
-
-def _ms(moment: Any) -> Any:
-    """Return a number of milliseconds, a time with a unit or a step as milliseconds."""
-    from k8sedu.sim.grammar import parse_time
-
-    if isinstance(moment, Step):
-        return moment.time_ms
-    return parse_time(moment) / 1000 if isinstance(moment, str) else moment
 
 
 def _event(step: Step) -> tuple[int, str, str, Frozen]:

@@ -7,14 +7,26 @@ depends on no view, and asking for a table does not load matplotlib.
 
 from __future__ import annotations
 
-from collections.abc import Callable, Mapping
+from collections.abc import Callable, Iterable, Mapping
 from inspect import signature
 from pkgutil import resolve_name
-from typing import Any, Literal, NamedTuple, TypeAlias
+from typing import Any, Literal, NamedTuple, Protocol, TypeAlias
 
-from k8sedu.errors import K8sEduError, choices
+from k8sedu.errors import K8sEduError
+from k8sedu.language import Words
+from k8sedu.loading.suggestions import UNEXPECTED, did_you_mean, expected, keywords
 
 Form: TypeAlias = Literal["animation", "chart", "table", "graph", "lab"]
+
+VERB_OF: Mapping[Form, str] = {
+    "animation": "play",
+    "chart": "plot",
+    "table": "to_dataframe",
+    "graph": "to_networkx",
+    "lab": "lab",
+}
+PERIOD = ("start_ms", "end_ms")
+"""The names under which a view gets `start` and `end`."""
 
 
 class VerbError(K8sEduError, ValueError):
@@ -22,7 +34,11 @@ class VerbError(K8sEduError, ValueError):
 
 
 class View(NamedTuple):
-    """The functions that show one aspect of a run. An empty name means that there is none."""
+    """The functions that show one aspect of a run. An empty name means that there is none.
+
+    An animation or a chart can leave out `start_ms`, `end_ms` and `title`; `k8sedu.stage.verbs`
+    then applies them to its result.
+    """
 
     animation: str = ""
     """`(run, *, start_ms, end_ms, only, title, language, theme) -> Document`"""
@@ -43,6 +59,16 @@ class Verbs(NamedTuple):
     """The views by name. A verb's default is the first view that has the verb's form."""
     fork: str = ""
     """`(run, script, *, at_ms, duration_ms) -> Trace`; either time may be None."""
+    default: Callable[[Any], str] | None = None
+    """Returns the view that comes first for a run, if that depends on the run."""
+
+
+class Run(Protocol):
+    """What this module uses of a trace."""
+
+    @property
+    def system(self) -> str:
+        """The name of the simulated system."""
 
 
 TABLES = {
@@ -62,33 +88,111 @@ def verbs_of(system: str) -> Verbs:
     return verbs
 
 
-def find_view(system: str, form: Form, name: str | None) -> Callable[..., Any]:
-    """Return the function for this form of a view, or of the default view.
+class Chosen(NamedTuple):
+    """One form of one view, with its function."""
+
+    name: str
+    form: Form
+    function: Callable[..., Any]
+
+    def call(self, /, *arguments: Any, **options: Any) -> Any:
+        """Call the function.
+
+        Raises:
+            VerbError: it needs another option, or does not take one of these.
+        """
+        what = f"the {self.form} {self.name!r}"
+        parameters = list(signature(self.function).parameters.values())[len(arguments) :]
+        named = [each for each in parameters if each.kind is not each.VAR_KEYWORD]
+        try:
+            return self.function(*arguments, **options)
+        except TypeError as error:
+            # The signature alone does not tell, because some views pass their options on.
+            for name in options:
+                if f"{UNEXPECTED}{name!r}" in str(error):
+                    advice = self._advise(name, [each.name for each in named])
+                    raise VerbError(f"{what} has no option {name!r}{advice}") from None
+            for each in named:
+                if each.default is each.empty and each.name not in options:
+                    raise VerbError(f"{what} needs the option {each.name}=") from None
+            raise
+
+    def _advise(self, option: str, own: list[str]) -> str:
+        common = ["start", "end", "title"] if self.form in {"animation", "chart"} else []
+        known = dict.fromkeys(name for name in (*common, *own) if name not in (option, *PERIOD))
+        return expected(option, known) if known else "; it has no options"
+
+
+def find_view(run: Run, name: str | None, *forms: Form) -> Chosen:
+    """Return a view in the first of these forms that it has. Without a name, return the default.
 
     Raises:
         VerbError: the system has no such view.
     """
-    paths = {each: getattr(view, form) for each, view in verbs_of(system).views.items()}
-    fitting = [each for each, path in paths.items() if path]
-    if name is None and fitting:
-        name = fitting[0]
-    if name is None or name not in fitting:
-        wanted = form if name is None else f"{form} {name!r}"
-        others = choices(fitting, nothing="use to_dataframe() for its steps")
-        raise VerbError(f"a run of {system} has no {wanted}{others}")
-    function: Callable[..., Any] = resolve_name(paths[name])
+    verbs = verbs_of(run.system)
+    fitting: dict[str, Form] = {}
+    for form in forms:
+        for each, view in verbs.views.items():
+            if getattr(view, form):
+                fitting.setdefault(each, form)
+    if name is None:
+        preferred = verbs.default(run) if verbs.default else ""
+        name = preferred if preferred in fitting else next(iter(fitting), None)
+    if not isinstance(name, str) or name not in fitting:
+        raise VerbError(_describe_missing(run.system, name, forms[0], list(fitting)))
+    path = getattr(verbs.views[name], fitting[name])
+    return Chosen(name, fitting[name], resolve_name(path))
+
+
+def _describe_missing(system: str, name: object, form: Form, fitting: list[str]) -> str:
+    if form == "table":
+        fitting = ["steps", *fitting]
+    if not fitting:
+        return f"a run of {system} has no {form}; to_dataframe() lists its steps"
+    sentence = f"a run of {system} has no {form} {name!r}, expected one of {', '.join(fitting)}"
+    view = verbs_of(system).views.get(str(name), View())
+    calls = [f"{verb}({name!r})" for other, verb in VERB_OF.items() if getattr(view, other)]
+    return sentence + (f"; did you mean {calls[0]}?" if calls else did_you_mean(name, fitting))
+
+
+def find_fork(run: Run) -> Callable[..., Any]:
+    """Return the function that forks a run.
+
+    Raises:
+        VerbError: the system has none.
+    """
+    path = verbs_of(run.system).fork
+    if not path:
+        raise VerbError(
+            f"a run of {run.system} cannot be forked; simulate it again with the change"
+        )
+    function: Callable[..., Any] = resolve_name(path)
     return function
 
 
-def call_view(function: Callable[..., Any], *arguments: Any, **options: Any) -> Any:
-    """Call a view with those options that the user has set.
+def collect_options(own: Mapping[str, Any], **common: Any) -> dict[str, Any]:
+    """Return the view's `own` options, and those `common` to all views that the user has set.
 
     Raises:
-        VerbError: the view does not take one of them.
+        VerbError: an option is not valid.
     """
-    given = {name: value for name, value in options.items() if value is not None}
-    try:
-        signature(function).bind(*arguments, **given)
-    except TypeError as error:
-        raise VerbError(f"this view {error}") from None
-    return function(*arguments, **given)
+    for name in (*PERIOD, "at_ms"):
+        if name in own:
+            raise VerbError(
+                f"there is no option {name!r}; did you mean {name.removesuffix('_ms')!r}?"
+            )
+    given = {name: value for name, value in common.items() if value is not None}
+    for name, valid in (("language", ("en", "zh")), ("theme", ("auto", "light", "dark"))):
+        if name in given and given[name] not in valid:
+            raise VerbError(f"{name} is {given[name]!r}{expected(given[name], valid)}")
+    if not isinstance(given.get("title", ""), str | Words):
+        raise VerbError(f"title is {given['title']!r}, expected a text")
+    return {**own, **given}
+
+
+def pop_unsupported(
+    function: Callable[..., Any], options: dict[str, Any], names: Iterable[str]
+) -> dict[str, Any]:
+    """Remove and return those of the named options that are not in a function's signature."""
+    given = [name for name in names if name in options]
+    return {name: options.pop(name) for name in given if name not in keywords(function)}
