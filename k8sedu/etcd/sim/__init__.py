@@ -267,7 +267,7 @@ def _warn_of_raft_timers(parameters: Parameters) -> None:
         warnings.warn(
             "This config has Raft's timers, which mean an election timeout of 15 to 30 s in etcd's"
             " ticks; to change one setting, pass it directly, as in pre_vote=False.",
-            stacklevel=3,
+            stacklevel=4,  # the package wraps `simulate` to suggest keywords
         )
 
 

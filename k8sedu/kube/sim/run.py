@@ -20,7 +20,7 @@ from k8sedu.kube.sim.settings import ClusterError, Settings
 from k8sedu.language import Words
 from k8sedu.limits import DURATION, LINES, check_digits, check_numbers, shown
 from k8sedu.loading.suggestions import expected, keywords
-from k8sedu.sim.faults import Fault, OneOrMoreFaults, each_fault
+from k8sedu.sim.faults import Fault, OneOrMoreFaults, each_fault, read_faults
 from k8sedu.sim.scenario import Scenario
 from k8sedu.sim.scenario import read as read_scenario
 from k8sedu.trace import Trace
@@ -89,7 +89,10 @@ def simulate(
     first = ("at 0s apply manifest.yaml",) if isinstance(manifests, str) and manifests else ()
     plan_lines = (*first, *each_fault(commands), *each_fault(faults))
     LINES.check("the number of commands and faults", len(plan_lines))
-    lines = tuple(sorted((_line(line) for line in plan_lines), key=attrgetter("at_us")))
+    for line in plan_lines:
+        if isinstance(line, str):
+            check_digits(line)
+    lines = tuple(sorted(read_faults(plan_lines, SYSTEM), key=attrgetter("at_us")))
     if duration_s is not None:
         if duration_s * 1_000 > DURATION.most:
             raise DURATION.error(f"duration_s is {shown(duration_s)} s")
@@ -176,14 +179,6 @@ def _texts(manifests: Any) -> dict[str, str]:
             " Path('web.yaml').read_text()"
         )
     return {"manifest.yaml": manifests}
-
-
-def _line(line: str | Fault) -> Fault:
-    if isinstance(line, str):
-        check_digits(line)
-    if isinstance(line, str) and line.split()[:1] != ["at"]:
-        raise ClusterError(f"{line!r} has no time, expected a line such as 'at 20s get pods'")
-    return line if isinstance(line, Fault) else Fault.parse(line, SYSTEM)
 
 
 def _check(lines: tuple[Fault, ...], settings: Settings) -> None:

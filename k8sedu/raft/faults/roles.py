@@ -53,10 +53,9 @@ class GroupFaults(Kinds):
         """
         kind = self[fault.kind]
         holders = self.find_holders(world, fault)
-        vacant = next((role for role, name in holders.items() if not name), None)
-        if vacant is not None:
+        if why := _find_obstacle(fault, holders):
             line = kind.words(fault)
-            world.record("client_request", "", command=line, accepted=False, why=f"no {vacant}")
+            world.record("client_request", "", command=line, accepted=False, why=why)
             return
         arguments = dict(fault.arguments)
         for part in kind.parts:
@@ -74,6 +73,17 @@ class GroupFaults(Kinds):
         # A situation may call one of its servers "leader".
         roles = [name for name in names if name in ROLES and name not in world.servers]
         return {role: _find_holder(world, role, status=status, named=names) for role in roles}
+
+
+def _find_obstacle(fault: Fault, holders: Mapping[str, str]) -> str:
+    """Return why a fault cannot run with these holders of its roles, or an empty string."""
+    for role, name in holders.items():
+        if not name:
+            return f"no {role}"
+        # `block leader to n1` names no link while n1 leads.
+        if name in (fault.arguments.get("sender"), fault.arguments.get("receiver")):
+            return f"{name} is the {role}"
+    return ""
 
 
 def _find_holder(world: World, role: str, *, status: str, named: tuple[str, ...]) -> str:

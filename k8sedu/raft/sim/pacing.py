@@ -127,7 +127,7 @@ def warn_of_vacant_roles(trace: Trace) -> None:
             warnings.warn(
                 f"{step.detail.command!r} did nothing, because there was no {role} at"
                 f" {step.time_ms:g} ms; a line without a time waits for the election.",
-                stacklevel=3,
+                stacklevel=4,  # the package wraps `simulate` to suggest keywords
             )
             return
 

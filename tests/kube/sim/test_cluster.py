@@ -428,7 +428,7 @@ def test_lines_may_be_one_text() -> None:
     [
         ("web.yaml", (), "expected the text of a manifest"),
         (Path("web.yaml"), (), "expected the text of a manifest"),
-        ("", ["get pods"], "'get pods' has no time, expected a line such as 'at 20s get pods'"),
+        ("", ["at 1s crash node-1 node-9"], "node-9"),
     ],
 )
 def test_what_is_no_text_and_no_line_is_told(manifests: Any, commands: Any, told: str) -> None:

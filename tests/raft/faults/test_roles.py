@@ -41,6 +41,12 @@ def test_a_vacant_role_is_reported() -> None:
     assert run.where("client_request")[0].detail.why == "no leader"
 
 
+def test_a_leader_has_no_link_to_itself() -> None:
+    """A line is refused if both ends of its link turn out to be the same server."""
+    run = raft.simulate("block leader to n1", size=1, duration=500)
+    assert run.where("client_request")[0].detail.why == "n1 is the leader"
+
+
 def test_a_role_survives_files_and_forks(tmp_path: Path) -> None:
     """Scenarios and saved runs keep the role, and forks from checkpoints keep its `until`."""
     script = "at 900 crash leader until 1.4s"

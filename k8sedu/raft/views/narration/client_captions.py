@@ -135,8 +135,14 @@ def _no_leader(m: Moment) -> Words:
     busy = values_of(BUSY, str(m.get("why", "")))
     if busy is None:
         return Words("there is no leader", "目前没有领导者")
-    chinese = {"stopped": "已停止", "paused": "已暂停", "up": "正忙"}[busy["status"]]
-    return say("{n} is {s}", "{n} {zh}", n=busy["server"], s=busy["status"], zh=chinese)
+    chinese = {"stopped": "已停止", "paused": "已暂停", "up": "正忙", "the leader": "就是领导者"}
+    return say(
+        "{n} is {s}",
+        "{n} {zh}",
+        n=busy["server"],
+        s=busy["status"],
+        zh=chinese.get(busy["status"], ""),
+    )
 
 
 def receive_client_request(m: Moment) -> Words:
