@@ -10,7 +10,8 @@ Each module defines its own errors. They also inherit the matching built-in clas
 
 from __future__ import annotations
 
-from collections.abc import Iterable
+import sys
+from collections.abc import Iterable, Iterator
 
 
 class K8sEduError(Exception):
@@ -21,6 +22,39 @@ class K8sEduError(Exception):
     >>> str(TickError("ticks is -1, expected 0 or more"))
     'ticks is -1, expected 0 or more'
     """
+
+    def _render_traceback_(self) -> list[str]:
+        """Return what IPython prints instead of a traceback."""
+        return report_mistake(self)
+
+
+def report_mistake(error: BaseException | None = None) -> list[str]:
+    """Return the user's own lines that led to an error, and its sentence. The default is the error
+    that is being reported. `traceback.print_last()` still shows all frames.
+
+    >>> report_mistake(K8sEduError("size is 0, expected 1 or more"))
+    ['K8sEduError: size is 0, expected 1 or more']
+    """
+    error = error or sys.exception() or sys.last_value
+    # The cause can be a mistake in a function that the user has given to a simulation.
+    places = dict.fromkeys([*_users_lines(error), *_users_lines(error and error.__cause__)])
+    return [*places, f"{type(error).__name__}: {error}", *getattr(error, "__notes__", ())]
+
+
+def _users_lines(error: BaseException | None) -> Iterator[str]:
+    import linecache  # `import k8sedu` needs neither
+    import traceback
+
+    for frame, number in traceback.walk_tb(error.__traceback__ if error else None):
+        module = str(frame.f_globals.get("__name__"))
+        code = frame.f_code
+        is_installed = "site-packages" in code.co_filename or "dist-packages" in code.co_filename
+        if is_installed or module.partition(".")[0] in {"k8sedu", *sys.stdlib_module_names}:
+            continue
+        file = "" if module == "__main__" else f"{code.co_filename}, "
+        function = "" if code.co_name.startswith("<") else f", in {code.co_name}"
+        text = linecache.getline(code.co_filename, number).strip()
+        yield f"{file}line {number}{function}: {text}"
 
 
 def choices(known: Iterable[object], *, nothing: str) -> str:

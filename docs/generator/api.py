@@ -75,6 +75,8 @@ def _offered_modules() -> dict[str, ModuleType]:
     waiting = deque([("k8sedu", k8sedu)])
     while waiting:
         path, module = waiting.popleft()
+        if path in {"k8sedu.scheduler", "k8sedu.service"}:  # their pages are under k8sedu.kube
+            continue
         if module.__name__.startswith("k8sedu") and module not in found.values():
             found[path] = module
             members = _public(module).items()

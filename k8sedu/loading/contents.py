@@ -13,6 +13,7 @@ from importlib import import_module
 from types import FunctionType, ModuleType
 
 from k8sedu.loading.suggestions import did_you_mean, no_attribute, suggests_keywords
+from k8sedu.loading.unlisted import unlisted_in
 
 NOT_WRAPPED = ("k8sedu.stage", "k8sedu.homework", "k8sedu.kube.validation")
 """Packages whose functions run for each shape, check or object, where an extra call would count."""
@@ -63,7 +64,9 @@ def list_own_names(module: ModuleType) -> None:
     import.
     """
     name = module.__name__
-    vars(module).setdefault("__dir__", lambda: [*special_names(name), *_own_names(module)])
+    vars(module).setdefault(
+        "__dir__", lambda: [*special_names(name), *set(_own_names(module)) - unlisted_in(name)]
+    )
 
 
 def _own_names(module: ModuleType) -> list[str]:
@@ -150,4 +153,5 @@ def _is_submodule(module: ModuleType, name: str) -> bool:
 
 
 def _listed(module: ModuleType) -> list[str]:
-    return [name for name in dir(module) if not name.startswith("_")]
+    names = sorted({*dir(module), *unlisted_in(module.__name__)})
+    return [name for name in names if not name.startswith("_")]

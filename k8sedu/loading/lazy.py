@@ -36,6 +36,7 @@ from functools import cache
 from types import ModuleType
 
 from k8sedu.loading import contents
+from k8sedu.loading.unlisted import unlisted_in
 
 
 def attach(package: str, *own: str) -> None:
@@ -80,7 +81,7 @@ def attach(package: str, *own: str) -> None:
         return value
 
     def listed() -> list[str]:
-        return sorted({*contents.special_names(package), *sources(), *own})
+        return sorted({*contents.special_names(package), *sources(), *own} - unlisted_in(package))
 
     vars(module).update(__getattr__=load, __dir__=listed, _sources=sources)
     module.__class__ = _Package

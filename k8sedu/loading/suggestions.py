@@ -12,6 +12,8 @@ from collections.abc import Callable, Collection, Iterable, Iterator
 from functools import wraps
 from typing import Any, TypeVar, cast
 
+from k8sedu.errors import report_mistake
+
 CallableT = TypeVar("CallableT", bound=Callable[..., Any])
 
 UNEXPECTED = "() got an unexpected keyword argument "
@@ -74,7 +76,14 @@ def suggesting(text: str, name: str, suggest: Callable[[], str]) -> AttributeErr
     message = _Message(text)
     message.suggest = suggest
     # With a name but no object, Python's traceback does not add a second suggestion.
-    return AttributeError(message, name=name)
+    error = AttributeError(message, name=name)
+    _shorten_report(error)
+    return error
+
+
+def _shorten_report(error: Exception) -> None:
+    """Make a notebook report one of Python's own errors like a `K8sEduError`."""
+    vars(error)["_render_traceback_"] = report_mistake
 
 
 def suggests_keywords(function: CallableT) -> CallableT:
@@ -91,6 +100,8 @@ def suggests_keywords(function: CallableT) -> CallableT:
             return function(*args, **kwargs)
         except TypeError as error:
             _add_keyword(error, function, kwargs)
+            if str(error).startswith(f"{function.__qualname__}() "):  # the call itself is wrong
+                _shorten_report(error)
             raise
 
     is_wrapped = getattr(function, "__code__", None) is cast(Any, call).__code__
@@ -104,6 +115,7 @@ def _add_keyword(error: TypeError, function: Callable[..., Any], given: Iterable
     keyword = next((name for name in given if repr(name) == rest), None)
     if keyword is None:
         return
+    _shorten_report(error)
     known = dict.fromkeys(keywords(function))
     if callee != function.__qualname__:
         known |= dict.fromkeys(keywords(_callee(error, callee)))

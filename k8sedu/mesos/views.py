@@ -293,6 +293,18 @@ def ledger_film(
 drf_ledger = player_of(ledger_film, "drf_ledger")
 
 
+def ledger_of_run(
+    trace: Trace, *, language: str | None = None, theme: Literal["auto", "light", "dark"] = "auto"
+) -> Document:
+    """Return the ledger for a run of the lab, whose parameters are amounts such as "A/cpu"."""
+    amounts: dict[str, dict[str, int]] = {}
+    for slider, amount in trace.parameters.items():
+        owner, resource = slider.split("/")
+        amounts.setdefault(owner, {})[resource] = amount
+    capacity = amounts.pop("cluster")
+    return ledger_film(capacity, amounts, language=language, theme=theme)
+
+
 def ledger_scene(
     capacity: Vector,
     demands: Mapping[str, Vector],

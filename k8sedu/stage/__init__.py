@@ -39,6 +39,7 @@ if TYPE_CHECKING:
     from k8sedu.stage import icons as icons
     from k8sedu.stage import theme as theme
     from k8sedu.stage.clocks import together as together
+    from k8sedu.stage.comparison import Comparison as Comparison
     from k8sedu.stage.document import Action as Action
     from k8sedu.stage.document import Band as Band
     from k8sedu.stage.document import Button as Button

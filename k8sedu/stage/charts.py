@@ -174,6 +174,10 @@ def _wake_backend() -> None:
     plt.switch_backend(mpl.get_backend())
 
 
+class MicrosecondFormatter(FuncFormatter):
+    """Writes the ticks of a `time_axis`. It tells `Trace.plot` that the values are microseconds."""
+
+
 def time_axis(
     ax: Axes,
     *,
@@ -187,7 +191,7 @@ def time_axis(
     ax.xaxis.set_major_locator(MaxNLocator(8, steps=[1, 2, 2.5, 5, 10]))
     size = {"ms": 1_000, "s": 1_000_000}[unit]
     ax.xaxis.set_major_formatter(
-        FuncFormatter(lambda value, _: f"{value / size:,.10g}".replace(",", "\u202f"))
+        MicrosecondFormatter(lambda value, _: f"{value / size:,.10g}".replace(",", "\u202f"))
     )
     ax.set_xlabel(
         in_language(

@@ -10,6 +10,7 @@ from typing import TYPE_CHECKING
 from uuid import uuid4
 
 from k8sedu.stage.player import show_beside
+from k8sedu.stage.redraws import close_at_next_redraw
 
 if TYPE_CHECKING:
     from ipywidgets import HBox
@@ -40,6 +41,7 @@ def together(*players: Player) -> HBox:
         if title != player.film.title:
             player.show(replace(player.film, title=title))
     row = HBox(players)
+    close_at_next_redraw(row)
     row._ipython_display_ = lambda: show_beside(row, _page(players))
     return row
 

@@ -40,6 +40,7 @@ from k8sedu.stage.export.options import Choices, options_of
 from k8sedu.stage.frame_progress import DRAWING
 from k8sedu.stage.front_end import extension_check
 from k8sedu.stage.patches import Encoded, next_film, whole
+from k8sedu.stage.redraws import close_at_next_redraw
 from k8sedu.stage.sentence import NO_RUN, Sentence
 from k8sedu.stage.source import module, page_script
 from k8sedu.stage.svg import film_strip, still
@@ -53,6 +54,7 @@ if TYPE_CHECKING:
     from matplotlib.axes import Axes
 
 SAVES = 'The player\'s `.save("run.html")` writes one file; so do .pptx, .pdf, .gif, .svg and more.'
+LISTED = {"captions", "figure", "film_strip", "save", "short", "step", "still", "to_html"}
 Given = ParamSpec("Given")
 WIDGET = "application/vnd.jupyter.widget-view+json"
 PAGE = """<!doctype html>
@@ -103,6 +105,12 @@ class Player(anywidget.AnyWidget):
         layout = {"width": "100%"}  # equal widths in a row
         super().__init__(model_id=key, key=key, step=place, layout=layout)
         self.on_msg(self._answered)
+        close_at_next_redraw(self)
+
+    def __dir__(self) -> list[str]:
+        """List for the Tab key what users call, without the machinery of widgets."""
+        hidden = {name for name in dir(Player) if not name.startswith("_")} - LISTED
+        return [name for name in super().__dir__() if name not in hidden]
 
     @traitlets.default("_esm")
     def _script(self) -> str:
@@ -251,6 +259,10 @@ class Player(anywidget.AnyWidget):
         film = self.film
         if isinstance(step, str | Step):
             time_us = read_time_us("step", step)
+            if isinstance(step, str) and time_us > film.last_us:
+                raise DocumentError(
+                    f"{step} is not in the film, which ends at {film.last_us / 1e6:g} s"
+                )
             return frame_for(film, step if isinstance(step, Step) else time_us)
         number = self.step if step is None else step
         if -len(film.frames) <= number < 0:
@@ -384,7 +396,8 @@ def show_beside(widget: DOMWidget, page: str, **more: str) -> None:
 
     show: Callable[..., object] = display
     show({"text/plain": "", **more, "text/html": page + extension_check()}, raw=True)
-    show(view_of(widget), raw=True)
+    if widget.comm is not None:  # a player that `interact` has closed still plays as HTML
+        show(view_of(widget), raw=True)
 
 
 def view_of(widget: DOMWidget) -> dict[str, object]:

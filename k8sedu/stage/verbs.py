@@ -11,6 +11,7 @@ from typing import TYPE_CHECKING, Any
 from k8sedu.host.gc_pauses import collector_asleep
 from k8sedu.host.progress import doing
 from k8sedu.language import in_language
+from k8sedu.loading.suggestions import keywords
 from k8sedu.stage.document import Document
 from k8sedu.stage.excerpts import cut_film, frame_for, with_label, with_title
 from k8sedu.stage.frame_progress import DRAWING
@@ -37,16 +38,22 @@ def play(run: Trace, view: str | None, options: dict[str, Any], *, label: str = 
 
 def plot(run: Trace, view: str | None, options: dict[str, Any]) -> Axes:
     """Draw the chart of a view, or one moment of its animation."""
+    from k8sedu.stage.ordinary_axes import check_axes, closing_on_error, yield_title
+
+    check_axes(options.get("ax"))
     options = dict(options)
     at = options.pop("at", None)
     if at is None:
         chosen = find_view(run, view, "chart", "animation")
     else:
         chosen = find_view(run, view, "animation")
-    with doing(DRAWING), collector_asleep():
+    with doing(DRAWING), collector_asleep(), closing_on_error():
         if chosen.form == "chart":
-            return _draw_chart(run, chosen, options)
-        return _draw_moment(run, chosen, at, options)
+            ax = _draw_chart(run, chosen, options)
+        else:
+            ax = _draw_moment(run, chosen, at, options)
+    yield_title(ax)
+    return ax
 
 
 def _draw_film(run: Trace, view: Chosen, options: dict[str, Any]) -> Document:
@@ -60,14 +67,23 @@ def _draw_film(run: Trace, view: Chosen, options: dict[str, Any]) -> Document:
 
 
 def _draw_chart(run: Trace, view: Chosen, options: dict[str, Any]) -> Axes:
+    from k8sedu.stage.ordinary_axes import SECONDS, convert_to_seconds, replace_title
+
     rest = pop_unsupported(view.function, options, ["title", *PERIOD])
+    if "end_s" in keywords(view.function):  # such a chart also fits its labels to the period
+        for name in rest.keys() & PERIOD:
+            options[name.replace("_ms", "_s")] = rest[name] / 1000
+    earlier = options["ax"].get_children() if "ax" in options else []
     ax: Axes = view.call(run, **options)
+    convert_to_seconds(ax, keep=earlier, language=options.get("language"))
+    if rest.keys() & PERIOD and ax.get_xlabel() not in SECONDS:
+        raise MomentError(f"the chart {view.name!r} has no time axis, so it takes no start or end")
     if "start_ms" in rest:
         ax.set_xlim(left=rest["start_ms"] / 1000)
     if "end_ms" in rest:
         ax.set_xlim(right=rest["end_ms"] / 1000)
     if "title" in rest:
-        ax.set_title(in_language(rest["title"], options.get("language")))
+        replace_title(ax, in_language(rest["title"], options.get("language")))
     return ax
 
 

@@ -12,6 +12,7 @@ from typing import Any
 from k8sedu.loading.suggestions import did_you_mean
 from k8sedu.text.spelling import intended
 from k8sedu.trace.step_kinds import KINDS
+from k8sedu.trace.verbs import call_of_view
 
 
 class MisspelledNameWarning(UserWarning):
@@ -38,10 +39,12 @@ def advise_on_trace(trace: Any, name: str) -> str:
     """Return the end of the message about an attribute that a trace does not have."""
     if name in {"df", "to_df", "to_frame", "to_pandas", "table", "to_csv", "head"}:
         return "; did you mean trace.to_dataframe()?"
-    if name in {"play", "film"}:
-        return f"; did you mean {trace.system}.views.{name}(trace)?"
+    if name in {"film", "animate", "show"}:
+        return "; did you mean trace.play()?"
     if name in trace.parameters:
         return f"; did you mean trace.parameters.{name}?"
+    if call := call_of_view(trace.system, name):
+        return f"; did you mean trace.{call}?"
     return did_you_mean(name, [known for known in dir(trace) if not known.startswith("_")])
 
 

@@ -78,12 +78,31 @@ TABLES = {
     "borg": "k8sedu.borg.verbs:VERBS",
     "kube.scheduler": "k8sedu.kube.scheduler.verbs:VERBS",
     "kube.proxy": "k8sedu.kube.proxy.verbs:VERBS",
+    "kube": "k8sedu.kube.verbs:VERBS",
+    "kube.apiserver": "k8sedu.kube.apiserver.verbs:VERBS",
+    "kube.kubelet": "k8sedu.kube.kubelet.verbs:VERBS",
+    "docker": "k8sedu.docker.verbs:VERBS",
+    "protocol": "k8sedu.protocol.verbs:VERBS",
+    "swarm": "k8sedu.swarm.verbs:VERBS",
+    "mesos": "k8sedu.mesos.verbs:VERBS",
+    "mesos.drf": "k8sedu.mesos.verbs:DRF",
 }
 """The system that a trace names → its `Verbs`."""
 
 
+def package_of(system: str) -> str:
+    """Return the package of a system in `TABLES`.
+
+    >>> package_of("etcd-store")
+    'k8sedu.etcd'
+    """
+    return TABLES[system].partition(".verbs:")[0]
+
+
 def verbs_of(system: str) -> Verbs:
-    """Return the table of a system, which is empty for a system of the user's own."""
+    """Return the table of a system, which is empty for a system of the user's own, and for the record
+    of a lab that has too little in it to draw.
+    """
     verbs: Verbs = resolve_name(TABLES[system]) if system in TABLES else Verbs({})
     return verbs
 
@@ -150,9 +169,18 @@ def _describe_missing(system: str, name: object, form: Form, fitting: list[str])
     if not fitting:
         return f"a run of {system} has no {form}; to_dataframe() lists its steps"
     sentence = f"a run of {system} has no {form} {name!r}, expected one of {', '.join(fitting)}"
-    view = verbs_of(system).views.get(str(name), View())
-    calls = [f"{verb}({name!r})" for other, verb in VERB_OF.items() if getattr(view, other)]
-    return sentence + (f"; did you mean {calls[0]}?" if calls else did_you_mean(name, fitting))
+    call = call_of_view(system, str(name))
+    return sentence + (f"; did you mean {call}?" if call else did_you_mean(name, fitting))
+
+
+def call_of_view(system: str, name: str) -> str:
+    """Return a call that shows a view, or an empty string if the system has no such view.
+
+    >>> call_of_view("docker", "ports")
+    "to_dataframe('ports')"
+    """
+    view = verbs_of(system).views.get(name, View())
+    return next((f"{verb}({name!r})" for form, verb in VERB_OF.items() if getattr(view, form)), "")
 
 
 def find_fork(run: Run) -> Callable[..., Any]:

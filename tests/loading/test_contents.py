@@ -12,6 +12,7 @@ import pytest
 from k8sedu import kube, mesos, raft, sim
 from k8sedu.loading.lazy import public_names
 from k8sedu.raft.faults import FAULTS
+from k8sedu.loading.unlisted import unlisted_in
 from k8sedu.sim import faults
 
 SYSTEMS = ("protocol", "raft", "etcd", "docker", "mesos", "swarm", "borg", "workload", "kube")
@@ -28,7 +29,8 @@ def test_the_tab_key_lists_only_public_names(system: str) -> None:
     package = importlib.import_module(f"k8sedu.{system}")
     for module in (package, package.views):
         assert all(hasattr(module, name) for name in public_names(module))
-        assert listed(module) == set(public_names(module))
+        assert unlisted_in(module.__name__) <= set(public_names(module))
+        assert listed(module) == set(public_names(module)) - unlisted_in(module.__name__)
 
 
 def test_other_names_still_work() -> None:

@@ -40,7 +40,7 @@ def views_of(system: str) -> dict[str, Callable[[Trace], Any]]:
     module = importlib.import_module(f"k8sedu.{system}.views")
     return {
         name: view
-        for name, view in ((name, getattr(module, name)) for name in dir(module))
+        for name, view in ((name, getattr(module, name)) for name in module.__all__)
         if inspect.isfunction(view) and not name.startswith("_") and needs_only_a_trace(view)
     }
 

@@ -61,7 +61,6 @@ PARSERS = {
     "k8sedu.kube.rest.certificates": "cryptography",
     "k8sedu.text.code_pages": "chardet",
     "k8sedu.trace.data_frame": "pandas",
-    "k8sedu.trace.run": "pandas",
     "k8sedu.stage.export.presentation": "pptx",
     "k8sedu.kube.sim.custom.routine": "greenlet",
 }
@@ -138,9 +137,10 @@ def crossing_imports(modules: Mapping[str, Module]) -> list[str]:
 def _contents(module: Module, found: Import) -> bool:
     """Return whether an import is allowed because it only lists names: a package's table of
     contents may show type checkers what it loads on first use, and a system's faults may name their
-    targets.
+    targets. The verbs of a trace may name the types that they return.
     """
-    return found.typing_only and (module.package or "faults" in module.parts[1:])
+    is_trace = module.name == "k8sedu.trace.run"
+    return found.typing_only and (module.package or is_trace or "faults" in module.parts[1:])
 
 
 def _objection(module: Module, target: str, modules: Mapping[str, Module]) -> str | None:

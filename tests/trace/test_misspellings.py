@@ -63,7 +63,7 @@ def test_a_step_says_where_a_value_is(trace: Trace, name: str, advice: str) -> N
 
 @pytest.mark.parametrize(
     ("name", "advice"),
-    [("wher", "'where'"), ("to_pandas", "to_dataframe()"), ("play", "raft.views.play(trace)")],
+    [("wher", "'where'"), ("to_pandas", "to_dataframe()"), ("election", "play('election')")],
 )
 def test_a_trace_suggests_a_call(trace: Trace, name: str, advice: str) -> None:
     """The error is an AttributeError that names the call."""

@@ -17,8 +17,21 @@ from k8sedu.trace import Frozen, Step, Trace
 
 View: TypeAlias = Literal["cluster", "scaling", "ordinals"]
 
+
+def film_with_lecture(
+    trace: Trace,
+    *,
+    start_s: float = 0,
+    language: str | None = None,
+    theme: Literal["auto", "light", "dark"] = "auto",
+) -> Document:
+    """Return the film of the cluster, with its short version for slides."""
+    document = film(trace, start_s=start_s, language=language, theme=theme)
+    return replace(document, lecture=cluster_lecture(trace, document.title, start_s=start_s))
+
+
 FILMS: dict[str, Callable[..., Document]] = {
-    "cluster": film,
+    "cluster": film_with_lecture,
     "scaling": scaling_film,
     "ordinals": ordinals_film,
 }
@@ -56,10 +69,6 @@ def play(
         raise FilmError(f"got the view {name!r}, expected one of {', '.join(FILMS)}.")
     shown = trace if end_s is None else until(trace, round(end_s * 1e6))
     document = FILMS[name](shown, start_s=start_s, language=language, theme=theme)
-    if name == "cluster":
-        document = replace(
-            document, lecture=cluster_lecture(shown, document.title, start_s=start_s)
-        )
     player = Player(document)
     player.is_private = trace.is_private
     return player

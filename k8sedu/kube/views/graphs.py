@@ -52,6 +52,13 @@ def why(trace: Trace, step: SupportsIndex | Step) -> tuple[Step, ...]:
     return tuple(reversed(chain))
 
 
+def causes_until(trace: Trace, step: Step) -> nx.DiGraph[int]:
+    """Return the graph of `causes` without the steps after this one."""
+    graph = causes(trace)
+    graph.remove_nodes_from(range(step.index + 1, len(trace)))
+    return graph
+
+
 def object_graph(
     trace: Trace, step: SupportsIndex | Step = -1, *, relation: str = ""
 ) -> nx.DiGraph[str]:

@@ -1,0 +1,12 @@
+"""The views behind the verbs of a run of a kubelet; see `k8sedu.trace.verbs`."""
+
+from k8sedu.trace.verbs import Verbs, View
+
+VERBS = Verbs(
+    {
+        "containers": View(
+            animation="k8sedu.kube.kubelet.views:film",
+            chart="k8sedu.kube.kubelet.views:container_timeline",
+        )
+    }
+)

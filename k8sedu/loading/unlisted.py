@@ -1,0 +1,33 @@
+"""Public names that the Tab key leaves out, because a verb of the run does the same.
+
+They keep working, and stay in `__all__` and in the reference.
+"""
+
+UNLISTED = {
+    "k8sedu.borg.views": "film play",
+    "k8sedu.docker.views": "address_timeline film growth growth_chart play port_table",
+    "k8sedu.etcd": "fork",
+    "k8sedu.etcd.views": "lease_film member_film members_film play story_film term_film",
+    "k8sedu.kube.kubelet.views": "container_timeline film play",
+    "k8sedu.kube.proxy.views": "film play",
+    "k8sedu.kube.scheduler.views": "film play",
+    "k8sedu.kube.views": (
+        "film job_timeline node_timeline object_map ordinal_timeline ordinals_film play"
+        " play_ordinals pod_timeline rollout_timeline scaling scaling_film scaling_timeline"
+    ),
+    "k8sedu.kube.apiserver.views": "film play",
+    "k8sedu.mesos.views": "film play share_timeline",
+    "k8sedu.protocol.views": "film play",
+    "k8sedu.raft": "fork",
+    "k8sedu.raft.views": "film play",
+    "k8sedu.swarm.views": (
+        "film manager_timeline play play_update slot_timeline task_table update_film"
+        " version_timeline"
+    ),
+}
+"""Module → its names, separated by spaces."""
+
+
+def unlisted_in(module: str) -> set[str]:
+    """Return the public names that `dir` of a module leaves out."""
+    return set(UNLISTED.get(module, "").split())

@@ -1,0 +1,134 @@
+"""Several runs with the verbs of one: animations in a row, stacked charts, and one table."""
+
+from __future__ import annotations
+
+from collections.abc import Iterable, Mapping
+from typing import TYPE_CHECKING, Any, Literal
+
+from k8sedu.errors import K8sEduError
+from k8sedu.language import Words, in_language
+from k8sedu.stage import verbs
+from k8sedu.stage.theme import Theme
+from k8sedu.trace import Trace
+from k8sedu.trace.frozen import short
+from k8sedu.trace.moments import end_of, read_period, time_in
+from k8sedu.trace.run import Moment
+from k8sedu.trace.verbs import collect_options
+
+if TYPE_CHECKING:
+    from ipywidgets import HBox
+    from matplotlib.axes import Axes
+    from pandas import DataFrame
+
+
+class ComparisonError(K8sEduError, ValueError):
+    """The values to compare are not labeled runs."""
+
+
+def compare(runs: Mapping[Any, Trace]) -> Comparison:
+    """Put runs next to each other. A label can be a text, or the value of a setting.
+
+    >>> from k8sedu import raft
+    >>> sizes = compare({size: raft.simulate(size=size, duration="500ms") for size in (3, 5)})
+    >>> sizes.to_dataframe().run.unique().tolist()
+    [3, 5]
+
+    Raises:
+        ComparisonError: `runs` is not a dict of runs, or is empty.
+    """
+    if not isinstance(runs, Mapping) or not runs:
+        raise ComparisonError(
+            f"compare got {short(runs)}, expected labeled runs, such as {{'old': a, 'new': b}}"
+        )
+    for label, run in runs.items():
+        if not isinstance(run, Trace):
+            raise ComparisonError(f"{label!r} is {short(run)}, expected a run from simulate()")
+    return Comparison(runs)
+
+
+class Comparison:
+    """The result of `compare`. The arguments of its verbs are those of a single `Trace`."""
+
+    def __init__(self, runs: Mapping[Any, Trace]) -> None:
+        """Keep the runs by their labels, in the given order."""
+        self.runs = dict(runs)
+
+    def play(
+        self,
+        view: str | None = None,
+        *,
+        start: Moment | None = None,
+        end: Moment | None = None,
+        only: str | Iterable[str] | None = None,
+        title: str | Words | None = None,
+        language: str | None = None,
+        theme: Literal["auto", "light", "dark"] | None = None,
+        **options: Any,
+    ) -> HBox:
+        """Show the animations in a row, with one clock. The row's `children` are the players."""
+        from k8sedu.stage.clocks import together
+
+        options = collect_options(options, only=only, title=title, language=language, theme=theme)
+        players = []
+        for label, run in self.runs.items():
+            period = read_period(run, start, self._end_for(run, end))
+            players.append(verbs.play(run, view, options | period, label=str(label)))
+        return together(*players)
+
+    def plot(
+        self,
+        view: str | None = None,
+        *,
+        at: Moment | None = None,
+        ax: Axes | Iterable[Axes] | None = None,
+        start: Moment | None = None,
+        end: Moment | None = None,
+        only: str | Iterable[str] | None = None,
+        title: str | Words | None = None,
+        language: str | None = None,
+        theme: Theme | None = None,
+        **options: Any,
+    ) -> list[Axes]:
+        """Stack the charts on one time axis, and return their Axes.
+
+        `ax` is one Axes for each run, or a single one, whose place is divided among the runs.
+        """
+        from k8sedu.stage import ordinary_axes
+
+        options = collect_options(
+            options, at=at, only=only, title=title, language=language, theme=theme
+        )
+        limits = []
+        with ordinary_axes.closing_on_error():
+            rows = ordinary_axes.stack_axes(ax, len(self.runs), theme=theme or "light")
+            for row, (label, run) in zip(rows, self.runs.items(), strict=True):
+                period = read_period(run, start, self._end_for(run, end))
+                verbs.plot(run, view, options | period | {"ax": row})
+                prefix = in_language(Words(f"{label}: ", f"{label}："), language)
+                ordinary_axes.replace_title(row, prefix + ordinary_axes.title_of(row))
+                limits.append(row.get_xlim())
+        ordinary_axes.share_time(rows, limits)
+        return rows
+
+    def to_dataframe(self, what: str = "steps", **options: Any) -> DataFrame:
+        """Return the rows of all runs in one table. Its first column, `run`, has the labels."""
+        import pandas as pd
+
+        tables = []
+        for label, run in self.runs.items():
+            table = run.to_dataframe(what, **options)
+            table = table.reset_index(drop=table.index.name is None)
+            table = table.rename(columns={"run": "detail_run"})
+            table.insert(0, "run", pd.Series([label] * len(table)))
+            tables.append(table)
+        # The columns of an empty table have no types, and would turn numbers into objects.
+        return pd.concat([table for table in tables if len(table)] or tables, ignore_index=True)
+
+    def _end_for(self, run: Trace, end: Moment | None) -> Moment | None:
+        """Return None for a run that is over by then: the end must only be in the longest run."""
+        longest = max(self.runs.values(), key=end_of)
+        return None if end is None or time_in(longest, "end", end) > end_of(run) else end
+
+    def __repr__(self) -> str:
+        """Return the labels with their runs."""
+        return f"compare({self.runs!r})"

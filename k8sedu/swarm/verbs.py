@@ -1,0 +1,16 @@
+"""The views behind the verbs of a Swarm run; see `k8sedu.trace.verbs`."""
+
+from k8sedu.trace.verbs import Verbs, View
+
+VERBS = Verbs(
+    {
+        "scheduling": View(animation="k8sedu.swarm.views:film"),
+        "update": View(
+            animation="k8sedu.swarm.views:update_film", chart="k8sedu.swarm.views:version_timeline"
+        ),
+        "slots": View(chart="k8sedu.swarm.views:slot_timeline"),
+        "managers": View(chart="k8sedu.swarm.views:manager_timeline"),
+        "tasks": View(table="k8sedu.swarm.views:task_table"),
+    },
+    default=lambda run: "managers" if "orders" in run.parameters else "scheduling",
+)
