@@ -396,7 +396,8 @@ def show_beside(widget: DOMWidget, page: str, **more: str) -> None:
 
     show: Callable[..., object] = display
     show({"text/plain": "", **more, "text/html": page + extension_check()}, raw=True)
-    if widget.comm is not None:  # a player that `interact` has closed still plays as HTML
+    # A player that `interact` has closed still plays as HTML. On a live page, none has a `comm`.
+    if getattr(widget, "comm", True) is not None:
         show(view_of(widget), raw=True)
 
 

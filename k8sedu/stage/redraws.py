@@ -8,9 +8,10 @@ from __future__ import annotations
 
 import inspect
 import traceback
-from typing import Any
+from typing import TYPE_CHECKING, Any
 
-from ipywidgets import DOMWidget, Output, interactive
+if TYPE_CHECKING:  # a live page has no ipywidgets
+    from ipywidgets import DOMWidget, Output
 
 
 def close_at_next_redraw(widget: DOMWidget) -> None:
@@ -33,8 +34,7 @@ def _output_being_drawn() -> Output | None:
     has no function for this, and other outputs may keep their widgets on purpose.
     """
     for frame, _ in traceback.walk_stack(inspect.currentframe()):
-        if frame.f_globals.get("__name__") == interactive.__module__:
+        if frame.f_globals.get("__name__") == "ipywidgets.widgets.interaction":
             names = frame.f_locals
-            output = getattr(names.get("self"), "out", names.get("out"))
-            return output if isinstance(output, Output) else None
+            return getattr(names.get("self"), "out", names.get("out"))
     return None

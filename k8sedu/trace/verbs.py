@@ -100,8 +100,8 @@ def package_of(system: str) -> str:
 
 
 def verbs_of(system: str) -> Verbs:
-    """Return the table of a system, which is empty for a system of the user's own, and for the record
-    of a lab that has too little in it to draw.
+    """Return the table of a system, which is empty for a system of the user's own, and for the
+    record of a lab that has too little in it to draw.
     """
     verbs: Verbs = resolve_name(TABLES[system]) if system in TABLES else Verbs({})
     return verbs

@@ -11,8 +11,8 @@ import pytest
 
 from k8sedu import kube, mesos, raft, sim
 from k8sedu.loading.lazy import public_names
-from k8sedu.raft.faults import FAULTS
 from k8sedu.loading.unlisted import unlisted_in
+from k8sedu.raft.faults import FAULTS
 from k8sedu.sim import faults
 
 SYSTEMS = ("protocol", "raft", "etcd", "docker", "mesos", "swarm", "borg", "workload", "kube")
