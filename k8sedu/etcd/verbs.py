@@ -1,12 +1,50 @@
 """The views behind the verbs of an etcd run; see `k8sedu.trace.verbs`."""
 
+from k8sedu.raft.verbs import ELECTION, SHARED
 from k8sedu.trace.verbs import Verbs, View
 
+_VIEWS = "k8sedu.etcd.views"
+_TERMS = View(
+    animation=f"{_VIEWS}.term_revision.film:term_film",
+    chart=f"{_VIEWS}.term_revision.chart:term_chart",
+    table=f"{_VIEWS}.run_tables:term_table",
+    graph=ELECTION.graph,
+    lab="k8sedu.etcd.lab.terms:TermLaboratory",
+)
+_LEASES = View(
+    animation=f"{_VIEWS}.lease.film:lease_film",
+    chart=f"{_VIEWS}.lease.charts:lease_chart",
+    table=f"{_VIEWS}.run_tables:lease_table",
+    graph=f"{_VIEWS}.graphs:lease_graph",
+    lab="k8sedu.etcd.lab.leases:LeaseLaboratory",
+)
+# The trees have no time axis, so `plot` draws the last picture of their animation.
+_TREES = View(
+    animation=f"{_VIEWS}.trees.film:story_film",
+    table=f"{_VIEWS}.run_tables:record_table",
+    graph=f"{_VIEWS}.graphs:tree_graph",
+    lab="k8sedu.etcd.lab.trees:tree_lab",
+)
+_TXN = View(animation=f"{_VIEWS}.txn.film:txn_film")
+
 CLUSTER = Verbs(
-    {"terms": View(animation="k8sedu.etcd.views.term_revision.film:term_film")},
+    {
+        "terms": _TERMS,
+        "election": ELECTION._replace(
+            animation=f"{_VIEWS}.member.cluster_film:members_film", lab=_TERMS.lab
+        ),
+        "leases": _LEASES,
+        "trees": _TREES._replace(animation="k8sedu.etcd.lab.trees:tree_film"),
+        "requests": View(table=f"{_VIEWS}.run_tables:request_table"),
+        "member": View(animation=f"{_VIEWS}.member.film:member_film"),
+        "txn": _TXN,
+        "watches": View(chart=f"{_VIEWS}.term_revision.timelines:watch_chart"),
+        **SHARED,
+    },
     fork="k8sedu.etcd.sim:RERUNS.fork_script",
 )
 STORE = Verbs(
-    {"trees": View(animation="k8sedu.etcd.views.trees.film:story_film")},
+    {"trees": _TREES, "requests": View(table=f"{_VIEWS}.run_tables:command_table"), "txn": _TXN},
     fork="k8sedu.etcd.sim.replay:fork_commands",
 )
+WAL = Verbs({"log": View(animation=f"{_VIEWS}.wal.film:wal_film")})

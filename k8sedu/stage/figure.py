@@ -83,7 +83,7 @@ class _Drawing(Artist):
     def __init__(self, ax: Axes, paper: Transform) -> None:
         super().__init__()
         self._ax, self._paper = ax, paper
-        self._sizes: list[tuple[Text | PathPatch, float]] = []
+        self._marks: list[tuple[Text | PathPatch, Mark]] = []
         self.set(zorder=-1, in_layout=False)
         ax.add_artist(self)
 
@@ -91,56 +91,65 @@ class _Drawing(Artist):
         """Scale letters and lines to the present size of the Axes."""
         (left, _), (right, _) = self._paper.transform([(0, 0), (1, 0)])
         points = (right - left) * 72 / self._ax.figure.dpi
-        for artist, size in self._sizes:
-            if isinstance(artist, Text):
-                artist.set_fontsize(size * points)
-            else:
-                artist.set_linewidth(size * points)
+        for artist, mark in self._marks:
+            resize(artist, mark, points)
 
     def add(self, mark: Mark) -> None:
         """Add a mark above the earlier ones."""
-        if mark.kind == "text":
-            self._write(mark)
-        else:
-            self._paint(mark)
+        artist = artist_of(mark, self._paper)
+        if artist is not None:
+            self._ax.add_artist(artist)
+            artist.set(zorder=len(self._marks) / 1e6, clip_on=False, in_layout=False)
+            self._marks.append((artist, mark))
 
-    def _write(self, mark: Mark) -> None:
-        style = mark.style
-        text = self._ax.text(
-            mark.x,
-            mark.y,
-            mark.text,
-            transform=self._paper,
-            color=style.fill,
-            fontweight="bold" if style.runs[0].is_bold else "normal",
-            horizontalalignment=ALIGNMENTS[style.anchor],
-            parse_math=False,
-        )
-        if style.stroke != "none":
-            text.set_path_effects([patheffects.withStroke(linewidth=2.5, foreground=style.stroke)])
-        self._keep(text, mark, style.size)
 
-    def _paint(self, mark: Mark) -> None:
-        d, scale, shift = outline_of(mark)
-        if not d:
-            return
-        style = mark.style
-        place = Affine2D().translate(shift, shift).scale(scale).translate(mark.x, mark.y)
-        patch = PathPatch(
-            path_of(d).transformed(place),
-            transform=self._paper,
-            facecolor=style.fill,
-            edgecolor=style.stroke,
-            linestyle=(0, (3, 2.2)) if style.dashes else "solid",
-            capstyle="butt" if style.dashes else "round",
-            joinstyle="round",
-            snap=False,
-        )
-        self._ax.add_artist(patch)
-        self._keep(patch, mark, style.width)
-
-    def _keep(self, artist: Text | PathPatch, mark: Mark, size: float) -> None:
-        artist.set(gid=mark.id, zorder=len(self._sizes) / 1e6, clip_on=False, in_layout=False)
+def artist_of(mark: Mark, paper: Transform) -> Text | PathPatch | None:
+    """Return the artist that draws a mark, or None if the mark has no extent."""
+    artist = _text_of(mark) if mark.kind == "text" else _patch_of(mark)
+    if artist is not None:
+        artist.set_transform(paper)
+        artist.set_gid(mark.id)
         if mark.opacity < 1:
             artist.set_alpha(mark.opacity)
-        self._sizes.append((artist, size))
+    return artist
+
+
+def resize(artist: Text | PathPatch, mark: Mark, points_per_px: float) -> None:
+    """Scale the letters or the line of a mark's artist."""
+    if isinstance(artist, Text):
+        artist.set_fontsize(mark.style.size * points_per_px)
+    else:
+        artist.set_linewidth(mark.style.width * points_per_px)
+
+
+def _text_of(mark: Mark) -> Text:
+    style = mark.style
+    text = Text(
+        mark.x,
+        mark.y,
+        mark.text,
+        color=style.fill,
+        fontweight="bold" if style.runs[0].is_bold else "normal",
+        horizontalalignment=ALIGNMENTS[style.anchor],
+        parse_math=False,
+    )
+    if style.stroke != "none":
+        text.set_path_effects([patheffects.withStroke(linewidth=2.5, foreground=style.stroke)])
+    return text
+
+
+def _patch_of(mark: Mark) -> PathPatch | None:
+    d, scale, shift = outline_of(mark)
+    if not d:
+        return None
+    style = mark.style
+    place = Affine2D().translate(shift, shift).scale(scale).translate(mark.x, mark.y)
+    return PathPatch(
+        path_of(d).transformed(place),
+        facecolor=style.fill,
+        edgecolor=style.stroke,
+        linestyle=(0, (3, 2.2)) if style.dashes else "solid",
+        capstyle="butt" if style.dashes else "round",
+        joinstyle="round",
+        snap=False,
+    )

@@ -75,6 +75,7 @@ TABLES = {
     "raft": "k8sedu.raft.verbs:VERBS",
     "etcd": "k8sedu.etcd.verbs:CLUSTER",
     "etcd-store": "k8sedu.etcd.verbs:STORE",
+    "etcd-wal": "k8sedu.etcd.verbs:WAL",
     "borg": "k8sedu.borg.verbs:VERBS",
     "kube.scheduler": "k8sedu.kube.scheduler.verbs:VERBS",
     "kube.proxy": "k8sedu.kube.proxy.verbs:VERBS",

@@ -107,10 +107,18 @@ class Laboratory(Explorer):
     ('get /nodes/a at 2', 'delete /nodes/a')
     """
 
-    def __init__(self, lines: Iterable[str] = (), *, order: int = 4, page_records: int = 4) -> None:
+    def __init__(
+        self,
+        lines: Iterable[str] = (),
+        *,
+        order: int = 4,
+        page_records: int = 4,
+        release: str = "3.5.1",
+    ) -> None:
         """Open on the answer to the last of these commands."""
         self.sizes = {"order": order, "page_records": page_records}
-        self._replay = Replay(order=order, page_records=page_records)
+        self._release = release
+        self._replay = Replay(order=order, page_records=page_records, release=release)
         self._undone: tuple[tuple[str, ...], Words] | None = None
         """The commands after the last undo, and what the prompt says about it."""
         self.history = History(tuple(lines), self._run_commands)
@@ -182,7 +190,9 @@ class Laboratory(Explorer):
     def _set(self, name: str, value: str) -> None:
         if name in self.sizes:
             sizes = self.sizes | {name: int(float(value))}
-            self._replay = Replay(order=sizes["order"], page_records=sizes["page_records"])
+            self._replay = Replay(
+                order=sizes["order"], page_records=sizes["page_records"], release=self._release
+            )
             self.sizes = sizes
             self.history.again()
         elif name == "revision":
@@ -282,7 +292,7 @@ class Laboratory(Explorer):
             UNDO,
             Choice("scene", Words("scenario", "场景"), scenes, self.picks["scene"]),
             *(
-                Slider(name, label, least, 8, 1, self.sizes[name])
+                Slider(name, label, least, max(8, self.sizes[name]), 1, self.sizes[name])
                 for name, (label, least) in SIZES.items()
             ),
             Button("clear", Words("empty the store", "清空存储")),

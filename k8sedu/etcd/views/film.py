@@ -8,34 +8,33 @@ or the segments of any log) shows its records and bytes.
 from __future__ import annotations
 
 from collections.abc import Callable, Sequence
+from pkgutil import resolve_name
 from typing import Any, Literal, TypeAlias
 
 from k8sedu.errors import K8sEduError, choices
-from k8sedu.etcd.views.lease.film import lease_film
-from k8sedu.etcd.views.member.cluster_film import members_film
-from k8sedu.etcd.views.member.film import member_film
-from k8sedu.etcd.views.term_revision.film import term_film
-from k8sedu.etcd.views.trees.film import story_film
 from k8sedu.etcd.views.txn.film import txn_film
 from k8sedu.etcd.views.wal.film import wal_film
 from k8sedu.language import Words
 from k8sedu.stage.document import Document
 from k8sedu.stage.player import Player
 from k8sedu.trace import Frozen, Trace
+from k8sedu.trace.verbs import verbs_of
 
 View: TypeAlias = Literal["trees", "txn", "members", "member", "terms", "leases", "log"]
 
-FILMS: dict[str, dict[str, Callable[..., Document]]] = {
-    "etcd-store": {"trees": story_film, "txn": txn_film},
-    "etcd": {
-        "members": members_film,
-        "member": member_film,
-        "terms": term_film,
-        "leases": lease_film,
-        "txn": txn_film,
-    },
-    "etcd-wal": {"log": wal_film},
-}
+
+def _films_of(system: str) -> dict[str, Callable[..., Document]]:
+    """Return those animations of a system's table that need no simulation."""
+    films = {
+        name: resolve_name(view.animation)
+        for name, view in verbs_of(system).views.items()
+        if view.animation.startswith("k8sedu.etcd.views.")
+    }
+    # In `play`, the election is called "members", and is the default.
+    return {"members": films.pop("election"), **films} if "election" in films else films
+
+
+FILMS = {system: _films_of(system) for system in ("etcd-store", "etcd", "etcd-wal")}
 """System of the trace → its views; the first one is the default."""
 
 

@@ -11,15 +11,22 @@ from typing import Any, NamedTuple
 from matplotlib.axes import Axes
 
 from k8sedu.etcd.parameters import Parameters
-from k8sedu.etcd.views.lease.film import whole_scene
+from k8sedu.etcd.views.lease.film import Reading, whole_scene
 from k8sedu.etcd.views.lease.moments import APPLIED, SECOND_US
+from k8sedu.etcd.views.lease.scene import MARGIN, MEASURES, Window
 from k8sedu.language import Words, plural
 from k8sedu.stage import charts
+from k8sedu.stage.axis import HEIGHT
 from k8sedu.stage.figure import figure
+from k8sedu.stage.forms import PAGE
 from k8sedu.stage.theme import Theme, colour
+from k8sedu.stage.time_chart import Layout, choose_lanes, period_of, time_chart
 from k8sedu.trace import Step, Trace
 
 ROLES = ("blue", "orange", "green", "purple", "sky")
+BAND_PX = 28
+LANE_PX = 96
+"""The least height of a lease with one row of keys."""
 
 
 class Countdown(NamedTuple):
@@ -89,8 +96,71 @@ def lease_timeline(
     Raises:
         LeaseFilmError: the trace is not from a cluster.
     """
-    scene = whole_scene(trace)
-    return figure(scene, trace.duration_us, ax=ax, theme=theme, language=language)
+    if ax is None:
+        return figure(whole_scene(trace), trace.duration_us, theme=theme, language=language)
+    leases = _Leases(Reading.for_chart(trace))
+    title = leases.reading.headline(leases.extent)
+    return time_chart(
+        leases, leases.extent, ax=ax, title=title, language=language, theme=theme, unit_us=1
+    )
+
+
+def lease_chart(
+    trace: Trace,
+    *,
+    ax: Axes | None = None,
+    start_ms: float = 0,
+    end_ms: float | None = None,
+    only: int | str | Iterable[int | str] | None = None,
+    title: str | Words | None = None,
+    language: str | None = None,
+    theme: Theme = "light",
+) -> Axes:
+    """Plot the remaining TTL and the keys of each lease over time in seconds.
+
+    Taller Axes show more leases and keys; `only` chooses leases by their IDs.
+    """
+    reading = Reading.for_chart(trace)
+    period = period_of(trace.duration_us, start_ms=start_ms, end_ms=end_ms)
+    known = {str(moment.lease): None for moment in reading.moments if moment.kind == "lease_grant"}
+    chosen = () if only is None else choose_lanes(list(known), only)
+    leases = _Leases(reading, tuple(map(int, chosen)))
+    if title is None:
+        title = reading.headline(period)
+    return time_chart(leases, period, ax=ax, title=title, language=language, theme=theme)
+
+
+class _Leases(NamedTuple):
+    """The leases of a run, as the subject of a chart."""
+
+    reading: Reading
+    only: tuple[int, ...] = ()
+
+    @property
+    def least_height(self) -> float:
+        """The height in px that the lanes need."""
+        return BAND_PX + LANE_PX * max(len(self.only), 1)
+
+    @property
+    def extent(self) -> tuple[int, int]:
+        """The start and the end of the run."""
+        return 0, self.reading.leaders.end_us
+
+    def lay_out(self, period: tuple[int, int], *, width: float, height: float) -> Layout:
+        """Draw as many lanes as fit. Further keys get half of the remaining height."""
+        page = MEASURES["page"]
+        room = round(height) - BAND_PX
+        rows = tuple(
+            lanes + int((room - lanes * LANE_PX) / 2 / page.pitch)
+            for lanes in range(1, room // LANE_PX + 1)
+        )
+        form = PAGE._replace(width=page.left + width + MARGIN, height=height + HEIGHT)
+        shown = self.reading.between(*period)
+        measures = page._replace(rows=rows)
+        window = Window(
+            shown, period[1], self.reading.leaders, form, measures=measures, only=self.only
+        )
+        return Layout(window.axis, *window.chart())
 
 
 def _who(row: Any) -> Words:

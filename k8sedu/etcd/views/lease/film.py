@@ -68,6 +68,16 @@ class Reading(NamedTuple):
         tick_us = _tick_us(trace)
         return cls(moments(trace, tick_us=tick_us), Leadership.of(trace), tick_us)
 
+    @classmethod
+    def for_chart(cls, trace: Trace) -> Reading:
+        """Read a whole run, which may have no frames."""
+        is_bare = trace.system == "etcd" and trace[0].frame is None
+        return cls.of(outlined(trace) if is_bare else trace)
+
+    def headline(self, period: tuple[int, int]) -> Words:
+        """Return what has happened in a period."""
+        return _titles(self.between(*period))[-1]
+
     def between(self, start_us: int, end_us: int) -> list[Moment]:
         """Return the moments of a period. The first one is the state just before it."""
         first = max(bisect_left(self.moments, start_us, key=_TIME), 1)
@@ -114,9 +124,7 @@ def lease_film(
 
 def whole_scene(trace: Trace) -> Scene:
     """Return the picture at the end of a run, with the whole run in one window."""
-    if trace.system == "etcd" and trace[0].frame is None:
-        trace = outlined(trace)
-    reading = Reading.of(trace)
+    reading = Reading.for_chart(trace)
     shown = reading.between(0, trace.duration_us)
     window = Window(shown, trace.duration_us, reading.leaders, PAGE)
     return window.scene(shown[-1], title=_titles(shown)[-1], caption=caption(shown[-1]))

@@ -34,6 +34,8 @@ from k8sedu.stage.text_styles import body_right, bold_text, muted_right, muted_t
 
 BAND, FOOT = 24.0, 18.0
 """The heights of the leader's band, and of the line that says in which revision keys went."""
+MARGIN = 8
+"""The room to the right of the time axis."""
 FLATTEST = 6
 """A lease whose TTL is this many times shorter than the longest gets a scale of its own."""
 CHIPS = 5
@@ -71,13 +73,22 @@ class Window:
         form: Form,
         *,
         is_live: bool = False,
+        measures: Measures | None = None,
+        only: Sequence[int] = (),
     ) -> None:
-        """Draw the moments from the first one to a time, which may be after the last one."""
-        self.form, self.is_live, self.measures = form, is_live, MEASURES[form.name]
+        """Draw the moments from the first one to a time, which may be after the last one.
+
+        A chart has `measures` of its own, and may show `only` some leases.
+        """
+        self.form = form
+        self.is_live = is_live
+        self.measures = measures or MEASURES[form.name]
         bottom = form.height - time_axis.HEIGHT
-        left, right = self.measures.left, form.width - 8
+        left, right = self.measures.left, form.width - MARGIN
         self.axis = TimeAxis(shown[0].time_us, end_us, left, right, 0, bottom)
         self.lives = lives(shown)
+        if only:
+            self.lives = {lease: self.lives[lease] for lease in only if lease in self.lives}
         self.chosen = _chosen(self.lives, len(self.measures.rows))
         self._slots = list(self._divided())
         self._scale_us = max((life.peak_us for life in self.lives.values()), default=0)
@@ -108,6 +119,19 @@ class Window:
         if self.is_live:
             shapes += self._members(m)
         return self.form.scene(shapes, title=title, caption=caption, axis=self.axis)
+
+    def chart(self) -> tuple[tuple[Shape, ...], tuple[Shape, ...]]:
+        """Return the lanes without current values, and narrow labels to the left of x = 0."""
+        lanes = [self._lane(lease)[0] for lease in self.chosen]
+        shapes: list[Shape] = [*self._band(lanes), *islice(self._names(), 1, None)]
+        names = [body_right("name/leader", -6, BAND / 2, Words("leader", "领导者"), weight=700)]
+        for lane in lanes:
+            shapes += (*lane.shapes, *self._scale(lane))
+            names += _lane_names(lane, self.axis.end_us)
+        if hidden := len(self.lives) - len(lanes):
+            text = Words(f"+{hidden} {inflected(hidden, 'lease')}", f"+{hidden} 个租约")
+            names.append(muted_right("leases/more", -12, self.axis.bottom + 10, text))
+        return tuple(shapes), tuple(names)
 
     def faults(self, m: Moment) -> list[str]:
         """Return the ids of the marks of a fault, as they are while no lane is borrowed."""
@@ -342,6 +366,24 @@ class Window:
                 is_stopped=is_stopped,
             )
             x += widest(name) + 11
+
+
+def _lane_names(lane: Lane, end_us: int) -> Iterator[Label]:
+    """Name a lease and its keys beside a chart."""
+    own = f"lease/{lane.life.lease}"
+    number = short_id(lane.life.lease)
+    name = Words(f"Lease {number}", f"租约 {number}")
+    yield body_right(own, -6, lane.slot.peak - 16, name, weight=700)
+    height = lane.slot.zero - lane.y(lane.life.ttl_s * SECOND_US)
+    if height > 3 * LETTER:
+        yield muted_right(
+            f"{own}/what", -6, lane.slot.zero - height / 2, Words("TTL left", "剩余 TTL")
+        )
+    keys: list[str | Words] = [key_text(key, 120, LETTER) for key in lane.named_keys()]
+    if count := _folded(lane, end_us):
+        keys.append(Words(f"+{count} more", f"另有 {count} 个") if keys else key_count(count))
+    for row, text in enumerate(keys):
+        yield body_right(f"{own}/key/{row}", -6, lane.slot.row_y(row), text)
 
 
 def _chosen(found: dict[int, Life], most: int) -> list[int]:

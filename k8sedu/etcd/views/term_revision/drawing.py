@@ -57,16 +57,19 @@ class Drawing:
         *,
         lanes: Sequence[str] | None = None,
         is_live: bool = False,
+        has_margins: bool = True,
     ) -> None:
         """Draw a period, with lanes for some members, by default all. In a lab, `is_live` gives
-        their names a menu.
+        their names a menu. A chart labels its rows itself, and needs no margins.
         """
         self.form, self.is_live = form, is_live
+        self.has_margins = has_margins
         names = course.names if lanes is None else lanes
         highest = max(
             each.entry.revision for each in (course.at(period[0]), *course.between(*period))
         )
-        self.axis = axis_of(form, *period, margin=head_width(max(highest, 99)) + 4 if names else 0)
+        margin = head_width(max(highest, 99)) + 4 if names and has_margins else 0
+        self.axis = axis_of(form, *period, margin=margin)
         self.sheet = Sheet(course, form, self.axis, names)
         self.lanes = {name: Lane(self.sheet, name) for name in names}
         self.stairs = Staircase(self.sheet)
@@ -80,7 +83,7 @@ class Drawing:
     def _window(self) -> Iterator[Shape]:
         sheet, leaders = self.sheet, self.sheet.course.leaders
         incidents = list(sheet.course.incidents(self.axis.start_us, sheet.end_us))
-        names = tuple(self._row_names())
+        names = tuple(self._row_names()) if self.has_margins else ()
         self._draw_rows()
         for name, lane in self.lanes.items():
             lane.draw([each for each in incidents if self._has_lane(each) and each.actor == name])

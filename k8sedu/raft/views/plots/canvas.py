@@ -50,7 +50,7 @@ class StretchError(K8sEduError, ValueError):
 
 
 class Canvas:
-    """One Axes with its theme, its language and a time range in ms."""
+    """One Axes with its theme, its language and a time range."""
 
     def __init__(
         self,
@@ -69,6 +69,7 @@ class Canvas:
         self.ax = charts.axes(ax, size=(WIDTH_IN, height_in + 2), theme=theme)
         self.language, self.theme = language, theme
         self.start_us = self.end_us = 0
+        self.unit_us = 1000
         self._tokens: list[tuple[float, float]] = []
         self._rules: list[tuple[float, str]] = []
         self._key: OffsetBox | None = None
@@ -86,10 +87,11 @@ class Canvas:
         *,
         lanes: int,
         has_numbers: bool = False,
+        unit_us: int = 1000,
         language: str | None,
         theme: Theme,
     ) -> Canvas:
-        """Create a canvas whose x axis is a time range of a run, in milliseconds.
+        """Create a canvas whose x axis is a time range of a run, by default in milliseconds.
 
         Raises:
             StretchError: the range ends before it begins, or is outside the run.
@@ -110,7 +112,8 @@ class Canvas:
         )
         canvas.start_us = round(start_ms * 1000)
         canvas.end_us = trace.duration_us if end_ms is None else round(end_ms * 1000)
-        canvas.ax.set_xlim(canvas.start_us / 1000, canvas.end_us / 1000)
+        canvas.unit_us = unit_us
+        canvas.ax.set_xlim(canvas.x(canvas.start_us), canvas.x(canvas.end_us))
         canvas.ax.set_xlabel(canvas.say(Words("time (ms)", "时间（毫秒）")))
         canvas.plain_numbers()
         return canvas
@@ -125,6 +128,10 @@ class Canvas:
         """Return the color of a role in this theme."""
         return colour(role, self.theme)
 
+    def x(self, time_us: int) -> float:
+        """Return the x coordinate of a time."""
+        return time_us / self.unit_us
+
     def shows(self, time_us: int) -> bool:
         """Return whether a moment is within the visible range."""
         return self.start_us <= time_us <= self.end_us
@@ -138,8 +145,8 @@ class Canvas:
         )
 
     def clip(self, span: Span) -> tuple[float, float]:
-        """Return the visible part of a span, in ms."""
-        return max(span.start_us, self.start_us) / 1000, min(span.end_us, self.end_us) / 1000
+        """Return the visible part of a span, as x coordinates."""
+        return self.x(max(span.start_us, self.start_us)), self.x(min(span.end_us, self.end_us))
 
     @property
     def points_per_x(self) -> float:

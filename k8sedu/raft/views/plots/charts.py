@@ -1,8 +1,8 @@
 """Charts of a whole run: terms and roles, messages, commits.
 
 Each chart takes `ax=` and returns the Axes, so you can place it in your own figure. Its title is
-computed: one sentence on what to see in *this* run. Time runs to the right in milliseconds, and
-every server has its own lane.
+computed: one sentence on what to see in *this* run. Time runs to the right in milliseconds (in
+seconds behind `run.plot`), and every server has its own lane.
 
 Color shows the term and shape the role: a leader is filled, a follower pale, a candidate hatched,
 and a stopped server is a dashed line.
@@ -12,10 +12,12 @@ Left out: zoom. Use `start_ms` and `end_ms` to select a time range in any of the
 
 from __future__ import annotations
 
-from collections.abc import Callable
-from typing import Any
+from collections.abc import Callable, Iterable, Sequence
+from functools import partial
+from typing import Any, Literal, NamedTuple, TypeAlias
 
 from matplotlib.axes import Axes
+from matplotlib.text import Annotation
 
 from k8sedu.language import Words, say
 from k8sedu.raft.faults import FAULTS
@@ -26,6 +28,7 @@ from k8sedu.raft.views.plots.kinds import look
 from k8sedu.raft.views.plots.spans import Flight, Span, State, flights, names, spans, state
 from k8sedu.raft.views.words import term_role
 from k8sedu.stage.theme import Theme
+from k8sedu.stage.time_chart import SECOND_US, choose_lanes, label_seconds, set_plain_title
 from k8sedu.trace import Step, Trace
 
 HEIGHTS = {"leader": 0.74, "candidate": 0.74, "pre_candidate": 0.74, "follower": 0.46}
@@ -42,6 +45,10 @@ ROLE_KEY = {
     "pre_candidate": Words("pre-candidate", "预候选人"),
     "follower": Words("follower", "跟随者"),
 }
+
+LEADS = Words("{n} leads", "{n} 当选")
+COUNTERS = {"commit_index": Words("commit index", "提交索引"), "term": Words("term", "任期")}
+Counter: TypeAlias = Literal["commit_index", "term"]
 
 ABSENT = {"stopped": Words("stopped", "已停止"), "paused": Words("paused", "已暂停")}
 
@@ -64,6 +71,10 @@ def term_timeline(
     canvas = Canvas.over_time(
         trace, ax, start_ms, end_ms, lanes=len(group), language=language, theme=theme
     )
+    return _draw_roles(canvas, trace, group)
+
+
+def _draw_roles(canvas: Canvas, trace: Trace, group: Sequence[str]) -> Axes:
     canvas.lanes(group)
     seen = [
         role
@@ -153,10 +164,13 @@ def _incidents(canvas: Canvas, trace: Trace, height: Callable[[Step], float | No
             continue
         gid = f"{'leader' if is_won else 'fault'}/{step.time_us}/{step.index}"
         if (y := height(step)) is None:
-            canvas.rule(step.time_ms, say(*kinds[step.kind].caption, n=step.actor), gid=gid)
+            words = LEADS if is_won else kinds[step.kind].caption
+            canvas.rule(canvas.x(step.time_us), say(*words, n=step.actor), gid=gid)
             continue
         icon = "crown" if is_won else kinds[step.kind].icon or "bolt"
-        canvas.icon(step.time_ms, y, icon, role="bad" if step.kind == "crash" else "ink", gid=gid)
+        canvas.icon(
+            canvas.x(step.time_us), y, icon, role="bad" if step.kind == "crash" else "ink", gid=gid
+        )
 
 
 # -- messages --------------------------------------------------------------------------------------
@@ -180,32 +194,39 @@ def message_lanes(
     Raises:
         NoFramesError: the run was recorded without frames.
     """
-    lanes = {name: lane for lane, name in enumerate([*_clients(trace), *names(trace)])}
+    group = _participants(trace)
     canvas = Canvas.over_time(
-        trace, ax, start_ms, end_ms, lanes=len(lanes) + 2, language=language, theme=theme
+        trace, ax, start_ms, end_ms, lanes=len(group) + 2, language=language, theme=theme
     )
-    canvas.lanes(list(lanes))
+    return _draw_messages(canvas, trace, group)
+
+
+def _draw_messages(canvas: Canvas, trace: Trace, group: Sequence[str]) -> Axes:
+    lanes = {name: lane for lane, name in enumerate(group)}
+    canvas.lanes(group)
     for name, lane in lanes.items():
         _life(canvas, trace, name, lane)
     flown = flights(trace, start_us=canvas.start_us, end_us=canvas.end_us)
+    flown = [flight for flight in flown if flight.sender in lanes and flight.receiver in lanes]
     for flight in flown:
         _flight(canvas, flight, lanes, count=len(flown))
     for step in trace.where("election_timeout"):
-        if canvas.shows(step.time_us):
-            canvas.icon(step.time_ms, lanes[step.actor], "clock")
+        if canvas.shows(step.time_us) and step.actor in lanes:
+            canvas.icon(canvas.x(step.time_us), lanes[step.actor], "clock")
     _incidents(canvas, trace, lambda step: lanes.get(step.actor))
     _key_to_messages(canvas, flown)
     return canvas.finish(sentences.of_messages(flown))
 
 
-def _clients(trace: Trace) -> tuple[str, ...]:
-    return tuple(frame_of(trace[0])["clients"]) if trace[0].frame is not None else ()
+def _participants(trace: Trace) -> tuple[str, ...]:
+    servers = names(trace)
+    return (*frame_of(trace[0])["clients"], *servers)
 
 
 def _life(canvas: Canvas, trace: Trace, name: str, lane: int) -> None:
     """Draw the line of one server or client: thick while it leads, dashed while it is down."""
     if name not in names(trace):
-        canvas.line((canvas.start_us / 1000, canvas.end_us / 1000), lane, role="line")
+        canvas.line((canvas.x(canvas.start_us), canvas.x(canvas.end_us)), lane, role="line")
         return
     for span, stood in canvas.visible(spans(trace, name, state)):
         if stood.status != "up":
@@ -222,9 +243,9 @@ def _life(canvas: Canvas, trace: Trace, name: str, lane: int) -> None:
 
 def _flight(canvas: Canvas, flight: Flight, lanes: dict[str, int], *, count: int) -> None:
     start, end = (
-        (flight.sent_us / 1000, lanes[flight.sender]),
+        (canvas.x(flight.sent_us), lanes[flight.sender]),
         (
-            flight.end_us / 1000,
+            canvas.x(flight.end_us),
             lanes[flight.receiver],
         ),
     )
@@ -289,32 +310,35 @@ def commit_timeline(
     canvas = Canvas.over_time(
         trace, ax, start_ms, end_ms, lanes=7, has_numbers=True, language=language, theme=theme
     )
-    top = max(committed(step, name) for step in trace for name in group)
-    canvas.counts(top, Words("commit index", "提交索引"))
+    return _draw_counter(canvas, trace, group, "commit_index")
+
+
+def _draw_counter(canvas: Canvas, trace: Trace, group: Sequence[str], counter: Counter) -> Axes:
+    top = max(committed(step, name, counter) for step in trace for name in group)
+    canvas.counts(top, COUNTERS[counter])
     offsets = {
         name: ((len(group) - 1) / 2 - place) * 2.4 / canvas.points_per_y
         for place, name in enumerate(group)
     }
     for name, offset in offsets.items():
-        _stairs(canvas, trace, name, offset)
-    last = trace.at(min(canvas.end_us, trace.duration_us))
-    canvas.end_labels([(committed(last, name) + offset, name) for name, offset in offsets.items()])
-    _moments(canvas, trace, offsets)
-    return canvas.finish(
-        sentences.of_commits(trace, start_us=canvas.start_us, end_us=canvas.end_us)
-    )
+        _stairs(canvas, trace, name, offset, counter)
+    last = frame_of(trace.at(min(canvas.end_us, trace.duration_us)))["nodes"]
+    canvas.end_labels([(last[name][counter] + offset, name) for name, offset in offsets.items()])
+    _moments(canvas, trace, offsets, counter)
+    headline = sentences.of_terms if counter == "term" else sentences.of_commits
+    return canvas.finish(headline(trace, start_us=canvas.start_us, end_us=canvas.end_us))
 
 
-def committed(step: Step, name: str) -> int:
-    """Return a server's commit index after a step."""
-    return frame_of(step)["nodes"][name]["commit_index"] if step.frame is not None else 0
+def committed(step: Step, name: str, counter: Counter = "commit_index") -> int:
+    """Return a server's commit index, or another of its counters, after a step."""
+    return frame_of(step)["nodes"][name][counter] if step.frame is not None else 0
 
 
-def _stairs(canvas: Canvas, trace: Trace, name: str, offset: float) -> None:
+def _stairs(canvas: Canvas, trace: Trace, name: str, offset: float, counter: Counter) -> None:
     """Draw one server's line, with a gap while it is down and a thick part while it leads."""
     before: tuple[float, float] | None = None
     for span, (index, stood) in canvas.visible(
-        spans(trace, name, lambda node: (node["commit_index"], state(node)))
+        spans(trace, name, lambda node: (node[counter], state(node)))
     ):
         start, end = canvas.clip(span)
         if stood.status == "stopped":
@@ -326,14 +350,74 @@ def _stairs(canvas: Canvas, trace: Trace, name: str, offset: float) -> None:
         before = end, index + offset
 
 
-def _moments(canvas: Canvas, trace: Trace, offsets: dict[str, float]) -> None:
+def _moments(canvas: Canvas, trace: Trace, offsets: dict[str, float], counter: Counter) -> None:
     """Mark faults and new leaders on the line of their server, and name each leader."""
 
     def height(step: Step) -> float | None:
         name = step.actor
-        return committed(step, name) + offsets[name] if name in offsets else None
+        return committed(step, name, counter) + offsets[name] if name in offsets else None
 
     _incidents(canvas, trace, height)
     for step in trace.where("become_leader"):
-        if canvas.shows(step.time_us):
-            canvas.rule(step.time_ms, Words(f"{step.actor} leads", f"{step.actor} 当选"))
+        if canvas.shows(step.time_us) and step.actor in offsets:
+            canvas.rule(canvas.x(step.time_us), say(*LEADS, n=step.actor))
+
+
+# -- the same charts behind `run.plot` -------------------------------------------------------------
+
+
+class _InSeconds(NamedTuple):
+    """A chart with x in seconds, a choice of lanes, and a title that `set_title` replaces."""
+
+    draw: Callable[[Canvas, Trace, Sequence[str]], Axes]
+    lanes: Callable[[Trace], Sequence[str]] = names
+    has_numbers: bool = False
+
+    def plot(
+        self,
+        trace: Trace,
+        *,
+        ax: Axes | None = None,
+        start_ms: float = 0,
+        end_ms: float | None = None,
+        only: str | Iterable[str] | None = None,
+        title: str | Words | None = None,
+        language: str | None = None,
+        theme: Theme = "light",
+    ) -> Axes:
+        """Plot a run over time in seconds; `only` chooses servers."""
+        group = choose_lanes(self.lanes(trace), only)
+        canvas = Canvas.over_time(
+            trace,
+            ax,
+            start_ms,
+            end_ms,
+            lanes=7 if self.has_numbers else len(group),
+            has_numbers=self.has_numbers,
+            unit_us=SECOND_US,
+            language=language,
+            theme=theme,
+        )
+        ax = self.draw(canvas, trace, group)
+        label_seconds(ax, language)
+        ax.spines[["top", "right"]].set_visible(False)
+        set_plain_title(ax, title, language)
+        for band in ax.patches:
+            band.set_zorder(1.9)  # below the user's own lines
+        # After `set_xlim`, nothing may remain beside the Axes.
+        for line in ax.lines:
+            line.set_clip_on(True)
+        for text in ax.texts:
+            if isinstance(text, Annotation):
+                text.set_annotation_clip(True)
+            elif text.get_position()[0] <= ax.get_xlim()[1]:
+                text.set_clip_on(True)
+            else:  # the name of a line, which stays at the right edge
+                text.set(x=1.01, transform=ax.get_yaxis_transform())
+        return ax
+
+
+election_chart = _InSeconds(_draw_roles).plot
+message_chart = _InSeconds(_draw_messages, _participants).plot
+term_chart = _InSeconds(partial(_draw_counter, counter="term"), has_numbers=True).plot
+commit_chart = _InSeconds(partial(_draw_counter, counter="commit_index"), has_numbers=True).plot

@@ -104,7 +104,7 @@ def test_every_trace_can_be_played(run: Trace, system: str, view: str) -> None:
 
 def test_a_view_that_a_trace_does_not_have_is_refused(run: Trace) -> None:
     """The error lists the available views."""
-    with pytest.raises(ViewError, match="expected one of members, member, "):
+    with pytest.raises(ViewError, match="expected one of members, terms, "):
         etcd.views.play(run, "trees")
     with pytest.raises(ViewError, match="expected one of trees, txn"):
         etcd.views.play(etcd.run_commands("put a 1"), "leases")

@@ -1,0 +1,30 @@
+"""The two trees of any etcd run, as an animation and as a lab.
+
+A cluster records no paths through the trees, so its requests run again on one store. That needs a
+simulation, which is why these functions are not among the views.
+"""
+
+from __future__ import annotations
+
+from typing import Literal
+
+from k8sedu.etcd.lab.store import Laboratory
+from k8sedu.etcd.sim.store_run import store_run
+from k8sedu.etcd.views.trees.film import story_film
+from k8sedu.stage.document import Document
+from k8sedu.trace import Trace
+
+
+def tree_film(
+    trace: Trace,
+    *,
+    language: str | None = None,
+    theme: Literal["auto", "light", "dark"] = "auto",
+) -> Document:
+    """Animate the path of each request through both trees."""
+    return story_film(store_run(trace), language=language, theme=theme)
+
+
+def tree_lab(trace: Trace) -> Laboratory:
+    """Open the lab of the store after the requests of a run."""
+    return Laboratory(**store_run(trace).parameters)

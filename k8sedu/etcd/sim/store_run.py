@@ -1,0 +1,86 @@
+"""A cluster's run as the run of one store, which shows each request's path through the trees.
+
+All members apply the same entries, so one store that repeats them has the records of every member.
+
+Left out: stale reads, which saw an earlier store; alarms, and the writes that they reject.
+"""
+
+from __future__ import annotations
+
+import json
+import re
+from collections.abc import Iterator
+from dataclasses import replace
+
+from k8sedu.etcd.errors import CompactedError, NoSpaceError
+from k8sedu.etcd.sim.replay import run_commands
+from k8sedu.sim.scenario import SimulationError
+from k8sedu.trace import Step, Trace
+
+WRITES = frozenset({"put", "delete_range", "txn", "compact", "lease_grant", "lease_revoke"})
+
+
+def store_run(trace: Trace) -> Trace:
+    """Return the run of a cluster's store. Each request ends at its time in the cluster.
+
+    Raises:
+        SimulationError: the cluster has lost committed entries.
+    """
+    if trace.system != "etcd":
+        return trace
+    requests = list(_requests(trace))
+    settings = {name: trace.parameters[name] for name in ("order", "page_records", "release")}
+    run = run_commands([_escape_signs(command) for _, command in requests], **settings)
+    ends = [step for step in run if step.kind in ("answer", "refused")]
+    steps = [run[0]]
+    for (cause, _), end in zip(requests, ends, strict=True):
+        if end.expect_frame()["revision"] != cause.detail["revision"]:
+            raise SimulationError(
+                f"the members have different histories at {cause.time_ms:g} ms, so one store cannot"
+                " show this run; use the view 'member'."
+            )
+        for step in run[len(steps) : end.index + 1]:
+            time_us = max(cause.time_us - (end.index - step.index), steps[-1].time_us)
+            steps.append(step._replace(time_us=time_us))
+    return replace(run, steps=tuple(steps))
+
+
+def _requests(trace: Trace) -> Iterator[tuple[Step, str]]:
+    """Yield each write when it is first applied, and each read that saw the newest revision."""
+    commands = {}
+    applied = (0, 0)
+    revision = 1
+    for step in trace:
+        detail = step.detail
+        command = detail.get("command", "")
+        if step.kind == "propose_lease_end":
+            commands[detail["request"]] = f"revoke {detail['lease']}"
+        elif command and "request" in detail:
+            commands[detail["request"]] = command
+        elif step.kind in WRITES and (detail["term"], detail["index"]) > applied:
+            applied = detail["term"], detail["index"]
+            revision = detail["revision"]
+            if detail.get("error") != str(NoSpaceError()):
+                yield step, commands[detail["request"]]
+        elif command and detail.get("revision") == revision:
+            if step.kind == "receive_client_request" and command.startswith("watch "):
+                yield step, command.rpartition(" as ")[0]
+            elif step.kind == "client_reply" and _is_read(step):
+                yield step, command
+
+
+def _is_read(reply: Step) -> bool:
+    """Return whether the store has answered a read, if only with an error about its revision."""
+    detail = reply.detail
+    return not detail["index"] and ("kvs" in detail or detail.get("code") == CompactedError.code)
+
+
+def _escape_signs(command: str) -> str:
+    """Quote the words with a `#` or `;`, which would end a line of a script."""
+
+    def escape(word: re.Match[str]) -> str:
+        quoted = word[0] if word[0].startswith('"') else json.dumps(word[0])
+        escaped = quoted.replace("#", r"\u0023").replace(";", r"\u003b")
+        return word[0] if escaped == quoted else escaped
+
+    return re.sub(r'"(?:[^"\\]|\\.)*"|[^\s"]+', escape, command)

@@ -1,0 +1,177 @@
+"""The terms, requests, leases and records of an etcd run as tidy tables."""
+
+from __future__ import annotations
+
+from collections.abc import Mapping
+from operator import itemgetter
+from typing import Any
+
+import pandas as pd
+
+from k8sedu.etcd.errors import CompactedError
+from k8sedu.etcd.views.lease.moments import moments
+from k8sedu.etcd.views.stores import records, store_at
+from k8sedu.raft.views import run_tables as raft
+from k8sedu.raft.views.run_tables import Row, ending, pending_row, typed_table
+from k8sedu.trace import Step, Trace
+
+ANSWERS = {"revision": "Int64", "events": "object"}
+COMMANDS = {name: raft.REQUESTS[name] for name in ("time_ms", "command", "outcome", "result")}
+LEASES = {
+    "lease": "int64",
+    "ttl_s": "int64",
+    "client": "string",
+    "granted_ms": "float64",
+    "end_ms": "float64",
+    "outcome": "string",
+    "keep_alives": "int64",
+    "resets": "int64",
+    "attached_keys": "object",
+}
+RECORDS = {
+    "revision": "int64",
+    "sub_revision": "int64",
+    "key": "string",
+    "value": "string",
+    "is_tombstone": "bool",
+    "lease": "int64",
+    "page": "int64",
+}
+
+
+def term_table(trace: Trace) -> pd.DataFrame:
+    """Return Raft's table of terms, with the number of each term's committed `entries` and the
+    `revision` after them.
+    """
+    entries: dict[int, dict[int, int]] = {}
+    for step in _applications(trace):
+        entries.setdefault(step.detail["term"], {})[step.detail["index"]] = step.detail["revision"]
+    table = raft.term_table(trace)
+    revisions = {term: max(each.values()) for term, each in entries.items()}
+    return table.assign(
+        entries=table["term"].map(lambda term: len(entries.get(term, ()))).astype("int64"),
+        revision=table["term"].map(revisions).ffill().fillna(1).astype("int64"),
+    )
+
+
+def request_table(trace: Trace) -> pd.DataFrame:
+    """Return one row for each request to a cluster, without the clients' periodic KeepAlives.
+
+    `outcome` is ok, rejected, timed out (a write may still take effect) or pending. `result` is the
+    answer or the error as text. `events` has the (type, key, value, revision) of a watch.
+    """
+    applied = {step.detail["request"]: step for step in reversed(_applications(trace))}
+    rows = []
+    for row, sent, reply in raft.requests(trace):
+        last = reply or applied.get(sent.detail.get("request"))
+        if last is None and trace[min(sent.index + 1, len(trace) - 1)].kind == "keep_alive":
+            last = trace[sent.index + 1]  # a KeepAlive has no log entry
+        row["events"] = ()
+        if last is not None and last.kind == "client_gives_up":
+            row["outcome"] = "timed out"
+        elif last is not None:
+            row.update(ending(sent, last, "ok") | _answer(last.detail))
+        rows.append(row)
+    rows += _watches(trace)
+    return typed_table(sorted(rows, key=itemgetter("time_ms")), raft.REQUESTS | ANSWERS)
+
+
+def command_table(trace: Trace) -> pd.DataFrame:
+    """Return one row for each command of `run_commands`; see `request_table`."""
+    rows: list[Row] = []
+    for step in trace:
+        if step.kind == "ask":
+            rows.append(pending_row(step) | {"events": ()})
+        elif step.kind == "refused":
+            rows[-1].update(outcome="rejected", result=step.detail["message"])
+        elif step.kind == "answer":
+            rows[-1].update(_answer(step.detail))
+            _add_events(rows[-1], step.detail.get("events", ()))
+    return typed_table(rows, COMMANDS | ANSWERS)
+
+
+def lease_table(trace: Trace) -> pd.DataFrame:
+    """Return one row for each grant of a lease.
+
+    `outcome` is expired, revoked, lost (with the log) or alive, and `end_ms` is when the lease and
+    its `attached_keys` were deleted. `resets` counts the new leaders that restarted its countdown.
+    """
+    rows: list[Row] = []
+    alive: dict[int, Row] = {}
+    for moment in moments(trace):
+        for lease, held in moment.leases.items():
+            if lease not in alive:
+                alive[lease] = {"granted_ms": moment.time_us / 1000, "keep_alives": 0, "resets": 0}
+                rows.append(alive[lease])
+            row = alive[lease]
+            row.update(lease=lease, ttl_s=held.ttl_s, client=held.client or None)
+            row.update(outcome="alive", attached_keys=held.keys)
+            row["keep_alives"] += moment.kind == "keep_alive" and moment.lease == lease
+            row["resets"] += moment.kind == "lessor_promoted"
+        for lease in sorted(alive.keys() - moment.leases.keys()):
+            outcome = "expired" if moment.is_expiry else "revoked"
+            row = alive.pop(lease)
+            row["end_ms"] = moment.time_us / 1000
+            row["outcome"] = outcome if moment.kind == "lease_revoke" else "lost"
+    return typed_table(rows, LEASES)
+
+
+def record_table(trace: Trace) -> pd.DataFrame:
+    """Return one row for each record in the backend at the end of the run. Lease 0 means none."""
+    return typed_table(records(store_at(trace[-1])).values(), RECORDS)
+
+
+def _applications(trace: Trace) -> list[Step]:
+    """Return the steps at which a member applies a log entry."""
+    return [step for step in trace if "changed" in step.detail]
+
+
+def _answer(detail: Mapping[str, Any]) -> Row:
+    outcome = "rejected" if "error" in detail else "ok"
+    return {"outcome": outcome, "result": _result(detail), "revision": detail.get("revision")}
+
+
+def _result(detail: Mapping[str, Any]) -> str:
+    """Describe a response: its error, a transaction's branch, a TTL, or what a read found."""
+    if "error" in detail:
+        return str(detail["error"])
+    if "succeeded" in detail:
+        return "succeeded" if detail["succeeded"] else "failed"
+    if "ttl_s" in detail:
+        return f"TTL {detail['ttl_s']} s"
+    if "kvs" in detail or detail.get("verb") == "get":
+        count = len(detail["kvs"]) if "kvs" in detail else detail["count"]
+        return str(detail.get("answer", detail.get("value"))) if count == 1 else f"{count} keys"
+    return ""
+
+
+def _add_events(row: Row, events: tuple[tuple[str, str, str, int], ...]) -> None:
+    row["events"] += events
+    for kind, key, value, _ in events:
+        event = f"{kind} {key} {value}".rstrip()
+        row["result"] = f"{row['result']}, {event}" if row.get("result") else event
+
+
+def _watches(trace: Trace) -> list[Row]:
+    """Return a row for each watch, from the time at which a member first receives it."""
+    rows = []
+    clients: dict[str, dict[int, Row]] = {}
+    for step in trace:
+        detail = step.detail
+        command = detail["command"] if step.kind == "receive_client_request" else ""
+        watches = clients.setdefault(detail["client"] if command else step.actor, {})
+        if command.startswith("watch "):
+            line, _, number = command.rpartition(" as ")
+            if int(number) not in watches:  # otherwise the watch resumes on another member
+                own = {"client": detail["client"], "command": line, "result": "", "events": ()}
+                rows.append(pending_row(step) | own)
+                watches[int(number)] = rows[-1]
+        elif command == "bye" or step.kind == "client_crash":
+            watches.clear()
+        elif (row := watches.get(detail.get("watch", 0))) is not None:
+            row.update(outcome="ok", revision=detail["revision"])
+            _add_events(row, detail.get("events", ()))
+            if step.kind == "watch_canceled":
+                why = CompactedError.message if detail["compact_revision"] else detail["reason"]
+                watches.pop(detail["watch"]).update(outcome="rejected", result=why)
+    return rows

@@ -1,0 +1,110 @@
+"""The drawing of terms and revisions in ordinary Axes of any size."""
+
+from __future__ import annotations
+
+from collections.abc import Iterable, Iterator, Sequence
+from typing import NamedTuple
+
+from matplotlib.axes import Axes
+
+from k8sedu.etcd.views.term_revision.captions import said
+from k8sedu.etcd.views.term_revision.course import Course
+from k8sedu.etcd.views.term_revision.drawing import NAMES, WRITES, Drawing
+from k8sedu.etcd.views.term_revision.layout import Sheet, axis_of
+from k8sedu.language import Words
+from k8sedu.stage.axis import HEIGHT, NOTES
+from k8sedu.stage.forms import PAGE, SLIDE
+from k8sedu.stage.notes import Spot
+from k8sedu.stage.shapes import Group, Line, Shape
+from k8sedu.stage.text_styles import body_right
+from k8sedu.stage.theme import Theme
+from k8sedu.stage.time_chart import Layout, choose_lanes, period_of, time_chart
+from k8sedu.trace import Trace
+
+ROWS_PX = 195
+"""The least height of the rows above the members' lanes."""
+LANE_PX = 21
+
+
+def term_chart(
+    trace: Trace,
+    *,
+    ax: Axes | None = None,
+    start_ms: float = 0,
+    end_ms: float | None = None,
+    only: str | Iterable[str] | None = None,
+    title: str | Words | None = None,
+    language: str | None = None,
+    theme: Theme = "light",
+) -> Axes:
+    """Plot terms, writes, revisions and log entries over time in seconds.
+
+    If the Axes are tall enough, each member has a lane with its revision. The members that `only`
+    names always have one.
+    """
+    course = Course.of(trace)
+    period = period_of(trace.duration_us, start_ms=start_ms, end_ms=end_ms)
+    won = {reign.term for reign in course.leaders.reigns}
+    starts = {step.detail["term"]: step.time_us for step in trace.where("become_candidate")[::-1]}
+    lost = sorted((time_us, term) for term, time_us in starts.items() if term not in won)
+    subject = Terms(course, () if only is None else choose_lanes(course.names, only), lost)
+    if title is None:
+        title = said(course.ending(*period)).headline
+    return time_chart(subject, period, ax=ax, title=title, language=language, theme=theme)
+
+
+class Terms(NamedTuple):
+    """The terms and revisions of a run, as the subject of a chart."""
+
+    course: Course
+    lanes: Sequence[str] = ()
+    lost_terms: Sequence[tuple[int, int]] = ()
+    """The start and the number of each term that got no leader."""
+
+    @property
+    def least_height(self) -> float:
+        """The height in px that the rows need."""
+        return ROWS_PX + LANE_PX * len(self.lanes)
+
+    @property
+    def extent(self) -> tuple[int, int]:
+        """The start and the end of the run."""
+        leaders = self.course.leaders
+        return min(leaders.reigns[0].start_us, 0), max(leaders.end_us, 1)
+
+    def lay_out(self, period: tuple[int, int], *, width: float, height: float) -> Layout:
+        """Draw a period. Low Axes get the tighter rows of a slide."""
+        names = self.course.names
+        lanes = self.lanes or (names if height >= ROWS_PX + LANE_PX * len(names) else ())
+        form = PAGE if height >= 1.4 * (ROWS_PX + LANE_PX * len(lanes)) else SLIDE
+        left = axis_of(form, *period, margin=0).left
+        form = form._replace(width=left + width, height=height + HEIGHT)
+        drawing = Drawing(self.course, form, period, lanes=lanes, has_margins=False)
+        lost = Group("lost", 0, 0, self._mark_lost_terms(drawing.sheet), layer=NOTES)
+        return Layout(drawing.axis, (*drawing.shapes, lost), tuple(_row_names(drawing.sheet)))
+
+    def _mark_lost_terms(self, sheet: Sheet) -> tuple[Shape, ...]:
+        """Draw a tick below the band for each term without a leader. The highest is named first."""
+        drawn = len(sheet.over)
+        y = sheet.axis.top + sheet.rows.band
+        # Writes that wait may have taken the room right below the band.
+        levels = y + 11, sheet.rows.top + 4
+        for time_us, term in reversed(self.lost_terms):
+            if sheet.axis.holds(time_us):
+                x = sheet.axis.x(time_us)
+                sheet.over.append(Line(f"lost/{term}", x, y - 4, x, y + 3, stroke="bad"))
+                text = Words(f"term {term}", f"任期 {term}")
+                spots = [Spot(x, level, "middle") for level in levels]
+                sheet.write(f"lost/{term}/name", [text], spots, time_us, fill="text:bad")
+        return tuple(sheet.over[drawn:])
+
+
+def _row_names(sheet: Sheet) -> Iterator[Shape]:
+    rows = sheet.rows
+    names = [(NAMES["term"], 2 + rows.band / 2), (NAMES["revision"], (rows.top + rows.base) / 2)]
+    if sheet.has_log:
+        names += [(WRITES, rows.writes), (NAMES["index"], rows.log)]
+    for text, y in names:
+        yield body_right(f"row/{text.en}", -9, y, text, weight=700)
+    for name, lane in rows.lanes.items():
+        yield body_right(f"member/{name}", -9, lane.level, Words(f"{name} rev.", f"{name} 版本号"))

@@ -1,0 +1,137 @@
+"""The roles, terms and requests of a run as tidy tables. The tables of etcd build on them."""
+
+from __future__ import annotations
+
+from collections.abc import Iterable, Iterator, Mapping
+from typing import Any, TypeAlias
+
+import pandas as pd
+
+from k8sedu.raft.frames import frame_of
+from k8sedu.raft.views.moment import entry_at
+from k8sedu.raft.views.plots.spans import names, spans, state
+from k8sedu.trace import Step, Trace
+
+Row: TypeAlias = dict[str, Any]
+
+PERIOD = {"start_ms": "float64", "end_ms": "float64"}
+ROLES = {"server": "string", **PERIOD, "status": "string", "role": "string", "term": "int64"}
+TERMS = {
+    "term": "int64",
+    **PERIOD,
+    "leader": "string",
+    "elected_ms": "float64",
+    "candidates": "int64",
+}
+REQUESTS = {
+    "time_ms": "float64",
+    "client": "string",
+    "server": "string",
+    "command": "string",
+    "outcome": "string",
+    "result": "string",
+    "latency_ms": "float64",
+    "attempts": "int64",
+}
+
+
+def typed_table(rows: Iterable[Row], columns: Mapping[str, str]) -> pd.DataFrame:
+    """Return rows as a table with these columns and types, even if there are no rows."""
+    # Without `object`, a missing value would turn 64-bit lease IDs into rounded floats.
+    return pd.DataFrame(list(rows), columns=list(columns), dtype=object).astype(dict(columns))
+
+
+def role_table(trace: Trace) -> pd.DataFrame:
+    """Return one row for each period in which a server keeps its status, role and term."""
+    rows = (
+        {"server": name, "start_ms": start_us / 1000, "end_ms": end_us / 1000, **held._asdict()}
+        for name in names(trace)
+        for (start_us, end_us), held in spans(trace, name, state)
+    )
+    return typed_table(rows, ROLES)
+
+
+def term_table(trace: Trace) -> pd.DataFrame:
+    """Return one row for each term that begins in the run.
+
+    A term starts with its first candidate, and ends when the next term starts or the run ends.
+    `leader` and `elected_ms` are missing if no candidate won.
+    """
+    terms: dict[int, Row] = {}
+    for step in trace:
+        if step.kind in ("become_candidate", "become_leader"):
+            term = step.detail["term"]
+            row = terms.setdefault(term, {"term": term, "start_ms": step.time_ms, "candidates": 0})
+            if step.kind == "become_candidate":
+                row["candidates"] += 1
+            else:
+                row.update(leader=step.actor, elected_ms=step.time_ms)
+    table = typed_table(terms.values(), TERMS)
+    return table.assign(end_ms=table["start_ms"].shift(-1, fill_value=trace.duration_us / 1000))
+
+
+def request_table(trace: Trace) -> pd.DataFrame:
+    """Return one row for each request, however often its client has sent it.
+
+    `outcome` is ok, rejected, lost (another entry was committed in its place) or pending. `result`
+    is the answer, or the reason for a rejection. A request of the script has no client, and is ok
+    once it is committed.
+    """
+    rows = []
+    for row, sent, reply in requests(trace):
+        if reply is not None:
+            row.update(ending(sent, reply, "ok"), result=reply.detail["answer"])
+        elif "index" in sent.detail:
+            row.update(_commitment(trace, sent))
+        rows.append(row)
+    return typed_table(rows, REQUESTS)
+
+
+def requests(trace: Trace) -> Iterator[tuple[Row, Step, Step | None]]:
+    """Yield each request as a row, with its first step and the step at which its client stops
+    waiting.
+    """
+    attempts: dict[tuple[str, int], list[Step]] = {}
+    ends = {}
+    for step in trace:
+        if step.kind == "client_request":
+            # A request without a client has no serial number, and is sent only once.
+            serial = step.detail.get("serial", step.index)
+            attempts.setdefault((step.actor, serial), []).append(step)
+        elif step.kind in ("client_reply", "client_gives_up"):
+            ends[step.actor, step.detail["serial"]] = step
+    for request, steps in attempts.items():
+        sent = steps[0]
+        row = pending_row(sent) | {"attempts": len(steps)}
+        if "serial" in sent.detail:
+            row.update(client=sent.actor, server=steps[-1].detail["to"])
+        elif sent.detail.get("accepted") is False:
+            why = "not the leader" if "leader" in sent.detail else sent.detail.get("why")
+            row.update(outcome="rejected", result=why)
+        yield row, sent, ends.get(request)
+
+
+def pending_row(sent: Step) -> Row:
+    """Return the row of a request that a server has just received."""
+    return {
+        "time_ms": sent.time_ms,
+        "server": sent.actor or None,
+        "command": sent.detail["command"],
+        "outcome": "pending",
+        "attempts": 1,
+    }
+
+
+def ending(sent: Step, last: Step, outcome: str) -> Row:
+    """Return the columns of a request that ends with a step."""
+    return {"outcome": outcome, "latency_ms": (last.time_us - sent.time_us) / 1000}
+
+
+def _commitment(trace: Trace, sent: Step) -> Row:
+    """Return whether the entry of a request is the one that gets committed at its index."""
+    index = sent.detail["index"]
+    for step in trace.where("commit"):
+        if step.detail["index"] >= index:
+            own, won = (entry_at(frame_of(at)["nodes"][at.actor], index) for at in (sent, step))
+            return ending(sent, step, "ok") if own == won else {"outcome": "lost"}
+    return {}
