@@ -71,6 +71,10 @@ def yield_title(ax: Axes) -> None:
 
 def _set_only_title(ax: Axes, *arguments: Any, **options: Any) -> Text:
     vars(ax).pop("set_title", None)
+    # matplotlib resets the pad with each title, which would put it on top of a chart's legend.
+    offset = ax.title.get_transform().transform((0, 1))[1] - ax.bbox.y1
+    if len(arguments) < 4:  # the fourth one is the pad
+        options.setdefault("pad", offset * 72 / ax.figure.dpi)
     ax.set_title("", loc="left")
     return ax.set_title(*arguments, **options)
 

@@ -10,7 +10,6 @@ Left out: a y scale. The rows differ in their units, so y runs from 0 to 1.
 from __future__ import annotations
 
 from collections.abc import Iterable, Iterator, Sequence
-from functools import partial
 from typing import NamedTuple, Protocol
 
 from matplotlib.artist import Artist
@@ -26,12 +25,12 @@ from k8sedu.stage.axis import TimeAxis
 from k8sedu.stage.figure import artist_of, resize
 from k8sedu.stage.fonts import report_missing, with_fallbacks
 from k8sedu.stage.marks import ANCHOR_SHARE, Mark, Pen, flat
+from k8sedu.stage.ordinary_axes import SECONDS
 from k8sedu.stage.shapes import Shape
 from k8sedu.stage.text_metrics import text_width, wrap
 from k8sedu.stage.theme import Theme
 
 SECOND_US = 1_000_000
-SECONDS = Words("time (s)", "时间（秒）")
 POINTS_PER_PX = 0.68
 """The scale of a drawing: its smallest letters are about 9 points high."""
 LEAST_WIDTH_PX = 40
@@ -83,25 +82,15 @@ def time_chart(
     ax.set_yticks([])
     ax.spines[["left", "top", "right"]].set_visible(False)
     ax.add_artist(_Rows(ax, subject, Pen(0, theme, language), unit_us))
-    set_plain_title(ax, title, language)
+    lines = wrap(in_language(title, language), ax.bbox.width * 72 / ax.figure.dpi, 12)
+    with charts.style(theme):
+        ax.set_title("\n".join(lines), pad=6)
     return ax
 
 
 def label_seconds(ax: Axes, language: str | None) -> None:
     """Label the x axis. In a stack with one time axis, only the lowest Axes show the label."""
     ax.set_xlabel(SECONDS.in_(language), visible=ax.xaxis.majorTicks[0].label1.get_visible())
-
-
-def set_plain_title(ax: Axes, title: str | Words | None, language: str | None) -> None:
-    """Move a chart's title, or put another one, where `ax.set_title` replaces it."""
-    text = ax.get_title(loc="left") if title is None else in_language(title, language)
-    offset = ax.title.get_transform().transform((0, 1))[1] - ax.bbox.y1
-    pad = offset * 72 / ax.figure.dpi
-    ax.set_title("", loc="left")
-    # matplotlib resets the pad with each title, which would put it on top of a legend.
-    ax.set_title = partial(type(ax).set_title, ax, pad=pad)  # type: ignore[method-assign]  # see above
-    lines = wrap(text, ax.bbox.width * 72 / ax.figure.dpi, 12)
-    ax.set_title("\n".join(lines), fontsize=11, fontweight="bold")
 
 
 def period_of(duration_us: int, *, start_ms: float, end_ms: float | None) -> tuple[int, int]:

@@ -112,7 +112,6 @@ def lease_chart(
     start_ms: float = 0,
     end_ms: float | None = None,
     only: int | str | Iterable[int | str] | None = None,
-    title: str | Words | None = None,
     language: str | None = None,
     theme: Theme = "light",
 ) -> Axes:
@@ -125,8 +124,7 @@ def lease_chart(
     known = {str(moment.lease): None for moment in reading.moments if moment.kind == "lease_grant"}
     chosen = () if only is None else choose_lanes(list(known), only)
     leases = _Leases(reading, tuple(map(int, chosen)))
-    if title is None:
-        title = reading.headline(period)
+    title = reading.headline(period)
     return time_chart(leases, period, ax=ax, title=title, language=language, theme=theme)
 
 

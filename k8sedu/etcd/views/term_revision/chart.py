@@ -33,7 +33,6 @@ def term_chart(
     start_ms: float = 0,
     end_ms: float | None = None,
     only: str | Iterable[str] | None = None,
-    title: str | Words | None = None,
     language: str | None = None,
     theme: Theme = "light",
 ) -> Axes:
@@ -48,8 +47,7 @@ def term_chart(
     starts = {step.detail["term"]: step.time_us for step in trace.where("become_candidate")[::-1]}
     lost = sorted((time_us, term) for term, time_us in starts.items() if term not in won)
     subject = Terms(course, () if only is None else choose_lanes(course.names, only), lost)
-    if title is None:
-        title = said(course.ending(*period)).headline
+    title = said(course.ending(*period)).headline
     return time_chart(subject, period, ax=ax, title=title, language=language, theme=theme)
 
 

@@ -24,14 +24,7 @@ from k8sedu.stage import charts
 from k8sedu.stage.figure import figure
 from k8sedu.stage.incidents import Incident, mark
 from k8sedu.stage.theme import Theme, colour
-from k8sedu.stage.time_chart import (
-    SECOND_US,
-    choose_lanes,
-    label_seconds,
-    period_of,
-    set_plain_title,
-    time_chart,
-)
+from k8sedu.stage.time_chart import time_chart
 from k8sedu.trace import Trace
 
 
@@ -140,47 +133,8 @@ def watch_lanes(
     another member, from the last revision that it received plus one. Dashed lines mark faults and
     elections.
     """
-    axes = _draw_watches(trace, ax, None, unit_us=1, language=language, theme=theme)
-    charts.time_axis(axes, start_us=0, end_us=trace.duration_us)
-    axes.set_xlabel(in_language(TIME, language))
-    mark(axes, _incidents(Leadership.of(trace)), theme=theme, language=language)
-    return axes
-
-
-def watch_chart(
-    trace: Trace,
-    *,
-    ax: Axes | None = None,
-    start_ms: float = 0,
-    end_ms: float | None = None,
-    only: str | Iterable[str] | None = None,
-    title: str | Words | None = None,
-    language: str | None = None,
-    theme: Theme = "light",
-) -> Axes:
-    """Plot `watch_lanes` over time in seconds; `only` chooses clients."""
-    start_us, end_us = period_of(trace.duration_us, start_ms=start_ms, end_ms=end_ms)
-    axes = _draw_watches(trace, ax, only, unit_us=SECOND_US, language=language, theme=theme)
-    axes.set_xlim(start_us / SECOND_US, end_us / SECOND_US)
-    label_seconds(axes, language)
-    for text in axes.texts:
-        text.set_clip_on(True)
-    mark(axes, _incidents(Leadership.of(trace)), theme=theme, language=language, unit_us=SECOND_US)
-    set_plain_title(axes, title, language)
-    return axes
-
-
-def _draw_watches(
-    trace: Trace,
-    ax: Axes | None,
-    only: str | Iterable[str] | None,
-    *,
-    unit_us: int,
-    language: str | None,
-    theme: Theme,
-) -> Axes:
     news = received(trace)
-    clients = choose_lanes(sorted({row.client for row in news}), only)
+    clients = sorted({row.client for row in news})
     title = _watch_title(trace, len(clients))
     height = 2.1 + 0.6 * (len(clients) + 1)
     axes = charts.axes(ax, title=in_language(title, language), size=(7.6, height), theme=theme)
@@ -189,19 +143,22 @@ def _draw_watches(
         _lane(
             axes,
             0,
-            [(point.time_us / unit_us, revision) for revision, point in sorted(made.items())],
+            [(point.time_us, revision) for revision, point in sorted(made.items())],
             "grey",
             theme,
         )
         for number, client in enumerate(clients, start=1):
-            rows = [(row.time_us / unit_us, row.last) for row in news if row.client == client]
+            rows = [(row.time_us, row.last) for row in news if row.client == client]
             _lane(axes, number, rows, ("blue", "orange", "green", "purple")[number % 4 - 1], theme)
-        _reconnects(axes, trace, clients, unit_us, theme)
+        _reconnects(axes, trace, clients, theme)
         axes.set_yticks(
             range(len(clients) + 1), [in_language(Words("store", "存储"), language), *clients]
         )
         axes.set_ylim(len(clients) + 0.6, -0.6)
         axes.tick_params(axis="y", length=0)
+    charts.time_axis(axes, start_us=0, end_us=trace.duration_us)
+    axes.set_xlabel(in_language(TIME, language))
+    mark(axes, _incidents(Leadership.of(trace)), theme=theme, language=language)
     return axes
 
 
@@ -230,17 +187,17 @@ def _incidents(leaders: Leadership) -> Iterator[Incident]:
             yield Incident(reign.start_us, "leader", text)
 
 
-def _lane(axes: Axes, lane: int, rows: list[tuple[float, int]], role: str, theme: Theme) -> None:
+def _lane(axes: Axes, lane: int, rows: list[tuple[int, int]], role: str, theme: Theme) -> None:
     """Draw marks with their revisions; numbers that would overlap are left out."""
     shade = colour(role, theme)
     axes.axhline(lane, color=colour("line", theme), linewidth=1, zorder=0)
-    axes.scatter([x for x, _ in rows], [lane] * len(rows), color=shade, s=30, zorder=3)
-    room = rows[-1][0] / 45 if rows else 0
-    free = -1.0
-    for x, revision in rows:
-        if x >= free:
+    axes.scatter([time_us for time_us, _ in rows], [lane] * len(rows), color=shade, s=30, zorder=3)
+    room_us = rows[-1][0] / 45 if rows else 0
+    free_us = -1.0
+    for time_us, revision in rows:
+        if time_us >= free_us:
             axes.text(
-                x,
+                time_us,
                 lane - 0.18,
                 str(revision),
                 color=colour("ink", theme),
@@ -250,15 +207,15 @@ def _lane(axes: Axes, lane: int, rows: list[tuple[float, int]], role: str, theme
                 bbox={"color": colour("paper", theme), "pad": 0.5},
                 zorder=4,
             )
-            free = x + room * (len(str(revision + 1)) + 0.6)
+            free_us = time_us + room_us * (len(str(revision + 1)) + 0.6)
 
 
-def _reconnects(axes: Axes, trace: Trace, clients: list[str], unit_us: int, theme: Theme) -> None:
+def _reconnects(axes: Axes, trace: Trace, clients: list[str], theme: Theme) -> None:
     for step in trace.where("watch_reconnect"):
         if step.actor in clients:
             lane = clients.index(step.actor) + 1
             axes.scatter(
-                [step.time_us / unit_us],
+                [step.time_us],
                 [lane],
                 color=colour("vermillion", theme),
                 marker="x",
@@ -266,7 +223,7 @@ def _reconnects(axes: Axes, trace: Trace, clients: list[str], unit_us: int, them
                 zorder=4,
             )
             axes.text(
-                step.time_us / unit_us,
+                step.time_us,
                 lane + 0.16,
                 f"→ {step.detail['to']}",
                 fontsize=10,

@@ -28,7 +28,7 @@ from k8sedu.raft.views.plots.kinds import look
 from k8sedu.raft.views.plots.spans import Flight, Span, State, flights, names, spans, state
 from k8sedu.raft.views.words import term_role
 from k8sedu.stage.theme import Theme
-from k8sedu.stage.time_chart import SECOND_US, choose_lanes, label_seconds, set_plain_title
+from k8sedu.stage.time_chart import SECOND_US, choose_lanes, label_seconds
 from k8sedu.trace import Step, Trace
 
 HEIGHTS = {"leader": 0.74, "candidate": 0.74, "pre_candidate": 0.74, "follower": 0.46}
@@ -367,7 +367,7 @@ def _moments(canvas: Canvas, trace: Trace, offsets: dict[str, float], counter: C
 
 
 class _InSeconds(NamedTuple):
-    """A chart with x in seconds, a choice of lanes, and a title that `set_title` replaces."""
+    """A chart with x in seconds and a choice of lanes."""
 
     draw: Callable[[Canvas, Trace, Sequence[str]], Axes]
     lanes: Callable[[Trace], Sequence[str]] = names
@@ -381,7 +381,6 @@ class _InSeconds(NamedTuple):
         start_ms: float = 0,
         end_ms: float | None = None,
         only: str | Iterable[str] | None = None,
-        title: str | Words | None = None,
         language: str | None = None,
         theme: Theme = "light",
     ) -> Axes:
@@ -401,7 +400,6 @@ class _InSeconds(NamedTuple):
         ax = self.draw(canvas, trace, group)
         label_seconds(ax, language)
         ax.spines[["top", "right"]].set_visible(False)
-        set_plain_title(ax, title, language)
         for band in ax.patches:
             band.set_zorder(1.9)  # below the user's own lines
         # After `set_xlim`, nothing may remain beside the Axes.
