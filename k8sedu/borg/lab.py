@@ -162,6 +162,8 @@ class Laboratory(Explorer):
 
     def _redrawn(self, since_us: int, now_us: int) -> Document:
         """Return the film with new frames from `since_us` on, standing at `now_us`."""
+        # An action at the end prolongs the run, so its former last frame must go.
+        since_us = min(since_us, self._shown[-1].time_us)
         kept = self._before(since_us)
         steps = shown_steps(self.trace)
         if kept:
@@ -213,6 +215,13 @@ def lab(*, language: str | None = None, **plan: Any) -> Laboratory:
     return Laboratory(Plan.new(**plan) if plan else Plan.small(), language=language)
 
 
+def continue_run(run: Trace, *, language: str | None = None) -> Laboratory:
+    """Open the lab at the end of a run; this is `Trace.lab`."""
+    laboratory = Laboratory(Plan.of_run(run), language=language)
+    laboratory.stand_at(run.duration_us)
+    return laboratory
+
+
 def _later(plan: Plan, now_us: int) -> int:
     """Return the number of a plan's actions after a time."""
     left = plan.until(now_us)
@@ -242,6 +251,7 @@ def _controls(plan: Plan, draft: Draft) -> Iterator[Control]:
     orders = (
         ("round robin", Words("round robin", "轮转")),
         ("fifo", Words("first come", "先来先到")),
+        *([("blocking", Words("blocking", "队头阻塞"))] if plan.order == "blocking" else []),
     )
     yield Choice("order", Words("queue", "队列"), orders, plan.order)
     yield Toggle("preemption", Words("preemption", "抢占"), plan.preemption)

@@ -2,4 +2,22 @@
 
 from k8sedu.trace.verbs import Verbs, View
 
-VERBS = Verbs({"scheduling": View(animation="k8sedu.borg.views:film")})
+VERBS = Verbs(
+    {
+        "scheduling": View(
+            animation="k8sedu.borg.views:film",
+            chart="k8sedu.workload.views.placement_chart:placement_timeline",
+            graph="k8sedu.workload.views.placement_data:placement_graph",
+            lab="k8sedu.borg.lab:continue_run",
+        ),
+        "placements": View(
+            chart="k8sedu.workload.views.placement_chart:placement_timeline",
+            table="k8sedu.workload.views.placement_data:placement_table",
+        ),
+        "scores": View(table="k8sedu.workload.views.placement_data:score_table"),
+        "utilization": View(chart="k8sedu.workload.views:utilisation_timeline"),
+        "architecture": View(animation="k8sedu.borg.views:architecture_film"),
+        "failovers": View(chart="k8sedu.borg.views.charts:failover_chart"),
+    },
+    fork="k8sedu.borg.sim:fork",
+)

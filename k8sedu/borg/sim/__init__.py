@@ -18,42 +18,89 @@ Left out: the installation of packages, names and health checks.
 
 from __future__ import annotations
 
-from typing import Any
+from collections.abc import Iterable, Mapping
+from functools import partial
+from os import PathLike
+from pkgutil import resolve_name
+from typing import Any, Never
 
-from k8sedu.borg.sim.settings import BorgRunError, Settings, planned
+from k8sedu.borg.cluster_state.quota import Grant
+from k8sedu.borg.machine.reclamation import Estimation
+from k8sedu.borg.scheduling.scheduler import ALL_ON, Switches
+from k8sedu.borg.sim.settings import BorgRunError, Settings, planned, rebuild_settings
 from k8sedu.borg.sim.world import World
 from k8sedu.host.gc_pauses import collector_asleep
 from k8sedu.loading.suggestions import expected, keywords
+from k8sedu.sim.durations import Duration
 from k8sedu.sim.faults import OneOrMoreFaults
 from k8sedu.sim.recorder import Recorder
 from k8sedu.sim.seeds import stream
-from k8sedu.trace import Trace
+from k8sedu.trace import Frozen, Trace
 from k8sedu.workload.arrivals import Mix, make
 from k8sedu.workload.jobs import Workload, check_run
 from k8sedu.workload.sim import parameters_of
+from k8sedu.workload.sim.reruns import (
+    Call,
+    choose_duration_ms,
+    find_call,
+    rebuild_workload,
+    split_arguments,
+)
 
 __all__ = ["BorgRunError", "Settings", "simulate"]
 
+SETTINGS = tuple(name for name in Settings._fields if name not in {"duration_ms", "faults"})
+READ_MANIFESTS = "k8sedu.kube.scheduler.sim.manifests:read_workload"
+"""Loaded only for a run with `objects`, so that the model of Borg does not need Kubernetes."""
+
 
 def simulate(
-    workload: Workload | None = None,
+    workload: Workload | OneOrMoreFaults | None = None,
+    script: OneOrMoreFaults = (),
     *,
+    objects: str | PathLike[str] | Iterable[Any] | None = None,
+    arrivals: Iterable[tuple[int | str, Any]] = (),
     seed: int = 0,
-    duration_ms: int = 30_000,
+    duration: Duration | None = None,
+    scorer: str = "hybrid",
+    scorers: tuple[tuple[int, str], ...] = (),
+    order: str = "round robin",
+    preemption: bool = True,
+    reclamation: bool = False,
+    estimation: Estimation = Estimation(),
+    quota: tuple[Grant, ...] | None = None,
+    switches: Switches = ALL_ON,
+    extras: Mapping[str, Mapping[str, Any]] = Frozen(),
+    ports: int = 0,
+    crashes: Mapping[str, tuple[str, ...]] = Frozen(),
+    avoid_crashed_pairs: bool = True,
+    poll_every_ms: int = 2_000,
+    missed_max: int = 3,
+    drain_every_ms: int = 10_000,
+    pass_every_ms: int = 500,
+    think_ms: int = 10,
+    fetch_every_ms: int = 0,
+    checkpoint_every_ms: int = 10_000,
+    duration_ms: int | None = None,
     faults: OneOrMoreFaults = (),
     frames: bool = True,
-    **settings: Any,
+    **unknown: Never,
 ) -> Trace:
     """Run a workload under Borg.
 
-    >>> trace = simulate(seed=5, duration_ms=10_000)
+    >>> trace = simulate(seed=5, duration="10s")
     >>> trace.system, trace.where("master_ready")[0].actor, len(trace.where("place")) > 10
     ('borg', 'b1', True)
 
-    `faults` are lines such as "at 9000 crash m2" (a machine fails) or "at 9000 pause m2" (it is
+    The first argument is a `Workload` or the script; by default, the seed generates a workload.
+    Instead, `objects` can be Kubernetes manifests (a text, a path, or objects), and `arrivals`
+    later ones: `[("5s", manifest)]`. Borg uses their requests, priorities and node selectors.
+    Without `duration`, a run lasts 30 s, or longer if its script needs it. `faults` adds lines.
+
+    A script has lines such as "at 9s crash m2" (a machine fails) or "at 9s pause m2" (it is
     unreachable, but its tasks keep running), with "restart" and "resume". You can also "crash" and
     "restart" a replica (b1 to b5), the `master` (the current leader), all `masters` or the
-    `scheduler`, and use "partition b1 | b2 b3 b4 b5" and "heal". `settings` are the fields of
+    `scheduler`, and use "partition b1 | b2 b3 b4 b5" and "heal". The settings are those of
     `Settings`: the scoring (`scorer`), the order of pending tasks (`order`: "round robin", "fifo",
     "blocking"), `preemption`, `reclamation`, `quota`, `switches`, polling (`poll_every_ms`,
     `missed_max`, `drain_every_ms`), and the speed of the scheduler (`think_ms`, `fetch_every_ms`).
@@ -63,19 +110,48 @@ def simulate(
     Raises:
         BorgRunError, FaultError: see the classes.
     """
-    check_run(workload, duration_ms=duration_ms, seed=seed, settings=settings)
-    if workload is None:
-        workload = make(stream(seed, "workload"), Mix(machines=6, jobs=18, users=3))
-    unknown = next((name for name in settings if name not in Settings._fields), None)
-    if unknown is not None:
-        end = expected(unknown, Settings._fields, also=keywords(simulate))
-        raise BorgRunError(f"unknown setting {unknown!r}{end}")
-    chosen = Settings(duration_ms=duration_ms, faults=planned(faults), **settings).checked(workload)
+    settings = {name: value for name, value in locals().items() if name in SETTINGS}
+    for name in unknown:
+        end = expected(name, Settings._fields, also=keywords(simulate))
+        raise BorgRunError(f"unknown setting {name!r}{end}")
+    cell, lines = split_arguments(workload, script)
+    if objects is not None or arrivals:
+        if cell is not None:
+            raise BorgRunError("give either a workload or objects, not both")
+        cell = resolve_name(READ_MANIFESTS)(objects, arrivals)
+    plan = planned(lines)
+    duration_ms = choose_duration_ms(plan, duration, duration_ms)
+    check_run(cell, duration_ms=duration_ms, seed=seed, settings=settings)
+    cell = cell or make(stream(seed, "workload"), Mix(machines=6, jobs=18, users=3))
+    plan = planned(plan + planned(faults))
+    chosen = Settings(duration_ms=duration_ms, faults=plan, **settings).checked(cell)
+    call = Call(partial(simulate, workload=cell, **settings), plan, duration_ms * 1_000)
+    return call.attach_to(_record_run(cell, chosen, seed=seed, frames=frames))
+
+
+def _record_run(workload: Workload, chosen: Settings, *, seed: int, frames: bool) -> Trace:
     recorder = Recorder(
         "borg", seed=seed, parameters=parameters_of(workload, **chosen.plain()), frames=frames
     )
     with collector_asleep():
         world = World(workload, chosen, recorder, seed=seed)
-        with recorder.running(duration_ms * 1_000, lambda: world.env.now):
+        with recorder.running(chosen.duration_ms * 1_000, lambda: world.env.now):
             world.run()
     return recorder.trace()
+
+
+def fork(run: Trace, script: OneOrMoreFaults, **times: float | None) -> Trace:
+    """Repeat a run with more lines in its script; this is `Trace.fork`."""
+    return call_of(run).fork(run, script, **times)
+
+
+def call_of(run: Trace) -> Call:
+    """Return the call of `simulate` that gives a run."""
+    return find_call(run, _rebuild_call)
+
+
+def _rebuild_call(run: Trace) -> Call:
+    stored = run.parameters
+    settings = {name: stored[name] for name in SETTINGS} | rebuild_settings(stored)
+    again = partial(simulate, workload=rebuild_workload(stored), **settings)
+    return Call(again, planned(stored.faults), stored.duration_ms * 1_000)

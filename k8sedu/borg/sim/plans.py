@@ -12,12 +12,12 @@ from __future__ import annotations
 from typing import NamedTuple
 
 from k8sedu.borg import small_cell
-from k8sedu.borg.sim import simulate
+from k8sedu.borg.sim import call_of, simulate
 from k8sedu.borg.sim.settings import MASTER, SCHEDULER
 from k8sedu.sim import faults as make
 from k8sedu.sim.faults import Fault
 from k8sedu.sim.seeds import stream
-from k8sedu.trace import Trace
+from k8sedu.trace import Frozen, Trace
 from k8sedu.workload import arrivals
 from k8sedu.workload.jobs import Job, Workload
 from k8sedu.workload.resources import GIB, Resources
@@ -58,6 +58,17 @@ class Plan(NamedTuple):
     preemption: bool = True
     template: Job | None = None
     """If given, submitted jobs take its name, its constraints and its memory per core."""
+    settings: Frozen = Frozen(think_ms=5)
+    """Further arguments of `simulate`."""
+
+    @classmethod
+    def of_run(cls, run: Trace) -> Plan:
+        """Return the plan that gives a run."""
+        call = call_of(run)
+        settings = dict(call.simulate.keywords)
+        own = {name: settings.pop(name) for name in cls._fields if name in settings}
+        plan = cls(seed=run.seed, faults=call.faults, settings=Frozen(settings), **own)
+        return plan._replace(duration_ms=run.parameters.duration_ms)
 
     @classmethod
     def small(cls) -> Plan:
@@ -83,13 +94,13 @@ class Plan(NamedTuple):
             scorers=self.scorers,
             order=self.order,
             preemption=self.preemption,
-            think_ms=5,
+            **self.settings,
         )
 
     @property
     def scorer(self) -> str:
         """The scorer at the end of the run."""
-        return self.scorers[-1][1] if self.scorers else "hybrid"
+        return self.scorers[-1][1] if self.scorers else str(self.settings.get("scorer", "hybrid"))
 
     def until(self, now_us: int) -> Plan:
         """Return the plan without the actions after `now_us`, and with at least `FUTURE_MS` left to

@@ -5,7 +5,7 @@ from __future__ import annotations
 from collections.abc import Iterable, Mapping
 from typing import Any, NamedTuple
 
-from k8sedu.borg.cluster_state.jobs import BorgJob
+from k8sedu.borg.cluster_state.jobs import BorgJob, Constraint
 from k8sedu.borg.cluster_state.quota import Grant
 from k8sedu.borg.machine.reclamation import Estimation
 from k8sedu.borg.master.borgmaster import REPLICAS
@@ -14,7 +14,9 @@ from k8sedu.borg.scheduling.scoring import SCORERS
 from k8sedu.errors import K8sEduError
 from k8sedu.loading.settings_classes import settings_class
 from k8sedu.sim.faults import Fault, OneOrMoreFaults, read_faults
+from k8sedu.trace import Frozen
 from k8sedu.workload.jobs import Workload
+from k8sedu.workload.resources import Resources
 
 MASTER, MASTERS, SCHEDULER = "master", "masters", "scheduler"
 ORDERS = ("round robin", "fifo", "blocking")
@@ -138,6 +140,27 @@ class Settings(NamedTuple):
             for name, value in (("switches", self.switches), ("estimation", self.estimation))
         }
         return {**self._asdict(), **values, "faults": faults, "quota": quota}
+
+
+def rebuild_settings(stored: Frozen) -> dict[str, Any]:
+    """Return the settings that lose their classes when a run is saved."""
+    return {
+        "switches": Switches(**stored.switches),
+        "estimation": Estimation(**stored.estimation),
+        "quota": stored.quota and tuple(Grant(*grant) for grant in stored.quota),
+        "extras": {
+            job: {field: _rebuild_extra(field, value) for field, value in fields.items()}
+            for job, fields in stored.extras.items()
+        },
+    }
+
+
+def _rebuild_extra(field: str, value: Any) -> Any:
+    if field in {"hard", "soft"}:
+        return tuple(Constraint(*each) for each in value)
+    if field == "overrides":
+        return tuple((index, Resources(*limit)) for index, limit in value)
+    return Resources(*value) if field == "limit" else value
 
 
 def planned(faults: OneOrMoreFaults) -> tuple[Fault, ...]:

@@ -129,6 +129,13 @@ def _phases(trace: Trace, lost: Step) -> dict[str, float]:
     }
 
 
+def failover_chart(
+    trace: Trace, *, ax: Axes | None = None, language: str | None = None, theme: Theme = "light"
+) -> Axes:
+    """Draw the phases of each failover of one run."""
+    return recovery_timeline({"Borg": trace}, ax=ax, language=language, theme=theme)
+
+
 def recovery_timeline(
     traces: Mapping[str, Trace],
     *,

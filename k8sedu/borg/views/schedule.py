@@ -5,7 +5,7 @@ Left out: polls, fetches and votes, because there are many; `architecture` shows
 
 from __future__ import annotations
 
-from collections.abc import Iterator, Sequence
+from collections.abc import Iterable, Iterator, Sequence
 from typing import Any, Literal, TypeAlias, cast
 
 from k8sedu.borg.frames import CellFrame, frame_of
@@ -77,6 +77,7 @@ TITLE = Words("Borg: one cell, many priorities", "Borg：一个单元，多种�
 def film(
     trace: Trace,
     *,
+    only: str | Iterable[str] | None = None,
     colour: Meaning = "priority",
     language: str | None = None,
     theme: Literal["auto", "light", "dark"] = "auto",
@@ -87,6 +88,7 @@ def film(
 
     Args:
         trace: a run of `borg.simulate`, with frames.
+        only: the tasks or jobs whose decisions to show; by default, all.
         colour: what the color of a task shows, its "priority" or its "user".
         language: "en" or "zh"; by default, the chosen one.
         theme: the initial theme; "auto" follows the page.
@@ -97,7 +99,7 @@ def film(
     """
     runs.expect_frames(trace, "borg")
     boards = CellBoards(trace.parameters, colour=colour)
-    shown = _ranked(list(moments(trace, shown_steps(trace), boards)))
+    shown = _ranked(runs.select_moments(trace, moments(trace, shown_steps(trace), boards), only))
     return film_of(shown, language=language, theme=theme, **more)
 
 

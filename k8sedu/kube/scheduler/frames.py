@@ -64,6 +64,7 @@ class KubeParts(Protocol):
     """Plugin → node → weighted score of the last placed Pod; only in the frame of its `assume`."""
     scheduler: ProcessFrame
     apiserver: ProcessFrame
+    source: Annotated[str, "the objects and the profile as JSON, for forks; only in the last frame"]
 
 
 class RunFrame(ScheduleFrame, Protocol):

@@ -2,4 +2,24 @@
 
 from k8sedu.trace.verbs import Verbs, View
 
-VERBS = Verbs({"scheduling": View(animation="k8sedu.kube.scheduler.views:film")})
+VERBS = Verbs(
+    {
+        "scheduling": View(
+            animation="k8sedu.kube.scheduler.views:film",
+            chart="k8sedu.workload.views.placement_chart:placement_timeline",
+            graph="k8sedu.workload.views.placement_data:placement_graph",
+            lab="k8sedu.kube.scheduler.lab.run_lab:RunLab",
+        ),
+        "placements": View(
+            chart="k8sedu.workload.views.placement_chart:placement_timeline",
+            table="k8sedu.workload.views.placement_data:placement_table",
+        ),
+        "scores": View(table="k8sedu.workload.views.placement_data:score_table"),
+        "utilization": View(chart="k8sedu.workload.views:utilisation_timeline"),
+        "queue": View(
+            chart="k8sedu.kube.scheduler.views:queue_timeline",
+            table="k8sedu.kube.scheduler.views:backoff_table",
+        ),
+    },
+    fork="k8sedu.kube.scheduler.sim:fork",
+)

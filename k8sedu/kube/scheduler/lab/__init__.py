@@ -4,6 +4,7 @@
 - `form_controls`: lists for tolerations, affinity and topology spread
 - `chapters`: the scheduler's decision for each state, as one film
 - `laboratory`: sliders, lists, a YAML editor and menus on nodes; `lab` opens it
+- `run_lab`: a run in simulated time that you continue by hand; `run.lab()` opens it
 """
 
 from __future__ import annotations

@@ -5,10 +5,10 @@ Read in this order:
 
 1. `simulate`: a workload, or real objects, under the scheduler
 2. `settings`, `orders`: the settings of a run, and commands from users
-3. `inputs`, `task_pods`: the nodes and Pods of a run, and the Pod of each task
+3. `manifests`, `inputs`, `task_pods`: the nodes and Pods of a run, and the Pod of each task
 4. `cluster`: a variant of the cluster in `kube.sim`; `scheduler`: its scheduler, which records its
    loop (`kube.sim.scheduler_loop`)
-5. `faults`, `recording`, `frames`: failures, and the content of the trace
+5. `faults`, `recording`, `frames`, `sources`: failures, and the content of the trace
 6. `scenarios`: nodes and Pods as lines of a file; the folder `scenarios` next to this one has
    examples
 7. `experiments`: how large can a cluster be?
@@ -18,84 +18,138 @@ Source: kubernetes 1.35, pkg/scheduler.
 
 from __future__ import annotations
 
-from collections.abc import Iterable
+from collections.abc import Iterable, Mapping
+from dataclasses import replace
+from functools import partial
 from pathlib import Path
-from typing import Any
+from typing import Any, Never
 
 from k8sedu.host.gc_pauses import collector_asleep
 from k8sedu.kube.api.objects.meta import ApiObject
+from k8sedu.kube.scheduler.config.profiles import Profile
 from k8sedu.kube.scheduler.sim.cluster import ScheduleCluster
 from k8sedu.kube.scheduler.sim.experiments import throughput
 from k8sedu.kube.scheduler.sim.faults import Faults
-from k8sedu.kube.scheduler.sim.inputs import of_objects, of_workload
-from k8sedu.kube.scheduler.sim.orders import OrderError
+from k8sedu.kube.scheduler.sim.inputs import Inputs, of_objects, of_workload
+from k8sedu.kube.scheduler.sim.manifests import Arrivals, Objects, read_inputs
+from k8sedu.kube.scheduler.sim.orders import OrderError, read_script
 from k8sedu.kube.scheduler.sim.scenarios import given_by
 from k8sedu.kube.scheduler.sim.settings import Arrival, RunError, Settings, planned
+from k8sedu.kube.scheduler.sim.sources import read_source, write_source
 from k8sedu.limits import NODES, PODS
 from k8sedu.loading.suggestions import expected, keywords
-from k8sedu.sim.faults import OneOrMoreFaults
+from k8sedu.sim.durations import Duration
+from k8sedu.sim.faults import OneOrMoreFaults, read_faults
 from k8sedu.sim.recorder import Recorder
 from k8sedu.sim.scenario import Scenario
 from k8sedu.sim.scenario import read as read_scenario
 from k8sedu.sim.seeds import stream
-from k8sedu.trace import Trace
+from k8sedu.trace import Frozen, Trace
 from k8sedu.workload.arrivals import Mix, make
 from k8sedu.workload.jobs import Workload, check_run
 from k8sedu.workload.sim import parameters_of
+from k8sedu.workload.sim.reruns import Call, choose_duration_ms, find_call, split_arguments
 
 __all__ = ["OrderError", "RunError", "Settings", "run_scenario", "simulate", "throughput"]
 
+SETTINGS = frozenset(Settings._fields) - {"duration_ms", "faults", "changes"}
+
 
 def simulate(
-    workload: Workload | None = None,
+    workload: Workload | OneOrMoreFaults | None = None,
+    script: OneOrMoreFaults = (),
     *,
-    objects: Iterable[ApiObject] = (),
-    arrivals: Iterable[Arrival] = (),
-    changes: Iterable[str] = (),
+    objects: Objects = (),
+    arrivals: Arrivals = (),
     seed: int = 0,
-    duration_ms: int = 30_000,
+    duration: Duration | None = None,
+    release: str = "1.35",
+    profile: Profile | None = None,
+    strategy: str = "LeastAllocated",
+    percentage_of_nodes_to_score: int = 0,
+    tie_break: str = "",
+    extras: Mapping[str, Mapping[str, Any]] = Frozen(),
+    initial_backoff_ms: int = 1_000,
+    max_backoff_ms: int = 10_000,
+    cycle_us: int = 1_000,
+    node_us: int = 2,
+    bind_ms: int = 20,
+    client_qps: int = 50,
+    client_burst: int = 100,
+    watch_ms: int = 5,
+    start_ms: int = 500,
+    stop_ms: int = 2_000,
+    heartbeat_ms: int = 10_000,
+    monitor_ms: int = 5_000,
+    grace_period_ms: int | None = None,
+    toleration_s: int = 300,
+    changes: Iterable[str] = (),
+    duration_ms: int | None = None,
     faults: OneOrMoreFaults = (),
     frames: bool = True,
-    **settings: Any,
+    **unknown: Never,
 ) -> Trace:
     """Run a workload or your own objects with the Kubernetes scheduler.
 
-    >>> trace = simulate(seed=5, duration_ms=10_000)
+    >>> trace = simulate(seed=5, duration="10s")
     >>> trace.system, len(trace.where("place")) > 10
     ('kube.scheduler', True)
 
-    Instead of a workload you can pass `objects`: nodes, Pods (those with a `nodeName` are already
-    running), Services, PodDisruptionBudgets, Deployments. `arrivals` are objects that are created
-    later: (milliseconds, object). `changes` are commands such as "at 9000 taint n1
-    gpu=yes:NoSchedule" (see `orders`). `faults` are lines such as "at 9000 crash n2" (the node
-    fails) or "at 9000 pause n2" (the node is unreachable, and its Pods keep running); "restart" and
-    "resume" end them. You can also "crash" and "restart" the `scheduler` and the `apiserver`.
-    `settings` are the fields of `Settings`, such as `release`, `profile`, `strategy`, the backoffs,
-    and the durations of scheduling, binding, starting and stopping Pods. Without `frames` the trace
+    The first argument is a `Workload` or the script; by default, the seed generates a workload.
+    Instead, `objects` can be manifests (a text, a path, or objects): nodes, Pods (those with a
+    `nodeName` are already running), Services, PodDisruptionBudgets, Deployments. `arrivals` are
+    created later: `[("5s", manifest)]`. A saved run contains its objects.
+
+    A script has commands such as "at 9s taint n1 gpu=yes:NoSchedule" (see `orders`), and faults:
+    "crash n2" (the node fails) or "pause n2" (it is unreachable, and its Pods keep running), which
+    "restart" and "resume" end. You can also "crash" and "restart" the `scheduler` and the
+    `apiserver`. `changes` and `faults` add lines. Without `duration`, a run lasts 30 s, or longer
+    if its script needs it. `Settings` explains the other arguments. Without `frames` the trace
     contains the steps, but not the state after each.
 
     Raises:
         RunError, OrderError, FaultError: a setting, a change or a fault is not valid.
     """
-    unknown = next((name for name in settings if name not in Settings._fields), None)
-    if unknown is not None:
-        end = expected(unknown, Settings._fields, also=keywords(simulate))
-        raise RunError(f"got the setting {unknown!r}{end}")
-    check_run(workload, duration_ms=duration_ms, seed=seed, settings=settings)
-    if workload is not None:  # here each machine is a node, and each task is a Pod
-        NODES.check("the number of machines", len(workload.machines))
-        PODS.check("the number of tasks", sum(job.tasks for job in workload.jobs))
-    broken, orders = planned(faults, changes)
+    settings = {name: value for name, value in locals().items() if name in SETTINGS}
+    for name in unknown:
+        end = expected(name, Settings._fields, also=keywords(simulate))
+        raise RunError(f"got the setting {name!r}{end}")
+    cell, lines = split_arguments(workload, script)
+    plan = read_script(lines)
+    duration_ms = choose_duration_ms(plan, duration, duration_ms)
+    check_run(cell, duration_ms=duration_ms, seed=seed, settings=settings)
+    broken, orders = planned(plan + read_faults(faults), changes)
     chosen = Settings(duration_ms=duration_ms, faults=broken, changes=orders, **settings)
-    given, later = list(objects), list(arrivals)
-    if workload is not None and (given or later):
-        raise RunError("give either a workload or objects, not both")
+    given, later = read_inputs(objects, arrivals)
+    inputs = _choose_inputs(cell, given, later, chosen, seed=seed)
+    again = partial(simulate, workload=cell, objects=given, arrivals=later, **settings)
+    plan = (*broken, *(order.as_fault() for order in orders))
+    call = Call(again, plan, duration_ms * 1_000, read_script)
+    run = _record_run(inputs, chosen, call, seed=seed, frames=frames)
+    has_secret = any(item.KIND == "Secret" for item in (*given, *(item for _, item in later)))
+    return call.attach_to(replace(run, is_private=has_secret))
+
+
+def _choose_inputs(
+    workload: Workload | None,
+    given: list[ApiObject],
+    later: list[Arrival],
+    chosen: Settings,
+    *,
+    seed: int,
+) -> Inputs:
     if given or later:
-        inputs = of_objects(given, later)
-    else:
-        inputs = of_workload(
-            workload or make(stream(seed, "workload"), Mix(machines=6, jobs=18, users=3)), chosen
-        )
+        if workload is not None:
+            raise RunError("give either a workload or objects, not both")
+        return of_objects(given, later)
+    workload = workload or make(stream(seed, "workload"), Mix(machines=6, jobs=18, users=3))
+    # Here each machine is a node, and each task is a Pod.
+    NODES.check("the number of machines", len(workload.machines))
+    PODS.check("the number of tasks", sum(job.tasks for job in workload.jobs))
+    return of_workload(workload, chosen)
+
+
+def _record_run(inputs: Inputs, chosen: Settings, call: Call, *, seed: int, frames: bool) -> Trace:
     chosen.checked(machine.name for machine in inputs.workload.machines)
     recorder = Recorder(
         "kube.scheduler",
@@ -103,10 +157,11 @@ def simulate(
         parameters=parameters_of(inputs.workload, **chosen.plain()),
         frames=frames,
     )
-    with collector_asleep(), recorder.running(duration_ms * 1_000):
+    with collector_asleep(), recorder.running(call.duration_us):
         cluster = ScheduleCluster(inputs, chosen, recorder, seed=seed)
         Faults(cluster).plan()
-        cluster.run(until_ms=duration_ms)
+        cluster.run(until_ms=chosen.duration_ms)
+        cluster.recording.frames.source = write_source(call) if frames else ""
         cluster.recording.note("end", "", waiting=len(cluster.scheduler.loop.queue))
     return recorder.trace()
 
@@ -121,3 +176,20 @@ def run_scenario(scenario: Scenario | str | Path, *, frames: bool = True) -> Tra
     plan = scenario if isinstance(scenario, Scenario) else read_scenario(scenario)
     given = given_by(plan)
     return simulate(seed=given.seed, faults=plan.faults, frames=frames, **given.settings)
+
+
+def fork(run: Trace, script: OneOrMoreFaults, **times: float | None) -> Trace:
+    """Repeat a run with more lines in its script; this is `Trace.fork`."""
+    return call_of(run).fork(run, script, **times)
+
+
+def call_of(run: Trace) -> Call:
+    """Return the call of `simulate` that gives a run."""
+    return find_call(run, _rebuild_call)
+
+
+def _rebuild_call(run: Trace) -> Call:
+    given = read_source(run)
+    faults = read_script(given.pop("faults"))
+    duration_us = given.pop("duration_ms") * 1_000
+    return Call(partial(simulate, **given), faults, duration_us, read_script)

@@ -47,6 +47,7 @@ class Frames:
 
     def __init__(self) -> None:
         self._drawn: dict[str, tuple[Any, Frozen]] = {}
+        self.source = ""
 
     def keep(self, name: str, state: Any, draw: Callable[[], Frozen]) -> Frozen:
         """Return the frame of a part. The frame is created again only if the state of the part has
@@ -59,10 +60,10 @@ class Frames:
 
     def of(self, cluster: FrameContext) -> Frozen:
         """Return the frame of the current cluster."""
-        return _picture(cluster, self.keep)
+        return _picture(cluster, self.keep, self.source)
 
 
-def _picture(cluster: FrameContext, keep: Keep) -> Frozen:
+def _picture(cluster: FrameContext, keep: Keep, source: str) -> Frozen:
     loop, recording = cluster.scheduler.loop, cluster.recording
     promised = loop.nominator.on
     return Frozen(
@@ -87,6 +88,7 @@ def _picture(cluster: FrameContext, keep: Keep) -> Frozen:
         scores=_scores(loop),
         scheduler=Frozen(works=loop.works),
         apiserver=Frozen(works=bool(cluster.api_servers.running)),
+        source=source,
     )
 
 

@@ -117,23 +117,23 @@ def of_objects(objects: Iterable[ApiObject], arrivals: Iterable[Arrival]) -> Inp
             else:
                 entrances.append(Entrance(at_ms, part.job, (part,)))
         elif at_ms:
-            entrances.append(Entrance(at_ms, None, (), (_document(item),)))
+            entrances.append(Entrance(at_ms, None, (), (document_of(item),)))
         else:
-            others.append(_document(item))
+            others.append(document_of(item))
     jobs = [part.job for part in running] + [
         entrance.job for entrance in entrances if entrance.job is not None
     ]
     workload = Workload.of(machines, jobs)
     return Inputs(
         workload,
-        (*map(_class, classes.items()), *map(_document, nodes), *others),
+        (*map(_class, classes.items()), *map(document_of, nodes), *others),
         tuple(running),
         tuple(entrances),
         classes,
     )
 
 
-def _document(found: ApiObject) -> Document:
+def document_of(found: ApiObject) -> Document:
     """Return an object as a document. Objects created in Python may lack `kind` and
     `apiVersion`.
     """
@@ -272,7 +272,7 @@ def _machine(node: Node) -> Machine:
 
 
 def _part(pod: Pod, at_ms: int, classes: Mapping[int, str]) -> Part:
-    document, bare = _document(pod), _bare_priority(pod)
+    document, bare = document_of(pod), _bare_priority(pod)
     if bare:
         document["spec"] |= {"priorityClassName": classes[bare]}
     runs = pod.metadata.annotations.get(RUNS_MS, "")

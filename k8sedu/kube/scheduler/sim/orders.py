@@ -8,7 +8,7 @@
     at 5000 ungate web                 remove all scheduling gates of a Pod
     at 5000 bind web n2                a different scheduler or a person binds the Pod
 
-Write them in `changes`, one per line, or as a fault, as in every system:
+Write them in the script or in `changes`, or as a fault, as in every system:
 `at 5000 request "cordon n1"`.
 
 Left out: changes to a Pod's spec, which is almost immutable.
@@ -20,8 +20,10 @@ import re
 from typing import NamedTuple
 
 from k8sedu.errors import K8sEduError
-from k8sedu.sim.faults import Fault
-from k8sedu.sim.grammar import FaultError, split_time
+from k8sedu.loading.suggestions import expected
+from k8sedu.sim.faults import Fault, OneOrMoreFaults, read_faults, script_lines
+from k8sedu.sim.grammar import FaultError, has_time, split_time
+from k8sedu.sim.shared_faults import request
 
 FORMS = {
     "delete": "POD",
@@ -35,6 +37,7 @@ FORMS = {
     "ungate": "POD",
     "bind": "POD NODE",
 }
+FAULTS = ("crash", "restart", "pause", "resume", "request")
 OF_PODS = frozenset({"delete", "ungate", "bind"})
 TAINT = re.compile(
     r"(?P<key>[^=:\s]+)(?:=(?P<value>[^:\s]*))?:(?P<effect>NoSchedule|PreferNoSchedule|NoExecute)"
@@ -63,6 +66,40 @@ class Order(NamedTuple):
     def node(self) -> str:
         """The node in the order; "" if there is none."""
         return self.argument if self.verb == "bind" else "" if self.verb in OF_PODS else self.name
+
+    def as_fault(self) -> Fault:
+        """Return the order as a `request`."""
+        return request(self.text, at_ms=self.at_us / 1000)
+
+
+def read_script(script: OneOrMoreFaults, *, start_us: int = 0) -> tuple[Fault, ...]:
+    """Parse a script with faults and commands. A command becomes a `request`.
+
+    >>> [read_fault(fault).text for fault in read_script("at 2s cordon n1 n2; delete web")]
+    ['cordon n1', 'cordon n2', 'delete web']
+
+    Raises:
+        OrderError, FaultError: a line is not valid.
+    """
+    faults: list[Fault] = []
+    for line in script_lines(script):
+        of_line = _read_commands(line, start_us) if isinstance(line, str) else ()
+        of_line = of_line or read_faults([line], start_us=start_us)
+        start_us = of_line[0].at_us
+        faults += of_line
+    return tuple(faults)
+
+
+def _read_commands(line: str, default_us: int) -> tuple[Fault, ...]:
+    """Return a command for each name in a line, or nothing if the line is a fault."""
+    at_us, text = split_time(line) if has_time(line) else (default_us, line)
+    verb, *names = text.split() or [""]
+    if verb in FAULTS:
+        return ()
+    if verb not in FORMS:
+        raise OrderError(f"got the line {line!r}{expected(verb, [*FAULTS, *FORMS])}")
+    texts = [f"{verb} {name}" for name in names if FORMS[verb] in {"NODE", "POD"}]
+    return tuple(read(each, at_us).as_fault() for each in texts or [text])
 
 
 def read_line(line: str) -> Order:

@@ -7,7 +7,7 @@ Left out: the plugins one by one; `cycle` shows them for a single Pod.
 from __future__ import annotations
 
 from bisect import bisect_left
-from collections.abc import Iterator, Sequence
+from collections.abc import Iterable, Iterator, Sequence
 from typing import Any, Literal
 
 import pandas as pd
@@ -59,6 +59,7 @@ POD = Words("Pod", " Pod")
 def film(
     trace: Trace,
     *,
+    only: str | Iterable[str] | None = None,
     colour: Meaning = "priority",
     language: str | None = None,
     theme: Literal["auto", "light", "dark"] = "auto",
@@ -68,6 +69,7 @@ def film(
 
     Args:
         trace: a run of `kube.scheduler.simulate`, with frames.
+        only: the Pods, tasks or jobs whose decisions to show; by default, all.
         colour: the meaning of a Pod's colour: "priority" or "user" (the namespace, for Pods from
             manifests).
         language: "en" or "zh"; the current language by default.
@@ -78,7 +80,12 @@ def film(
         ScheduleError: the trace is not a run of the scheduler, or has no frames.
     """
     runs.expect_frames(trace, "kube.scheduler")
-    shown = _ranked(list(moments(trace, colour=colour)))
+    shown = _ranked(runs.select_moments(trace, moments(trace, colour=colour), only))
+    return film_of(shown, language=language, theme=theme, **more)
+
+
+def film_of(shown: Sequence[Moment], **more: Any) -> Document:
+    """Return the film of moments of a run; `more` has arguments for `decision_film`."""
     settings = {
         "title": Words("Kubernetes: the scheduler at work", "Kubernetes：调度器在工作"),
         "marks": tuple(
@@ -91,7 +98,7 @@ def film(
     if more.get("start") is not None:
         first = bisect_left(shown, more["start"], key=lambda each: each.step)
         settings["start"] = min(first, len(shown) - 1)
-    return decision_film(shown, language=language, theme=theme, **settings)
+    return decision_film(shown, **settings)
 
 
 play = player_of(film, "play")

@@ -11,8 +11,9 @@ from itertools import zip_longest
 from k8sedu.language import Words, plural
 from k8sedu.trace import Frozen, Trace
 from k8sedu.workload.frames import ScheduleFrame
+from k8sedu.workload.placements import select_placements
 from k8sedu.workload.resources import NAMES
-from k8sedu.workload.views.decision.board import MOST_ROWS, Amounts, Hidden, kept
+from k8sedu.workload.views.decision.board import MOST_ROWS, Amounts, Hidden, Moment, kept
 from k8sedu.workload.views.film import ScheduleError
 from k8sedu.workload.views.overlay import expect_run_of
 
@@ -37,6 +38,32 @@ def expect_frames(trace: Trace, system: str) -> None:
             f"got a trace of {trace.system!r} without a schedule or without frames, expected a"
             " manager's run with frames"
         )
+
+
+def select_moments(
+    trace: Trace, moments: Iterable[Moment], only: str | Iterable[str] | None
+) -> list[Moment]:
+    """Return the moments about some tasks, jobs or Pods, or about the tasks of some machines.
+
+    Raises:
+        WorkloadError, ScheduleError: a name is unknown, or nothing happens to it.
+    """
+    if only is None:
+        return list(moments)
+    chosen = select_placements(trace, only)
+    names = {name for each in chosen for name in (each.task, each.job, each.pod) if name}
+    steps = set()
+    for step in trace:
+        subjects = (str(step.detail.get(key, "")) for key in ("task", "job", "pod", "by"))
+        if any(subject.removeprefix("default/") in names for subject in subjects):
+            steps.add(step.index)
+            if step.kind == "preempt" and trace.system == "borg":
+                # Borg's victims are shown in the decision for the task that takes their place.
+                steps.add(next(each.index for each in trace[step.index :] if each.kind == "place"))
+    shown = [moment for moment in moments if moment.step in steps or moment.kind == "begin"]
+    if not shown:
+        raise ScheduleError(f"nothing happens to {only!r} in this run")
+    return shown
 
 
 def resources_of(parameters: Frozen) -> tuple[str, ...]:

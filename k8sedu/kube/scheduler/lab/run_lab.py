@@ -1,0 +1,85 @@
+"""Continue a run of the scheduler by hand: click a node, or type a line of a script.
+
+An action happens just after the displayed time, and replaces the later lines of the script.
+"""
+
+from __future__ import annotations
+
+from dataclasses import replace
+
+from k8sedu.kube.scheduler.frames import frame_of
+from k8sedu.kube.scheduler.sim import call_of
+from k8sedu.kube.scheduler.views.run import film_of, moments
+from k8sedu.language import Words
+from k8sedu.stage.document import Action, Document, TextBox
+from k8sedu.stage.explore import Event, Explorer
+from k8sedu.stage.history import UNDO, History, dropped, fork
+from k8sedu.trace import Trace
+from k8sedu.workload.sim.reruns import MARGIN_MS
+from k8sedu.workload.views.decision.board import Moment
+
+_MORE = (
+    Action("drain", Words("drain it", "排空（drain）")),
+    Action("crash", Words("switch it off", "关机")),
+)
+MENUS = {
+    "open": (Action("cordon", Words("cordon it", "标记为不可调度（cordon）")), *_MORE),
+    "closed": (Action("uncordon", Words("uncordon it", "恢复可调度（uncordon）")), *_MORE),
+    "off": (Action("restart", Words("switch it on", "开机")),),
+}
+SCRIPT = TextBox(
+    "script",
+    Words("Script, such as delete POD (Ctrl+Enter)", "脚本，例如 delete POD（Ctrl+Enter）"),
+    "",
+)
+
+
+class RunLab(Explorer):
+    """A run that you continue by hand. It opens at its end; `trace` is the current run."""
+
+    def __init__(self, run: Trace, *, language: str | None = None) -> None:
+        """Open the lab with a run of `kube.scheduler.simulate`."""
+        self.language = language
+        self.history = History(call_of(run), lambda call: call.run(seed=run.seed))
+        super().__init__(self._draw_film(run.duration_us), self._handle_event)
+
+    @property
+    def trace(self) -> Trace:
+        """The current run."""
+        return self.history.run
+
+    def _handle_event(self, event: Event) -> Document | None:
+        if event.control == UNDO.id:
+            return self._draw_film(event.time_us) if self.history.undo() else None
+        node = (event.shape or "").partition("/")[2]
+        script = f"{event.action} {node}" if event.action else str(event.value or "")
+        call = self.history.done
+        added = call.read_script(script, start_us=event.time_us + 1)
+        if not added:
+            return None
+        margin_ms = MARGIN_MS
+        stored = self.trace.parameters
+        failing = (each.arguments.node for each in added if each.kind in {"crash", "pause"})
+        if any(name in stored.machines for name in failing):
+            # Pods leave a silent node only after its grace period and their toleration.
+            margin_ms += stored.node_grace_ms + 1000 * stored.toleration_s
+        end_us = max(call.duration_us, *(each.end_us + 1000 * margin_ms for each in added))
+        kept = fork(call.faults, event.time_us)
+        self.history.change(call._replace(faults=kept + added, duration_us=end_us))
+        notice = dropped(len(call.faults) - len(kept))
+        return replace(self._draw_film(event.time_us + 1), plays=True, notice=notice)
+
+    def _draw_film(self, now_us: int) -> Document:
+        shown = [self._with_menus(moment) for moment in moments(self.trace)]
+        film = film_of(
+            shown, is_live=True, language=self.language, menus=MENUS, controls=(SCRIPT, UNDO)
+        )
+        return replace(film, start=max(sum(each.time_us <= now_us for each in shown) - 1, 0))
+
+    def _with_menus(self, moment: Moment) -> Moment:
+        menus = {
+            name: ("closed" if node.unschedulable else "open") if node.works else "off"
+            for name, node in frame_of(self.trace[moment.step]).more.nodes.items()
+        }
+        rows = tuple(row._replace(menu=menus.get(row.name)) for row in moment.board.rows)
+        return moment._replace(board=moment.board._replace(rows=rows))

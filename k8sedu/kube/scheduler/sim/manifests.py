@@ -1,0 +1,120 @@
+"""The `objects` and `arrivals` of a run as users give them: manifest text, a path, or objects."""
+
+from __future__ import annotations
+
+import warnings
+from collections.abc import Iterable
+from os import PathLike
+from pathlib import Path
+from typing import TypeAlias
+
+from k8sedu.host.files import read_text
+from k8sedu.kube.api import manifest
+from k8sedu.kube.api.objects import ApiObject, Node, PriorityClass
+from k8sedu.kube.scheduler.dry_run.expansion import SYSTEM_CLASSES
+from k8sedu.kube.scheduler.sim.inputs import of_objects
+from k8sedu.kube.scheduler.sim.settings import Arrival, RunError
+from k8sedu.loading.suggestions import expected
+from k8sedu.trace import Frozen
+from k8sedu.trace.moments import read_time_us
+from k8sedu.workload.jobs import Workload
+
+Source: TypeAlias = str | PathLike[str] | ApiObject
+Objects: TypeAlias = Source | Iterable[Source]
+Arrivals: TypeAlias = Iterable[tuple[int | str, Objects]]
+
+NOT_IN_BORG = (
+    "nodeName",
+    "affinity",
+    "topologySpreadConstraints",
+    "schedulingGates",
+    "taints",
+    "unschedulable",
+)
+
+
+def read_inputs(
+    objects: Objects, arrivals: Arrivals, *, resolves_classes: bool = False
+) -> tuple[list[ApiObject], list[Arrival]]:
+    """Return the objects that exist at the start, and the later ones with their times.
+
+    Pods from a text get the priority of their PriorityClass. If all inputs are objects, they stay
+    as they are, unless `resolves_classes` is set.
+
+    Raises:
+        RunError, ManifestError: a file or a manifest cannot be read.
+    """
+    sources: list[tuple[int | None, Source]] = [(None, each) for each in _list_sources(objects)]
+    for arrival in arrivals:
+        if not isinstance(arrival, tuple | list) or len(arrival) != 2:
+            raise RunError("arrivals must be a list of pairs, such as [('5s', manifest)]")
+        time, later = arrival
+        time_ms = read_time_us("an arrival", time) // 1000 if isinstance(time, str) else time
+        sources += [(time_ms, each) for each in _list_sources(later)]
+    timed = [(at_ms, item) for at_ms, source in sources for item in _load_source(source)]
+    if resolves_classes or not all(isinstance(source, ApiObject) for _, source in sources):
+        classes = [item for _, item in timed if isinstance(item, PriorityClass)]
+        timed = [(at_ms, _with_priority(item, classes)) for at_ms, item in timed]
+    first = [item for at_ms, item in timed if at_ms is None]
+    return first, [(at_ms, item) for at_ms, item in timed if at_ms is not None]
+
+
+def _list_sources(objects: Objects | None) -> list[Source]:
+    if isinstance(objects, str | ApiObject | dict) or not isinstance(objects, Iterable):
+        return [] if objects is None else [objects]
+    return list(objects)
+
+
+def _load_source(source: object) -> tuple[ApiObject, ...]:
+    if isinstance(source, ApiObject):
+        return (source,)
+    if not isinstance(source, str | PathLike):
+        raise RunError(
+            f"objects has the type {type(source).__name__}, expected manifest text, a path, or"
+            " API objects"
+        )
+    if isinstance(source, str) and ("\n" in source or source.lstrip()[:1] in "{"):
+        items = manifest.load(source)
+    else:
+        try:
+            items = manifest.load(read_text(Path(source)), str(source))
+        except OSError as error:
+            raise RunError(f"cannot read the manifest {source}: {error.strerror}") from None
+    if not items:
+        raise RunError("the manifest is empty, expected at least one object")
+    return items
+
+
+def _with_priority(item: ApiObject, classes: list[PriorityClass]) -> ApiObject:
+    """Fill in the priority of a Pod or of a template, as admission does, so that views show it."""
+    document = item.document()
+    spec = document.get("spec", {})
+    spec = spec.get("template", {}).get("spec", spec)
+    default = next((each.name for each in classes if each.global_default), "")
+    name = spec.get("priorityClassName", default)
+    values = SYSTEM_CLASSES | {each.name: each.value for each in classes}
+    if "containers" not in spec or "priority" in spec or not name:
+        return item
+    if name not in values:
+        raise RunError(f"{item.name} names the PriorityClass {name!r}{expected(name, values)}")
+    spec.update(priorityClassName=name, priority=values[name])
+    return type(item).of(document)
+
+
+def read_workload(objects: Objects, arrivals: Arrivals) -> Workload:
+    """Return manifests as machines and jobs for Borg. A warning names the fields that get lost."""
+    first, later = read_inputs(objects, arrivals, resolves_classes=True)
+    if any(isinstance(item, Node) for _, item in later):
+        raise RunError("a node is among the arrivals, but Borg needs all machines at the start")
+    inputs = of_objects(first, later)
+    parts = [*inputs.running, *(part for each in inputs.entrances for part in each.parts)]
+    specs = [each.get("spec", {}) for each in (*inputs.objects, *(p.document for p in parts))]
+    if lost := [field for field in NOT_IN_BORG if any(spec.get(field) for spec in specs)]:
+        warnings.warn(f"Borg ignores these fields: {', '.join(lost)}.", stacklevel=3)
+    labels = {item.name: Frozen(item.labels) for item in first if isinstance(item, Node)}
+    machines = (each._replace(attributes=labels[each.name]) for each in inputs.workload.machines)
+    jobs = (
+        part.job._replace(constraints=Frozen(part.document.get("spec", {}).get("nodeSelector", {})))
+        for part in parts
+    )
+    return Workload.of(machines, jobs)

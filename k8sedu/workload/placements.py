@@ -1,0 +1,110 @@
+"""Where each task of a run was: how long it waited and why, its machine, and why it left.
+
+This needs only the steps of a run, not its frames. They are the manager's records, so a task stays
+on a failed machine until the manager notices the failure.
+"""
+
+from __future__ import annotations
+
+from collections.abc import Iterable
+from dataclasses import dataclass
+
+from k8sedu.loading.suggestions import expected
+from k8sedu.trace import Step, Trace
+from k8sedu.workload.jobs import WorkloadError
+
+OUTCOMES = {
+    "finish": "finished",
+    "delete": "deleted",
+    "preempt": "preempted",
+    "fail": "failed",
+    "lost": "lost",
+    "drain": "evicted",
+    "taint": "evicted",
+}
+"""The kind of step that ends a placement, or the cause that the step gives → the outcome."""
+
+
+@dataclass
+class Placement:
+    """One pass of a task through the queue and onto a machine. What has not happened is None."""
+
+    task: str
+    job: str
+    queued_ms: float
+    machine: str | None = None
+    start_ms: float | None = None
+    end_ms: float | None = None
+    outcome: str = "pending"
+    preempted_by: str | None = None
+    pending_reason: str | None = None
+    pod: str | None = None
+
+
+def placements_of(run: Trace) -> list[Placement]:
+    """Return the placements of a run, in the order in which their tasks joined the queue."""
+    placements: list[Placement] = []
+    latest: dict[str, Placement] = {}
+
+    def enqueue(task: str, job: str, time_us: int) -> None:
+        latest[task] = Placement(task, job, time_us / 1000)
+        placements.append(latest[task])
+
+    for step in run:
+        detail = step.detail
+        if step.kind == "submit":
+            arrived_us = detail.get("arrived_us", step.time_us)
+            for number in range(detail.tasks):
+                enqueue(f"{detail.job}/{number}", detail.job, arrived_us)
+        elif placement := latest.get(detail.get("task", "")):
+            _apply_step(placement, step)
+            if step.kind in {"preempt", "fail", "lost"}:
+                enqueue(placement.task, placement.job, step.time_us)
+    # An evicted Pod without an owner is deleted at once; it never waits again.
+    return [each for each in placements if each.machine or each.end_ms != each.queued_ms]
+
+
+def _apply_step(placement: Placement, step: Step) -> None:
+    detail = step.detail
+    if "pod" in detail:
+        placement.pod = detail.pod.removeprefix("default/")
+    if step.kind == "refuse":
+        counts = (f"{reason} ({count})" for reason, count in detail.reasons.items())
+        placement.pending_reason = ", ".join(counts) or detail.get("message")
+    elif step.kind == "place":
+        placement.machine = detail.machine
+        placement.start_ms = step.time_ms
+        placement.outcome = "running"
+    elif step.kind in OUTCOMES:
+        placement.end_ms = step.time_ms
+        placement.outcome = OUTCOMES.get(detail.get("why", ""), OUTCOMES[step.kind])
+        placement.preempted_by = detail.get("by")
+
+
+def select_placements(run: Trace, only: str | Iterable[str] | None) -> list[Placement]:
+    """Return the placements of some tasks, jobs, Pods or machines; with None, all.
+
+    Raises:
+        WorkloadError: the run has no such name.
+    """
+    placements = placements_of(run)
+    if only is None:
+        return placements
+    named: dict[str, set[int]] = {machine: set() for machine in run.parameters.machines}
+    for number, each in enumerate(placements):
+        for name in filter(None, (each.job, each.task, each.pod, each.machine)):
+            named.setdefault(name, set()).add(number)
+    chosen: set[int] = set()
+    for name in list_names(only):
+        # The Pods of the Deployment `web` are the jobs `web-0`, `web-1` and so on.
+        replicas = [job for job in named if job.rstrip("0123456789") == f"{name}-"]
+        if name not in named and not replicas:
+            raise WorkloadError(f"only names {name!r}{expected(name, named)}")
+        chosen.update(*(named[match] for match in ([name] if name in named else replicas)))
+    return [placements[number] for number in sorted(chosen)]
+
+
+def list_names(only: object) -> list[str]:
+    """Return one name, or several, as a list."""
+    names = only if isinstance(only, Iterable) and not isinstance(only, str) else [only]
+    return [str(name).removeprefix("default/") for name in names]

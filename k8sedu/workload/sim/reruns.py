@@ -1,0 +1,114 @@
+"""The call of a manager's `simulate` as a value, so that a fork or a lab can repeat it.
+
+A run carries its call while it is in memory. For a loaded run, the manager rebuilds the call, and
+it counts only if it gives the same run again.
+"""
+
+from __future__ import annotations
+
+import math
+from collections.abc import Callable, Iterable
+from contextlib import suppress
+from functools import partial
+from typing import Any, NamedTuple
+
+from k8sedu.errors import K8sEduError
+from k8sedu.sim.durations import Duration, covering_ms, read_duration_ms
+from k8sedu.sim.faults import Fault, OneOrMoreFaults, read_faults, script_lines
+from k8sedu.sim.reruns import DifferentPastError, Reruns
+from k8sedu.trace import Frozen, Trace
+from k8sedu.workload.jobs import Job, Machine, Workload
+from k8sedu.workload.resources import NAMES, Resources
+
+DEFAULT_MS = 30_000
+MARGIN_MS = 15_000
+"""How long a run goes on after a line that prolongs it: enough for a failover or a backoff."""
+
+
+class Call(NamedTuple):
+    """`simulate` with its arguments. Those that a fork changes are kept apart."""
+
+    simulate: partial[Trace]
+    faults: tuple[Fault, ...]
+    duration_us: int
+    read_script: Callable[..., tuple[Fault, ...]] = read_faults
+
+    def checked(self) -> Call:
+        """Return the call as it is, for `Reruns`; `simulate` checks its own arguments."""
+        return self
+
+    def run(self, *, seed: int, frames: bool = True, **_: Any) -> Trace:
+        """Simulate the run."""
+        duration = self.duration_us / 1000
+        return self.simulate(faults=self.faults, duration=duration, seed=seed, frames=frames)
+
+    def attach_to(self, run: Trace) -> Trace:
+        """Return the run, carrying this call."""
+        return run.forked_from(run, at_us=0, resumption=self)
+
+    def fork(self, run: Trace, script: OneOrMoreFaults, **times: float | None) -> Trace:
+        """Repeat the run of this call with more lines; see `Reruns.fork_script`."""
+        reruns = Reruns(
+            run.system,
+            thaw=lambda _: self,
+            read=lambda _: (self, run.seed),
+            run=lambda parameters, **options: parameters.run(**options),
+            margin_ms=MARGIN_MS,
+            read_script=lambda lines, _, **at: self.read_script(lines, start_us=at["start_us"]),
+        )
+        return reruns.fork_script(run, script, **times)
+
+
+def find_call(run: Trace, rebuild: Callable[[Trace], Call]) -> Call:
+    """Return the call that gives a run.
+
+    Raises:
+        DifferentPastError: the run was loaded, and cannot be reproduced.
+    """
+    if isinstance(run.resumption, Call):
+        return run.resumption
+    with suppress(K8sEduError, KeyError):
+        call = rebuild(run)
+        again = call.run(seed=run.seed, frames=False)
+        if again.parameters == run.parameters and again.fork_point(run) == len(run):
+            return call
+    raise DifferentPastError(
+        "this run can be shown but not continued, because it was saved without its objects or"
+        " plugins, or by a release that simulates it differently; simulate it again"
+    )
+
+
+def rebuild_workload(parameters: Frozen) -> Workload:
+    """Return the workload that `parameters_of` has stored."""
+
+    def resources(named: Frozen) -> Resources:
+        return Resources(*(named.get(name, 0) for name in NAMES))
+
+    machines = (
+        Machine(name, resources(machine.capacity), machine.attributes)
+        for name, machine in parameters.machines.items()
+    )
+    jobs = (
+        Job(name, **job.evolve(request=resources(job.request)))
+        for name, job in parameters.jobs.items()
+    )
+    return Workload(tuple(machines), tuple(jobs))
+
+
+def split_arguments(
+    first: Workload | OneOrMoreFaults | None, script: OneOrMoreFaults
+) -> tuple[Workload | None, list[Fault | str]]:
+    """Return the workload and the script's lines. Without a workload, the script may come first."""
+    if first is None or isinstance(first, Workload):
+        return first, script_lines(script)
+    return None, [*script_lines(first), *script_lines(script)]
+
+
+def choose_duration_ms(
+    script: Iterable[Fault], duration: Duration | None, duration_ms: int | None
+) -> int:
+    """Return the given duration, or else one that shows the consequences of the script."""
+    given_ms = read_duration_ms(duration, duration_ms)
+    if given_ms is None:
+        return math.ceil(covering_ms(script, least_ms=DEFAULT_MS, margin_ms=MARGIN_MS))
+    return math.ceil(given_ms) if duration_ms is None else duration_ms

@@ -1,0 +1,193 @@
+"""The placements of a run over time: a lane for the queue and for each machine, a bar per task.
+
+Left out: the sizes of the tasks, which the animation draws to scale.
+"""
+
+from __future__ import annotations
+
+import math
+from collections import Counter
+from collections.abc import Iterable, Mapping, Sequence
+from typing import NamedTuple
+
+from matplotlib.artist import Artist
+from matplotlib.axes import Axes
+from matplotlib.collections import PolyCollection
+from matplotlib.colors import to_rgba
+from matplotlib.patches import Patch
+from matplotlib.transforms import ScaledTranslation
+
+from k8sedu.language import Words
+from k8sedu.stage import charts
+from k8sedu.stage.incidents import Incident, mark
+from k8sedu.stage.text_metrics import fit
+from k8sedu.stage.theme import Theme, colour
+from k8sedu.trace import Trace
+from k8sedu.workload.placements import Placement, list_names, select_placements
+from k8sedu.workload.views.incidents import incidents_of
+
+QUEUE = ""
+PENDING = Words("pending", "等待中")
+ROLES = ("blue", "orange", "green", "grey")
+"""The colors of the priorities from the highest down. The lowest ones share the last color."""
+ENDINGS = (
+    ({"preempted"}, "X", Words("preempted", "被抢占")),
+    ({"evicted", "lost", "failed"}, "v", Words("evicted or lost", "被驱逐或丢失")),
+)
+LABEL_PT = 9
+OPACITY = 0.45
+
+
+class Bar(NamedTuple):
+    """The time of a task in one lane. A bar is one unit of y high."""
+
+    start_s: float
+    end_s: float
+    placement: Placement
+    lane: str
+    y: float = 0
+
+
+def placement_timeline(
+    run: Trace,
+    *,
+    ax: Axes | None = None,
+    start_ms: float = 0,
+    end_ms: float | None = None,
+    only: str | Iterable[str] | None = None,
+    language: str | None = None,
+    theme: Theme = "light",
+) -> Axes:
+    """Draw where each task is over time. `only` names machines, jobs, tasks or Pods.
+
+    The bars have names if there is room: choose fewer with `only`, or give a taller `ax`.
+    """
+    names = None if only is None else list_names(only)
+    placements = select_placements(run, names)
+    start_s = start_ms / 1000
+    end_s = max(run.duration_us / 1e6 if end_ms is None else end_ms / 1000, start_s + 1e-3)
+    lanes = _fill_lanes(run, placements, names, period=(start_s, end_s))
+    bars, edges = _stack_bars(lanes)
+    title = _headline(run, placements).in_(language)
+    size = 7.6, min(max(1.6 + 0.2 * edges[-1], 2.8), 6)
+    seconds = Words("time (s)", "时间（秒）").in_(language)
+    ax = charts.axes(ax, title=title, x=seconds, size=size, theme=theme)
+    with charts.style(theme):
+        ax.set(xlim=(start_s, end_s), ylim=(edges[-1], 0))
+        _draw_lanes(ax, [lane or PENDING.in_(language) for lane in lanes], edges, theme)
+        _draw_bars(ax, run, bars, language, theme)
+        _name_bars(ax, bars)
+    orders = [Incident(step.time_us, "command", step.detail.order) for step in run.where("order")]
+    mark(ax, [*incidents_of(run), *orders], theme=theme, language=language, unit_us=1_000_000)
+    return ax
+
+
+def _headline(run: Trace, placements: Sequence[Placement]) -> Words:
+    system = "Borg" if run.system == "borg" else "kube-scheduler"
+    counts = Counter(each.outcome for each in placements)
+    return Words(
+        f"{system}: {counts['preempted']} preempted; {counts['running']} placed and"
+        f" {counts['pending']} pending at {run.duration_us / 1e6:g} s",
+        f"{system}：抢占 {counts['preempted']} 次；{run.duration_us / 1e6:g} 秒时"
+        f"已放置 {counts['running']} 个，等待中 {counts['pending']} 个",
+    )
+
+
+def _fill_lanes(
+    run: Trace, placements: list[Placement], only: list[str] | None, *, period: tuple[float, float]
+) -> dict[str, list[Bar]]:
+    """Return the bars of each lane that reach into a period, which is in seconds."""
+    machines = run.parameters.machines
+    wanted = {*(only or machines), *(each.machine for each in placements)}
+    if not only or not set(only) <= set(machines):
+        wanted.add(QUEUE)
+    lanes: dict[str, list[Bar]] = {name: [] for name in (QUEUE, *machines) if name in wanted}
+    first_s, last_s = period
+    for each in placements:
+        end_s = run.duration_us / 1e6 if each.end_ms is None else each.end_ms / 1000
+        placed_s = end_s if each.start_ms is None else each.start_ms / 1000
+        bars = [Bar(placed_s, end_s, each, each.machine)] if each.machine else []
+        # A wait of less than a pixel or two would take up a row and show nothing.
+        if not bars or placed_s - each.queued_ms / 1000 > (last_s - first_s) / 300:
+            bars.append(Bar(each.queued_ms / 1000, placed_s, each, QUEUE))
+        for bar in bars:
+            if bar.lane in lanes and bar.start_s <= last_s and bar.end_s >= first_s:
+                lanes[bar.lane].append(bar)
+    return lanes
+
+
+def _stack_bars(lanes: Mapping[str, list[Bar]]) -> tuple[list[Bar], list[float]]:
+    """Put each bar into the first free row of its lane. Also return the edges of the lanes."""
+    bars = []
+    edges = [0.0]
+    for lane in lanes.values():
+        free_s = {0: 0.0}
+        for bar in sorted(lane, key=lambda bar: bar.start_s):
+            row = next((row for row in free_s if free_s[row] <= bar.start_s), len(free_s))
+            free_s[row] = bar.end_s
+            bars.append(bar._replace(y=edges[-1] + row + 0.8))
+        edges.append(edges[-1] + len(free_s) + 0.6)
+    return bars, edges
+
+
+def _unit_pt(ax: Axes) -> float:
+    """Return the height of one unit of y, in points."""
+    return ax.bbox.height * 72 / ax.figure.dpi / ax.get_ylim()[0]
+
+
+def _draw_lanes(ax: Axes, names: Sequence[str], edges: Sequence[float], theme: Theme) -> None:
+    ticks: dict[float, str] = {}
+    for name, top, bottom in zip(names, edges, edges[1:], strict=False):
+        middle = (top + bottom) / 2
+        if (middle - max(ticks, default=-math.inf)) * _unit_pt(ax) >= LABEL_PT:
+            ticks[middle] = name
+    ax.set_yticks(list(ticks), list(ticks.values()))
+    ax.tick_params(axis="y", length=0)
+    across = ax.get_yaxis_transform()
+    ax.hlines(edges[:-1], 0, 1, transform=across, color=colour("line", theme), linewidth=0.8)
+
+
+def _draw_bars(ax: Axes, run: Trace, bars: list[Bar], language: str | None, theme: Theme) -> None:
+    jobs = run.parameters.jobs
+    priorities = sorted({job.priority for job in jobs.values()}, reverse=True)
+    shades = [to_rgba(colour(role, theme), OPACITY) for role in ROLES]
+    shade_of = dict(zip(priorities, shades, strict=False))
+    faces = [shade_of.get(jobs[bar.placement.job].priority, shades[-1]) for bar in bars]
+    boxes = [
+        [(start, y - 0.44), (end, y - 0.44), (end, y + 0.44), (start, y + 0.44)]
+        for start, end, _, _, y in bars
+    ]
+    drawn = PolyCollection(boxes, facecolors=faces, edgecolors=faces, linewidths=0.5, gid="tasks")
+    ax.add_collection(drawn, autolim=False)
+    word = Words("priority", "优先级").in_(language)
+    keys: list[Artist] = []
+    for priority, shade in shade_of.items():
+        sign = "≤ " if shade == shades[-1] and len(priorities) > len(shades) else ""
+        keys.append(Patch(color=shade, label=f"{word} {sign}{priority}"))
+    for outcomes, marker, words in ENDINGS:
+        if ends := [(b.end_s, b.y) for b in bars if b.lane and b.placement.outcome in outcomes]:
+            xs, ys = zip(*ends, strict=True)
+            red = colour("vermillion", theme)
+            keys += ax.plot(xs, ys, marker, color=red, markeredgewidth=0, label=words.in_(language))
+    # The legend keeps its distance from the axis, however tall the Axes are.
+    below = ax.transAxes + ScaledTranslation(0, -0.42, ax.figure.dpi_scale_trans)
+    tight = {"ncols": 6, "fontsize": LABEL_PT, "handlelength": 0.9, "columnspacing": 0.9}
+    ax.legend(
+        handles=keys, loc="upper center", bbox_to_anchor=(0.5, 0), bbox_transform=below, **tight
+    )
+
+
+def _name_bars(ax: Axes, bars: Iterable[Bar]) -> None:
+    if _unit_pt(ax) < LABEL_PT + 1:
+        return
+    left_s, right_s = ax.get_xlim()
+    second_pt = ax.bbox.width * 72 / ax.figure.dpi / (right_s - left_s)
+    for bar in bars:
+        name = bar.placement.pod or bar.placement.task
+        start_s = max(bar.start_s, left_s) + 5 / second_pt
+        room_pt = (min(bar.end_s, right_s) - start_s) * second_pt
+        reason = None if bar.lane else bar.placement.pending_reason
+        for text in (f"{name}: {reason}", name) if reason else (name,):
+            if fit(text, room_pt, LABEL_PT) == text:
+                ax.text(start_s, bar.y, text, size=LABEL_PT, va="center", clip_on=True)
+                break
