@@ -67,7 +67,7 @@ def simulate(
     order: str = "round robin",
     preemption: bool = True,
     reclamation: bool = False,
-    estimation: Estimation = Estimation(),
+    estimation: Estimation = Estimation(),  # noqa: B008 (immutable)
     quota: tuple[Grant, ...] | None = None,
     switches: Switches = ALL_ON,
     extras: Mapping[str, Mapping[str, Any]] = Frozen(),

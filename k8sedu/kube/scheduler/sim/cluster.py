@@ -131,6 +131,9 @@ class ScheduleCluster(Cluster):
                     if name != "schedulingGates"
                 },
             }
+        if document.get("metadata", {}).get("ownerReferences"):
+            owners = [*self._owners(document)]
+            document = {**document, "metadata": {**document["metadata"], "ownerReferences": owners}}
         connection = self.connect("user")
         try:
             made = connection.create(document, now_ms=self.now_ms)
@@ -194,9 +197,9 @@ class ScheduleCluster(Cluster):
             self.later(AGAIN_US, partial(self.create_pod, document))
 
     def _create_pod(self, document: Document) -> Pod:
-        metadata = {**document["metadata"], "ownerReferences": [*self._owners(document)]}
+        metadata = document["metadata"]
         spec = _pulling(document["spec"], ends=RUNS_MS in metadata.get("annotations", {}))
-        made: Pod = self._create({**document, "metadata": metadata, "spec": spec})
+        made: Pod = self._create({**document, "spec": spec})
         return made
 
     def _owners(self, document: Document) -> Iterator[Document]:

@@ -73,7 +73,7 @@ def _load_source(source: object) -> tuple[ApiObject, ...]:
             f"objects has the type {type(source).__name__}, expected manifest text, a path, or"
             " API objects"
         )
-    if isinstance(source, str) and ("\n" in source or source.lstrip()[:1] in "{"):
+    if isinstance(source, str) and ("\n" in source or source.lstrip()[:1] in {"", "{"}):
         items = manifest.load(source)
     else:
         try:

@@ -41,7 +41,8 @@ def read_source(run: Trace) -> dict[str, Any]:
     frame = run[-1].frame
     source = json.loads((frame and frame.more.get("source")) or "{}")
     given = {name: stored[name] for name in Settings._fields if name in stored}
-    given["faults"] = source.get("faults", (*stored.faults, *given.pop("changes")))
+    changes = given.pop("changes")
+    given["faults"] = source.get("faults", (*stored.faults, *changes))
     given["profile"] = _rebuild_profile(source["profile"]) if "profile" in source else None
     if not source.get("objects"):
         return {**given, "workload": rebuild_workload(stored)}
