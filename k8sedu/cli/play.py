@@ -6,7 +6,6 @@ lecture room.
 
 from __future__ import annotations
 
-import inspect
 import json
 import re
 import webbrowser
@@ -26,8 +25,9 @@ from k8sedu.cli.options import (
     together,
 )
 from k8sedu.cli.output import claim
-from k8sedu.course.runs import player_of, run_of
+from k8sedu.course.runs import run_of, system_of
 from k8sedu.text.control_characters import one_line
+from k8sedu.trace.verbs import VerbError, verbs_of
 
 if TYPE_CHECKING:
     from k8sedu.stage import Player
@@ -135,13 +135,19 @@ def _choices(options: dict[str, Any]) -> Choices:
 
 
 def _player(trace: Trace, options: dict[str, Any]) -> Player:
-    play, view = player_of(trace.system), options["view"]
-    chosen = {} if view is None else {"view": view}
-    if chosen and "view" not in inspect.signature(play).parameters:
+    system_of(trace.system)  # reports a file from a later version
+    view = options["view"]
+    if trace.system == "etcd" and view in {None, "members"}:  # this command's name and default
+        view = "election"
+    animations = {each.animation for each in verbs_of(trace.system).views.values()} - {""}
+    try:
+        return trace.play(view, language=options["language"], theme=options["theme"])
+    except VerbError:
+        if view is None or len(animations) > 1:
+            raise
         raise click.UsageError(
             f"--view {view} is not valid: a run of {trace.system} has only one view."
-        )
-    return play(trace, language=options["language"], theme=options["theme"], **chosen)
+        ) from None
 
 
 def _list_steps(player: Player, *, as_json: bool) -> None:

@@ -33,6 +33,7 @@ from k8sedu.sim.scenario import Scenario
 from k8sedu.text.decoding import TextInputError
 from k8sedu.text.spelling import nearest
 from k8sedu.trace import Trace
+from k8sedu.trace.verbs import TABLES, package_of
 from k8sedu.workload import Workload
 from k8sedu.workload.readers import plain
 
@@ -57,19 +58,23 @@ class System(NamedTuple):
     """The manager that runs a workload of this system, by its name in the table of managers."""
 
 
+_WITH_SCENARIOS = {
+    "raft",
+    "etcd",
+    "docker",
+    "protocol",
+    "kube",
+    "kube.scheduler",
+    "kube.proxy",
+    "kube.kubelet",
+}
+_MANAGER_OF = {"kube": "kube", "kube.scheduler": "kube", "swarm": "swarm-spread"}
+
 SYSTEMS: Mapping[str, System] = {
-    "raft": System("k8sedu.raft", has_scenarios=True),
-    "etcd": System("k8sedu.etcd", has_scenarios=True),
-    "etcd-store": System("k8sedu.etcd"),
-    "etcd-wal": System("k8sedu.etcd"),
-    "docker": System("k8sedu.docker", has_scenarios=True),
-    "protocol": System("k8sedu.protocol", has_scenarios=True),
-    "kube": System("k8sedu.kube", has_scenarios=True, manager="kube"),
-    "kube.scheduler": System("k8sedu.kube.scheduler", has_scenarios=True, manager="kube"),
-    "kube.proxy": System("k8sedu.kube.proxy", has_scenarios=True),
-    "kube.kubelet": System("k8sedu.kube.kubelet", has_scenarios=True),
-    "kube.apiserver": System("k8sedu.kube.apiserver"),
-    "swarm": System("k8sedu.swarm", manager="swarm-spread"),
+    **{
+        name: System(package_of(name), name in _WITH_SCENARIOS, _MANAGER_OF.get(name, ""))
+        for name in TABLES
+    },
     **{
         name: System(manager.package, manager=name)
         for name, manager in managers.MANAGERS.items()

@@ -7,7 +7,10 @@ UNLISTED = {
     "k8sedu.borg.views": "film play",
     "k8sedu.docker.views": "address_timeline film growth growth_chart play port_table",
     "k8sedu.etcd": "fork",
-    "k8sedu.etcd.views": "lease_film member_film members_film play story_film term_film",
+    "k8sedu.etcd.views": (
+        "countdowns lease_film lease_timeline member_film members_film play story_film term_film"
+        " term_revision_timeline txn_film watch_lanes"
+    ),
     "k8sedu.kube.kubelet.views": "container_timeline film play",
     "k8sedu.kube.proxy.views": "film play",
     "k8sedu.kube.scheduler.views": "film play",
@@ -19,7 +22,7 @@ UNLISTED = {
     "k8sedu.mesos.views": "film play share_timeline",
     "k8sedu.protocol.views": "film play",
     "k8sedu.raft": "fork",
-    "k8sedu.raft.views": "film play",
+    "k8sedu.raft.views": "commit_timeline film message_lanes play term_timeline",
     "k8sedu.swarm.views": (
         "film manager_timeline play play_update slot_timeline task_table update_film"
         " version_timeline"

@@ -11,7 +11,7 @@ from click.testing import CliRunner, Result
 
 from k8sedu.cli import main, play
 from k8sedu.course.managers import MANAGERS
-from k8sedu.course.runs import SYSTEMS
+from k8sedu.course.runs import SYSTEMS, player_of
 
 SCENARIO = "system raft\nsize 3\nseed 7\nduration_ms 700\nat 400 crash n1\n"
 
@@ -288,9 +288,9 @@ def test_a_view_that_there_is_not_is_told() -> None:
     Path("a.scenario").write_text(SCENARIO)
     assert call("a.scenario", "--no-open", "--view", "leases").exit_code == 2
     Path("b.scenario").write_text("system etcd\nsize 1\nduration_ms 100\n")
-    result = call("b.scenario", "--no-open", "--view", "trees")
+    result = call("b.scenario", "--no-open", "--view", "routing")
     assert result.exit_code == 1
-    assert "expected one of members, member, terms, leases, txn" in result.stderr
+    assert "expected one of terms, election, leases, trees" in result.stderr
 
 
 def test_the_suffix_and_the_options_reach_the_export(opened: list[str]) -> None:
@@ -311,7 +311,7 @@ def test_the_suffix_and_the_options_reach_the_export(opened: list[str]) -> None:
     for _ in range(2):
         result = call("a.scenario", "-o", "a.svg", *words)
         assert result.exit_code == 0, result.output
-    play.player_of("raft")(play.run_of(Path("a.scenario"))).save(
+    player_of("raft")(play.run_of(Path("a.scenario"))).save(
         "b.svg", short=True, steps=(1, 2), title=False, language="zh", theme="dark", width=300
     )
     assert (Path("a.svg").read_bytes(), opened) == (Path("b.svg").read_bytes(), [])

@@ -33,6 +33,7 @@ def version_timeline(
     """Draw the number of running tasks of each version over time, stacked, with the state of the
     update below.
     """
+    _expect_swarm_mode(trace.step(0))
     points = [(step.time_us, _running(step.frame, service)) for step in _pictured(trace)]
     versions = sorted({version for _, counts in points for version in counts})
     ax = charts.axes(
@@ -100,6 +101,7 @@ def slot_timeline(
     """Draw one row per slot (or node) with its tasks as bars in the colors of their versions.
     Waiting tasks are pale, and a cross marks a failure.
     """
+    _expect_swarm_mode(trace.step(0))
     spans = list(_spans(trace, service))
     rows = sorted({(span.slot, span.node if not span.slot else "") for span, *_ in spans})
     ax = charts.axes(
@@ -185,13 +187,10 @@ def task_table(trace: Trace, service: str, *, at_ms: float | None = None) -> pd.
     Columns: name, id, version, node, desired_state, current_state, message; one row per task.
     """
     step = trace[-1] if at_ms is None else trace.at_ms(at_ms)
-    if step.frame is None or step.frame.more.get("mode") != "swarm":
-        raise ScheduleError(
-            "the trace is not a swarm mode run with frames; use swarm.simulate_services"
-        )
+    _expect_swarm_mode(step)
     tasks = [
         (task_id, task)
-        for task_id, task in step.frame.more.tasks.items()
+        for task_id, task in step.expect_frame().more.tasks.items()
         if task.service == service
     ]
     tasks.sort(
@@ -215,6 +214,13 @@ def task_table(trace: Trace, service: str, *, at_ms: float | None = None) -> pd.
 
 
 # -- reading the steps -----------------------------------------------------------------------------
+
+
+def _expect_swarm_mode(step: Step) -> None:
+    if step.frame is None or step.frame.get("more", {}).get("mode") != "swarm":
+        raise ScheduleError(
+            "the trace is not a swarm mode run with frames; use swarm.simulate_services"
+        )
 
 
 def _mode(trace: Trace) -> str:

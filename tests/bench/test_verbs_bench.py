@@ -1,0 +1,47 @@
+"""Measure what a slider waits for: a default run and its chart, compared with a line chart."""
+
+from __future__ import annotations
+
+import io
+from typing import Any
+
+import matplotlib.pyplot as plt
+import pytest
+from support.subjects import SUBJECTS
+from timing.clocks import cpu_s
+from timing.goals import Expect
+
+pytestmark = pytest.mark.bench
+
+WARM_UPS = 1
+
+IN_SMALL: dict[str, Any] = {"WARM_UPS": 0}
+
+
+def render_png() -> None:
+    """Render the current figure, and close it."""
+    plt.gcf().savefig(io.BytesIO(), format="png")
+    plt.close()
+
+
+def draw_line_chart() -> None:
+    """Render a line of 100 points with matplotlib's defaults."""
+    plt.subplots()[1].plot(range(100))
+    render_png()
+
+
+@pytest.mark.parametrize("name", SUBJECTS)
+def test_a_run_and_its_chart_cost_a_few_line_charts(expect: Expect, name: str) -> None:
+    """Both are rendered to PNG, after imports and fonts are loaded."""
+    subject = SUBJECTS[name]
+
+    def draw_run() -> None:
+        subject.simulate().plot(subject.view)
+        render_png()
+
+    def measure() -> float:
+        return cpu_s(draw_run) / cpu_s(draw_line_chart)
+
+    for _ in range(WARM_UPS):
+        measure()
+    expect(measure, {f"simulating and plotting {name} / a line chart": 4}, turns=5)
