@@ -21,6 +21,7 @@ from matplotlib.transforms import Affine2D, Transform
 
 from k8sedu.language import Words
 from k8sedu.stage import charts
+from k8sedu.stage.text_metrics import wrap
 from k8sedu.stage.theme import Theme
 
 SECONDS = Words("time (s)", "时间（秒）")
@@ -55,6 +56,8 @@ def title_of(ax: Axes) -> str:
 def replace_title(ax: Axes, title: str) -> None:
     """Change the words of the headline, and keep its place and style."""
     old = title_of(ax)
+    width = ax.bbox.width * 72 / ax.figure.dpi
+    title = "\n".join(wrap(title.replace("\n", " "), width, 12))
     for text in ax.get_children():
         if old and isinstance(text, Text) and text.get_text() == old and text not in ax.texts:
             text.set_text(title)
