@@ -6,7 +6,7 @@ from collections.abc import Iterable, Mapping
 from typing import TYPE_CHECKING, Any, Literal
 
 from k8sedu.errors import K8sEduError
-from k8sedu.language import Words, in_language
+from k8sedu.language import Words
 from k8sedu.stage import verbs
 from k8sedu.stage.theme import Theme
 from k8sedu.trace import Trace
@@ -104,8 +104,7 @@ class Comparison:
             for row, (label, run) in zip(rows, self.runs.items(), strict=True):
                 period = read_period(run, start, self._end_for(run, end))
                 verbs.plot(run, view, options | period | {"ax": row})
-                prefix = in_language(Words(f"{label}: ", f"{label}："), language)
-                ordinary_axes.replace_title(row, prefix + ordinary_axes.title_of(row))
+                ordinary_axes.replace_title(row, f"[{label}] {ordinary_axes.title_of(row)}")
                 limits.append(row.get_xlim())
         ordinary_axes.share_time(rows, limits)
         return rows

@@ -78,12 +78,14 @@ def with_title(film: Document, title: str | Words) -> Document:
 
 def with_label(film: Document, label: str) -> Document:
     """Return the animation with a label before each of its headlines."""
-    return _change_titles(
-        film,
-        lambda old: Words(
-            f"{label}: {in_language(old, 'en')}", f"{label}：{in_language(old, 'zh')}"
-        ),
-    )
+
+    def add_label(title: str | Words) -> Words:
+        # With a colon, the label False would read as a verdict on the headline.
+        return Words(
+            f"[{label}] {in_language(title, 'en')}", f"[{label}] {in_language(title, 'zh')}"
+        )
+
+    return _change_titles(film, add_label)
 
 
 def _change_titles(film: Document, change: Callable[[str | Words], str | Words]) -> Document:

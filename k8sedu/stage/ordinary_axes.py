@@ -6,7 +6,7 @@ After `run.plot()`, x is in seconds, and `set_title` replaces the headline.
 from __future__ import annotations
 
 from collections.abc import Iterable, Iterator, Sequence
-from contextlib import contextmanager
+from contextlib import contextmanager, nullcontext
 from functools import partial
 from typing import Any
 
@@ -141,9 +141,11 @@ def stack_axes(ax: Axes | Iterable[Axes] | None, count: int, *, theme: Theme) ->
         raise charts.ChartError("ax is not in a grid, expected a subplot or one Axes for each run")
     # Without a layout engine, nothing else leaves room for the titles between the rows.
     root = whole.get_figure(root=True)
+    if root and root.axes == [whole] and not root.get_layout_engine():
+        root.set_layout_engine("constrained")
     grid = place.subgridspec(count, 1, hspace=None if root and root.get_layout_engine() else 0.7)
     whole.set_subplotspec(grid[0])
-    with charts.style(theme):
+    with charts.style(theme) if ax is None else nullcontext():
         return [whole, *(whole.figure.add_subplot(grid[row]) for row in range(1, count))]
 
 
@@ -157,3 +159,5 @@ def share_time(rows: Sequence[Axes], limits: Sequence[tuple[float, float]]) -> N
         if row is not rows[0] and len(row.get_shared_x_axes().get_siblings(row)) == 1:
             row.sharex(rows[0])
         row.set_xlim(min(lefts), max(rights))
+        if row.get_position().y0 > rows[-1].get_position().y1:
+            row.xaxis.label.set_visible(False)

@@ -63,7 +63,7 @@ def test_faults_are_listed() -> None:
         ("raft.views:timeline", "_timeline'?"),
         ("mesos.views:paly", "did you mean 'play'?"),
         ("kube:simualte", "did you mean 'simulate'?"),
-        ("course:compare", "did you mean course.managers.compare?"),
+        ("course:compare", "did you mean k8sedu.compare or course.managers.compare?"),
         ("sim.faults:crahs", "did you mean 'crash'?"),
         ("sim:partiton", "did you mean 'partition'?"),
         ("raft:xyzzy", "has no attribute 'xyzzy'"),

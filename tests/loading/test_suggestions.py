@@ -13,16 +13,16 @@ from k8sedu.loading.suggestions import no_attribute, suggests_keywords
 from k8sedu.sim import faults
 
 CALLS: list[tuple[Callable[..., Any], str, str, type[Exception]]] = [
-    (raft.simulate, "duration", "duration_ms", TypeError),
-    (etcd.simulate, "duration", "duration_ms", TypeError),
+    (raft.simulate, "sede", "seed", TypeError),
+    (etcd.simulate, "sede", "seed", TypeError),
     (docker.simulate, "duration", "duration_ms", TypeError),
     (mesos.simulate, "duration", "duration_ms", TypeError),
     (kube.kubelet.simulate, "duration", "duration_s", TypeError),
-    (kube.proxy.simulate, "duration", "duration_ms", TypeError),
+    (kube.proxy.simulate, "sede", "seed", TypeError),
     (kube.proxy.compare_modes, "duration", "duration_ms", TypeError),
     (kube.scheduler.builders.node, "cpus", "cpu", TypeError),
     (course.managers.compare, "fault", "faults", TypeError),
-    (raft.lab, "duration", "duration_ms", TypeError),
+    (raft.lab, "sede", "seed", TypeError),
     (raft.fork, "duration", "duration_ms", TypeError),
     (raft.views.term_timeline, "start", "start_ms", TypeError),
     (raft.Config, "prevote", "pre_vote", TypeError),
@@ -32,7 +32,7 @@ CALLS: list[tuple[Callable[..., Any], str, str, type[Exception]]] = [
     (borg.simulate, "sede", "seed", K8sEduError),
     (swarm.simulate, "duration", "duration_ms", K8sEduError),
     (kube.simulate, "fault", "faults", K8sEduError),
-    (kube.scheduler.simulate, "duration", "duration_ms", K8sEduError),
+    (kube.scheduler.simulate, "sede", "seed", K8sEduError),
 ]
 
 
@@ -53,7 +53,7 @@ def test_a_changed_run_suggests_its_parameters() -> None:
 
 def test_without_a_similar_keyword_all_are_listed() -> None:
     """An error says what it expected."""
-    with pytest.raises(TypeError, match=r"'colour', expected one of size, seed, duration_ms"):
+    with pytest.raises(TypeError, match=r"'colour', expected one of script, size, seed, duration"):
         raft.simulate(colour=1)  # type: ignore[call-arg] # the mistake under test
 
 

@@ -20,7 +20,7 @@ def both() -> Comparison:
 def test_charts_are_stacked_on_one_time_axis(both: Comparison, given: int) -> None:
     """The axis covers the longest run, with no Axes given, with one, and with one for each run."""
     upper, lower = both.plot(ax=plt.subplots(given, sharex=True)[1] if given else None, title="x")
-    assert [title_of(upper), title_of(lower)] == ["False: x", "True: x"]
+    assert [title_of(upper), title_of(lower)] == ["[False] x", "[True] x"]
     assert upper.get_position().y0 > lower.get_position().y1
     assert lower.get_xlim() == pytest.approx((0, 0.6))
     upper.set_xlim(0.1, 0.2)
@@ -32,7 +32,7 @@ def test_players_have_labels_and_one_clock(both: Comparison) -> None:
     """The end may lie beyond the shorter run."""
     first, second = both.play(end=500).children
     assert first.clock == second.clock != ""
-    assert ">False: " in first.still(-1)
+    assert ">[False] " in first.still(-1)
     assert (first.film.last_us, second.film.last_us) == (500_000, 400_000)
 
 

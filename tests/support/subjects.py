@@ -35,8 +35,6 @@ SUBJECTS = {
         "5s",
     ),
     "borg": Subject(borg.simulate, "scheduling", "placements", "at 2s crash master", "3s"),
-    "scheduler": Subject(
-        scheduler.simulate, "scheduling", "placements", "at 2s crash MACHINE", "3s"
-    ),
+    "scheduler": Subject(scheduler.simulate, "scheduling", "placements", "at 2s crash m4", "3s"),
     "service": Subject(service.simulate, "routing", "connections", "at 1s scale 1", "2s"),
 }

@@ -53,7 +53,7 @@ def story_film(
     """
     if trace.system != "etcd-store" or trace[0].frame is None:
         raise StoryError(
-            f"got a trace of {trace.system!r}, expected a trace from etcd.run_commands."
+            f"got a trace of {trace.system!r}, expected a trace from etcd.run_commands with frames."
         )
     answers = [0, *(step.index for step in trace if step.kind in ENDS)]
     if not 0 <= after < len(answers):
