@@ -1,29 +1,47 @@
-"""The scheduled calls of a run: a heap with the earliest on top.
+"""The scheduled calls of a run, as events of a SimPy environment.
 
-A SimPy event is an object with callbacks, so that processes can wait for one or several events.
-Messages and timers do not need that: each is one call of one function. A run has a million of them,
-so here an event is just an entry in the heap. The order is SimPy's: by time, then by priority, then
-in the order of scheduling.
+A message or a timer is one call of one function, not a process, because a checkpoint cannot restore
+a generator (`k8sedu.sim.saved_state`). SimPy orders the calls by time, then by priority, then in
+the order of scheduling.
 
-Left out: processes. Simulations in which actors wait for each other use SimPy, because that is
-easier.
+Left out: users' processes; `k8sedu.sim.processes` adds them.
 """
 
 from __future__ import annotations
 
 from collections.abc import Callable
-from heapq import heapify, heappop, heappush
-from itertools import count
 from typing import Any, NoReturn
 
-USUAL = 1
-AFTER_ALL = 2
-LAST = 3
-"""Priorities of calls that are due at the same time; LAST is for the end of a run."""
+import simpy
+from simpy.events import NORMAL, EventPriority
+
+USUAL = NORMAL
+AFTER_ALL = EventPriority(2)
+REACTION = EventPriority(3)
+LAST = EventPriority(4)
+"""Priorities of calls that are due at the same time: the model, faults, users' processes, and the
+end of a run.
+"""
 
 
 class _Stopped(BaseException):
     """Raised to leave the current call from any depth, even through `except Exception`."""
+
+
+class _Call(simpy.Event):
+    """An event that calls one function. Unlike a `simpy.Timeout`, it can have any priority."""
+
+    _ok = True
+
+    def __init__(
+        self, agenda: Agenda, due_us: int, action: Callable[[Any], object], value: Any
+    ) -> None:
+        # Like SimPy's own events, this one skips `Event.__init__`: a run has a million of them.
+        self.env = agenda.env
+        self.callbacks = [agenda._make_call]
+        self._value = value
+        self.due_us = due_us
+        self.action = action
 
 
 class Agenda:
@@ -40,12 +58,13 @@ class Agenda:
     """
 
     def __init__(self) -> None:
+        self.env = simpy.Environment()
         self.now_us = 0
-        self.calls: list[tuple[int, int, int, Callable[[Any], object], Any]] = []
-        """Time, priority, number, function and argument; the number is unique, so functions are
-        never compared.
-        """
-        self.numbers = count()
+        """The same as `env.now`, but an integer for type checkers, and faster to read."""
+        self.calls = self.env._queue
+        """SimPy's pending events."""
+        self.numbers = self.env._eid
+        """SimPy's counter of events, which a checkpoint has to leave out."""
 
     def after(
         self,
@@ -53,30 +72,28 @@ class Agenda:
         action: Callable[[Any], object],
         value: Any = None,
         *,
-        priority: int = USUAL,
+        priority: EventPriority = USUAL,
     ) -> None:
         """Schedule the call `action(value)` after this delay."""
-        heappush(self.calls, (self.now_us + delay_us, priority, next(self.numbers), action, value))
+        self.env.schedule(_Call(self, self.now_us + delay_us, action, value), priority, delay_us)
 
     def run(self, until_us: int) -> None:
         """Make all calls that are due up to and including this time, or until one of them stops the
         run.
         """
-        calls = self.calls
-        # The end is a call like any other, so the heap is never empty, and the clock reaches
-        # `until_us` even if nothing else is due then.
-        end = (until_us, LAST, next(self.numbers), self.stop, None)
-        heappush(calls, end)
+        # SimPy's own `until` would stop before the calls of that time.
+        end = _Call(self, until_us, self.stop, None)
+        self.env.schedule(end, LAST, until_us - self.now_us)
         try:
-            while True:
-                self.now_us, _, _, action, value = heappop(calls)
-                action(value)
+            self.env.run()
         except _Stopped:
             # If a call stopped the run early, its end must not stop the next `run`.
-            if end in calls:
-                calls.remove(end)
-                heapify(calls)
+            end.callbacks = []
 
     def stop(self, _: object = None) -> NoReturn:
         """End the run immediately."""
         raise _Stopped
+
+    def _make_call(self, call: Any) -> None:
+        self.now_us = call.due_us
+        call.action(call._value)

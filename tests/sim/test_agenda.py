@@ -2,29 +2,20 @@ from __future__ import annotations
 
 import random
 
-import simpy
-
 from k8sedu.sim.agenda import AFTER_ALL, USUAL, Agenda
 
 
-def test_calls_come_in_the_order_of_simpy() -> None:
-    """Calls are ordered by time, then by priority, then by the order of scheduling: a hundred
-    random calls run in the same order as in SimPy.
-    """
+def test_calls_come_in_order() -> None:
+    """Calls are ordered by time, then by priority, then by the order of scheduling."""
     rng = random.Random(1)
     wishes = [(rng.randrange(20), rng.choice((USUAL, AFTER_ALL)), name) for name in range(100)]
     mine: list[int] = []
-    agenda, environment, theirs = Agenda(), simpy.Environment(), []
+    agenda = Agenda()
     for delay, priority, name in wishes:
         agenda.after(delay, mine.append, name, priority=priority)
-        event = environment.event()
-        event._ok, event._value = True, name
-        event.callbacks.append(lambda event: theirs.append(event.value))
-        environment.schedule(event, priority, delay)  # type: ignore[arg-type]
     agenda.run(until_us=15)
-    environment.run(until=16)
-    assert mine == theirs
-    assert agenda.now_us == 15
+    assert mine == [name for delay, _, name in sorted(wishes) if delay <= 15]
+    assert agenda.now_us == agenda.env.now == 15
 
 
 def test_a_call_may_ask_for_further_calls_and_stop_the_run() -> None:

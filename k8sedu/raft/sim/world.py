@@ -1,6 +1,6 @@
 """The simulated environment of Raft servers: time, the network between them, and the trace.
 
-An agenda keeps the time (`k8sedu.sim.agenda`). Each message is one event at its arrival, and each
+SimPy keeps the time (`k8sedu.sim.agenda`). Each message is one event at its arrival, and each
 server has one alarm for its next timer. Every event has the same three consequences: the core is
 called, its `Ready` is carried out (write, then send, then apply), and a step is recorded.
 
@@ -535,6 +535,7 @@ class World(Agenda):
         """Break the reference cycles with clients and pending events, so that the memory is freed
         at once.
         """
+        self.env.__dict__.clear()
         self.__dict__.clear()
 
     def start(self) -> None:
