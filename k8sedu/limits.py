@@ -132,6 +132,12 @@ EXPORT_LENGTH = Limit("length of an exported GIF, MP4 or animated SVG", 600, "s"
 EXPORT_PAGES = Limit("pages of an animation in a PDF or PPTX", 500, "pages", _FEWER_STEPS)
 MEMORY = Limit("memory that one run adds to the process", 2_048, "MiB", _SMALLER_RUN)
 LINES = Limit("lines of a scenario, and faults of a run", 50_000, "lines", "use fewer lines")
+INSTANT_ACTIONS = Limit(
+    "actions of your SimPy processes at one simulated instant",
+    20_000,
+    "actions",
+    "let time pass in each loop, as in `yield env.timeout(1_000)`",
+)
 SCENARIO_SIZE = Limit(
     "size of a scenario, or of a workload to play", 16, "MiB", "use a smaller file"
 )

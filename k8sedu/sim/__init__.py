@@ -7,7 +7,7 @@ Read in this order:
 2. `faults`: what goes wrong and when, as values; `kinds`, `vocabulary` and `grammar`: how a system
    defines its kinds of faults; `durations`: how long a run lasts
 3. `network`: what happens to a message in transit; `network_faults`: how faults change that
-4. `agenda`: scheduled calls, in order of time
+4. `agenda`: scheduled calls on SimPy; `processes`: users' own SimPy processes
 5. `recorder`: how a run becomes a `Trace`
 6. `scenario`: an experiment as a text file that tests, notebooks and slides share; `reruns`: repeat
    a run, or fork it with a different future

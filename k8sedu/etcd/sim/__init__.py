@@ -39,9 +39,9 @@ from k8sedu.raft.flat_settings import Range, change_config, change_network
 from k8sedu.raft.parameters import ClientsError, check_steps, gather
 from k8sedu.raft.safety.checker import Checker
 from k8sedu.raft.scenario_settings import read_settings, write_settings
-from k8sedu.raft.sim import judged_invariants
-from k8sedu.raft.sim.driver import drive
+from k8sedu.raft.sim.driver import drive, judged_invariants
 from k8sedu.raft.sim.pacing import Pacing, warn_of_vacant_roles
+from k8sedu.raft.sim.processes import Processes, add_process_lines
 from k8sedu.sim.durations import Duration, read_duration_ms
 from k8sedu.sim.faults import Fault, OneOrMoreFaults
 from k8sedu.sim.network import Network, Wire
@@ -73,6 +73,7 @@ def simulate(
     size: int = 3,
     seed: int = 0,
     duration: Duration | None = None,
+    processes: Processes = (),
     pre_vote: bool | None = None,
     check_quorum: bool | None = None,
     election_timeout_ms: Range | None = None,
@@ -110,6 +111,9 @@ def simulate(
     get a client by themselves. `leader`, `follower` and `client` are names. A line without a time
     follows the previous one and its answer, and waits for a leader if it needs one. Without a
     `duration` such as "30s", the run lasts 10 s, or until 4 s after the script.
+
+    `processes` are generator functions `(env, cluster)` that react to the run as SimPy processes;
+    see `k8sedu.raft.sim.processes.Controls`. What they do becomes part of the script.
 
     `pre_vote` and `check_quorum` (both on), `election_timeout_ms` (1,000 to 2,000; one number means
     up to twice as much), `heartbeat_ms` (100), `delay_ms` (0.5 to 6), `loss` and `duplication`
@@ -173,6 +177,9 @@ def simulate(
     parameters = parameters._replace(config=config, network=network)
     parameters = PACING.add_script(script, parameters, seed=seed, prolongs=duration_ms is None)
     _warn_of_raft_timers(parameters)
+    parameters = add_process_lines(
+        processes, PACING, parameters, seed=seed, frames=frames, check=check
+    )
     trace = _run(parameters, seed=seed, frames=frames, check=check)
     warn_of_vacant_roles(trace)
     return trace
@@ -282,6 +289,11 @@ def _awaits_answer(world: Cluster) -> bool:
     return any(isinstance(each, Operator) and each.command for each in world.people.values())
 
 
+def _add_operator(parameters: Parameters) -> Parameters:
+    clients = parameters.clients
+    return parameters._replace(clients=clients._replace(operators=clients.operators or 1))
+
+
 def _setup(parameters: Parameters) -> object:
     """Return what a script decides before the run starts; its first command adds a client."""
     return judged_invariants(parameters.faults), parameters.clients
@@ -290,7 +302,13 @@ def _setup(parameters: Parameters) -> object:
 MARGIN_MS = 4_000
 """How long a run goes on after its last line: enough for an election with a split vote."""
 PACING = Pacing(
-    "etcd", FAULTS, _world, gap_us=250_000, margin_ms=_margin_ms, is_busy=_awaits_answer
+    "etcd",
+    FAULTS,
+    _world,
+    gap_us=250_000,
+    margin_ms=_margin_ms,
+    is_busy=_awaits_answer,
+    with_client=_add_operator,
 )
 ACCESSES = Accesses(Entry, Message, Rules, Network, Revision, KeyValue, Applied)
 RERUNS = Reruns(

@@ -50,6 +50,10 @@ class Checker:
         for server in servers:
             self.adopt(server)
 
+    def restrict(self, invariants: Sequence[str]) -> None:
+        """Check only these invariants from now on."""
+        self._by_flags = _by_flags(known_names(invariants))
+
     def adopt(self, server: Server) -> None:
         """Start to follow a server from its current state, without checking its history."""
         blank = Seen("follower", 0, None, 0, -1, 0, 0, server.membership)

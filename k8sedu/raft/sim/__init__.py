@@ -3,7 +3,7 @@
 1. `simulate` runs a group and returns its `Trace`; `fork` repeats a trace with a different future
 2. `server`, `clients`, `world`, `given` - the actors in a run; see also `k8sedu.raft.parameters`
    and `k8sedu.raft.faults`
-   (`pacing` finds the times of lines that have none)
+   (`pacing` finds the times of lines that have none, and `processes` turns users' code into lines)
 3. `experiments` - the measurements of the papers, repeated
 4. `replicas` - a few servers in another system's simulation, such as the replicated state of a
    cluster manager
@@ -26,17 +26,17 @@ from k8sedu.raft.faults import FAULTS
 from k8sedu.raft.flat_settings import Range, change_config, change_network
 from k8sedu.raft.parameters import Clients, Parameters, check_steps, gather
 from k8sedu.raft.safety.checker import Checker
-from k8sedu.raft.safety.invariants import PROMISES
 from k8sedu.raft.scenario_settings import read_settings, write_settings
 from k8sedu.raft.sim.clients import Client
-from k8sedu.raft.sim.driver import drive
+from k8sedu.raft.sim.driver import drive, judged_invariants
 from k8sedu.raft.sim.given import ExamServer, assign_roles, create_disks
 from k8sedu.raft.sim.pacing import Pacing, warn_of_vacant_roles
+from k8sedu.raft.sim.processes import Processes, add_process_lines
 from k8sedu.raft.sim.server import Server
 from k8sedu.raft.sim.world import World
 from k8sedu.raft.situations.situation import Situation
 from k8sedu.sim.durations import Duration, read_duration_ms
-from k8sedu.sim.faults import Fault, OneOrMoreFaults, each_fault
+from k8sedu.sim.faults import OneOrMoreFaults, each_fault
 from k8sedu.sim.network import Network, Wire
 from k8sedu.sim.recorder import Recorder
 from k8sedu.sim.reruns import Fork, Reruns, Resumable
@@ -63,6 +63,7 @@ def simulate(
     size: int = 5,
     seed: int = 0,
     duration: Duration | None = None,
+    processes: Processes = (),
     pre_vote: bool | None = None,
     check_quorum: bool | None = None,
     election_timeout_ms: Range | None = None,
@@ -94,6 +95,9 @@ def simulate(
     `follower` are names. A line without a time follows the previous one, and waits for a leader if
     it needs one. Without a `duration` such as "5s", the run lasts 3 s, or until 1 s after the
     script.
+
+    `processes` are generator functions `(env, cluster)` that react to the run as SimPy processes;
+    see `k8sedu.raft.sim.processes.Controls`. What they do becomes part of the script.
 
     `pre_vote` and `check_quorum` (both off), `election_timeout_ms` (150 to 300; one number means up
     to twice as much), `heartbeat_ms` (75), `delay_ms` (0.5 to 6), `loss` and `duplication` (both 0)
@@ -153,6 +157,9 @@ def simulate(
     network = change_network(network, delay_ms=delay_ms, loss=loss, duplication=duplication)
     parameters = parameters._replace(config=config, network=network)
     parameters = PACING.add_script(script, parameters, seed=seed, prolongs=duration_ms is None)
+    parameters = add_process_lines(
+        processes, PACING, parameters, seed=seed, frames=frames, check=check
+    )
     trace = _run(parameters, seed=seed, frames=frames, check=check)
     warn_of_vacant_roles(trace)
     return trace
@@ -207,14 +214,6 @@ def _create_world(parameters: Parameters, recorder: Recorder, *, seed: int, chec
         world.clients[name] = Client(name, world, parameters.clients, stream(seed, "client", name))
         world.network_rng[name] = stream(seed, "network", name)
     return world
-
-
-def judged_invariants(faults: Sequence[Fault]) -> tuple[str, ...] | None:
-    """Return the invariants to check: all, or only Raft's guarantees if a disk confirms writes too
-    early. Such a disk violates the lemmas immediately, and the run would end before its
-    consequences are visible.
-    """
-    return PROMISES if any(fault.kind == "unsafe_disk" for fault in faults) else None
 
 
 def _create_server(name: str, storage: Storage, parameters: Parameters, seed: int) -> Server:

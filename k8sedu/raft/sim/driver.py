@@ -2,10 +2,11 @@
 
 from __future__ import annotations
 
-from collections.abc import Callable, Iterable
+from collections.abc import Callable, Iterable, Sequence
 from typing import Any
 
 from k8sedu.host.gc_pauses import collector_asleep
+from k8sedu.raft.safety.invariants import PROMISES
 from k8sedu.raft.sim.world import World
 from k8sedu.sim.agenda import AFTER_ALL
 from k8sedu.sim.faults import Fault
@@ -41,12 +42,12 @@ def drive(
             if fork is not None and fork.at_us > from_us:
                 # Later faults stay out of the checkpoint, because the next fork may replace them.
                 earlier = [fault for fault in faults if from_us <= fault.at_us < fork.at_us]
-                _schedule_faults(world, kinds, earlier)
+                schedule_faults(world, kinds, earlier)
                 from_us = fork.at_us
                 _take_checkpoint(world, fork, faults)
             if not world.is_over:
                 remaining = [fault for fault in faults if fault.at_us >= from_us]
-                _schedule_faults(world, kinds, remaining)
+                schedule_faults(world, kinds, remaining)
                 world.run(parameters.duration_us)
             if not world.is_over:
                 world.record("end", "")
@@ -54,7 +55,15 @@ def drive(
     return recorder.trace()
 
 
-def _schedule_faults(world: World, kinds: Kinds, faults: Iterable[Fault]) -> None:
+def judged_invariants(faults: Sequence[Fault]) -> tuple[str, ...] | None:
+    """Return the invariants to check: all, or only Raft's guarantees if a disk confirms writes too
+    early. Such a disk violates the lemmas immediately, and the run would end before its
+    consequences are visible.
+    """
+    return PROMISES if any(fault.kind == "unsafe_disk" for fault in faults) else None
+
+
+def schedule_faults(world: World, kinds: Kinds, faults: Iterable[Fault]) -> None:
     """Schedule faults. No other event has their priority, so scheduling late changes no order."""
     for fault in faults:
         delay_us = fault.at_us - world.now_us

@@ -9,13 +9,12 @@ from __future__ import annotations
 
 import warnings
 from collections.abc import Callable
-from functools import partial
 from typing import Any, NamedTuple
 
 from k8sedu.raft.faults.orders import current_leader
 from k8sedu.raft.faults.roles import ROLES, GroupFaults
+from k8sedu.raft.sim.driver import schedule_faults
 from k8sedu.raft.sim.world import World
-from k8sedu.sim.agenda import AFTER_ALL
 from k8sedu.sim.faults import Fault, OneOrMoreFaults, read_faults, script_lines
 from k8sedu.sim.grammar import has_time
 from k8sedu.sim.recorder import Recorder
@@ -37,6 +36,8 @@ class Pacing(NamedTuple):
     """Returns how long a run must go on after a line to show its consequences."""
     is_busy: Callable[[Any], bool] = lambda _: False
     """Returns whether an earlier command of the script still waits for its answer in a world."""
+    with_client: Callable[[Any], Any] = lambda parameters: parameters
+    """Returns parameters with the client that a script's commands need, if they need one."""
 
     def add_script(
         self, script: OneOrMoreFaults, parameters: Any, *, seed: int, prolongs: bool
@@ -68,7 +69,7 @@ class Pacing(NamedTuple):
         patience_us = PATIENCE_TIMEOUTS * whole.config.election_ticks_max * whole.tick_us
         with recorder.running(end_us):
             world.start()
-            self._schedule(world, parameters.faults)
+            schedule_faults(world, self.kinds, parameters.faults)
             faults = self._rehearse(world, lines, start_us=start_us, patience_us=patience_us)
         world.clear()
         return faults
@@ -83,7 +84,7 @@ class Pacing(NamedTuple):
 
         def plan(number: int, faults: tuple[Fault, ...]) -> None:
             planned[number] = faults
-            self._schedule(world, faults)
+            schedule_faults(world, self.kinds, faults)
             if number + 1 < len(lines) and not _is_timed(lines[number + 1]):
                 next_us = faults[0].at_us + self.gap_us
                 waiting[number + 1] = next_us, next_us
@@ -112,11 +113,6 @@ class Pacing(NamedTuple):
             return False
         names_role = any(name in ROLES for name in fault.names(self.system))
         return names_role or fault.kind in ("request", "transfer", "change")
-
-    def _schedule(self, world: World, faults: tuple[Fault, ...]) -> None:
-        apply = partial(self.kinds.do, world)
-        for fault in faults:
-            world.after(fault.at_us - world.now_us, apply, fault, priority=AFTER_ALL)
 
 
 def warn_of_vacant_roles(trace: Trace) -> None:

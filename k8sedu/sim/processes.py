@@ -1,0 +1,150 @@
+"""The SimPy environment of users' processes, which wait for time and for the steps of a run.
+
+The processes have an environment of their own, which the run's agenda advances. So they act after
+the model's events of the same microsecond, and cannot change the order of those events.
+
+Left out: stopping a loop that neither yields nor uses the simulation, such as `while True: pass`.
+"""
+
+from __future__ import annotations
+
+import math
+from collections import deque
+from collections.abc import Callable, Generator
+from typing import Any, NoReturn, TypeAlias
+
+import simpy
+from simpy.events import NORMAL, EventPriority
+
+from k8sedu.errors import K8sEduError
+from k8sedu.limits import INSTANT_ACTIONS
+from k8sedu.sim.agenda import REACTION, Agenda
+from k8sedu.sim.grammar import format_ms
+from k8sedu.sim.scenario import SimulationError
+from k8sedu.trace import Step
+
+Events: TypeAlias = Generator[simpy.Event, Any, Any]
+
+
+class ProcessError(SimulationError):
+    """Raised for a mistake in a user's process. Its cause has the line of the mistake."""
+
+
+class ProcessEnvironment(simpy.Environment):
+    """An environment that follows an agenda; its time is in whole microseconds.
+
+    >>> agenda = Agenda()
+    >>> env = ProcessEnvironment(agenda)
+    >>> env.timeout(2.7).callbacks.append(lambda _: print(env.now))
+    >>> agenda.run(until_us=10)
+    3
+    """
+
+    def __init__(self, agenda: Agenda) -> None:
+        super().__init__()
+        self._agenda = agenda
+        self._steps: deque[Step] = deque()
+        """The steps of this instant that the processes have not seen yet."""
+        self._waiting: dict[simpy.Event, Callable[[Step], bool]] = {}
+        self._instant_us = 0
+        self._actions = 0
+
+    def process(self, generator: Events) -> simpy.Process:
+        """Start a process."""
+        if not isinstance(generator, Generator):
+            raise ProcessError(f"got {generator!r}, expected the call of a function with `yield`")
+        return simpy.Process(self, self._supervise(generator))
+
+    def schedule(
+        self, event: simpy.Event, priority: EventPriority = NORMAL, delay: float = 0
+    ) -> None:
+        """Schedule an event, and a turn for it in the agenda."""
+        if delay == math.inf:
+            return
+        if self.active_process is not None and event is not self.active_process:
+            self.count_action()
+        delay_us = round(delay)
+        # This clock stands still between its own events, so it can be behind the agenda's.
+        super().schedule(event, priority, self._agenda.now_us - self.now + delay_us)
+        self._agenda.after(delay_us, self._take_turn, priority=REACTION)
+
+    def run(self, until: object = None) -> NoReturn:  # noqa: ARG002 (SimPy's signature)
+        """Refuse to run, because the agenda advances the time."""
+        raise ProcessError("the simulation is already running; use `yield` instead of env.run()")
+
+    def wait_for(self, matches: Callable[[Step], bool]) -> simpy.Event:
+        """Return an event whose value is the next step that matches."""
+        self.count_action()
+        event = self.event()
+        self._waiting[event] = matches
+        return event
+
+    def announce(self, step: Step) -> None:
+        """Show a new step to the processes, later in this instant."""
+        self._steps.append(step)
+        self._agenda.after(0, self._take_turn, priority=REACTION)
+
+    def count_action(self) -> None:
+        """Count something that a process does, and raise a LimitError if time has stopped."""
+        if self._instant_us != self._agenda.now_us:
+            self._instant_us = self._agenda.now_us
+            self._actions = 0
+        self._actions += 1
+        if self._actions > INSTANT_ACTIONS.most:
+            raise INSTANT_ACTIONS.error("it keeps acting while no time passes")
+
+    def _take_turn(self, _: object) -> None:
+        # Events come first, so that a loop waits again before the next step, and misses none.
+        if self.peek() > self._agenda.now_us:
+            step = self._steps.popleft()
+            for event in [event for event, matches in self._waiting.items() if matches(step)]:
+                del self._waiting[event]
+                event.succeed(step)
+            return
+        try:
+            self.step()
+        except Exception as error:
+            cause = _find_original(error)
+            kind = "" if isinstance(cause, K8sEduError) else f"{type(cause).__name__}: "
+            time = format_ms(self._agenda.now_us)
+            raise ProcessError(f"a process failed at {time} ms: {kind}{cause}") from cause
+
+    def _supervise(self, generator: Events) -> Events:
+        """Delegate to a generator like `yield from`, and check what it yields."""
+        resume: Callable[[Any], simpy.Event] = generator.send
+        value = None
+        while True:
+            try:
+                event = resume(value)
+                self._check_yield(generator, event)
+            except StopIteration as end:
+                return end.value
+            try:
+                value = yield event
+                resume = generator.send
+            except Exception as error:
+                value = error
+                resume = generator.throw
+
+    def _check_yield(self, generator: Events, event: object) -> None:
+        try:
+            # SimPy resumes at once after an event of the past, so only this count ends such a loop.
+            self.count_action()
+            self._check_event(event)
+        except K8sEduError as error:
+            generator.throw(error)  # adds the line of the `yield` to the traceback
+            raise
+
+    def _check_event(self, event: object) -> None:
+        if not isinstance(event, simpy.Event) or event.env is not self:
+            raise ProcessError(
+                f"it yields {event!r:.60}, expected an event of this run, such as"
+                " env.timeout(1_000) or env.process(…)"
+            )
+
+
+def _find_original(error: BaseException) -> BaseException:
+    """Return the error that a process raised; SimPy passes on copies, which lack its line."""
+    while error.__cause__ is not None and repr(error.__cause__) == repr(error):
+        error = error.__cause__
+    return error
