@@ -4,7 +4,7 @@ They keep working, and stay in `__all__` and in the reference.
 """
 
 UNLISTED = {
-    "k8sedu.borg.views": "film play",
+    "k8sedu.borg.views": "architecture architecture_film film play",
     "k8sedu.docker.views": "address_timeline film growth growth_chart play port_table",
     "k8sedu.etcd": "fork",
     "k8sedu.etcd.views": (
@@ -12,8 +12,8 @@ UNLISTED = {
         " term_revision_timeline txn_film watch_lanes"
     ),
     "k8sedu.kube.kubelet.views": "container_timeline film play",
-    "k8sedu.kube.proxy.views": "film play",
-    "k8sedu.kube.scheduler.views": "film play",
+    "k8sedu.kube.proxy.views": "failover_table failover_timeline film play",
+    "k8sedu.kube.scheduler.views": "backoff_table film play queue_timeline",
     "k8sedu.kube.views": (
         "film job_timeline node_timeline object_map ordinal_timeline ordinals_film play"
         " play_ordinals pod_timeline rollout_timeline scaling scaling_film scaling_timeline"
