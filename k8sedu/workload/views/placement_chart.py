@@ -8,18 +8,18 @@ from __future__ import annotations
 import math
 from collections import Counter
 from collections.abc import Iterable, Mapping, Sequence
-from typing import NamedTuple
+from typing import NamedTuple, cast
 
 from matplotlib.artist import Artist
 from matplotlib.axes import Axes
 from matplotlib.collections import PolyCollection
 from matplotlib.colors import to_rgba
+from matplotlib.figure import Figure
 from matplotlib.patches import Patch
-from matplotlib.transforms import ScaledTranslation
 
-from k8sedu.language import Words
+from k8sedu.language import Words, plural
 from k8sedu.stage import charts
-from k8sedu.stage.incidents import Incident, mark
+from k8sedu.stage.incidents import MOST_ROWS, ROW_PT, Incident, mark
 from k8sedu.stage.text_metrics import fit
 from k8sedu.stage.theme import Theme, colour
 from k8sedu.trace import Trace
@@ -35,7 +35,8 @@ ENDINGS = (
     ({"evicted", "lost", "failed"}, "v", Words("evicted or lost", "被驱逐或丢失")),
 )
 LABEL_PT = 9
-OPACITY = 0.45
+LEGEND_PT = 20
+OPACITY = 0.55
 
 
 class Bar(NamedTuple):
@@ -71,24 +72,40 @@ def placement_timeline(
     title = _headline(run, placements).in_(language)
     size = 7.6, min(max(1.6 + 0.2 * edges[-1], 2.8), 6)
     seconds = Words("time (s)", "时间（秒）").in_(language)
+    is_new = ax is None
     ax = charts.axes(ax, title=title, x=seconds, size=size, theme=theme)
+    orders = [Incident(step.time_us, "command", step.detail.order) for step in run.where("order")]
+    incidents = [*incidents_of(run), *orders]
+    if is_new:
+        _fix_margins(ax, letters=max(map(len, ["pending", *lanes])), marks=len(incidents))
     with charts.style(theme):
-        ax.set(xlim=(start_s, end_s), ylim=(edges[-1], 0))
+        ax.set(xlim=(start_s, end_s), ylim=(1, 0))
+        # The legend gets a strip inside the Axes, because a user's figure has no room outside.
+        ax.set_ylim(edges[-1] / max(1 - LEGEND_PT / _unit_pt(ax), 0.5), 0)
         _draw_lanes(ax, [lane or PENDING.in_(language) for lane in lanes], edges, theme)
         _draw_bars(ax, run, bars, language, theme)
         _name_bars(ax, bars)
-    orders = [Incident(step.time_us, "command", step.detail.order) for step in run.where("order")]
-    mark(ax, [*incidents_of(run), *orders], theme=theme, language=language, unit_us=1_000_000)
+    mark(ax, incidents, theme=theme, language=language, unit_us=1_000_000)
     return ax
 
 
+def _fix_margins(ax: Axes, *, letters: int, marks: int) -> None:
+    """Leave room for the labels. An automatic layout would take longer than the drawing."""
+    figure = cast("Figure", ax.figure)
+    figure.set_layout_engine(None)
+    width_pt, height_pt = figure.get_size_inches() * 72
+    top_pt = 30 + ROW_PT * min(marks, MOST_ROWS)
+    left = min((24 + 6 * letters) / width_pt, 0.5)
+    ax.set_position((left, 38 / height_pt, 0.97 - left, 1 - (38 + top_pt) / height_pt))
+    ax.set_in_layout(True)  # `set_position` has turned it off, and a notebook would crop the Axes
+
+
 def _headline(run: Trace, placements: Sequence[Placement]) -> Words:
-    system = "Borg" if run.system == "borg" else "kube-scheduler"
     counts = Counter(each.outcome for each in placements)
     return Words(
-        f"{system}: {counts['preempted']} preempted; {counts['running']} placed and"
-        f" {counts['pending']} pending at {run.duration_us / 1e6:g} s",
-        f"{system}：抢占 {counts['preempted']} 次；{run.duration_us / 1e6:g} 秒时"
+        f"After {run.duration_us / 1e6:g} s and {plural(counts['preempted'], 'preemption')},"
+        f" {counts['running']} placed and {counts['pending']} pending",
+        f"经过 {run.duration_us / 1e6:g} 秒和 {counts['preempted']} 次抢占，"
         f"已放置 {counts['running']} 个，等待中 {counts['pending']} 个",
     )
 
@@ -144,7 +161,7 @@ def _draw_lanes(ax: Axes, names: Sequence[str], edges: Sequence[float], theme: T
     ax.set_yticks(list(ticks), list(ticks.values()))
     ax.tick_params(axis="y", length=0)
     across = ax.get_yaxis_transform()
-    ax.hlines(edges[:-1], 0, 1, transform=across, color=colour("line", theme), linewidth=0.8)
+    ax.hlines(edges, 0, 1, transform=across, color=colour("line", theme), linewidth=0.8)
 
 
 def _draw_bars(ax: Axes, run: Trace, bars: list[Bar], language: str | None, theme: Theme) -> None:
@@ -157,24 +174,26 @@ def _draw_bars(ax: Axes, run: Trace, bars: list[Bar], language: str | None, them
         [(start, y - 0.44), (end, y - 0.44), (end, y + 0.44), (start, y + 0.44)]
         for start, end, _, _, y in bars
     ]
-    drawn = PolyCollection(boxes, facecolors=faces, edgecolors=faces, linewidths=0.5, gid="tasks")
+    paper = colour("paper", theme)
+    edge_pt = min(_unit_pt(ax) / 6, 0.8)
+    drawn = PolyCollection(
+        boxes, facecolors=faces, edgecolors=paper, linewidths=edge_pt, gid="tasks"
+    )
     ax.add_collection(drawn, autolim=False)
     word = Words("priority", "优先级").in_(language)
     keys: list[Artist] = []
     for priority, shade in shade_of.items():
         sign = "≤ " if shade == shades[-1] and len(priorities) > len(shades) else ""
-        keys.append(Patch(color=shade, label=f"{word} {sign}{priority}"))
+        keys.append(Patch(color=shade, label=f"{sign}{priority}" if keys else f"{word} {priority}"))
     for outcomes, marker, words in ENDINGS:
         if ends := [(b.end_s, b.y) for b in bars if b.lane and b.placement.outcome in outcomes]:
             xs, ys = zip(*ends, strict=True)
             red = colour("vermillion", theme)
             keys += ax.plot(xs, ys, marker, color=red, markeredgewidth=0, label=words.in_(language))
-    # The legend keeps its distance from the axis, however tall the Axes are.
-    below = ax.transAxes + ScaledTranslation(0, -0.42, ax.figure.dpi_scale_trans)
-    tight = {"ncols": 6, "fontsize": LABEL_PT, "handlelength": 0.9, "columnspacing": 0.9}
-    ax.legend(
-        handles=keys, loc="upper center", bbox_to_anchor=(0.5, 0), bbox_transform=below, **tight
-    )
+    tight = {"handlelength": 0.9, "handletextpad": 0.4, "columnspacing": 0.9, "borderaxespad": 0}
+    legend = ax.legend(handles=keys, loc="lower left", ncols=6, fontsize=LABEL_PT, **tight)
+    legend.set(in_layout=False, frame_on=True)
+    legend.get_frame().set(edgecolor="none", alpha=1)
 
 
 def _name_bars(ax: Axes, bars: Iterable[Bar]) -> None:

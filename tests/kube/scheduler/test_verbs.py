@@ -105,7 +105,7 @@ def test_the_chart_has_a_bar_for_each_placement(model: Any) -> None:
     drawn = [list(path.get_extents().intervalx) for path in bars.get_paths()]
     assert drawn == (rows / 1000).to_numpy().tolist()
     assert [label.get_text() for label in ax.get_yticklabels()] == [machine]
-    assert "1 preempted; 3 placed and 1 pending" in run.plot().get_title("left")
+    assert "1 preemption, 3 placed and 1 pending" in run.plot().get_title("left")
     plt.close("all")
 
 
@@ -181,6 +181,13 @@ def test_borg_names_the_fields_that_it_ignores() -> None:
     with pytest.warns(UserWarning, match="ignores these fields: taints"):
         run = borg.simulate(objects=[*nodes, web], duration="4s")
     assert list(run.to_dataframe("scores").reason.dropna()) == ["is not disk=ssd"]
+
+
+def test_captions_count_ties_and_pending_pods() -> None:
+    """Three equal nodes are not called two, and one Pod is not called Pods."""
+    captions = str([each.scene.caption for each in preemption(scheduler).play().film.frames])
+    assert "3 nodes score" in captions
+    assert "1 Pod is pending" in captions
 
 
 def test_a_run_with_a_secret_is_private() -> None:

@@ -53,6 +53,14 @@ def _submit(detail: Frozen, _: str) -> Words:
     )
 
 
+def _end(detail: Frozen, _: str) -> Words:
+    pods = "1 Pod is" if detail.waiting == 1 else f"{detail.waiting} Pods are"
+    return Words(
+        f"**The end of the run:** {pods} pending.",
+        f"**运行结束；** 还有 {detail.waiting} 个 Pod 在等待。",
+    )
+
+
 def _pop(detail: Frozen, _: str) -> Words:
     pod, number = short(detail.pod), detail.attempts
     times_en, times_zh = (
@@ -265,9 +273,6 @@ SENTENCES: dict[str, Say] = {
     ),
     "apiserver_up": _plain("**The API server is back.**", "**API server 恢复。**"),
     "delete": _delete,
-    "end": _plain(
-        "**The end of the run:** {waiting} Pods are pending.",
-        "**运行结束；** 还有 {waiting} 个 Pod 在等待。",
-    ),
+    "end": _end,
 }
 """Kind of step → the function for its caption."""

@@ -97,6 +97,11 @@ class Scores:
             return Words(f"Only {node} has a score.", f"只有 {node} 有得分。")
         if not plugin:
             total = self.totals[self.node]
+            if (tied := list(self.totals.values()).count(total)) > 2:
+                return Words(
+                    f"{tied} nodes score {total}, so a tie-break decides.",
+                    f"{tied} 个节点都得 {total} 分，平局时任取其一。",
+                )
             return Words(
                 f"{node} and {rival} both score {total}, so a tie-break decides.",
                 f"{node} 和 {rival} 都得 {total} 分，平局时任取其一。",
