@@ -51,7 +51,12 @@ def by_kind(trace: Trace, kinds: Mapping[str, Kind]) -> Iterator[Incident]:
 
 
 def mark(
-    ax: Axes, incidents: Iterable[Incident], *, theme: Theme = "light", language: str | None = None
+    ax: Axes,
+    incidents: Iterable[Incident],
+    *,
+    theme: Theme = "light",
+    language: str | None = None,
+    unit_us: int = 1,
 ) -> None:
     """Mark the incidents inside the chart's range. Call it after `charts.time_axis`.
 
@@ -61,13 +66,13 @@ def mark(
     >>> [line.get_gid() for line in ax.lines]
     ['fault/400']
     """
-    start_us, end_us = ax.get_xlim()
+    start_us, end_us = (limit * unit_us for limit in ax.get_xlim())
     inside = [each for each in sorted(incidents, key=_time) if start_us <= each.time_us <= end_us]
     if not inside:
         return
     rows = min(len(inside), MOST_ROWS)
     with charts.style(theme):
-        labels = [_marked(ax, incident, theme, language) for incident in inside]
+        labels = [_marked(ax, incident, theme, language, unit_us) for incident in inside]
         ax.add_artist(_Labels(ax, labels, rows))
         ax.set_title(ax.get_title(loc="left"), pad=10 + ROW_PT * rows)
 
@@ -76,16 +81,20 @@ def _time(incident: Incident) -> int:
     return incident.time_us
 
 
-def _marked(ax: Axes, incident: Incident, theme: Theme, language: str | None) -> Annotation:
+def _marked(
+    ax: Axes, incident: Incident, theme: Theme, language: str | None, unit_us: int
+) -> Annotation:
     role = ROLES[incident.what]
     name = "fault" if incident.what == "repair" else incident.what
     shade = colour(role, theme)
-    line = ax.axvline(incident.time_us, color=shade, linewidth=1, linestyle=(0, (3, 2)), zorder=3)
+    line = ax.axvline(
+        incident.time_us / unit_us, color=shade, linewidth=1, linestyle=(0, (3, 2)), zorder=3
+    )
     line.set_gid(f"{name}/{incident.time_us}")
     text = in_language(incident.text, language)
     return ax.annotate(
         fit(text, LONGEST_PT, SIZE_PT),
-        (incident.time_us, 1),
+        (incident.time_us / unit_us, 1),
         xycoords=ax.get_xaxis_transform(),
         xytext=(0, 3),
         textcoords="offset points",
