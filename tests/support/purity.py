@@ -68,6 +68,7 @@ EDGES = {
     "k8sedu.host.http_server": "serves models over HTTP",
     "k8sedu.host.interrupts": "handles Ctrl-C",
     "k8sedu.host.processes": "starts worker processes for long jobs",
+    "k8sedu.errors": "finds the user's own lines in a traceback",
     "k8sedu.versions": "looks up the installed packages",
     "k8sedu.loading.lazy": "imports modules on first use",
     "k8sedu.loading.contents": "lists the names of modules",
