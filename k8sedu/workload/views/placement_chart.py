@@ -190,7 +190,7 @@ def _draw_bars(ax: Axes, run: Trace, bars: list[Bar], language: str | None, them
             xs, ys = zip(*ends, strict=True)
             red = colour("vermillion", theme)
             keys += ax.plot(xs, ys, marker, color=red, markeredgewidth=0, label=words.in_(language))
-    tight = {"handlelength": 0.9, "handletextpad": 0.4, "columnspacing": 0.9, "borderaxespad": 0}
+    tight = {"handlelength": 0.9, "handletextpad": 0.4, "columnspacing": 0.9, "borderaxespad": 0.2}
     legend = ax.legend(handles=keys, loc="lower left", ncols=6, fontsize=LABEL_PT, **tight)
     legend.set(in_layout=False, frame_on=True)
     legend.get_frame().set(edgecolor="none", alpha=1)
