@@ -58,3 +58,15 @@ def _for_powershell(text: str) -> str:
 def _labeled(powershell: str, cmd: str) -> list[str]:
     """Name each line's shell in a comment, so that the whole line can be pasted."""
     return [f"{powershell}    # PowerShell", f"{cmd}    & rem cmd"]
+
+
+def split_leniently(text: str) -> list[str]:
+    """Split a command line as a shell does, or at its spaces if a quote is not closed.
+
+    >>> split_leniently("say 'a b'"), split_leniently("it's open")
+    (['say', 'a b'], ["it's", 'open'])
+    """
+    try:
+        return shlex.split(text)
+    except ValueError:
+        return text.split()

@@ -92,15 +92,16 @@ def encode(message: Message, value: Any) -> bytes:
 def _encode_field(number: int, field: Field, item: Any, *, forced: bool) -> bytes:
     kind = field.kind
     if isinstance(kind, Message):
-        return _sized(number, encode(kind, item))
+        return encode_bytes(number, encode(kind, item))
     if kind in ("bytes", "text"):
         raw = item.encode() if isinstance(item, str) else item
-        return _sized(number, raw) if raw or forced else b""
+        return encode_bytes(number, raw) if raw or forced else b""
     plain = kind.index(item) if isinstance(kind, tuple) else int(item)
     return varint(number << 3 | VARINT) + varint(plain) if plain or forced else b""
 
 
-def _sized(number: int, raw: bytes) -> bytes:
+def encode_bytes(number: int, raw: bytes) -> bytes:
+    """Return a length-delimited field: its tag, its length and its bytes."""
     return varint(number << 3 | BYTES) + varint(len(raw)) + raw
 
 
@@ -210,10 +211,10 @@ def _decode_field(field: Field, wire: int, item: Any, offset: int) -> Any:
 def encode_key_value(kv: KeyValue) -> bytes:
     """Encode a record of the backend (mvccpb.KeyValue)."""
     key, create_revision, mod_revision, version, value, lease = kv
-    encoded = _sized(1, key) if key else b""
+    encoded = encode_bytes(1, key) if key else b""
     for number, plain in ((2, create_revision), (3, mod_revision), (4, version)):
         if plain:
             encoded += bytes((number << 3,)) + varint(plain)
     if value:
-        encoded += _sized(5, value)
+        encoded += encode_bytes(5, value)
     return encoded + (b"\x30" + varint(lease) if lease else b"")

@@ -15,7 +15,6 @@ from __future__ import annotations
 
 import ast
 import re
-import shlex
 import textwrap
 import warnings
 from functools import lru_cache
@@ -25,6 +24,7 @@ from k8sedu.homework.assignment.scopes import IMPORTS_CHECKS
 from k8sedu.homework.assignment.split import tree_of
 from k8sedu.homework.sandbox.inside import JUDGE
 from k8sedu.loading.library import TEACHING_TOOLS
+from k8sedu.text.shell_words import split_leniently
 
 IN_PRELUDE = ("check", "earned", "judge")
 HISTORY = re.compile(r"\b(?:get_ipython|IPython|In|Out|_\d+|_+|_i+\d*)\b")
@@ -74,7 +74,7 @@ def runnable(source: str) -> str:
         return source
     if match := CELL_MAGIC.match(source):
         name, options, body = match[1], match[2], source[match.end() :]
-        if name in ("writefile", "file") and (words := _words(options)):
+        if name in ("writefile", "file") and (words := split_leniently(options)):
             return AS_WRITTEN.format(words[-1], "a" if "-a" in words else "w", body)
         if OTHER_LANGUAGES.fullmatch(name):
             return f"{NOT_RUN}%%{name}"
@@ -215,7 +215,7 @@ def _converted(lines: list[str], number: int) -> list[str] | None:
 def _as_python(sign: str, text: str, target: str) -> str:
     """Return a magic or a shell command as Python."""
     name, _, rest = text.strip().partition(" ")
-    words = _words(rest)
+    words = split_leniently(rest)
     if sign[0] == "!":
         if name == "mkdir" and words:
             return AS_FOLDER.format(words[-1])
@@ -228,11 +228,3 @@ def _as_python(sign: str, text: str, target: str) -> str:
         form = AS_RUN_NOTEBOOK if files[0].endswith(".ipynb") else AS_RUN
         return form.format(files[0] if "." in files[0] else f"{files[0]}.py")
     return f"{target}None  # {sign}{text}" if target else f"pass  # {sign}{text.strip()}"
-
-
-def _words(text: str) -> list[str]:
-    """Return the words of a command line."""
-    try:
-        return shlex.split(text)
-    except ValueError:
-        return text.split()

@@ -23,6 +23,7 @@ from k8sedu.kube.api.objects import LabelSelector
 from k8sedu.kube.practice.attempt import Attempt, State
 from k8sedu.kube.practice.gateway_crds import GROUP, METHODS
 from k8sedu.kube.practice.task import Check
+from k8sedu.kube.practice.traffic import unused_name
 from k8sedu.language import Words
 
 Document: TypeAlias = Mapping[str, Any]
@@ -193,7 +194,7 @@ def _host_classes(named: Sequence[str]) -> list[str]:
     >>> _host_classes(["a.example", "*.b"])
     ['a.example', 'other.b', 'other.other.b', 'other.example']
     """
-    label = _unused({part for host in named for part in host.split(".")})
+    label = unused_name({part for host in named for part in host.split(".")})
     hosts = [
         host.replace("*", labels)
         for host in filter(None, named)
@@ -208,16 +209,9 @@ def _path_classes(named: Sequence[str]) -> list[str]:
     >>> _path_classes(["/", "/api"])
     ['/', '/other', '/api', '/api/', '/api/other']
     """
-    segment = _unused({part for path in named for part in path.split("/")})
+    segment = unused_name({part for path in named for part in path.split("/")})
     paths = (path.rstrip("/") + end for path in named for end in ("", "/", f"/{segment}"))
     return list(dict.fromkeys(filter(None, paths)))
-
-
-def _unused(names: set[str]) -> str:
-    name = "other"
-    while name in names:
-        name += "x"
-    return name
 
 
 def _misrouted(request: Request, found: Shares, wanted: Shares) -> Words:

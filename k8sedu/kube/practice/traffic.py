@@ -10,7 +10,7 @@ which no policy can block.
 
 from __future__ import annotations
 
-from collections.abc import Iterable, Iterator, Mapping, Sequence
+from collections.abc import Container, Iterable, Iterator, Mapping
 from ipaddress import IPv4Address, IPv4Network, ip_network
 from itertools import product
 from typing import Any, NamedTuple, TypeAlias
@@ -171,7 +171,7 @@ class Traffic:
         used = [peer.namespace_selector for peer in self._peers]
         present = [each.name for each in self._namespaces]
         names = _values(NAMESPACE, _requirements(used))
-        for name in [*names, _unused([*names, *present])]:
+        for name in [*names, unused_name([*names, *present])]:
             if name not in present:
                 for labels in label_classes(used, taken, fixed={NAMESPACE: name}):
                     yield Namespace.of({"metadata": {"name": name, "labels": labels}})
@@ -251,7 +251,7 @@ def label_classes(
     for key in sorted({each.key for each in every} - set(decided)):
         decided.append(key)
         named = _values(key, every)
-        free = [each for each in (*named, _unused(named)) if each != taken.get(key)]
+        free = [each for each in (*named, unused_name(named)) if each != taken.get(key)]
         classes: dict[tuple[bool, ...], Labels] = {}
         for labels, more in product(found, [{}, *({key: value} for value in free)]):
             longer = {**labels, **more}
@@ -272,7 +272,8 @@ def _values(key: str, requirements: Iterable[selectors.Requirement]) -> list[str
     return sorted({value for each in requirements if each.key == key for value in each.values})
 
 
-def _unused(names: Sequence[str]) -> str:
+def unused_name(names: Container[str]) -> str:
+    """Return a name that differs from all of these."""
     name = "other"
     while name in names:
         name += "x"

@@ -15,7 +15,7 @@ from collections.abc import Iterable, Iterator, Mapping
 from functools import cache
 from typing import Any
 
-from k8sedu.etcd.wire.protobuf import BYTES, varint
+from k8sedu.etcd.wire.protobuf import encode_bytes
 from k8sedu.kube.api.fields import plain
 from k8sedu.kube.api.patches import UNIONS, merge_key
 from k8sedu.kube.api.schema.table import MODELLED, fields, kinds
@@ -355,14 +355,19 @@ def as_protobuf(document: Document) -> bytes:
     """Return an OpenAPI 2 document as protobuf, which an older kubectl requires."""
     info = _text(1, document["info"]["title"]) + _text(2, document["info"]["version"])
     paths = b"".join(
-        _part(2, _text(1, path) + _part(2, _path_item(item)))
+        encode_bytes(2, _text(1, path) + encode_bytes(2, _path_item(item)))
         for path, item in document["paths"].items()
     )
     named = b"".join(
-        _part(1, _text(1, name) + _part(2, _schema(definition)))
+        encode_bytes(1, _text(1, name) + encode_bytes(2, _schema(definition)))
         for name, definition in document["definitions"].items()
     )
-    return _text(1, document["swagger"]) + _part(2, info) + _part(8, paths) + _part(9, named)
+    return (
+        _text(1, document["swagger"])
+        + encode_bytes(2, info)
+        + encode_bytes(8, paths)
+        + encode_bytes(9, named)
+    )
 
 
 METHODS = {"get": 2, "put": 3, "post": 4, "patch": 8}
@@ -370,7 +375,7 @@ METHODS = {"get": 2, "put": 3, "post": 4, "patch": 8}
 
 def _path_item(item: Document) -> bytes:
     return b"".join(
-        _part(METHODS[method], _operation(operation))
+        encode_bytes(METHODS[method], _operation(operation))
         for method, operation in sorted(item.items(), key=lambda each: METHODS[each[0]])
     )
 
@@ -378,19 +383,21 @@ def _path_item(item: Document) -> bytes:
 def _operation(found: Document) -> bytes:
     """Return an operation with its query parameters and its kind."""
     words = b"".join(
-        _part(
+        encode_bytes(
             8,
-            _part(
+            encode_bytes(
                 1,
-                _part(
+                encode_bytes(
                     2,
-                    _part(3, _text(2, "query") + _text(4, parameter["name"]) + _text(6, "string")),
+                    encode_bytes(
+                        3, _text(2, "query") + _text(4, parameter["name"]) + _text(6, "string")
+                    ),
                 ),
             ),
         )
         for parameter in found["parameters"]
     )
-    return words + _part(9, b"") + _extension(13, found[GROUP_KIND])
+    return words + encode_bytes(9, b"") + _extension(13, found[GROUP_KIND])
 
 
 def _schema(found: Document) -> bytes:
@@ -400,18 +407,20 @@ def _schema(found: Document) -> bytes:
     parts += [_text(4, found["description"])] if "description" in found else []
     parts += [_text(19, name) for name in found.get("required", ())]
     parts += (
-        [_part(21, _part(1, _schema(found["additionalProperties"])))]
+        [encode_bytes(21, encode_bytes(1, _schema(found["additionalProperties"])))]
         if isinstance(found.get("additionalProperties"), dict)
         else []
     )
-    parts += [_part(22, _text(1, found["type"]))] if "type" in found else []
-    parts += [_part(23, _part(1, _schema(found["items"])))] if "items" in found else []
+    parts += [encode_bytes(22, _text(1, found["type"]))] if "type" in found else []
+    parts += (
+        [encode_bytes(23, encode_bytes(1, _schema(found["items"])))] if "items" in found else []
+    )
     if "properties" in found:
         parts += [
-            _part(
+            encode_bytes(
                 25,
                 b"".join(
-                    _part(1, _text(1, name) + _part(2, _schema(property_schema)))
+                    encode_bytes(1, _text(1, name) + encode_bytes(2, _schema(property_schema)))
                     for name, property_schema in found["properties"].items()
                 ),
             )
@@ -421,12 +430,8 @@ def _schema(found: Document) -> bytes:
 
 
 def _extension(number: int, value: Any, name: str = GROUP_KIND) -> bytes:
-    return _part(number, _text(1, name) + _part(2, _text(2, json.dumps(value))))
-
-
-def _part(number: int, data: bytes) -> bytes:
-    return varint(number << 3 | BYTES) + varint(len(data)) + data
+    return encode_bytes(number, _text(1, name) + encode_bytes(2, _text(2, json.dumps(value))))
 
 
 def _text(number: int, text: str) -> bytes:
-    return _part(number, text.encode())
+    return encode_bytes(number, text.encode())

@@ -12,7 +12,6 @@ from __future__ import annotations
 
 import json
 import re
-import shlex
 from collections.abc import Callable
 from posixpath import normpath
 from typing import Any
@@ -31,6 +30,7 @@ from k8sedu.kube.images.shell.script import (
 from k8sedu.kube.images.shell.shell import Output
 from k8sedu.kube.kubelet.guesses import as_notice
 from k8sedu.limits import EXEC_INPUT, MIB
+from k8sedu.text.shell_words import split_leniently
 
 OUT, ERR, STATUS = 1, 2, 3
 """The channels of `exec`: output, errors and exit status."""
@@ -190,11 +190,11 @@ class Terminal:
             code = line.partition(" ")[2].strip()
             self._code = int(code) % 256 if code.isdecimal() and len(code) < 10 else self._code
             return not self._return()
-        if not self._begun and self.is_keyboard and is_interactive(_split(line)):
+        if not self._begun and self.is_keyboard and is_interactive(split_leniently(line)):
             self._outer.append((self.words, self._settled, self._folder))
-            self.words = _split(line)
+            self.words = split_leniently(line)
         elif prompt_of_client(self.words):
-            if line and self._carry_out([*self.words, *_split(line)]) == INTERRUPTED:
+            if line and self._carry_out([*self.words, *split_leniently(line)]) == INTERRUPTED:
                 return False
         elif line or self._begun:
             self._begun += f"{line}\n"
@@ -381,13 +381,6 @@ def is_complete(text: str) -> bool:
     except ScriptError:
         return True
     return True
-
-
-def _split(line: str) -> list[str]:
-    try:
-        return shlex.split(line)
-    except ValueError:
-        return line.split()
 
 
 def status_of(code: int) -> bytes:

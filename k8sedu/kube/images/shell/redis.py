@@ -21,6 +21,7 @@ from typing import Any, TypeAlias
 
 from k8sedu.errors import K8sEduError
 from k8sedu.kube.images.shell.shell import Inside, Output
+from k8sedu.text.shell_words import split_leniently
 
 MEMORY = "/proc/1/redis"
 """The file in which the simulation keeps the data of a server."""
@@ -297,15 +298,7 @@ def _commands(text: str) -> Iterator[list[str]]:
         if re.fullmatch(r"\*\d{1,6}", line):  # each word follows a line with its length
             yield list(islice(lines, 1, 2 * int(line[1:]), 2))
         else:
-            yield words_of(line)
-
-
-def words_of(text: str) -> list[str]:
-    """Split a command as redis-cli does."""
-    try:
-        return shlex.split(text)
-    except ValueError:
-        return text.split()
+            yield split_leniently(line)
 
 
 def client(inside: Inside, words: list[str]) -> Output:
@@ -329,7 +322,7 @@ def client(inside: Inside, words: list[str]) -> Output:
             error = f"Could not connect to Redis at {host}:{port}: {_cause(output)}\n"
             return output._replace(error=error, code=1, notices=(*notices, *output.notices))
         texts.append(f"{shown(decoded(output.text), is_raw=is_raw)}\n")
-        notices += (*output.notices, *_limits(words_of(line), output.text))
+        notices += (*output.notices, *_limits(split_leniently(line), output.text))
     return Output("".join(texts), notices=tuple(notices))
 
 

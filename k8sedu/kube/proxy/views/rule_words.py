@@ -13,7 +13,6 @@ itself writes.
 from __future__ import annotations
 
 import re
-import shlex
 from collections.abc import Callable, Iterator, Mapping
 
 from k8sedu.kube.proxy.packet import (
@@ -22,6 +21,7 @@ from k8sedu.kube.proxy.packet import (
 )
 from k8sedu.kube.proxy.rule_texts import ANSWER, KNOWN_CONNECTION, LISTENS, NEXT_ENDPOINT
 from k8sedu.language import Words, separated
+from k8sedu.text.shell_words import split_leniently
 from k8sedu.text.templates import in_words
 
 SILENT = frozenset(("-m", "--mode", "-p", "--comment", "-A"))
@@ -135,7 +135,7 @@ PLACES: Mapping[str, Words] = {
 def _iptables(rule: str) -> Words:
     options = [
         option
-        for option in _options(_tokens(rule))
+        for option in _options(split_leniently(rule))
         if not (option[0] in {"-d", "--dport"} and rule.startswith(OWN))
     ]
     comment = next((value for name, value, _ in options if name == "--comment"), "")
@@ -165,13 +165,6 @@ OWN = ("-A KUBE-SVC-", "-A KUBE-SVL-", "-A KUBE-SEP-", "-A KUBE-EXT-", "-A KUBE-
 """Chains of one Service, in whose rules the Service's own address is redundant."""
 CHAINS = ("KUBE-SVC-", "KUBE-EXT-", "KUBE-SVL-", "KUBE-FW-")
 PORTAL = re.compile(r"\S+/\S+( |$)")
-
-
-def _tokens(rule: str) -> list[str]:
-    try:
-        return shlex.split(rule)
-    except ValueError:
-        return rule.split()
 
 
 def _options(words: list[str]) -> Iterator[tuple[str, str, bool]]:
