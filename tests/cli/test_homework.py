@@ -103,6 +103,7 @@ def test_a_term_from_release_to_export(here: Path) -> None:
     assert "3 submissions, 0 pairs" in call("similarity", "grades.csv", "-o", "alike.html").output
 
 
+@pytest.mark.needs("sandbox")
 def test_a_chinese_notebook_is_checked_in_chinese(here: Path) -> None:
     """Labels, hints and other text are in the notebook's language; afterwards, the language is
     English again.

@@ -224,10 +224,14 @@ def pytest_collection_finish(session: pytest.Session) -> None:
 
 @pytest.hookimpl(wrapper=True)
 def pytest_runtest_protocol(item: pytest.Item) -> Iterator[None]:
-    """Remember which test runs."""
+    """Remember which test runs, and give it the WebAssembly sandbox only if it has asked."""
     _running.append(item)
     try:
-        return (yield)
+        with pytest.MonkeyPatch.context() as patch:
+            if "webassembly" not in needs_of(item):
+                # With npm and no other sandbox, `doctor` and `check` would download Pyodide.
+                patch.setenv("K8SEDU_PYODIDE", "needs-webassembly-is-not-declared")
+            return (yield)
     finally:
         _running.pop()
 

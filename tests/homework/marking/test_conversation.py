@@ -116,6 +116,7 @@ def test_waiting_for_a_processor_does_not_count(linux_sandbox: str) -> None:
     assert outcome.answers == (Value(1),)
 
 
+@pytest.mark.needs("sandbox")
 def test_a_crashed_answer_is_not_called_unanswered() -> None:
     """Its note is the same in each run, although the error names a folder and an address."""
     sent = task(two_questions(), "import os\nraise ValueError(os.getcwd(), object())")
