@@ -24,6 +24,7 @@ Read in this order:
 - `splice`: a film that keeps its frames before a fork
 - `history`: the actions in a laboratory: undo, step back, fork
 - `charts`: the same look for matplotlib; `figure`: a scene as a matplotlib figure
+- `fonts`: an installed font for each letter; `front_end`: a notice if Jupyter lacks an extension
 
 The stage is part of the views: it does not import any simulation, and only receives values.
 """

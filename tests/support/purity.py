@@ -55,6 +55,7 @@ EDGES = {
     "k8sedu.kube.api.schema.table": ("reads the packaged list of the API's kinds and fields"),
     "k8sedu.host.gc_pauses": "measures memory, and returns unused memory to the operating system",
     "k8sedu.host.files": ("reads text in any encoding, and replaces files atomically"),
+    "k8sedu.host.format_numbers": "says on stderr that progress is not saved",
     "k8sedu.host.suffixes": "reads the suffix of a file's name",
     "k8sedu.host.tls": "decrypts the connections of local servers",
     "k8sedu.kube.rest.certificates": "passes dates to cryptography; it reads no clock",
