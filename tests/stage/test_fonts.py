@@ -37,6 +37,7 @@ def forget_fonts():
 @pytest.fixture(autouse=True)
 def font_folder(tmp_path, monkeypatch):
     """Simulate a machine whose only fonts are those of matplotlib and those in `tmp_path`."""
+    monkeypatch.delenv("MPL_IGNORE_SYSTEM_FONTS", raising=False)  # .ci/bare may set it
     manager = font_manager.fontManager
     bundled = [font for font in manager.ttflist if "mpl-data" in Path(font.fname).parts]
     monkeypatch.setattr(manager, "ttflist", bundled)
