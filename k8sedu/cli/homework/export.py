@@ -116,6 +116,9 @@ def command(
     elif gradebook:
         from k8sedu.homework.reports import gradebook as book
 
+        if store.rule.get("editions"):
+            usual = assignment.load(store.folder / sources.KEPT)
+            results = [book.with_questions_of(usual, result) for result in results]
         count = book.write(results, gradebook, students=listed, name=export.name_in_nbgrader(store))
         click.echo(f"{gradebook}: {count} submissions")
     elif not _filled(form, results, students or store.class_list, output, store, options):

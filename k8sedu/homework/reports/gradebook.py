@@ -8,7 +8,8 @@ from __future__ import annotations
 from collections.abc import Iterable, Sequence
 from typing import Any
 
-from k8sedu.homework.marking.results import QuestionResult, Result
+from k8sedu.homework.assignment.assignment import Assignment
+from k8sedu.homework.marking.results import HandMark, QuestionResult, Result
 from k8sedu.homework.reports.export import ExportError
 from k8sedu.homework.submissions.roster import Student
 from k8sedu.host.installing import for_extra
@@ -50,6 +51,16 @@ def write(
                 ) from None
             count += 1
     return count
+
+
+def with_questions_of(assignment: Assignment, result: Result) -> Result:
+    """Turn the points for questions of another edition into extra credit, because nbgrader knows
+    only the cells of the class's edition.
+    """
+    asked = {question.id for question in assignment.questions}
+    known = result._replace(questions=tuple(one for one in result.questions if one.id in asked))
+    extra = result.extra + (result.raw - known.raw) * result.late.factor
+    return known._replace(bonus=HandMark(round(extra, 2), ""))
 
 
 def _write(book: Any, result: Result, student: Student, name: str) -> None:

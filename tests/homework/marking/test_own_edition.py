@@ -18,7 +18,8 @@ from k8sedu.homework.assignment import notebook as nb
 from k8sedu.homework.assignment.assignment import load
 from k8sedu.homework.assignment.seeds import seed
 from k8sedu.homework.marking.own_edition import Editions
-from k8sedu.homework.reports import autograder
+from k8sedu.homework.marking.results import Store
+from k8sedu.homework.reports import autograder, gradebook
 from k8sedu.homework.submissions import sources
 from tests.homework.conftest import hand_in, reference
 
@@ -103,6 +104,8 @@ def test_later_commands_use_each_students_edition() -> None:
     call("export canvas mini.csv --scale")
     rows = csv.reader(Path("canvas.csv").read_text(encoding="utf-8").splitlines())
     assert [row[-1] for row in rows] == ["mini", "6", "6", "6", "4.8"]
+    for_nbgrader = gradebook.with_questions_of(load(OLD), Store(Path("mini.results")).latest()[2])
+    assert (len(for_nbgrader.questions), for_nbgrader.points) == (2, 8)
 
 
 def test_a_new_majority_changes_no_grade() -> None:
