@@ -119,7 +119,8 @@ def _long_logs(random: Random) -> tuple[Terms, Terms]:
     """Return two logs with a common prefix. After it, one has only even terms and the other only
     odd ones, so they can coexist.
     """
-    first = random.choice((1, 5, 95, 995))
+    # Python 3.15 shares the integers up to 1024, so only larger terms expose a comparison by `is`.
+    first = random.choice((1, 5, 95, 9_995))
     shared = sorted(first + random.randrange(3) for _ in range(random.randrange(9)))
     tails = [
         sorted(first + 3 + side + 2 * random.randrange(3) for _ in range(random.randrange(5)))
