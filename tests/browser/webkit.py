@@ -74,7 +74,8 @@ def _wait_for(url: str) -> None:
     while True:
         try:
             urllib.request.urlopen(url, timeout=PATIENCE_S).close()
-        except urllib.error.HTTPError:
+        except urllib.error.HTTPError as error:
+            error.close()
             return
         except OSError:
             assert time.monotonic() < end, "the driver of WebKit does not answer"

@@ -124,7 +124,7 @@ class Settings(NamedTuple):
                 name: BorgJob.of(known[name])._replace(**more).checked()
                 for name, more in self.extras.items()
             }
-        except ValueError as error:
+        except (ValueError, TypeError) as error:  # an unknown field is a TypeError from Python 3.13
             raise BorgRunError(
                 f"the extras {dict(self.extras)!r} are not valid: {error}"
             ) from error

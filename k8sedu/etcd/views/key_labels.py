@@ -12,8 +12,7 @@ from __future__ import annotations
 import re
 from collections.abc import Iterator
 from functools import lru_cache
-from itertools import pairwise
-from os.path import commonprefix
+from itertools import pairwise, takewhile
 
 from k8sedu.etcd.commands import FORMS
 from k8sedu.etcd.frames import StoreFrame
@@ -49,8 +48,8 @@ def shared_folder(frame: StoreFrame) -> str:
         while node["children"]:
             node = nodes[node["children"][side]]
         ends.append(node["keys"][side] if node["keys"] else "")
-    shared = commonprefix(ends)  # noqa: RUF071  # keys are not paths of a file system
-    folder = shared[: shared.rfind("/") + 1]
+    pairs = zip(*(key.split("/")[:-1] for key in ends), strict=False)
+    folder = "".join(f"{name}/" for name, _ in takewhile(lambda pair: pair[0] == pair[1], pairs))
     return folder if len(folder) >= LONG_FOLDER else ""
 
 

@@ -144,7 +144,8 @@ def post(client: str, path: str, data: Any) -> Any:
         with urllib.request.urlopen(request, timeout=600) as response:
             return json.load(response)
     except urllib.error.HTTPError as error:
-        return json.load(error)
+        with error:
+            return json.load(error)
 
 
 def ask_real(client: str, request: Any) -> Any:

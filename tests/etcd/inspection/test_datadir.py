@@ -369,7 +369,8 @@ def try_to_post(client: str, path: str, body: Any) -> Any:
     """Send a request to the real etcd; an error is also a response, but without a revision."""
     try:
         return post(client, path, body)
-    except urllib.error.HTTPError:
+    except urllib.error.HTTPError as error:
+        error.close()
         return {}
 
 

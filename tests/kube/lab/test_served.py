@@ -45,8 +45,9 @@ def test_the_film_has_a_page_for_those_who_know_the_token(served: ServedCluster)
     with urllib.request.urlopen(f"{served.url}{source[1]}&version=") as answer:
         assert json.load(answer)["frames"]
         assert answer.headers["ETag"].isdecimal()
-    with pytest.raises(urllib.error.HTTPError, match="401"):
+    with pytest.raises(urllib.error.HTTPError, match="401") as refusal:
         urllib.request.urlopen(f"{served.url}/film")
+    refusal.value.close()
 
 
 def test_a_kubeconfig_is_for_its_owner_alone(

@@ -98,7 +98,7 @@ STRING_FORMATS: Mapping[str, tuple[str, Callable[[str], Any]]] = {
     "duration": ("duration", lambda text: duration(text, {**SECONDS, "d": 86_400, "w": 604_800})),
     "date": ("timestamp", timestamp),
     "date-time": ("timestamp", timestamp),
-    "byte": ("bytes", lambda text: base64.b64decode(text, altchars=b"-_")),
+    "byte": ("bytes", lambda text: base64.b64decode(text.replace("-", "+").replace("_", "/"))),
 }
 """The `format` of a string → its type, and the function that reads it."""
 SCALARS = {"boolean": BOOL, "integer": INT, "number": Type("double"), "string": STRING}

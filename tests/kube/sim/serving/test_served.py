@@ -44,7 +44,8 @@ def ask(url: str, path: str, body: Any = None, *, token: str = "") -> tuple[int,
         ) as answer:
             return answer.status, json.load(answer)
     except urllib.error.HTTPError as refusal:
-        return refusal.code, json.load(refusal)
+        with refusal:
+            return refusal.code, json.load(refusal)
 
 
 @pytest.fixture(scope="module")
@@ -106,7 +107,8 @@ def test_a_service_account_may_do_what_its_role_allows(served: ServedCluster) ->
             with urllib.request.urlopen(request, context=context, timeout=300) as answer:
                 return int(answer.status)
         except urllib.error.HTTPError as refusal:
-            return refusal.code
+            with refusal:
+                return refusal.code
 
     assert (status_of("/version"), status_of(MAPS)) == (200, 403)
     assert status_of("/api/v1/namespaces/default/pods/web/proxy/") == 403
