@@ -125,6 +125,7 @@ KEYWORDS = {
         "follow": {"doubts": "unknown"},
     },
     "k8sedu.kube.proxy.lab.chapters": {"Chapter": {"bench": "state"}},
+    "k8sedu.kube.proxy.sim": {"simulate": {"plan": "script"}},
     "k8sedu.kube.proxy.sim.people": {
         "People.do": {"happening": "event"},
         "People.plan": {"happenings": "events"},

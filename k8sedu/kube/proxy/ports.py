@@ -166,7 +166,7 @@ def _of_the_service(service: Service, family: IpFamily) -> dict[str, Any]:
         "health_check_node_port": (
             spec.health_check_node_port if spec.type == "LoadBalancer" and external_local else 0
         ),
-        "affinity_seconds": _affinity_seconds(service),
+        "affinity_seconds": affinity_seconds_of(service),
         "is_external_local": external_local,
         "is_internal_local": spec.internal_traffic_policy == "Local",
         "hints": next(
@@ -180,7 +180,8 @@ def _of_the_service(service: Service, family: IpFamily) -> dict[str, Any]:
     }
 
 
-def _affinity_seconds(service: Service) -> int:
+def affinity_seconds_of(service: Service) -> int:
+    """Return the timeout of a Service's session affinity, or 0 if it has none."""
     if service.spec.session_affinity != "ClientIP":
         return 0
     config = service.spec.session_affinity_config

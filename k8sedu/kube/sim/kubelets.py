@@ -61,12 +61,16 @@ class Kubelets:
     def start(self) -> None:
         """Start every kubelet, which registers its node."""
         for number in range(1, self.cluster.settings.nodes + 1):
-            self.join(f"node-{number}", number)
+            self.join(self.node_name(number), number)
         self.cluster.listen(
             self.name, self.sync_caches, (Pod,), stream(self.cluster.seed, self.name)
         )
         self.disks.start()
         self.sync_caches()
+
+    def node_name(self, number: int) -> str:
+        """Return the name of one of the nodes with which the cluster starts."""
+        return f"node-{number}"
 
     def rejoin(self, objects: Mapping[bytes, bytes]) -> None:
         """Add the additional nodes among the stored objects of an earlier cluster, because their

@@ -3,7 +3,8 @@ keep sending requests.
 
 Read in this order:
 
-1. `plan`, `settings`, `service`: the events, the settings, and the Service
+1. `plan`, `settings`, `service`, `manifests`, `runs`: the script, the settings, the Service, and
+   how a run is made of them
 2. `cluster`: the cluster of `kube.sim`, adapted to one Service; `proxies`, `clients`, `people`,
    `recording`: its parts
 3. `measures`: how long nodes sent packets to dead Pods, and the results of the requests
@@ -17,18 +18,24 @@ from __future__ import annotations
 
 from collections.abc import Iterable
 from pathlib import Path
+from typing import TYPE_CHECKING, Any
 
+from k8sedu.kube.proxy.example_service import EXAMPLE
 from k8sedu.kube.proxy.node import ModeName
 from k8sedu.kube.proxy.sim.measures import StaleWindow, Summary, stale_windows, summary
-from k8sedu.kube.proxy.sim.plan import PlanError, PlannedEvent, read_plan
+from k8sedu.kube.proxy.sim.plan import PlanError, PlannedEvent, read_plan, read_script
 from k8sedu.kube.proxy.sim.published import PUBLISHED, Published, published_seconds
+from k8sedu.kube.proxy.sim.runs import MARGIN_MS, RERUNS, Parameters, run
 from k8sedu.kube.proxy.sim.scaling import Cost, scaling
-from k8sedu.kube.proxy.sim.scenario import scenario_of, told
+from k8sedu.kube.proxy.sim.scenario import scenario_of
 from k8sedu.kube.proxy.sim.settings import ProxyRunError, RunSettings
-from k8sedu.limits import check_numbers
-from k8sedu.sim.recorder import Recorder
+from k8sedu.sim.durations import Duration, covering_ms, read_duration_ms
+from k8sedu.sim.faults import OneOrMoreFaults
 from k8sedu.sim.scenario import Scenario
 from k8sedu.trace import Trace
+
+if TYPE_CHECKING:
+    from k8sedu.kube.proxy.sim.manifests import Manifests
 
 __all__ = [
     "PUBLISHED",
@@ -43,6 +50,7 @@ __all__ = [
     "compare_modes",
     "published_seconds",
     "read_plan",
+    "rerun",
     "run_scenario",
     "scaling",
     "scenario_of",
@@ -54,21 +62,42 @@ __all__ = [
 USUAL = ("at 1000 kill web-1",)
 MODES_IN_ORDER: tuple[ModeName, ...] = ("userspace", "iptables", "ipvs", "nftables")
 """The modes in the order of their introduction."""
+rerun = RERUNS.rerun
+
+
+class _DefaultNumber(int):
+    """A default that yields to manifests and scripts, unlike the same number from the caller."""
+
+
+class _DefaultText(str):
+    """The same for a text."""
+
+    __slots__ = ()
+
+
+_THREE = _DefaultNumber(3)
+_SIX_SECONDS = _DefaultNumber(6_000)
+_ZERO = _DefaultNumber(0)
+_TCP = _DefaultText("TCP")
+_CLUSTER = _DefaultText("Cluster")
 
 
 def simulate(
-    plan: Iterable[str] = USUAL,
+    script: OneOrMoreFaults = USUAL,
     *,
+    objects: Manifests | None = None,
+    service_name: str | None = None,
+    duration: Duration | None = None,
     mode: ModeName = "iptables",
-    nodes: int = 3,
-    pods: int = 3,
+    nodes: int = _THREE,
+    pods: int = _THREE,
     seed: int = 0,
-    duration_ms: int = 6_000,
+    duration_ms: int = _SIX_SECONDS,
     requests_per_s: int = 10,
     keep_open: int = 1,
-    protocol: str = "TCP",
-    affinity_seconds: int = 0,
-    internal_policy: str = "Cluster",
+    protocol: str = _TCP,
+    affinity_seconds: int = _ZERO,
+    internal_policy: str = _CLUSTER,
     scheduler: str = "rr",
     endpoints_delay_ms: tuple[int, int] = (50, 150),
     watch_delay_ms: tuple[int, int] = (10, 60),
@@ -77,23 +106,31 @@ def simulate(
     grace_ms: int = 2_000,
     start_ms: int = 1_500,
     outside_per_s: int = 0,
+    external_policy: str | None = None,
+    faults: OneOrMoreFaults | None = None,
     frames: bool = True,
 ) -> Trace:
-    """Simulate a small cluster with one Service, and run the events of a plan in it.
+    """Simulate a small cluster with one Service, and run a script in it.
 
-    >>> trace = simulate(["at 1000 kill web-1"], duration_ms=3_000, requests_per_s=20)
+    >>> trace = simulate("at 1s kill web-1", duration="3s", requests_per_s=20)
     >>> [step.kind for step in trace if step.kind in {"kill", "endpoints_changed"}]
     ['kill', 'endpoints_changed']
     >>> summary(trace).lost > 0
     True
 
     Args:
-        plan: the events of Pods, in the format of `sim.plan`.
+        script: lines with `kill`, `delete`, `start`, `unready` or `ready` and Pods, `scale 5`, or
+            `rollout`. Without a script, `faults` and `objects`, `web-1` dies after one second.
+        objects: manifests, as text, paths or objects. The run takes a Service with its first port,
+            its ready Pods and the nodes from them; a setting that you pass overrides them. Pods
+            without a `nodeName` go to the nodes in turn. Addresses, probes and hooks are not read.
+        service_name: which Service to use, if `objects` has several.
+        duration: such as "10s"; by default 6 s, or until 3 s after a line beyond that.
         mode: the mode of kube-proxy on every node.
-        nodes: the number of nodes. Each has one client Pod: `client-1` on `node-1` and so on.
+        nodes: the number of nodes. Each has one client Pod, such as `client-1`.
         pods: the number of Pods, `web-1` …, on the nodes in turn.
         seed: the seed of all delays and random choices.
-        duration_ms: how long the run lasts.
+        duration_ms: the duration as a number.
         requests_per_s: new connections of each client.
         keep_open: number of long-lived connections of each client.
         protocol: TCP or UDP.
@@ -106,55 +143,47 @@ def simulate(
         min_sync_ms: the minimum time between two syncs of a node, with a burst of two.
         services: the total number of Services in the cluster, which determines the duration of a
             sync, based on published measurements.
-        grace_ms: how long a deleted Pod still serves.
+        grace_ms: how long a deleted Pod still serves, as with a preStop sleep.
         start_ms: how long a new Pod takes to become ready.
-        outside_per_s: new connections of a client outside the cluster, to a NodePort on `node-1`.
-            With 0, the Service has no NodePort.
+        outside_per_s: new connections of a client outside the cluster, to the NodePort.
+        external_policy: Cluster or Local. If it is set here or in `objects`, outside connections
+            enter at every node in turn, and otherwise at `node-1`.
+        faults: more lines of the script.
         frames: whether each step keeps the state after it, which pictures need.
 
     Raises:
         PlanError, ProxyRunError: a line or a setting is not valid.
     """
-    # The laboratory needs only the Service, and opens sooner without a whole cluster.
-    from k8sedu.kube.proxy.sim.cluster import ServiceCluster
-    from k8sedu.kube.proxy.sim.people import People
-
-    settings = RunSettings(
-        mode,
-        nodes,
-        pods,
-        duration_ms,
-        requests_per_s,
-        keep_open,
-        protocol,
-        affinity_seconds,
-        internal_policy,
-        scheduler,
-        endpoints_delay_ms,
-        watch_delay_ms,
-        min_sync_ms,
-        services,
-        grace_ms,
-        start_ms,
-        outside_per_s,
-    )
-    check_numbers(seed=seed, settings=settings)
+    given: dict[str, Any] = {
+        name: value
+        for name, value in locals().items()
+        if name in RunSettings._fields
+        and not isinstance(value, _DefaultNumber | _DefaultText | None)
+    }
+    if script is USUAL and (objects is not None or faults is not None):
+        script = ()
+    plan = read_script(script) + read_script(faults or ())
+    length_ms = read_duration_ms(duration, given.get("duration_ms"))
+    if length_ms is None:
+        usual_ms = RunSettings().duration_ms
+        late = (fault for fault in plan if fault.at_us >= 1_000 * usual_ms)
+        length_ms = covering_ms(late, least_ms=usual_ms, margin_ms=MARGIN_MS)
+    given["duration_ms"] = length_ms
+    settings = RunSettings(**given)
     settings.check()
-    events = read_plan(plan)
-    late = next((event for event in events if event.at_us >= 1_000 * duration_ms), None)
-    if late is not None:
-        raise ProxyRunError(
-            f"{str(late)!r} is after the end of the run at {duration_ms} ms; use an earlier time"
-            " or a longer duration_ms"
-        )
-    parameters = {**settings.recorded(), "plan": tuple(map(str, events))}
-    recorder = Recorder("kube.proxy", seed=seed, parameters=parameters, frames=frames)
-    cluster = ServiceCluster(settings, recorder, seed=seed)
-    People(cluster).plan(events)
-    with recorder.running(duration_ms * 1_000):
-        cluster.run(until_ms=duration_ms)
-    cluster.recording.note("end", "cluster")
-    return recorder.trace()
+    topology = EXAMPLE
+    if objects is not None:
+        from k8sedu.kube.proxy.sim.manifests import read_manifests
+
+        topology, implied = read_manifests(objects, name=service_name, nodes=given.get("nodes"))
+        settings = implied._replace(**given)
+        if outside_per_s and not settings.external_policy:
+            raise ProxyRunError(
+                f"the Service {topology.name} has the type ClusterIP, expected NodePort or"
+                " LoadBalancer for outside_per_s"
+            )
+    parameters = Parameters(settings, topology, plan, round(length_ms * 1_000))
+    return run(parameters.checked(), seed=seed, frames=frames)
 
 
 def run_scenario(scenario: Scenario | str | Path, *, frames: bool = True) -> Trace:
@@ -163,12 +192,11 @@ def run_scenario(scenario: Scenario | str | Path, *, frames: bool = True) -> Tra
     Raises:
         ScenarioError, PlanError, ProxyRunError: a line, a setting or a fault is not valid.
     """
-    lines, settings = told(scenario)
-    return simulate(lines, frames=frames, **settings)  # type: ignore[arg-type]  # their names are checked, and simulate checks them
+    return RERUNS.run_scenario(scenario, frames=frames)
 
 
 def compare_modes(
-    plan: Iterable[str] = USUAL,
+    plan: OneOrMoreFaults = USUAL,
     *,
     modes: Iterable[ModeName] = MODES_IN_ORDER,
     seed: int = 0,
@@ -177,5 +205,5 @@ def compare_modes(
     """Run the same plan with the same seed in several modes. Return mode → trace. Further arguments
     are those of `simulate`.
     """
-    lines = tuple(plan)
+    lines = plan if plan is USUAL else read_script(plan)
     return {mode: simulate(lines, mode=mode, seed=seed, **settings) for mode in modes}  # type: ignore[arg-type]  # passed on as they are

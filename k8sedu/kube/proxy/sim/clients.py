@@ -7,14 +7,15 @@ Each packet follows the rules of its own node. The chosen Pod may no longer exis
 from __future__ import annotations
 
 from collections.abc import Generator
+from itertools import count
 from typing import Any, Protocol
 
 import simpy
 
-from k8sedu.kube.proxy.example_service import ADDRESS, NODE_PORT, OUTSIDE, PORT
+from k8sedu.kube.proxy.example_service import ADDRESS, OUTSIDE
 from k8sedu.kube.proxy.node import route
 from k8sedu.kube.proxy.packet import Packet, Walk
-from k8sedu.kube.proxy.sim.proxies import ModeContext
+from k8sedu.kube.proxy.sim.proxies import ModeContext, ModeProxy
 from k8sedu.kube.proxy.sim.recording import Recording
 from k8sedu.kube.sim.nodes import pod_network
 from k8sedu.sim.seeds import stream
@@ -87,7 +88,7 @@ class Client:
             yield self.cluster.env.timeout(1_000_000 // max(1, self.given.requests_per_s))
 
     def _packet(self, port: int) -> Packet:
-        return Packet(self.ip, port, ADDRESS, PORT, self.given.protocol)  # type: ignore[arg-type]  # checked
+        return Packet(self.ip, port, ADDRESS, self.cluster.topology.port, self.given.protocol)  # type: ignore[arg-type]  # checked
 
     def _walk(self, packet: Packet) -> Walk:
         return route(
@@ -116,7 +117,7 @@ class Client:
 
 
 class OutsideClient(Client):
-    """A client outside the cluster, which opens connections to the NodePort of one node."""
+    """A client outside the cluster, which opens connections to the NodePort."""
 
     def __init__(self, cluster: RequestContext, node: str) -> None:
         super().__init__(cluster, node)
@@ -124,11 +125,24 @@ class OutsideClient(Client):
         self.ip = OUTSIDE
         self.times = stream(cluster.seed, self.name)
         self.choices = stream(cluster.seed, node, "kernel", self.name)
+        self._turns = count()
 
     def start(self) -> None:
         """Start opening connections."""
         self.cluster.env.process(self._asking(self.given.outside_per_s))
 
     def _packet(self, port: int) -> Packet:
+        if self.given.external_policy:
+            self.node = self._next_node()
         node_ip = self.node.node.settings.node_ip
-        return super()._packet(port)._replace(destination=node_ip, destination_port=NODE_PORT)
+        node_port = self.cluster.topology.node_port
+        return super()._packet(port)._replace(destination=node_ip, destination_port=node_port)
+
+    def _next_node(self) -> ModeProxy:
+        """Return the nodes in turn. A load balancer skips those that fail its health check, which
+        takes no time here.
+        """
+        nodes = list(self.cluster.nodes.values())
+        if self.cluster.topology.has_load_balancer and self.given.external_policy == "Local":
+            nodes = [node for node in nodes if node.has_ready_pod()] or nodes
+        return nodes[next(self._turns) % len(nodes)]

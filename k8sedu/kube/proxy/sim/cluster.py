@@ -12,10 +12,11 @@ from __future__ import annotations
 
 from collections.abc import Callable, Mapping
 from random import Random
-from typing import Any
+from typing import Any, cast
 
 from k8sedu.kube.api.objects import Pod, Service
 from k8sedu.kube.controllers.registry import CONTROLLERS
+from k8sedu.kube.proxy.example_service import EXAMPLE, Topology
 from k8sedu.kube.proxy.packet import Protocol
 from k8sedu.kube.proxy.sim.clients import Client, OutsideClient
 from k8sedu.kube.proxy.sim.proxies import ModeProxies, ModeProxy
@@ -24,6 +25,7 @@ from k8sedu.kube.proxy.sim.service import GATE, web_pod, web_service
 from k8sedu.kube.proxy.sim.settings import RunSettings
 from k8sedu.kube.sim.cluster import Cluster
 from k8sedu.kube.sim.controller_manager import ControllerManager, Make
+from k8sedu.kube.sim.kubelets import Kubelets
 from k8sedu.kube.sim.nodes import pod_network
 from k8sedu.kube.sim.settings import Settings
 from k8sedu.sim.recorder import Recorder
@@ -32,6 +34,15 @@ TAKEN = (*range(2, 10), 200)
 """Host numbers in each node's network that the Service's Pods do not use. The first ones belong to
 system Pods, and the last one belongs to the client.
 """
+
+
+class NamedKubelets(Kubelets):
+    """Kubelets whose nodes have the names from the manifests."""
+
+    def node_name(self, number: int) -> str:
+        """Return the name in the manifests, if they have so many nodes."""
+        names = cast("ServiceCluster", self.cluster).topology.nodes
+        return names[number - 1] if number <= len(names) else super().node_name(number)
 
 
 class ServiceCluster(Cluster):
@@ -45,11 +56,17 @@ class ServiceCluster(Cluster):
     """
 
     RECORDING, PROXIES = Recording, ModeProxies
+    KUBELETS = NamedKubelets
     PROGRAMS = (ControllerManager,)
     recording: Recording
 
-    def __init__(self, given: RunSettings, recorder: Recorder, *, seed: int) -> None:
+    def __init__(
+        self, given: RunSettings, recorder: Recorder, *, seed: int, topology: Topology = EXAMPLE
+    ) -> None:
         self.given = given
+        self.topology = topology
+        self.next_number = 1
+        """The number in the name of the next Pod."""
         self.nodes: dict[str, ModeProxy] = {}
         settings = Settings(
             nodes=given.nodes,
@@ -82,11 +99,19 @@ class ServiceCluster(Cluster):
                 self._protocol,
                 affinity_seconds=self.given.affinity_seconds,
                 internal_policy=self.given.internal_policy,
-                external_policy="Cluster" if self.given.outside_per_s else "",
+                external_policy=self.given.external_policy
+                or ("Cluster" if self.given.outside_per_s else ""),
+                topology=self.topology,
             )
         )
-        for number in range(1, self.given.pods + 1):
-            self.create_pod(f"web-{number}", number)
+        for name in self.topology.pods[: self.given.pods]:
+            self.create_pod(name)
+        for _ in range(self.given.pods - len(self.topology.pods)):
+            self.create_pod(self.next_name())
+
+    def next_name(self) -> str:
+        """Return the name for another Pod."""
+        return f"{self.topology.pod_prefix}-{self.next_number}"
 
     def settle(self) -> None:
         """Run the cluster until every node knows the Service and its Pods."""
@@ -111,11 +136,16 @@ class ServiceCluster(Cluster):
         """Create an object as a user."""
         return self.connect("kubectl").create(found, now_ms=self.now_ms)
 
-    def create_pod(self, name: str, number: int) -> None:
-        """Create a Pod of the Service on the node that its number determines. Before the run
-        begins, a new Pod starts immediately.
+    def create_pod(self, name: str, number: int = 0) -> None:
+        """Create a Pod of the Service on the node that the manifests or its number determine.
+        Before the run begins, a new Pod starts immediately.
         """
-        node = list(self.kubelets.on)[(number - 1) % len(self.kubelets.on)]
+        placed = dict(zip(self.topology.pods, self.topology.pod_nodes, strict=False))
+        # The Pods of a StatefulSet count from 0, and the first must not use up a number.
+        is_first = name in placed and name.endswith("-0")
+        number = number or number_in(name) or (0 if is_first else self.next_number)
+        self.next_number = max(self.next_number, number + 1)
+        node = placed.get(name) or list(self.kubelets.on)[(number - 1) % len(self.kubelets.on)]
         self.create(web_pod(name, node, grace_s=-(-self.given.grace_ms // 1_000)))
         pod, kubelet = self.open_gate(name, is_open=True), self.kubelets.on[node]
         if self.recording.has_begun:
@@ -139,3 +169,9 @@ class ServiceCluster(Cluster):
     @property
     def _protocol(self) -> Protocol:
         return "UDP" if self.given.protocol == "UDP" else "TCP"
+
+
+def number_in(name: str) -> int:
+    """Return the number at the end of a Pod's name, or 0."""
+    last = name.rpartition("-")[2]
+    return int(last) if last.isdecimal() else 0

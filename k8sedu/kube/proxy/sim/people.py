@@ -4,16 +4,15 @@ from __future__ import annotations
 
 from collections.abc import Iterable
 from functools import partial
-from typing import TYPE_CHECKING
 
 from k8sedu.kube.api.objects import Pod
 from k8sedu.kube.controllers.services.pod_endpoints import is_ready
+from k8sedu.kube.proxy.faults import FAULTS, SYSTEM
 from k8sedu.kube.proxy.sim.clients import Process
+from k8sedu.kube.proxy.sim.cluster import ServiceCluster, number_in
 from k8sedu.kube.proxy.sim.plan import PlannedEvent
 from k8sedu.kube.proxy.sim.settings import ProxyRunError
-
-if TYPE_CHECKING:
-    from k8sedu.kube.proxy.sim.cluster import ServiceCluster
+from k8sedu.sim.faults import Fault
 
 LOOK_AGAIN_US = 10_000
 
@@ -23,61 +22,62 @@ class People:
 
     def __init__(self, cluster: ServiceCluster) -> None:
         self.cluster, self.connection = cluster, cluster.connect("kubectl")
-        self._next_number = cluster.given.pods + 1
 
-    def plan(self, events: Iterable[PlannedEvent]) -> None:
+    def plan(self, events: Iterable[Fault | PlannedEvent]) -> None:
         """Schedule every line of the plan."""
         for event in events:
             self.cluster.later(event.at_us, partial(self.do, event))
 
-    def do(self, event: PlannedEvent) -> None:
+    def do(self, event: Fault | PlannedEvent) -> None:
         """Execute one line."""
-        if event.kind == "rollout":
-            self.cluster.env.process(self._roll_out())
-        elif event.kind == "scale":
-            self._scale(event.size)
-        elif event.kind == "start":
-            self.start(event.pod)
-        else:
-            self._change(event.kind, self._running(event))
+        fault = event if isinstance(event, Fault) else Fault.parse(str(event), SYSTEM)
+        try:
+            FAULTS.do(self, fault)
+        except ProxyRunError as error:
+            raise ProxyRunError(f"{fault.format(SYSTEM)!r}: {error}") from None
 
-    def _change(self, kind: str, pod: Pod) -> None:
-        if kind == "delete":
-            self.delete(pod)
-        elif kind == "kill":
-            self.cluster.recording.died(pod)
-            self.cluster.kubelets.on[pod.spec.node_name].kill(pod)
-        else:
-            self.cluster.open_gate(pod.name, is_open=kind == "ready")
+    def kill(self, name: str) -> None:
+        """Let a Pod die."""
+        pod = self._running(name)
+        self.cluster.recording.died(pod)
+        self.cluster.kubelets.on[pod.spec.node_name].kill(pod)
 
-    def _running(self, event: PlannedEvent) -> Pod:
+    def terminate(self, name: str) -> None:
+        """Delete a Pod gracefully."""
+        self.delete(self._running(name))
+
+    def set_readiness(self, name: str, *, is_ready: bool) -> None:
+        """Let a Pod's readiness probe pass or fail."""
+        self.cluster.open_gate(self._running(name).name, is_open=is_ready)
+
+    def roll_out(self) -> None:
+        """Begin to replace every Pod."""
+        self.cluster.env.process(self._roll_out())
+
+    def _running(self, name: str) -> Pod:
         running = {
             pod.name: pod
             for pod in self.pods()
             if pod.key in self.cluster.kubelets.on[pod.spec.node_name].runs
         }
-        if event.pod not in running:
+        if name not in running:
             names = ", ".join(running) or "none"
-            raise ProxyRunError(
-                f"{str(event)!r}: {event.pod} is not running at that time; running: {names}"
-            )
-        return running[event.pod]
+            raise ProxyRunError(f"{name} is not running at that time; running: {names}")
+        return running[name]
 
     # -- Pods --------------------------------------------------------------------------------------
 
     def pods(self) -> list[Pod]:
         """Return the Pods that have not failed, sorted by the number in their name."""
         pods = (pod for pod in self.connection.list("pods").items if pod.status.phase != "Failed")
-        return sorted(pods, key=lambda pod: _number(pod.name))
+        return sorted(pods, key=lambda pod: number_in(pod.name))
 
     def start(self, name: str) -> None:
         """Create a Pod, after removing the remains of an older one with the same name."""
         for old in self.connection.list("pods").items:
             if old.name == name:
                 self.delete(old, grace_period_s=0)
-        number = _number(name) or self._next_number
-        self._next_number = max(self._next_number, number + 1)
-        self.cluster.create_pod(name, number)
+        self.cluster.create_pod(name)
 
     def delete(self, pod: Pod, **options: int) -> None:
         """Delete a Pod as kubectl does."""
@@ -85,12 +85,13 @@ class People:
             Pod, pod.name, namespace=pod.namespace, now_ms=self.cluster.now_ms, **options
         )
 
-    def _scale(self, count: int) -> None:
+    def scale(self, count: int) -> None:
+        """Create or delete Pods until there are this many."""
         wanted = [pod for pod in self.pods() if not pod.metadata.deletion_timestamp]
         for pod in reversed(wanted[count:]):
             self.delete(pod)
         for _ in range(count - len(wanted)):
-            self.start(f"web-{self._next_number}")
+            self.start(self.cluster.next_name())
 
     def _roll_out(self) -> Process:
         """Replace every running Pod, one after another."""
@@ -99,7 +100,7 @@ class People:
             for pod in self.pods()
             if pod.status.phase == "Running" and not pod.metadata.deletion_timestamp
         ]:
-            name = f"web-{self._next_number}"
+            name = self.cluster.next_name()
             self.start(name)
             while not any(pod.name == name and is_ready(pod) for pod in self.pods()):
                 yield self.cluster.env.timeout(LOOK_AGAIN_US)
@@ -108,8 +109,3 @@ class People:
                 for pod in self.pods()
             ):
                 self.delete(old)
-
-
-def _number(name: str) -> int:
-    last = name.rpartition("-")[2]
-    return int(last) if last.isdigit() else 0

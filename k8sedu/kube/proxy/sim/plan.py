@@ -1,28 +1,49 @@
-"""What happens to the Pods during a run, as lines of text with a time in milliseconds.
-
-at 1000 kill web-1       it dies immediately
-at 1000 delete web-1     it terminates: it still serves for a while, then it is removed
-at 1000 start web-4      a new or replaced Pod; it gets a new address, and becomes ready later
-at 1000 unready web-1    its readiness probe fails; it still responds to requests
-at 1000 ready web-1      the probe succeeds again
-at 1000 scale 5          start new Pods, or delete those with the highest numbers
-at 1000 rollout          replace every Pod: a new one is ready before an old one is deleted
-"""
+"""The plan of a run: the faults of its script, sorted by time; see `kube.proxy.faults`."""
 
 from __future__ import annotations
 
 from collections.abc import Iterable
 from typing import NamedTuple
 
-from k8sedu.errors import K8sEduError
-from k8sedu.limits import PROXY_PODS, check_digits
+from k8sedu.kube.proxy.faults import FAULTS, POD, SYSTEM
+from k8sedu.limits import PROXY_PODS
+from k8sedu.sim.faults import Fault, FaultError, OneOrMoreFaults, read_faults, script_lines
+from k8sedu.sim.grammar import format_ms, split_script
 
-NEEDS_POD = ("kill", "delete", "start", "unready", "ready")
-FORMS = "at MS kill|delete|start|unready|ready POD, at MS scale N, or at MS rollout"
+NEEDS_POD = tuple(kind.name for kind in FAULTS if POD in kind.parts)
+FORMS = ", ".join(kind.usage() for kind in FAULTS)
 
 
-class PlanError(K8sEduError, ValueError):
+class PlanError(FaultError, ValueError):
     """Raised if a line of a plan is not valid."""
+
+
+def read_script(script: OneOrMoreFaults, *, start_us: int = 0) -> tuple[Fault, ...]:
+    """Return the faults of a script, sorted by time.
+
+    Raises:
+        PlanError: a line is not valid.
+    """
+    try:
+        lines = (part for line in script_lines(script) for part in split_script(_text_of(line)))
+        faults = read_faults(lines, SYSTEM, start_us=start_us)
+    except FaultError as error:
+        raise PlanError(str(error)) from None
+    if any(fault.kind == "request" for fault in faults):
+        return read_script(faults)
+    for fault in faults:
+        if fault.kind == "scale":
+            PROXY_PODS.check("the number of Pods after 'scale'", fault.arguments.size)
+    return tuple(sorted(faults, key=lambda fault: fault.at_us))
+
+
+def _text_of(line: Fault | str) -> str:
+    if isinstance(line, str):
+        return line
+    if line.kind == "request":
+        return f"at {format_ms(line.at_us)} {line.arguments.data}"
+    # A shared kind, such as `crash`, calls its target a node.
+    return line.format(SYSTEM if line.kind in FAULTS.kinds else "")
 
 
 class PlannedEvent(NamedTuple):
@@ -35,38 +56,14 @@ class PlannedEvent(NamedTuple):
 
     def __str__(self) -> str:
         argument = self.pod or (str(self.size) if self.kind == "scale" else "")
-        return f"at {self.at_us // 1_000} {self.kind} {argument}".rstrip()
+        return f"at {format_ms(self.at_us)} {self.kind} {argument}".rstrip()
 
 
 def read_plan(lines: Iterable[str]) -> tuple[PlannedEvent, ...]:
-    """Parse a plan. Return its events sorted by time.
+    """Return the result of `read_script` as events.
 
-    >>> [str(found) for found in read_plan(["at 2000 rollout", "at 500 kill web-1", "# nothing"])]
+    >>> [str(event) for event in read_plan(["at 2s rollout", "at 500 kill web-1", "# nothing"])]
     ['at 500 kill web-1', 'at 2000 rollout']
-
-    Raises:
-        PlanError: a line is not valid; the error contains its number.
     """
-    lines = lines.splitlines() if isinstance(lines, str) else lines
-    stripped = ((number, line.partition("#")[0].split()) for number, line in enumerate(lines, 1))
-    return tuple(
-        sorted(
-            (_read(words, number) for number, words in stripped if words),
-            key=lambda found: found.at_us,
-        )
-    )
-
-
-def _read(words: list[str], number: int) -> PlannedEvent:
-    for word in words:
-        check_digits(word)
-    if len(words) >= 3 and words[0] == "at" and words[1].isdigit():
-        at_us, kind, rest = 1_000 * int(words[1]), words[2], words[3:]
-        if kind in NEEDS_POD and len(rest) == 1:
-            return PlannedEvent(at_us, kind, rest[0])
-        if kind == "scale" and len(rest) == 1 and rest[0].isdigit():
-            PROXY_PODS.check(f"the number of Pods in line {number} of the plan", int(rest[0]))
-            return PlannedEvent(at_us, kind, size=int(rest[0]))
-        if kind == "rollout" and not rest:
-            return PlannedEvent(at_us, kind)
-    raise PlanError(f"line {number} of the plan is {' '.join(words)!r}, expected {FORMS}")
+    faults = read_script(lines)
+    return tuple(PlannedEvent(fault.at_us, fault.kind, **fault.arguments) for fault in faults)

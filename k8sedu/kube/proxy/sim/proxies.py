@@ -17,6 +17,7 @@ from k8sedu.kube.api.objects import EndpointSlice, Service
 from k8sedu.kube.apiserver.server import ApiServer
 from k8sedu.kube.controllers.runtime.informers import Change, Informer
 from k8sedu.kube.proxy.backends import choose
+from k8sedu.kube.proxy.example_service import Topology
 from k8sedu.kube.proxy.node import ProxyNode
 from k8sedu.kube.proxy.sim.scaling import counted
 from k8sedu.kube.proxy.sim.settings import RunSettings
@@ -29,6 +30,7 @@ class ModeContext(ProxyContext, Protocol):
     """The parts of a Service's cluster that its kube-proxies use."""
 
     given: RunSettings
+    topology: Topology
     nodes: dict[str, ModeProxy]
 
     def is_up(self, endpoint: str) -> bool:
@@ -70,6 +72,21 @@ class ModeProxy(Proxy):
             for backend in choose(backends, port, tracker.settings).reachable
         )
 
+    def routes(self) -> dict[str, tuple[str, ...]]:
+        """Return the endpoints for connections from `inside` and from `outside` the cluster."""
+        ((name, port),) = self.tracker.ports.items()
+        choice = choose(self.tracker.backends.get(name, ()), port, self.tracker.settings)
+        sides = {"inside": port.is_internal_local, "outside": port.is_external_local}
+        return {
+            side: tuple(backend.text for backend in (choice.local if is_local else choice.cluster))
+            for side, is_local in sides.items()
+        }
+
+    def has_ready_pod(self) -> bool:
+        """Return whether the node knows of a ready Pod of its own, as its health check reports."""
+        backends = (each for of_port in self.tracker.backends.values() for each in of_port)
+        return any(each.is_ready and each.node_name == self.name for each in backends)
+
     def take(self, change: Change[Any]) -> None:
         """Add a change for the next sync. A change that arrives during a sync waits for the next
         sync.
@@ -109,6 +126,7 @@ class ModeProxy(Proxy):
         record = self.node.sync(now_ms=self.cluster.now_ms)[self.mode]
         self.syncs += 1
         self.rules, written = counted(self.node, self.mode, record)
+        routes: dict[str, Any] = self.routes() if self.cluster.given.external_policy else {}
         self.cluster.recording.note(
             "synced",
             self.name,
@@ -118,6 +136,7 @@ class ModeProxy(Proxy):
             took_ms=self.cluster.given.sync_us // 1_000,
             is_full=self.syncs == 1,
             known=self.known(),
+            **routes,
         )
 
 

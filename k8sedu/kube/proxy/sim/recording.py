@@ -13,7 +13,6 @@ from k8sedu.kube.api.objects import EndpointSlice, Pod
 from k8sedu.kube.api.objects.meta import ApiObject
 from k8sedu.kube.api.objects.service import Endpoint
 from k8sedu.kube.controllers.services.pod_endpoints import is_ready
-from k8sedu.kube.proxy.example_service import TARGET
 from k8sedu.kube.proxy.packet import Step, Walk
 from k8sedu.kube.proxy.sim.proxies import ModeContext, ModeProxy
 from k8sedu.kube.sim.connection import NOTHING, Connection, Verb
@@ -68,7 +67,8 @@ class Recording(ClusterRecording):
                 "endpoints_changed",
                 "controller",
                 endpoints=tuple(
-                    f"{endpoint.addresses[0]}:{TARGET}" for endpoint in self.endpoints()
+                    f"{endpoint.addresses[0]}:{self.cluster.topology.target_port}"
+                    for endpoint in self.endpoints()
                 ),
             )
 

@@ -5,7 +5,7 @@ from __future__ import annotations
 from typing import Any
 
 from k8sedu.kube.api.objects import Pod, Service
-from k8sedu.kube.proxy.example_service import ADDRESS, APP, NODE_PORT, PORT, TARGET
+from k8sedu.kube.proxy.example_service import ADDRESS, APP, EXAMPLE, Topology
 from k8sedu.kube.proxy.packet import Protocol
 from k8sedu.kube.validation.defaults import with_defaults
 
@@ -19,9 +19,17 @@ def web_service(
     affinity_seconds: int = 0,
     internal_policy: str = "Cluster",
     external_policy: str = "",
+    topology: Topology = EXAMPLE,
 ) -> Service:
     """Return the Service of a run. With an `external_policy`, it has a NodePort."""
-    ports = [{"name": "http", "port": PORT, "targetPort": TARGET, "protocol": protocol}]
+    ports = [
+        {
+            "name": topology.port_name,
+            "port": topology.port,
+            "targetPort": topology.target_port,
+            "protocol": protocol,
+        }
+    ]
     spec: dict[str, Any] = {
         "clusterIP": ADDRESS,
         "selector": APP,
@@ -29,14 +37,14 @@ def web_service(
         "internalTrafficPolicy": internal_policy,
     }
     if external_policy:
-        ports[0]["nodePort"] = NODE_PORT
+        ports[0]["nodePort"] = topology.node_port
         spec |= {"type": "NodePort", "externalTrafficPolicy": external_policy}
     if affinity_seconds:
         spec |= {
             "sessionAffinity": "ClientIP",
             "sessionAffinityConfig": {"clientIP": {"timeoutSeconds": affinity_seconds}},
         }
-    metadata = {"name": "web", "namespace": "default"}
+    metadata = {"name": topology.name, "namespace": "default"}
     return with_defaults(
         Service.of({"apiVersion": "v1", "kind": "Service", "metadata": metadata, "spec": spec})
     )

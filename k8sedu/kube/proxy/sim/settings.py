@@ -2,12 +2,13 @@
 
 from __future__ import annotations
 
+from numbers import Real
 from typing import NamedTuple
 
 from k8sedu.errors import K8sEduError
 from k8sedu.kube.proxy.node import MODES
 from k8sedu.kube.proxy.sim.published import published_seconds
-from k8sedu.limits import PROXY_DURATION, PROXY_NODES, PROXY_PODS
+from k8sedu.limits import PROXY_DURATION, PROXY_NODES, PROXY_PODS, check_numbers
 from k8sedu.loading.settings_classes import documents_fields
 
 
@@ -38,8 +39,9 @@ class RunSettings(NamedTuple):
             sync, based on published measurements.
         grace_ms: How long a deleted Pod still serves.
         start_ms: How long a new Pod takes to become ready.
-        outside_per_s: New connections of a client outside the cluster, to a NodePort on `node-1`.
-            With 0, the Service has no NodePort.
+        outside_per_s: New connections of a client outside the cluster, to the NodePort.
+        external_policy: Cluster or Local; outside connections then enter at every node in turn.
+            Without it, they all enter at `node-1`, as with Cluster.
     """
 
     mode: str = "iptables"
@@ -59,9 +61,15 @@ class RunSettings(NamedTuple):
     grace_ms: int = 2_000
     start_ms: int = 1_500
     outside_per_s: int = 0
+    external_policy: str = ""
 
     def check(self) -> None:
         """Raise ProxyRunError if a setting is not valid."""
+        check_numbers(settings=self)
+        if self.external_policy not in {"", "Cluster", "Local"}:
+            raise ProxyRunError(
+                f"external_policy is {self.external_policy!r}, expected Cluster or Local"
+            )
         if self.mode not in MODES:
             raise ProxyRunError(f"mode is {self.mode!r}, expected one of {', '.join(MODES)}")
         if self.protocol not in {"TCP", "UDP"}:
@@ -83,22 +91,26 @@ class RunSettings(NamedTuple):
             "start_ms": (0, 60_000),
         }
         for name, (least, most) in limits.items():
-            if not least <= getattr(self, name) <= most:
-                raise ProxyRunError(f"{name} is {getattr(self, name)}, expected {least} to {most}")
+            value = getattr(self, name)
+            if not isinstance(value, Real) or not least <= float(value) <= most:
+                raise ProxyRunError(f"{name} is {value!r}, expected {least} to {most}")
         for name in ("endpoints_delay_ms", "watch_delay_ms"):
-            first, last = getattr(self, name)
-            if not 0 <= first <= last:
-                raise ProxyRunError(
-                    f"{name} is {(first, last)}, expected two times, the smaller one first"
-                )
+            match getattr(self, name):
+                case [Real() as first, Real() as last] if 0 <= float(first) <= float(last):
+                    pass
+                case span:
+                    raise ProxyRunError(
+                        f"{name} is {span!r}, expected two times, the smaller one first"
+                    )
 
     def recorded(self) -> dict[str, object]:
         """Return the settings that a trace records. The outside client is among them only if there
         is one, so that runs without it keep their digests.
         """
         settings = self._asdict()
-        if not self.outside_per_s:
-            del settings["outside_per_s"]
+        for name in ("outside_per_s", "external_policy"):
+            if not settings[name]:
+                del settings[name]
         return settings
 
     @property

@@ -27,15 +27,20 @@ RULE_MENU = "rule"
 
 
 def routing_scene(
-    routing: Routing, form: Form = PAGE, *, pod_menu: PodMenu | None = None, **fields: Any
+    routing: Routing,
+    form: Form = PAGE,
+    *,
+    pod_menu: PodMenu | None = None,
+    rule_menu: str | None = RULE_MENU,
+    **fields: Any,
 ) -> Scene:
     """Draw one moment of a Service.
 
     Args:
         routing: the moment.
         form: the paper.
-        pod_menu: in a lab, the function from a Pod to the name of its menu. Each rule then has the
-            menu `RULE_MENU`.
+        pod_menu: in a lab, the function from a Pod to the name of its menu.
+        rule_menu: the menu that each rule then has.
         fields: further fields of `Scene`, such as the caption.
     """
     layout = layout_of(
@@ -46,7 +51,7 @@ def routing_scene(
         routing_pods.grounds(rows.nodes, routing.node, routing.node_ip, layout),
         *_objects(routing, rows, layout),
         *_clients(routing, layout),
-        *_rules(routing, rows, layout, RULE_MENU if pod_menu else None),
+        *_rules(routing, rows, layout, rule_menu if pod_menu else None),
         *_pods(routing, rows, layout, pod_menu),
         *routing_traffic.lines(routing, rows, layout),
         *routing_traffic.dots(routing, rows, layout),

@@ -6,18 +6,21 @@ from __future__ import annotations
 
 from collections.abc import Callable, Iterator, Mapping, Sequence
 from itertools import pairwise
+from operator import attrgetter
 from typing import Any, Literal
 
 import pandas as pd
 
+from k8sedu.kube.proxy.faults import FAULTS
 from k8sedu.kube.proxy.frames import frame_of
 from k8sedu.kube.proxy.packet import socket_of
 from k8sedu.kube.proxy.views.failover import windows
-from k8sedu.kube.proxy.views.routing_scene import routing_scene
+from k8sedu.kube.proxy.views.routing_scene import PodMenu, routing_scene
 from k8sedu.kube.proxy.views.routing_words import OUTCOMES, explanation
 from k8sedu.kube.proxy.views.run_routing import Moment, moments
 from k8sedu.kube.proxy.views.run_slides import result, slides
 from k8sedu.language import Words, plural
+from k8sedu.sim.kinds import fill_caption
 from k8sedu.stage.document import Band, Document, Frame, Jump, LazyFrames, Mark
 from k8sedu.stage.forms import PAGE, PHONE, Form
 from k8sedu.stage.frame_progress import with_progress
@@ -29,6 +32,7 @@ def film(
     trace: Trace,
     *,
     node: str | None = None,
+    only: str | None = None,
     language: str | None = None,
     theme: Literal["auto", "light", "dark"] = "auto",
     **more: Any,
@@ -39,23 +43,25 @@ def film(
         trace: a run of `kube.proxy.simulate`.
         node: the node whose client and rules are drawn; by default, the one that lost the most
             connections. A row below it summarizes the other nodes.
+        only: the same as `node`, under the name that all runs use.
         language: "en" or "zh"; by default, the chosen one.
         theme: the color theme.
-        more: additional arguments of `Document`.
+        more: additional arguments of `Document`. A Pod has the one of `menus` that its state names.
 
     Raises:
         WalkError: the trace is not a run of `kube.proxy.simulate`, has no frames, or has no such
             node.
     """
-    shown = moments(trace, node)
+    shown = moments(trace, node or only)
     pods = addresses(trace)
+    menu = attrgetter("state") if "menus" in more else None
     mode = trace.parameters.mode
     more.setdefault("title", Words(f"Service routing: {mode}", f"Service 路由：{mode}"))
     more.setdefault("lecture", slides(shown, more["title"]))
-    more.setdefault("phone", LazyFrames(len(shown), lambda: _frames(shown, pods, PHONE)))
+    more.setdefault("phone", LazyFrames(len(shown), lambda: _frames(shown, pods, PHONE, menu)))
     more.setdefault("spotlight", False)
     return Document(
-        frames=with_progress(_frames(shown, pods, PAGE), len(shown)),
+        frames=with_progress(_frames(shown, pods, PAGE, menu), len(shown)),
         bands=tuple(_bands(trace)),
         marks=_marks(trace),
         jumps=_jumps(tuple(moment.step for moment in shown)),
@@ -68,7 +74,9 @@ def film(
     )
 
 
-def _frames(shown: Sequence[Moment], pods: Mapping[str, str], form: Form) -> Iterator[Frame]:
+def _frames(
+    shown: Sequence[Moment], pods: Mapping[str, str], form: Form, menu: PodMenu | None
+) -> Iterator[Frame]:
     for step, routing in shown:
         if step.kind == "end":
             text = result(routing)
@@ -76,7 +84,8 @@ def _frames(shown: Sequence[Moment], pods: Mapping[str, str], form: Form) -> Ite
             text = explanation(routing)
         else:
             text = caption(step, pods)
-        yield Frame(step.time_us, step.kind, step.actor, routing_scene(routing, form, caption=text))
+        scene = routing_scene(routing, form, caption=text, pod_menu=menu, rule_menu=None)
+        yield Frame(step.time_us, step.kind, step.actor, scene)
 
 
 def _is_routine(step: Step) -> bool:
@@ -110,15 +119,13 @@ def _bands(trace: Trace) -> Iterator[Band]:
 
 
 def _marks(trace: Trace) -> tuple[Mark, ...]:
-    icons = {
-        "kill": ("cross", Words("a Pod dies", "Pod 死亡")),
-        "delete": ("minus", Words("a Pod is deleted", "删除 Pod")),
-        "unready": ("minus", Words("a Pod is no longer ready", "Pod 不再就绪")),
-        "ready": ("check", Words("a Pod becomes ready", "Pod 就绪")),
-        "start": ("plus", Words("a Pod starts", "Pod 启动")),
-        "connection_broken": ("alert", Words("a connection breaks", "连接中断")),
-    }
-    marks = [Mark(step.time_us, *icons[step.kind]) for step in trace if step.kind in icons]
+    icons = {name: (kind.icon, kind.caption) for name, kind in FAULTS.by_step().items()}
+    icons["connection_broken"] = "alert", Words("a connection breaks", "连接中断")
+    marks = []
+    for step in trace:
+        if step.kind in icons:
+            icon, words = icons[step.kind]
+            marks.append(Mark(step.time_us, icon, fill_caption(words, step.actor, {})))
     times = [step.time_us for step in trace if _is_lost(step)]
     # A series of losses has one mark, at its start.
     lost = [
@@ -134,19 +141,9 @@ def _is_lost(step: Step) -> bool:
 
 
 def _jumps(steps: tuple[Step, ...]) -> tuple[Jump, ...]:
+    changes = {*FAULTS.by_step(), "gone", "endpoints_changed"}
     wanted: dict[Words, Callable[[Step], bool]] = {
-        Words("change", "变化"): lambda step: (
-            step.kind
-            in {
-                "kill",
-                "delete",
-                "gone",
-                "start",
-                "ready",
-                "unready",
-                "endpoints_changed",
-            }
-        ),
+        Words("change", "变化"): lambda step: step.kind in changes,
         Words("sync", "同步"): lambda step: step.kind == "synced",
         Words("lost", "丢失"): _is_lost,
     }
@@ -210,26 +207,7 @@ def _asked(detail: Frozen, pods: Mapping[str, str]) -> Words:
 
 
 SENTENCES: Mapping[str, Words] = {
-    "kill": Words(
-        "**{actor} dies suddenly,** and neither the API nor any node knows yet.",
-        "**{actor} 突然死亡，** API 和节点都还不知道。",
-    ),
-    "delete": Words(
-        "**{actor} is deleted,** but keeps answering during its grace period.",
-        "**{actor} 被删除，** 但在宽限期内仍会应答。",
-    ),
-    "start": Words(
-        "**{actor} starts** with a new address, and gets no connections until it is ready.",
-        "**{actor} 启动，** 有了新地址，就绪之前不会收到连接。",
-    ),
-    "ready": Words(
-        "**{actor} passes its readiness probe,** and gets connections once the rules follow.",
-        "**{actor} 的就绪探针成功，** 规则更新后它就会收到连接。",
-    ),
-    "unready": Words(
-        "**{actor} fails its readiness probe,** but gets connections until the rules follow.",
-        "**{actor} 的就绪探针失败，** 但规则更新之前它仍会收到连接。",
-    ),
+    **{name: kind.explain("{actor}", {}) for name, kind in FAULTS.by_step().items()},
     "gone": Words(
         "**{actor} is gone,** so packets to its address are lost.",
         "**{actor} 已消失，** 发往它的数据包都会丢失。",

@@ -14,11 +14,11 @@ from typing import NamedTuple
 from k8sedu.errors import choices
 from k8sedu.kube.proxy.example_service import (
     ADDRESS,
-    NODE_PORT,
+    EXAMPLE,
     OUTSIDE,
-    PORT,
-    TARGET,
+    Topology,
     addresses_on,
+    topology_of,
 )
 from k8sedu.kube.proxy.frames import PodFrame, ServiceFrame, frame_of
 from k8sedu.kube.proxy.views.failover import lost, pictured
@@ -94,11 +94,20 @@ class _Reader:
         given = trace.parameters
         self.node = node
         self.mode, self.scheduler = given.mode, given.scheduler
+        self.topology = topology_of(given)
+        has_node_port = given.get("outside_per_s") or given.get("external_policy")
         self.service = ServiceFacts(
+            self.topology.name,
+            self.topology.namespace,
+            self.topology.selector,
+            port=self.topology.port,
+            target_port=str(self.topology.target_port),
+            port_name=self.topology.port_name,
             protocol=given.protocol,
-            node_port=NODE_PORT if given.get("outside_per_s") else 0,
+            node_port=self.topology.node_port if has_node_port else 0,
             affinity_seconds=given.affinity_seconds,
             is_internal_local=given.internal_policy == "Local",
+            is_external_local=given.get("external_policy") == "Local",
         )
         self.pods: dict[str, PodFacts] = {}
         self.counts: Counter[Count] = Counter()
@@ -106,13 +115,15 @@ class _Reader:
         self.lost: Counter[str] = Counter()
         self.balanced: dict[str, tuple[str, ...]] = {}
         """Node → the endpoints that were ready at its last sync."""
+        self.synced: dict[str, Frozen] = {}
+        """Node → the detail of its last sync."""
         self.state: Routing | None = None
 
     def read(self, step: Step) -> Routing:
         """Return the picture after the next step."""
         connection = None
         if step.kind == "request" and self.state is not None:
-            connection = connection_in(step, self.node)
+            connection = connection_in(step, self.node, self.topology)
             self._count(step, connection)
         else:
             self.state = self._state(step)
@@ -137,27 +148,28 @@ class _Reader:
             return "rules" if step.actor == self.node else step.actor
         if step.kind == "request":
             return "" if step.detail.outcome == "answered" else str(step.detail.node)
-        return f"{step.detail.ip}:{TARGET}" if "ip" in step.detail else ""
+        return f"{step.detail.ip}:{self.service.target_port}" if "ip" in step.detail else ""
 
     def _state(self, step: Step) -> Routing:
         frame = frame_of(step)
         self.pods = {key: pod._replace(state="dead") for key, pod in self.pods.items()}
         for name, pod in frame.pods.items():
-            endpoint = f"{pod.ip}:{TARGET}"
-            self.pods[endpoint] = PodFacts(name, endpoint, pod.node, _pod_state(pod))
-        listed = {f"{row[0]}:{TARGET}": _listed_state(row) for row in frame.slice}
+            endpoint = f"{pod.ip}:{self.service.target_port}"
+            self.pods[endpoint] = PodFacts(name, endpoint, pod.node, pod_state(pod))
+        listed = {f"{row[0]}:{self.service.target_port}": _listed_state(row) for row in frame.slice}
         if step.kind == "synced":
             ready = (endpoint for endpoint, state in listed.items() if state == "ready")
             self.balanced[step.actor] = tuple(sorted(ready))
+            self.synced[step.actor] = step.detail
         rules = {name: self._rules(frame, name, listed) for name in frame.nodes}
-        client = self.node.replace("node", "client")
+        client = f"client-{self.topology.number_of(self.node)}"
         return Routing(
             self.service,
             tuple(self.pods.values()),
             listed,
             rules[self.node],
             self.node,
-            addresses_on(self.node)[0],
+            addresses_on(self.node, self.topology)[0],
             client,
             others=tuple(
                 OtherNode(name, self._is_stale(own), 0, 0)
@@ -178,7 +190,12 @@ class _Reader:
         inside = tuple(each for each in known if not is_local or self.pods[each].node == node)
         outside: tuple[str, ...] = ()
         is_stale = set(inside) != wanted
-        if self.service.node_port:
+        if "outside" in self.synced.get(node, ()):
+            inside = self.synced[node].inside
+            outside = self.synced[node].outside
+            usable = self._usable(frame, node if self.service.is_external_local else None)
+            is_stale = set(inside) != wanted or set(outside) != usable
+        elif self.service.node_port:
             # The frame lists the endpoints of both addresses together. A terminating Pod is among
             # them only as the last resort of the node's own clients.
             usable = self._usable(frame, None)
@@ -195,13 +212,14 @@ class _Reader:
 
     def _usable(self, frame: ServiceFrame, node: str | None) -> set[str]:
         """Return the endpoints that rules should have by now, on one node or on all nodes."""
-        rows = {f"{row[0]}:{TARGET}": row for row in frame.slice}
+        rows = {f"{row[0]}:{self.service.target_port}": row for row in frame.slice}
         near = {key: row for key, row in rows.items() if node in {None, self.pods[key].node}}
         ready = {key for key, row in near.items() if row[1]}
         return ready or {key for key, row in near.items() if row[2] and row[3]}
 
 
-def _pod_state(pod: PodFrame) -> State:
+def pod_state(pod: PodFrame) -> State:
+    """Return the state in which pictures show a Pod."""
     if pod.state == "running":
         return "ready" if pod.is_ready else "not ready"
     return pod.state
@@ -214,16 +232,16 @@ def _listed_state(row: tuple[str, bool, bool, bool]) -> State:
     return "ready" if is_ready else "not ready"
 
 
-def connection_in(step: Step, node: str) -> Connection:
+def connection_in(step: Step, node: str, topology: Topology = EXAMPLE) -> Connection:
     """Return the connection of a step of the kind `request`, seen from one node."""
     detail = step.detail
-    node_ip, source = addresses_on(detail.node)
+    node_ip, source = addresses_on(detail.node, topology)
     origin: Origin = "client" if detail.node == node else "others"
-    destination = f"{ADDRESS}:{PORT}"
+    destination = f"{ADDRESS}:{topology.port}"
     if detail.client == "outside":
         origin = "outside" if detail.node == node else "others"
         source = OUTSIDE
-        destination = f"{node_ip}:{NODE_PORT}"
+        destination = f"{node_ip}:{topology.node_port}"
     is_rewritten = any(verdict.startswith(NEW_SOURCE) for *_, verdict in detail.steps)
     endpoint = detail.endpoint if detail.outcome in {"answered", "lost"} else ""
     new_source = detail.node if is_rewritten else ""
@@ -241,7 +259,8 @@ def _with_flights(found: Sequence[Moment], given: Frozen) -> Iterator[Moment]:
         if step.kind != "request" or step.detail.node != routing.node:
             continue
         numbers[routing.node] += 1
-        connection = connection_in(step, routing.node)._replace(number=numbers[routing.node])
+        connection = connection_in(step, routing.node, topology_of(given))
+        connection = connection._replace(number=numbers[routing.node])
         rate = given.outside_per_s if connection.origin == "outside" else given.requests_per_s
         lasts_us = min(DOTS * 1_000_000 // rate, LONGEST_FLIGHT_US)
         from_us = max(step.time_us - lasts_us, found[synced].step.time_us)

@@ -7,11 +7,13 @@ from __future__ import annotations
 from collections.abc import Sequence
 from dataclasses import replace
 
+from k8sedu.kube.proxy.faults import FAULTS
 from k8sedu.kube.proxy.views.routing import Routing
 from k8sedu.kube.proxy.views.routing_scene import routing_scene
 from k8sedu.kube.proxy.views.routing_words import OUTCOMES, headline
 from k8sedu.kube.proxy.views.run_routing import Moment
 from k8sedu.language import Words
+from k8sedu.sim.kinds import fill_caption
 from k8sedu.stage.document import Document, Frame
 from k8sedu.stage.forms import SLIDE
 from k8sedu.stage.lecture import Ranking, lecture, most_telling
@@ -19,15 +21,11 @@ from k8sedu.stage.text_styles import bold_text
 
 RANKS = {
     **dict.fromkeys(("first", "end"), -1),
-    **dict.fromkeys(("kill", "delete", "unready", "failed", "endpoints_changed", "synced"), 0),
-    **dict.fromkeys(("ready", "start", "gone"), 1),
+    **dict.fromkeys(("failed", "endpoints_changed", "synced"), 0),
+    **FAULTS.ranks(),
+    "gone": 1,
 }
 EVENTS = {
-    "kill": Words("{} dies. No node knows yet.", "{} 突然死亡，节点都还不知道。"),
-    "delete": Words("{} is deleted, but still answers.", "{} 被删除，但仍在应答。"),
-    "unready": Words("{} fails its readiness probe.", "{} 的就绪探针失败。"),
-    "ready": Words("{} passes its readiness probe.", "{} 的就绪探针成功。"),
-    "start": Words("{} starts, and is not ready yet.", "{} 启动，尚未就绪。"),
     "gone": Words("{} is gone.", "{} 已消失。"),
     "synced": Words("{} has new rules.", "{} 写入了新规则。"),
     "endpoints_changed": Words(
@@ -67,6 +65,9 @@ def _caption(moment: Moment, kind: str) -> Words:
         return Words(f"{words.en}.", f"{words.zh}。")
     if kind == "end":
         return result(routing)
+    if kind in FAULTS.by_step():
+        words = fill_caption(FAULTS.by_step()[kind].caption, step.actor, {})
+        return Words(f"{words.en}.", f"{words.zh}。")
     if kind != "failed":
         return Words(*(text.format(step.actor) for text in EVENTS[kind]))
     node, pod = step.detail.node, routing.pod_at(step.detail.endpoint)
@@ -84,6 +85,11 @@ def _caption(moment: Moment, kind: str) -> Words:
 
 def result(routing: Routing) -> Words:
     """Return whether connections have failed, and why. The counts are in the picture."""
+    if not routing.total() and routing.kept_open is not None:
+        return Words(
+            "A long-lived connection stays with its Pod until it breaks.",
+            "长连接在中断之前一直连着同一个 Pod。",
+        )
     if not routing.total():
         return Words("No connection was opened.", "没有发起任何连接。")
     if not routing.failed:

@@ -276,7 +276,11 @@ def test_pause_between_syncs() -> None:
             {},
             ("'at 10 kill web-9': web-9 is not running at that time; running: web-1, web-2, web-3"),
         ),
-        (["at 9000 kill web-1"], {}, "'at 9000 kill web-1' is after the end of the run at 6000 ms"),
+        (
+            ["at 9000 kill web-1"],
+            {"duration": "6s"},
+            "'at 9000 kill web-1' is after the end of the run at 6000 ms",
+        ),
     ],
 )
 def test_impossible_runs(plan: list[str], settings: dict[str, object], said: str) -> None:

@@ -24,7 +24,7 @@ def test_round_trip() -> None:
     [
         ("system raft\n", "the system 'raft', expected kube.proxy"),
         ("system kube.proxy\nsize 3\n", "the setting 'size'"),
-        ("system kube.proxy\nat 900 crash n1\n", "got 'at 900 crash n1', expected a request"),
+        ("system kube.proxy\nat 900 crash n1\n", "n1 is not running"),
     ],
 )
 def test_foreign(text: str, said: str) -> None:

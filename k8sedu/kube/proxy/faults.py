@@ -1,0 +1,141 @@
+"""The lines of a Service's script: what happens to its Pods. Each kind is declared once, with its
+syntax, its effect, its captions and its place in the lab's menus.
+"""
+
+from __future__ import annotations
+
+from typing import Protocol
+
+from k8sedu.language import Words
+from k8sedu.sim.grammar import UNTIL, Part
+from k8sedu.sim.kinds import Kind, Kinds
+from k8sedu.sim.vocabulary import register
+
+SYSTEM = "kube.proxy"
+POD = Part("pod", "component")
+
+
+class User(Protocol):
+    """What a line can do to a running cluster."""
+
+    def kill(self, name: str) -> None:
+        """Let a Pod die."""
+
+    def terminate(self, name: str) -> None:
+        """Delete a Pod gracefully."""
+
+    def start(self, name: str) -> None:
+        """Create a Pod."""
+
+    def set_readiness(self, name: str, *, is_ready: bool) -> None:
+        """Let a Pod's readiness probe pass or fail."""
+
+    def scale(self, count: int) -> None:
+        """Create or delete Pods until there are this many."""
+
+    def roll_out(self) -> None:
+        """Begin to replace every Pod."""
+
+
+@Kind(
+    "kill",
+    (POD, UNTIL),
+    Words("{n} dies. No node knows yet", "{n} 突然死亡，节点都还不知道"),
+    icon="cross",
+    explanation=Words(
+        "**{n} dies suddenly,** and neither the API nor any node knows yet.",
+        "**{n} 突然死亡，** API 和节点都还不知道。",
+    ),
+    also=("crash",),
+    opposite="start {pod}",
+    menus=dict.fromkeys(("ready", "not ready", "terminating"), Words("kill it", "杀死它")),
+).does
+def kill(user: User, *, pod: str) -> None:
+    """The Pod dies immediately."""
+    user.kill(pod)
+
+
+@Kind(
+    "delete",
+    (POD, UNTIL),
+    Words("{n} is deleted, but still answers", "{n} 被删除，但仍在应答"),
+    icon="minus",
+    explanation=Words(
+        "**{n} is deleted,** but keeps answering during its grace period.",
+        "**{n} 被删除，** 但在宽限期内仍会应答。",
+    ),
+    opposite="start {pod}",
+    menus=dict.fromkeys(("ready", "not ready", "starting"), Words("delete it", "删除它")),
+).does
+def delete(user: User, *, pod: str) -> None:
+    """The Pod terminates: it still serves for `grace_ms`, and is then removed."""
+    user.terminate(pod)
+
+
+@Kind(
+    "start",
+    (POD,),
+    Words("{n} starts, and is not ready yet", "{n} 启动，尚未就绪"),
+    icon="plus",
+    explanation=Words(
+        "**{n} starts** with a new address, and gets no connections until it is ready.",
+        "**{n} 启动，** 有了新地址，就绪之前不会收到连接。",
+    ),
+    also=("restart",),
+    rank=1,
+    menus={"dead": Words("replace it with a new Pod", "换上一个新的 Pod")},
+).does
+def start(user: User, *, pod: str) -> None:
+    """A new or replaced Pod gets a new address, and becomes ready after `start_ms`."""
+    user.start(pod)
+
+
+@Kind(
+    "unready",
+    (POD, UNTIL),
+    Words("{n} fails its readiness probe", "{n} 的就绪探针失败"),
+    icon="minus",
+    explanation=Words(
+        "**{n} fails its readiness probe,** but gets connections until the rules follow.",
+        "**{n} 的就绪探针失败，** 但规则更新之前它仍会收到连接。",
+    ),
+    opposite="ready {pod}",
+    menus={"ready": Words("fail its readiness probe", "让就绪探针失败")},
+).does
+def unready(user: User, *, pod: str) -> None:
+    """The Pod's readiness probe fails; it still responds to requests."""
+    user.set_readiness(pod, is_ready=False)
+
+
+@Kind(
+    "ready",
+    (POD,),
+    Words("{n} passes its readiness probe", "{n} 的就绪探针成功"),
+    icon="check",
+    explanation=Words(
+        "**{n} passes its readiness probe,** and gets connections once the rules follow.",
+        "**{n} 的就绪探针成功，** 规则更新后它就会收到连接。",
+    ),
+    rank=1,
+    menus={"not ready": Words("pass its readiness probe", "让就绪探针成功")},
+).does
+def ready(user: User, *, pod: str) -> None:
+    """The Pod's readiness probe succeeds again."""
+    user.set_readiness(pod, is_ready=True)
+
+
+@Kind("scale", (Part("size", "number"),)).does
+def scale(user: User, *, size: int) -> None:
+    """Start new Pods, or delete those with the highest numbers."""
+    user.scale(size)
+
+
+@Kind("rollout").does
+def rollout(user: User) -> None:
+    """Replace every Pod: a new one is ready before an old one is deleted."""
+    user.roll_out()
+
+
+FAULTS = Kinds.of(__name__)
+# Scenarios of earlier releases quote each line: at 1000 request "kill web-1".
+register(SYSTEM, Kinds(*FAULTS, Kind("request", (Part("data", "text"),))))

@@ -1,0 +1,81 @@
+"""The lab that continues a run: each action adds a line to its script at the time on screen."""
+
+from __future__ import annotations
+
+from dataclasses import replace
+
+from k8sedu.kube.proxy.faults import FAULTS
+from k8sedu.kube.proxy.frames import frame_of
+from k8sedu.kube.proxy.sim.runs import MARGIN_MS, RERUNS
+from k8sedu.kube.proxy.sim.scenario import scenario_of
+from k8sedu.kube.proxy.views.routing import address_of
+from k8sedu.kube.proxy.views.routing_words import STATES
+from k8sedu.kube.proxy.views.run import addresses, film
+from k8sedu.language import Words
+from k8sedu.stage.document import Action, Button, Document, Slider
+from k8sedu.stage.explore import Event, Explorer
+from k8sedu.stage.history import UNDO, History, dropped
+from k8sedu.trace import Trace
+
+MENUS = {
+    state: tuple(Action(kind.name, kind.menus[state]) for kind in FAULTS if state in kind.menus)
+    for state in STATES
+}
+ROLLOUT = Button("rollout", Words("Replace all Pods", "替换所有 Pod"))
+LONGER = Button("longer", Words("Run longer", "继续运行"))
+
+
+class RunLaboratory(Explorer):
+    """A run of a Service whose Pods have menus. `node` chooses whose rules are drawn."""
+
+    def __init__(
+        self, trace: Trace, *, node: str | None = None, language: str | None = None
+    ) -> None:
+        """Open the lab at the end of a run."""
+        # The animation's own choice depends on the losses, so it would change with each action.
+        self.node = node or next(iter(frame_of(trace[0]).nodes))
+        self.language = language
+        self.history = History(trace, self._draw_run)
+        super().__init__(self.history.run, self._apply_event, is_story=True)
+
+    @property
+    def trace(self) -> Trace:
+        """The current run, which has all verbs."""
+        return self.history.done
+
+    def _draw_run(self, trace: Trace) -> Document:
+        pods = frame_of(trace[-1]).pods.values()
+        count = sum(pod.state in ("starting", "running") for pod in pods)
+        scale = Slider("scale", Words("Pods", "Pod 数"), 0, max(8, count), 1, count)
+        return film(
+            trace,
+            node=self.node,
+            language=self.language,
+            menus=MENUS,
+            controls=(scale, ROLLOUT, LONGER, UNDO),
+            source=scenario_of(trace).format(),
+        )
+
+    def _apply_event(self, event: Event) -> Document:
+        if event.control == UNDO.id:
+            self.history.undo()
+            return self.history.run
+        old = self.trace
+        end_ms = old.parameters.duration_ms
+        if event.control == LONGER.id:
+            self.history.change(RERUNS.fork_script(old, duration_ms=end_ms + MARGIN_MS))
+            return replace(self.history.run, plays=True)
+        # The step on screen belongs to the past, so the line runs just after it.
+        at_ms = event.time_us // 1_000 + 1
+        end_ms = max(end_ms, at_ms + MARGIN_MS)
+        new = RERUNS.fork_script(old, self._line_of(event), at_ms=at_ms, duration_ms=end_ms)
+        self.history.change(new)
+        replaced = len(old.parameters.plan) + 1 - len(new.parameters.plan)
+        return replace(self.history.run, plays=True, notice=dropped(replaced))
+
+    def _line_of(self, event: Event) -> str:
+        if event.control == "scale":
+            return f"scale {event.value}".removesuffix(".0")
+        target = (event.shape or "").removeprefix("pod/")
+        pod = addresses(self.trace).get(address_of(target), target)
+        return f"{event.action or event.control} {pod}"

@@ -1,0 +1,128 @@
+"""Reads the Service of a run, its ready Pods and the nodes from manifests.
+
+Left out: further ports, addresses (a run assigns its own), scheduling, probes and hooks.
+"""
+
+from __future__ import annotations
+
+from collections.abc import Iterable
+from os import PathLike
+from pathlib import Path
+from typing import TypeAlias
+
+from k8sedu.host.files import read_text
+from k8sedu.kube.api import manifest, selectors
+from k8sedu.kube.api.objects import Node, Pod, Service
+from k8sedu.kube.api.objects.meta import ApiObject
+from k8sedu.kube.controllers.services.pod_endpoints import find_port, is_ready
+from k8sedu.kube.proxy.cluster import WORKLOADS, ProxyCluster
+from k8sedu.kube.proxy.example_service import NODE_PORT, TARGET, Topology
+from k8sedu.kube.proxy.ports import affinity_seconds_of
+from k8sedu.kube.proxy.sim.settings import ProxyRunError, RunSettings
+
+Manifests: TypeAlias = str | PathLike[str] | ApiObject | Iterable["Manifests"]
+
+
+def read_manifests(
+    given: Manifests, *, name: str | None, nodes: int | None
+) -> tuple[Topology, RunSettings]:
+    """Return the Service with this name, or the only one, and the settings that it implies.
+
+    Raises:
+        ManifestError, ProxyRunError: the manifests are not valid, or have no such Service.
+    """
+    objects = _load_objects(given)
+    node_names = _node_names(objects, nodes)
+    machines = [Node.of({"metadata": {"name": node}}) for node in node_names]
+    cluster = ProxyCluster([*machines, *(each for each in objects if not isinstance(each, Node))])
+    service = _choose_service(list(cluster.services.values()), name)
+    selector = selectors.of_labels(service.spec.selector)
+    pods = [
+        pod
+        for pod in cluster.pods.values()
+        if pod.namespace == service.namespace and selector.matches(pod.labels) and is_ready(pod)
+    ]
+    settings = _settings_of(service)._replace(nodes=len(node_names))
+    # A Service on its own gets the usual Pods, unlike one whose selector misses the given Pods.
+    if any(isinstance(each, (Pod, *WORKLOADS)) for each in objects):
+        settings = settings._replace(pods=len(pods))
+    return _topology_of(service, pods, node_names), settings
+
+
+def _load_objects(given: Manifests) -> list[ApiObject]:
+    if isinstance(given, ApiObject):
+        return [given]
+    if isinstance(given, str) and any(sign in given for sign in ("\n", "{", ": ")):
+        return list(manifest.load(given))
+    if isinstance(given, str | PathLike):
+        try:
+            return list(manifest.load(read_text(Path(given)), str(given)))
+        except OSError as error:
+            raise ProxyRunError(
+                f"cannot read {str(given)!r} ({error.strerror}), expected a manifest or its path"
+            ) from None
+    if isinstance(given, dict) or not isinstance(given, Iterable):
+        raise ProxyRunError(f"objects has {given!r}, expected a manifest, a path or an API object")
+    return [each for part in given for each in _load_objects(part)]
+
+
+def _node_names(objects: list[ApiObject], count: int | None) -> tuple[str, ...]:
+    """Return the nodes that the manifests name, and further ones up to `count`."""
+    specs = [each.spec for each in objects if isinstance(each, Pod)]
+    specs += [each.spec.template.spec for each in objects if isinstance(each, WORKLOADS)]
+    named = [each.name for each in objects if isinstance(each, Node)]
+    named = named or sorted({spec.node_name for spec in specs if spec.node_name})
+    count = count or len(named) or RunSettings().nodes
+    if count < len(named):
+        raise ProxyRunError(f"nodes is {count}, expected at least the {len(named)} in objects")
+    numbered = (f"node-{number}" for number in range(1, count + 1))
+    return tuple(dict.fromkeys([*named, *numbered]))[:count]
+
+
+def _choose_service(services: list[Service], name: str | None) -> Service:
+    usable = [
+        each
+        for each in services
+        if each.spec.selector and each.spec.ports and each.spec.cluster_ip not in ("", "None")
+    ]
+    if not usable:
+        raise ProxyRunError("objects has no Service with a selector, a port and a cluster IP")
+    chosen = [each for each in usable if name in (None, each.name, each.key)]
+    if len(chosen) != 1:
+        keys = ", ".join(each.key for each in usable)
+        raise ProxyRunError(f"service_name is {name!r}, expected one of the Services {keys}")
+    return chosen[0]
+
+
+def _settings_of(service: Service) -> RunSettings:
+    spec = service.spec
+    return RunSettings(
+        protocol=spec.ports[0].protocol,
+        affinity_seconds=affinity_seconds_of(service),
+        internal_policy=spec.internal_traffic_policy or "Cluster",
+        external_policy="" if spec.type == "ClusterIP" else spec.external_traffic_policy,
+    )
+
+
+def _topology_of(service: Service, pods: list[Pod], nodes: tuple[str, ...]) -> Topology:
+    port = service.spec.ports[0]
+    targets = {find_port(pod, port) for pod in pods}
+    if None in targets or len(targets) > 1:
+        raise ProxyRunError(
+            f"targetPort is {port.target_port!r}, expected a port that is the same in all Pods"
+        )
+    stem, _, number = pods[0].name.rpartition("-") if pods else ("", "", "")
+    return Topology(
+        name=service.name,
+        namespace=service.namespace,
+        selector=",".join(f"{key}={value}" for key, value in service.spec.selector.items()),
+        port=port.port,
+        target_port=find_port(pods[0] if pods else Pod(), port) or TARGET,
+        port_name=port.name,
+        node_port=port.node_port or NODE_PORT,
+        has_load_balancer=service.spec.type == "LoadBalancer",
+        nodes=nodes,
+        pods=tuple(pod.name for pod in pods),
+        pod_nodes=tuple(pod.spec.node_name for pod in pods),
+        pod_prefix=stem if stem and number.isdigit() else service.name,
+    )

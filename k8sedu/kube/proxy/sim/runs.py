@@ -1,0 +1,94 @@
+"""Everything that a run depends on, and how it is run and repeated."""
+
+from __future__ import annotations
+
+from collections.abc import Mapping
+from typing import Any, NamedTuple
+
+from k8sedu.kube.proxy.example_service import EXAMPLE, Topology, topology_of
+from k8sedu.kube.proxy.faults import SYSTEM
+from k8sedu.kube.proxy.sim.plan import read_script
+from k8sedu.kube.proxy.sim.scenario import told
+from k8sedu.kube.proxy.sim.settings import ProxyRunError, RunSettings
+from k8sedu.limits import check_numbers
+from k8sedu.sim.faults import Fault
+from k8sedu.sim.recorder import Recorder
+from k8sedu.sim.reruns import Reruns
+from k8sedu.sim.scenario import Scenario
+from k8sedu.trace import Trace
+
+MARGIN_MS = 3_000
+"""How long a run goes on after a line that prolongs it."""
+
+
+class Parameters(NamedTuple):
+    """The inputs of a run, except for its seed."""
+
+    settings: RunSettings
+    topology: Topology
+    faults: tuple[Fault, ...]
+    duration_us: int
+
+    @classmethod
+    def thaw(cls, stored: Mapping[str, Any]) -> Parameters:
+        """Return the parameters that a trace or a scenario has."""
+        flat = {name: value for name, value in stored.items() if name not in ("plan", "objects")}
+        settings = RunSettings(**flat)
+        settings.check()
+        faults = read_script(stored["plan"])
+        return cls(settings, topology_of(stored), faults, round(settings.duration_ms * 1_000))
+
+    def checked(self) -> Parameters:
+        """Return the parameters with sorted faults, and with the duration among the settings.
+
+        Raises:
+            ProxyRunError: a setting is not valid, or a fault is too late.
+        """
+        settings = self.settings
+        if round(settings.duration_ms * 1_000) != self.duration_us:
+            settings = settings._replace(duration_ms=-(-self.duration_us // 1_000))
+        settings.check()
+        faults = read_script(self.faults)
+        for fault in faults:
+            if fault.at_us >= self.duration_us:
+                raise ProxyRunError(
+                    f"{fault.format(SYSTEM)!r} is after the end of the run at"
+                    f" {settings.duration_ms} ms; use an earlier time or a longer duration"
+                )
+        return self._replace(settings=settings, faults=faults)
+
+
+def run(parameters: Parameters, *, seed: int, frames: bool, check: bool | None = None) -> Trace:  # noqa: ARG001 (there are no invariants to check)
+    """Simulate a run with checked parameters."""
+    # The laboratory needs only the Service, and opens sooner without a whole cluster.
+    from k8sedu.kube.proxy.sim.cluster import ServiceCluster
+    from k8sedu.kube.proxy.sim.people import People
+
+    check_numbers(seed=seed)
+    settings, topology, faults, duration_us = parameters
+    stored = {**settings.recorded(), "plan": tuple(fault.format(SYSTEM) for fault in faults)}
+    if topology != EXAMPLE:
+        stored["objects"] = topology._asdict()
+    recorder = Recorder(SYSTEM, seed=seed, parameters=stored, frames=frames)
+    cluster = ServiceCluster(settings, recorder, seed=seed, topology=topology)
+    People(cluster).plan(faults)
+    with recorder.running(duration_us):
+        cluster.run(until_ms=settings.duration_ms)
+    cluster.recording.note("end", "cluster")
+    return recorder.trace()
+
+
+def _read_scenario(scenario: Scenario) -> tuple[Parameters, int]:
+    lines, settings = told(scenario)
+    seed = settings.pop("seed", 0)
+    return Parameters.thaw({**settings, "plan": lines}).checked(), seed
+
+
+RERUNS = Reruns(
+    SYSTEM,
+    Parameters.thaw,
+    _read_scenario,
+    run,
+    margin_ms=MARGIN_MS,
+    read_script=lambda script, _, **given: read_script(script, start_us=given["start_us"]),
+)
