@@ -110,9 +110,12 @@ class Recording(ClusterRecording):
 
     def note(self, kind: str, actor: str, *, because: int = NOTHING, **detail: Any) -> None:  # noqa: ARG002 (causes are told by `kube.sim`)
         """Record a step."""
+        self._record(kind, actor, freeze(detail))
+
+    def _record(self, kind: str, actor: str, detail: Frozen) -> None:
         if self.has_begun:
             frame = self.frame() if self.recorder.frames else None
-            self.recorder.record(self.cluster.now_us, kind, actor, freeze(detail), frame)
+            self.recorder.record(self.cluster.now_us, kind, actor, detail, frame)
 
     # -- requests ----------------------------------------------------------------------------------
 
@@ -135,8 +138,8 @@ class Recording(ClusterRecording):
             ),
             "steps": tuple(map(_told, walk.steps)),
         }
-        self._asked = freeze(detail)
-        self.note("request", client.name, **detail)
+        self._asked = Frozen(detail)
+        self._record("request", client.name, self._asked)
 
     def opened(self, client: Sender, line: int, endpoint: str) -> None:
         """Record the start of a long-lived connection."""

@@ -73,6 +73,8 @@ def windows(trace: Trace) -> Iterator[Window]:
     since: dict[tuple[str, str], int] = {}
     steps = pictured(trace)
     for step in steps:
+        if step.kind == "request":  # most steps; it changes neither Pods nor rules
+            continue
         frame = frame_of(step)
         now = {
             (node, endpoint) for node in frame.nodes for endpoint in stale_endpoints(frame, node)

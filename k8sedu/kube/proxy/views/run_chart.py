@@ -5,9 +5,11 @@ from __future__ import annotations
 from collections import Counter, defaultdict
 from collections.abc import Iterable, Iterator, Mapping
 from itertools import groupby, pairwise
+from typing import cast
 
 from matplotlib.axes import Axes
 from matplotlib.collections import PolyCollection
+from matplotlib.figure import Figure
 
 from k8sedu.kube.proxy.faults import FAULTS, SYSTEM
 from k8sedu.kube.proxy.frames import frame_of
@@ -18,6 +20,7 @@ from k8sedu.kube.proxy.views.run_tables import ConnectionRow, connections_of
 from k8sedu.language import Words
 from k8sedu.sim.faults import read_faults
 from k8sedu.stage import charts, incidents
+from k8sedu.stage.text_metrics import text_width
 from k8sedu.stage.theme import Theme, colour
 from k8sedu.stage.time_chart import (
     SECOND_US,
@@ -78,7 +81,7 @@ def routing_chart(
         _draw_markers(ax, rows, lanes, language, theme)
         label_seconds(ax, language)
         if is_own_figure and ax.get_legend_handles_labels()[0]:
-            ax.figure.legend(loc="outside lower center", ncols=6, fontsize=9, columnspacing=1)
+            ax.figure.legend(loc="lower center", ncols=6, fontsize=9, columnspacing=1)
         elif ax.get_legend_handles_labels()[0]:
             ax.legend(loc="center left", bbox_to_anchor=(1, 0.5), fontsize=8, handlelength=1)
         lines = read_faults(trace.parameters.plan, SYSTEM)
@@ -86,7 +89,20 @@ def routing_chart(
             incidents.Incident(line.at_us, "fault", FAULTS[line.kind].words(line)) for line in lines
         )
         incidents.mark(ax, marks, theme=theme, language=language, unit_us=SECOND_US)
+    if is_own_figure:
+        _fix_margins(ax, labels, min(len(lines), incidents.MOST_ROWS))
     return ax
+
+
+def _fix_margins(ax: Axes, labels: list[str], mark_rows: int) -> None:
+    """Set the margins directly, because automatic layout would draw the figure twice."""
+    figure = cast(Figure, ax.figure)
+    width, height = figure.get_size_inches() * 72
+    size = float(ax.yaxis.majorTicks[0].label1.get_fontsize())
+    left = 1.1 * max(text_width(label, size) for label in labels) + 2 * size
+    top = 3.2 * size + incidents.ROW_PT * mark_rows
+    figure.set_layout_engine(None)
+    figure.subplots_adjust(min(left / width, 0.7), 7.4 * size / height, 0.98, 1 - top / height)
 
 
 def _title(rows: list[ConnectionRow]) -> Words:
