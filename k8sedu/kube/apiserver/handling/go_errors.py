@@ -111,6 +111,7 @@ PLACES = {
     "Extra data": "after top-level value",
     "Invalid control character": "in string literal",
     "Invalid \\escape": "in string escape code",
+    "Illegal trailing comma before end of array": "looking for beginning of value",
     "Illegal trailing comma": "looking for beginning of object key string",
 }
 """Python's message for invalid JSON → Go's description of where the error is."""
@@ -121,6 +122,11 @@ def invalid_json(text: str, error: json.JSONDecodeError) -> str:
 
     >>> invalid_json("[1 2]", json.JSONDecodeError("Expecting ',' delimiter", "[1 2]", 3))
     "invalid character '2' after array element"
+    >>> try:
+    ...     json.loads("[1,]")
+    ... except json.JSONDecodeError as error:
+    ...     invalid_json("[1,]", error)
+    "invalid character ']' looking for beginning of value"
     """
     place = error.pos + error.msg.startswith("Illegal trailing comma")
     while text[place : place + 1].isspace() or (
