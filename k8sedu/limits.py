@@ -138,6 +138,9 @@ INSTANT_ACTIONS = Limit(
     "actions",
     "let time pass in each loop, as in `yield env.timeout(1_000)`",
 )
+PROCESS_LINES = Limit(
+    "lines that such a process runs without a `yield`", 10_000_000, "lines", "yield in each loop"
+)
 SCENARIO_SIZE = Limit(
     "size of a scenario, or of a workload to play", 16, "MiB", "use a smaller file"
 )

@@ -3,7 +3,7 @@
 The processes have an environment of their own, which the run's agenda advances. So they act after
 the model's events of the same microsecond, and cannot change the order of those events.
 
-Left out: stopping a loop that neither yields nor uses the simulation, such as `while True: pass`.
+Left out: stopping a loop inside a built-in function, such as `sum(itertools.count())`.
 """
 
 from __future__ import annotations
@@ -11,13 +11,15 @@ from __future__ import annotations
 import math
 from collections import deque
 from collections.abc import Callable, Generator
+from functools import partial
 from typing import Any, NoReturn, TypeAlias
 
 import simpy
 from simpy.events import NORMAL, EventPriority
 
 from k8sedu.errors import K8sEduError
-from k8sedu.limits import INSTANT_ACTIONS
+from k8sedu.host.endless_loops import EndlessLoopError, LineLimit
+from k8sedu.limits import INSTANT_ACTIONS, PROCESS_LINES
 from k8sedu.sim.agenda import REACTION, Agenda
 from k8sedu.sim.grammar import format_ms
 from k8sedu.sim.scenario import SimulationError
@@ -61,7 +63,7 @@ class ProcessEnvironment(simpy.Environment):
         """Schedule an event, and a turn for it in the agenda."""
         if delay == math.inf:
             return
-        if self.active_process is not None and event is not self.active_process:
+        if isinstance(event, simpy.Timeout):
             self.count_action()
         delay_us = round(delay)
         # This clock stands still between its own events, so it can be behind the agenda's.
@@ -115,7 +117,7 @@ class ProcessEnvironment(simpy.Environment):
         value = None
         while True:
             try:
-                event = resume(value)
+                event = _limit_lines(partial(resume, value))
                 self._check_yield(generator, event)
             except StopIteration as end:
                 return end.value
@@ -141,6 +143,15 @@ class ProcessEnvironment(simpy.Environment):
                 f"it yields {event!r:.60}, expected an event of this run, such as"
                 " env.timeout(1_000) or env.process(…)"
             )
+
+
+def _limit_lines(resume: Callable[[], simpy.Event]) -> Any:
+    """Run a process up to its next `yield`, and stop it if it never gets there."""
+    try:
+        return LineLimit(PROCESS_LINES.most).call(resume)
+    except EndlessLoopError as stop:
+        error = PROCESS_LINES.error("it keeps running while no time passes")
+        raise error.with_traceback(stop.__traceback__) from None
 
 
 def _find_original(error: BaseException) -> BaseException:

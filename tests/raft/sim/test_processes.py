@@ -12,6 +12,7 @@ import simpy
 
 from k8sedu import etcd, limits, raft
 from k8sedu.errors import report_mistake
+from k8sedu.host.endless_loops import LineLimit
 from k8sedu.raft.sim.processes import Controls
 from k8sedu.sim.processes import Events, ProcessError
 from k8sedu.trace import Step, Trace
@@ -119,6 +120,7 @@ def test_an_unsafe_disk_does_not_end_the_processes() -> None:
         ("cluster.do('at 0 crash n1')", "is in the past"),
         ("env.run()", "already running"),
         ("while True: yield env.timeout(0.1)", "no time passes"),
+        ("while env.now < 2_000: pass", "no time passes"),
         ("while True: yield past", "no time passes"),
         ("while True: env.timeout(5)", "no time passes"),
         ("while True: cluster.do('x=1')", "no time passes"),
@@ -129,6 +131,9 @@ def test_an_unsafe_disk_does_not_end_the_processes() -> None:
 def test_a_mistake_shows_its_line(line: str, message: str, monkeypatch: pytest.MonkeyPatch) -> None:
     """A notebook prints the user's line and one sentence, also for an endless loop."""
     monkeypatch.setattr(limits.INSTANT_ACTIONS, "most", 100)
+    monkeypatch.setattr(limits.PROCESS_LINES, "most", 300_000)
+    # A coverage tool looks like a debugger, which would switch the limit off.
+    monkeypatch.setattr("k8sedu.sim.processes.LineLimit", partial(LineLimit, allows_debugger=False))
     cell: dict[str, Any] = {"__name__": "__main__"}
     exec(f"def mine(env, cluster):\n yield (past := env.timeout(1_000))\n {line}", cell)
     with pytest.raises(ProcessError, match=f"at 1 ms: .*{message}") as caught:
