@@ -42,6 +42,8 @@ class Client:
         self.epoch = 0
         self.serial = self.attempt = 0
         self.command = ""
+        self.deadline_us = 0
+        """When the client stops waiting for its latest attempt."""
         self.kind = behavior
         self.frame: Frozen | None = None
         self.renewals = 0
@@ -151,6 +153,7 @@ class Client:
 
     def _send(self) -> None:
         self.attempt += 1
+        self.deadline_us = self.world.now_us + int(self.options.timeout_ms * 1000)
         self.touch()
         self.post(str(self.serial), self.command)
         self.world.record(

@@ -42,6 +42,7 @@ class RequestSender(NamedTuple):
 
     client: str = ""
     serial: str = ""
+    deadline_us: int = 0
 
 
 class Wal(Storage):

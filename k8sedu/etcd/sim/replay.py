@@ -20,20 +20,23 @@ from k8sedu.etcd import txn_trace
 from k8sedu.etcd.api import (
     CompactionRequest,
     DeleteRangeRequest,
+    Event,
     PutRequest,
     RangeRequest,
     RangeResponse,
     TxnRequest,
     TxnResponse,
     WatchCreateRequest,
+    WatchResponse,
     to_bytes,
 )
 from k8sedu.etcd.commands import commands_in, parse
-from k8sedu.etcd.errors import EtcdError
+from k8sedu.etcd.errors import CompactedError, EtcdError
 from k8sedu.etcd.etcdctl import short_form
 from k8sedu.etcd.etcdserver.server import Server
 from k8sedu.etcd.frames import readable, store_frame, written_frame
 from k8sedu.etcd.revision import Revision
+from k8sedu.etcd.sim.step_details import event_row
 from k8sedu.etcd.store.ranges import bounds
 from k8sedu.loading.suggestions import suggests_keywords
 from k8sedu.sim.scenario import SimulationError
@@ -147,6 +150,7 @@ class Replay:
         for command in self._commands[:kept]:
             with suppress(EtcdError):
                 _do(server, parse(command))
+            _receive_news(server)
         for events in (server.store.index.events, server.store.backend.events):
             (events or []).clear()
         self._runner = _CommandRunner(server, self._runner.steps[: self._ends[kept]])
@@ -158,6 +162,19 @@ def _do(server: Server, request: Any) -> Any:
     if isinstance(request, WatchCreateRequest):
         return server.hub.create(request)
     return server.do(request, now_ms=0)
+
+
+def _receive_news(server: Server) -> list[WatchResponse]:
+    """Return what the watches have not received yet; a long history comes in batches."""
+    responses = []
+    while not server.hub.is_idle(0):
+        server.hub.sync()
+        responses += server.hub.receive()
+    return responses
+
+
+def _event_rows(events: Iterable[Event]) -> tuple[tuple[Any, ...], ...]:
+    return tuple(tuple(event_row(event)) for event in events)
 
 
 class _CommandRunner:
@@ -179,6 +196,9 @@ class _CommandRunner:
         self.walk = Frozen(command=command, key="", nodes=(), revisions=(), pages=())
         self.account = txn_trace.asked(request) if isinstance(request, TxnRequest) else None
         self._step("ask", {"command": command})
+        if isinstance(request, WatchCreateRequest):
+            self._watch(request)
+            return
         if isinstance(request, TxnRequest):
             self._compare(request)
         elif isinstance(request, PutRequest | RangeRequest | DeleteRangeRequest):
@@ -195,7 +215,10 @@ class _CommandRunner:
             self._show_changes(request)
         if self.account is not None:
             self.account = txn_trace.finished(self.account, response, revision=self.store.revision)
-        self._step("answer", {"revision": self.store.revision, **_answer(request, response)})
+        detail = {"revision": self.store.revision, **_answer(request, response)}
+        if news := _receive_news(self.server):
+            detail["notified"] = tuple((each.watch_id, _event_rows(each.events)) for each in news)
+        self._step("answer", detail)
 
     def _step(self, kind: str, detail: dict[str, Any]) -> None:
         index = len(self.steps)
@@ -238,6 +261,23 @@ class _CommandRunner:
             )
             self.walk = self.walk.evolve(pages=pages)
             self._step("store_walk", {"revisions": self.walk["revisions"], "pages": pages})
+
+    def _watch(self, request: WatchCreateRequest) -> None:
+        """Answer a watch with its past events. Later writes list theirs as `notified`."""
+        responses = [self.server.hub.create(request), *_receive_news(self.server)]
+        last = responses[-1]
+        if last.canceled:
+            message = last.cancel_reason or CompactedError.message
+            self._step("refused", {"message": message, "code": CompactedError.code})
+            return
+        events = [event for response in responses for event in response.events]
+        if events:
+            keys = {event.kv.key for event in events}
+            changes = self.server.hub.changes(events[0].kv.mod_revision)
+            revisions = tuple(str(revision) for revision, kv in changes if kv.key in keys)
+            self.walk = self.walk.evolve(revisions=revisions)
+        detail = {"watch": last.watch_id, "events": _event_rows(events)}
+        self._step("answer", {"revision": self.store.revision, **_answer(request, last), **detail})
 
     # -- writing -----------------------------------------------------------------------------------
 

@@ -3,7 +3,8 @@
 An election takes about a second, and clients should not notice it. So a member keeps a write until
 it knows a leader. It repeats a read request to the leader every half second, because the request or
 the leader's answer may be lost. After about seven seconds the client gets an error; a write that
-was already sent to a leader may still take effect.
+was already sent to a leader may still take effect. A write whose client gives up before there is a
+leader never does.
 
 Source: etcd 3.5, server/etcdserver/v3_server.go (processInternalRaftRequestOnce,
 requestCurrentIndex); etcd-io/raft node.go (run: no proposals are taken while there is no leader).
@@ -73,8 +74,20 @@ def send_writes(world: Environment, member: Member) -> None:
     while member.unsent and member.is_free and proposal_target(member.node) is not None:
         request_id = next(iter(member.unsent))
         request = member.unsent.pop(request_id)
+        if _is_abandoned(world, member.askers[request_id]):
+            del member.askers[request_id]
+            continue
         detail = {**member.standing(), "request": request_id}
         world.send_write(member, request_id, request, cause="propose_waiting", detail=detail)
+
+
+def _is_abandoned(world: Environment, asker: RequestSender) -> bool:
+    """Return whether a request's client has crashed, or its deadline has passed."""
+    if not asker.client:
+        return False
+    # gRPC sends the deadline to the member, so it also applies if the client pauses or retries.
+    is_late = world.now_us >= asker.deadline_us
+    return is_late or not world.people[asker.client].waits_for(asker.serial)
 
 
 def confirm_read(world: Environment, member: Member, context: str, **step: Any) -> None:

@@ -62,6 +62,7 @@ class SimulatedClient(Receiver, Protocol):
     name: str
     kind: str
     status: str
+    deadline_us: int
 
     def do(self, line: str) -> None:
         """Run a command."""
@@ -191,7 +192,7 @@ class Cluster(World):
         member = self.members[server.name]
         session, _, command = message.context.partition(" ")
         client, _, serial = session.partition(":")
-        asker = RequestSender(client, serial)
+        asker = RequestSender(client, serial, self.people[client].deadline_us)
         detail: dict[str, Any] = {
             **member.standing(),
             "message": number,

@@ -79,6 +79,7 @@ def request_table(trace: Trace) -> pd.DataFrame:
 def command_table(trace: Trace) -> pd.DataFrame:
     """Return one row for each command of `run_commands`; see `request_table`."""
     rows: list[Row] = []
+    watches: dict[int, Row] = {}
     for step in trace:
         if step.kind == "ask":
             rows.append(pending_row(step) | {"events": ()})
@@ -87,6 +88,10 @@ def command_table(trace: Trace) -> pd.DataFrame:
         elif step.kind == "answer":
             rows[-1].update(_answer(step.detail))
             _add_events(rows[-1], step.detail.get("events", ()))
+            if "watch" in step.detail:
+                watches[step.detail["watch"]] = rows[-1]
+            for watch, events in step.detail.get("notified", ()):
+                _add_events(watches[watch], events)
     return typed_table(rows, COMMANDS | ANSWERS)
 
 

@@ -17,6 +17,8 @@ from k8sedu.sim.kinds import Kind
 from k8sedu.sim.network_faults import schedule_end
 
 if TYPE_CHECKING:
+    from k8sedu.raft.safety.invariants import Violation
+    from k8sedu.raft.sim.server import Server
     from k8sedu.raft.sim.world import World
 
 
@@ -40,12 +42,16 @@ def restart(world: World, *, node: str) -> None:
     """Restart a crashed server from its disk."""
     server = world.servers[node]
     if server.status == "stopped":
-        server.boot(now_us=world.now_us)
-        world.touch(server)
-        world.arm(server)
-        world.record("restart", node)
-        if world.checker is not None:
-            world.checker.restarted(server.node)
+        world.report_violation(server, _boot(world, server))
+
+
+def _boot(world: World, server: Server) -> Violation | None:
+    """Start a stopped server, and return the invariant that its disk violates, if any."""
+    server.boot(now_us=world.now_us)
+    world.touch(server)
+    world.arm(server)
+    world.record("restart", server.name)
+    return None if world.checker is None else world.checker.restarted(server.node)
 
 
 @shared.pause.does
@@ -140,8 +146,9 @@ def force_new_cluster(world: World, *, node: str) -> None:
     storage.hard_state = HardState(term)
     for index, change in enumerate(changes, start=committed + 1):
         storage.entries.append(Entry(term, index, "change", change))
-    restart.do(world, node=node)
+    violation = _boot(world, server)
     world.record("force_new_cluster", node)
+    world.report_violation(server, violation)
 
 
 @Kind(

@@ -19,6 +19,7 @@ from k8sedu.raft.algorithm.node import NotLeaderError
 from k8sedu.raft.algorithm.ready import NOTHING, Ready
 from k8sedu.raft.frames import message_frame
 from k8sedu.raft.safety.checker import Checker
+from k8sedu.raft.safety.invariants import Violation
 from k8sedu.raft.sim.server import Server, Waiting
 from k8sedu.sim.agenda import Agenda
 from k8sedu.sim.network import Wire
@@ -450,9 +451,11 @@ class World(Agenda):
             self._count_own_log(server)
 
     def _check_invariants(self, server: Server) -> None:
-        if self.checker is None:
-            return
-        violation = self.checker.observe(server.node)
+        if self.checker is not None:
+            self.report_violation(server, self.checker.observe(server.node))
+
+    def report_violation(self, server: Server, violation: Violation | None) -> None:
+        """End the run if the checker has found a violation at this server."""
         if violation is not None:
             self.is_over = True
             self.record(

@@ -7,6 +7,7 @@ from random import Random
 
 import pytest
 
+from k8sedu import etcd
 from k8sedu.etcd.commands import CommandError, parse
 from k8sedu.etcd.errors import EtcdError
 from k8sedu.etcd.frames import store_frame
@@ -14,6 +15,7 @@ from k8sedu.etcd.sim.replay import Replay, run_commands
 from k8sedu.etcd.store.bptree import PageSizeError
 from k8sedu.etcd.store.btree import OrderError
 from k8sedu.etcd.store.mvcc import Store
+from k8sedu.etcd.views.trees.captions import caption
 from k8sedu.trace import Trace
 
 STORY = """
@@ -128,3 +130,24 @@ def test_a_frame_after_a_write_equals_the_whole_frame(order: int, page_records: 
             store.handle(parse(lines[-1]))
         frame = replay.run(lines)[-1].frame.without("walk", "txn")
         assert json.dumps(frame) == json.dumps(store_frame(store))
+
+
+def test_a_watch_gets_the_same_events_as_in_a_cluster() -> None:
+    """A watch reports past and later changes of its keys, unless its start is compacted."""
+    script = "put a 1; put b 1; delete a; watch a from 1; compact 4; watch a from 1; watch b"
+    script += "; put a 2; put b 2"
+    columns = ["command", "outcome", "result", "events"]
+    table = run_commands(script).to_dataframe("requests")[columns]
+    assert table.equals(etcd.simulate(script).to_dataframe("requests")[columns])
+    assert table.result[3] == "PUT a 1, DELETE a, PUT a 2"
+    assert table.outcome[5] == "rejected"
+
+
+def test_a_watch_names_its_records_also_after_an_undo() -> None:
+    """The answer has the watch's records, and none that an earlier watch has received."""
+    lines = ["watch b", "put a 1", "put b 1", "put a 2"]
+    replay = Replay()
+    replay.run([*lines, "get a"])
+    answer = replay.run([*lines, "watch a from 1"])[-1]
+    assert answer.frame.walk.revisions == ("2.0", "4.0")
+    assert "returns 2 past events" in caption(answer).en

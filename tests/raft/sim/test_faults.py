@@ -376,3 +376,18 @@ def test_a_timer_that_expired_meanwhile_fires_afterward(delays: list[str]) -> No
     assert 490 in times_ms
     assert times_ms[-1] > 900
     assert len(trace.where("become_leader")) == 1
+
+
+@pytest.mark.parametrize("rule", ["vote_persistence", "term_persistence"])
+def test_a_violation_at_a_restart_ends_the_run(rule: str) -> None:
+    """The run reports what `raft.check` finds in its frames."""
+    script = "at 400 x=1; at 599 timeout n2; at 600 crash n2 until 700"
+    run = raft.simulate(script, size=3, seed=7, rules=raft.Rules.without(rule))
+    assert [step.kind for step in run][-2:] == ["restart", "violation"]
+    assert run[-1].detail.invariant == raft.check(run)[0].name
+
+
+def test_a_forced_cluster_that_loses_entries_ends_the_run() -> None:
+    """The fault's own step comes before the violation."""
+    run = raft.simulate("at 0 crash n3; x=1; force_new_cluster n3", size=3)
+    assert [step.kind for step in run][-2:] == ["force_new_cluster", "violation"]

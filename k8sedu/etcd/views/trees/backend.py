@@ -127,7 +127,7 @@ class Backend:
         moment = self.moment
         if is_touched and moment.kind == "index_compact":
             return "doomed"
-        if is_touched and moment.reached >= RECORD:
+        if is_touched and (moment.reached >= RECORD or moment.has_events):
             return "lit"
         return "own" if record.key == moment.key and moment.kind != "ask" else "plain"
 

@@ -18,6 +18,7 @@ from k8sedu.etcd.views.key_labels import (
 )
 from k8sedu.etcd.views.trees.moments import KEY, RECORD, REVISION, Moment, moment_of
 from k8sedu.etcd.views.trees.search import KeyHistory, Records
+from k8sedu.etcd.views.trees.watch_captions import describe_watch, watch_answer
 from k8sedu.etcd.views.txn.rows import compare_text, met_text
 from k8sedu.language import Words, both, joined, plural
 from k8sedu.stage.text_metrics import fit, text_width
@@ -326,6 +327,8 @@ def _compare(moment: Moment) -> Told:
 def _answer(moment: Moment) -> Told:
     if moment.verb == "get":
         return _read(moment)
+    if moment.has_events:
+        return Told(*describe_watch(moment))
     if moment.verb == "compact":
         return _compacted(moment)
     if moment.is_write:
@@ -547,6 +550,8 @@ def answer_texts(moment: Moment) -> list[str | Words]:
     """Return the answer to a request for the last line of the picture, and shorter wordings."""
     if moment.kind == "refused":
         return [_error(moment), Words("rejected", "被拒绝")]
+    if moment.has_events:
+        return [watch_answer(moment)]
     records = moment.records
     is_read = moment.verb == "get" or (moment.verb == "txn" and records and not moment.is_write)
     if not is_read:

@@ -77,6 +77,11 @@ class Moment(NamedTuple):
         return "pages_append" in self.stages
 
     @property
+    def has_events(self) -> bool:
+        """Whether this step answers a watch. The events come from the backend, without a thread."""
+        return "events" in self.detail
+
+    @property
     def read_at(self) -> int:
         """The revision that a read sees."""
         return self.at or int(self.frame["revision"])
@@ -133,7 +138,7 @@ def moment_of(frame: ReplayFrame, kind: str = "", detail: Frozen = EMPTY) -> Mom
     }
     kinds = ["ask", *(name for name, path in fields.items() if path)]
     is_stored = bool(walk["revisions"]) and _main(walk["revisions"][0]) <= frame["revision"]
-    if is_stored and not walk["command"].startswith("get"):
+    if is_stored and not walk["command"].startswith(("get", "watch")):
         kinds[-1] = "pages_append"
     frozen = cast("Frozen", frame)
     steps = [Step(0, 0, name, "store", detail, frozen) for name in (*kinds, kind) if name]

@@ -119,7 +119,7 @@ class Painter:
         self, moment: Moment, placed: list[Column], records: Records, start: Point | None
     ) -> list[Shape]:
         phase = moment.kind if moment.kind in ("ask", "index_change", "index_compact") else ""
-        request = moment.key, moment.anchor, moment.records, moment.is_write
+        request = moment.key, moment.anchor, moment.records, moment.is_write, moment.has_events
         state = (records, placed, request, phase, moment.reached >= RECORD and start)
         if self._backend is None or self._backend[0] != state:
             backend = Backend(moment, placed, records, self.areas)

@@ -1,0 +1,27 @@
+"""The words of the two trees for the answer to a watch."""
+
+from __future__ import annotations
+
+from k8sedu.etcd.views.trees.moments import Moment
+from k8sedu.language import Words, plural
+
+
+def describe_watch(moment: Moment) -> tuple[Words, Words]:
+    """Return the title and the caption."""
+    count = len(moment.detail["events"])
+    if not count:
+        title = Words("The watch waits for changes", "监视等待新的修改")
+        return title, Words("It has no past events to report.", "没有需要补发的历史事件。")
+    title = Words(
+        f"The watch returns {plural(count, 'past event')}", f"监视返回 {count} 个历史事件"
+    )
+    return title, Words(
+        "Each event is a record of the backend, in the order of the revisions.",
+        "每个事件都是后端的一条记录，按版本号排列。",
+    )
+
+
+def watch_answer(moment: Moment) -> Words:
+    """Return the last line of the picture."""
+    count = len(moment.detail["events"])
+    return Words(f"answer: {plural(count, 'event')}", f"答复：{count} 个事件")
