@@ -10,6 +10,7 @@ Left out: users' processes; `k8sedu.sim.processes` adds them.
 from __future__ import annotations
 
 from collections.abc import Callable
+from contextlib import suppress
 from typing import Any, NoReturn
 
 import simpy
@@ -32,16 +33,8 @@ class _Call(simpy.Event):
     """An event that calls one function. Unlike a `simpy.Timeout`, it can have any priority."""
 
     _ok = True
-
-    def __init__(
-        self, agenda: Agenda, due_us: int, action: Callable[[Any], object], value: Any
-    ) -> None:
-        # Like SimPy's own events, this one skips `Event.__init__`: a run has a million of them.
-        self.env = agenda.env
-        self.callbacks = [agenda._make_call]
-        self._value = value
-        self.due_us = due_us
-        self.action = action
+    due_us: int
+    action: Callable[[Any], object]
 
 
 class Agenda:
@@ -65,6 +58,8 @@ class Agenda:
         """SimPy's pending events."""
         self.numbers = self.env._eid
         """SimPy's counter of events, which a checkpoint has to leave out."""
+        self._callbacks: list[Any] = [self._make_call]
+        self._runs = 0
 
     def after(
         self,
@@ -75,25 +70,34 @@ class Agenda:
         priority: EventPriority = USUAL,
     ) -> None:
         """Schedule the call `action(value)` after this delay."""
-        self.env.schedule(_Call(self, self.now_us + delay_us, action, value), priority, delay_us)
+        # Like SimPy's own events, this one skips `Event.__init__`: a run has a million of them.
+        call = object.__new__(_Call)
+        call.env = self.env
+        call.callbacks = self._callbacks
+        call.due_us = self.now_us + delay_us
+        call.action = action
+        call._value = value
+        self.env.schedule(call, priority, delay_us)
 
     def run(self, until_us: int) -> None:
         """Make all calls that are due up to and including this time, or until one of them stops the
         run.
         """
+        self._runs += 1
         # SimPy's own `until` would stop before the calls of that time.
-        end = _Call(self, until_us, self.stop, None)
-        self.env.schedule(end, LAST, until_us - self.now_us)
-        try:
+        self.after(until_us - self.now_us, self._end_run, self._runs, priority=LAST)
+        with suppress(_Stopped):
             self.env.run()
-        except _Stopped:
-            # If a call stopped the run early, its end must not stop the next `run`.
-            end.callbacks = []
 
     def stop(self, _: object = None) -> NoReturn:
         """End the run immediately."""
         raise _Stopped
 
-    def _make_call(self, call: Any) -> None:
+    def _end_run(self, number: int) -> None:
+        # If a call stopped a run early, its end must not stop the next one.
+        if number == self._runs:
+            self.stop()
+
+    def _make_call(self, call: _Call) -> None:
         self.now_us = call.due_us
         call.action(call._value)

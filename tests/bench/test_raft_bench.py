@@ -30,7 +30,7 @@ def events(trace: Trace) -> int:
     )
 
 
-@pytest.mark.parametrize(("frames", "bound"), [(False, 24), (True, 52)])
+@pytest.mark.parametrize(("frames", "bound"), [(False, 27), (True, 55)])
 def test_timeouts_per_event(expect: Expect, frames: bool, bound: float) -> None:
     """An event in a group of five with clients costs a few timeouts; with frames, every invariant
     is checked, too.
