@@ -171,14 +171,14 @@ def test_labels_stand_on_what_they_describe(seed: int) -> None:
 
 
 def test_writes_that_wait_together_share_a_bar() -> None:
-    """After a lost quorum, three writes wait, and are committed in one step with an empty entry."""
+    """After a lost quorum, three writes wait; the two that are not abandoned commit together."""
     faults = ["at 0 timeout n1", "at 2000 crash n2", "at 3000 crash n3", "at 6500 restart n2"]
     run = etcd.simulate(clients=2, seed=3, faults=faults)
     film = term_film(run)
     assert "3 writes wait up to 2 s" in said(film.frames[-1]).values()
     assert (
-        "Entries 9 to 12 raise the revision from 6 to 9"
-        " | “txn” was never confirmed, but still takes effect as entry 10."
+        "Entries 9 to 11 raise the revision from 6 to 7"
+        " | They are committed together. Entries that change the data: 1 of 3."
     ) in map(words_of, film.frames)
     assert [fault for frame in settled(film) for fault in untrue(frame, run)] == []
 
@@ -227,6 +227,13 @@ def test_half_of_the_members_is_no_quorum(size: int, *, waits: bool) -> None:
     """With two members down, a write waits in a cluster of four, but not in one of five."""
     film = story("at 900 crash n3", "at 900 crash n4", 'at 950 request "put b 1" to c1', size=size)
     assert any("n1 cannot reach a quorum" in words_of(frame) for frame in film.frames) == waits
+
+
+def test_an_abandoned_write_in_a_log_still_takes_effect() -> None:
+    """The leader has appended the write before its client gives up."""
+    script = "at 0 timeout n1; at 500 use n1; at 1s crash n2 until 4s; at 1010 put a 1"
+    film = term_film(etcd.simulate(script, size=2))
+    assert any("never confirmed, but still takes effect" in words_of(each) for each in film.frames)
 
 
 def test_a_revision_that_falls_is_not_denied() -> None:
