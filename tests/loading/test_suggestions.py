@@ -19,7 +19,7 @@ CALLS: list[tuple[Callable[..., Any], str, str, type[Exception]]] = [
     (mesos.simulate, "duration", "duration_ms", TypeError),
     (kube.kubelet.simulate, "duration", "duration_s", TypeError),
     (kube.proxy.simulate, "sede", "seed", TypeError),
-    (kube.proxy.compare_modes, "duration", "duration_ms", TypeError),
+    (kube.proxy.compare_modes, "sede", "seed", TypeError),
     (kube.scheduler.builders.node, "cpus", "cpu", TypeError),
     (course.managers.compare, "fault", "faults", TypeError),
     (raft.lab, "sede", "seed", TypeError),
