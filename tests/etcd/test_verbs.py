@@ -20,7 +20,7 @@ at 1200 get /a
 at 1400 put /c 3 lease 9
 at 2000 crash n1 until 4s
 """
-HISTORY = ["put a 1", "put a 2", "delete a", "watch a from 1", "compact 4", "watch a from 1"]
+HISTORY = ["put a 1", "put a 2", "watch a from 1", "delete a", "compact 4", "watch a from 1"]
 
 
 @pytest.fixture(scope="module")
@@ -42,12 +42,12 @@ def test_tables(run: Trace) -> None:
     assert run.to_dataframe("trees").is_tombstone.tolist() == [False, False, True]
 
 
-@pytest.mark.parametrize("model", ["simulate"])
+@pytest.mark.parametrize("model", ["simulate", "run_commands"])
 def test_watches(model: str) -> None:
-    """A watch from the past has its events, unless they are compacted."""
+    """A watch has its past and later events, unless they are compacted."""
     table = getattr(etcd, model)(HISTORY).to_dataframe("requests")
     assert table.command.tolist() == HISTORY
-    assert [event[3] for event in table.events[3]] == [2, 3, 4]
+    assert [event[3] for event in table.events[2]] == [2, 3, 4]
     assert table.outcome.tolist() == ["ok"] * 5 + ["rejected"]
     assert table.result[5].endswith("compacted")
 
