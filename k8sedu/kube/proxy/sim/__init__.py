@@ -35,7 +35,7 @@ from k8sedu.sim.scenario import Scenario
 from k8sedu.trace import Trace
 
 if TYPE_CHECKING:
-    from k8sedu.kube.proxy.sim.manifests import Manifests
+    from k8sedu.kube.api.sources import Objects
 
 __all__ = [
     "PUBLISHED",
@@ -85,7 +85,7 @@ _CLUSTER = _DefaultText("Cluster")
 def simulate(
     script: OneOrMoreFaults = USUAL,
     *,
-    objects: Manifests | None = None,
+    objects: Objects | None = None,
     service_name: str | None = None,
     duration: Duration | None = None,
     mode: ModeName = "iptables",

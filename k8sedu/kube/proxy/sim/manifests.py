@@ -5,33 +5,26 @@ Left out: further ports, addresses (a run assigns its own), scheduling, probes a
 
 from __future__ import annotations
 
-from collections.abc import Iterable
-from os import PathLike
-from pathlib import Path
-from typing import TypeAlias
-
-from k8sedu.host.files import read_text
-from k8sedu.kube.api import manifest, selectors
+from k8sedu.kube.api import selectors
 from k8sedu.kube.api.objects import Node, Pod, Service
 from k8sedu.kube.api.objects.meta import ApiObject
+from k8sedu.kube.api.sources import Objects, list_sources, load_source
 from k8sedu.kube.controllers.services.pod_endpoints import find_port, is_ready
 from k8sedu.kube.proxy.cluster import WORKLOADS, ProxyCluster
 from k8sedu.kube.proxy.example_service import NODE_PORT, TARGET, Topology
 from k8sedu.kube.proxy.ports import affinity_seconds_of
 from k8sedu.kube.proxy.sim.settings import ProxyRunError, RunSettings
 
-Manifests: TypeAlias = str | PathLike[str] | ApiObject | Iterable["Manifests"]
-
 
 def read_manifests(
-    given: Manifests, *, name: str | None, nodes: int | None
+    given: Objects, *, name: str | None, nodes: int | None
 ) -> tuple[Topology, RunSettings]:
     """Return the Service with this name, or the only one, and the settings that it implies.
 
     Raises:
         ManifestError, ProxyRunError: the manifests are not valid, or have no such Service.
     """
-    objects = _load_objects(given)
+    objects = [each for source in list_sources(given) for each in load_source(source)]
     node_names = _node_names(objects, nodes)
     machines = [Node.of({"metadata": {"name": node}}) for node in node_names]
     cluster = ProxyCluster([*machines, *(each for each in objects if not isinstance(each, Node))])
@@ -47,23 +40,6 @@ def read_manifests(
     if any(isinstance(each, (Pod, *WORKLOADS)) for each in objects):
         settings = settings._replace(pods=len(pods))
     return _topology_of(service, pods, node_names), settings
-
-
-def _load_objects(given: Manifests) -> list[ApiObject]:
-    if isinstance(given, ApiObject):
-        return [given]
-    if isinstance(given, str) and any(sign in given for sign in ("\n", "{", ": ")):
-        return list(manifest.load(given))
-    if isinstance(given, str | PathLike):
-        try:
-            return list(manifest.load(read_text(Path(given)), str(given)))
-        except OSError as error:
-            raise ProxyRunError(
-                f"cannot read {str(given)!r} ({error.strerror}), expected a manifest or its path"
-            ) from None
-    if isinstance(given, dict) or not isinstance(given, Iterable):
-        raise ProxyRunError(f"objects has {given!r}, expected a manifest, a path or an API object")
-    return [each for part in given for each in _load_objects(part)]
 
 
 def _node_names(objects: list[ApiObject], count: int | None) -> tuple[str, ...]:

@@ -26,12 +26,13 @@ from typing import Any, Never
 
 from k8sedu.host.gc_pauses import collector_asleep
 from k8sedu.kube.api.objects.meta import ApiObject
+from k8sedu.kube.api.sources import Objects
 from k8sedu.kube.scheduler.config.profiles import Profile
 from k8sedu.kube.scheduler.sim.cluster import ScheduleCluster
 from k8sedu.kube.scheduler.sim.experiments import throughput
 from k8sedu.kube.scheduler.sim.faults import Faults
 from k8sedu.kube.scheduler.sim.inputs import Inputs, of_objects, of_workload
-from k8sedu.kube.scheduler.sim.manifests import Arrivals, Objects, read_inputs
+from k8sedu.kube.scheduler.sim.manifests import Arrivals, read_inputs
 from k8sedu.kube.scheduler.sim.orders import OrderError, read_script
 from k8sedu.kube.scheduler.sim.scenarios import given_by
 from k8sedu.kube.scheduler.sim.settings import Arrival, RunError, Settings, planned

@@ -4,13 +4,10 @@ from __future__ import annotations
 
 import warnings
 from collections.abc import Iterable
-from os import PathLike
-from pathlib import Path
-from typing import TypeAlias
+from typing import Any, TypeAlias
 
-from k8sedu.host.files import read_text
-from k8sedu.kube.api import manifest
 from k8sedu.kube.api.objects import ApiObject, Node, PriorityClass
+from k8sedu.kube.api.sources import Objects, list_sources, load_source
 from k8sedu.kube.scheduler.dry_run.expansion import SYSTEM_CLASSES
 from k8sedu.kube.scheduler.sim.inputs import of_objects
 from k8sedu.kube.scheduler.sim.settings import Arrival, RunError
@@ -19,8 +16,6 @@ from k8sedu.trace import Frozen
 from k8sedu.trace.moments import read_time_us
 from k8sedu.workload.jobs import Workload
 
-Source: TypeAlias = str | PathLike[str] | ApiObject
-Objects: TypeAlias = Source | Iterable[Source]
 Arrivals: TypeAlias = Iterable[tuple[int | str, Objects]]
 
 NOT_IN_BORG = (
@@ -44,14 +39,11 @@ def read_inputs(
     Raises:
         RunError, ManifestError: a file or a manifest cannot be read.
     """
-    sources: list[tuple[int | None, Source]] = [(None, each) for each in _list_sources(objects)]
-    for arrival in arrivals:
-        if not isinstance(arrival, tuple | list) or len(arrival) != 2:
-            raise RunError("arrivals must be a list of pairs, such as [('5s', manifest)]")
-        time, later = arrival
+    sources: list[tuple[int | None, object]] = [(None, each) for each in list_sources(objects)]
+    for time, later in map(_read_pair, arrivals):
         time_ms = read_time_us("an arrival", time) // 1000 if isinstance(time, str) else time
-        sources += [(time_ms, each) for each in _list_sources(later)]
-    timed = [(at_ms, item) for at_ms, source in sources for item in _load_source(source)]
+        sources += [(time_ms, each) for each in list_sources(later)]
+    timed = [(at_ms, item) for at_ms, source in sources for item in load_source(source)]
     if resolves_classes or not all(isinstance(source, ApiObject) for _, source in sources):
         classes = [item for _, item in timed if isinstance(item, PriorityClass)]
         timed = [(at_ms, _with_priority(item, classes)) for at_ms, item in timed]
@@ -59,30 +51,11 @@ def read_inputs(
     return first, [(at_ms, item) for at_ms, item in timed if at_ms is not None]
 
 
-def _list_sources(objects: Objects | None) -> list[Source]:
-    if isinstance(objects, str | ApiObject | dict) or not isinstance(objects, Iterable):
-        return [] if objects is None else [objects]
-    return list(objects)
-
-
-def _load_source(source: object) -> tuple[ApiObject, ...]:
-    if isinstance(source, ApiObject):
-        return (source,)
-    if not isinstance(source, str | PathLike):
-        raise RunError(
-            f"objects has the type {type(source).__name__}, expected manifest text, a path, or"
-            " API objects"
-        )
-    if isinstance(source, str) and ("\n" in source or source.lstrip()[:1] in {"", "{"}):
-        items = manifest.load(source)
-    else:
-        try:
-            items = manifest.load(read_text(Path(source)), str(source))
-        except OSError as error:
-            raise RunError(f"cannot read the manifest {source}: {error.strerror}") from None
-    if not items:
-        raise RunError("the manifest is empty, expected at least one object")
-    return items
+def _read_pair(arrival: object) -> tuple[Any, object]:
+    match arrival:
+        case (time, objects):
+            return time, objects
+    raise RunError("arrivals must be a list of pairs, such as [('5s', manifest)]")
 
 
 def _with_priority(item: ApiObject, classes: list[PriorityClass]) -> ApiObject:
