@@ -13,8 +13,7 @@ Read in this order:
    a run, or fork it with a different future
 7. `checkpoints` and `saved_state`: how a fork resumes in the middle of a run
 
-Nothing in this package depends on a particular system: the network treats all nodes alike. Nothing
-in this package needs SimPy either; the systems' drivers (`<system>/sim.py`) import it.
+Nothing in this package depends on a particular system: the network treats all nodes alike.
 
     from k8sedu.sim import Network, crash, partition
 """
@@ -22,7 +21,7 @@ in this package needs SimPy either; the systems' drivers (`<system>/sim.py`) imp
 from __future__ import annotations
 
 from importlib.util import find_spec
-from typing import Any
+from typing import TYPE_CHECKING, Any
 
 from k8sedu.loading.contents import missing, special_names
 from k8sedu.sim import faults
@@ -31,6 +30,9 @@ from k8sedu.sim.network import Delivery, Network, NetworkError, Wire, links_betw
 from k8sedu.sim.recorder import Recorder, RecorderError
 from k8sedu.sim.scenario import Scenario, ScenarioError
 from k8sedu.sim.seeds import derive, stream
+
+if TYPE_CHECKING:
+    from k8sedu.sim.fault_signatures import *  # noqa: F403 (a stub, for editors)
 
 __all__ = [
     "Delivery",

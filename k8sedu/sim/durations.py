@@ -3,8 +3,7 @@
 from __future__ import annotations
 
 from collections.abc import Iterable
-from numbers import Real
-from typing import TypeAlias
+from typing import SupportsFloat, TypeAlias
 
 from k8sedu.limits import check_numbers
 from k8sedu.sim.faults import Fault
@@ -29,7 +28,7 @@ def read_duration_ms(duration: Duration | None, duration_ms: float | None = None
     if duration_ms is not None:
         raise SimulationError("got both duration and duration_ms, expected only one of them.")
     check_numbers(duration=duration)
-    if isinstance(duration, Real) and not isinstance(duration, bool):
+    if isinstance(duration, SupportsFloat) and not isinstance(duration, bool | str):
         return _to_ms(round(float(duration) * 1000))
     try:
         return _to_ms(parse_time(str(duration).replace(" ", "")))

@@ -21,7 +21,7 @@ from __future__ import annotations
 from collections.abc import Iterable, Mapping, Sequence
 from contextlib import suppress
 from itertools import islice
-from typing import Any, NamedTuple, Protocol, TypeAlias, cast
+from typing import TYPE_CHECKING, Any, NamedTuple, Protocol, TypeAlias, cast
 
 from k8sedu.limits import LINES
 from k8sedu.loading.contents import missing, special_names
@@ -29,6 +29,9 @@ from k8sedu.sim.grammar import FaultError as FaultError  # noqa: PLC0414 (export
 from k8sedu.sim.grammar import format_ms, has_time, split_script, split_time
 from k8sedu.sim.vocabulary import Shorthands, Vocabulary, vocabulary_of
 from k8sedu.trace import Frozen
+
+if TYPE_CHECKING:
+    from k8sedu.sim.fault_signatures import *  # noqa: F403 (a stub, for editors)
 
 _OWN_NAMES = ("Fault", "FaultError", "check_faults", "read_faults")
 """With the kinds of faults, which load on first use, these names make up `__all__`."""

@@ -1,7 +1,10 @@
 from __future__ import annotations
 
+import inspect
 import pickle
+import runpy
 from collections.abc import Callable
+from pathlib import Path
 from typing import Any
 
 import pytest
@@ -9,6 +12,7 @@ from generator.faults import sample_line
 from hypothesis import given
 from hypothesis import strategies as st
 
+import k8sedu.sim
 from k8sedu.raft.faults import FAULTS
 from k8sedu.sim.faults import (
     Fault,
@@ -322,3 +326,17 @@ def test_one_fault_needs_no_list() -> None:
 def test_a_script_is_spelled_out(system: str, script: str, lines: list[str]) -> None:
     """Each shorthand stands for plain lines, and quotes and shell commands stay whole."""
     assert read_faults(script, system) == tuple(Fault.parse(line, system) for line in lines)
+
+
+def test_editors_see_the_real_arguments() -> None:
+    """Each function in the stub for editors has the arguments of its kind of fault."""
+
+    def arguments_of(function):
+        parameters = inspect.signature(function).parameters.values()
+        return [(each.name, each.kind, each.default) for each in parameters]
+
+    stub = runpy.run_path(str(Path(k8sedu.sim.__file__).with_name("fault_signatures.pyi")))
+    functions = {name: value for name, value in stub.items() if inspect.isfunction(value)}
+    assert {"crash", "partition"} <= functions.keys()
+    for name, function in functions.items():
+        assert arguments_of(function) == arguments_of(getattr(k8sedu.sim, name)), name
