@@ -71,8 +71,11 @@ def beginning(words: Words) -> Words:
 
     >>> beginning(Words("**Entry 1 is appended:** 24 bytes.", "**追加条目 1：** 24 字节。")).en
     '**Entry 1 is appended.**'
+    >>> beginning(Words("Nothing here is bold.", "这里没有粗体。")).en
+    '**Nothing here is bold.**'
     """
-    en, zh = (text.split("**")[1].rstrip(" :：.。，,") for text in (words.en, words.zh))
+    heads = (text.split("**")[1] if "**" in text else text for text in (words.en, words.zh))
+    en, zh = (head.rstrip(" :：.。，,") for head in heads)
     return Words(
         *(f"**{text}{'' if text[-1] in '?？' else end}**" for text, end in ((en, "."), (zh, "。")))
     )

@@ -1,4 +1,4 @@
-r"""Write commands that users paste into a terminal, so that every path stays one word.
+r"""Split command lines into words, and write commands in which every path stays one word.
 
 >>> print(quoted("/home/ann/my cluster", "linux"), quoted(r"C:\my cluster", "win32"))
 '/home/ann/my cluster' "C:\my cluster"

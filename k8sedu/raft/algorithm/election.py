@@ -10,8 +10,8 @@ With PreVote the candidate first checks whether it *would* win, without incremen
 server that was cut off does not disturb a healthy group when it returns.
 
 A server can have a priority. It then votes for a candidate of lower priority only if the
-candidate's log is longer. So if all others have a higher priority, a server leads only as a last
-resort.
+candidate's log is longer. So if all others have a higher priority, a server leads only if it has
+more entries than its voters.
 
 `Node.step` compares terms before it calls a handler in this file. It drops replies from older
 terms, and a higher term has already made this server a follower in that term, with no vote cast
@@ -204,12 +204,13 @@ def _is_vote_available(state: State, message: Message) -> bool:
 
 def _outranks_candidate(state: State, message: Message) -> bool:
     """Return whether this server's priority is a reason to refuse the candidate."""
-    # Priority 0 means no preference, and a leader's choice of successor overrides any priority.
+    # The default priority, 0, outranks no candidate. A leader's choice of successor overrides all.
     if not state.priority or message.context == TRANSFER:
         return False
     if message.index > state.last_index:
         # The candidate would refuse this server's shorter log. If each refused the other, the
-        # group might never elect a leader.
+        # group might never elect a leader. Only lengths are compared, so that can still happen if
+        # the candidate's log ends in a newer term without being longer.
         return False
     candidate_priority = int(message.context.removeprefix(PRIORITY) or 0)
     return candidate_priority < state.priority

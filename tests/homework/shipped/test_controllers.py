@@ -4,7 +4,7 @@ from __future__ import annotations
 
 import runpy
 
-from course.conftest import HOMEWORK, Classroom
+from tests.homework.conftest import HOMEWORK, Classroom
 
 BELIEFS = runpy.run_path(str(HOMEWORK / "controllers_misconceptions.py"))["MISCONCEPTIONS"]
 

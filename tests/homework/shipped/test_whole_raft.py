@@ -2,7 +2,6 @@ import json
 from typing import Any
 
 import pytest
-from course.conftest import HOMEWORK, Classroom
 
 from k8sedu.course.reference_raft import Server
 from k8sedu.homework.assignment import assignment
@@ -14,6 +13,7 @@ from k8sedu.language import speaking
 from k8sedu.protocol import Node
 from k8sedu.protocol.sim.report import report
 from k8sedu.raft.whole import stages
+from tests.homework.conftest import HOMEWORK, Classroom
 
 BELIEFS = trial.misconceptions(trial.wrong_answers(HOMEWORK / "whole_raft.ipynb"), "whole_raft")
 TASK = stages.task("election", steps=500)

@@ -6,12 +6,12 @@ import json
 import runpy
 
 import pytest
-from course.conftest import HOMEWORK, Classroom
 from raft.written.handlers import APPEND, CONFLICTS, changed, defined
 
 from k8sedu.homework.judges.written import follows
 from k8sedu.homework.marking.marking import VALUE_MAX
 from k8sedu.raft.written.answer_table import append_answers, vote_answers
+from tests.homework.conftest import HOMEWORK, Classroom
 
 BELIEFS = runpy.run_path(str(HOMEWORK / "write_raft_misconceptions.py"))["MISCONCEPTIONS"]
 
