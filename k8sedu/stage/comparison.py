@@ -36,7 +36,8 @@ def compare(runs: Mapping[Any, Trace]) -> Comparison:
     Raises:
         ComparisonError: `runs` is not a dict of runs, or is empty.
     """
-    if not isinstance(runs, Mapping) or not runs:
+    is_mapping = isinstance(runs, Mapping)
+    if not is_mapping or not runs:
         raise ComparisonError(
             f"compare got {short(runs)}, expected labeled runs, such as {{'old': a, 'new': b}}"
         )
@@ -121,7 +122,9 @@ class Comparison:
             table.insert(0, "run", pd.Series([label] * len(table)))
             tables.append(table)
         # The columns of an empty table have no types, and would turn numbers into objects.
-        return pd.concat([table for table in tables if len(table)] or tables, ignore_index=True)
+        filled: list[DataFrame] = [table for table in tables if len(table)]
+        combined: DataFrame = pd.concat(filled or tables, ignore_index=True)
+        return combined
 
     def _end_for(self, run: Trace, end: Moment | None) -> Moment | None:
         """Return None for a run that is over by then: the end must only be in the longest run."""

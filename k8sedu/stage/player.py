@@ -225,7 +225,7 @@ class Player(anywidget.AnyWidget):
         `step` is a step of the run, a time such as "1.5s", or the number of a step of the
         animation. Negative numbers count from the end.
         """
-        frame = self._frame(step)
+        frame = self._find_frame(step)
         return still(
             frame.scene,
             frame.time_us,
@@ -245,7 +245,7 @@ class Player(anywidget.AnyWidget):
         """Draw one picture with matplotlib, for a paper. `step` is as in `still`."""
         from k8sedu.stage.figure import figure
 
-        frame = self._frame(step)
+        frame = self._find_frame(step)
         return figure(
             frame.scene,
             frame.time_us,
@@ -255,7 +255,7 @@ class Player(anywidget.AnyWidget):
             language=language or self.film.language,
         )
 
-    def _frame(self, step: int | str | Step | None) -> Frame:
+    def _find_frame(self, step: int | str | Step | None) -> Frame:
         film = self.film
         if isinstance(step, str | Step):
             time_us = read_time_us("step", step)

@@ -45,7 +45,8 @@ def read_manifests(
 def _node_names(objects: list[ApiObject], count: int | None) -> tuple[str, ...]:
     """Return the nodes that the manifests name, and further ones up to `count`."""
     specs = [each.spec for each in objects if isinstance(each, Pod)]
-    specs += [each.spec.template.spec for each in objects if isinstance(each, WORKLOADS)]
+    templates = [each.spec.template for each in objects if isinstance(each, WORKLOADS)]
+    specs += [template.spec for template in templates if template is not None]
     named = [each.name for each in objects if isinstance(each, Node)]
     named = named or sorted({spec.node_name for spec in specs if spec.node_name})
     count = count or len(named) or RunSettings().nodes
@@ -75,7 +76,7 @@ def _settings_of(service: Service) -> RunSettings:
     return RunSettings(
         protocol=spec.ports[0].protocol,
         affinity_seconds=affinity_seconds_of(service),
-        internal_policy=spec.internal_traffic_policy or "Cluster",
+        internal_policy="Local" if spec.internal_traffic_policy == "Local" else "Cluster",
         external_policy="" if spec.type == "ClusterIP" else spec.external_traffic_policy,
     )
 

@@ -174,7 +174,9 @@ def _draw_markers(
         time_s = (row.time_ms + row.duration_ms) / 1_000
         name = "failed" if row.outcome in LOST else row.outcome
         shift = {"answered": -0.16, "broken": 0.24}.get(name, 0)
-        points[name] += [(time_s, lanes[at] + shift) for at in (row.pod, row.node) if at in lanes]
+        points[name] += [
+            (time_s, lanes[at] + shift) for at in (row.pod, row.node) if at and at in lanes
+        ]
     for name, (marker, role, words) in MARKERS.items():
         if points[name]:
             (line,) = ax.plot(*zip(*points[name], strict=True), marker, color=colour(role, theme))
