@@ -1,0 +1,51 @@
+"""Tests for notebooks/toolkit.ipynb, the tour of the verbs."""
+
+from __future__ import annotations
+
+import shutil
+from pathlib import Path
+
+import matplotlib.pyplot as plt
+import pytest
+
+from k8sedu import service
+from k8sedu.course.reader.copies import edition_in, home
+from k8sedu.web.pages.execution import execute
+from k8sedu.web.pages.notebook import read
+
+ENGLISH = "toolkit.ipynb"
+CHINESE = "zh/toolkit.ipynb"
+
+
+def test_students_get_the_same_visible_code_in_both_languages() -> None:
+    """`k8sedu lab` copies both tours. No cell is folded, and only the language differs."""
+    files = edition_in(home())
+    codes = []
+    for name in (ENGLISH, CHINESE):
+        cells = read(files[name]).cells
+        assert not any(cell.metadata for cell in cells)
+        codes.append("\n".join(cell.source for cell in cells if cell.kind == "code"))
+    assert codes[0] == codes[1].replace("language, ", "").replace('language("zh")\n', "")
+
+
+@pytest.mark.slow
+@pytest.mark.parametrize(
+    "name", [ENGLISH, pytest.param(CHINESE, marks=pytest.mark.needs("chinese-font"))]
+)
+def test_the_tour_runs(name: str, tmp_path: Path) -> None:
+    """In a new kernel, each cell shows something and gives no warning."""
+    notebook = execute(Path(shutil.copy(home() / name, tmp_path)))
+    outputs = {cell.id: cell.outputs for cell in notebook.cells if cell.kind == "code"}
+    for cell, shown in outputs.items():
+        assert shown, cell
+        assert all("data" in output for output in shown), cell
+    assert "[['n3', 'n4', 'n5']]" in outputs["fork"][0]["data"]["text/plain"]
+
+
+def test_the_slider_draws() -> None:
+    """`interact` catches the errors of its function, so this calls the function directly."""
+    cell = next(cell for cell in read(home() / ENGLISH).cells if cell.id == "interact")
+    names = {"service": service}
+    exec(cell.source[cell.source.index("def ") :] + "\nrollout()", names)
+    assert plt.gca().get_xlabel() == "time (s)"
+    plt.close()
