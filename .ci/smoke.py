@@ -48,7 +48,7 @@ def check_readme() -> None:
 
 def check_exports() -> None:
     """Export a short election as a GIF that moves, and as a PDF."""
-    animation = k8sedu.raft.views.play(k8sedu.raft.simulate(size=3, seed=7, duration_ms=300))
+    animation = k8sedu.raft.simulate(size=3, seed=7, duration="300ms").play()
     with Image.open(animation.save("election.gif")) as gif:
         assert gif.n_frames > 1
     assert animation.save("election.pdf").read_bytes().startswith(b"%PDF")

@@ -18,6 +18,7 @@ from typing import Any, NamedTuple
 from docutils.nodes import make_id
 from matplotlib.axes import Axes
 from matplotlib.figure import Figure
+from matplotlib.text import Text
 
 from generator import api
 from generator.markdown import anchor
@@ -25,6 +26,8 @@ from k8sedu.raft.views.paper_figures.diagram import Picture
 from k8sedu.stage import Explorer, Player, charts
 from k8sedu.stage.dark_theme import redressed
 from k8sedu.stage.theme import Theme
+from k8sedu.trace import Trace
+from k8sedu.trace.verbs import VERB_OF
 
 FOLDER = Path(__file__).parent.parent / "gallery"
 PAGES = ("raft", "protocols", "etcd", "kubernetes", "scheduler", "services", "managers")
@@ -33,6 +36,7 @@ EXAMPLE = re.compile(
     r"(?:<!-- still: (?P<still>[^\n]+) -->\n)?```python\n(?P<code>.*?)^```\n",
     re.DOTALL | re.MULTILINE,
 )
+VERB = re.compile(rf"\.({'|'.join(VERB_OF.values())})\(")
 
 
 class Example(NamedTuple):
@@ -55,10 +59,16 @@ class Example(NamedTuple):
         return eval(ast.unparse(self._call()), self._names_after(before))
 
     def function(self) -> tuple[str, Any]:
-        """Return the function that the last line calls, as it is written and as a value."""
+        """Return the function that the last line calls, as it is written and as a value.
+
+        If the line calls a method, return the example's last verb, which `Trace` describes.
+        """
         imports = [line for line in ast.parse(self.code).body if isinstance(line, ast.ImportFrom)]
+        names = self._names_after(imports)
         written = ast.unparse(self._call().func)
-        return written, eval(written, self._names_after(imports))
+        if "(" not in written and written.partition(".")[0] in names:
+            return written, eval(written, names)
+        return f"Trace.{VERB.findall(self.code)[-1]}", Trace
 
     def _call(self) -> ast.Call:
         match ast.parse(self.code).body[-1]:
@@ -94,6 +104,10 @@ def drawing(view: Any, still: str | None) -> Callable[[Theme], str]:
     if isinstance(view, Picture):
         return view.svg
     chart = view[0] if isinstance(view, list) else view
+    if isinstance(chart, Text) and isinstance(chart.figure, Figure):
+        # The example drew its own figure and ended with `set_title`. Its black text needs white.
+        own_figure = charts.svg(chart.figure)
+        return lambda _: own_figure
     if not isinstance(chart, Axes | Figure):
         raise TypeError(f"the gallery cannot draw a {type(view).__name__}")
     light = cache(partial(charts.svg, chart))

@@ -4,7 +4,7 @@ They keep working, and stay in `__all__` and in the reference.
 """
 
 UNLISTED = {
-    "k8sedu.borg.views": "architecture architecture_film film play",
+    "k8sedu.borg.views": "architecture architecture_film film play recovery_timeline",
     "k8sedu.docker.views": "address_timeline film growth growth_chart play port_table",
     "k8sedu.etcd": "fork",
     "k8sedu.etcd.views": (

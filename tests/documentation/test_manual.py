@@ -6,18 +6,20 @@ import inspect
 import re
 import subprocess
 import sys
+from collections.abc import Iterator
 from pathlib import Path
-from typing import Any, get_args
+from pkgutil import resolve_name
+from typing import Any
 
 import click
 import pytest
 from generator import api, commands, extension, gallery, markdown
 from support.taught_names import names_in, teaching_texts
 
-from k8sedu.etcd.views.film import View
 from k8sedu.sim.kinds import Kinds
 from k8sedu.sim.vocabulary import vocabulary_of
 from k8sedu.trace.step_kinds import KINDS
+from k8sedu.trace.verbs import TABLES, package_of, verbs_of
 
 ROOT = Path(__file__).parents[2]
 DOCS = ROOT / "docs"
@@ -37,6 +39,7 @@ def public_views() -> dict[str, Any]:
         for path in api.modules()
         for name, value in api.members(path).items()
         if inspect.isfunction(value)
+        if name in dir(api.modules()[path])  # a function that a verb replaces is not listed
         if re.search(r"(^|_)lab$", name)
         or (
             path.endswith(".views")
@@ -45,14 +48,28 @@ def public_views() -> dict[str, Any]:
     }
 
 
+def views_behind_verbs() -> Iterator[tuple[Any, bool]]:
+    """Yield each function behind `play` and `plot`, and whether an example asks for its view."""
+    codes = [example.code for example in gallery.examples()]
+    for system in sorted(TABLES.keys() - {"mesos.drf"}):  # only the Mesos lab makes such a run
+        model = package_of(system).rpartition(".")[2].replace("proxy", "service")
+        text = "".join(code for code in codes if f"{model}." in code)
+        for name, view in verbs_of(system).views.items():
+            for verb, path in (("play", view.animation), ("plot", view.chart)):
+                if path:
+                    yield resolve_name(path), f'.{verb}("{name}"' in text
+
+
 def test_every_public_view_is_in_the_gallery() -> None:
     """A new animation, lab or chart needs an example in docs/gallery/."""
-    views, shown = public_views(), {example.function()[1] for example in gallery.examples()}
-    assert {"k8sedu.raft.views.play", "k8sedu.etcd.lease_lab"} <= views.keys()
+    shown = {example.function()[1] for example in gallery.examples()}
+    views = public_views()
+    assert {"k8sedu.raft.views.figure_8", "k8sedu.etcd.lease_lab"} <= views.keys()
+    for view, is_shown in views_behind_verbs():
+        views[f"{view.__module__}.{view.__name__}"] = view
+        if is_shown:
+            shown.add(view)
     assert [name for name, view in views.items() if view not in shown] == []
-    # One function plays all of etcd's animations.
-    played = re.findall(r'etcd\.views\.play\([\w.]+, "(\w+)"', gallery.source("etcd"))
-    assert set(played) == set(get_args(View))
 
 
 def test_everything_that_we_teach_is_in_the_reference() -> None:
@@ -89,9 +106,9 @@ def test_an_example_must_end_with_a_picture() -> None:
 
     run = raft.simulate(duration_ms=10)
     with pytest.raises(TypeError, match="cannot draw a DataFrame"):
-        gallery.drawing(raft.views.table(run), None)
+        gallery.drawing(run.to_dataframe(), None)
     with pytest.raises(ValueError, match="no step 'become_leadr'"):
-        gallery.drawing(raft.views.play(run), "become_leadr")
+        gallery.drawing(run.play(), "become_leadr")
 
 
 def test_every_figure_is_linked() -> None:

@@ -61,7 +61,7 @@ def test_the_ten_lines_run(page: Path, tmp_path: Path, monkeypatch: pytest.Monke
     outcome = doctest.testfile(
         str(page), module_relative=False, optionflags=flags, encoding="utf-8"
     )
-    assert outcome == (0, 8)
+    assert outcome == (0, 7)
     assert (tmp_path / "election.html").exists()
 
 
