@@ -101,11 +101,29 @@ def execute(
         resources={"metadata": {"path": str(path.absolute().parent)}},
         on_cell_complete=lambda cell_index, **_: told(max(0, cell_index - len(BEFORE) + 1), count),
     )
+    _keep_widget_outputs_local(client)
     _carry_out(client, path)
     notebook.cells = notebook.cells[len(BEFORE) :]
     for cell in notebook.cells:
         cell.pop("execution_count", None)  # a cell that the run skipped was not saved too early
     return for_showing(of_json(notebook, bare.path))
+
+
+def _keep_widget_outputs_local(client: Any) -> None:
+    """Stop nbclient from sending the content of an Output widget back to the kernel.
+
+    It would use the socket on which it awaits the cell's reply, and a cell with `interact` can then
+    stall until its timeout.
+    """
+    from nbclient.output_widget import OutputWidget
+
+    class LocalOutput(OutputWidget):
+        """An Output widget whose content only goes into the notebook."""
+
+        def sync_state(self) -> None:
+            """Send nothing."""
+
+    client.widget_registry["@jupyter-widgets/output"]["OutputModel"] = LocalOutput
 
 
 def _carry_out(client: Any, path: Path) -> None:
