@@ -105,13 +105,14 @@ def pod(
     resources: Mapping[str, Any] | None = None,
     tolerations: Iterable[str] = (),
     started_ms: int | None = None,
+    namespace: str = "default",
     **spec: Any,
 ) -> Pod:
     """Return a Pod with one container and the defaults of the API server. Its UID is its name, so
     runs are reproducible.
 
     Args:
-        name: the Pod's name; the namespace is "default".
+        name: the Pod's name.
         cpu: requested cores; none if empty.
         memory: requested memory; none if empty.
         node: the node on which the Pod runs; empty for a pending Pod.
@@ -119,6 +120,7 @@ def pod(
         resources: additional requests: {"nvidia.com/gpu": 1}.
         tolerations: "gpu=yes:NoSchedule"; "gpu" tolerates every value of the key, "" every taint.
         started_ms: the start time; preemption prefers victims that started later.
+        namespace: the Pod's namespace; any other than the default is also part of the UID.
         spec: any field of the Pod's spec under the API's name: `priority=100`, `nodeSelector={…}`,
             `topologySpreadConstraints=[…]`.
 
@@ -138,8 +140,8 @@ def pod(
         "kind": "Pod",
         "metadata": {
             "name": name,
-            "namespace": "default",
-            "uid": name,
+            "namespace": namespace,
+            "uid": name if namespace == "default" else f"{namespace}.{name}",
             "labels": dict(labels or {}),
         },
         "spec": {

@@ -15,11 +15,12 @@ from collections.abc import Iterable, Mapping
 from typing import Any, NamedTuple
 
 from k8sedu.kube.api.fields import plain
-from k8sedu.kube.api.objects import ApiObject, Node, Pod, PriorityClass, ReplicaSet
+from k8sedu.kube.api.objects import ApiObject, Namespace, Node, Pod, PriorityClass, ReplicaSet
 from k8sedu.kube.api.objects import Job as KubeJob
 from k8sedu.kube.api.patches import merge
 from k8sedu.kube.api.pod_resources import whole
 from k8sedu.kube.api.replicas import check_replicas
+from k8sedu.kube.apiserver.server import NAMESPACES
 from k8sedu.kube.scheduler.dry_run.expansion import expanded
 from k8sedu.kube.scheduler.sim.settings import Arrival, RunError, Settings
 from k8sedu.kube.scheduler.state.pods import amounts_of
@@ -124,13 +125,22 @@ def of_objects(objects: Iterable[ApiObject], arrivals: Iterable[Arrival]) -> Inp
         entrance.job for entrance in entrances if entrance.job is not None
     ]
     workload = Workload.of(machines, jobs)
+    namespaces = _missing_namespaces([item for _, item in made])
     return Inputs(
         workload,
-        (*map(_class, classes.items()), *map(document_of, nodes), *others),
+        (*map(_class, classes.items()), *map(document_of, nodes), *namespaces, *others),
         tuple(running),
         tuple(entrances),
         classes,
     )
+
+
+def _missing_namespaces(objects: list[ApiObject]) -> list[Document]:
+    """Return the Namespaces that the objects use but lack, as most manifests do."""
+    used = {item.namespace for item in objects if item.namespace}
+    given = {item.name for item in objects if isinstance(item, Namespace)}
+    names = sorted(used.difference(given, NAMESPACES))
+    return [document_of(Namespace.of({"metadata": {"name": name}})) for name in names]
 
 
 def document_of(found: ApiObject) -> Document:

@@ -35,6 +35,8 @@ def caption(step: Step) -> Words:
     >>> caption(Step(0, 0, "start", "n1", Frozen(pod="default/web-0"), None)).en
     '**web-0 runs on n1:** its kubelet has started the containers.'
     """
+    if step.kind == "lost" and step.detail.get("why") in WHY:
+        return _removed(step.detail)  # its node has not failed
     say = SENTENCES.get(step.kind)
     return say(step.detail, step.actor) if say else common(step)
 
@@ -155,6 +157,15 @@ def _terminate(detail: Frozen, _: str) -> Words:
         f" {detail.grace_s} s. Until then it keeps its resources.",
         f"**通知 {detail.node} 上的 {short(detail.pod)} 结束，** {why.zh}；它有 {detail.grace_s}"
         " 秒。在此之前它仍占用资源。",
+    )
+
+
+def _removed(detail: Frozen) -> Words:
+    task = detail.task.removesuffix("/0")
+    why = WHY[detail.why]
+    return Words(
+        f"**{task} is gone from {detail.machine},** {why.en}.",
+        f"**{task} 从 {detail.machine} 上消失，** {why.zh}。",
     )
 
 

@@ -6,7 +6,8 @@ from __future__ import annotations
 
 import pytest
 
-from k8sedu.kube.api.objects import Pod
+from k8sedu import scheduler
+from k8sedu.kube.api.objects import Namespace, Pod
 from k8sedu.kube.scheduler.builders import node, pod
 from k8sedu.kube.scheduler.sim.inputs import of_objects, of_workload
 from k8sedu.kube.scheduler.sim.settings import RunError, Settings
@@ -79,3 +80,12 @@ def test_names_and_annotations_must_make_sense() -> None:
         ),
     ):
         of_objects([node("n1"), strange], [])
+
+
+@pytest.mark.parametrize("given", [[], [Namespace.of({"metadata": {"name": "shop"}})]])
+def test_missing_namespaces_are_created(given: list[Namespace]) -> None:
+    """Pods run in a missing, a given or a built-in namespace, also if they arrive later."""
+    *first, late = (pod("web", namespace=name) for name in ("shop", "kube-system", "blog"))
+    run = scheduler.simulate(objects=[node("n1"), *given, *first], arrivals=[("1s", [late])])
+    running = run.fork("at 5s cordon n1").to_dataframe("placements").query("outcome == 'running'")
+    assert set(running.task) == {"shop.web/0", "kube-system.web/0", "blog.web/0"}
