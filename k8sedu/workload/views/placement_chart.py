@@ -20,7 +20,7 @@ from matplotlib.patches import Patch
 from k8sedu.language import Words, plural
 from k8sedu.stage import charts
 from k8sedu.stage.incidents import MOST_ROWS, ROW_PT, Incident, mark
-from k8sedu.stage.text_metrics import fit
+from k8sedu.stage.text_metrics import fit, host_labels
 from k8sedu.stage.theme import Theme, colour
 from k8sedu.trace import Trace
 from k8sedu.workload.placements import Placement, list_names, select_placements
@@ -76,13 +76,14 @@ def placement_timeline(
     ax = charts.axes(ax, title=title, x=seconds, size=size, theme=theme)
     orders = [Incident(step.time_us, "command", step.detail.order) for step in run.where("order")]
     incidents = [*incidents_of(run), *orders]
+    labels = [label or PENDING.in_(language) for label in host_labels(lanes).values()]
     if is_new:
-        _fix_margins(ax, letters=max(map(len, ["pending", *lanes])), marks=len(incidents))
+        _fix_margins(ax, letters=max(map(len, ["pending", *labels])), marks=len(incidents))
     with charts.style(theme):
         ax.set(xlim=(start_s, end_s), ylim=(1, 0))
         # The legend gets a strip inside the Axes, because a user's figure has no room outside.
         ax.set_ylim(edges[-1] / max(1 - LEGEND_PT / _unit_pt(ax), 0.5), 0)
-        _draw_lanes(ax, [lane or PENDING.in_(language) for lane in lanes], edges, theme)
+        _draw_lanes(ax, labels, edges, theme)
         _draw_bars(ax, run, bars, language, theme)
         _name_bars(ax, bars)
     mark(ax, incidents, theme=theme, language=language, unit_us=1_000_000)

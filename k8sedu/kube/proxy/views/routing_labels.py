@@ -21,6 +21,8 @@ SIGNS = {
     "dead": ("cross", "vermillion"),
 }
 """State of a Pod or an endpoint → its icon and color."""
+LONG_LIVED_X = 190.0
+"""Where the note on the long-lived connection begins, to the right of the node's name."""
 
 
 def text(name: str, x: float, y: float, words: str | Words, room: float, **style: Any) -> Label:

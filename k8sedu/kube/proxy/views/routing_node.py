@@ -8,7 +8,7 @@ from typing import Literal, NamedTuple
 
 from k8sedu.kube.proxy.packet import socket_text
 from k8sedu.kube.proxy.views.routing import Origin, OtherNode, Rules, ServiceFacts
-from k8sedu.kube.proxy.views.routing_labels import mark, text
+from k8sedu.kube.proxy.views.routing_labels import LONG_LIVED_X, mark, text
 from k8sedu.kube.proxy.views.routing_layout import REST, Layout, bottom
 from k8sedu.kube.proxy.views.routing_words import (
     MODE_WORDS,
@@ -21,7 +21,7 @@ from k8sedu.language import Words
 from k8sedu.stage.box import Box
 from k8sedu.stage.shapes import Group, Icon, Label, Line, Rect, Shape
 from k8sedu.stage.signs import arrowhead, numbered, thread
-from k8sedu.stage.text_metrics import widest
+from k8sedu.stage.text_metrics import widest, without_domain
 from k8sedu.stage.text_styles import body_right, body_text, bold_right, bold_text, muted_text
 
 STALE = Words("stale", "已过期")
@@ -68,7 +68,7 @@ def long_lived(pod: str, layout: Layout) -> Label:
     """Say at which Pod the client's long-lived connection ends; without a Pod, it has broken."""
     state = Words(f"to {pod}", f"连到 {pod}") if pod else Words("broken", "已中断")
     words = Words(f"long-lived connection: {state.en}", f"长连接：{state.zh}")
-    x, y, room = 190.0, bottom(layout.node) - 12, 300.0
+    x, y, room = LONG_LIVED_X, bottom(layout.node) - 12, 300.0
     if layout.outside is not None:
         room = 172.0
     if layout.form.name == "phone":
@@ -296,11 +296,15 @@ def _other_node(node: OtherNode, box: Box, acting: str) -> Group:
     state = Words("stale rules", "规则已过期") if node.is_stale else Words("in sync", "已同步")
     edge = {"stroke": "orange", "width": 3.0} if node.name == acting else {"stroke": "line"}
     fill = "wash:vermillion" if node.is_stale else "card"
-    x = 28 + widest(title, weight=600)
+    label = bold_text(f"{name}/name", 24, box.level, title)
+    if not is_rest:
+        room = box.w - 31 - (_lost_width(node.lost) if node.lost else 0)
+        label = text(label.id, 24, box.level, without_domain(node.name), room, weight=600)
+    x = 28 + widest(label.text, weight=600)
     parts: list[Shape] = [
         Rect(f"{name}/box", 0, 0, box.w, box.h, r=8, fill=fill, **edge),
         Icon(f"{name}/sign", 13, box.level, icon, size=14, fill=role),
-        bold_text(f"{name}/name", 24, box.level, title),
+        label,
     ]
     parts += _tally(name, node, state, Box(x, 0, box.w - 7 - x, box.h))
     details = (

@@ -9,14 +9,14 @@ from functools import lru_cache
 from typing import NamedTuple
 
 from k8sedu.kube.proxy.views.routing import Origin, PodFacts, address_of
-from k8sedu.kube.proxy.views.routing_labels import SIGNS, mark, text
+from k8sedu.kube.proxy.views.routing_labels import LONG_LIVED_X, SIGNS, mark, text
 from k8sedu.kube.proxy.views.routing_layout import Layout, bottom, right
 from k8sedu.kube.proxy.views.routing_words import STATES
 from k8sedu.language import Words, plural
 from k8sedu.stage.box import Box
 from k8sedu.stage.shapes import Detail, Group, Label, Rect, Shape
 from k8sedu.stage.signs import Point, thread
-from k8sedu.stage.text_metrics import widest
+from k8sedu.stage.text_metrics import widest, without_domain
 from k8sedu.stage.text_styles import body_right
 
 WIDE = 150.0
@@ -43,15 +43,16 @@ def grounds(nodes: tuple[tuple[str, Box], ...], own: str, own_ip: str, layout: L
     outline = thread("node", _outline(layout, local), is_arrow=False).shapes[0]
     parts: list[Shape] = [replace(outline, fill="card", stroke="line", width=1)]
     is_phone = layout.form.name == "phone"
-    name = text("node/name", node.x + 9, bottom(node) - 12, own, 56 if is_phone else 110)
+    host = without_domain(own)
+    name = text("node/name", node.x + 9, bottom(node) - 12, host, 56 if is_phone else 110)
     parts.append(replace(name, weight=600, fill="muted"))
-    if layout.form.name == "page":
-        x = node.x + 16 + widest(str(name.text), weight=600)
+    x = node.x + 16 + widest(str(name.text), weight=600)
+    if layout.form.name == "page" and x + widest(own_ip) <= LONG_LIVED_X:
         parts.append(text("node/ip", x, bottom(node) - 12, own_ip, 140, fill="muted"))
     for other, box in nodes:
         if other != own:
             parts.append(Rect(f"node/{other}", *box, r=10, fill="card", stroke="line", width=1))
-        title = other or Words("not a Pod", "不是 Pod")
+        title = without_domain(other) or Words("not a Pod", "不是 Pod")
         at = box.x + 9, box.y + 11
         parts.append(text(f"node/{other}/name", *at, title, box.w - 18, weight=600, fill="muted"))
     return Group("nodes", 0, 0, tuple(parts))

@@ -20,7 +20,7 @@ from k8sedu.kube.proxy.views.run_tables import ConnectionRow, connections_of
 from k8sedu.language import Words
 from k8sedu.sim.faults import read_faults
 from k8sedu.stage import charts, incidents
-from k8sedu.stage.text_metrics import text_width
+from k8sedu.stage.text_metrics import host_labels, text_width
 from k8sedu.stage.theme import Theme, colour
 from k8sedu.stage.time_chart import (
     SECOND_US,
@@ -70,8 +70,12 @@ def routing_chart(
     )
     ax.set(xlim=(start_us / SECOND_US, end_us / SECOND_US), ylim=(len(lanes) - 0.5, -0.5))
     counts = Counter(row.pod for row in rows)
-    of_pods = {name: f"{name} @ {pod.node} ({counts[name]})" for name, pod in frame.pods.items()}
-    labels = [of_pods.get(name, name) for name in lanes]
+    hosts = host_labels(frame.nodes)
+    of_pods = {
+        name: _pod_label(name, hosts.get(pod.node, pod.node), counts[name])
+        for name, pod in frame.pods.items()
+    }
+    labels = [of_pods.get(name) or hosts[name] for name in lanes]
     with charts.style(theme):
         ax.set_yticks(range(len(lanes)), labels)
         ax.tick_params(axis="y", length=0)
@@ -94,12 +98,19 @@ def routing_chart(
     return ax
 
 
+def _pod_label(name: str, node: str, count: int) -> str:
+    """Return the label of a Pod's lane; long names take two lines, to leave room for the chart."""
+    separator = "\n" if len(name + node) > 24 else " "
+    return f"{name}{separator}@ {node} ({count})"
+
+
 def _fix_margins(ax: Axes, labels: list[str], mark_rows: int) -> None:
     """Set the margins directly, because automatic layout would draw the figure twice."""
     figure = cast(Figure, ax.figure)
     width, height = figure.get_size_inches() * 72
     size = float(ax.yaxis.majorTicks[0].label1.get_fontsize())
-    left = 1.1 * max(text_width(label, size) for label in labels) + 2 * size
+    lines = (line for label in labels for line in label.splitlines())
+    left = 1.1 * max(text_width(line, size) for line in lines) + 2 * size
     top = 3.2 * size + incidents.ROW_PT * mark_rows
     figure.set_layout_engine(None)
     figure.subplots_adjust(min(left / width, 0.7), 7.4 * size / height, 0.98, 1 - top / height)

@@ -7,7 +7,7 @@ from collections.abc import Iterable, Mapping, Sequence
 from itertools import zip_longest
 
 from k8sedu.language import Words, both, separated
-from k8sedu.stage.text_metrics import fit, text_width, wrap
+from k8sedu.stage.text_metrics import fit, text_width, without_domain, wrap
 from k8sedu.workload.views.decision.board import Amounts, Verdict
 
 NAMES = {
@@ -40,6 +40,8 @@ def clipped(name: str) -> str:
     >>> clipped("checkout-service-canary-7d9f/12")
     'checkout-…-7d9f/12'
     """
+    if len(name) > 18:
+        name = without_domain(name)
     return name if len(name) <= 18 else f"{name[:9]}…{name[-8:]}"
 
 

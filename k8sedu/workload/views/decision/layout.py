@@ -6,7 +6,7 @@ from collections.abc import Sequence
 from typing import NamedTuple
 
 from k8sedu.stage.forms import LETTER, Form
-from k8sedu.stage.text_metrics import BOLD, text_width
+from k8sedu.stage.text_metrics import BOLD, text_width, without_domain
 from k8sedu.workload.views.decision.board import MOST_ROWS, Board, Hidden, Row, kept
 
 PHONE_HEIGHT = 580.0
@@ -120,7 +120,7 @@ def _above_verdict(pitch: float) -> float:
 
 def _left(area: Area, rows: Sequence[Row], size: float) -> float:
     """Return where the bars begin, to the right of the machines' names."""
-    widest = max((text_width(row.name, size) * BOLD for row in rows), default=0)
+    widest = max((text_width(without_domain(row.name), size) * BOLD for row in rows), default=0)
     return area.left + min(max(widest + 10, 36), (area.bars - area.left) / 4)
 
 

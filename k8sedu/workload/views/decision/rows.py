@@ -11,7 +11,7 @@ from k8sedu.language import Words, both, separated
 from k8sedu.stage.forms import LETTER
 from k8sedu.stage.outlines import fixed
 from k8sedu.stage.shapes import Group, Icon, Label, Line, Path, Rect, Shape
-from k8sedu.stage.text_metrics import BOLD, fit, widest
+from k8sedu.stage.text_metrics import BOLD, fit, widest, without_domain
 from k8sedu.stage.text_styles import body_right, body_text, bold_text, muted_right
 from k8sedu.workload.views.decision.amounts import amount, fitting, number, wrapped
 from k8sedu.workload.views.decision.board import Amounts, Row, Score, Task, Terms, Verdict
@@ -61,7 +61,7 @@ def machine(own: str, row: Row, terms: Terms, layout: Layout, *, y: float, asked
     """Draw a row whose upper edge is at `y`. `asked` is the request of the task in question."""
     area = layout.area
     middle = layout.bar_y + layout.bar_h / 2
-    name = _ending(row.name, (layout.bars[0].x - area.left - 4) / BOLD, layout.size)
+    name = _ending(without_domain(row.name), (layout.bars[0].x - area.left - 4) / BOLD, layout.size)
     is_out = row.is_down or (row.verdict is not None and row.verdict.sign == "cross")
     style: dict[str, Any] = {"size": layout.size, "fill": "muted" if is_out else "ink"}
     parts: list[Shape] = [bold_text(f"{own}/name", area.left, middle, name, **style)]
