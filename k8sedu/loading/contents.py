@@ -65,7 +65,7 @@ def list_own_names(module: ModuleType) -> None:
     """
     name = module.__name__
     vars(module).setdefault(
-        "__dir__", lambda: [*special_names(name), *set(_own_names(module)) - unlisted_in(name)]
+        "__dir__", lambda: sorted({*special_names(name), *_own_names(module)} - unlisted_in(name))
     )
 
 

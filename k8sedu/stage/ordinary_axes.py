@@ -35,7 +35,7 @@ def closing_on_error() -> Iterator[None]:
     try:
         yield
     except Exception:
-        for number in set(plt.get_fignums()) - before:
+        for number in sorted(set(plt.get_fignums()) - before):
             plt.close(number)
         raise
 
@@ -88,7 +88,8 @@ def convert_to_seconds(ax: Axes, *, keep: Iterable[Artist], language: str | None
     """
     if not isinstance(ax.xaxis.get_major_formatter(), charts.MicrosecondFormatter):
         return
-    for artist in set(ax.get_children()) - {*keep, *ax.spines.values()}:
+    unchanged = {*keep, *ax.spines.values()}
+    for artist in (child for child in ax.get_children() if child not in unchanged):
         _scale_artist(ax, artist)
     left_us, right_us = ax.get_xlim()
     ax.dataLim.intervalx = ax.set_xlim(left_us / 1e6, right_us / 1e6)

@@ -190,7 +190,7 @@ def test_a_long_command_reports_to_a_pipe(tmp_path: Path) -> None:
 @pytest.mark.parametrize("system", [raft, etcd, mesos, kube, proxy])
 def test_a_film_counts_its_steps(system: Any, monkeypatch: pytest.MonkeyPatch) -> None:
     """Drawing and encoding both know their total, and reach it."""
-    trace = system.simulate(duration_ms=500, **({"plan": []} if system is proxy else {}))
+    trace = system.simulate(duration_ms=500, **({"script": []} if system is proxy else {}))
     tasks: list[progress.Task] = []
     monkeypatch.setattr(progress, "task", lambda work, **_: nullcontext(tasks.append(work)))
     total = len(system.views.play(trace).film.frames)

@@ -39,6 +39,7 @@ EDGES = {
     "k8sedu.kube.controllers.custom.controller": "reads and runs the file of a controller",
     "k8sedu.kube.rest.protobuf": ("reads the packaged list of message fields"),
     "k8sedu.kube.api.resources": ("reads the packaged list of API resources"),
+    "k8sedu.kube.api.sources": "reads the manifests that a user names",
     "k8sedu.kube.api.time_zones": "reads the time zone database",
     "k8sedu.kube.apiserver.webhooks": "sends reviews to admission webhooks on this machine",
     "k8sedu.kube.sim.serving.broadcast": "sends the events of watches over HTTP",

@@ -14,6 +14,7 @@ import errno
 import multiprocessing
 import os
 import select
+import shutil
 import signal
 import stat
 import subprocess
@@ -48,6 +49,9 @@ def simulate() -> None:
     _keep_open_files()
     _ignore_signals_while_waiting()
     _only_spawn()
+    # As on Windows; from Python 3.13 on, the other implementation needs O_NONBLOCK.
+    shutil._rmtree_impl = shutil._rmtree_unsafe
+    shutil._use_fd_functions = False
     subprocess.Popen.kill = lambda process: process.send_signal(9)  # it would need SIGKILL
     sys.modules["msvcrt"] = _msvcrt()  # after `subprocess`, which would take it for Windows
     sys.modules.update(dict.fromkeys(MISSING_MODULES))

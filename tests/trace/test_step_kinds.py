@@ -17,7 +17,7 @@ RUNS: dict[str, dict[str, object]] = {
     "borg": {"duration_ms": 4_000, "faults": "at 2s crash m1"},
     "kube": {"duration_s": 3, "faults": "at 2s stop node-1"},
     "kube.scheduler": {"duration_ms": 4_000, "faults": "at 2s crash m1"},
-    "kube.proxy": {"duration_ms": 2_000, "plan": "at 1000 kill web-1"},
+    "kube.proxy": {"duration_ms": 2_000, "script": "at 1000 kill web-1"},
 }
 
 
@@ -25,7 +25,7 @@ RUNS: dict[str, dict[str, object]] = {
 def test_the_kinds_of_a_run_with_one_fault_are_listed(system: str) -> None:
     """Every system takes one fault without a list, and records only kinds that are listed."""
     simulate = resolve_name(f"k8sedu.{system}:simulate")
-    key = "plan" if system == "kube.proxy" else "faults"
+    key = "script" if system == "kube.proxy" else "faults"
     trace = simulate(**RUNS[system], frames=False)
     listed = {**RUNS[system], key: [RUNS[system][key]]}
     assert trace == simulate(**listed, frames=False)

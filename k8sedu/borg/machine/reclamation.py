@@ -18,16 +18,21 @@ from __future__ import annotations
 from typing import NamedTuple
 
 from k8sedu.borg.cluster_state.jobs import COLUMNS, Vector
+from k8sedu.loading.settings_classes import settings_class
 
 PORTS_ROW = COLUMNS.index("ports")
 """The row of ports. A port cannot be partly unused, so all requested ports stay reserved."""
 
 
+@settings_class
 class Estimation(NamedTuple):
     """Settings for the estimates.
 
-    The target is the usage plus `margin_percent`. Every few seconds, the reservation decreases by
-    `decay_percent` of its distance to the target.
+    Attributes:
+        startup_s: how long a new task keeps its whole limit as its reservation.
+        margin_percent: the target of a reservation is the usage plus this margin.
+        decay_percent: every few seconds, the reservation decreases by this share of its distance to
+            the target.
     """
 
     startup_s: int = 300

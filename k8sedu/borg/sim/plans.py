@@ -65,7 +65,7 @@ class Plan(NamedTuple):
     def of_run(cls, run: Trace) -> Plan:
         """Return the plan that gives a run."""
         call = call_of(run)
-        settings = dict(call.simulate.keywords)
+        settings = dict(call.keywords)
         own = {name: settings.pop(name) for name in cls._fields if name in settings}
         plan = cls(seed=run.seed, faults=call.faults, settings=Frozen(settings), **own)
         return plan._replace(duration_ms=run.parameters.duration_ms)

@@ -60,9 +60,11 @@ def _encode(av: Any, file: Any, pages: Pages, playback: Playback) -> None:
     width = (pages.options.width or WIDTH) // 2 * 2
     height = pixels_of((pages.width, pages.height), width)[1] // 2 * 2
     stream = file.add_stream(ENCODER, PER_SECOND, QUALITY)
-    stream.width, stream.height, stream.pix_fmt = width, height, "yuv420p"
-    # Players guess the colors of a video without these tags, and they guess differently.
     codec = stream.codec_context
+    codec.width = width
+    codec.height = height
+    codec.pix_fmt = "yuv420p"
+    # Players guess the colors of a video without these tags, and they guess differently.
     codec.colorspace = codec.color_primaries = codec.color_trc = BT709
     codec.color_range = LIMITED_RANGE
     start = 0

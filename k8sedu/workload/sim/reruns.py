@@ -10,7 +10,7 @@ import math
 from collections.abc import Callable, Iterable
 from contextlib import suppress
 from functools import partial
-from typing import Any, NamedTuple
+from typing import Any, NamedTuple, cast
 
 from k8sedu.errors import K8sEduError
 from k8sedu.sim.durations import Duration, covering_ms, read_duration_ms
@@ -22,16 +22,23 @@ from k8sedu.workload.resources import NAMES, Resources
 
 DEFAULT_MS = 30_000
 MARGIN_MS = 15_000
-"""How long a run goes on after a line that prolongs it: enough for a failover or a backoff."""
+"""How long a run continues after a line that prolongs it: enough for a failover or a backoff."""
 
 
 class Call(NamedTuple):
     """`simulate` with its arguments. Those that a fork changes are kept apart."""
 
-    simulate: partial[Trace]
+    simulate: Callable[..., Trace]
+    """A `partial`. From Python 3.14 on, type checkers take a field of that type for a method."""
     faults: tuple[Fault, ...]
     duration_us: int
     read_script: Callable[..., tuple[Fault, ...]] = read_faults
+    margin_ms: int = MARGIN_MS
+
+    @property
+    def keywords(self) -> dict[str, Any]:
+        """The arguments that a fork keeps."""
+        return cast("partial[Trace]", self.simulate).keywords
 
     def checked(self) -> Call:
         """Return the call as it is, for `Reruns`; `simulate` checks its own arguments."""
@@ -53,7 +60,7 @@ class Call(NamedTuple):
             thaw=lambda _: self,
             read=lambda _: (self, run.seed),
             run=lambda parameters, **options: parameters.run(**options),
-            margin_ms=MARGIN_MS,
+            margin_ms=self.margin_ms,
             read_script=lambda lines, _, **at: self.read_script(lines, start_us=at["start_us"]),
         )
         return reruns.fork_script(run, script, **times)

@@ -19,7 +19,7 @@ from k8sedu.homework.assignment.assignment import load
 from k8sedu.homework.assignment.seeds import seed
 from k8sedu.homework.marking.own_edition import Editions
 from k8sedu.homework.marking.results import Store
-from k8sedu.homework.reports import autograder, gradebook
+from k8sedu.homework.reports import autograder, gradebook, variants
 from k8sedu.homework.submissions import sources
 from tests.homework.conftest import hand_in, reference
 
@@ -61,7 +61,8 @@ def call(line: str, code: int = 0) -> str:
 def mixed_class(tmp_path: Path, monkeypatch: pytest.MonkeyPatch) -> None:
     """Two students have an edition with 6 points, and one has the next edition with 10."""
     monkeypatch.chdir(tmp_path)
-    monkeypatch.setattr(sources, "own", lambda: {"mini": tmp_path / NEW})
+    for module in (sources, variants):
+        monkeypatch.setattr(module, "own", lambda: {"mini": tmp_path / NEW})
     Path("course.secret").write_bytes(SECRET)
     publish(LENIENT, ("half(7), 4", "half(8), 4"))
     publish(OLD, CORRECTED)

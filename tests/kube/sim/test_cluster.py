@@ -221,7 +221,7 @@ def test_a_cascade_takes_all_descendants() -> None:
     ("line", "told"),
     [
         ("at 5s crash node-9", "node-9"),
-        ("crash node-1", "at"),
+        ("at crash node-1", "time"),
         ("at 90s crash node-1", "too late"),
         ("at 1s image web:1 sings", "sings"),
     ],

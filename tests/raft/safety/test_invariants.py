@@ -33,7 +33,7 @@ def two_leaders(group):
 
 
 def leader_cuts_its_log(group):
-    group.nodes["n1"].log._cut_from(3)
+    group.nodes["n1"].log._truncate_from(3)
     group.nodes["n1"].commit_index = group.nodes["n1"].last_applied = 2
     return "n1"
 
@@ -46,7 +46,7 @@ def other_data_at_same_place(group):
 
 
 def leader_without_committed(group):
-    group.nodes["n2"].log._cut_from(1)
+    group.nodes["n2"].log._truncate_from(1)
     group.nodes["n2"].role, group.nodes["n2"].term = "leader", 2
     return "n2"
 

@@ -15,11 +15,9 @@ from k8sedu.stage.document import Action, Document, TextBox
 from k8sedu.stage.explore import Event, Explorer
 from k8sedu.stage.history import UNDO, History, dropped, fork
 from k8sedu.trace import Trace
-from k8sedu.workload.sim.reruns import MARGIN_MS
-from k8sedu.workload.views.decision.board import Moment
 
 _MORE = (
-    Action("drain", Words("drain it", "排空（drain）")),
+    Action("drain", Words("drain it", "腾空（drain）")),
     Action("crash", Words("switch it off", "关机")),
 )
 MENUS = {
@@ -57,7 +55,7 @@ class RunLab(Explorer):
         added = call.read_script(script, start_us=event.time_us + 1)
         if not added:
             return None
-        margin_ms = MARGIN_MS
+        margin_ms = call.margin_ms
         stored = self.trace.parameters
         failing = (each.arguments.node for each in added if each.kind in {"crash", "pause"})
         if any(name in stored.machines for name in failing):
@@ -70,16 +68,19 @@ class RunLab(Explorer):
         return replace(self._draw_film(event.time_us + 1), plays=True, notice=notice)
 
     def _draw_film(self, now_us: int) -> Document:
-        shown = [self._with_menus(moment) for moment in moments(self.trace)]
+        shown = []
+        for moment in moments(self.trace):
+            menus = self._menus_at(moment.step)
+            rows = tuple(row._replace(menu=menus.get(row.name)) for row in moment.board.rows)
+            shown.append(moment._replace(board=moment.board._replace(rows=rows)))
         film = film_of(
             shown, is_live=True, language=self.language, menus=MENUS, controls=(SCRIPT, UNDO)
         )
         return replace(film, start=max(sum(each.time_us <= now_us for each in shown) - 1, 0))
 
-    def _with_menus(self, moment: Moment) -> Moment:
-        menus = {
-            name: ("closed" if node.unschedulable else "open") if node.works else "off"
-            for name, node in frame_of(self.trace[moment.step]).more.nodes.items()
-        }
-        rows = tuple(row._replace(menu=menus.get(row.name)) for row in moment.board.rows)
-        return moment._replace(board=moment.board._replace(rows=rows))
+    def _menus_at(self, step: int) -> dict[str, str]:
+        menus = {}
+        for name, node in frame_of(self.trace[step]).more.nodes.items():
+            while_on = "closed" if node.unschedulable else "open"
+            menus[name] = while_on if node.works else "off"
+        return menus

@@ -23,7 +23,7 @@ from k8sedu.workload.sim.reruns import Call, rebuild_workload
 
 def write_source(call: Call) -> str:
     """Return the arguments of `simulate` that the parameters lack or round."""
-    given = call.simulate.keywords
+    given = call.keywords
     source: dict[str, Any] = {
         "faults": [fault.format() for fault in call.faults],
         "objects": [document_of(item) for item in given["objects"]],
