@@ -139,4 +139,6 @@ def rollout(user: User) -> None:
 FAULTS = Kinds.of(__name__)
 # Scenarios of earlier releases quote each line: at 1000 request "kill web-1".
 _OLDER_FORM = Kind("request", (Part("data", "text"),), meaning="Run the line in quotes.")
-register(SYSTEM, Kinds(*FAULTS, _OLDER_FORM))
+LINES = Kinds(*FAULTS, _OLDER_FORM)
+"""Everything that a script can contain."""
+register(SYSTEM, LINES)

@@ -190,7 +190,7 @@ COPIES = [{"op": "copy", "from": "/metadata", "path": f"/metadata/c{n}"} for n i
             "POST",
             "/apis/apps/v1/namespaces/default/controllerrevisions",
             "vnd.kubernetes.protobuf",
-            b"k8s\0" + REVISION + message(2, message(2, message(1, DEEP.encode()))),
+            b"k8s\0" + REVISION + message(2, message(2, message(1, b"[" * 5_000 + b"]" * 5_000))),
         ),
     ],
     ids=["json", "yaml", "patch", "copies", "scale", "protobuf"],
