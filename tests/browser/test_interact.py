@@ -47,7 +47,9 @@ def test_a_slider_redraws_in_place(in_lab: InLab, call: str, picture: str, count
     page = watched.page
     for size in (4, 5, 6):
         page.locator(".noUi-handle").press("ArrowRight")
-        printed = page.locator(".widget-output").get_by_text(f"{size} servers")
+        printed = page.locator(".widget-output pre", has_text="left over").filter(
+            has_text=f"{size} servers"
+        )
         assert printed.inner_text().strip() == f"{size} servers, 0 left over"
         expect(page.locator(picture).locator("visible=true")).to_have_count(count, timeout=30_000)
     watched.no_failed_requests()

@@ -279,7 +279,7 @@ def _warn_of_raft_timers(parameters: Parameters) -> None:
 
 
 def _margin_ms(fault: Fault) -> float:
-    """Return how long a run goes on after a line; a lease of up to a minute gets time to expire."""
+    """Return how long a run lasts after a line; a lease of up to a minute gets time to expire."""
     grant = re.fullmatch(r"grant\s+\S+\s+([0-9]{1,2})", fault.arguments.get("data", ""))
     ttl_s = int(grant[1]) if grant else 0
     return max(MARGIN_MS, (ttl_s + 2) * 1000) if ttl_s <= 60 else MARGIN_MS
@@ -300,7 +300,7 @@ def _setup(parameters: Parameters) -> object:
 
 
 MARGIN_MS = 4_000
-"""How long a run goes on after its last line: enough for an election with a split vote."""
+"""How long a run lasts after its last line: enough for an election with a split vote."""
 PACING = Pacing(
     "etcd",
     FAULTS,

@@ -232,7 +232,7 @@ def _create_server(name: str, storage: Storage, parameters: Parameters, seed: in
 
 ACCESSES = Accesses(Entry, Message, Rules, Network)
 MARGIN_MS = 1_000
-"""How long a run goes on after its last line: enough for an election with split votes."""
+"""How long a run lasts after its last line: enough for an election with split votes."""
 PACING = Pacing("raft", FAULTS, _create_world, gap_us=100_000, margin_ms=lambda _: MARGIN_MS)
 RERUNS = Reruns(
     "raft",

@@ -40,7 +40,7 @@ class NamedKubelets(Kubelets):
     """Kubelets whose nodes have the names from the manifests."""
 
     def node_name(self, number: int) -> str:
-        """Return the name in the manifests, if they have so many nodes."""
+        """Return the name in the manifests, if they have that many nodes."""
         names = cast("ServiceCluster", self.cluster).topology.nodes
         return names[number - 1] if number <= len(names) else super().node_name(number)
 

@@ -18,7 +18,7 @@ from k8sedu.sim.scenario import Scenario
 from k8sedu.trace import Trace
 
 MARGIN_MS = 3_000
-"""How long a run goes on after a line that prolongs it."""
+"""How long a run lasts after a line that prolongs it."""
 
 
 class Parameters(NamedTuple):
