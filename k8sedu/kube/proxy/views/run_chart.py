@@ -17,6 +17,7 @@ from k8sedu.kube.proxy.views.failover import LOST, windows
 from k8sedu.kube.proxy.views.routing_words import STATES
 from k8sedu.kube.proxy.views.run_routing import pod_state
 from k8sedu.kube.proxy.views.run_tables import ConnectionRow, connections_of
+from k8sedu.kube.views.looks import MESSAGE_LOOKS
 from k8sedu.language import Words
 from k8sedu.sim.faults import read_faults
 from k8sedu.stage import charts, incidents
@@ -39,7 +40,7 @@ BANDS = {
     "stale": ("tint:vermillion", Words("rule to a dead Pod", "规则指向死去的 Pod")),
 }
 MARKERS = {
-    "answered": ("|", "ink", Words("answered", "已应答")),
+    "answered": ("|", "ink", MESSAGE_LOOKS["answered"].words),
     "failed": ("x", "vermillion", Words("failed", "失败")),
     "broken": ("o", "text:blue", Words("broken", "中断")),
 }
