@@ -76,7 +76,7 @@ def fails(attempt, *arguments):
 refused = {
     "socket": fails(socket.socket),
     "process": fails(os.fork),
-    "grader": fails(importlib.import_module, "k8sedu.homework"),
+    "grader": fails(importlib.import_module, "k8sedu.homework.assignment.judging"),
     "checkout": fails(os.listdir, checkout + "/notebooks"),
     "writing to Python": fails(open, sys.prefix + "/mine", "w"),
     "root": os.getuid() != 0,
