@@ -300,6 +300,7 @@ def _other_node(node: OtherNode, box: Box, acting: str) -> Group:
     if not is_rest:
         room = box.w - 31 - (_lost_width(node.lost) if node.lost else 0)
         label = text(label.id, 24, box.level, without_domain(node.name), room, weight=600)
+    assert isinstance(label.text, str | Words), "a name is not a countdown"
     x = 28 + widest(label.text, weight=600)
     parts: list[Shape] = [
         Rect(f"{name}/box", 0, 0, box.w, box.h, r=8, fill=fill, **edge),
