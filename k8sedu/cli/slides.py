@@ -2,7 +2,7 @@
 also to PDF and PowerPoint.
 
 For a built-in deck, give its name instead of a file: `k8sedu slides raft`. If a slide overflows,
-the command names it and exits with 1.
+it is split or scaled; with `--strict`, the command names it and exits with 1.
 """
 
 from __future__ import annotations
@@ -47,6 +47,11 @@ PATH = click.Path(path_type=Path, dir_okay=False)
 @click.option("--no-notes", is_flag=True, help="Omit the speaker notes, for a handout.")
 @notebook_options
 @unmeasured_option
+@click.option(
+    "--strict",
+    is_flag=True,
+    help="Fail if a slide is too full, instead of splitting or scaling it.",
+)
 @click.option("--list", "listed", is_flag=True, help="List the built-in decks.")
 @json_flag()
 def command(notebook: str | None, listed: bool, as_json: bool, **options: Any) -> None:

@@ -43,6 +43,8 @@ class Order:
     language: str | None = None
     notes: bool = True
     measured: bool = True
+    strict: bool = False
+    """Whether a slide that is too full is an error, instead of being split or scaled."""
     targets: Mapping[str, str] = field(default_factory=dict)
     """Targets of links to other notebooks."""
     saved: bool = False
@@ -78,7 +80,7 @@ def made(notebook: Notebook, order: Order) -> tuple[Deck, str]:
     branding = branding_of(notebook, logo=order.logo, footer=order.footer)
     deck = deck_of(notebook, theme=order.theme, language=order.language, branding=branding)
     page = html_of(deck, theme=order.theme, notes=order.notes, targets=order.targets)
-    if order.measured or order.pdf or order.pptx:
+    if order.measured or order.strict or order.pdf or order.pptx:
         with chromium() as browser:
             remarks = inspect(deck, page, order, browser)
         deck = replace(deck, remarks=(*deck.remarks, *remarks))
@@ -104,7 +106,7 @@ def inspect(deck: Deck, html: str, order: Order, browser: Any) -> list[str]:
             try:
                 fit.check(page, str(order.html))
             except fit.SlideOverflowError as overflow:
-                if order.measured:
+                if order.strict:
                     raise
                 remarks.append(str(overflow))
             if order.pdf or order.pptx:

@@ -250,7 +250,7 @@ def test_a_slide_that_overflows_is_found(browser: Any, tmp_path: Path) -> None:
         inspect(
             found,
             html_of(found),
-            Order(html=tmp_path / "full.html", pdf=tmp_path / "full.pdf"),
+            Order(html=tmp_path / "full.html", pdf=tmp_path / "full.pdf", strict=True),
             browser,
         )
     assert list(tmp_path.iterdir()) == []
@@ -369,7 +369,7 @@ def test_a_finished_lecture_builds(
     notebook = execute(catalogue.found(name, language))
     found = deck_of(notebook)
     path = tmp_path / "deck.html"
-    inspect(found, html_of(found), Order(html=path), browser)
+    inspect(found, html_of(found), Order(html=path, strict=True), browser)
     path.write_text(html_of(found), encoding="utf-8")
     assert found.remarks == ()
     assert found.language == language

@@ -65,7 +65,7 @@ def test_an_unknown_name_is_told(tmp_path: Path) -> None:
 @pytest.mark.needs("chromium")
 def test_a_deck_with_all_its_copies(tmp_path: Path) -> None:
     """One call writes HTML, PDF and PowerPoint, and prints the file names; if a slide overflows,
-    the exit code is 1.
+    the exit code with --strict is 1.
     """
     saved(tmp_path, "# Mine", "## One\n\ntext")
     answer = called(
@@ -85,7 +85,7 @@ def test_a_deck_with_all_its_copies(tmp_path: Path) -> None:
     assert {path.suffix for path in tmp_path.iterdir()} == {".ipynb", ".html", ".pdf", ".pptx"}
     before = (tmp_path / "mine.html").read_bytes()
     saved(tmp_path, "# Mine", "## Too much\n\n" + "\n\n".join(["A paragraph."] * 30))
-    answer = called("mine.ipynb", folder=tmp_path)
+    answer = called("mine.ipynb", "--strict", folder=tmp_path)
     assert answer.returncode == 1
     assert "slide 2 'Too much'" in answer.stderr
     assert "Traceback" not in answer.stderr

@@ -158,7 +158,7 @@ def test_the_lesson_fits_on_slides(ran: Notebook, browser: Any, tmp_path: Path) 
     picture has a description.
     """
     deck = deck_of(ran)
-    inspect(deck, html_of(deck), Order(html=tmp_path / "deck.html"), browser)
+    inspect(deck, html_of(deck), Order(html=tmp_path / "deck.html", strict=True), browser)
     assert deck.remarks == ()
 
 
