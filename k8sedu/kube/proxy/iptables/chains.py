@@ -12,6 +12,7 @@ from __future__ import annotations
 
 import re
 from collections.abc import Callable
+from functools import lru_cache
 from ipaddress import IPv4Network, IPv6Network, ip_address, ip_network
 from typing import NamedTuple
 
@@ -68,6 +69,12 @@ class ChainResult(NamedTuple):
     packet: Packet
     verdict: str
     """ACCEPT, DROP, REJECT, or empty if the chain ended or returned."""
+
+
+@lru_cache(maxsize=1_024)
+def _verdict_of(action: str, target: str = "") -> Verdict:
+    """Return a verdict that does not depend on the packet, so that all packets share it."""
+    return Verdict(action, target)
 
 
 class ChainWalker:
@@ -192,7 +199,7 @@ class ChainWalker:
             )
             return ChainResult(packet, "RETURN")
         if target in {"", "ACCEPT", "DROP", "REJECT", "RETURN"}:
-            self._record_step(step, Verdict(target), packet)
+            self._record_step(step, _verdict_of(target), packet)
             return ChainResult(packet, target)
         if target in NAT:
             after = NAT[target](self, rule, packet, step.hook)
@@ -207,7 +214,8 @@ class ChainWalker:
                 packet,
                 "ACCEPT" if self.state.assume(_program_accepts(target), default=True) else "DROP",
             )
-        self._record_step(step, Verdict("goto" if rule.parts.is_goto else "jump", target), packet)
+        action = "goto" if rule.parts.is_goto else "jump"
+        self._record_step(step, _verdict_of(action, target), packet)
         result = self.chain(step.table, target, packet, hook=step.hook, depth=depth + 1)
         if rule.parts.is_goto and not result.verdict:
             # Unlike a jump, a goto does not come back to the next rule of this chain.

@@ -90,6 +90,7 @@ class Iptables:
         self._counts: dict[ServicePortName, int] = {}
         self._endpoints = 0
         self._cleaned_ms: int | None = None
+        self._known_walks: dict[tuple[Packet, Packet, Packet, str], Walk] = {}
 
     # -- syncing -----------------------------------------------------------------------------------
 
@@ -97,6 +98,7 @@ class Iptables:
         """Write the rules for the tracker's Services and endpoints into the tables."""
         self.settings = tracker.settings
         self.tables.settings = self.settings
+        self._known_walks.clear()
         # A full sync also visits the stored ports, to remove those that no longer exist.
         names: Mapping[ServicePortName, object] = (
             {**self.tables.blocks, **tracker.ports} if update.is_full else update.ports
@@ -149,7 +151,25 @@ class Iptables:
         """Send a packet through the current tables."""
         self.conntrack.expire(now_ms=now_ms)
         kernel = Kernel(self.tables, self.settings, self.conntrack, self.recent)
-        return follow(kernel, packet, rng=rng, now_ms=now_ms, with_misses=with_misses)
+        known = self.conntrack.find(packet, now_ms=now_ms)
+        if known is None or with_misses:
+            return follow(kernel, packet, rng=rng, now_ms=now_ms, with_misses=with_misses)
+        # Only the nat table depends on chance and time. A known connection skips it, so its packets
+        # take the same path until the next sync.
+        key = (packet, known.asked, known.sent, known.chosen_by)
+        if key in self._known_walks:
+            self._refresh_connection(self._known_walks[key], now_ms)
+        else:
+            if len(self._known_walks) > len(self.conntrack):
+                self._known_walks.clear()  # or the paths of closed connections would pile up
+            self._known_walks[key] = follow(kernel, packet, rng=rng, now_ms=now_ms)
+        return self._known_walks[key]
+
+    def _refresh_connection(self, walk: Walk, now_ms: int) -> None:
+        """Restart a connection's timeout, as the packet and the reply of a walk do."""
+        self.conntrack.translated(walk.packet, now_ms=now_ms)
+        if walk.back and walk.arrived is not None:
+            self.conntrack.translated(walk.arrived.answer(), now_ms=now_ms)
 
     def ruleset(self) -> Ruleset:
         """Return all tables, including the jumps from the built-in chains; O(rules)."""

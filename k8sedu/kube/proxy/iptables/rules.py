@@ -9,7 +9,7 @@ from __future__ import annotations
 
 import re
 from collections.abc import Iterable
-from functools import cached_property
+from functools import cached_property, lru_cache
 
 from k8sedu.kube.proxy.iptables.conditions import Condition, State, never
 from k8sedu.kube.proxy.iptables.matches import conditions
@@ -21,6 +21,8 @@ ADDRESS = re.compile(
 )
 """The destination address of a rule, as kube-proxy and `iptables-save` write it.
 """
+_parse_shared = lru_cache(maxsize=1_024)(parse_rule)
+"""The nodes of a cluster have mostly the same rules, and a sync writes most of them again."""
 
 
 class Rule:
@@ -44,7 +46,7 @@ class Rule:
         Raises:
             RuleError: the text is not a rule.
         """
-        return parse_rule(self.text)
+        return _parse_shared(self.text)
 
     @cached_property
     def conditions(self) -> tuple[Condition, ...]:

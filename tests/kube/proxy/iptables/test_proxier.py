@@ -11,8 +11,10 @@ from k8sedu.kube.proxy.backends import Backend, choose
 from k8sedu.kube.proxy.changes import ChangeTracker, Update
 from k8sedu.kube.proxy.iptables.proxier import Iptables, Sync
 from k8sedu.kube.proxy.iptables.ruleset import Ruleset
+from k8sedu.kube.proxy.iptables.walk import Kernel, follow
 from k8sedu.kube.proxy.ports import ServicePort, ServicePortName
 from k8sedu.kube.proxy.settings import ProxySettings
+from k8sedu.kube.proxy.sim import simulate
 
 UNORDERED = {
     "nat": {"KUBE-SERVICES", "KUBE-NODEPORTS"},
@@ -227,3 +229,30 @@ def test_a_partial_sync_is_short() -> None:
     sync = proxier.sync(tracker, Update(ports={name: None}))
     assert (first.rules_written, sync.rules_written) == (9 + 100 * 11, 9 + 100 + 1 + 2 + 4)
     assert len(sync.deleted) == 1
+
+
+@pytest.mark.parametrize("protocol", ["TCP", "UDP"])
+def test_a_known_connection_takes_the_path_that_the_rules_give(protocol, monkeypatch):
+    """A twin checks the rules for every packet. It has the same walks and conntrack entries."""
+
+    def check_rules(self, packet, *, rng, now_ms=0, with_misses=False):
+        self.conntrack.expire(now_ms=now_ms)
+        kernel = Kernel(self.tables, self.settings, self.conntrack, self.recent)
+        return follow(kernel, packet, rng=rng, now_ms=now_ms, with_misses=with_misses)
+
+    def record_walks(route):
+        walks = []
+
+        def record(self, packet, **options):
+            walk = route(self, packet, **options)
+            walks.append((walk, tuple(self.conntrack)))
+            return walk
+
+        monkeypatch.setattr(Iptables, "route", record)
+        script = "at 1s kill web-1\nat 2s scale 0"
+        simulate(script, protocol=protocol, nodes=2, requests_per_s=4, affinity_seconds=1)
+        return walks
+
+    walks = record_walks(Iptables.route)
+    assert sum(walk.is_known for walk, _ in walks) > 10
+    assert walks == record_walks(check_rules)
