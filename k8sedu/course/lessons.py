@@ -4,7 +4,6 @@ from __future__ import annotations
 
 import sys
 from collections.abc import Mapping, Sequence
-from dataclasses import replace
 from pathlib import Path
 from typing import TYPE_CHECKING, Any, ClassVar
 
@@ -170,15 +169,6 @@ def task(text: str, check: Check, *, on: Any, controls: Sequence[str] | None = N
     _Current.add(given)
     given.show()
     return given
-
-
-def open_at(player: Player, time_us: float | None = None) -> Player:
-    """Make an animation open at a time, by default at its end, and return it. Unlike setting
-    `player.step`, this also applies to a page.
-    """
-    film = player.film
-    player.show(replace(film, start=film.step_at(film.last_us if time_us is None else time_us)))
-    return player
 
 
 def freeze(player: Player, title: str, caption: str, time_us: float | None = None) -> Player:

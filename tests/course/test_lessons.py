@@ -7,7 +7,7 @@ from pathlib import Path
 import pytest
 
 from k8sedu import raft
-from k8sedu.course import lessons
+from k8sedu.course import lessons, sketch
 from k8sedu.language import language
 
 
@@ -33,5 +33,5 @@ def test_a_situation_has_no_later_step_and_an_answer_has_all() -> None:
     situation = lessons.freeze(run.play(), "Who wins?", "A timer expires.", time_us).film
     assert [frame.time_us for frame in situation.frames] == [time_us]
     assert situation.lecture is None
-    answer = lessons.open_at(run.play())
+    answer = sketch.open_at(run.play())
     assert answer.step == answer.film.start == len(answer.film.frames) - 1
