@@ -16,7 +16,7 @@ def test_lost_messages_are_no_split_vote():
 
 
 def test_a_forced_cluster_is_one_step():
-    """It is no crash, and the ending names the write that it drops."""
+    """It is not a crash, and the ending names the write that it drops."""
     run = etcd.simulate("at 0 timeout n1; at 1s crash n2 n3; put a 1; at 5s force_new_cluster n1")
     text = str(run.play("terms").short().captions())
     assert "n1 crashes" not in text

@@ -47,7 +47,7 @@ def find_results(trace: Trace, labels: Labels = NO_LABELS) -> list[Result]:
     faults = [Fault.parse(line, "etcd") for line in trace.parameters.get("faults", ())]
     requests = [f for f in faults if f.kind == "request" and f.at_us <= trace.duration_us]
     results = list(_answer_requests(trace, requests, labels))
-    # Only the frames tell why a line had no effect.
+    # Only the frames show why a line had no effect.
     if len(requests) < len(faults) and trace[0].frame is not None:
         results += _describe_other_lines(trace)
     return sorted(results, key=lambda result: result.time_us)

@@ -57,7 +57,7 @@ class Subject(NamedTuple):
     service: History | None
 
     @property
-    def stored(self) -> History:
+    def in_etcd(self) -> History:
         """The object whose revisions the pictures of etcd show."""
         return self.pod or self.named
 

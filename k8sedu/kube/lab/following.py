@@ -81,7 +81,7 @@ def _log_of(observer: EtcdObserver) -> EtcdLog:
 
 
 def _draw_trees(observer: EtcdObserver, subject: Subject) -> Document:
-    return trees_film(_log_of(observer), subject.stored)
+    return trees_film(_log_of(observer), subject.in_etcd)
 
 
 def _draw_terms(
@@ -93,7 +93,7 @@ def _draw_terms(
 ) -> Document:
     now_us = observer.cluster.now_us
     return terms_film(
-        _log_of(observer), subject.stored, now_us=now_us, start_ms=start_ms, end_ms=end_ms
+        _log_of(observer), subject.in_etcd, now_us=now_us, start_ms=start_ms, end_ms=end_ms
     )
 
 
@@ -159,5 +159,5 @@ def follow_film(
     if not films:
         raise SubjectError(f"{subject.named.title} has no Pod, and the run has etcd_members=0")
     shots = [Shot(films[name], kind, stage) for name, kind, stage in steps if name in films]
-    title = say("Following {name}", "跟踪 {name}", name=subject.stored.title)
+    title = say("Following {name}", "跟踪 {name}", name=subject.in_etcd.title)
     return replace(montage(title, shots), language=language, theme=theme)

@@ -36,7 +36,7 @@ def with_traffic(trace: Trace, *, kept: Sequence[Step] = ()) -> Trace:
             later = next((each for each in reversed(coming) if each.detail.service == name), None)
             if later is not None:
                 shown = counted | {name: later.detail}
-        steps.append(step._replace(frame=_counted(step.frame, shown)))
+        steps.append(step._replace(frame=_with_counts(step.frame, shown)))
     return replace(trace, steps=tuple(steps))
 
 
@@ -70,7 +70,7 @@ def since(frame: Frozen, old: Frozen) -> Frozen:
     return frame.evolve(services=Frozen(frame.services | services)) if services else frame
 
 
-def _counted(frame: Frozen | None, counted: dict[str, Frozen]) -> Frozen | None:
+def _with_counts(frame: Frozen | None, counted: dict[str, Frozen]) -> Frozen | None:
     if frame is None or not counted:
         return frame
     services = {

@@ -109,7 +109,7 @@ def pod_box(
 def _fill_narrow_box(
     own: str, box: Box, name: str, look: Look, *, size: float, ink: str
 ) -> Iterator[Shape]:
-    """Draw the name and the state. The icon stands in the last line, if that leaves room for it."""
+    """Draw the name and the state. The icon is on the last line, if that leaves room for it."""
     part = "name"
     text: str | Words = name
     y = box.h / 2

@@ -111,7 +111,7 @@ def rows_of(
     chosen: list[Row] = []
     for is_routine, group in groupby(rows, key=lambda row: _is_routine(trace, row)):
         stretch = list(group)
-        chosen += _shortened(stretch, keeps) if is_routine else stretch
+        chosen += _shorten_stretch(stretch, keeps) if is_routine else stretch
     return chosen
 
 
@@ -167,7 +167,7 @@ def _is_routine(trace: Trace, row: Row) -> bool:
     return row.step.kind in ROUTINE and not row.is_line and clock_us(trace, row.step) is not None
 
 
-def _shortened(stretch: list[Row], keeps: Callable[[Row], bool]) -> list[Row]:
+def _shorten_stretch(stretch: list[Row], keeps: Callable[[Row], bool]) -> list[Row]:
     rows = list(_without_repeats(stretch))
     if len(rows) <= HEAD + 2 * TAIL:
         return rows

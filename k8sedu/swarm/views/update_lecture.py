@@ -69,7 +69,7 @@ def choose_update_steps(steps: Sequence[Step], service: str) -> list[Point]:
         if kind in {"running", "failed", "rejected", "update_status"}:
             topic = step.detail.get("status", kind)
             points.append(Point(place, "outcome", _says(step), topic))
-        # The state of a task already tells of its placement and its failure.
+        # The state of a task already shows its placement and its failure.
         elif kind not in {"place", "fail"} and (role := find_role(kind)):
             points.append(Point(place, role, beginning(caption(step)), kind))
     return choose_steps(

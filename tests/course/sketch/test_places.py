@@ -36,7 +36,7 @@ def test_each_thing_is_inside_its_box(seed: int, form: str) -> None:
 
 
 def test_an_image_has_the_color_of_its_version() -> None:
-    """Emphasis does not change the color, but a failure does. A port is no version."""
+    """Emphasis does not change the color, but a failure does. A port is not a version."""
     things = ["web:2", sketch.thing("web:1", "key"), sketch.thing("web:3", "bad"), "web:80"]
     shapes = {each.id: each for each in sketch.boxes("Title", {"": {"n": things}}).scene.shapes}
     colors = [shapes[f"case/0/box/0/thing/{number}"].stroke for number in range(4)]

@@ -127,7 +127,7 @@ def test_observers_agree_with_the_run(lines: list[str], settings: dict[str, Any]
                 assert attempt.explanation.node == step.frame.pods[key].node
     oldest = objects.histories.find_subject(next(iter(by_kind["Pod"])))
     terms = TERMS.draw(etcd, oldest)
-    count = len({revision for revision, key, _ in log if key == oldest.stored.etcd_key})
+    count = len({revision for revision, key, _ in log if key == oldest.in_etcd.etcd_key})
     assert f"has {count} revisions" in titles(terms)[-1]
     for step in run.where("elected"):
         assert f"{step.actor} is elected in term {step.detail.term}" in titles(terms)
@@ -148,7 +148,7 @@ def test_follow_shows_the_numbers_of_a_saved_run(tmp_path: Path) -> None:
     assert pod.node in said(film.frames[3]).values()
     assert titles(film)[4].endswith(pod.ip)
     assert f"{binding.revision} bound" in said(film.frames[5]).values()
-    revisions = [each.revision for each in find_subject(run, binding.object).stored]
+    revisions = [each.revision for each in find_subject(run, binding.object).in_etcd]
     assert all(f" {each} " in film.frames[5].scene.caption.en for each in revisions)
     shapes = {each.id: each for each in walk(film.frames[5].scene.shapes)}
     levels = [shapes[f"5/own/{each}/text"].y for each in revisions[:3]]
@@ -200,7 +200,7 @@ def test_names() -> None:
     assert find("svc/web").pod is find(["deploy/web"]).pod is not None
     assert find("a/backup").pod.latest.namespace == "a"
     assert find("job/b/backup").service is None
-    assert find("lease/node-2").stored.etcd_key == "/registry/leases/kube-node-lease/node-2"
+    assert find("lease/node-2").in_etcd.etcd_key == "/registry/leases/kube-node-lease/node-2"
     with pytest.raises(K8sEduError, match="one of job/a/backup, job/b/backup"):
         find("backup")
     with pytest.raises(K8sEduError, match="did you mean 'backup'"):

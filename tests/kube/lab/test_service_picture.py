@@ -133,7 +133,7 @@ def test_a_healthy_neighbor_is_not_blamed(selector: str, delay: int, ending: str
     pay = MANIFEST.partition("---")[2].replace("checkout", "pay")
     pay = pay.replace("periodSeconds", f"initialDelaySeconds: {delay}, periodSeconds")
     run = kube.simulate(MANIFEST.replace('"checkout"', selector) + "---" + pay, duration_s=5)
-    assert find_subject(run, None).stored.latest.name.startswith("checkout")
+    assert find_subject(run, None).in_etcd.latest.name.startswith("checkout")
     assert re.search(ending, ROUTING.film(run).frames[-1].scene.caption.en)
 
 

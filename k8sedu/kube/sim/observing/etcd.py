@@ -32,8 +32,8 @@ class EtcdObserver(Observer):
 
     def __init__(self, subject: Subject | None = None) -> None:
         self.log = EtcdLog()
-        self._keys = (subject.stored.etcd_key,) if subject else OBSERVED_KEYS
-        self._last_revision = subject.stored[-1].revision if subject else float("inf")
+        self._keys = (subject.in_etcd.etcd_key,) if subject else OBSERVED_KEYS
+        self._last_revision = subject.in_etcd[-1].revision if subject else float("inf")
         self._server = Server(order=4, page_records=4, traced=True)
         self._frame = store_frame(self._server.store)
         self._results: dict[int, Frozen] = {}

@@ -21,7 +21,7 @@ class SchedulingObserver(Observer):
     """Collects the attempts for one Pod, or for all."""
 
     def __init__(self, subject: Subject | None = None) -> None:
-        self._uid = subject.stored.latest.metadata.uid if subject else None
+        self._uid = subject.in_etcd.latest.metadata.uid if subject else None
         self._attempts: dict[str, list[ObservedAttempt]] = {}
         self._objects: dict[str, dict[str, Any]] = {kind: {} for kind in (*KINDS, "Pod")}
 
