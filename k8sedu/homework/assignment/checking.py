@@ -26,10 +26,11 @@ from contextlib import contextmanager
 from contextvars import ContextVar
 from copy import deepcopy
 from dataclasses import dataclass, field
+from functools import partial
 from html import escape
 from textwrap import indent
 from types import FunctionType
-from typing import TYPE_CHECKING, Any, NamedTuple, TypeAlias
+from typing import TYPE_CHECKING, Any, NamedTuple, TypeAlias, cast
 
 from k8sedu.errors import K8sEduError
 from k8sedu.homework.assignment.check_data import Data
@@ -38,13 +39,16 @@ from k8sedu.homework.assignment.judging import (
     AnswerError,
     Judge,
     Verdict,
+    excerpt_of,
     judge_of,
+    picture_of,
     plain,
     verdict,
 )
 from k8sedu.homework.assignment.notebook import HIDDEN, region_lines
-from k8sedu.homework.assignment.sent_values import sent
+from k8sedu.homework.assignment.sent_values import Batch, sent
 from k8sedu.homework.assignment.unanswered import go_on
+from k8sedu.homework.sandbox.inside.batches import call_each
 from k8sedu.homework.sandbox.inside.labelled_values import BYTES_MAX
 from k8sedu.language import Words
 
@@ -144,6 +148,15 @@ class Spoken(Answer):
         return self.text
 
 
+class Criterion(NamedTuple):
+    """A check without its call. `check(criteria, call)` keeps a test cell short."""
+
+    label: Text
+    expected: Any
+    hint: Text = ""
+    weight: float = 1
+
+
 class Claim(NamedTuple):
     """A check recorded in the trusted process: the call, and the judge for the returned value."""
 
@@ -167,6 +180,8 @@ class Finding(NamedTuple):
     given: Given = Given("", "", "", is_right=True)
     data: tuple[Data, ...] = ()
     """Data shown next to the fault."""
+    draw: Callable[[], str] | None = None
+    """Returns a picture of the fault, as HTML."""
 
 
 class Asked(NamedTuple):
@@ -215,7 +230,7 @@ def asking(on_check: Callable[[Claim], None]) -> Iterator[Ledger]:
 
 
 def check(
-    label: Text,
+    label: Text | list[Criterion],
     call: Any = NOT_GIVEN,
     expected: Any = NOT_GIVEN,
     *,
@@ -242,7 +257,7 @@ def check(
 
     Args:
         label: what the check is about, for the feedback; a string, or a pair (English, Chinese). To
-            run checks again, the name of a question.
+            run checks again, the name of a question. A list of criteria makes one check of each.
         call: a function without arguments that makes the call; a call or a name works, too.
         expected: the value, or a judge.
         hint: what a student sees if the check fails; a string or a pair.
@@ -255,7 +270,11 @@ def check(
     Raises:
         CheckError: a check has no expected value, or the checks of the question have not run yet.
     """
-    ledger, label, hint = _ledger.get(), spoken(label), spoken(hint)
+    if isinstance(label, list) and label and all(type(one) is Criterion for one in label):
+        for one in label:
+            check(one.label, call, one.expected, hint=one.hint, weight=one.weight, line=line)
+        return None
+    ledger, label, hint = _ledger.get(), spoken(cast("Text", label)), spoken(hint)
     if call is NOT_GIVEN:
         return ask_again(label)
     if expected is NOT_GIVEN:
@@ -265,6 +284,8 @@ def check(
     if weight < 0:
         raise CheckError(f"the check {label!r} has the weight {weight}, expected 0 or more")
     judge = judge_of(expected, tolerance)
+    if judge.batch:
+        call = partial(_call_batch, call, judge.batch)
     if ledger.on_check is not None:
         ledger.on_check(Claim(label, call, judge, hint, weight, line))
     elif ledger.records_only:
@@ -274,6 +295,14 @@ def check(
     else:
         ledger.findings.append(ask(label, call, judge, hint=hint, weight=weight))
     return None
+
+
+def _call_batch(call: Any, batch: Batch) -> Any:
+    """Call a function with all inputs of its judge, or record this request for the sandbox."""
+    function = call() if getattr(call, "__name__", "") == "<lambda>" else call
+    if type(function) is Answer:
+        return Answer(function.name, (batch,), test=function.test)
+    return call_each(function, batch.inputs(), plain)
 
 
 def spoken(text: Text) -> str:
@@ -334,7 +363,11 @@ def without_constants(findings: Iterable[Finding]) -> tuple[Finding, ...]:
 
 def ask(label: str, call: Any, judge: Judge, *, hint: str = "", weight: float = 1) -> Finding:
     """Make the call in this process and judge its value."""
-    function, arguments = question_in(call) if isinstance(call, FunctionType) else ("", "")
+    written = call.args[0] if judge.batch else call
+    function, arguments = question_in(written) if isinstance(written, FunctionType) else ("", "")
+    if judge.batch:
+        arguments = as_text(judge.batch)
+    draw = None
     answer, result = "", Verdict()
     try:
         value = plain(_apart(call)() if callable(call) else call, is_labelled=judge.reads_labels)
@@ -356,7 +389,9 @@ def ask(label: str, call: Any, judge: Judge, *, hint: str = "", weight: float = 
     else:
         answer = as_text(value)
         result = verdict(judge, value) if len(answer) <= BYTES_MAX else Verdict(TOO_LARGE.in_())
-    is_hidden = isinstance(call, FunctionType) and _is_hidden(call)
+        if judge.batch and result.fault:
+            draw = partial(picture_of, judge, excerpt_of(judge, value))
+    is_hidden = isinstance(written, FunctionType) and _is_hidden(written)
     return Finding(
         label,
         result.fault,
@@ -364,6 +399,7 @@ def ask(label: str, call: Any, judge: Judge, *, hint: str = "", weight: float = 
         weight,
         Given(function, arguments, answer or result.fault, not result.fault, is_hidden, weight),
         result.data,
+        draw,
     )
 
 
@@ -468,7 +504,9 @@ class Report(NamedTuple):
     def _repr_html_(self) -> str:
         rows = "".join(_row(finding) for finding in self.findings)
         more = Words(". More checks run when it is graded.", "。批改时还会运行更多检查。").in_()
-        return f"<p><b>{escape(self.question)}</b>: {self.summary}{more}</p><table>{rows}</table>"
+        head = f"<p><b>{escape(self.question)}</b>: {self.summary}{more}</p>"
+        picture = next((finding.draw() for finding in self.wrong if finding.draw), "")
+        return f"{head}<table>{rows}</table>{picture}"
 
 
 class Earned(float):

@@ -17,6 +17,7 @@ compared.
 
 from __future__ import annotations
 
+import json
 import math
 from collections.abc import Sequence
 from typing import Any, NamedTuple
@@ -51,6 +52,10 @@ ITEMS_MAX = 5
 """Maximum number of different items in the table of a long answer."""
 JUDGING_S = 10.0
 """Time limit of a judge for one value; the judges of this course take about 50 ms."""
+DRAWN_MAX = 200_000
+"""Maximum length of an answer that is drawn, in characters of JSON."""
+DRAWING_S = 5.0
+"""Time limit for one picture. A slower answer may be slow on purpose."""
 
 
 class AnswerError(K8sEduError, ValueError):
@@ -70,6 +75,10 @@ class Judge:
     """
     draws_right_answers = True
     """False if drawing takes as long as simulating a cluster. Only wrong answers are drawn then."""
+    batch: Any = None
+    """A `sent_values.Batch` if the answer is a function. The judge then gets a list with the
+    function's result for each input.
+    """
 
     def fault(self, value: Any) -> str:
         """Return what is wrong with the answer, as the second half of a sentence. Return an empty
@@ -80,6 +89,10 @@ class Judge:
     def data(self, value: Any) -> tuple[Data, ...]:  # noqa: ARG002  # subclasses look at it
         """Return data to show to the student next to the fault."""
         return ()
+
+    def excerpt(self, value: Any) -> Any:
+        """Return the part of the value that is stored with the result, and that `picture` gets."""
+        return value
 
     def picture(self, value: Any) -> str:  # noqa: ARG002  # subclasses look at it
         """Return an HTML fragment that shows what the answer did; empty if there is nothing to
@@ -237,6 +250,30 @@ def verdict(judge: Judge, value: Any) -> Verdict:
         kind = type(error).__name__
         text = Words(f"gave a value that cannot be judged ({kind})", f"给出的值无法判定（{kind}）")
         return Verdict(text.in_())
+
+
+def excerpt_of(judge: Judge, value: Any) -> Any:
+    """Return the part of a value to store, or None if the judge cannot read the value."""
+    if judge.batch is None:
+        return judge.excerpt(value)
+    try:
+        with at_most(JUDGING_S):
+            return judge.excerpt(value)
+    except Exception:
+        return None
+
+
+def picture_of(judge: Judge, excerpt: Any) -> str:
+    """Return a judge's picture. A picture that fails or takes too long is left out, because the
+    text has the same information.
+    """
+    if len(json.dumps(excerpt)) > DRAWN_MAX:
+        return ""
+    try:
+        with at_most(DRAWING_S):
+            return judge.picture(excerpt)
+    except Exception:
+        return ""
 
 
 def all_of(*expected: Any) -> Judge:

@@ -16,10 +16,13 @@ from __future__ import annotations
 import math
 import pickle
 from binascii import b2a_base64
+from collections.abc import Sequence
+from copy import deepcopy
 from typing import Any
 
 from k8sedu.homework.assignment.judging import plain
 from k8sedu.homework.assignment.shown_values import SHOWN_MAX
+from k8sedu.homework.sandbox.inside.batches import BATCH
 
 OWN = (b"k8sedu", b"__main__")
 """Classes from these modules do not exist in the sandbox. Their objects are sent as plain
@@ -40,6 +43,21 @@ class Packed(dict[str, Any]):
 
     def __repr__(self) -> str:
         return self.text
+
+
+class Batch(Packed):
+    """The arguments of many calls to one function, which the sandbox makes in one request."""
+
+    def __init__(self, inputs: Sequence[tuple[Any, ...]]) -> None:
+        # No two calls may share a list, because a function may change its arguments.
+        self._data = pickle.dumps([deepcopy(arguments) for arguments in inputs])
+        super().__init__(None, self._data)
+        self[BATCH] = True
+        self.text = "…"
+
+    def inputs(self) -> list[tuple[Any, ...]]:
+        """Return a new copy of the arguments."""
+        return list(pickle.loads(self._data))
 
 
 def sent(value: Any) -> Any:

@@ -19,6 +19,9 @@ named invariants.
 - `controllers`: controllers that a search tries to break
 - `workloads`: the arithmetic of a rollout, and clusters in which repairs and strategies are tried
 
+`examiner` compares a function with a model on generated inputs, and `pictures` draws questions and
+answers.
+
 A judge is created in a test cell and runs in the trusted process. It never runs a student's code,
 because answers such as schedules and timeouts are text and numbers. A function whose behavior
 matters is called in the sandbox, in every situation, and the judge gets a table.

@@ -37,7 +37,7 @@ from k8sedu.homework.assignment.assignment import (
 )
 from k8sedu.homework.assignment.checking import Claim
 from k8sedu.homework.assignment.constants import Given, as_text, unearned
-from k8sedu.homework.assignment.judging import Judge, Verdict, verdict
+from k8sedu.homework.assignment.judging import Judge, Verdict, excerpt_of, verdict
 from k8sedu.homework.assignment.notebook import Notebook, NotebookError
 from k8sedu.homework.assignment.seeds import seed as seed_of
 from k8sedu.homework.assignment.split import Checks, SplitError
@@ -466,7 +466,7 @@ def judged_cell(asked: Checks, points: float, found: dict[str, Found]) -> list[C
         worth = (
             points * claim.weight / total if total else 0.0
         )  # the visible checks of a released notebook may all have weight 0
-        value = found[key_of(claim.call)].value
+        value = excerpt_of(claim.judge, found[key_of(claim.call)].value)
         kept = value if len(json.dumps(value)) <= VALUE_MAX else None
         key = (fault and steady(fault), claim.hint if fault else "", _cut(repr(claim.call)))
         results.append(

@@ -13,7 +13,6 @@ Left out: a page for the whole class. Open `grades.csv` in a spreadsheet instead
 
 from __future__ import annotations
 
-import json
 import re
 from collections.abc import Iterable, Iterator, Mapping, Sequence
 from functools import lru_cache, partial
@@ -29,7 +28,7 @@ from k8sedu.homework.assignment.assignment import (
     Question,
 )
 from k8sedu.homework.assignment.checking import UNANSWERED, Claim
-from k8sedu.homework.assignment.judging import Judge, shown
+from k8sedu.homework.assignment.judging import Judge, picture_of, shown
 from k8sedu.homework.assignment.notebook import to_text
 from k8sedu.homework.assignment.split import SplitError, checks
 from k8sedu.homework.marking.evidence import is_timeout
@@ -45,17 +44,11 @@ from k8sedu.homework.marking.results import (
 from k8sedu.homework.reports.disclosed import concealed, revealed
 from k8sedu.homework.reports.report import without_points
 from k8sedu.homework.submissions.students import place_name
-from k8sedu.host.endless_loops import at_most
 from k8sedu.host.files import write_whole
 from k8sedu.host.gc_pauses import short_lived
 from k8sedu.host.processes import pool, processors
 from k8sedu.language import Words, speaking
 from k8sedu.stage.sentence import with_code
-
-DRAWN_MAX, DRAWING_S = 200_000, 5.0
-"""Maximum length of an answer that is drawn, in characters of JSON, and maximum drawing time in
-seconds. A slower answer may be slow on purpose.
-"""
 
 PICTURE_MAX = 1_500_000
 A_CLASS = 8
@@ -484,7 +477,8 @@ def _pictures(assignment: Assignment, result: Result) -> dict[str, tuple[str, ..
     for question in assignment.questions:
         chosen: dict[str, tuple[Judge, CheckResult]] = {}
         for claim, check in _pairs(question, assignment, names, values.get(question.id, iter(()))):
-            key = shown(check.value) + claim.call.name
+            # One mistake in an examined function often breaks several rules.
+            key = claim.call.name + ("" if claim.judge.batch else shown(check.value))
             if (
                 check.value is not None
                 and not check.hidden
@@ -495,7 +489,7 @@ def _pictures(assignment: Assignment, result: Result) -> dict[str, tuple[str, ..
             picture
             for judge, check in chosen.values()
             if judge.draws_right_answers or not check.holds
-            for picture in [_drawn(judge, check.value)]
+            for picture in [picture_of(judge, check.value)]
             if picture
         )
     return pictures
@@ -514,19 +508,6 @@ def _pairs(
         except SplitError:
             return
         yield from zip(claims, results, strict=False)
-
-
-def _drawn(judge: Judge, value: object) -> str:
-    """Return a judge's picture. A picture that fails or takes too long is left out, because the
-    text has the same information.
-    """
-    if len(json.dumps(value)) > DRAWN_MAX:
-        return ""
-    try:
-        with at_most(DRAWING_S):
-            return judge.picture(value)
-    except Exception:
-        return ""
 
 
 def write(

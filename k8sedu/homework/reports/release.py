@@ -32,6 +32,7 @@ from k8sedu.homework.assignment.notebook import (
 from k8sedu.homework.assignment.seeds import seed
 from k8sedu.homework.submissions.students import place_name
 from k8sedu.host.files import write_whole
+from k8sedu.language import speaking
 
 TELLING = 12
 """Minimum length of the hidden lines for which the released file is searched. Shorter ones, such as
@@ -107,6 +108,34 @@ def _expect_no_leak(assignment: Assignment, data: dict[str, Any]) -> None:
                 )
 
 
+def draw_pictures(assignment: Assignment, data: dict[str, Any], *, student: str, seed: int) -> None:
+    """Give each picture cell of a student's notebook its output, so that it shows before any cell
+    has run. Such a cell is one expression, with the metadata `{"k8sedu": {"picture": true}}`.
+
+    Raises:
+        AssignmentError: a picture cell fails.
+    """
+    cells = [raw for raw in data["cells"] if _is_picture(raw)]
+    names = assignment.namespace(student=student, seed=seed) if cells else {}
+    for raw in cells:
+        source = "".join(raw["source"])
+        try:
+            with speaking(assignment.language), beside.reachable(assignment.notebook):
+                picture = eval(source, names)  # the instructor's own code
+                forms = {"text/html": picture._repr_html_(), "text/plain": repr(picture)}
+        except Exception as error:
+            raise AssignmentError(
+                f"the picture cell {source[:60]!r} fails with {type(error).__name__}: {error},"
+                " expected one expression whose value Jupyter shows as HTML"
+            ) from error
+        raw["outputs"] = [{"output_type": "display_data", "metadata": {}, "data": forms}]
+
+
+def _is_picture(raw: dict[str, Any]) -> bool:
+    own = raw.get("metadata", {}).get("k8sedu")
+    return raw["cell_type"] == "code" and isinstance(own, dict) and bool(own.get("picture"))
+
+
 def release(
     assignment: Assignment, students: Iterable[str], folder: Path, *, secret: bytes
 ) -> list[Path]:
@@ -122,7 +151,9 @@ def release(
         raise AssignmentError(f"{assignment.notebook.name}: {wrong[0]}{more}")
     written = []
     for student in students:
-        data = released(assignment, student=student, seed=seed(secret, assignment.name, student))
+        own_seed = seed(secret, assignment.name, student)
+        data = released(assignment, student=student, seed=own_seed)
+        draw_pictures(assignment, data, student=student, seed=own_seed)
         path = folder / place_name(student) / f"{assignment.name}.ipynb"
         path.parent.mkdir(parents=True, exist_ok=True)
         beside.write(beside.files_of(assignment.notebook), path.parent)

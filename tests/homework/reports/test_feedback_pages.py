@@ -16,6 +16,7 @@ from typing import Any
 
 import pytest
 
+from k8sedu.homework.assignment import judging
 from k8sedu.homework.assignment.judging import Judge
 from k8sedu.homework.assignment.notebook import HIDDEN, SOLUTION, inside_region
 from k8sedu.homework.marking.results import Late, Result, Store, as_json, from_json
@@ -371,10 +372,10 @@ def test_an_answer_that_is_meant_to_last_is_not_drawn(monkeypatch: pytest.Monkey
     """If drawing takes too long or gives too much data, the page has no picture, and the others are
     not delayed.
     """
-    monkeypatch.setattr(feedback, "DRAWING_S", 0.05)
-    assert feedback._drawn(Slow(), "short") == ""
-    monkeypatch.setattr(feedback, "DRAWING_S", 60.0)
-    assert feedback._drawn(Slow(), "x" * feedback.DRAWN_MAX) == ""
+    monkeypatch.setattr(judging, "DRAWING_S", 0.05)
+    assert judging.picture_of(Slow(), "short") == ""
+    monkeypatch.setattr(judging, "DRAWING_S", 60.0)
+    assert judging.picture_of(Slow(), "x" * judging.DRAWN_MAX) == ""
 
 
 # -- exports ---------------------------------------------------------------------------------------

@@ -40,6 +40,7 @@ from k8sedu.homework.sandbox.inside import (
     FIGURES,
     GIVEN,
     JUDGE,
+    batches,
     figures,
     ipython,
     jupyter,
@@ -493,7 +494,10 @@ def _call(
         if arguments is not None:
             if not callable(function):
                 return {"reason": "no function", "says": name}
-            function = function(*map(_received, arguments))
+            if arguments and _type(arguments[0]) is dict and batches.BATCH in arguments[0]:
+                function = batches.call_each(function, _received(arguments[0]), plain)
+            else:
+                function = function(*map(_received, arguments))
         if hasattr(_type(function), "__await__"):
             function = jupyter.wait(function)
         value = plain(function, is_labelled=call["is_labelled"])

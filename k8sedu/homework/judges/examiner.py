@@ -1,0 +1,249 @@
+"""Compare a student's function with a model on generated inputs, and report the smallest input on
+which the two differ.
+
+>>> from k8sedu.homework import check, earned
+>>> def some_terms(random):
+...     return ([random.randint(1, 3) for _ in range(6)],)
+>>> exam = Exam(lambda terms: max(terms, default=0), {"all": Rule("the highest term", some_terms)})
+>>> def highest(terms):
+...     return max(terms)
+>>> check(exam.checks(), lambda: highest)
+>>> earned("q1", 2).report
+q1: 0 of 1 checks pass
+  ✗ the highest term: for terms = [], raised ValueError: max() ...
+
+The inputs do not depend on a student's seed, so the same answer gets the same verdict for everyone,
+and the model runs once for a whole class.
+
+The sandbox gets all inputs at once and must not learn which results are wrong. So inputs are shrunk
+in advance: each one is reduced step by step, every step is an input, too, and the smallest ones
+come first.
+"""
+
+from __future__ import annotations
+
+import inspect
+import json
+from collections.abc import Callable, Iterator, Mapping, Sequence
+from dataclasses import dataclass, field
+from random import Random
+from typing import Any, NamedTuple, TypeAlias
+
+from k8sedu.errors import K8sEduError
+from k8sedu.homework.assignment.check_data import Data, Table
+from k8sedu.homework.assignment.checking import Criterion, Text
+from k8sedu.homework.assignment.judging import Judge, JudgeError, judge_of, told
+from k8sedu.homework.assignment.sent_values import Batch
+from k8sedu.homework.sandbox.inside.batches import ERROR
+
+Arguments: TypeAlias = tuple[Any, ...]
+
+ATTEMPTS_PER_INPUT = 200
+INLINE_MAX = 60
+"""Arguments with more characters than this go into a table instead of the sentence."""
+REPEATED_INPUTS = 6
+"""The number of hidden inputs for each rule."""
+UNSEEN = ("all rules, on other inputs", "全部规则，换一批输入")
+
+
+def without_one_item(*arguments: Any) -> Iterator[Arguments]:
+    """Yield the arguments with one item removed from one of the lists among them.
+
+    >>> list(without_one_item([1, 2], 7))
+    [([2], 7), ([1], 7)]
+    """
+    for place, items in enumerate(arguments):
+        for index in range(len(items) if isinstance(items, list) else 0):
+            yield (*arguments[:place], items[:index] + items[index + 1 :], *arguments[place + 1 :])
+
+
+class Rule(NamedTuple):
+    """One rule of a question, which earns its own share of the points."""
+
+    label: Text
+    generate: Callable[[Random], Arguments]
+    """Returns the arguments of one call. They should need as few other rules as possible."""
+    hint: Text = ""
+    weight: float = 1
+    applies: Callable[..., bool] = lambda *_: True
+    """Returns whether arguments belong to this rule. Shrinking never leaves them."""
+
+
+class Case(NamedTuple):
+    """The arguments of one call, and what the model returns for them."""
+
+    arguments: Arguments
+    expected: Any
+
+
+@dataclass(frozen=True)
+class Exam:
+    """A question whose function a model computes. Create it once, because it caches its inputs.
+
+    Args:
+        model: takes the arguments of the student's function, and returns the right value or a judge
+            of it. It must not change them. If it raises a `K8sEduError`, the input is not used.
+        rules: name → rule.
+        draw: takes the student's value and then the arguments, and returns HTML.
+        shrink: takes arguments, and yields slightly smaller ones.
+        count: the number of inputs to generate for each rule, before they are shrunk.
+    """
+
+    model: Callable[..., Any]
+    rules: Mapping[str, Rule]
+    draw: Callable[..., str] | None = None
+    shrink: Callable[..., Iterator[Arguments]] = without_one_item
+    count: int = 16
+    _examiners: dict[str, Examiner] = field(default_factory=dict, init=False, repr=False)
+    _cases: dict[str, Case | None] = field(default_factory=dict, init=False, repr=False)
+
+    def checks(self, *names: str) -> list[Criterion]:
+        """Return a check for each of these rules, by default for all of them.
+
+        Raises:
+            JudgeError: there is no such rule, or it has no valid input.
+        """
+        criteria = []
+        for name in names or self.rules:
+            if name not in self.rules:
+                raise JudgeError(f"there is no rule {name!r}, expected {', '.join(self.rules)}")
+            rule = self.rules[name]
+            examiner = self._examiner(name, self._shrunk_cases(name))
+            criteria.append(Criterion(rule.label, examiner, rule.hint, rule.weight))
+        return criteria
+
+    def hidden_checks(self, weight: float = 1) -> list[Criterion]:
+        """Return checks with other inputs: one for all rules together, and one without weight for
+        each rule. Those tell a partly right function from a table of the visible inputs, which
+        earns nothing (`k8sedu.homework.assignment.constants`).
+        """
+        mixed = (case for name in self.rules for case in self._generate(name, "mixed", self.count))
+        criteria = [Criterion(UNSEEN, self._examiner("", mixed), weight=weight)]
+        for name, rule in self.rules.items():
+            english, chinese = (rule.label,) * 2 if isinstance(rule.label, str) else rule.label
+            label = (f"{english} (other inputs)", f"{chinese}（换一批输入）")
+            cases = self._generate(name, "again", REPEATED_INPUTS)
+            criteria.append(Criterion(label, self._examiner(f"{name} again", cases), weight=0))
+        return criteria
+
+    def _examiner(self, key: str, cases: Iterator[Case]) -> Examiner:
+        """Return the cached judge; `cases` is consumed only the first time."""
+        if key not in self._examiners:
+            unique = {repr(case.arguments): case for case in cases}
+            order = sorted(unique, key=lambda text: (len(text), text))
+            self._examiners[key] = Examiner(self, [unique[text] for text in order])
+        return self._examiners[key]
+
+    def _generate(self, name: str, stream: str, count: int) -> Iterator[Case]:
+        random = Random(f"{name} {stream}")
+        rule = self.rules[name]
+        for _ in range(count):
+            attempts = (self._case(rule, rule.generate(random)) for _ in range(ATTEMPTS_PER_INPUT))
+            case = next(filter(None, attempts), None)
+            if case is None:
+                raise JudgeError(
+                    f"the rule {name!r} generated {ATTEMPTS_PER_INPUT} unusable inputs in a row,"
+                    " expected inputs that it applies to and that the model accepts"
+                )
+            yield case
+
+    def _shrunk_cases(self, name: str) -> Iterator[Case]:
+        """Yield each generated input, followed by ever smaller versions of it."""
+        random = Random(name)
+        rule = self.rules[name]
+        for largest in self._generate(name, "visible", self.count):
+            case: Case | None = largest
+            while case is not None:
+                yield case
+                smaller = list(self.shrink(*case.arguments))
+                random.shuffle(smaller)
+                case = next(filter(None, (self._case(rule, one) for one in smaller)), None)
+
+    def _case(self, rule: Rule, arguments: Arguments) -> Case | None:
+        """Ask the model. Return None if the arguments are invalid or belong to another rule."""
+        key = repr(arguments)
+        try:
+            if not rule.applies(*arguments):
+                return None
+            if key not in self._cases:
+                self._cases[key] = Case(arguments, self.model(*arguments))
+        except K8sEduError:
+            self._cases[key] = None
+        return self._cases[key]
+
+
+class Examiner(Judge):
+    """Judges the list of values that a function has returned for the inputs of one check."""
+
+    draws_right_answers = False
+
+    def __init__(self, exam: Exam, cases: Sequence[Case]) -> None:
+        self.exam = exam
+        self.cases = cases
+        self.batch = Batch([case.arguments for case in cases])
+        self._judges = [judge_of(case.expected) for case in cases]
+        self._accepted = ""
+        """The last right answer as JSON. Most of a class returns the very same values."""
+
+    def fault(self, value: Any) -> str:
+        """Describe the first difference from the model."""
+        index = self._first_difference(value)
+        if index is None:
+            return ""
+        fault = self._fault_at(index, value[index])
+        inline = self._inline_arguments(index)
+        return told(
+            f"for {inline or 'the input below'}, {fault}",
+            f"对于 {inline}，{fault}" if inline else f"对于下面的输入，{fault}",
+        )
+
+    def data(self, value: Any) -> tuple[Data, ...]:
+        """Return the arguments of the first difference, if the sentence has no room for them."""
+        index = self._first_difference(value)
+        if index is None:
+            return ()
+        details = () if _error_in(value[index]) else self._judges[index].data(value[index])
+        if self._inline_arguments(index):
+            return details
+        columns = told("argument", "参数"), told("value", "值")
+        return (Table(columns, self._named_arguments(index)), *details)
+
+    def excerpt(self, value: Any) -> Any:
+        """Return only the first difference: its arguments as text, and the student's value."""
+        index = self._first_difference(value)
+        return [] if index is None else [repr(self.cases[index].arguments), value[index]]
+
+    def picture(self, value: Any) -> str:
+        """Draw the difference that `excerpt` has returned."""
+        if not value or self.exam.draw is None or _error_in(value[1]):
+            return ""
+        text, yours = value
+        case = next((case for case in self.cases if repr(case.arguments) == text), None)
+        return self.exam.draw(yours, *case.arguments) if case else ""
+
+    def _first_difference(self, values: Any) -> int | None:
+        text = json.dumps(values)
+        if text == self._accepted:
+            return None
+        for index in range(len(self.cases)):
+            if self._fault_at(index, values[index]):
+                return index
+        self._accepted = text
+        return None
+
+    def _fault_at(self, index: int, value: Any) -> str:
+        if error := _error_in(value):
+            return told(f"raised {error}", f"出错：{error}")
+        return self._judges[index].fault(value)
+
+    def _named_arguments(self, index: int) -> tuple[tuple[str, str], ...]:
+        call = inspect.signature(self.exam.model).bind(*self.cases[index].arguments)
+        return tuple((name, repr(value)) for name, value in call.arguments.items())
+
+    def _inline_arguments(self, index: int) -> str:
+        text = ", ".join(map(" = ".join, self._named_arguments(index)))
+        return text if len(text) <= INLINE_MAX else ""
+
+
+def _error_in(value: Any) -> str:
+    return str(value.get(ERROR, "")) if type(value) is dict else ""
