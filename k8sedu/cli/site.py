@@ -51,7 +51,7 @@ def _claim_files(folder: Path, *, is_live: bool, has_preview: bool) -> None:
     metavar="LESSONS",
     multiple=True,
     help="Build only these lessons: parts, numbers, ranges or names, separated by commas, such as"
-    " raft,6-8,lease,lecture_raft.",
+    " raft,6-8,lease,lecture_raft. Name your own lessons by their sources: all,votes.md.",
 )
 @click.option(
     "--jobs",

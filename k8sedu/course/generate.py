@@ -22,11 +22,14 @@ from k8sedu.course import glossary, previews, reference_pages, source, tables
 from k8sedu.course.lesson_cells import cells
 from k8sedu.course.lesson_list import LESSONS, named
 from k8sedu.course.lessons import home
+from k8sedu.course.own_material import find_pictures
 from k8sedu.course.source import Source, SourceError
 from k8sedu.course.steps.forms import StepError
 from k8sedu.course.steps.instructions import instruction_id, instruction_places
 from k8sedu.errors import K8sEduError
 from k8sedu.host.files import write_whole
+from k8sedu.text.mathml import mathml
+from k8sedu.web.contents import formulas
 from k8sedu.web.pages.execution import execute
 from k8sedu.web.pages.notebook import Notebook, NotebookError, joined, read
 from k8sedu.web.website import online
@@ -75,7 +78,25 @@ def build(lesson: Source, language: str) -> Built:
     """
     _posed(lesson, language)  # a mistake in a text is found without a kernel
     ran = run(lesson, language)
-    return Built(notebook(lesson, language, previews.stills(lesson, ran)), remarks(lesson, ran))
+    text = notebook(lesson, language, previews.stills(lesson, ran))
+    return Built(text, (*material_remarks(lesson, language), *remarks(lesson, ran)))
+
+
+def material_remarks(lesson: Source, language: str) -> list[str]:
+    """Return a remark for each missing picture, and each formula that a card cannot typeset."""
+    problems: list[str] = []
+
+    def check(written: str, tex: str, **_: bool) -> str:
+        if section.kind == "step" and mathml(tex) is None:
+            problems.append(f"{place}: a card cannot typeset {written}; move it to a text section")
+        return written
+
+    for section in (each for each in lesson.sections if each.texts):
+        place = _place(lesson, section.id)
+        text = formulas.replaced(lesson.text(section, language), check)
+        missing = find_pictures(text, lesson.path, language)  # the others are embedded by now
+        problems += [f"{place}: the picture {name} is missing" for name in missing]
+    return problems
 
 
 def refreshed(lesson: Source, language: str) -> str:

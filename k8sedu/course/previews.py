@@ -17,7 +17,7 @@ from typing import Any, TypeAlias
 
 from k8sedu.course.source import Section, Source
 from k8sedu.course.steps.card import text_of
-from k8sedu.course.steps.forms import Form, form_of, html
+from k8sedu.course.steps.forms import Form, form_of, html, with_latex
 from k8sedu.course.steps.markup import parts
 from k8sedu.language import Words
 from k8sedu.web.pages.notebook import Notebook, joined
@@ -70,7 +70,8 @@ def posed(lesson: Source, section: Section, language: str) -> list[Output]:
     if "values=" in section.code:  # only a run has these values
         content = re.sub(r"\{\w+\}", "…", content)
     head = f"<p><strong>{title.in_(language)}</strong></p>"
-    page = f'<blockquote class="{POSED}">{head}\n{content}</blockquote>'
+    # Jupyter removes MathML from an untrusted notebook, but it typesets LaTeX.
+    page = f'<blockquote class="{POSED}">{head}\n{with_latex(content)}</blockquote>'
     output = _output(page, text_of(content))
     if title is QUESTION:  # `k8sedu lab` holds back what follows, even before the lesson runs
         output["metadata"] = {"k8sedu": {**MARK["k8sedu"], "waits": True}}

@@ -19,12 +19,22 @@ import re
 from collections.abc import Iterator, Mapping
 from dataclasses import dataclass, field
 from functools import cached_property, lru_cache
+from itertools import product
 from pathlib import Path
 from typing import Any, NamedTuple
+from urllib.parse import unquote
 
 from k8sedu.course.lesson_list import LESSONS
+from k8sedu.course.own_material import (
+    PICTURE,
+    copy_name,
+    embed_pictures,
+    expand_macros,
+    find_pictures,
+)
 from k8sedu.errors import K8sEduError
 from k8sedu.text.decoding import decode
+from k8sedu.web.contents import formulas
 
 FOLDER = Path(__file__).parent / "sources"
 REFERENCES = {path.stem: path for path in sorted(FOLDER.glob("reference/*.md"))}
@@ -41,6 +51,7 @@ FENCED = re.compile(r"```python\n(.*)\n```", re.DOTALL)
 LINK = re.compile(r"\[([^\]]*)\]\(lesson:([^)]*)\)")
 REFERENCE_LINK = re.compile(r"\[([^\]]*)\]\(reference:([^)#]*)#?([^)]*)\)")
 ADDRESS = re.compile(r"\]\((https?://(?:[^()\s]|\([^()\s]*\))+)")
+FILE_NAME = re.compile(r"""["'(](?:\.\.?/)?((?:\w[\w .%-]{0,80}/)*\w[\w .%-]{0,80})(?=["')#])""")
 SAME_ADDRESS = re.compile(r"\]\(same:([^)]*)\)")
 """`[论文](same:2)` links to the second web address in the section's English text."""
 
@@ -114,6 +125,19 @@ class Source:
         """Return the ids of the tasks, in order."""
         return tuple(section.id for section in self.sections if "task" in section.calls)
 
+    def files(self) -> dict[str, Path]:
+        """Return the pictures, and the files in the lesson's folder that a link or a string in its
+        code names, each by its path in a student's folder.
+        """
+        files = {}
+        for section, language in product(self.sections, self.languages):
+            text = section.texts.get(language, "")
+            pictures = find_pictures(text, self.path, language).items()
+            files |= {copy_name(self.path, language, name): file for name, file in pictures if file}
+            for name in map(unquote, FILE_NAME.findall(PICTURE.sub("", text) + section.code)):
+                files[name] = self.path.parent / name
+        return {name: file for name, file in files.items() if file.is_file()}
+
     def step(self, name: str) -> Section:
         """Return the step with this id.
 
@@ -129,7 +153,7 @@ class Source:
         )
 
     def text(self, section: Section, language: str) -> str:
-        """Return the text of a section, with a path or an address in each of its links.
+        """Return the text of a section, with its links resolved and its pictures embedded.
 
         Raises:
             SourceError: a link names a reference page or a heading that does not exist.
@@ -137,7 +161,11 @@ class Source:
         place = f"{self.path}:{section.line}"
         text = LINK.sub(lambda link: _link(link[1], link[2], language), section.texts[language])
         text = REFERENCE_LINK.sub(lambda link: _reference_link(link, language, place), text)
-        return SAME_ADDRESS.sub(lambda link: f"]({section.addresses[int(link[1]) - 1]})", text)
+        text = SAME_ADDRESS.sub(lambda link: f"]({section.addresses[int(link[1]) - 1]})", text)
+        if section.kind == "step":  # in the other sections, MathJax expands the macros
+            prose = "".join(each.texts[language] for each in self.sections if each.kind == "text")
+            text = formulas.replaced(text, lambda written, _, **__: expand_macros(written, prose))
+        return embed_pictures(text, self.path, language)
 
     def run(self, step: Section, language: str, names: dict[str, Any]) -> Any:
         """Run a step among the notebook's names. Return the value of its last line, unless that

@@ -123,6 +123,7 @@ RENAMED = {
     "k8sedu.course.homework.release": "k8sedu.homework.reports.release",
     "k8sedu.course.homework.report": "k8sedu.homework.reports.report",
     "k8sedu.course.homework.reports.disclosed.UNEARNED": "k8sedu.homework.assignment.constants.UNEARNED",
+    "k8sedu.course.homework.reports.mathml": "k8sedu.text.mathml",
     "k8sedu.course.homework.rescued": "k8sedu.homework.assignment.rescued",
     "k8sedu.course.homework.results": "k8sedu.homework.marking.results",
     "k8sedu.course.homework.roster": "k8sedu.homework.submissions.roster",

@@ -1,1 +1,1 @@
-"""Text as people save and type it: encodings, tables, numerals and misspellings."""
+"""Text as people save and type it: encodings, tables, numerals, formulas and misspellings."""

@@ -24,7 +24,7 @@ class OwnLessons(NamedTuple):
 
 
 def add(sources: Sequence[Path], folder: Path) -> OwnLessons:
-    """Copy sources and their notebooks into the student's folder.
+    """Copy sources with their notebooks, pictures and other files into the student's folder.
 
     Raises:
         LessonsError: a notebook has not been built, its name is taken, or the folder has a changed
@@ -43,6 +43,9 @@ def add(sources: Sequence[Path], folder: Path) -> OwnLessons:
             if name in taken or files.setdefault(name, notebook) != notebook:
                 raise LessonsError(f"another lesson has the name {name}; rename {path}")
             known[name] = known_cells(lesson_cells.cells(lesson, language))
+        for name, file in lesson.files().items():
+            if name not in taken and files.setdefault(name, file).read_bytes() != file.read_bytes():
+                raise LessonsError(f"another lesson has a different file {name}; rename {file}")
         files[path.name] = path
     kept = copy_files(files, folder)
     for path in sources:

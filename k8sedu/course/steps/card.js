@@ -17,6 +17,8 @@ const h = (tag, attributes = {}, ...children) => {
   return element;
 };
 const rich = (html, tag = "div", more = {}) => h(tag, { html, ...more });
+// An option shows only text, in which a power or a fraction would become a row of digits.
+const asOption = (html) => html.replace(/<math alttext="\$*([^"]*?)\$*".*?<\/math>/g, (math, tex) => (/<m(su|frac|sqrt|root|over|under)/.test(math) ? tex : math));
 const button = (text, onclick, more = {}) => h("button", { type: "button", onclick, ...more }, text);
 
 // The reply to an answer, by the rules of its form: [is it right, HTML].
@@ -65,7 +67,7 @@ const CONTROLS = {
     const set = (row, value) => ((chosen[row] = value), pick(chosen.includes(null) ? null : [...chosen]));
     return h("div", { class: "rows" }, ...form.rows.map((row, i) => h("label", {}, rich(row.label, "span"),
       h("select", { onchange: ({ target }) => set(i, target.value === "" ? null : Number(target.value)) },
-        h("option", { value: "" }, "…"), ...form.places.map((place, j) => rich(place, "option", { value: j, selected: chosen[i] === j }))))));
+        h("option", { value: "" }, "…"), ...form.places.map((place, j) => rich(asOption(place), "option", { value: j, selected: chosen[i] === j }))))));
   },
   words: (form, answer, pick) => h("textarea", { rows: 2, oninput: ({ target }) => pick(target.value.trim() || null) }, answer ?? ""),
 };

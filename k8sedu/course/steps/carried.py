@@ -12,6 +12,8 @@ from collections.abc import Callable, Mapping, Sequence
 from difflib import SequenceMatcher
 from typing import Any, TypeAlias
 
+from k8sedu.course.steps.forms import with_latex
+
 Outline: TypeAlias = Mapping[str, Any]
 ALIKE = 0.4
 """The similarity from which one text counts as a rewording of another."""
@@ -21,7 +23,7 @@ WORD = re.compile(r"[\u4e00-\u9fff]|[^\W\u4e00-\u9fff]+")
 def outline(form: Mapping[str, Any]) -> dict[str, Any]:
     """Return the parts of a question's form that give an answer its meaning."""
     kind = form["type"]
-    labels = [item["label"] for item in form.get("choices") or form.get("rows") or ()]
+    labels = [with_latex(item["label"]) for item in form.get("choices") or form.get("rows") or ()]
     if kind == "choice":
         return {"type": kind, "labels": labels, "right": form["right"]}
     if kind == "order":

@@ -16,6 +16,8 @@ import mistune
 
 from k8sedu.course.steps.markup import Item, Marked, parts
 from k8sedu.errors import K8sEduError
+from k8sedu.text.mathml import mathml
+from k8sedu.web.contents import formulas
 
 Form: TypeAlias = dict[str, Any]
 NUMBER = re.compile(r"(?P<low>-?[\d.,]+)(?: to (?P<high>-?[\d.,]+))?(?: (?P<unit>\S.*))?")
@@ -25,7 +27,9 @@ SAYS_RIGHT = re.compile(
 SAYS_WRONG = re.compile(r"(?:Not quite|Wrong|不太对|不对)(?:[.!:。！：]|(?P<comma>[,，]))\s*")
 RULE = re.compile(r"(\d+) < (\d+)")
 
-_markdown = mistune.create_markdown(escape=False, plugins=["table", "strikethrough"])
+# By default, mistune refuses the `data:` address of an SVG picture.
+_renderer = mistune.HTMLRenderer(escape=False, allow_harmful_protocols=True)
+_markdown = mistune.create_markdown(renderer=_renderer, plugins=["table", "strikethrough"])
 
 
 class StepError(K8sEduError, ValueError):
@@ -33,12 +37,28 @@ class StepError(K8sEduError, ValueError):
 
 
 def html(markdown: str) -> str:
-    """Return Markdown as HTML.
+    """Return Markdown as HTML. Formulas become MathML, because a live page has no MathJax.
 
     >>> html("a *term*")
     '<p>a <em>term</em></p>'
     """
-    return str(_markdown(markdown)).strip()
+    elements: list[str] = []
+
+    def take_out(written: str, tex: str, *, is_displayed: bool) -> str:
+        # `with_values` must not replace the braces of LaTeX.
+        source = mistune.escape(written).replace("{", "&#123;")
+        element = mathml(tex, is_displayed=is_displayed) or source
+        elements.append(element.replace("<math", f'<math alttext="{source}"', 1))
+        return f"\ue000{len(elements) - 1}\ue001"
+
+    text = str(_markdown(formulas.replaced(markdown, take_out))).strip()
+    text = re.sub("\ue000([0-9]+)\ue001", lambda place: elements[int(place[1])], text)
+    return re.sub(r'(?<= alt=")(?:<math.*?</math>|[^"])*', lambda alt: with_latex(alt[0]), text)
+
+
+def with_latex(text: str) -> str:
+    """Return the HTML of a card with its formulas as written, for places without MathML."""
+    return re.sub(r'<math alttext="([^"]*)".*?</math>', r"\1", text)
 
 
 def line(markdown: str) -> str:

@@ -63,6 +63,11 @@ class Marked(NamedTuple):
     items: tuple[Item, ...] = ()
     answer: str = ""
 
+    @property
+    def name(self) -> str:
+        """Return the body for a message, without the data of its pictures."""
+        return re.sub(r"data:image/[\w+]+;base64,[\w+/=]+", "…", self.body)
+
     def under(self, mark: str) -> tuple[Item, ...]:
         """Return the items with this mark."""
         return tuple(item for item in self.items if item.mark == mark)
@@ -90,9 +95,11 @@ def parts(text: str) -> Marked:
     body: list[str] = []
     items: list[tuple[str, str, list[str]]] = []
     in_code = False
+    in_formula = False
     for line in question.splitlines():
         in_code ^= line.lstrip().startswith("```")
-        found = None if in_code else MARK.fullmatch(line)
+        found = None if in_code or in_formula else MARK.fullmatch(line)
+        in_formula ^= not in_code and re.sub(r"`.*?`", "", line).count("$$") % 2 == 1
         row = ROW.fullmatch(line) if any(mark == "places" for mark, _, _ in items) else None
         if found or (row and not in_code):
             mark = found["mark"].removesuffix(":") if found else "->"

@@ -49,7 +49,7 @@ class Question:
         """Read the text, and restore an earlier answer."""
         marked = parts(text)
         self.form: Form = form_of(marked)
-        self.name = marked.body
+        self.name = marked.name
         self._answer = marked.answer
         self._progress = progress
         self.id = progress.id_of(self.name)

@@ -72,12 +72,12 @@ class Task:
         self._event_count = 0
         self._due_step: int | None = None
         """The step that shows the consequence of the reader's last action."""
-        self.name = self._text.body
+        self.name = self._text.name
         self.id = progress.id_of(self.name)
         if not self._text.text("solution") or not self._text.text("done"):
             raise StepError(f"the task {self.name!r} needs the parts 'solution:' and 'done:'")
         content = {
-            "text": html(self.name),
+            "text": html(self._text.body),
             "hints": [html(item.whole) for item in self._text.under("hint")],
             "solution": html(self._text.text("solution")),
             "heading": heading_of("task", 0, 1),

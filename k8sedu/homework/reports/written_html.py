@@ -14,8 +14,8 @@ from html import escape
 
 import mistune
 
-from k8sedu.homework.reports.mathml import mathml
 from k8sedu.host.endless_loops import at_most
+from k8sedu.text.mathml import mathml
 from k8sedu.web.contents import formulas
 from k8sedu.web.pages.prose import BOLD, LETTER, PLACE, bold_in_chinese
 

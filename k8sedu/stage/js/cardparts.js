@@ -9,6 +9,8 @@ export const CARD_STYLE = `
 .task-text code { font-size: .92em; overflow-wrap: anywhere }
 .task-text code span { display: inline-block; max-width: 100%; word-break: break-all }
 .task-text a { color: var(--text-blue) }
+:is(.task-text, .k8sedu-card) img { max-width: 100%; background: #fff }
+:is(.task-text, .k8sedu-card) math[display] { margin: .4em 0; padding: .15em 0; overflow: auto hidden }
 .task-head { display: flex; flex-wrap: wrap; align-items: center; gap: 4px; color: var(--muted); font-size: .93em }
 .task-head span:first-child { flex: 1 0 auto }
 .task-point { color: var(--text-green) }

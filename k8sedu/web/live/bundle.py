@@ -47,7 +47,9 @@ KEPT = (
 """The files that a page needs in addition to the `LIBRARY`."""
 FOR_TASKS = re.compile(
     r"mistune/.*\.py|k8sedu/web/live/tasks\.py|k8sedu/course/(steps|sketch)/\w+\.(py|js|css)"
-    r"|k8sedu/course/(__init__|lessons|managers|reader/(__init__|copies|digests))\.py"
+    r"|k8sedu/course/(__init__|lessons|lesson_list|managers|reader/(__init__|copies|digests))\.py"
+    r"|k8sedu/course/lesson_list\.txt|k8sedu/web/pages/(__init__|notebook)\.py"
+    r"|k8sedu/web/contents/(__init__|bundles|formulas|notices)\.py"
     r"|k8sedu/cli/kube/route/(input_files|request)\.py"  # without their packages, which need click
 )
 """Matches the files that check a lesson's tasks. They contain no solutions."""

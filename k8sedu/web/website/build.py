@@ -28,7 +28,7 @@ from html import escape
 from pathlib import Path, PurePath
 from typing import NamedTuple
 
-from k8sedu.course import glossary, reference_pages
+from k8sedu.course import generate, glossary, reference_pages, source
 from k8sedu.course.lesson_list import LESSONS, Lesson, UnknownLessonError
 from k8sedu.course.notes import CHAPTERS
 from k8sedu.course.notes.page import TITLE as NOTES
@@ -45,7 +45,7 @@ from k8sedu.web.pages.execution import execute
 from k8sedu.web.pages.page import Surroundings, linked, page_of, whole
 from k8sedu.web.pages.prose import html_of
 from k8sedu.web.website import front, hosting, online, redirects
-from k8sedu.web.website.build_cache import Record, key_of, tools
+from k8sedu.web.website.build_cache import Record, digest, key_of, tools
 from k8sedu.web.website.hosting import NOWHERE, Host
 from k8sedu.web.website.shared_files import apart
 
@@ -80,6 +80,8 @@ class Entry(NamedTuple):
     is_lecture: bool = False
     about: Words = Words("", "")
     """A description for search engines; by default the title."""
+    own_source: Path | None = None
+    """The source of a lecturer's own lesson."""
 
 
 def entries() -> list[Entry]:
@@ -109,7 +111,7 @@ def selected(words: Iterable[str]) -> list[Entry]:
 
     Args:
         words: `core`, parts (`etcd`), lessons by number (`7`), range (`1-3`) or name (`lease`),
-            and lectures (`lecture_raft`).
+            lectures (`lecture_raft`), `all`, and your own lessons (`votes.md`), which come last.
 
     >>> [entry.name for entry in selected(["lecture_raft", "lease", "1-2"])]
     ['01_raft_election', '02_raft_log', '10_lease', 'lecture_raft']
@@ -118,14 +120,32 @@ def selected(words: Iterable[str]) -> list[Entry]:
         UnknownLessonError: a word selects nothing.
     """
     course = entries()
-    names = {name for word in words for name in _names_for(word.strip(), course)}
+    names: set[str] = set()
+    for word in dict.fromkeys(map(str.strip, words)):
+        if word.endswith(".md"):
+            course.append(_own_entry(Path(word), course))
+            names.add(course[-1].name)
+        else:
+            names.update(_names_for(word, course))
     return [entry for entry in course if entry.name in names]
+
+
+def _own_entry(path: Path, course: Sequence[Entry]) -> Entry:
+    lesson = source.read(path)
+    name = re.sub(r"[^\w.-]", "-", lesson.name)  # safe in an address
+    if name.lower() in {Path(page).stem.lower() for page in pages_of(course)}:
+        raise source.SourceError(f"the site already has a page called {name}; rename {path}")
+    titles = [lesson.sections[0].heading(language) or name for language in lesson.languages]
+    return Entry(
+        path.name, name, Words(titles[0], titles[-1]), f"{lesson.name}.ipynb", own_source=path
+    )
 
 
 def _names_for(word: str, course: Sequence[Entry]) -> list[str]:
     """Return the names of the entries that one word selects."""
     lessons = {Path(lesson.file).stem: lesson for lesson in LESSONS if lesson.ready}
     known = {entry.name: [entry.name] for entry in course}
+    known["all"] = list(known)
     known["core"] = [Path(lesson.file).stem for lesson in CORE_LESSONS]
     for name, lesson in lessons.items():
         for key in filter(None, (lesson.name, lesson.part)):
@@ -141,7 +161,7 @@ def _names_for(word: str, course: Sequence[Entry]) -> list[str]:
     hint = "" if numbers else did_you_mean(word, known)
     forms = (
         f", expected a number from 0 to {highest}, a range such as 1-3, a name such as lease or"
-        f" lecture_raft, core, or a part: {', '.join(part.name for part in PARTS)}"
+        f" lecture_raft, core, all, a file such as votes.md, or a part: {', '.join(part.name for part in PARTS)}"
     )
     raise UnknownLessonError(f"the course has no lesson {word!r}{hint or forms}")
 
@@ -168,7 +188,9 @@ class Task(NamedTuple):
         """Return the key of the page; see `kept.key_of`. If it has not changed, the existing page
         is kept.
         """
-        return key_of(self.notebook, self._replace(notebook=Path(), site=Path()))
+        own = self.entry.own_source
+        digests = map(digest, source.read(own).files().values() if own else ())
+        return key_of(self.notebook, self._replace(notebook=Path(), site=Path()), *digests)
 
 
 class Written(NamedTuple):
@@ -353,7 +375,13 @@ def _carried_out(tasks: Sequence[Task], jobs: int | None) -> Iterable[Written]:
 
 def carry_out(task: Task) -> Written:
     """Run one notebook. Write its slides, and its page if it is a lesson."""
-    notebook = execute(task.notebook, language=task.language)
+    if task.entry.own_source:
+        lesson = source.read(task.entry.own_source)
+        language = task.language if task.language in lesson.languages else lesson.languages[0]
+        path = generate.notebook_path(lesson, language)
+        notebook = replace(generate.run(lesson, language), path=path)
+    else:
+        notebook = execute(task.notebook, language=task.language)
     entry, at = task.entry, folder_of(task.language)
     about = entry.about.in_(task.language) or entry.title.in_(task.language)
 
@@ -389,7 +417,7 @@ def _tasks(
     tasks = []
     for entry in ready:
         file = Path(entry.file or "")
-        notebook = home / file.parent / place(language) / file.name
+        notebook = entry.own_source or home / file.parent / place(language) / file.name
         around = (
             Surroundings() if entry.is_lecture else surroundings(entry, lessons, language, targets)
         )
@@ -414,7 +442,7 @@ def surroundings(
     """
     core = selected(["0", "core"])
     if entry in core and all(one in lessons for one in core[1:]):
-        lessons = [one for one in lessons if one in core]
+        lessons = [one for one in lessons if one in core or one.own_source]
     at = lessons.index(entry)
     before, after = (
         lessons[at - 1] if at else None,
@@ -426,6 +454,7 @@ def surroundings(
     services = "".join(
         _link(link, name.in_(language))
         for name, link in online.links(notebook, online.repository())
+        if not entry.own_source
     )
     middle = _link("index.html", f"k8sedu · {HOME.in_(language)}") + slides + services
     bottom = (

@@ -8,7 +8,7 @@ import pytest
 from hypothesis import given, settings
 from hypothesis import strategies as st
 
-from k8sedu.homework.reports.mathml import mathml
+from k8sedu.text.mathml import mathml
 
 PARTS = r"{ } ^ _ & \\ \frac \sqrt [ ] \left \right \text \begin{cases} \end{cases} x 12 < \ \big"
 
@@ -22,6 +22,8 @@ PARTS = r"{ } ^ _ & \\ \frac \sqrt [ ] \left \right \text \begin{cases} \end{cas
         (r"\sqrt[3]{x} \in \mathbb{R}", "x3∈ℝ", "mroot"),
         (r"A \cap B \neq \emptyset \text{或}", "A∩B≠∅或", "mtext"),
         (r"\begin{cases} 1 & x < 0 \\ 0 \end{cases}", "{1x<00", "mtable"),
+        (r"a \not\to b", "a↛b", "mo"),
+        (r"a \xrightarrow{m} b", "a→mb", "mover"),
     ],
 )
 def test_a_formula_keeps_its_meaning(tex: str, text: str, element: str) -> None:
@@ -31,7 +33,7 @@ def test_a_formula_keeps_its_meaning(tex: str, text: str, element: str) -> None:
     assert root.find(f".//{element}") is not None
 
 
-@pytest.mark.parametrize("tex", ["{x", "x}", "x^", "x^1^2", r"\not= 1", r"\def\a{\a}\a"])
+@pytest.mark.parametrize("tex", ["{x", "x}", "x^", "x^1^2", r"\color{red} 1", r"\def\a{\a}\a"])
 def test_nothing_is_guessed(tex: str) -> None:
     """A malformed or unsupported formula has no MathML, so the page shows its source."""
     assert mathml(tex) is None

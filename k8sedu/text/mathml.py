@@ -1,4 +1,4 @@
-r"""Convert a student's LaTeX formula to MathML, which browsers display without a script.
+r"""Convert LaTeX in a student's answer or on a lesson's card to MathML, which needs no script.
 
 Slides use MathJax instead. It is not used here, because it is optional, and because its commands
 can add links and styles to a page, load files and loop forever. The package latex2mathml passes on
@@ -19,7 +19,7 @@ import re
 from collections import deque
 from html import escape
 from html.entities import html5
-from unicodedata import lookup
+from unicodedata import lookup, normalize
 
 _TOKEN = re.compile(r"\\[A-Za-z]+|\\.|\d+(?:\.\d+)?|\s+|.", re.DOTALL)
 _SYMBOLS = {
@@ -165,6 +165,15 @@ class _Formula:
             return f'<mrow class="boxed">{self._argument()}</mrow>'
         if name == "pmod":
             return _fenced("(", _named("mod") + self._argument(), ")")
+        return self._construct(name)
+
+    def _construct(self, name: str) -> str:
+        if name in ("overset", "stackrel", "xrightarrow") and self._peek() != "[":
+            above = self._argument()
+            base = "<mo>→</mo>" if name == "xrightarrow" else self._argument()
+            return f"<mover>{base}{above}</mover>"
+        if name == "not":
+            return _leaf(normalize("NFC", self._fence() + "\N{COMBINING LONG SOLIDUS OVERLAY}"))
         if name == "sqrt":
             return self._root()
         return self._environment() if name == "begin" else _named(name)

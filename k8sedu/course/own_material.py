@@ -1,0 +1,67 @@
+"""The pictures and LaTeX macros of a lecturer's own lesson.
+
+Both are written into the lesson's texts. A card therefore looks the same in a widget, on a page and
+on a slide, none of which can read the lesson's folder.
+"""
+
+from __future__ import annotations
+
+import os
+import re
+from pathlib import Path
+from urllib.parse import quote, unquote
+
+from k8sedu.web.contents.embedding import of_file
+
+PICTURE = re.compile(
+    r"(`+)(?s:.*?)\1"  # code stays as it is
+    r"""|(?P<start>!\[.*?\]\(<?|<img\s[^>]*?\bsrc=["']?|^ *\[[^]^]+\]: +<?)(?![a-z]{2,}:|//)"""
+    r"""(?P<address>(?:[^()<>"\n]|\([^()\n]*\))+?\.(?:png|jpe?g|gif|svg|webp))(?![\w./])""",
+    re.IGNORECASE | re.MULTILINE,
+)
+GROUP = r"\s*\{((?:[^{}]|\{(?:[^{}]|\{[^{}]*\})*\})*)\}"
+MACRO = re.compile(rf"\\(?:(?:re)?newcommand|def)\{{?(\\[A-Za-z]+)\}}?(?:\[(\d)\])?{GROUP}")
+
+
+def copy_name(source: Path, language: str, address: str) -> str:
+    """Return where `k8sedu lab` keeps a picture. Its own address might lead out of the student's
+    folder, or to another lesson's picture.
+    """
+    return f".pictures/{source.stem}/{language}/{quote(address, safe='')[-200:]}"
+
+
+def find_pictures(text: str, source: Path, language: str) -> dict[str, Path | None]:
+    """Return the address of each local picture in a text → its file, or None if it is missing."""
+    pictures = {}
+    for address in filter(None, (match["address"] for match in PICTURE.finditer(text))):
+        name = unquote(address)
+        places = (copy_name(source, language, address), f"{language}/{name}", name)
+        pictures[address] = next(filter(os.path.isfile, map(source.parent.joinpath, places)), None)
+    return pictures
+
+
+def embed_pictures(text: str, source: Path, language: str) -> str:
+    """Return Markdown in which each picture has a `data:` address."""
+    files = find_pictures(text, source, language)
+
+    def embed(match: re.Match[str]) -> str:
+        file = files.get(match["address"])
+        return match["start"] + of_file(file) if file else match[0]
+
+    return PICTURE.sub(embed, text)
+
+
+def expand_macros(tex: str, definitions: str) -> str:
+    r"""Return a formula without the macros that another text defines.
+
+    >>> expand_macros(r"\half{n} + 1", r"$\newcommand{\half}[1]{#1/2}$")
+    '{n/2} + 1'
+    """
+    # A later macro may use an earlier one.
+    for name, count, body in reversed(MACRO.findall(definitions)):
+        template = body.replace("\\", "\\\\")
+        for number in range(1, int(count or 0) + 1):
+            template = template.replace(f"#{number}", rf"\g<{number}>")
+        call = rf"{re.escape(name)}(?![A-Za-z]){GROUP * int(count or 0)}"
+        tex = re.sub(call, f"{{{template}}}", tex)
+    return tex
