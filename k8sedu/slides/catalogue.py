@@ -37,7 +37,7 @@ LECTURES = (
     Lecture("etcd", Words("etcd: a store that remembers", "etcd：会记忆的存储"), 60),
     Lecture(
         "scheduler",
-        Words("kube-scheduler: where does a pod go?", "kube-scheduler：Pod 去哪里？"),
+        Words("kube-scheduler: where does a Pod go?", "kube-scheduler：Pod 去哪里？"),
         60,
     ),
     Lecture(
@@ -59,10 +59,7 @@ LECTURES = (
     Lecture("pods", Words("Pods: what happens on a node", "Pod：节点上发生了什么"), 60),
     Lecture(
         "scaling",
-        Words(
-            "Scaling: names, daemons, and how many are enough",
-            "扩缩：名字、守护程序，以及多少个才够",
-        ),
+        Words("StatefulSets, DaemonSets and autoscaling", "StatefulSet、DaemonSet 与自动扩缩"),
         60,
     ),
 )

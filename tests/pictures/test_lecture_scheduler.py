@@ -14,20 +14,23 @@ from k8sedu.stage.document import Frame
 
 LECTURE = Path(__file__).parents[2] / "notebooks" / "lectures" / "scheduler.ipynb"
 ANSWERS = {
-    "to b2": {"caption": "web is bound to b2", "node/a1/verdict": "needs 0.5 cores, 0.2 free"},
-    "The overworked one": {
+    "b2, the feasible node": {
+        "caption": "web is bound to b2",
+        "node/a1/verdict": "needs 0.5 cores, 0.2 free",
+    },
+    "The busy one": {
         "caption": "web is bound to busy",
         "node/busy/aside": "20 Pods, no requests",
     },
-    "None, and each says why": {
+    "Nowhere, so it stays Pending": {
         "node/b1/verdict": "needs 3 cores, 2 free",
         "node/b1/verdict/more": "needs 10 GiB, 7 GiB free",
     },
-    "cron: one Pod": {
+    "cron: a single victim": {
         "caption": "cron must go, and shop is nominated for n4",
         "node/n2/verdict": "2 PDB violations, but n4 has 0",
     },
-    "After a minute": {
+    "shop waits a minute": {
         "caption": "shop is bound to n5 after waiting 60 s",
         "clock": "t = 65.1 s",
         "node/n4/cpu/boss/name": "boss · 2000",

@@ -67,8 +67,8 @@ def program_lecture(trace: Trace, title: str | Words) -> Document:
     """Return the film of a first command for a slide."""
     first = trace[0].frame or Frozen()
     question = Words(
-        "**You have written a file.** Five programs are waiting.",
-        "**你写好了一个文件。**五个程序在等待。",
+        "**You have written a file.** Five components are waiting.",
+        "**你写好了一个文件。**五个组件在等待。",
     )
     acts = [Act("", question, first, 0), *_acts(trace, beats(trace))]
     pods = [*(acts[-1].frame.get("pods", Frozen()))]
@@ -98,8 +98,8 @@ def _acts(trace: Trace, told: Sequence[Beat]) -> Iterator[Act]:
     count = len(answering(last))
     if count:
         end = Words(
-            f"**{count} Pods are serving.** No program called another.",
-            f"**{count} 个 Pod 应答。**没有哪个程序调用过另一个。",
+            f"**{count} Pods are serving.** No component called another.",
+            f"**{count} 个 Pod 应答。**没有哪个组件调用过另一个。",
         )
         yield Act("", end, last, trace[-1].time_us)
 

@@ -15,16 +15,17 @@ from k8sedu.stage import Document, Frame
 
 LECTURE = Path(__file__).parents[4] / "notebooks" / "lectures" / "raft.ipynb"
 ANSWERS = {
-    "Only until it stops": {"pizza is on 0 running servers"},
-    "The others still know": {"pizza is on 2 running servers"},
+    "Only until it crashes": {"pizza is on 0 running servers"},
+    "The other two still have the value": {"pizza is on 2 running servers"},
     "n5, whose timeout was the shortest": {"term 1: n5 wins"},
-    "An eighth of a second": {"no leader for 126 ms", "900 ms"},
-    "Soup, which the majority has": {"soup: 5 of 5, a majority"},
-    "No: two of four are no majority": {"soup: 2 of 4, no majority"},
+    "126 ms: the rest of a timeout, plus a round trip": {"no leader for 126 ms", "900 ms"},
+    "Soup, which the majority has": {"pizza: 2 of 5"},
+    "It was never committed, so it is overwritten": {"soup: 5 of 5, a majority"},
+    "No: two of four is not a majority": {"soup: 2 of 4, no majority"},
     "Two leaders in one term": {"term 1: n1 and n3 win"},
-    "Nobody; then chance decides": {"term 1: split vote", "term 2: n5 wins"},
+    "The vote splits; random timeouts break the tie": {"term 1: split vote", "term 2: n5 wins"},
     "It deposes a healthy leader": {"n5 leads", "term 8: n1 wins"},
-    "No: a leader needs all committed values": {"votes for n3: 1 of 3"},
+    "No: the election restriction prevents it": {"votes for n3: 1 of 3"},
 }
 """The answer in a heading → texts that the last step of its animation shows."""
 
@@ -96,19 +97,21 @@ def test_half_of_the_servers_get_no_strong_frame() -> None:
 
 def test_a_refused_vote_is_drawn(slides: dict[str, Document]) -> None:
     """The server that refuses has a cross, and the count is that of the votes."""
-    refusal = step_with(slides["No: a leader needs all committed values"], "n2 does not vote")
+    refusal = step_with(slides["No: the election restriction prevents it"], "n2 does not vote")
     assert refusal.scene.find("ballot/n2/sign").name == "cross"
     assert said(refusal)["count/votes/text"] == "votes for n3: 1 of 3"
-    last = slides["No: a leader needs all committed values"].frames[-1].scene
+    last = slides["No: the election restriction prevents it"].frames[-1].scene
     assert [last.find(f"ballot/{name}/sign").name for name in ("n1", "n2")] == ["cross", "cross"]
-    in_ring = step_with(slides["Nobody; then chance decides"], "does not vote")
+    in_ring = step_with(slides["The vote splits; random timeouts break the tie"], "does not vote")
     assert in_ring.scene.find(f"ballot/{in_ring.actor}/sign").name == "cross"
 
 
 def test_a_new_value_travels_before_the_caption_changes(slides: dict[str, Document]) -> None:
     """The picture before a new caption has a copied value where it comes from: at the leader."""
-    frames = slides["The others still know"].frames
-    commit = frames.index(step_with(slides["The others still know"], "pizza is committed"))
+    frames = slides["The other two still have the value"].frames
+    commit = frames.index(
+        step_with(slides["The other two still have the value"], "pizza is committed")
+    )
     between, after = frames[commit - 1].scene, frames[commit].scene
     copy = next(own for own in shown(frames[commit]) if own in ("entry/n1/2/1", "entry/n2/2/1"))
     assert between.caption != after.caption
