@@ -17,7 +17,7 @@ from k8sedu.cli import interruptible
 from k8sedu.cli.options import OUTPUT_FOLDER, language_option, output_option
 from k8sedu.cli.output import claim, note, outputs
 from k8sedu.host.files import write_whole
-from k8sedu.quiz.variants import TOPICS
+from k8sedu.quiz.variants import CURRENT, LEGACY, TOPICS
 
 if TYPE_CHECKING:
     from k8sedu.course.output_kinds import Kind
@@ -38,6 +38,7 @@ class File(NamedTuple):
 
 @click.command(epilog=f"Topics: {', '.join(TOPICS)}.")
 @click.argument("topic", metavar="TOPIC", type=click.Choice(TOPICS))
+@click.argument("more_topics", metavar="[TOPIC]...", type=click.Choice(TOPICS), nargs=-1)
 @click.option(
     "--variants",
     type=click.IntRange(min=1),
@@ -66,45 +67,67 @@ class File(NamedTuple):
     help="The same seed gives the same quiz, so keep it secret. By default, a random seed that is"
     " stored in the output folder and used again.",
 )
+@click.option(
+    "--generator",
+    type=click.IntRange(LEGACY, CURRENT),
+    help="1 draws variants as 0.4.0 did, and is the default for its stored and random seeds.",
+)
 @output_option(OUTPUT_FOLDER, "Folder for the files.", default="quiz")
 def command(
     *,
     topic: str,
+    more_topics: tuple[str, ...],
     variants: int,
     formats: tuple[str, ...],
     language: str,
     paper: str,
     seed: int | None,
+    generator: int | None,
     output: Path,
 ) -> None:
-    """Write variants of an exam on TOPIC, with an answer key."""
+    """Write variants of an exam on TOPIC, with an answer key.
+
+    Name several topics to combine them in one exam.
+    """
     from k8sedu.course import output_kinds
     from k8sedu.host import progress
-    from k8sedu.quiz.exam import make
+    from k8sedu.quiz.exam import SEEDS, make
 
     if output.suffix.lower() in {".pdf", ".xml", ".zip"} and not output.is_dir():
         raise click.UsageError(
             f"-o got the file name {output}, expected a folder; choose the format with --format."
         )
-    seed_file = output / f"{topic}.seed"
-    stored = _stored_seed(seed_file)
-    stem = topic if language == "en" else f"{topic}-{language}"
+    topics = (topic, *more_topics)
+    name = "+".join(topics)
+    seed_file = output / f"{name}.seed"
+    stored, stored_generator = _stored_seed(seed_file)
+    if generator is None and seed in (None, stored):
+        generator = stored_generator
+    stem = name if language == "en" else f"{name}-{language}"
     wanted = {output / f"{stem}{file.ending}": file for file in _files(formats or FORMATS, paper)}
     targets = {path: claim(path, file.kind) for path, file in wanted.items()}
     seed_target = claim(seed_file, output_kinds.QUIZ_SEED)
     _expect_no_fewer(wanted, variants)
     with interruptible():
-        quiz = make(topic, variants=variants, seed=stored if seed is None else seed)
+        chosen = stored if seed is None else seed
+        quiz = make(topics, variants=variants, seed=chosen, generator=generator)
         with progress.doing("Writing the quiz"):
             contents = {path: file.write(quiz.edition(language)) for path, file in wanted.items()}
     output.mkdir(parents=True, exist_ok=True)
-    if stored not in (None, quiz.seed):
-        note(f"{output} had another quiz on {topic}; --seed {stored} makes that one again")
-    write_whole(seed_target, f"{quiz.seed}\n", private=True)
+    if stored is not None and (stored, stored_generator) != (quiz.seed, quiz.generator):
+        options = f"--generator {stored_generator} --seed {stored}"
+        note(f"{output} had another quiz on {name}; {options} makes that one again")
+    is_implied = quiz.generator == _implied_generator(quiz.seed)
+    suffix = "" if is_implied else f" --generator {quiz.generator}"
+    write_whole(seed_target, f"{quiz.seed}{suffix}\n", private=True)
     for path, content in contents.items():
         write_whole(targets[path], content, private=wanted[path].has_answers)
         click.echo(f"{path}: {wanted[path].purpose}.", err=True)
     click.echo(f"{seed_file}: the seed of this quiz; keep it as secret as the key.", err=True)
+    if quiz.generator == LEGACY:
+        note("these variants of 0.4.0 are easier to guess; for a new exam, use a new folder")
+    elif generator is None and quiz.seed not in SEEDS:
+        note(f"to repeat a quiz that 0.4.0 made from this seed, add --generator {LEGACY}")
     if seed is not None and abs(seed) < 10**9:
         note(
             f"students can guess --seed {seed} and make the key; for an exam, omit --seed and use a new folder"
@@ -131,14 +154,22 @@ def _expect_no_fewer(paths: Iterable[Path], variants: int) -> None:
         )
 
 
-def _stored_seed(path: Path) -> int | None:
-    """Return the seed of an earlier call. `claim` reports a file with any other content."""
+def _implied_generator(seed: int) -> int:
+    """Return the generator of a seed file that names none, like every seed file of 0.4.0."""
+    from k8sedu.quiz.exam import SEEDS
+
+    return CURRENT if seed in SEEDS else LEGACY
+
+
+def _stored_seed(path: Path) -> tuple[int | None, int | None]:
+    """Return the seed and generator of an earlier call. `claim` reports any other content."""
     from k8sedu.course.output_kinds import QUIZ_SEED
 
     outputs().updates(path)
     if path.is_file() and QUIZ_SEED.has_form(content := path.read_bytes()):
-        return int(content)
-    return None
+        seed, _, generator = content.partition(b"--generator")
+        return int(seed), int(generator or _implied_generator(int(seed)))
+    return None, None
 
 
 def _files(formats: tuple[str, ...], paper: str) -> Iterator[File]:

@@ -1,10 +1,10 @@
-"""Exam questions in many equally hard variants, with figures and an answer key: `k8sedu quiz`.
+"""Exam questions in many variants, with figures and an answer key: `k8sedu quiz`.
 
 Read in this order:
 
 1. `model`: topics, variants, questions and choices
 2. `topics`: one module for each topic; the models compute the answers
-3. `variants`, `exam`: drawing different variants from a seed, and saving them
+3. `variants`, `balance`, `exam`: drawing different variants from a seed, and saving them
 4. `edition`: the variants in one language, as the writers get them
 5. `typesetting`, `sheets`: PDF; `markup`, `moodle`, `qti`: Moodle and Canvas
 6. `coverage`: how many variants an existing file has

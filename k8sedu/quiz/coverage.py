@@ -17,8 +17,8 @@ def count_variants(path: Path) -> int | None:
     content = path.read_bytes() if path.is_file() else b""
     if not content:
         return 0
-    if path.suffix == ".zip":  # each variant has one figure
-        return member(content, "imsmanifest.xml").count(b'type="webcontent"')
+    if path.suffix == ".zip":  # a figure's name starts with the number of its variant
+        return len(set(re.findall(rb"_figures/(\d+)", member(content, "imsmanifest.xml"))))
     if path.suffix == ".xml":  # each category has one question of every variant
         categories = content.count(b'<question type="category"')
         return content.count(b'<question type="multichoice"') // max(categories, 1)

@@ -7,6 +7,7 @@ from typing import NamedTuple
 
 from k8sedu.language import LANGUAGES, Words, in_language
 from k8sedu.quiz.model import Choice, Question, Text, Topic, Variant
+from k8sedu.quiz.variants import CURRENT, LEGACY
 from k8sedu.sim.seeds import derive
 
 CORRECT = Words("Correct. {}", "正确。{}")
@@ -17,11 +18,12 @@ SET = Words("Set {}", "编号 {}")
 
 
 class Entry(NamedTuple):
-    """One question of one variant; `number` is that of the variant, from 1."""
+    """One question of one variant. `number` counts the variants from 1, and `section` from 0."""
 
     number: int
     variant: Variant
     question: Question
+    section: int = 0
 
 
 class Edition(NamedTuple):
@@ -31,13 +33,15 @@ class Edition(NamedTuple):
     variants: tuple[Variant, ...]
     seed: int
     language: str
+    generator: int = CURRENT
 
     @property
     def code(self) -> str:
-        """Six characters that identify the seed and the topic. Students may see them, because they
-        are too few to reveal the seed.
+        """Six characters that identify the seed, the generator and the topic. Students may see
+        them, because they are too few to reveal the seed.
         """
-        return f"{derive(self.seed, 'code', self.topic.name) >> 40:06X}"
+        purpose = "code" if self.generator == LEGACY else f"code {self.generator}"
+        return f"{derive(self.seed, purpose, self.topic.name) >> 40:06X}"
 
     @property
     def title(self) -> str:
@@ -49,7 +53,9 @@ class Edition(NamedTuple):
         that the sheet asks, because another release may draw other questions from the same seed.
         It is the same in both languages, and for any number of variants.
         """
-        texts = [variant.situation, variant.listing, variant.description]
+        texts: list[Text] = []
+        for section in variant.sections:
+            texts += [section.situation, section.listing, section.description]
         for asked in variant.questions:
             texts += [asked.text, *(choice.text for choice in asked.choices)]
         words = (in_language(text, language) for text in texts for language in LANGUAGES)
@@ -66,6 +72,11 @@ class Edition(NamedTuple):
 
     def pools(self) -> Iterator[tuple[int, list[Entry]]]:
         """Yield the number of each question, from 1, with all its variants."""
-        for index in range(len(self.variants[0].questions)):
-            numbered = enumerate(self.variants, 1)
-            yield index + 1, [Entry(number, one, one.questions[index]) for number, one in numbered]
+        rows = [_entries(number, variant) for number, variant in enumerate(self.variants, 1)]
+        for number, column in enumerate(zip(*rows, strict=False), 1):
+            yield number, list(column)
+
+
+def _entries(number: int, variant: Variant) -> Iterator[Entry]:
+    for index, section in enumerate(variant.sections):
+        yield from (Entry(number, section, asked, index) for asked in section.questions)

@@ -7,6 +7,7 @@ seed, a quiz therefore gets a new one that cannot be guessed.
 from __future__ import annotations
 
 import secrets
+from collections.abc import Iterable
 from dataclasses import dataclass
 from itertools import islice
 from numbers import Integral
@@ -20,19 +21,22 @@ from k8sedu.language import language as chosen_language
 from k8sedu.quiz import moodle, qti, sheets
 from k8sedu.quiz.edition import Edition
 from k8sedu.quiz.model import QuizError, Topic, Variant
-from k8sedu.quiz.variants import topic_named, variants_of
+from k8sedu.quiz.variants import CURRENT, LEGACY, combine_topics, topic_named, variants_of
 from k8sedu.stage.fonts import explain_missing, unlisted_letters
 
-SEEDS = range(10**17, 10**18)
+SEEDS = range(10**22, 10**23)
+LEGACY_SEEDS = range(10**17, 10**18)
+"""The random seeds of 0.4.0. Their length identifies them, even when copied from a printed key."""
 
 
 @dataclass(frozen=True, slots=True, repr=False)
 class Quiz:
-    """The variants of one topic, and the seed from which they can be made again."""
+    """The variants of an exam, and the seed and generator that make them again."""
 
     topic: Topic
     variants: tuple[Variant, ...]
     seed: int
+    generator: int = CURRENT
 
     def __repr__(self) -> str:
         """Leave out the seed and the answers, because a notebook may be on the projector."""
@@ -47,7 +51,7 @@ class Quiz:
         code = chosen_language() if language is None else known_language(language)
         if missing := unlisted_letters(self.topic.title.in_(code)):
             raise QuizError(explain_missing(missing))
-        return Edition(self.topic, self.variants, self.seed, code)
+        return Edition(self.topic, self.variants, self.seed, code, self.generator)
 
     def save(self, path: str | Path, *, language: str | None = None, paper: str = "a4") -> Path:
         """Write what the suffix says, and return the path: `.pdf` for the students' sheets, `.xml`
@@ -86,8 +90,17 @@ class Quiz:
         return path
 
 
-def make(topic: str | Topic, *, variants: int = 20, seed: int | None = None) -> Quiz:
-    """Return different, equally hard variants of a topic. The same seed gives the same variants.
+def make(
+    topic: str | Topic | Iterable[str | Topic],
+    *,
+    variants: int = 20,
+    seed: int | None = None,
+    generator: int | None = None,
+) -> Quiz:
+    """Return different variants of an exam on a topic, or on a list of topics.
+
+    The same seed gives the same variants. `generator=1` draws them as 0.4.0 did, and is the default
+    for that release's random seeds, which have 18 digits.
 
     >>> quiz = make("rollouts", variants=4, seed=1)
     >>> quiz
@@ -96,9 +109,10 @@ def make(topic: str | Topic, *, variants: int = 20, seed: int | None = None) -> 
     ['A', 'B', 'C', 'D']
 
     Raises:
-        QuizError: the topic is unknown, or `variants` or `seed` is not a valid number.
+        QuizError: a topic is unknown or repeated, or a number is not valid.
     """
-    chosen = topic if isinstance(topic, Topic) else topic_named(topic)
+    topics = [topic] if isinstance(topic, str) or not isinstance(topic, Iterable) else list(topic)
+    chosen = combine_topics([one if isinstance(one, Topic) else topic_named(one) for one in topics])
     if not _is_whole(variants) or variants < 1:
         raise QuizError(f"variants is {variants!r:.60}, expected a whole number from 1")
     limits.VARIANTS.check("variants", variants)
@@ -107,9 +121,15 @@ def make(topic: str | Topic, *, variants: int = 20, seed: int | None = None) -> 
         raise QuizError(f"seed is {seed!r:.60}, expected a whole number")
     if abs(seed) >= 10**limits.DIGITS.most:
         raise limits.DIGITS.error("the seed is too long")
-    drawn = islice(variants_of(chosen, int(seed)), variants)
+    if generator is None:
+        generator = LEGACY if int(seed) in LEGACY_SEEDS else CURRENT
+    if generator not in (LEGACY, CURRENT):
+        raise QuizError(f"generator is {generator!r:.60}, expected {LEGACY} or {CURRENT}")
+    drawn = islice(variants_of(chosen, int(seed), generator=generator), variants)
     what, unit = Words("Making the quiz", "正在出题"), Words("variants", "份")
-    return Quiz(chosen, tuple(progress.collected(what, drawn, variants, unit)), int(seed))
+    return Quiz(
+        chosen, tuple(progress.collected(what, drawn, variants, unit)), int(seed), generator
+    )
 
 
 def new_seed() -> int:

@@ -1,7 +1,7 @@
 """What a quiz is made of: topics, variants, questions and choices, as values in both languages.
 
 A variant is one situation with a few questions about it. All variants of a topic ask the same kinds
-of question, in the same order, so that they are equally hard. Moodle and Canvas draw a variant for
+of question, in the same order and with the same traps. Moodle and Canvas draw a variant for
 each question separately, so a question may refer to its situation, but never to another question.
 
 A text is plain, except that a part between backticks is code.
@@ -55,11 +55,18 @@ class Choice:
 
 @dataclass(frozen=True, slots=True)
 class Question:
-    """A question with exactly one right choice. `kind` is its name in every variant."""
+    """A question with exactly one right choice. `kind` is its name in every variant.
+
+    Args:
+        mistakes: what misconceptions lead to. The first is the trap, which every variant offers.
+        slips: near misses, such as a miscount, that keep the right choice from standing out.
+    """
 
     kind: str
     text: Words
     choices: tuple[Choice, ...]
+    mistakes: tuple[Choice, ...] = field(default=(), repr=False)
+    slips: tuple[Choice, ...] = field(default=(), repr=False)
 
     @property
     def right(self) -> Choice:
@@ -82,6 +89,8 @@ class Variant:
         description: everything that the figure shows, in words, for a student who cannot see it.
         listing: commands or a manifest, shown line by line below the situation.
         facts: the values from which the topic made the variant, for programs and tests.
+        parts: in an exam on several topics, a variant of each. `questions` then has all their
+            questions, and the other fields are those of the first part.
     """
 
     situation: Words
@@ -90,6 +99,12 @@ class Variant:
     questions: tuple[Question, ...]
     listing: Text = ""
     facts: Any = None
+    parts: tuple[Variant, ...] = ()
+
+    @property
+    def sections(self) -> tuple[Variant, ...]:
+        """Each situation with its own questions: the parts, or else this variant."""
+        return self.parts or (self,)
 
 
 @dataclass(frozen=True, slots=True)
@@ -99,6 +114,8 @@ class Topic:
     name: str
     title: Words
     draw: Callable[[Random], Variant]
+    parts: tuple[Topic, ...] = ()
+    """The topics that this one combines."""
 
 
 def question(kind: str, text: Words, *, right: Choice, wrong: Iterable[Choice]) -> Question:

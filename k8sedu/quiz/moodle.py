@@ -21,15 +21,18 @@ def write(edition: Edition) -> bytes:
     """Return the file that Moodle's question bank imports."""
     root = ET.Element("quiz")
     root.append(ET.Comment(f" k8sedu quiz {edition.code} "))
-    figures = [png(variant.figure, edition.language) for variant in edition.variants]
+    figures = [
+        [png(section.figure, edition.language) for section in variant.sections]
+        for variant in edition.variants
+    ]
     for number, entries in edition.pools():
         name = f"{edition.says(QUESTION, number)} ({entries[0].question.kind})"
         # Without a context such as $course$, the path suits the question banks of every version.
         path = "/".join(part.replace("/", "//") for part in (edition.title, name))
         add(add(root, "question", type="category"), "category/text", path)
-        for entry, figure in zip(entries, figures, strict=True):
+        for entry, own_figures in zip(entries, figures, strict=True):
             title = f"{edition.title} · {name} · {_variant_name(edition, entry)}"
-            root.append(_question(edition, entry, title, figure))
+            root.append(_question(edition, entry, title, own_figures[entry.section]))
     return document(root)
 
 

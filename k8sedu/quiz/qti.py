@@ -27,8 +27,9 @@ def write(edition: Edition) -> bytes:
     """Return the ZIP file that Canvas imports."""
     name = _identifier(edition)
     figures = {
-        _figure_path(edition, number): png(variant.figure, edition.language)
+        _figure_path(edition, number, index): png(section.figure, edition.language)
         for number, variant in enumerate(edition.variants, 1)
+        for index, section in enumerate(variant.sections)
     }
     members = {
         "imsmanifest.xml": document(_manifest(name, figures)),
@@ -49,8 +50,9 @@ def _identifier(edition: Edition) -> str:
     return f"k8sedu_{edition.code}_{edition.language}"
 
 
-def _figure_path(edition: Edition, number: int) -> str:
-    return f"{_identifier(edition)}_figures/{number}.png"
+def _figure_path(edition: Edition, number: int, section: int) -> str:
+    name = f"{number}-{section}" if section else number
+    return f"{_identifier(edition)}_figures/{name}.png"
 
 
 def _manifest(name: str, figures: Iterable[str]) -> ET.Element:
@@ -122,7 +124,7 @@ def _fill_item(item: ET.Element, edition: Edition, entry: Entry) -> None:
         original_answer_ids=",".join(choices),
     )
     presentation = add(item, "presentation")
-    source = f"%24IMS-CC-FILEBASE%24/{_figure_path(edition, entry.number)}"
+    source = f"%24IMS-CC-FILEBASE%24/{_figure_path(edition, entry.number, entry.section)}"
     _add_html(presentation, question_html(edition, entry, source))
     response = add(presentation, "response_lid", ident=RESPONSE, rcardinality="Single")
     shown = add(response, "render_choice")

@@ -32,7 +32,7 @@ ROOM = 500
 """The width of the text in points, on both papers."""
 MARGIN, HEADER, FOOTER = 42, 32, 18
 SIZES = (10.5, 10, 9.5, 9)
-"""Font sizes. A quiz gets the largest one with which each variant fits on one page."""
+"""Font sizes. A quiz gets the largest one with which each situation fits on one page."""
 KEY_SIZE = 9
 INDENT = 20
 FIGURE_LETTERS = 13.5
@@ -44,8 +44,8 @@ NAME, STUDENT = Words("Name", "姓名"), Words("Student ID", "学号")
 ADVICE = Words("Mark one answer for each question.", "以下均为单项选择题，请标出你的答案。")
 KEY = Words("{}: answer key", "{}：参考答案")
 ORIGIN = Words(
-    "Made with k8sedu {} and `--seed {}`. Keep the seed as secret as this key.",
-    "由 k8sedu {} 以 `--seed {}` 生成。随机种子和答案一样需要保密。",
+    "Made with k8sedu {} and `--seed {}` `--generator {}`. Keep the seed as secret as this key.",
+    "由 k8sedu {} 以 `--seed {}` `--generator {}` 生成。随机种子和答案一样需要保密。",
 )
 PAGE = Words("Page {} of {}", "第 {} 页，共 {} 页")
 
@@ -62,13 +62,11 @@ def size_of(paper: str) -> tuple[float, float]:
 
 
 def write(edition: Edition, paper: str) -> bytes:
-    """Return the students' sheets. Each variant begins on a new page."""
+    """Return the students' sheets. Each topic of each variant begins on a new page."""
     size, title = size_of(paper), edition.says(edition.topic.title)
     for letters in SIZES:
-        sheets = [
-            paginated(_sheet(edition, one, letters), _height(size)) for one in edition.variants
-        ]
-        if all(len(pages) == 1 for pages in sheets):
+        sheets = [_pages(edition, one, letters, _height(size)) for one in edition.variants]
+        if all(len(pages) == len(edition.variants[0].sections) for pages in sheets):
             break
     framed: list[Block] = []
     for number, (variant, pages) in enumerate(zip(edition.variants, sheets, strict=True), 1):
@@ -80,7 +78,8 @@ def write(edition: Edition, paper: str) -> bytes:
 def write_key(edition: Edition, paper: str) -> bytes:
     """Return the key: the right letters of all variants, then the reason for every choice."""
     size, title = size_of(paper), edition.says(KEY, edition.says(edition.topic.title))
-    blocks = [paragraph(edition.says(ORIGIN, __version__, edition.seed), ROOM, KEY_SIZE), Block(8)]
+    origin = edition.says(ORIGIN, __version__, edition.seed, edition.generator)
+    blocks = [paragraph(origin, ROOM, KEY_SIZE), Block(8)]
     blocks += _letters(edition)
     for number, variant in enumerate(edition.variants, 1):
         heading = paragraph(edition.says(VARIANT, number), ROOM, 11, "bold").moved(0, 14)
@@ -119,7 +118,17 @@ def _sides(left: str, right: str, size: float, face: Face) -> Block:
 # -- a sheet ---------------------------------------------------------------------------------------
 
 
-def _sheet(edition: Edition, variant: Variant, size: float) -> Iterator[Block]:
+def _pages(edition: Edition, variant: Variant, size: float, height: float) -> list[Block]:
+    """Return a variant's pages. The questions are numbered across all topics."""
+    pages: list[Block] = []
+    first = 1
+    for section in variant.sections:
+        pages += paginated(_sheet(edition, section, size, first), height)
+        first += len(section.questions)
+    return pages
+
+
+def _sheet(edition: Edition, variant: Variant, size: float, first: int) -> Iterator[Block]:
     name = _blank(edition.says(NAME), 290, size)
     yield overlaid(name, _blank(edition.says(STUDENT), 195, size).moved(305, 0)).moved(0, 8)
     yield paragraph(edition.says(ADVICE), ROOM, size).moved(0, size)
@@ -131,7 +140,7 @@ def _sheet(edition: Edition, variant: Variant, size: float) -> Iterator[Block]:
     marks = tuple(flat(figure.shapes, Pen(0, "light", edition.language)))
     drawing = Drawing((ROOM - zoom * figure.width) / 2, 0, marks, zoom)
     yield Block(zoom * figure.height, (drawing,)).moved(0, 0.8 * size)
-    for number, asked in enumerate(variant.questions, 1):
+    for number, asked in enumerate(variant.questions, first):
         prompt = _item(f"{number}.", edition.says(asked.text), ROOM, size)
         choices = _choices([edition.says(choice.text) for choice in asked.choices], size)
         yield stacked((prompt, choices.moved(INDENT, 0))).moved(0, 1.1 * size)
@@ -145,7 +154,10 @@ def _blank(label: str, room: float, size: float) -> Block:
 
 def _item(label: str, text: str, room: float, size: float) -> Block:
     body = stacked(paragraph(line, room - INDENT, size) for line in text.splitlines())
-    return overlaid(paragraph(label, INDENT, size, "bold"), body.moved(INDENT, 0))
+    overhang = 0.7 * size * (len(label) - 2) if label.endswith(".") else 0  # aligns 9. and 10.
+    return overlaid(
+        paragraph(label, INDENT, size, "bold").moved(-overhang, 0), body.moved(INDENT, 0)
+    )
 
 
 def _choices(texts: Sequence[str], size: float) -> Block:
@@ -168,16 +180,22 @@ def _choices(texts: Sequence[str], size: float) -> Block:
 
 
 def _letters(edition: Edition) -> Iterator[Block]:
-    """Yield the rows of the table for grading, with three variants in each."""
+    """Yield the rows of the table for grading, with up to three variants in each."""
+    columns = max(1, 4 - len(edition.variants[0].sections))
+    room = ROOM / columns
     cells = [
         overlaid(
             paragraph(edition.says(VARIANT, number), ROOM, 10),
-            listing(" ".join(asked.letter for asked in variant.questions), 80, 11).moved(72, -1),
+            listing("   ".join(map(_right_letters, variant.sections)), room - 86, 11).moved(72, -1),
             paragraph(edition.says(SET, edition.sheet_code(variant)), ROOM, 8).moved(0, 14),
-        ).moved((number - 1) % 3 * ROOM / 3, 6)
+        ).moved((number - 1) % columns * room, 6)
         for number, variant in enumerate(edition.variants, 1)
     ]
-    return (overlaid(*cells[at : at + 3]) for at in range(0, len(cells), 3))
+    return (overlaid(*cells[at : at + columns]) for at in range(0, len(cells), columns))
+
+
+def _right_letters(section: Variant) -> str:
+    return " ".join(asked.letter for asked in section.questions)
 
 
 def _explained(edition: Edition, number: int, asked: Question) -> Block:

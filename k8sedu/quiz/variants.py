@@ -1,16 +1,22 @@
 """Draw the variants of a topic: all different, with the right answers spread over the letters.
 
 Each variant has its own stream of random numbers, so asking for more variants with the same seed
-keeps the earlier ones.
+keeps the earlier ones. With `is_legacy`, a topic must keep the texts of 0.4.0, and use random
+numbers in the same order.
 """
 
 from __future__ import annotations
 
-from collections.abc import Iterator
+from collections import defaultdict
+from collections.abc import Callable, Iterator, Sequence
 from dataclasses import replace
+from functools import partial
 from importlib import import_module
+from inspect import signature
 from itertools import count
 
+from k8sedu.language import Words
+from k8sedu.quiz.balance import Balance
 from k8sedu.quiz.model import CHOICES, Question, QuizError, Topic, UnsuitableError, Variant
 from k8sedu.sim.seeds import stream
 
@@ -29,6 +35,10 @@ TOPICS = (
 ATTEMPTS = 2_000
 """How often one variant is drawn before the topic counts as exhausted."""
 
+LEGACY = 1
+"""The generator of 0.4.0. Its answers can be guessed, but printed sheets still need their key."""
+CURRENT = 2
+
 
 def topic_named(name: str) -> Topic:
     """Return one of `TOPICS`.
@@ -42,26 +52,68 @@ def topic_named(name: str) -> Topic:
     return topic
 
 
-def variants_of(topic: Topic, seed: int) -> Iterator[Variant]:
+def combine_topics(topics: Sequence[Topic]) -> Topic:
+    """Return one topic that asks the questions of all these, in order.
+
+    Raises:
+        QuizError: there is no topic, or one is repeated.
+    """
+    parts = tuple(part for topic in topics for part in topic.parts or (topic,))
+    names = [part.name for part in parts]
+    if not names or len(set(names)) < len(names):
+        raise QuizError(f"the topics are {names}, expected one or more different topics")
+    if len(parts) == 1:
+        return parts[0]
+    return Topic(
+        "+".join(names),
+        Words("Exam", "试卷"),
+        lambda random: _combine_variants(*(part.draw(random) for part in parts)),
+        parts=parts,
+    )
+
+
+def _combine_variants(*parts: Variant) -> Variant:
+    questions = tuple(asked for part in parts for asked in part.questions)
+    return replace(parts[0], questions=questions, parts=parts)
+
+
+def variants_of(topic: Topic, seed: int, *, generator: int = CURRENT) -> Iterator[Variant]:
     """Yield the variants of a topic, each with another situation, without end.
 
     Raises:
         QuizError: the topic has no further situation.
     """
+    if topic.parts:
+        each = (variants_of(part, seed, generator=generator) for part in topic.parts)
+        yield from map(_combine_variants, *each)
+        return
+    draw: Callable[..., Variant] = topic.draw
+    if generator == LEGACY and "is_legacy" in signature(draw).parameters:
+        topic = replace(topic, draw=partial(draw, is_legacy=True))
     seen: set[object] = set()
+    random = stream(seed, "balance", topic.name)
+    balances: dict[str, Balance] = defaultdict(lambda: Balance(random))
     for number in count():
-        variant = _new_variant(topic, seed, number, seen)
-        questions = (_arranged(asked, topic, seed, number) for asked in variant.questions)
-        yield replace(variant, questions=tuple(questions))
+        variant = _new_variant(topic, seed, number, seen, generator)
+        questions = variant.questions
+        if generator != LEGACY:
+            questions = tuple(balances[asked.kind].pick_choices(asked) for asked in questions)
+        questions = tuple(_arranged(asked, topic, seed, number) for asked in questions)
+        yield replace(variant, questions=questions)
 
 
-def _new_variant(topic: Topic, seed: int, number: int, seen: set[object]) -> Variant:
+def _new_variant(
+    topic: Topic, seed: int, number: int, seen: set[object], generator: int
+) -> Variant:
     random = stream(seed, "quiz", topic.name, number)
     for _ in range(ATTEMPTS):
         try:
             variant = topic.draw(random)
         except UnsuitableError:
             continue
+        lucky = (one.value == q.right.value for q in variant.questions for one in q.mistakes)
+        if generator != LEGACY and any(lucky):
+            continue  # a misconception would earn a point
         shown = (variant.situation, variant.listing, variant.description)
         if shown not in seen:
             seen.add(shown)

@@ -62,6 +62,7 @@ def test_a_replaced_or_weak_seed_is_noted() -> None:
     ("line", "code", "sentence"),
     [
         ("quiz raft", 2, "'raft' is not one of 'elections', "),
+        ("quiz rollouts rollouts", 1, "expected one or more different topics"),
         ("quiz rollouts --variants 0", 2, "--variants"),
         ("quiz rollouts --variants 2000", 1, "variants is 2,000, but the limit is 500 variants"),
     ],
@@ -112,3 +113,25 @@ def test_only_the_owner_can_read_answers() -> None:
     assert CliRunner().invoke(main, situation).exit_code == 0
     readable = {path.name for path in Path("quiz").iterdir() if path.stat().st_mode & 0o077}
     assert readable <= {"rollouts.pdf"}
+
+
+@pytest.mark.slow
+def test_a_folder_remembers_the_generator_of_its_seed() -> None:
+    """A seed that was typed into 0.4.0 keeps its quiz, and so does the same seed typed today."""
+
+    def bank(name: str, options: str = "") -> bytes:
+        call(f"--format moodle -o {name} {options}")
+        return Path(name, "rollouts-moodle.xml").read_bytes()
+
+    Path("old").mkdir()
+    Path("old/rollouts.seed").write_bytes(b"11\r\n")
+    old = bank("old")
+    assert old == bank("old", "--seed 11") == bank("again", "--seed 11 --generator 1")
+    assert old != bank("new", "--seed 11") == bank("new")
+    assert "--generator 1 --seed 11 makes" in call("--format qti -o old --generator 2").stderr
+
+
+def test_several_topics_make_one_exam() -> None:
+    """The files are named after all topics."""
+    call("leases --format moodle")
+    assert Path("quiz/rollouts+leases-moodle.xml").read_bytes().count(b'"multichoice"') == 8

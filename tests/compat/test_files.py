@@ -35,7 +35,10 @@ pytestmark = pytest.mark.filterwarnings(
     "ignore::DeprecationWarning"
 )  # deprecated features still work
 
-MARKS = {"0.4.0/programs/06_python_tests.py": pytest.mark.needs("sandbox")}
+MARKS = {
+    "0.4.0/programs/03_quiz_sheets.py": pytest.mark.slow,
+    "0.4.0/programs/06_python_tests.py": pytest.mark.needs("sandbox"),
+}
 """A stored file → what its tests need."""
 
 

@@ -2,12 +2,17 @@
 
 from __future__ import annotations
 
+import re
+import zipfile
+from base64 import b64decode
 from pathlib import Path
 from typing import Any
 
 import pytest
 
 from k8sedu import K8sEduError, quiz
+from k8sedu.quiz.coverage import count_variants
+from k8sedu.quiz.markup import png
 
 
 def test_without_a_seed_nobody_gets_the_same_quiz() -> None:
@@ -38,6 +43,9 @@ def test_a_seed_gives_the_same_file_in_the_format_of_its_suffix(
     ("settings", "sentence"),
     [
         ({"topic": "raft"}, "unknown quiz topic 'raft', expected one of elections, "),
+        ({"topic": []}, "expected one or more different topics"),
+        ({"topic": ["leases", "leases"]}, "expected one or more different topics"),
+        ({"generator": 3}, "generator is 3, expected 1 or 2"),
         ({"variants": 0}, "variants is 0, expected a whole number from 1"),
         ({"variants": 2.5}, "variants is 2.5, expected a whole number"),
         ({"variants": 501}, "the limit is 500 variants"),
@@ -61,3 +69,19 @@ def test_what_cannot_be_saved_is_refused(tmp_path: Path) -> None:
     with pytest.raises(K8sEduError, match="unknown paper 'a3', expected 'a4' or 'letter'"):
         exam.save(tmp_path / "a.pdf", paper="a3")
     assert not list(tmp_path.iterdir())
+
+
+@pytest.mark.slow
+def test_an_exam_combines_topics(tmp_path: Path) -> None:
+    """In Moodle and Canvas, each question comes with the figure of its own topic and variant."""
+    names = ["rollouts", "transactions"]
+    exam = quiz.make(names, variants=2, seed=1)
+    alone = [quiz.make(name, variants=2, seed=1).variants for name in names]
+    assert exam.variants[1].questions == alone[0][1].questions + alone[1][1].questions
+    first, second = ([png(one.figure, "en") for one in variants] for variants in alone)
+    moodle = exam.save(tmp_path / "a.xml").read_bytes()
+    assert list(map(b64decode, re.findall(rb'base64">(.*?)<', moodle))) == first * 4 + second * 4
+    with zipfile.ZipFile(exam.save(tmp_path / "a.zip")) as package:
+        sources = re.findall(r'%24/(.*?)"', package.read(package.namelist()[1]).decode())
+        assert list(map(package.read, sources)) == first * 4 + second * 4
+    assert [count_variants(path) for path in tmp_path.iterdir()] == [2, 2]

@@ -11,7 +11,7 @@ import pytest
 from support import quizzes
 from support.needs import DRAWN_LANGUAGES, path_of
 
-from k8sedu.quiz import sheets
+from k8sedu.quiz import make, sheets
 from k8sedu.quiz.edition import Edition
 from k8sedu.quiz.model import Text
 from k8sedu.quiz.typesetting import Block, Span, width
@@ -113,3 +113,12 @@ def test_a_sheets_code_depends_on_its_questions(edition: Edition) -> None:
     for asked in (replace(first, text=others[0].text), replace(first, choices=first.choices[::-1])):
         assert edition.sheet_code(replace(variant, questions=(asked, *others))) != code
     assert edition._replace(language="zh", variants=(variant,)).sheet_code(variant) == code
+
+
+def test_each_topic_of_an_exam_has_its_own_page(monkeypatch: pytest.MonkeyPatch) -> None:
+    """The questions are numbered across the topics, as in the key."""
+    exam = make(["rollouts", "leases"], variants=1, seed=1)
+    pages = laid_out(exam.edition("en"), monkeypatch)
+    first, second = ({part.text for part in page.parts if isinstance(part, Span)} for page in pages)
+    assert {"1.", "4.", "Page 1 of 2"} <= first - second
+    assert {"5.", "8.", "Page 2 of 2"} <= second - first

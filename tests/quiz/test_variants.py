@@ -59,14 +59,9 @@ def test_each_letter_is_right_once_in_four_variants() -> None:
 def test_the_laws_catch_a_poor_topic() -> None:
     """A rule of thumb, a repeated situation and a second right choice are each reported."""
     variants = list(islice(variants_of(DICE, 1), 4))
-    assert quizzes.broken(variants) == [
-        f"tenfold: {rule} is right in 4 of 4 variants"
-        for rule in (
-            "the longest choice (en)",
-            "the longest choice (zh)",
-            "number 4 in ascending order",
-        )
-    ]
+    for measure in ("length (en)", "length (zh)", "value"):
+        fault = f"tenfold: choice 4 by {measure} is right in 100% of the variants"
+        assert fault in quizzes.broken(variants)
     assert "two variants have the same situation" in quizzes.broken(variants * 2)
     (asked,) = variants[0].questions
     all_right = replace(
@@ -75,3 +70,11 @@ def test_the_laws_catch_a_poor_topic() -> None:
     )
     poor = replace(variants[0], questions=(all_right,))
     assert "tenfold: expected exactly one right choice" in quizzes.broken([poor])
+
+
+def test_the_laws_catch_the_shortcuts_of_generator_1() -> None:
+    """Its final revision is always the first plus 3, and the smallest pair is always right."""
+    variants = variants_of(topic_named("transactions"), 1, generator=1)
+    faults = "\n".join(quizzes.broken(list(islice(variants, 4))))
+    assert "final-revision: given 0 +3 as number 0 is right in 100%" in faults
+    assert "shared-revision: choice 1 by numeric order is right in 100%" in faults

@@ -16,25 +16,19 @@ from k8sedu.kube.api.times import to_text
 from k8sedu.kube.controllers.autoscaling.behavior import DesiredReplicas, Memory, allowed
 from k8sedu.kube.controllers.autoscaling.replicas import Proposal, Workload, by_utilization
 from k8sedu.kube.controllers.runtime.metrics import Sample
-from k8sedu.language import Words
-from k8sedu.quiz.model import (
-    FIGURE_WIDTH,
-    Choice,
-    Question,
-    Topic,
-    UnsuitableError,
-    Variant,
-    around,
-    question,
-)
-from k8sedu.stage.scene import Scene
+from k8sedu.language import Words, sentences
+from k8sedu.quiz.model import Choice, Question, Topic, UnsuitableError, Variant
+from k8sedu.quiz.topics.distractors import count_question, number_choice
+from k8sedu.quiz.topics.givens import figure_of
 from k8sedu.stage.shapes import Label, Line, Rect, Shape
 from k8sedu.stage.text_styles import body_text
 
 PODS = 5
+"""The number of Pods in generator 1."""
 SYNC_MS = 15_000
 STEP_MINUTES = 2
-"""How long each recommendation in the right half of the figure lasts."""
+"""The time between two labels in the right half of the figure."""
+EVENING_MINUTES = 10
 NOW_MS = 3_600_000
 FLOOR, TALLEST = 132, 82
 """The y of the foot of the bars, and the height of the tallest one."""
@@ -51,24 +45,34 @@ class Scaling(NamedTuple):
     usage: tuple[int, ...]
     recommended: tuple[int, ...]
 
+    @property
+    def pods(self) -> int:
+        """The number of Pods at noon."""
+        return len(self.usage)
 
-def draw(random: Random) -> Variant:
+    @property
+    def step_minutes(self) -> int:
+        """How long each recommendation lasts."""
+        return EVENING_MINUTES // len(self.recommended)
+
+
+def draw(random: Random, *, is_legacy: bool = False) -> Variant:
     """Return an autoscaler at noon and in the evening, with four questions."""
-    facts = _scaling(random)
+    facts = _legacy_scaling(random) if is_legacy else _scaling(random)
     noon = _proposal(facts, facts.usage)
     return Variant(
         situation=Words(
             f"A HorizontalPodAutoscaler (HPA) with the default behavior keeps a Deployment between"
             f" {facts.least} and {facts.most} replicas, with a target CPU utilization of"
             f" {facts.target}%. Each Pod has a CPU request of `{facts.request}m` and a limit of"
-            f" `{facts.limit}m`. At noon, {PODS} Pods have been ready for an hour. At 18:00, there"
+            f" `{facts.limit}m`. At noon, {facts.pods} Pods have been ready for an hour. At 18:00, there"
             f" are {facts.recommended[0]} replicas, and the load begins to fall.",
             f"一个采用默认行为的 HorizontalPodAutoscaler（HPA）把 Deployment 的副本数保持在"
             f" {facts.least} 到 {facts.most} 之间，目标 CPU 利用率是 {facts.target}%。每个 Pod 的"
-            f" CPU 请求是 `{facts.request}m`，限制是 `{facts.limit}m`。中午有 {PODS} 个 Pod，"
+            f" CPU 请求是 `{facts.request}m`，限制是 `{facts.limit}m`。中午有 {facts.pods} 个 Pod，"
             f"都已就绪一小时。18:00 时有 {facts.recommended[0]} 个副本，随后负载开始下降。",
         ),
-        figure=Scene(shapes=tuple(_shapes(facts)), width=FIGURE_WIDTH, height=158, card_width=0),
+        figure=figure_of(_shapes(facts), 158),
         description=_description(facts),
         questions=(
             _utilization(facts, noon, random),
@@ -81,6 +85,31 @@ def draw(random: Random) -> Variant:
 
 
 def _scaling(random: Random) -> Scaling:
+    target = random.randrange(45, 86, 10)  # with 40 or 50, the answer 44% or 55% would stand out
+    request = random.choice((200, 400, 500))
+    percent = random.randint(53, 155)
+    spread = random.sample((-50, -40, -30, -20, -10, 10, 20, 30, 40, 50), 5)
+    usage = tuple(request * percent // 100 + each for each in (*spread, -sum(spread)))
+    needed = len(usage) * percent / target
+    if not (7 < needed < 11 and 0 < needed % 1 < 0.5 and 0 < abs(sum(spread)) <= 50):
+        raise UnsuitableError("rounding to the nearest count would work, or a Pod stands out")
+    limit = request * random.randint(3, 8) // 2
+    most = random.randint(24, 30)
+    least = random.randint(2, 3)
+    return Scaling(least, most, target, request, limit, usage, _evening(random, most))
+
+
+def _evening(random: Random, most: int) -> tuple[int, ...]:
+    """Return a count for each minute. The peak in the window has no fixed rank or position."""
+    counts = sorted(random.sample(range(4, most), EVENING_MINUTES), reverse=True)
+    higher = random.randint(1, 4)  # these end by 18:04, clearly before the window
+    peak, *lower = counts[higher:]
+    random.shuffle(lower)
+    lower.insert(random.randint(5, 8) - higher, peak)
+    return (*counts[:higher], *lower)
+
+
+def _legacy_scaling(random: Random) -> Scaling:
     target, request = random.randrange(40, 81, 10), random.choice((200, 400, 500))
     percent = random.randrange(60, 151, 10)
     needed = PODS * percent / target
@@ -126,10 +155,6 @@ def _replicas_after(facts: Scaling, replicas: int, recommendations: Sequence[int
 # -- questions -------------------------------------------------------------------------------------
 
 
-def _number(value: int, en: str, zh: str) -> Choice:
-    return Choice(str(value), Words(en, zh), value)
-
-
 def _percent(value: float, en: str, zh: str) -> Choice:
     return Choice(f"{int(value)}%", Words(en, zh), int(value))
 
@@ -146,8 +171,7 @@ def _utilization(facts: Scaling, noon: Proposal, random: Random) -> Question:
     text = Words(
         "Which CPU utilization does the HPA compute at noon?", "中午，HPA 算出的 CPU 利用率是多少？"
     )
-    wrong = around(random, right, _wrong_utilization(facts, mean))
-    return question("utilization", text, right=right, wrong=wrong)
+    return count_question(random, "utilization", text, right, _wrong_utilization(facts, mean))
 
 
 def _wrong_utilization(facts: Scaling, mean: int) -> Iterator[Choice]:
@@ -186,46 +210,50 @@ def _wrong_utilization(facts: Scaling, mean: int) -> Iterator[Choice]:
 
 def _scale_up(facts: Scaling, noon: Proposal, random: Random) -> Question:
     assert noon.utilization is not None
-    replicas, exact = _replicas_after(facts, PODS, [noon.replicas]), PODS * noon.utilization
-    formula = f"{PODS} × {noon.utilization} / {facts.target} ≈ {exact / facts.target:.2f}"
-    right = _number(
+    replicas, exact = (
+        _replicas_after(facts, facts.pods, [noon.replicas]),
+        facts.pods * noon.utilization,
+    )
+    formula = f"{facts.pods} × {noon.utilization} / {facts.target} ≈ {exact / facts.target:.2f}"
+    right = number_choice(
         replicas,
         f"The utilization is {noon.utilization}%. The HPA computes {formula} and rounds up.",
         f"利用率是 {noon.utilization}%。HPA 算出 {formula}，再向上取整。",
     )
     text = Words("Which replica count does the HPA set at noon?", "中午，HPA 会把副本数设为多少？")
-    wrong = around(random, right, _wrong_scale_up(facts, replicas, formula))
-    return question("scale-up", text, right=right, wrong=wrong)
+    return count_question(
+        random, "scale-up", text, right, _wrong_scale_up(facts, replicas, formula)
+    )
 
 
 def _wrong_scale_up(facts: Scaling, replicas: int, formula: str) -> Iterator[Choice]:
-    yield _number(
+    yield number_choice(
         replicas - 1,
         f"The HPA computes {formula}, and it always rounds up.",
         f"HPA 算出 {formula}，而且总是向上取整。",
     )
-    yield _number(
-        PODS + 1,
+    yield number_choice(
+        facts.pods + 1,
         "The HPA does not add one Pod at a time. It scales in proportion to the utilization.",
         "HPA 不是每次只加一个 Pod，而是按利用率的比例扩缩。",
     )
-    yield _number(
+    yield number_choice(
         ceil(100 * sum(facts.usage) / (facts.limit * facts.target)),
         "That follows from the limit, but utilization is relative to the request.",
         "这是按限制算出的结果，但利用率是相对于请求而言的。",
     )
-    yield _number(
+    yield number_choice(
         facts.most,
         "The maximum is only an upper bound on the computed count.",
         "最大值只是计算结果的上限。",
     )
-    yield _number(
-        2 * PODS,
+    yield number_choice(
+        2 * facts.pods,
         "Doubling is only the limit on one increase, and the computed count is lower.",
         "翻倍只是单次扩容的上限，而算出的副本数没有那么多。",
     )
-    yield _number(
-        PODS + replicas,
+    yield number_choice(
+        facts.pods + replicas,
         f"{formula} gives the new total, not the number of Pods to add.",
         f"{formula} 得到的是新的总数，而不是要增加的数量。",
     )
@@ -239,15 +267,17 @@ def _tolerance(facts: Scaling, random: Random) -> Question:
     right = _percent(
         highest,
         f"The HPA ignores a ratio of utilization to target of up to 1.1: {target}% × 1.1 ="
-        f" {highest}%.",
-        f"利用率与目标之比不超过 1.1 时，HPA 不做调整：{target}% × 1.1 = {highest}%。",
+        f" {target * 1.1:g}%.",
+        f"利用率与目标之比不超过 1.1 时，HPA 不做调整：{target}% × 1.1 = {target * 1.1:g}%。",
     )
     text = Words(
         "What is the highest steady utilization at which this HPA does not add Pods?",
         "利用率保持稳定时，最高达到多少，这个 HPA 仍然不会增加 Pod？",
     )
-    wrong = around(random, right, _wrong_tolerance(facts))
-    return question("tolerance", text, right=right, wrong=wrong)
+    if target % 10:
+        text = sentences(text, Words("Consider only whole percentages.", "只考虑整数百分比。"))
+    wrong = _wrong_tolerance(facts)
+    return count_question(random, "tolerance", text, right, wrong, trap=target + 10)
 
 
 def _wrong_tolerance(facts: Scaling) -> Iterator[Choice]:
@@ -278,17 +308,17 @@ def _wrong_tolerance(facts: Scaling) -> Iterator[Choice]:
         "HPA 比较的是利用率与目标值，不会等到 100%。",
     )
     yield _percent(
-        target * (PODS + 1) // PODS,
+        target * (facts.pods + 1) // facts.pods,
         "The HPA does not wait for enough load to fill another Pod, because it rounds up.",
         "HPA 会向上取整，所以不会等到多出的负载足够占满一个 Pod。",
     )
 
 
 def _window(facts: Scaling, random: Random) -> Question:
-    syncs = STEP_MINUTES * 60_000 // SYNC_MS
+    syncs = facts.step_minutes * 60_000 // SYNC_MS
     each_sync = [wanted for wanted in facts.recommended for _ in range(syncs)]
     replicas = _replicas_after(facts, facts.recommended[0], [*each_sync, facts.recommended[-1]])
-    right = _number(
+    right = number_choice(
         replicas,
         "When scaling down, the HPA uses the highest count that it has computed in the"
         f" stabilization window of five minutes. Since 18:05, that is {replicas}.",
@@ -298,38 +328,38 @@ def _window(facts: Scaling, random: Random) -> Question:
     text = Words(
         "How many replicas does the Deployment have at 18:10?", "18:10 时，Deployment 有几个副本？"
     )
-    wrong = around(random, right, _wrong_window(facts))
-    return question("window", text, right=right, wrong=wrong)
+    return count_question(random, "window", text, right, _wrong_window(facts))
 
 
 def _wrong_window(facts: Scaling) -> Iterator[Choice]:
-    oldest, older, *recent, last = facts.recommended
-    yield _number(
+    oldest, *_, older = facts.recommended[: 4 // facts.step_minutes]
+    *recent, last = facts.recommended[5 // facts.step_minutes :]
+    yield number_choice(
         last,
         "The HPA scales up at once, but it scales down only to the highest count of five minutes.",
         "HPA 扩容很快，但缩容时只会缩到最近五分钟内算出的最大副本数。",
     )
-    yield _number(
+    yield number_choice(
         min(recent),
         "That count is in the five-minute window, but the HPA uses the highest one.",
         "这个数确实在五分钟的窗口内，但 HPA 采用的是其中的最大值。",
     )
-    yield _number(
+    yield number_choice(
         facts.least,
         "The minimum is only a lower bound on the computed count.",
         "最小值只是计算结果的下限。",
     )
-    yield _number(
+    yield number_choice(
         oldest,
         f"The HPA scales down, too. It last computed {oldest} more than five minutes ago.",
         f"HPA 也会缩容。它上一次算出 {oldest} 已是五分钟以前的事了。",
     )
-    yield _number(
+    yield number_choice(
         older,
         f"The HPA last computed {older} just before 18:04, outside the window of five minutes.",
         f"HPA 上一次算出 {older} 是在 18:04 之前，已经不在五分钟的窗口内。",
     )
-    yield _number(
+    yield number_choice(
         oldest - 1,
         "The HPA does not remove one Pod at a time. It uses the highest count of five minutes.",
         "HPA 不是每次只移除一个 Pod，而是采用最近五分钟内算出的最大副本数。",
@@ -345,16 +375,16 @@ def _shapes(facts: Scaling) -> Iterator[Shape]:
     yield body_text("noon", 6, 13, noon, weight=700)
     yield body_text("evening", 312, 13, evening, weight=700)
     for number, used in enumerate(facts.usage):
-        x, name = 32 + 53 * number, f"pod/{number}"
+        x, name = 32 + 265 // facts.pods * number, f"pod/{number}"
         yield from _bar(name, x, used / max(facts.usage), f"{used}m", width=36, role="blue")
         yield Label(f"{name}/name", x, FLOOR + 14, f"Pod {number + 1}")
+    width = 24 * facts.step_minutes
     for step, wanted in enumerate(facts.recommended):
         share = wanted / facts.recommended[0]
-        yield from _bar(
-            f"step/{step}", 350 + 48 * step, share, str(wanted), width=48, role="orange"
-        )
-    for step in range(len(facts.recommended) + 1):
-        yield Label(f"time/{step}", 326 + 48 * step, FLOOR + 14, _clock(step))
+        x = 326 + width // 2 + width * step
+        yield from _bar(f"step/{step}", x, share, str(wanted), width=width, role="orange")
+    for step in range(EVENING_MINUTES // STEP_MINUTES + 1):
+        yield Label(f"time/{step}", 326 + 48 * step, FLOOR + 14, _clock(STEP_MINUTES * step))
     yield Line("noon/axis", 6, FLOOR, 270, FLOOR, stroke="ink", width=1)
     yield Line("evening/axis", 312, FLOOR, 580, FLOOR, stroke="ink", width=1)
 
@@ -367,13 +397,14 @@ def _bar(
     yield Label(f"{name}/value", x, top - 11, text)
 
 
-def _clock(step: int) -> str:
-    return f"18:{STEP_MINUTES * step:02}"
+def _clock(minute: int) -> str:
+    return f"18:{minute:02}"
 
 
 def _description(facts: Scaling) -> Words:
     usage = [f"{used}m" for used in facts.usage]
-    spans = [(_clock(step), _clock(step + 1), each) for step, each in enumerate(facts.recommended)]
+    times = [_clock(minute) for minute in range(0, EVENING_MINUTES + 1, facts.step_minutes)]
+    spans = [(times[step], times[step + 1], each) for step, each in enumerate(facts.recommended)]
     en = ", ".join(f"{wanted} from {start} to {end}" for start, end, wanted in spans)
     zh = "，".join(f"{start} 到 {end} 是 {wanted}" for start, end, wanted in spans)
     return Words(

@@ -6,16 +6,35 @@ from collections.abc import Iterable
 from random import Random
 
 from k8sedu.language import Words
-from k8sedu.quiz.model import CHOICES, Choice, Question, UnsuitableError, question
+from k8sedu.quiz.balance import add_distractors
+from k8sedu.quiz.model import Choice, Question, UnsuitableError, around, question
+
+
+def count_question(
+    random: Random,
+    kind: str,
+    text: Words,
+    right: Choice,
+    wrong: Iterable[Choice],
+    *,
+    trap: object = None,
+) -> Question:
+    """Return a question whose choices are numbers. For `trap`, see `add_distractors`."""
+    mistakes = list(wrong)
+    asked = question(kind, text, right=right, wrong=around(random, right, mistakes))
+    return add_distractors(asked, mistakes, trap=trap)
 
 
 def number_question(
-    random: Random, kind: str, text: Words, *, right: Choice, wrong: Iterable[Choice]
+    random: Random,
+    kind: str,
+    text: Words,
+    *,
+    right: Choice,
+    wrong: Iterable[Choice],
+    trap: object = None,
 ) -> Question:
-    """Return a question whose choices are numbers, with a random rank for the right one.
-
-    Most misconceptions err in a fixed direction. With the same three in every variant, a student
-    could learn from a neighbor that the answer is, say, the second smallest number.
+    """Return a `count_question` whose mistakes are all wrong, even in generator 1.
 
     Raises:
         UnsuitableError: a misconception leads to the right answer, or too few are left.
@@ -23,14 +42,19 @@ def number_question(
     by_value = {choice.value: choice for choice in wrong}
     if right.value in by_value:
         raise UnsuitableError(f"a misconception leads to the right answer of {kind!r}")
-    below = [choice for value, choice in by_value.items() if value < right.value]
-    above = [choice for value, choice in by_value.items() if value > right.value]
-    needed = CHOICES - 1
-    if len(by_value) < needed:
-        raise UnsuitableError(f"{kind!r} has {len(by_value)} wrong answers, expected {needed}")
-    smaller = random.randint(max(0, needed - len(above)), min(needed, len(below)))
-    chosen = random.sample(below, smaller) + random.sample(above, needed - smaller)
-    return question(kind, text, right=right, wrong=chosen)
+    trap = next(iter(by_value), None) if trap is None else trap
+    return count_question(random, kind, text, right, reversed(by_value.values()), trap=trap)
+
+
+def number_choice(value: int, en: str, zh: str) -> Choice:
+    """Return a number as a choice, with its reason in both languages."""
+    return Choice(str(value), Words(en, zh), value)
+
+
+def pair_choice(one: int, other: int | str, reason: Words) -> Choice:
+    """Return a choice with two values. A word is set as code."""
+    shown = f"`{other}`" if isinstance(other, str) else other
+    return Choice(Words(f"{one} and {shown}", f"{one} 和 {shown}"), reason, (one, other))
 
 
 def names_choice(names: Iterable[str], reason: Words) -> Choice:

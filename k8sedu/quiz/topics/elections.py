@@ -1,7 +1,7 @@
 """Elections and logs: who gets which votes, what survives, and what a new leader deletes.
 
-Every variant has five logs from the same kind of history, and the same two traps: the longest
-log cannot win, and an entry that is on a majority can still be overwritten (Figure 8).
+Every variant has five logs from the same kind of history, and the same two traps: one of the
+longest logs cannot win, and an entry that is on a majority may be overwritten (Figure 8).
 
 Source: raft.pdf §5.3, §5.4.
 """
@@ -9,18 +9,13 @@ Source: raft.pdf §5.3, §5.4.
 from __future__ import annotations
 
 from collections.abc import Callable, Iterable
-from itertools import accumulate
+from itertools import accumulate, combinations
 from random import Random
 
 from k8sedu.language import Words, joined, say, sentences
-from k8sedu.quiz.model import (
-    Choice,
-    Question,
-    Topic,
-    Variant,
-    around,
-    question,
-)
+from k8sedu.quiz.balance import add_distractors
+from k8sedu.quiz.model import Choice, Question, Topic, Variant, question
+from k8sedu.quiz.topics.distractors import count_question
 from k8sedu.raft.drivers.group import Group
 from k8sedu.raft.situations.given import Given, Terms, holds, on_a_majority, recency, shared
 from k8sedu.raft.situations.situation import Situation
@@ -33,9 +28,9 @@ RULE = Words(
 )
 
 
-def draw(random: Random) -> Variant:
+def draw(random: Random, *, is_legacy: bool = False) -> Variant:
     """Return five logs with four questions about them."""
-    logs = _logs(random)
+    logs = _logs(random, is_legacy=is_legacy)
     named, term = dict(zip(NAMES, logs, strict=True)), max(map(max, logs))
     exam = Situation(named, term=term)
     listed = [f"{name}: {' '.join(map(str, log))}" for name, log in named.items()]
@@ -53,7 +48,7 @@ def draw(random: Random) -> Variant:
             f"各服务器日志条目的任期，从索引 1 开始。{'；'.join(listed)}。",
         ),
         questions=(
-            _votes(exam, random),
+            _votes(exam, random, is_legacy=is_legacy),
             _electable(exam, random),
             _survival(exam, random),
             _deleted(exam, random),
@@ -62,19 +57,29 @@ def draw(random: Random) -> Variant:
     )
 
 
-def _logs(random: Random) -> list[Terms]:
+def _logs(random: Random, *, is_legacy: bool) -> list[Terms]:
     """Return the logs after three leaders, in a random order.
 
     The first leader writes many entries, and sends a few to one follower. The second is elected
     without them, and reaches nobody. Then that follower is elected, and reaches some servers.
     """
     start, first, second, third = accumulate(random.choice((1, 1, 2)) for _ in range(4))
-    common = (1, *[start] * random.randint(1, 3))
-    sent, rival = random.randint(1, 2), random.randint(1, 3)
-    fewer, more = sorted(random.sample((1, 2, 3), 2))
+    common = (1, *[start] * random.randint(1, 3 if is_legacy else 4))
+    sent = random.randint(1, 2 if is_legacy else 4)
     spread = common + (first,) * sent
+    if is_legacy:
+        rival = random.randint(1, 3)
+        fewer, more = sorted(random.sample((1, 2, 3), 2))
+        unsent = more + random.randint(1, 2)
+    else:
+        # None, one or both of the earlier leaders have a longer log than the last one.
+        longer = random.sample((first, second), random.randint(0, 2))
+        fewer = 1
+        more = random.randint(3, 5)
+        unsent = more + random.randint(1, 3) if first in longer else random.randrange(2, more)
+        rival = sent + more + 1 if second in longer else random.randrange(1, sent + more)
     logs = [
-        common + (first,) * (sent + more + random.randint(1, 2)),
+        spread + (first,) * unsent,
         common + (second,) * rival,
         spread + (third,) * more,
         spread + (third,) * fewer,
@@ -97,8 +102,15 @@ def _ranked(exam: Situation) -> list[Given]:
     return sorted(exam.servers, key=lambda server: recency(server.log))
 
 
-def _votes(exam: Situation, random: Random) -> Question:
-    candidate = random.choice(_ranked(exam)[2:4])
+def _with_other_servers(asked: Question, wrong: list[Choice], names: Iterable[str]) -> Question:
+    """Add other sets of as many servers, so that its size does not reveal the right one."""
+    groups = combinations(names, len(asked.right.value))
+    return add_distractors(asked, wrong, (_those(group, asked.right.reason) for group in groups))
+
+
+def _votes(exam: Situation, random: Random, *, is_legacy: bool) -> Question:
+    # For any other candidate, comparing only the last terms would give the right answer.
+    candidate = random.choice(_ranked(exam)[2:4]) if is_legacy else _ranked(exam)[3]
     own, ballot = candidate.log, exam.ballots[candidate.name]
     others = [server for server in exam.servers if server is not candidate]
     by_length = Words("Length alone does not decide.", "不能只看日志长度。")
@@ -129,21 +141,16 @@ def _votes(exam: Situation, random: Random) -> Question:
     ]
     random.shuffle(mistakes)
     mistakes.insert(0, (lambda log: len(log) <= len(own), by_length))
-    return question(
-        "votes",
-        say(
-            "{n} times out first and asks for votes. Which other servers vote for it?",
-            "{n} 最先超时并请求投票。其他服务器中，哪些会投票给它？",
-            n=candidate.name,
-        ),
-        right=_those(
-            (name for name in ballot.granted if name != candidate.name),
-            sentences(
-                say("{n} is the candidate.", "候选人是 {n}。", n=candidate.name), ballot.reason
-            ),
-        ),
-        wrong=[_those(_where(others, test), sentences(why, RULE)) for test, why in mistakes],
+    wrong = [_those(_where(others, test), sentences(why, RULE)) for test, why in mistakes]
+    text = say(
+        "{n} times out first and asks for votes. Which other servers vote for it?",
+        "{n} 最先超时并请求投票。其他服务器中，哪些会投票给它？",
+        n=candidate.name,
     )
+    why = sentences(say("{n} is the candidate.", "候选人是 {n}。", n=candidate.name), ballot.reason)
+    right = _those((name for name in ballot.granted if name != candidate.name), why)
+    asked = question("votes", text, right=right, wrong=wrong)
+    return _with_other_servers(asked, wrong, (server.name for server in others))
 
 
 def _electable(exam: Situation, random: Random) -> Question:
@@ -169,25 +176,20 @@ def _electable(exam: Situation, random: Random) -> Question:
         "候选人不必拥有多数派存下的每个条目；投票者只比较日志的末尾。",
     )
     by_length = sentences(Words("A long log is not enough.", "日志长还不够。"), RULE)
-    rarer = [
-        _those([ranked[-1].name], enough),
-        _those([server.name for server in ranked[-2:]], enough),
-        _those(NAMES, too_old),
-    ]
+    rarer = [_those((server.name for server in ranked[-best:]), enough) for best in (1, 2)]
+    rarer.append(_those(NAMES, too_old))
     random.shuffle(rarer)
-    return question(
-        "electable",
-        Words(
-            "Which servers could win the next election, with suitable timing?",
-            "只要时机合适，哪些服务器有可能赢得下一次选举？",
-        ),
-        right=_those(exam.electable, sentences(RULE, enough)),
-        wrong=[
-            _those([server.name for server in longest], by_length),
-            _those(_where(ranked, lambda log: holds(log, stored)), sentences(not_needed, enough)),
-            *rarer,
-        ],
+    text = Words(
+        "Which servers could win the next election, with suitable timing?",
+        "只要时机合适，哪些服务器有可能赢得下一次选举？",
     )
+    right = _those(exam.electable, sentences(RULE, enough))
+    wrong = [
+        _those([server.name for server in longest], by_length),
+        _those(_where(ranked, lambda log: holds(log, stored)), sentences(not_needed, enough)),
+        *rarer,
+    ]
+    return _with_other_servers(question("electable", text, right=right, wrong=wrong), wrong, NAMES)
 
 
 def _survival(exam: Situation, random: Random) -> Question:
@@ -218,25 +220,20 @@ def _survival(exam: Situation, random: Random) -> Question:
     lower = [Choice(str(index), sentences(too_low, why), index) for index in range(last)]
     higher = [Choice(str(index), sentences(too_high, why), index) for index in ends]
     below = random.sample(lower, random.randint(0, 2))
-    return question(
-        "survival",
-        Words(
-            "Servers may crash and restart at any time. What is the highest index whose entry is"
-            " certain to be in the log of every future leader?",
-            "服务器随时可能崩溃和重启。必定会出现在今后每个领导者日志中的条目，索引最大是多少？",
-        ),
-        right=Choice(str(last), why, last),
-        wrong=[
-            Choice(str(len(stored)), sentences(counted, why), len(stored)),
-            *below,
-            *higher,
-            *lower,
-        ],
+    text = Words(
+        "Servers may crash and restart at any time. What is the highest index whose entry is"
+        " certain to be in the log of every future leader?",
+        "服务器随时可能崩溃和重启。必定会出现在今后每个领导者日志中的条目，索引最大是多少？",
     )
+    majority = Choice(str(len(stored)), sentences(counted, why), len(stored))
+    wrong = [majority, *below, *higher, *lower]
+    asked = question("survival", text, right=Choice(str(last), why, last), wrong=wrong)
+    return add_distractors(asked, wrong)
 
 
 def _deleted(exam: Situation, random: Random) -> Question:
-    leader, follower = _ranked(exam)[-1], max(exam.servers, key=lambda server: len(server.log))
+    _, follower, *_, leader = _ranked(exam)
+    surplus = max(len(follower.log) - len(leader.log), 0)
     group = Group(NAMES, logs={server.name: server.log for server in exam.servers})
     group.elect(leader.name)
     group.stabilize()
@@ -252,7 +249,7 @@ def _deleted(exam: Situation, random: Random) -> Question:
     mistakes = [
         (0, Words("Only a leader never deletes entries.", "只有领导者才从不删除条目。")),
         (
-            length - len(leader.log),
+            surplus,
             Words(
                 "Cutting the log to the leader's length is not enough.",
                 "只把日志截到和领导者一样长还不够。",
@@ -264,17 +261,13 @@ def _deleted(exam: Situation, random: Random) -> Question:
     ]
     right = Choice(str(length - kept), why, length - kept)
     wrong = [Choice(str(count), sentences(reply, why), count) for count, reply in mistakes]
-    return question(
-        "deleted",
-        say(
-            "The server with the most up-to-date log becomes leader and replicates a new entry to all"
-            " followers. How many entries does {f} delete?",
-            "日志最新的服务器当选，并把一个新条目复制给所有跟随者。{f} 会删除多少个条目？",
-            f=follower.name,
-        ),
-        right=right,
-        wrong=around(random, right, wrong),
+    text = say(
+        "The server with the most up-to-date log becomes leader and replicates a new entry to all"
+        " followers. How many entries does {f} delete?",
+        "日志最新的服务器当选，并把一个新条目复制给所有跟随者。{f} 会删除多少个条目？",
+        f=follower.name,
     )
+    return count_question(random, "deleted", text, right, wrong, trap=surplus)
 
 
 TOPIC = Topic("elections", Words("Elections and logs", "选举与日志"), draw)

@@ -21,6 +21,7 @@ from k8sedu.stage.shapes import Circle, Icon, Label, Line, Rect, Shape
 from k8sedu.stage.text_styles import body_text
 
 ELECTION_TIMEOUT_S = 1
+OTHER_TTL_S = 5
 END_S = 60
 """A time by which both leases have expired, under every misconception that lets them expire."""
 AXIS_S = 30
@@ -51,6 +52,7 @@ class Timeline(NamedTuple):
         isolated: client c1 with lease 1, which a partition cuts off until `healed_s`.
         crashed: client c2 with lease 2, which crashes.
         crash_s: the time at which the leader crashes.
+        other_keys: the number of keys of each further lease in the question about the revision.
     """
 
     start: int
@@ -59,11 +61,16 @@ class Timeline(NamedTuple):
     crash_s: int
     elected_s: int
     healed_s: int
+    other_keys: tuple[int, ...] = ()
 
 
-def draw(random: Random) -> Variant:
+def draw(random: Random, *, is_legacy: bool = False) -> Variant:
     """Return a variant."""
-    timeline = _timeline(random)
+    timeline = _timeline(random, is_legacy=is_legacy)
+    if not is_legacy:
+        used = random.sample(range(5), random.randint(1, 4))
+        keys = tuple(random.randint(1, 3) if lease in used else 0 for lease in range(5))
+        timeline = timeline._replace(other_keys=keys)
     expired_s, revision = _run(timeline)
     return Variant(
         situation=_situation(timeline),
@@ -79,15 +86,13 @@ def draw(random: Random) -> Variant:
     )
 
 
-def _timeline(random: Random) -> Timeline:
+def _timeline(random: Random, *, is_legacy: bool) -> Timeline:
     keys = random.choice((2, 3))
-    isolated = _holder(
-        random, random.randint(7, 10), keys, [random.randint(2, 4) for _ in range(2)]
-    )
-    crashed = _holder(
-        random, random.randint(11, 16), 5 - keys, [random.randint(3, 6) for _ in range(3)]
-    )
-    crash_s = isolated.deadline_s + random.randint(2, 4)
+    ttl_s = random.randint(7, 10)
+    isolated = _holder(random, ttl_s, keys, [random.randint(2, 4) for _ in range(2)])
+    ttl_s = random.randint(11, 16)
+    crashed = _holder(random, ttl_s, 5 - keys, [random.randint(3, 6) for _ in range(3)])
+    crash_s = isolated.deadline_s + (random.randint(2, 4) if is_legacy else random.randint(1, 5))
     elected_s = crash_s + random.randint(2, 3)
     if not crashed.silent_s < crash_s < crashed.deadline_s - 1:
         raise UnsuitableError("the leader must crash while lease 2 runs out")
@@ -102,6 +107,8 @@ def _holder(random: Random, ttl_s: int, keys: int, gaps_s: list[int]) -> Holder:
 def _run(timeline: Timeline) -> tuple[dict[int, int], int]:
     """Return the second in which each lease expires, and the final revision."""
     server, holders = Server(), {1: timeline.isolated, 2: timeline.crashed}
+    for lease, keys in enumerate(timeline.other_keys, 3):
+        holders[lease] = Holder(OTHER_TTL_S, keys, (), 0)
     for lease, holder in holders.items():
         server.lessor.grant(lease, holder.ttl_s, now_ms=0)
         for key in range(holder.keys):
@@ -244,13 +251,11 @@ def _expiry(random: Random, holder: Holder, expired_s: int) -> Question:
         (holder.silent_s + ttl_s, unnoticed),
         (ttl_s * (1 + len(holder.renewals_s)), added),
     ]
-    return number_question(
-        random,
-        "expiry",
-        Words("When does etcd delete the keys of lease 1?", "etcd 在什么时候删除租约 1 的键？"),
-        right=_at(expired_s, rule),
-        wrong=[_at(time_s, sentences(why, rule)) for time_s, why in mistakes],
-    )
+    text = Words("When does etcd delete the keys of lease 1?", "etcd 在什么时候删除租约 1 的键？")
+    wrong = [_at(time_s, sentences(why, rule)) for time_s, why in mistakes]
+    trap = holder.silent_s + ttl_s
+    right = _at(expired_s, rule)
+    return number_question(random, "expiry", text, right=right, wrong=wrong, trap=trap)
 
 
 def _new_leader(random: Random, timeline: Timeline, expired_s: int) -> Question:
@@ -275,16 +280,12 @@ def _new_leader(random: Random, timeline: Timeline, expired_s: int) -> Question:
         (elected_s + left_s + ELECTION_TIMEOUT_S, forgotten),
         (expired_s + left_s, forgotten),
     ]
-    return number_question(
-        random,
-        "new-leader",
-        Words("When does etcd delete the keys of lease 2?", "etcd 在什么时候删除租约 2 的键？"),
-        right=_at(expired_s, rule),
-        wrong=[
-            *(_at(time_s, sentences(why, rule)) for time_s, why in mistakes),
-            Choice(Words("never", "永不删除"), sentences(stored, rule), math.inf),
-        ],
-    )
+    text = Words("When does etcd delete the keys of lease 2?", "etcd 在什么时候删除租约 2 的键？")
+    wrong = [_at(time_s, sentences(why, rule)) for time_s, why in mistakes]
+    wrong.append(Choice(Words("never", "永不删除"), sentences(stored, rule), math.inf))
+    trap = holder.deadline_s
+    right = _at(expired_s, rule)
+    return number_question(random, "new-leader", text, right=right, wrong=wrong, trap=trap)
 
 
 def _lasting(seconds: int, reason: Words) -> Choice:
@@ -316,11 +317,9 @@ def _overlap(random: Random, timeline: Timeline, expired_s: int) -> Question:
 
 def _wrong_overlaps(timeline: Timeline, rule: Words) -> Iterator[Choice]:
     holder = timeline.isolated
+    late_s = holder.silent_s + holder.ttl_s
     starts = (
-        (
-            holder.silent_s + holder.ttl_s,
-            Words("one TTL after c1 is cut off", "断开后再过一个 TTL"),
-        ),
+        (late_s, Words("one TTL after c1 is cut off", "断开后再过一个 TTL")),
         (holder.silent_s, Words("when c1 is cut off", "c1 断开的时刻")),
         (holder.renewals_s[-1], Words("the time of the last KeepAlive", "最后一次续约的时刻")),
         (holder.ttl_s, Words("one TTL after the grant", "发放后再过一个 TTL")),
@@ -334,7 +333,12 @@ def _wrong_overlaps(timeline: Timeline, rule: Words) -> Iterator[Choice]:
 
 
 def _final_revision(random: Random, timeline: Timeline, revision: int) -> Question:
-    start, holders = timeline.start, (timeline.isolated, timeline.crashed)
+    start = timeline.start
+    holders = (timeline.isolated, timeline.crashed)
+    by_key = start + sum(holder.keys for holder in holders) + sum(timeline.other_keys)
+    text = Words(
+        f"What is the store's revision at {END_S} s?", f"第 {END_S} 秒时，存储的版本号是多少？"
+    )
     rule = Words(
         f"Both leases expire, and each expiry deletes all its keys in one revision: {start} + 2 ="
         f" {revision}.",
@@ -344,11 +348,11 @@ def _final_revision(random: Random, timeline: Timeline, revision: int) -> Questi
         start: Words(
             "An expiry changes the store, like any delete.", "到期和普通的删除一样会修改存储。"
         ),
-        start + 1: Words(
+        revision - 1: Words(
             "Lease 2 expires under the new leader.", "租约 2 在新领导者任内照样会到期。"
         ),
         revision + 1: Words("An election creates no revision.", "选举不产生版本号。"),
-        start + sum(holder.keys for holder in holders): Words(
+        by_key: Words(
             "Revisions count changes of the store, not keys.",
             "版本号统计的是存储的修改次数，而不是键的个数。",
         ),
@@ -356,16 +360,27 @@ def _final_revision(random: Random, timeline: Timeline, revision: int) -> Questi
             "A KeepAlive creates no revision.", "KeepAlive 不产生版本号。"
         ),
     }
-    return number_question(
-        random,
-        "final-revision",
-        Words(
-            f"What is the store's revision at {END_S} s?", f"第 {END_S} 秒时，存储的版本号是多少？"
-        ),
-        right=Choice(str(revision), rule, revision),
-        wrong=[
-            Choice(str(number), sentences(why, rule), number) for number, why in mistakes.items()
-        ],
+    if timeline.other_keys:
+        text = sentences(_other_leases(timeline), text)
+        total = f"{start} + {revision - start} = {revision}"
+        rule = Words(
+            f"All leases expire. Each one that has keys deletes them in one revision: {total}.",
+            f"所有租约都会到期，每份绑定了键的租约在同一个版本号里删除它的所有键：{total}。",
+        )
+        empty = Words("A lease without keys deletes nothing.", "没有键的租约不会删除任何内容。")
+        mistakes.setdefault(revision + timeline.other_keys.count(0), empty)
+    right = Choice(str(revision), rule, revision)
+    wrong = [Choice(str(number), sentences(why, rule), number) for number, why in mistakes.items()]
+    return number_question(random, "final-revision", text, right=right, wrong=wrong, trap=by_key)
+
+
+def _other_leases(timeline: Timeline) -> Words:
+    keys = listed(map(str, timeline.other_keys))
+    return Words(
+        f"Suppose that at revision {timeline.start}, five more leases (TTL {OTHER_TTL_S} s) already"
+        f" exist, with {keys.en} keys. They are never renewed.",
+        f"假设版本号为 {timeline.start} 时还存在另外五份租约（TTL 为 {OTHER_TTL_S} 秒），"
+        f"分别绑定了 {keys.zh} 个键，并且从不续约。",
     )
 
 

@@ -8,7 +8,7 @@ from __future__ import annotations
 
 from collections.abc import Iterable
 from functools import cache
-from itertools import accumulate
+from itertools import accumulate, combinations
 from random import Random
 
 from k8sedu.kube.scheduler import builders
@@ -19,6 +19,7 @@ from k8sedu.kube.scheduler.framework.runtime import Framework
 from k8sedu.kube.scheduler.preemption.evaluator import Preemption
 from k8sedu.kube.scheduler.preemption.victims import Candidate, priority_of
 from k8sedu.language import Words, sentences
+from k8sedu.quiz.balance import add_distractors
 from k8sedu.quiz.model import Choice, Question, Topic, Variant, question
 from k8sedu.quiz.topics.distractors import listed, names_choice
 from k8sedu.quiz.topics.placement_cluster import (
@@ -32,10 +33,12 @@ from k8sedu.quiz.topics.placement_cluster import (
     random_site,
 )
 
+FEWEST = Words("Priority matters more than the number of victims.", "优先级比牺牲者的数量更重要。")
 
-def draw(random: Random) -> Variant:
+
+def draw(random: Random, *, is_legacy: bool = False) -> Variant:
     """Return a variant."""
-    site = random_site(random)
+    site = random_site(random, is_legacy=is_legacy)
     cluster = cluster_of(site.hosts)
     decision = Framework(_profile(), cluster).schedule(builders.pod("web", cpu=str(site.web_cpu)))
     urgent = builders.pod("urgent", cpu=str(site.urgent_cpu), priority=site.priority)
@@ -106,7 +109,9 @@ def _feasible(site: Site, decision: Decision) -> Question:
         names_choice(by_use, both),
     ]
     text = Words("Which nodes pass the filters for `web`?", "对 `web` 而言，哪些节点能通过过滤？")
-    return question("feasible", text, right=names_choice(decision.feasible, both), wrong=wrong)
+    asked = question("feasible", text, right=names_choice(decision.feasible, both), wrong=wrong)
+    pairs = combinations((host.name for host in site.hosts), 2)
+    return add_distractors(asked, wrong, (names_choice(pair, both) for pair in pairs))
 
 
 def _node_question(kind: str, text: Words, answer: str, reasons: dict[str, Words]) -> Question:
@@ -146,20 +151,15 @@ def _nominated(site: Site, preemption: Preemption, candidates: dict[str, Candida
         f" {overview.en}.",
         f"调度器比较各节点牺牲者中的最高优先级，取最低的一个：{overview.zh}。",
     )
-    fewest = Words(
-        "Priority matters more than the number of victims.", "优先级比牺牲者的数量更重要。"
-    )
+    worst = max(highest, key=highest.__getitem__)
     too_small = Words(
-        f"Evicting only the lowest-priority Pod on {site.idle.name} would not free enough cores.",
-        f"只驱逐 {site.idle.name} 上优先级最低的 Pod，腾出的核不够。",
+        f"Evicting only the lowest-priority Pod on {worst} would not free enough cores.",
+        f"只驱逐 {worst} 上优先级最低的 Pod，腾出的核不够。",
     )
     stays = Words("Evicting Pods does not remove a taint.", "驱逐 Pod 并不能去掉污点。")
-    reasons = {
-        site.busy.name: sentences(fewest, rule),
-        site.large.name: sentences(fewest, rule),
-        site.idle.name: sentences(too_small, rule),
-        site.tainted.name: sentences(_repelled(site, "urgent"), stays),
-    }
+    reasons = {host.name: sentences(FEWEST, rule) for host in (site.busy, site.large, site.idle)}
+    reasons[site.tainted.name] = sentences(_repelled(site, "urgent"), stays)
+    reasons[worst] = sentences(too_small, rule)
     reasons[winner] = sentences(rule, _repelled(site, "urgent"))
     text = Words(
         "`urgent` fits on no node. On which node does the scheduler preempt Pods to make room?",
@@ -185,18 +185,17 @@ def _victims(random: Random, site: Site, candidate: Candidate) -> Question:
         f"只要还能给 `urgent` 留下 {site.urgent_cpu} 核就保留。这样保留下来的是 {spared.zh}。",
     )
     mistakes = _wrong_victims(host, rising, site.urgent_cpu - host.free)
-    random.shuffle(mistakes)
+    wrong = [names_choice(_names(pods), sentences(why, rule)) for pods, why in mistakes]
+    shuffled = list(wrong)
+    random.shuffle(shuffled)
     text = Words(
         f"Suppose that `urgent` has a `nodeSelector` that matches only {host.name}. Which Pods are"
         " evicted?",
         f"假设 `urgent` 的 `nodeSelector` 只匹配 {host.name}，哪些 Pod 会被驱逐？",
     )
-    return question(
-        "victims",
-        text,
-        right=names_choice(_names(pod for pod in rising if pod.name in evicted), rule),
-        wrong=[names_choice(_names(pods), sentences(why, rule)) for pods, why in mistakes],
-    )
+    right = names_choice(_names(pod for pod in rising if pod.name in evicted), rule)
+    slips = (names_choice(names, rule) for names in combinations(_names(rising), len(evicted)))
+    return add_distractors(question("victims", text, right=right, wrong=shuffled), wrong, slips)
 
 
 def _wrong_victims(
@@ -206,9 +205,6 @@ def _wrong_victims(
     enough = 1 + sum(freed < lacking for freed in accumulate(pod.cpu for pod in rising))
     freed = rising[0].cpu + rising[1].cpu
     needless = Words("That evicts more Pods than necessary.", "这样驱逐的 Pod 比需要的多。")
-    fewest = Words(
-        "Priority matters more than the number of victims.", "优先级比牺牲者的数量更重要。"
-    )
     short = Words(
         f"That frees {freed} cores, but `urgent` needs {lacking} more than {host.name} has left.",
         f"这样只能腾出 {freed} 核，而 `urgent` 在 {host.name} 上还缺 {lacking} 核。",
@@ -216,7 +212,7 @@ def _wrong_victims(
     return [
         (rising[:enough], needless),
         (rising, needless),
-        ([max(rising, key=lambda pod: pod.cpu)], fewest),
+        ([max(rising, key=lambda pod: pod.cpu)], FEWEST),
         (rising[:2], short),
     ]
 

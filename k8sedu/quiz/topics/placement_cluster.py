@@ -4,7 +4,7 @@
 |---|---|---|
 | idle | hardly used, but fully requested | has four Pods to choose victims from |
 | tainted | would have the best score | has the cheapest victim |
-| busy | heavily used, but has the largest share left | two low victims, or a single higher one |
+| busy | busier, but has the largest share left | two victims, or a single one that loses |
 | large | has the most cores left | the other of these two |
 
 Left out: memory, which would double the arithmetic and add no idea.
@@ -30,6 +30,9 @@ CROWDS = ((4, 2, 1), (5, 1, 1), (4, 1, 2), (3, 3, 1), (3, 3, 2), (4, 3, 1), (5, 
 """Requests of the idle node's three lowest Pods, from the highest priority down. Two of them free
 the 6 cores that `urgent` lacks there, but the two lowest do not.
 """
+PAIRS = ((4, 2, 1), (3, 3, 2), (3, 3, 1), (5, 2, 1), (4, 3, 2), (5, 1, 1))
+SINGLES = ((6, 1, 1), (6, 2, 1), (6, 1, 2))
+"""The `CROWDS` of generator 2: the first Pod is evicted with the second, the third, or alone."""
 LEFT, CARD, ROW = 186, 101, 62
 
 
@@ -73,11 +76,18 @@ class Site(NamedTuple):
         return sorted((self.idle, self.tainted, self.busy, self.large))
 
 
-def random_site(random: Random) -> Site:
+def random_site(random: Random, *, is_legacy: bool = False) -> Site:
     """Return a cluster with random names, requests and priorities."""
     web, top = random.randint(1, 3), random.randrange(200, 700, 100)
     levels = sorted(random.sample(range(10, 200, 10), 7))
-    crowd = random.choice(CROWDS)
+    crowd = random.choice(CROWDS if is_legacy else PAIRS + SINGLES)
+    if not is_legacy and crowd in PAIRS and random.choice((True, False)):
+        # The idle node trades priorities with the other node with two victims, and so wins.
+        levels = [levels[rank] for rank in (1, 0, 2, 5, 4, 3, 6)]
+    # None, one or both of these priorities are below all those on the node that wins.
+    middle = levels[2] - 5
+    lows = ((5, 0), (5, middle), (middle, middle))
+    spared, cheap = (top + 100, 0) if is_legacy else random.choice(lows)
     lowest = list(zip(crowd, (levels[5], levels[2], levels[0]), strict=True))
     small, big = random.choice((10, 12)), random.choice((24, 32))
     names = iter(random.sample(list(POD_NAMES), 4))
@@ -90,12 +100,23 @@ def random_site(random: Random) -> Site:
         return Host(name, cpu, used, tuple(named))
 
     def victims(lacking: int, *, are_two: bool) -> list[tuple[int, int]]:
-        """Return Pods that must all go, beside one that `urgent` cannot preempt."""
+        """Return two Pods, of which both or only the first must be evicted."""
         if are_two:
             return [(lacking - 1, levels[1]), (1, levels[3])]
-        return [(lacking, levels[4]), (1, top + 100)]
+        return [(lacking, levels[4]), (1, spared)]
 
     on_busy = random.choice((True, False))
+    if not is_legacy:
+        # The busy node gets `web`, so none, one or two of the other nodes are smaller.
+        smaller = random.sample(("idle", "tainted"), random.randint(0, 2))
+        cpu = 18 if "idle" in smaller else random.choice((32, 72, 96))
+        idle = host(cpu, random.randint(2, cpu // 3), web - 1, lowest, levels[6])
+        cpu, free = (web + 6, web + 1) if "tainted" in smaller else (32, web + 4)
+        tainted = host(cpu, random.randint(cpu // 2, cpu - web), free, [(4, cheap)], top)
+        busy = host(2 * small, random.randint(11, 20), web + 2, victims(3, are_two=on_busy), top)
+        used = 2 * big - random.randint(0, 16)
+        large = host(2 * big, used, web + 3, victims(2, are_two=not on_busy), top)
+        return Site(web, web + 5, top, idle, tainted._replace(is_tainted=True), busy, large)
     return Site(
         web,
         web + 5,
@@ -160,10 +181,8 @@ def _shapes(site: Site) -> Iterator[Shape]:
 
 def description(site: Site) -> Words:
     """Return everything that the figure shows, in words."""
-    english, chinese = (
-        ["Each Pod is given with its request and priority."],
-        ["括号内是 Pod 的请求和优先级。"],
-    )
+    english = ["Each Pod is given with its request and priority."]
+    chinese = ["括号内是 Pod 的请求和优先级。"]
     for host in site.hosts:
         taint = Words(f", taint {TAINT}", f"，污点 {TAINT}") if host.is_tainted else Words("", "")
         pods = ", ".join(f"{pod.name} ({cores(pod.cpu).en}, {pod.priority})" for pod in host.pods)

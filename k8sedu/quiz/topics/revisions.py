@@ -1,12 +1,13 @@
-"""Revisions and reads of the past: eleven requests to etcd, and what its store then answers.
+"""Revisions and reads of the past: twelve requests to etcd, and what its store then answers.
 
-Every variant has the same requests in another order, and so the same traps: a read, a delete that
+Every variant has its own mix of requests, but the same traps: a read, a delete that
 finds nothing, a put of the same value, a key that is deleted and created again, and an election.
 """
 
 from __future__ import annotations
 
 from collections.abc import Iterator
+from itertools import product
 from random import Random
 from typing import NamedTuple
 
@@ -14,15 +15,17 @@ from k8sedu.etcd.api import KeyValue
 from k8sedu.etcd.commands import parse
 from k8sedu.etcd.etcdserver.server import Server
 from k8sedu.etcd.store.mvcc import Store
-from k8sedu.language import Words, sentences
+from k8sedu.language import Words, plural, sentences
+from k8sedu.quiz.balance import add_distractors
 from k8sedu.quiz.model import Choice, Question, Topic, UnsuitableError, Variant, question
-from k8sedu.quiz.topics.distractors import number_question
+from k8sedu.quiz.topics.distractors import count_question, listed, number_question, pair_choice
 from k8sedu.quiz.topics.givens import box, figure_of, heading
 from k8sedu.stage.shapes import Label, Line, Shape
 from k8sedu.stage.text_styles import body_text
 
 KEYS = ("/app", "/db", "/dns", "/job", "/log", "/web")
 VALUES = ("blue", "gold", "gray", "jade", "lime", "mint", "navy", "pink", "plum", "rose", "teal")
+REQUESTS = 12
 LEFT, COLUMN, TOP, LANE = 68, 47, 48, 52
 
 
@@ -76,16 +79,16 @@ class Run(NamedTuple):
         return found
 
 
-def draw(random: Random) -> Variant:
+def draw(random: Random, *, is_legacy: bool = False) -> Variant:
     """Return a variant."""
-    history = _history(random)
+    history = _history(random, is_legacy=is_legacy)
     run = _run(history)
     # Compaction comes last, because it removes records that the other questions read.
     questions = (
         _final_revision(random, history, run),
         _past_read(random, history, run),
         _recreated_key(history, run),
-        _compaction(random, history, run),
+        (_legacy_compaction if is_legacy else _compaction)(random, history, run),
     )
     return Variant(
         situation=_situation(history),
@@ -96,20 +99,27 @@ def draw(random: Random) -> Variant:
     )
 
 
-def _history(random: Random) -> History:
+def _history(random: Random, *, is_legacy: bool) -> History:
     recreated, repeated, missing = random.sample(KEYS, 3)
-    values = random.sample(VALUES, 7)
-    first = [Request("put", recreated, value) for value in values[:5]]
-    first.insert(random.choice((2, 3)), Request("delete", recreated))
-    second = [Request("put", repeated, value) for value in (values[5], values[5], values[6])]
+    # Short histories are drawn more often, because fewer of them suit the other questions.
+    puts = 5 if is_legacy else random.choices((4, 5, 6, 7), (7, 5, 4, 4))[0]
+    *values, same, last = random.sample(VALUES, puts + 2)
+    # In alphabetical order, `balance` also evens out the right value's position in time.
+    first = [Request("put", recreated, one) for one in (values if is_legacy else sorted(values))]
+    deleted = random.choice((2, 3) if is_legacy else range(1, puts))
+    first.insert(deleted, Request("delete", recreated))
+    repeats = (same, same, last) if is_legacy else (same, same)
+    second = [Request("put", repeated, value) for value in repeats]
     turns = random.sample([first] * len(first) + [second] * len(second), len(first) + len(second))
     requests = [queue.pop(0) for queue in turns]
     # These two come early, so that they matter for the questions about the past, too.
     for idle in (Request("get", requests[0].key), Request("delete", missing)):
         requests.insert(random.randint(1, 3), idle)
-    return History(
-        random.randint(20, 80), tuple(requests), random.randint(3, 8), recreated, repeated
-    )
+    while not is_legacy and len(requests) < REQUESTS:
+        idle = Request("get", random.choice((recreated, repeated, missing)))
+        requests.insert(random.randint(1, len(requests)), idle)
+    start = random.randint(20, 80)
+    return History(start, tuple(requests), random.randint(3, 8), recreated, repeated)
 
 
 def _run(history: History) -> Run:
@@ -149,20 +159,21 @@ def _description(history: History) -> Words:
 
 def _shapes(history: History) -> Iterator[Shape]:
     keys = sorted({request.key for request in history.requests})
+    column = min(COLUMN, 520 // len(history.requests))
     yield body_text("order", 4, TOP - 14, Words("request", "请求"))
     for lane, key in enumerate(keys):
         y = TOP + LANE * lane + 21
         yield from heading(f"key/{lane}", 4, y, [key])
-        yield Line(f"lane/{lane}", LEFT - 16, y, LEFT + COLUMN * len(history.requests), y)
+        yield Line(f"lane/{lane}", LEFT - 16, y, LEFT + column * len(history.requests), y)
     for place, request in enumerate(history.requests):
-        x, y = LEFT + COLUMN * place, TOP + LANE * keys.index(request.key)
-        yield Label(f"number/{place}", x + COLUMN / 2, TOP - 14, str(place + 1))
+        x, y = LEFT + column * place, TOP + LANE * keys.index(request.key)
+        yield Label(f"number/{place}", x + column / 2, TOP - 14, str(place + 1))
         if request.verb == "put":
-            yield from box(f"request/{place}", x + 3, y, COLUMN - 6, ["put", request.value])
+            yield from box(f"request/{place}", x + 3, y, column - 6, ["put", request.value])
         else:
             verb = request.verb.replace("delete", "del")
-            yield from box(f"request/{place}", x + 3, y + 8.5, COLUMN - 6, [verb])
-    x = LEFT + COLUMN * history.election
+            yield from box(f"request/{place}", x + 3, y + 8.5, column - 6, [verb])
+    x = LEFT + column * history.election
     yield Line("election", x, 22, x, TOP + 3 * LANE - 4, stroke="ink", dashed=True)
     yield Label("election/name", x, 11, Words("new leader", "新的领导者"))
 
@@ -197,16 +208,15 @@ def _final_revision(random: Random, history: History, run: Run) -> Question:
         last + 2: idle,
         last + 3: sentences(idle, election),
     }
-    return number_question(
-        random,
-        "final-revision",
-        Words(
-            "What is the store's revision after the last request?",
-            "最后一个请求完成后，存储的版本号是多少？",
-        ),
-        right=Choice(str(last), sentences(changes, idle, election), last),
-        wrong=[Choice(str(number), reason, number) for number, reason in mistakes.items()],
+    trap = history.start + len(history.requests)
+    mistakes[trap] = idle
+    text = Words(
+        "What is the store's revision after the last request?",
+        "最后一个请求完成后，存储的版本号是多少？",
     )
+    right = Choice(str(last), sentences(changes, idle, election), last)
+    wrong = [Choice(str(number), reason, number) for number, reason in mistakes.items()]
+    return number_question(random, "final-revision", text, right=right, wrong=wrong, trap=trap)
 
 
 def _past_read(random: Random, history: History, run: Run) -> Question:
@@ -236,7 +246,8 @@ def _past_read(random: Random, history: History, run: Run) -> Question:
         f"After the last request, the client reads `{key}` at revision {at}. What does it get?",
         f"最后一个请求完成后，客户端读取 `{key}` 在版本号 {at} 时的值，会得到什么？",
     )
-    return question("past-read", text, right=Choice(f"`{value}`", rule, value), wrong=wrong)
+    asked = question("past-read", text, right=Choice(f"`{value}`", rule, value), wrong=wrong)
+    return add_distractors(asked, [one for one in wrong if one.value != value])
 
 
 def _other_value(value: str, revision: int, rule: Words) -> Choice:
@@ -255,7 +266,7 @@ def _recreated_key(history: History, run: Run) -> Question:
         f"`{key}` 曾被删除，版本号 {created} 的 put 重新创建了它。",
     )
     counted = Words(
-        f"`version` counts only the {version} puts since the deletion.",
+        f"`version` counts only the {plural(version, 'put')} since the deletion.",
         f"`version` 只统计删除之后的 {version} 次 put。",
     )
     text = Words(
@@ -263,20 +274,45 @@ def _recreated_key(history: History, run: Run) -> Question:
         f"最后一个请求完成后，`{key}` 的 `create_revision` 和 `version` 分别是多少？",
     )
     wrong = [
-        _pair(changes[0], puts, sentences(again, counted)),
-        _pair(changes[0], version, again),
-        _pair(created, puts, counted),
+        pair_choice(changes[0], puts, sentences(again, counted)),
+        pair_choice(changes[0], version, again),
+        pair_choice(created, puts, counted),
     ]
-    right = _pair(created, version, sentences(again, counted))
-    return question("recreated-key", text, right=right, wrong=wrong)
-
-
-def _pair(created: int, version: int, reason: Words) -> Choice:
-    text = Words(f"{created} and {version}", f"{created} 和 {version}")
-    return Choice(text, reason, (created, version))
+    right = pair_choice(created, version, sentences(again, counted))
+    near = product(range(created - 1, created + 3), range(max(version - 2, 0), version + 2))
+    slips = (pair_choice(*pair, right.reason) for pair in near)
+    return add_distractors(question("recreated-key", text, right=right, wrong=wrong), wrong, slips)
 
 
 def _compaction(random: Random, history: History, run: Run) -> Question:
+    puts = [revision for revision, request in run.writes.items() if request.value]
+    at = random.choice(puts[2:-1])
+    run.store.compact(at)
+    reads = product((history.recreated, history.repeated), range(at, run.store.revision + 1))
+    records = (run.store.get(key, revision=revision) for key, revision in reads)
+    kept = sorted({record.mod_revision for record in records if record is not None})
+    numbers = listed(map(str, kept))
+    rule = Words(
+        f"Compaction keeps what reads at revision {at} or later need: the puts at {numbers.en}.",
+        f"压缩会保留读取版本号 {at} 及之后的状态所需的记录，即版本号 {numbers.zh} 的 put。",
+    )
+    older = Words("An older record stays if it was still current.", "当时仍然有效的旧记录会保留。")
+    newer = Words("Compaction keeps more than the latest values.", "压缩并非只保留最新的值。")
+    gone = Words("Compaction discards superseded records.", "压缩会丢弃已被取代的记录。")
+    mistakes = [(sum(revision >= at for revision in puts), older), (2, newer), (len(puts), gone)]
+    text = Words(
+        "Each put creates a record. After the last request, the client compacts the history at"
+        f" revision {at}. How many of these records can still be read, at one revision or another?",
+        f"每次 put 都产生一条记录。最后一个请求完成后，客户端在版本号 {at} 处压缩历史。"
+        "这些记录中，还有多少条能在某个版本号下读到？",
+    )
+    wrong = [Choice(str(count), sentences(why, rule), count) for count, why in mistakes]
+    right = Choice(str(len(kept)), rule, len(kept))
+    wrong.append(Choice(str(len(kept) + 1), sentences(gone, rule), len(kept) + 1))
+    return count_question(random, "compaction", text, right, wrong)
+
+
+def _legacy_compaction(random: Random, history: History, run: Run) -> Question:
     key = history.repeated
     _, written, rewritten = run.revisions(key)
     if rewritten - written < 2:

@@ -1,11 +1,12 @@
 """Rolling updates: the two limits, how far an update gets, and what a rollback does to the history.
 
-Neither percentage is a whole number of Pods, so every variant needs both rounding rules.
+In every variant, rounding to the nearest number of Pods gets both limits wrong.
 """
 
 from __future__ import annotations
 
 from collections.abc import Iterator
+from itertools import combinations, product
 from random import Random
 from typing import NamedTuple
 
@@ -19,6 +20,7 @@ from k8sedu.kube.controllers.deployments.rolling_arithmetic import (
     first_wave,
 )
 from k8sedu.language import Words
+from k8sedu.quiz.balance import add_distractors
 from k8sedu.quiz.model import (
     FIGURE_WIDTH,
     Choice,
@@ -26,10 +28,10 @@ from k8sedu.quiz.model import (
     Topic,
     UnsuitableError,
     Variant,
-    around,
     question,
 )
-from k8sedu.stage.scene import Scene
+from k8sedu.quiz.topics.distractors import count_question, number_choice
+from k8sedu.quiz.topics.givens import figure_of
 from k8sedu.stage.shapes import Icon, Line, Rect, Shape
 from k8sedu.stage.text_styles import body_text
 
@@ -75,9 +77,9 @@ class Rollout(NamedTuple):
         return first_wave(spec, Sizes(self.replicas, 0), ready=ready)
 
 
-def draw(random: Random) -> Variant:
+def draw(random: Random, *, is_legacy: bool = False) -> Variant:
     """Return a Deployment that is about to be updated, with four questions."""
-    facts = _rollout(random)
+    facts = _rollout(random, is_legacy=is_legacy)
     name, count = facts.name, facts.replicas
     old, new = facts.image(facts.history[-1]), facts.image(facts.newest)
     return Variant(
@@ -92,7 +94,7 @@ def draw(random: Random) -> Variant:
             f"replicas: {count}\nstrategy:\n  rollingUpdate: {{maxSurge: {facts.surge_percent}%,"
             f" maxUnavailable: {facts.unavailable_percent}%}}"
         ),
-        figure=Scene(shapes=tuple(_shapes(facts)), width=FIGURE_WIDTH, height=132, card_width=0),
+        figure=figure_of(_shapes(facts), 132),
         description=_description(facts),
         questions=(
             _limits(facts, random),
@@ -104,11 +106,13 @@ def draw(random: Random) -> Variant:
     )
 
 
-def _rollout(random: Random) -> Rollout:
+def _rollout(random: Random, *, is_legacy: bool) -> Rollout:
     replicas = random.randint(9, 18)
     surge, unavailable = random.sample(PERCENTS, 2)
     if not (replicas * surge % 100 and replicas * unavailable % 100):
         raise UnsuitableError("a limit needs no rounding")
+    if not is_legacy and not replicas * surge % 100 < 50 < replicas * unavailable % 100:
+        raise UnsuitableError("rounding to the nearest number would work")
     # Earlier rollbacks leave gaps in a history, but never directly below the current revision.
     current = random.randint(3, 7)
     history = (random.randint(1, current - 2), current - 1, current)
@@ -138,45 +142,41 @@ def _unavailable(facts: Rollout) -> Words:
     )
 
 
-def _number(value: int, en: str, zh: str) -> Choice:
-    return Choice(str(value), Words(en, zh), value)
-
-
 def _limits(facts: Rollout, random: Random) -> Question:
-    """Combine two upper and two lower limits, so that no number stands out among the choices."""
+    """Ask for both limits. The trap rounds both the wrong way."""
     count, up, down = facts.replicas, _surge(facts), _unavailable(facts)
     waiting = facts.sizes(ready=0)
     most, least = sum(waiting), waiting.old
-    too_many = _number(
+    too_many = number_choice(
         most + facts.bounds.unavailable,
         f"Only `maxSurge` allows extra Pods, so the limit is {most}.",
         f"只有 `maxSurge` 允许额外的 Pod，所以上限是 {most}。",
     )
-    too_safe = _number(
+    too_safe = number_choice(
         count,
         f"A rolling update may reduce capacity: {down.en}.",
         f"滚动更新期间可用的 Pod 可以减少：{down.zh}。",
     )
-    upper = random.choice([_number(most - 1, f"{up.en}.", f"{up.zh}。"), too_many])
-    lower = random.choice([_number(least - 1, f"{down.en}.", f"{down.zh}。"), too_safe])
+    upper = random.choice([number_choice(most - 1, f"{up.en}.", f"{up.zh}。"), too_many])
+    lower = random.choice([number_choice(least - 1, f"{down.en}.", f"{down.zh}。"), too_safe])
     both = Words(f"{upper.reason.en} {lower.reason.en}", upper.reason.zh + lower.reason.zh)
     why = Words(
         f"{up.en}, and {down.en}. Both are relative to the {count} desired replicas.",
         f"{up.zh}；{down.zh}。两者都以期望的 {count} 个副本为基准。",
     )
-    return question(
-        "limits",
-        Words(
-            "Which limits does the Deployment controller enforce during the update?",
-            "更新期间，Deployment 控制器遵守的上限和下限是什么？",
-        ),
-        right=_pair(most, least, why),
-        wrong=[
-            _pair(upper.value, least, upper.reason),
-            _pair(most, lower.value, lower.reason),
-            _pair(upper.value, lower.value, both),
-        ],
+    text = Words(
+        "Which limits does the Deployment controller enforce during the update?",
+        "更新期间，Deployment 控制器遵守的上限和下限是什么？",
     )
+    wrong = [
+        _pair(upper.value, least, upper.reason),
+        _pair(most, lower.value, lower.reason),
+        _pair(upper.value, lower.value, both),
+    ]
+    asked = question("limits", text, right=_pair(most, least, why), wrong=wrong)
+    near = product(range(most - 2, most + 3), range(least - 2, least + 3))
+    slips = (_pair(high, low, why) for high, low in near if low <= count <= high)
+    return add_distractors(asked, [_pair(most - 1, least - 1, why), *wrong], slips)
 
 
 def _pair(most: int, least: int, reason: Words) -> Choice:
@@ -190,7 +190,7 @@ def _pair(most: int, least: int, reason: Words) -> Choice:
 def _progress(facts: Rollout, random: Random) -> Question:
     count, ready, down = facts.replicas, facts.ready, _unavailable(facts)
     old, least = facts.sizes(ready=ready).old, count - facts.bounds.unavailable
-    right = _number(
+    right = number_choice(
         old,
         f"{down.en}, so {least} Pods must be available: the {ready} new ones and {old} old ones.",
         f"{down.zh}，所以必须有 {least} 个 Pod 可用：{ready} 个新的，加上 {old} 个旧的。",
@@ -201,35 +201,34 @@ def _progress(facts: Rollout, random: Random) -> Question:
         f"假设已有 {ready} 个新 Pod 可用，其余的新 Pod 还在启动，控制器已在允许的范围内完成扩缩。"
         "此时还剩几个旧 Pod？",
     )
-    wrong = around(random, right, _wrong_progress(facts, old))
-    return question("progress", text, right=right, wrong=wrong)
+    return count_question(random, "progress", text, right, _wrong_progress(facts, old))
 
 
 def _wrong_progress(facts: Rollout, old: int) -> Iterator[Choice]:
     count, ready, down = facts.replicas, facts.ready, _unavailable(facts)
-    yield _number(
+    yield number_choice(
         count - ready,
         f"Old Pods are not replaced one for one. Fewer than {count} may be available: {down.en}.",
         f"新旧 Pod 并不是一换一，可用的 Pod 可以少于 {count} 个：{down.zh}。",
     )
-    yield _number(
+    yield number_choice(
         old + ready,
         f"The {ready} available new Pods count toward the minimum, so fewer old Pods are needed.",
         f"{ready} 个可用的新 Pod 也计入下限，所以不需要这么多旧 Pod。",
     )
-    yield _number(
+    yield number_choice(
         count,
         "The old ReplicaSet shrinks step by step. It does not wait until all new Pods are ready.",
         "旧的 ReplicaSet 会逐步缩容，不会等到新 Pod 全部就绪。",
     )
-    yield _number(old - 1, f"That is one too few: {down.en}.", f"少了一个：{down.zh}。")
-    yield _number(
+    yield number_choice(old - 1, f"That is one too few: {down.en}.", f"少了一个：{down.zh}。")
+    yield number_choice(
         0,
         "Only the strategy `Recreate` removes all old Pods before the new ones are ready.",
         "只有 `Recreate` 策略才会在新 Pod 就绪之前移除全部旧 Pod。",
     )
     if (left := old + ready - facts.sizes(ready=0).new) > 0:
-        yield _number(
+        yield number_choice(
             left,
             "A Pod that is still starting is not available, so it cannot replace an old Pod yet.",
             "还在启动的 Pod 不可用，所以还不能顶替旧 Pod。",
@@ -239,7 +238,7 @@ def _wrong_progress(facts: Rollout, old: int) -> Iterator[Choice]:
 def _stall(facts: Rollout, random: Random) -> Question:
     image, (old, new) = facts.image(facts.newest), facts.sizes(ready=0)
     up, down = _surge(facts), _unavailable(facts)
-    right = _number(
+    right = number_choice(
         new,
         f"{down.en}, so {old} old Pods stay. {up.en}, so {old + new} Pods may exist. The update"
         f" stalls with {new} new ones.",
@@ -251,41 +250,41 @@ def _stall(facts: Rollout, random: Random) -> Question:
         " after the update began?",
         f"假设 `{image}` Pod 始终无法就绪。更新开始一小时后，有几个 `{image}` Pod？",
     )
-    wrong = around(random, right, _wrong_stall(facts))
-    return question("stall", text, right=right, wrong=wrong)
+    return count_question(
+        random, "stall", text, right, _wrong_stall(facts), trap=facts.bounds.surge
+    )
 
 
 def _wrong_stall(facts: Rollout) -> Iterator[Choice]:
     (surge, unavailable), down = facts.bounds, _unavailable(facts)
-    yield _number(
+    yield number_choice(
         0,
         "A Deployment never rolls back automatically. It only reports `ProgressDeadlineExceeded`.",
         "Deployment 从不自动回滚，只会报告 `ProgressDeadlineExceeded`。",
     )
-    yield _number(
+    yield number_choice(
         surge,
         f"`maxSurge` allows that many at first, but removing old Pods makes room for more:"
         f" {down.en}.",
         f"起初 `maxSurge` 只允许这么多，但移除旧 Pod 之后又腾出了位置：{down.zh}。",
     )
-    yield _number(
+    yield number_choice(
         unavailable,
         f"That only replaces the removed Pods. Extra Pods are allowed, too: {_surge(facts).en}.",
         f"这只是顶替已移除的旧 Pod 的数量，此外还允许有额外的 Pod：{_surge(facts).zh}。",
     )
-    yield _number(
+    yield number_choice(
         facts.replicas,
         "The controller does not keep removing old Pods when the new ones fail to become ready.",
         "新 Pod 无法就绪时，控制器不会继续移除旧 Pod。",
     )
-    yield _number(
+    yield number_choice(
         facts.replicas + surge,
         "That is the limit for old and new Pods together.",
         "这是新旧 Pod 总数的上限。",
     )
-    yield _number(
-        surge + unavailable + 1, f"That is one too many: {down.en}.", f"多了一个：{down.zh}。"
-    )
+    new = surge + unavailable
+    yield number_choice(new + 1, f"That is one too many: {down.en}.", f"多了一个：{down.zh}。")
 
 
 def _rollback(facts: Rollout, random: Random) -> Question:
@@ -304,8 +303,11 @@ def _rollback(facts: Rollout, random: Random) -> Question:
         f"假设更新成功，随后你执行 `kubectl rollout undo` 并指定 `--to-revision={restored}`。"
         "`kubectl rollout history` 会列出哪些修订版本？",
     )
-    wrong = random.sample(list(_wrong_rollback(before, restored)), 3)
-    return question("rollback", text, right=right, wrong=wrong)
+    wrong = list(_wrong_rollback(before, restored))
+    asked = question("rollback", text, right=right, wrong=random.sample(wrong, 3))
+    every = (*before, after[-1])
+    slips = (_listed(kept, *right.reason) for kept in combinations(every, len(after)))
+    return add_distractors(asked, wrong, slips, trap=every)
 
 
 def _history_after(before: tuple[int, ...], restored: int) -> tuple[int, ...]:

@@ -7,6 +7,7 @@ kube-proxy writes for them, and from packets that are sent through these rules.
 from __future__ import annotations
 
 from fractions import Fraction
+from itertools import combinations
 from random import Random
 
 from k8sedu.kube.proxy.cluster import ProxyCluster
@@ -14,6 +15,7 @@ from k8sedu.kube.proxy.example_service import OUTSIDE
 from k8sedu.kube.proxy.iptables.proxier import Iptables
 from k8sedu.kube.proxy.packet import Packet, Walk
 from k8sedu.language import Words, sentences
+from k8sedu.quiz.balance import add_distractors
 from k8sedu.quiz.model import Choice, Question, Topic, UnsuitableError, Variant, question
 from k8sedu.quiz.topics.distractors import names_choice, number_question
 from k8sedu.quiz.topics.services_cluster import (
@@ -37,15 +39,20 @@ SITUATION = Words(
 )
 
 
-def draw(random: Random) -> Variant:
+def draw(random: Random, *, is_legacy: bool = False) -> Variant:
     """Return a variant."""
     network = random_network(random)
+    if not is_legacy:
+        # Neither the right address nor the right port may always be the larger or longer one.
+        ip = f"10.{random.choice((100, 250))}.0.{random.randint(2, 99)}"
+        port, target = random.sample((3000, 5000, 8000, 8080, 9090), 2)
+        service = network.service._replace(ip=ip, port=port, target_port=target)
+        network = network._replace(service=service)
     kernel = _kernel(cluster_of(network.service, network.pods), network.client.node)
     walk = kernel.route(_from_client(network), rng=random)
     # Two questions name the chosen Pod. It must be one whose role no other question asks about.
-    chosen = next(
-        (pod for pod in network.plain if walk.arrived and pod.ip == walk.arrived.destination), None
-    )
+    destination = walk.arrived.destination if walk.arrived else None
+    chosen = next((pod for pod in network.plain if pod.ip == destination), None)
     if chosen is None:
         raise UnsuitableError("the connection went to the Pod with the extra label")
     return Variant(
@@ -54,7 +61,7 @@ def draw(random: Random) -> Variant:
         description=description(network),
         questions=(
             _endpoints(network, _shares(kernel, walk)),
-            _addresses(random, network, chosen, walk),
+            _addresses(random, network, chosen, walk, is_legacy=is_legacy),
             _requests(random, network, chosen, kernel),
             _probability(random, network),
         ),
@@ -122,10 +129,14 @@ def _endpoints(network: Network, shares: dict[str, Fraction]) -> Question:
         "发往这个 Service 的新连接可能到达哪些 Pod？",
     )
     right = names_choice(served, sentences(not_ready, half, more))
-    return question("endpoints", text, right=right, wrong=wrong)
+    groups = (group for size in range(4) for group in combinations((extra, unready, partial), size))
+    slips = (names_choice((served - {extra}).union(group), right.reason) for group in groups)
+    return add_distractors(question("endpoints", text, right=right, wrong=wrong), wrong, slips)
 
 
-def _addresses(random: Random, network: Network, chosen: Member, walk: Walk) -> Question:
+def _addresses(
+    random: Random, network: Network, chosen: Member, walk: Walk, *, is_legacy: bool
+) -> Question:
     service, client, arrived = network.service, network.client, walk.arrived
     assert arrived is not None
     target = f"{arrived.destination}:{arrived.destination_port}"
@@ -138,12 +149,13 @@ def _addresses(random: Random, network: Network, chosen: Member, walk: Walk) -> 
         f"DNAT 把目的地址换成 Pod 的地址和 `targetPort`，即 {target}。",
     )
     both = sentences(translated, source_kept)
-    sources = random.sample([service.ip, node_ip(client.node)], 2)
-    untranslated = f"{random.choice((service.ip, chosen.ip))}:{service.port}"
+    source = random.sample([service.ip, node_ip(client.node)], 2)[0] if is_legacy else service.ip
+    address = random.choice((service.ip, chosen.ip)) if is_legacy else chosen.ip
+    untranslated = f"{address}:{service.port}"
     wrong = [
-        _packet(sources[0], target, source_kept),
+        _packet(source, target, source_kept),
         _packet(arrived.source, untranslated, translated),
-        _packet(sources[0], untranslated, both),
+        _packet(source, untranslated, both),
     ]
     text = Words(
         f"The Pod `client` connects to {service.ip}:{service.port}, and the rules choose"
@@ -238,11 +250,11 @@ def _probability(random: Random, network: Network) -> Question:
         f"规则按顺序尝试，直到有一条匹配。kube-proxy 在其中第 {number} 条规则里写的概率是多少？",
     )
     mistakes = _wrong_probabilities(count, number)
-    wrong = [
-        Choice(str(value), sentences(why, rule), float(value)) for value, why in mistakes.items()
-    ]
+    wrong = [Choice(str(odds), sentences(why, rule), float(odds)) for odds, why in mistakes.items()]
     right = Choice(str(probability), rule, float(probability))
-    return number_question(random, "probability", text, right=right, wrong=wrong)
+    asked = number_question(random, "probability", text, right=right, wrong=wrong)
+    slips = (Choice(f"1/{n}", rule, 1 / n) for n in range(max(left - 2, 2), left + 4))
+    return add_distractors(asked, wrong, slips, trap=1 / count)
 
 
 def _wrong_probabilities(count: int, number: int) -> dict[Fraction, Words]:

@@ -180,11 +180,8 @@ def _shapes(network: Network) -> Iterator[Shape]:
         for row, pod in enumerate(pod for pod in network.pods if pod.node == node):
             state = _state(pod)
             title = Words(f"{pod.name}, {state.en}", f"{pod.name}，{state.zh}")
-            lines: list[Text] = [
-                title,
-                pod.ip,
-                _written(pod.labels) or Words("no labels", "没有标签"),
-            ]
+            labels = _written(pod.labels) or Words("no labels", "没有标签")
+            lines: list[Text] = [title, pod.ip, labels]
             y = TOP + 29 + CARD * row
             yield from box(pod.name, x + 5, y, COLUMN - 16, lines, is_dashed=not pod.is_ready)
 

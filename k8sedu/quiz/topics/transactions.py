@@ -1,22 +1,24 @@
-"""Transactions: four of them reach etcd one after another, and two succeed.
+"""Transactions: seven of them reach etcd one after another.
 
-Every variant has the same four in another order: two sellers who compare the same revision, a lock
-on a key that does not exist, and a transaction with one true and one false condition, whose `else`
-branch writes. The store runs the very text that the student reads.
+Every variant has two sellers who compare the current revision, three who compare an older one, a
+lock on a key that does not exist, and an update with two conditions. At least one `else` branch
+writes, and at least one only reads. The store runs the very text that the student reads.
 """
 
 from __future__ import annotations
 
 from collections.abc import Iterator
+from itertools import combinations, product
 from random import Random
 from typing import NamedTuple
 
 from k8sedu.etcd.api import KeyValue, TxnResponse
 from k8sedu.etcd.commands import parse
 from k8sedu.etcd.store.mvcc import Store
-from k8sedu.language import Words, sentences
+from k8sedu.language import Words, say, sentences
+from k8sedu.quiz.balance import add_distractors
 from k8sedu.quiz.model import Choice, Question, Text, Topic, Variant, question
-from k8sedu.quiz.topics.distractors import listed, names_choice, number_question
+from k8sedu.quiz.topics.distractors import listed, names_choice, number_question, pair_choice
 from k8sedu.quiz.topics.givens import figure_of
 from k8sedu.stage.shapes import Label, Line, Rect, Shape
 
@@ -42,6 +44,7 @@ class Sale(NamedTuple):
         start: the revision before the first transaction.
         sold: the number of tickets that the first and the second seller sell.
         states: what the `then` and the `else` branch of `update` write to `/status`.
+        outdated: the sellers who compare an older revision. Generator 1 has none.
     """
 
     start: int
@@ -53,17 +56,23 @@ class Sale(NamedTuple):
     second: Transaction
     lock: Transaction
     update: Transaction
+    outdated: tuple[Transaction, ...] = ()
+
+    @property
+    def total(self) -> Words:
+        """The number of transactions, as a word."""
+        return Words("seven", "七") if self.outdated else Words("four", "四")
 
     @property
     def transactions(self) -> list[Transaction]:
         """The transactions in the order in which etcd applies them."""
-        return sorted((self.first, self.second, self.lock, self.update))
+        return sorted((self.first, self.second, self.lock, self.update, *self.outdated))
 
 
-def draw(random: Random) -> Variant:
+def draw(random: Random, *, is_legacy: bool = False) -> Variant:
     """Return a variant."""
     store = _store(random)
-    sale = _sale(random, store)
+    sale = _sale(random, store, is_legacy=is_legacy)
     responses = {
         each.name: store.txn(
             parse(f"txn if {each.conditions} then {each.then} else {each.otherwise}")
@@ -81,7 +90,7 @@ def draw(random: Random) -> Variant:
         questions=(
             _successes(sale, responses),
             _values(random, sale, store),
-            _final_revision(random, sale, store),
+            _final_revision(random, sale, store, responses),
             _shared_revision(sale, store, responses),
         ),
         facts=sale,
@@ -105,15 +114,19 @@ def _record(store: Store, key: str) -> KeyValue:
     return store.range(key).kvs[0]
 
 
-def _sale(random: Random, store: Store) -> Sale:
+def _sale(random: Random, store: Store, *, is_legacy: bool) -> Sale:
     tickets, status = _record(store, "/tickets"), _record(store, "/status")
-    one, two, lock, update = random.sample(range(1, 5), 4)
+    one, two, lock, update = random.sample(range(1, 5 if is_legacy else 8), 4)
     early, late = random.sample(range(1, 10), 2)
     old = status.value.decode()
     then, otherwise = random.sample([state for state in STATES if state != old], 2)
-    conditions = [f"value /status = {old}", f"mod /status = {status.create_revision}"]
+    waiting = 0 if is_legacy else random.randint(0, 3)
+    # Some `else` branch must write, so the update may succeed only if a seller's does.
+    seen = status.mod_revision if waiting and random.randrange(3) else status.create_revision
+    conditions = [f"value /status = {old}", f"mod /status = {seen}"]
     random.shuffle(conditions)
-    return Sale(
+    branches = (f"put /status {then}", f"put /status {otherwise}")
+    sale = Sale(
         store.revision,
         tickets,
         status,
@@ -124,13 +137,27 @@ def _sale(random: Random, store: Store) -> Sale:
         lock=Transaction(
             f"T{lock}", "mod /lock = 0", f"put /lock c{lock} and put /job c{lock}", "get /lock"
         ),
-        update=Transaction(
-            f"T{update}",
-            " and ".join(conditions),
-            f"put /status {then}",
-            f"put /status {otherwise}",
-        ),
+        update=Transaction(f"T{update}", " and ".join(conditions), *branches),
     )
+    return sale if is_legacy else _with_five_sellers(random, sale, waiting)
+
+
+def _with_five_sellers(random: Random, sale: Sale, waiting: int) -> Sale:
+    """Replace the sellers. Any but the last may win, and `waiting` losers write in `else`."""
+    numbers = [n for n in range(1, 8) if f"T{n}" not in (sale.lock.name, sale.update.name)]
+    first = numbers.pop(random.randrange(4))
+    second = random.choice([number for number in numbers if number > first])
+    writers = random.sample(numbers, waiting)
+    numbers.remove(second)
+    sold = [*sale.sold, *random.sample([n for n in range(1, 10) if n not in sale.sold], 3)]
+    older = sale.tickets._replace(mod_revision=sale.tickets.create_revision)
+    sellers = []
+    for number, count in zip((first, second, *numbers), sold, strict=True):
+        tickets = older if number in numbers else sale.tickets
+        name, seen, then, read = _seller(number, tickets, count)
+        otherwise = f"put /wait c{number}" if number in writers else read
+        sellers.append(Transaction(name, f"mod /status > 0 and {seen}", then, otherwise))
+    return sale._replace(first=sellers[0], second=sellers[1], outdated=tuple(sellers[2:]))
 
 
 def _seller(number: int, tickets: KeyValue, sold: int) -> Transaction:
@@ -139,6 +166,18 @@ def _seller(number: int, tickets: KeyValue, sold: int) -> Transaction:
 
 
 def _situation(sale: Sale) -> Words:
+    if not sale.outdated:
+        return _legacy_situation(sale)
+    return Words(
+        f"An etcd store is at revision {sale.start}. The figure shows two of its keys; the other keys"
+        " below do not exist. etcd applies the transactions in the order T1 to T7, and gets no"
+        " other request. In a condition, `mod` is the key's `mod_revision`.",
+        f"一个 etcd 存储当前的版本号（revision）是 {sale.start}。图中是其中的两个键，下面出现的其他键都不存在。"
+        "etcd 按 T1 到 T7 的顺序执行事务，此外没有任何请求。条件中的 `mod` 指键的 `mod_revision`。",
+    )
+
+
+def _legacy_situation(sale: Sale) -> Words:
     first, second, (early, late) = sale.first.name, sale.second.name, sale.sold
     return Words(
         f"An etcd store is at revision {sale.start}. The figure shows two of its keys; `/buyer`,"
@@ -177,17 +216,22 @@ def _shapes(sale: Sale) -> Iterator[Shape]:
 
 def _stale(sale: Sale) -> Words:
     first, second, seen = sale.first.name, sale.second.name, sale.tickets.mod_revision
-    return Words(
+    overtaken = Words(
         f"{first} succeeds and changes `/tickets`, so its `mod_revision` is no longer {seen} when"
         f" etcd checks {second}, and {second} fails.",
         f"{first} 成功并修改了 `/tickets`，轮到 {second} 时它的 `mod_revision` 已不再是 {seen}，"
         f"所以 {second} 失败。",
     )
+    if not sale.outdated:
+        return overtaken
+    names = listed(each.name for each in sale.outdated)
+    older = say("{n} expect an older revision and fail.", "{n} 比较旧版本号，都会失败。", n=names)
+    return sentences(overtaken, older)
 
 
 def _successes(sale: Sale, responses: dict[str, TxnResponse]) -> Question:
     second, lock = sale.second.name, sale.lock.name
-    asked = sorted((sale.first.name, second, lock))
+    asked = [each.name for each in sale.transactions if each != sale.update]
     succeeded = {name for name in asked if responses[name].succeeded}
     missing = Words(
         f"The `mod_revision` of a key that does not exist is 0, so {lock} succeeds.",
@@ -203,7 +247,9 @@ def _successes(sale: Sale, responses: dict[str, TxnResponse]) -> Question:
         names_choice(succeeded - {lock}, missing),
         names_choice((succeeded | {second}) - {lock}, both),
     ]
-    return question("successes", text, right=names_choice(succeeded, both), wrong=wrong)
+    right = names_choice(succeeded, both)
+    slips = (names_choice(pair, both) for pair in combinations(asked, 2))
+    return add_distractors(question("successes", text, right=right, wrong=wrong), wrong, slips)
 
 
 def _values(random: Random, sale: Sale, store: Store) -> Question:
@@ -220,53 +266,67 @@ def _values(random: Random, sale: Sale, store: Store) -> Question:
         f"{update} 的条件必须全部成立，但 `/status` 的 `mod_revision` 是"
         f" {sale.status.mod_revision}，所以执行的是 `else` 分支，写入 `{state}`。",
     )
+    if state == sale.states[0]:
+        branch = Words(
+            f"Both conditions of {update} hold, so its `then` branch writes `{state}`.",
+            f"{update} 的两个条件都成立，所以执行 `then` 分支，写入 `{state}`。",
+        )
+    others = [sale.states[0], sale.status.value.decode()]
+    if sale.outdated:
+        # Both wrong values come from a branch that does not run, before or after the one that does.
+        counts = {int(each.then.split()[2]): _stale(sale) for each in sale.outdated}
+        others = [each for each in sale.states if each != state]
     count = random.choice(list(counts))
-    other = random.choice((sale.states[0], sale.status.value.decode()))
+    other = random.choice(others)
     text = Words(
-        "What are the values of `/tickets` and `/status` after all four transactions?",
-        "四个事务都执行完后，`/tickets` 和 `/status` 的值分别是什么？",
+        f"What are the values of `/tickets` and `/status` after all {sale.total.en} transactions?",
+        f"{sale.total.zh}个事务都执行完后，`/tickets` 和 `/status` 的值分别是什么？",
     )
     wrong = [
-        _pair(count, state, counts[count]),
-        _pair(left, other, branch),
-        _pair(count, other, sentences(counts[count], branch)),
+        pair_choice(count, state, counts[count]),
+        pair_choice(left, other, branch),
+        pair_choice(count, other, sentences(counts[count], branch)),
     ]
-    right = _pair(left, state, sentences(_stale(sale), branch))
+    right = pair_choice(left, state, sentences(_stale(sale), branch))
     return question("values", text, right=right, wrong=wrong)
 
 
-def _pair(one: int, other: int | str, reason: Words) -> Choice:
-    shown = f"`{other}`" if isinstance(other, str) else other
-    return Choice(Words(f"{one} and {shown}", f"{one} 和 {shown}"), reason, (one, other))
-
-
-def _final_revision(random: Random, sale: Sale, store: Store) -> Question:
-    start, last, second, update = sale.start, store.revision, sale.second.name, sale.update.name
-    writers = listed(sorted((sale.first.name, sale.lock.name, update)))
+def _final_revision(
+    random: Random, sale: Sale, store: Store, responses: dict[str, TxnResponse]
+) -> Question:
+    last = store.revision
+    losers = [one for one in sale.transactions if not responses[one.name].succeeded]
+    readers = [one.name for one in losers if one.otherwise.startswith("get")]
+    writing = [one.name for one in losers if one.name not in readers]
+    writers = listed(name for name in responses if name not in readers)
     each = Words(
         f"{writers.en} write, and each creates one revision, however many keys it changes.",
         f"{writers.zh} 有写入，无论修改几个键，每个事务都产生一个版本号。",
     )
     reads = Words(
-        f"{second} fails and only reads, which creates no revision.",
-        f"{second} 失败后只执行读取，不产生版本号。",
+        f"{readers[0]} fails and only reads, which creates no revision.",
+        f"{readers[0]} 失败后只执行读取，不产生版本号。",
     )
     failed = Words(
-        f"{update} fails, but its `else` branch writes, which creates a revision, too.",
-        f"{update} 虽然失败，但它的 `else` 分支有写入，同样产生一个版本号。",
+        f"{writing[0]} fails, but its `else` branch writes, which creates a revision, too.",
+        f"{writing[0]} 虽然失败，但它的 `else` 分支有写入，同样产生一个版本号。",
     )
     # In this order: all in one revision, then one for each success, transaction, put or operation.
-    mistakes = {1: each, 2: failed, 4: reads, 5: each, 6: sentences(each, reads)}
-    return number_question(
-        random,
-        "final-revision",
-        Words(
-            "What is the store's revision after all four transactions?",
-            "四个事务都执行完后，存储的版本号是多少？",
-        ),
-        right=Choice(str(last), sentences(each, reads), last),
-        wrong=[Choice(str(start + more), why, start + more) for more, why in mistakes.items()],
+    mistakes = {
+        sale.start + 1: each,
+        last - len(writing): failed,
+        last + len(readers): reads,
+        last + 2: sentences(each, reads) if len(readers) == 2 else each,
+        last + 2 + len(readers): sentences(each, reads),
+    }
+    text = Words(
+        f"What is the store's revision after all {sale.total.en} transactions?",
+        f"{sale.total.zh}个事务都执行完后，存储的版本号是多少？",
     )
+    right = Choice(str(last), sentences(each, reads), last)
+    wrong = [Choice(str(revision), why, revision) for revision, why in mistakes.items()]
+    trap = last + len(readers)
+    return number_question(random, "final-revision", text, right=right, wrong=wrong, trap=trap)
 
 
 def _shared_revision(sale: Sale, store: Store, responses: dict[str, TxnResponse]) -> Question:
@@ -279,15 +339,20 @@ def _shared_revision(sale: Sale, store: Store, responses: dict[str, TxnResponse]
     overwritten = responses[second].header.revision + 1
     lost = sentences(_stale(sale), atomic)
     text = Words(
-        "What are the `mod_revision` values of `/tickets` and `/buyer` after all four transactions?",
-        "四个事务都执行完后，`/tickets` 和 `/buyer` 的 `mod_revision` 分别是多少？",
+        f"What are the `mod_revision` values of `/tickets` and `/buyer` after all"
+        f" {sale.total.en} transactions?",
+        f"{sale.total.zh}个事务都执行完后，`/tickets` 和 `/buyer` 的 `mod_revision` 分别是多少？",
     )
     wrong = [
-        _pair(tickets, tickets + 1, atomic),
-        _pair(overwritten, overwritten, lost),
-        _pair(overwritten, overwritten + 1, lost),
+        pair_choice(tickets, tickets + 1, atomic),
+        pair_choice(overwritten, overwritten, lost),
+        pair_choice(overwritten, overwritten + 1, lost),
     ]
-    return question("shared-revision", text, right=_pair(tickets, buyer, atomic), wrong=wrong)
+    asked = question(
+        "shared-revision", text, right=pair_choice(tickets, buyer, atomic), wrong=wrong
+    )
+    near = product(range(tickets - 2, tickets + 3), (0, 1))
+    return add_distractors(asked, wrong, (pair_choice(at, at + gap, lost) for at, gap in near))
 
 
 TOPIC = Topic("transactions", Words("Transactions", "事务"), draw)

@@ -50,9 +50,23 @@ def test_the_answers_follow_from_the_paper():
 
 
 def test_every_variant_has_both_traps():
-    """The longest log cannot win, and the end of the majority's entries is a wrong choice."""
+    """A long log cannot win, and the end of the majority's entries is a wrong choice."""
     for variant in quizzes.drawn("elections"):
         logs, (_, electable, survival, _) = variant.facts, variant.questions
-        assert max(logs, key=lambda name: len(logs[name])) not in electable.right.value
+        shortest = min(len(logs[name]) for name in electable.right.value)
+        assert any(len(logs[name]) > shortest for name in logs.keys() - electable.right.value)
         stored = max(agreed(quorum) for quorum in combinations(logs.values(), 3))
         assert stored in [choice.value for choice in survival.choices if not choice.is_right]
+
+
+def test_the_lengths_of_the_logs_give_no_answer_away():
+    """Sorted by length, neither the voters nor the possible leaders have fixed positions."""
+    for number in (0, 1):
+        patterns = (
+            tuple(
+                name in variant.questions[number].right.value
+                for _, name in sorted((len(log), name) for name, log in variant.facts.items())
+            )
+            for variant in quizzes.drawn("elections")
+        )
+        assert quizzes.likeliest(patterns) <= quizzes.LUCKY

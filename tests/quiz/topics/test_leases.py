@@ -20,11 +20,12 @@ def test_every_answer_follows_from_the_printed_text() -> None:
     for variant in quizzes.drawn("leases"):
         _, ttl_1, ttl_2, _, _, start, timeout = numbers(variant.situation.en)
         _, last_1, _, healed, _, _, _, _, _, elected = numbers(variant.description.en)
+        _, _, *keys, _ = numbers(variant.questions[3].text.en)
         assert [asked.right.text for asked in variant.questions] == [
             (f"at {last_1 + ttl_1} s", f"第 {last_1 + ttl_1} 秒"),
             (f"at {elected + ttl_2 + timeout} s", f"第 {elected + ttl_2 + timeout} 秒"),
             (f"{healed - last_1 - ttl_1} s", f"{healed - last_1 - ttl_1} 秒"),
-            str(start + 2),
+            str(start + 2 + sum(count > 0 for count in keys)),
         ]
 
 

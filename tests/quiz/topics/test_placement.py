@@ -82,7 +82,7 @@ def test_the_large_pod_evicts_what_the_printed_text_says() -> None:
         assert len(highest) == 3
         assert nominated.right.text == highest[min(highest)]
         only = re.findall(r"only (n\d)", evicted.text.en)[0]
-        assert evicted.right.text.en == " and ".join(sorted(f"`{pod[2]}`" for pod in found[only]))
+        assert re.findall(r"`(\w)`", evicted.right.text.en) == sorted(pod[2] for pod in found[only])
 
 
 def test_every_variant_has_the_traps_that_the_replies_describe() -> None:
@@ -90,15 +90,15 @@ def test_every_variant_has_the_traps_that_the_replies_describe() -> None:
     for variant in quizzes.drawn("placement"):
         site, nodes = variant.facts, nodes_of(variant)
         assert site.idle.free < site.web_cpu <= site.idle.cpu - site.idle.used
-        assert 0 <= site.busy.cpu - site.busy.used < site.web_cpu
+        assert site.idle.used / site.idle.cpu < site.busy.used / site.busy.cpu <= 1
         assert variant.questions[1].right.value == site.busy.name
         assert site.large.free > site.busy.free
         counts = {
             host.name: len(victims(nodes[host.name], cpu=site.urgent_cpu, priority=site.priority))
-            for host in (site.busy, site.large)
+            for host in (site.busy, site.large, site.idle)
         }
         assert counts.pop(variant.questions[2].right.value) == 2
-        assert list(counts.values()) == [1]
+        assert 1 in counts.values()
 
 
 def test_the_figure_shows_each_pod_in_the_row_of_its_node() -> None:
@@ -112,3 +112,19 @@ def test_the_figure_shows_each_pod_in_the_row_of_its_node() -> None:
                 assert first.text.en.startswith(f"{pod}: {cpu} core")
                 assert second.text.en == f"priority {priority}"
                 assert abs(first.y - figure.find(f"{name}/0").y) < 10
+
+
+def test_no_rank_of_a_node_gives_an_answer_away() -> None:
+    """The right node is not usually the smallest, the busiest, the second largest, and so on."""
+    measures = {
+        "cores": lambda host: host.cpu,
+        "share in use": lambda host: host.used / host.cpu,
+        "lowest priority": lambda host: min(pod.priority for pod in host.pods),
+    }
+    for name, measure in measures.items():
+        for number in (1, 2):
+            ranks = []
+            for variant in quizzes.drawn("placement"):
+                names = [host.name for host in sorted(variant.facts.hosts, key=measure)]
+                ranks.append(names.index(variant.questions[number].right.value))
+            assert quizzes.likeliest(ranks) <= quizzes.LUCKY, (name, number)

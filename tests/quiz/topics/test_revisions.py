@@ -41,16 +41,16 @@ def test_every_answer_follows_from_the_printed_text() -> None:
         assert past.right.text == f"`{states[int(at)][key][0]}`"
         _, created, version = states[max(states)][re.findall(r"/\w+", recreated.text.en)[0]]
         assert recreated.right.text.en == f"{created} and {version}"
-        at, key = re.findall(r"revision (\d+).*`(/\w+)`", compaction.text.en)[0]
-        oldest = min(each for each in states if each >= int(at) and key in states[each])
-        assert compaction.right.text.en == f"revision {oldest}, `{states[oldest][key][0]}`"
+        oldest = int(re.findall(r"revision (\d+)", compaction.text.en)[0])
+        records = {record for at in states if at >= oldest for record in states[at].items()}
+        assert compaction.right.text == str(len(records))
 
 
 def test_every_variant_has_the_same_traps() -> None:
-    """Two requests change nothing, and the read of the past gets a value that is gone by now."""
+    """Some requests change nothing, and the read of the past gets a value that is gone by now."""
     for variant in quizzes.drawn("revisions"):
         states, history = snapshots(variant), variant.facts
-        assert (len(history.requests), max(states) - min(states)) == (11, 9)
+        assert max(states) - min(states) + 2 <= len(history.requests) == 12
         assert variant.questions[1].right.value != states[max(states)][history.recreated][0]
 
 

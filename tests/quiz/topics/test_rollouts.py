@@ -12,7 +12,7 @@ from k8sedu import kube
 
 
 def test_the_topic_keeps_the_laws() -> None:
-    """The variants differ, are equally hard, and give nothing away."""
+    """The variants differ, have the same traps, and give nothing away."""
     assert quizzes.broken(quizzes.drawn("rollouts")) == []
 
 
@@ -22,6 +22,8 @@ def test_every_answer_follows_from_the_documented_rules() -> None:
         facts = variant.facts
         surge = ceil(Fraction(facts.replicas * facts.surge_percent, 100))
         unavailable = floor(Fraction(facts.replicas * facts.unavailable_percent, 100))
+        rounded_wrongly = (facts.replicas + surge - 1, facts.replicas - unavailable - 1)
+        assert rounded_wrongly in [choice.value for choice in variant.questions[0].choices]
         last = max(facts.history)
         expected = {
             "limits": (facts.replicas + surge, facts.replicas - unavailable),

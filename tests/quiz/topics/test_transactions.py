@@ -47,19 +47,19 @@ def test_every_answer_follows_from_the_printed_text() -> None:
         succeeded, revision, fields = solved(variant)
         successes, values, final, shared = variant.questions
         tickets = fields["/tickets"]
-        assert successes.right.text.en == " and ".join(succeeded)
+        asked = [name for name in succeeded if name in successes.text.en]
+        assert successes.right.text.en == " and ".join(asked)
         assert values.right.text.en == f"{tickets['value']} and `{fields['/status']['value']}`"
         assert final.right.text == str(revision)
         assert shared.right.text.en == f"{tickets['mod']} and {fields['/buyer']['mod']}"
 
 
 def test_every_variant_has_the_traps_that_the_replies_describe() -> None:
-    """The first seller and the lock succeed, and the `else` branch of the update writes."""
+    """The first seller and the lock succeed, and some `else` branches write, but not all."""
     for variant in quizzes.drawn("transactions"):
         outcome, sale = solved(variant), variant.facts
-        assert set(outcome.succeeded) == {sale.first.name, sale.lock.name}
-        assert outcome.revision == sale.start + 3
-        assert outcome.fields["/status"]["value"] == sale.states[1]
+        assert set(outcome.succeeded) - {sale.update.name} == {sale.first.name, sale.lock.name}
+        assert len(outcome.succeeded) < outcome.revision - sale.start < len(sale.transactions)
         assert max(map(len, variant.listing.splitlines())) <= 70
 
 

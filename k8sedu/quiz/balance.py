@@ -1,0 +1,106 @@
+"""Pick wrong choices so that comparing the four choices does not reveal the right one.
+
+Most misconceptions err in a fixed direction. With the same three in every variant, the answer would
+always be, say, the second smallest number. So only the trap is always offered. The other two are
+picked against the shortcuts that have worked best in the variants so far: a fixed rank by length,
+resemblance or value, or a fixed offset from another choice.
+"""
+
+from __future__ import annotations
+
+from collections import defaultdict
+from collections.abc import Iterable, Iterator, Sequence
+from dataclasses import replace
+from itertools import combinations
+from random import Random
+from typing import Any
+
+from k8sedu.language import LANGUAGES, Words, in_language
+from k8sedu.quiz.model import CHOICES, Choice, Question
+
+CANDIDATES = 20
+"""The most sets of choices that are compared for one question."""
+POINTS = 12
+"""What a right guess earns. One to four tied choices share it without a remainder."""
+SLIP_COST = 100
+"""Makes a misconception win over a slip that would hide the answer only a little better."""
+
+
+def add_distractors(
+    asked: Question, wrong: Sequence[Choice], slips: Iterable[Choice] = (), *, trap: object = None
+) -> Question:
+    """Return a question with all its distractors. Only generator 1 keeps the choices of `asked`.
+
+    `trap` is the value of the wrong choice that every variant offers; by default, the first.
+    """
+    mistakes = {choice.value: choice for choice in reversed(wrong)}
+    used = {asked.right.value, *mistakes}
+    main = mistakes.pop(wrong[0].value if trap is None else trap)
+    slips = (*slips, *_miscounts(asked.right, main))
+    near = {one.value: one for one in slips if one.value not in used}
+    return replace(asked, mistakes=(main, *mistakes.values()), slips=tuple(near.values()))
+
+
+def _miscounts(right: Choice, trap: Choice) -> Iterator[Choice]:
+    """Yield the numbers next to a small whole answer, and the one opposite the trap."""
+    if isinstance(right.value, int) and right.value < 100:
+        texts = [in_language(right.text, code) for code in LANGUAGES]
+        offsets = (-2, -1, 1, 2, right.value - trap.value)
+        for value in (right.value + offset for offset in offsets if right.value + offset >= 0):
+            en, zh = (text.replace(str(right.value), str(value)) for text in texts)
+            yield Choice(en if isinstance(right.text, str) else Words(en, zh), right.reason, value)
+
+
+class Balance:
+    """For one kind of question, how many points each shortcut is ahead of blind guessing."""
+
+    def __init__(self, random: Random) -> None:
+        self._random = random
+        self._leads: dict[object, int] = defaultdict(int)
+
+    def pick_choices(self, asked: Question) -> Question:
+        """Return the question with its trap and two more of its distractors, if it has any."""
+        if not asked.mistakes:
+            return asked
+        # Without a warm-up, the first variant of every exam would have the same pattern.
+        for _ in range(0 if self._leads else self._random.randint(4, 9)):
+            self._pick_best(asked)
+        return self._pick_best(asked)
+
+    def _pick_best(self, asked: Question) -> Question:
+        trap, *mistakes = asked.mistakes
+        pairs = list(combinations((*mistakes, *asked.slips), CHOICES - 2))
+        candidates = []
+        for pair in self._random.sample(pairs, min(CANDIDATES, len(pairs))):
+            choices = (asked.right, trap, *pair)
+            leads = {at: self._leads[at] + gain for at, gain in _gains(choices)}
+            cost = sum(max(leads[at], 0) ** 2 - max(self._leads[at], 0) ** 2 for at in leads)
+            cost += SLIP_COST * sum(choice not in mistakes for choice in pair)
+            candidates.append((cost, choices, leads))
+        _, choices, leads = min(candidates, key=lambda candidate: candidate[0])
+        self._leads.update(leads)
+        return replace(asked, choices=choices)
+
+
+def _gains(choices: Sequence[Choice]) -> Iterator[tuple[object, int]]:
+    """Yield each shortcut with what it earns beyond a blind guess, if the first choice is right."""
+    values = [one.value if isinstance(one.value, tuple) else (one.value,) for one in choices]
+    measures: list[list[Any]] = [
+        [len(in_language(choice.text, "en")) for choice in choices],
+        [sum(len(set(one) ^ set(other)) for other in values) for one in values],
+        [() if None in value else value for value in values],
+    ]
+    if all(value and isinstance(value[-1], int) for value in values):
+        for end in (0, -1):
+            numbers = [value[end] for value in values]
+            measures.append(numbers)
+            for offset in sorted({one - other for one in numbers for other in numbers} - {0}):
+                picks = [number - offset in numbers for number in numbers]
+                yield ("offset", end, offset), _gain(picks)
+    for measure, sizes in enumerate(measures):
+        for rank, size in enumerate(sorted(sizes)):
+            yield ("rank", measure, rank), _gain([each == size for each in sizes])
+
+
+def _gain(picks: list[bool]) -> int:
+    return POINTS * picks[0] // sum(picks) - POINTS // CHOICES
