@@ -154,7 +154,7 @@ def theme_option(text: str, *themes: str) -> Callable[[CommandT], CommandT]:
 unmeasured_option = click.option(
     "--unmeasured",
     is_flag=True,
-    help="Skip the check that every slide fits; use this if no browser is installed.",
+    help="Build without a browser, and so without notes on slides that are too full.",
 )
 notebook_options = together(
     click.option(

@@ -7,7 +7,7 @@ Read in this order:
 
 1. `structure`: the cells of each slide
 2. `deck`: the slides as one HTML file; `reveal` finds reveal.js among the installed packages
-3. `fit`: a browser measures every slide; the build fails if one overflows
+3. `fit`: a browser measures every slide; one that overflows is split or scaled
 4. `paper`: the deck as PDF; `powerpoint`: as PPTX with editable text and shapes
 5. `catalogue`: the built-in decks
 6. `build`: all steps in one call

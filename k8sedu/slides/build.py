@@ -1,8 +1,8 @@
 """Build a deck from a notebook: run the notebook, arrange its slides, then write, measure and print
 the deck.
 
-The deck is first written to a temporary file and measured. It replaces an older deck only if all
-slides fit, so a lecturer who builds it the night before always has a working deck.
+The deck is first written to a temporary file and measured. It replaces an older deck only if the
+build succeeds, so a lecturer who builds it the night before always has a working deck.
 
 Left out: caching outputs between builds. A run takes seconds, and outdated outputs would be wrong.
 """
@@ -20,7 +20,7 @@ from k8sedu.slides.deck import html_of
 from k8sedu.slides.structure import Deck, deck_of
 from k8sedu.stage.theme import Theme
 from k8sedu.web.contents.branding import branding_of
-from k8sedu.web.pages.browser import PATIENCE_MS, Visit, chromium, folder_in_reach
+from k8sedu.web.pages.browser import PATIENCE_MS, BrowserError, Visit, chromium, folder_in_reach
 from k8sedu.web.pages.execution import as_saved, execute, unheard
 from k8sedu.web.pages.notebook import Notebook
 
@@ -58,8 +58,8 @@ def build(path: Path, order: Order, *, told: Callable[[int, int], None] = unhear
 
     Raises:
         NotebookError: the notebook cannot be read or run.
-        BrowserError: there is no browser, a slide overflows, or the deck loads something from the
-            network.
+        BrowserError: there is no browser; or the order is strict, and a slide overflows, a script
+            fails, or the deck loads something from the network.
     """
     if order.saved:
         return write(as_saved(path), order)
@@ -82,8 +82,7 @@ def made(notebook: Notebook, order: Order) -> tuple[Deck, str]:
     page = html_of(deck, theme=order.theme, notes=order.notes, targets=order.targets)
     if order.measured or order.strict or order.pdf or order.pptx:
         with chromium() as browser:
-            remarks = inspect(deck, page, order, browser)
-        deck = replace(deck, remarks=(*deck.remarks, *remarks))
+            deck = _measure_and_print(deck, page, order, browser)
     return deck, page
 
 
@@ -91,6 +90,10 @@ def inspect(deck: Deck, html: str, order: Order, browser: Any) -> list[str]:
     """Measure a deck in a browser, write the requested PDF and PPTX files, and return remarks on
     them.
     """
+    return list(_measure_and_print(replace(deck, remarks=()), html, order, browser).remarks)
+
+
+def _measure_and_print(deck: Deck, html: str, order: Order, browser: Any) -> Deck:
     remarks: list[str] = []
     context = browser.new_context(
         viewport={"width": 1280, "height": 720}, device_scale_factor=FINENESS if order.pptx else 1
@@ -102,15 +105,17 @@ def inspect(deck: Deck, html: str, order: Order, browser: Any) -> list[str]:
             file = folder / "deck.html"
             file.write_text(html, encoding="utf-8")
             page = fit.open_deck(visit, file)
-            visit.check(str(order.html))
             try:
-                fit.check(page, str(order.html))
-            except fit.SlideOverflowError as overflow:
+                visit.check(str(order.html))
+            except BrowserError as error:  # such as an output's script that needs Jupyter
                 if order.strict:
                     raise
-                remarks.append(str(overflow))
+                remarks.append(str(error))
+            if order.strict:
+                fit.check(page, str(order.html))
+            deck = fit.fitted_deck(page, deck)
             if order.pdf or order.pptx:
-                remarks += paper.prepare(page)
+                paper.prepare(page)
             if order.pptx:  # first, because printing lays out the page again
                 remarks += powerpoint.save(
                     deck, page, order.pptx, theme=order.theme, notes=order.notes
@@ -119,4 +124,4 @@ def inspect(deck: Deck, html: str, order: Order, browser: Any) -> list[str]:
                 paper.save(page, order.pdf)
     finally:
         context.close()
-    return remarks
+    return replace(deck, remarks=(*deck.remarks, *remarks))

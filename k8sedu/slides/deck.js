@@ -1,55 +1,11 @@
-// A deck in the reader's browser: the type of full slides, the room of films, and whose keys are whose.
+// A deck in the reader's browser: the room of films, and whose keys are whose. `fitSheets` comes from fit.js.
 // `window.k8seduDeck.overflowing()` tells which slides are too full; the build asks it.
 
 (() => {
-  const TYPE = [40, 36, 32, 28, 25, 22.5, 20.5]; // px on a sheet of 1280 × 720: the smallest is still 2.8 % of the sheet's height
   const SMALLEST_FILM = 0.55; // of 960 px, where a film's smallest letters are 12 px
   const sheets = () => [...document.querySelectorAll(".slides section > .sheet")];
   const films = () => [...document.querySelectorAll(".frame > .k8sedu-film")];
   const playerOf = (film) => film.querySelector(":scope > div")?.k8sedu;
-
-  // ---- how full a sheet is
-
-  const isWider = (box) => box.scrollWidth > box.clientWidth + 1;
-  const isHigher = (box) => box.scrollHeight > box.clientHeight + 1;
-
-  function tooFull(sheet) {
-    const found = sheet.querySelector(".found"); // the answer may be longer than the question
-    if (found) found.hidden = false;
-    try {
-      return howFull(sheet);
-    } finally {
-      if (found) found.hidden = true;
-    }
-  }
-
-  function howFull(sheet) {
-    const parts = [...sheet.querySelectorAll(".body, .column")];
-    const high = parts.find(isHigher), wide = [...parts, ...sheet.querySelectorAll("pre, .table, .prose, .html, .formula, .footer")].find(isWider);
-    if (high) return `${high.scrollHeight - high.clientHeight} px too high`;
-    if (wide) return `${wide.scrollWidth - wide.clientWidth} px too wide`;
-    if (isHigher(sheet)) return `${sheet.scrollHeight - sheet.clientHeight} px too high`;
-    return touchesNumber(sheet) ? "so full that it touches its number" : "";
-  }
-
-  // The number of a slide is in its lower left corner.
-  const NUMBER = { right: 90, top: 689 };
-
-  function touchesNumber(sheet) {
-    const { left, top, width } = sheet.getBoundingClientRect(), scale = width / 1280;
-    return [...sheet.querySelectorAll(".body p, .body li, .body td, .body pre, .body img, .body .frame")].some((part) => {
-      const box = part.getBoundingClientRect();
-      return box.height && (box.left - left) / scale < NUMBER.right && (box.bottom - top) / scale > NUMBER.top;
-    });
-  }
-
-  function setType(sheet) {
-    const isRead = !sheet.querySelector(".picture, .film, .chart"); // where there is something to look at, the room is for that
-    for (const size of isRead ? TYPE : TYPE.slice(3)) {
-      sheet.style.setProperty("--type", `${size}px`);
-      if (!tooFull(sheet)) return;
-    }
-  }
 
   // ---- a heading that asks states the answer once the film has ended, or with the last fragment
 
@@ -59,7 +15,7 @@
   };
 
   function answer(sheet) {
-    const [question, found] = sheet.querySelectorAll(".heading > span");
+    const found = sheet.querySelector(".heading > .found"), question = found?.previousElementSibling;
     if (!found) return;
     const parts = [...sheet.querySelectorAll(".frame > .k8sedu-film")].every(hasEnded);
     found.hidden = !parts || Boolean(sheet.querySelector(".fragment:not(.visible)"));
@@ -127,47 +83,35 @@
 
   // ---- what the build asks
 
-  const nameOf = (sheet) => {
-    const heading = sheet.querySelector(".heading");
-    return { cell: sheet.closest("section").id, title: heading ? heading.textContent : "", slide: sheets().indexOf(sheet) + 1 };
-  };
+  let fitted = [];
 
+  // The slides that did not fit as their author wrote them, numbered as before any split.
   function overflowing() {
-    const found = [];
-    for (const sheet of sheets()) {
-      const small = [...sheet.querySelectorAll(".frame")].find((frame) => Number(frame.dataset.scale ?? 1) < SMALLEST_FILM);
-      const by = sheet.dataset.full || (small ? "a film has too little room" : "");
-      if (by) found.push({ ...nameOf(sheet), by });
-    }
-    return found;
+    const isSmall = (frame) => Number(frame.dataset.scale ?? 1) < SMALLEST_FILM;
+    return fitted.flatMap(({ by, parts, scale, rest }, index) => {
+      if (parts.some((part) => [...part.querySelectorAll(".frame")].some(isSmall))) rest ||= "so full that its animation is small";
+      const title = parts[0].querySelector(".heading")?.textContent ?? "";
+      return by || rest ? [{ slide: index + 1, cell: parts[0].parentElement.id, title, by: by || rest, parts: parts.length, scale, rest }] : [];
+    });
   }
 
   // ---- start
 
-  function measure(chosen) {
+  async function start(settings) {
+    // A picture among text has no height until it has loaded.
+    const pictures = document.querySelectorAll(".sheet :is(.prose, .html, .table) :is(img, video, object), .sheet [data-sized]");
+    for (const picture of pictures) picture.loading = "eager";
+    if (pictures.length && document.readyState !== "complete") await new Promise((done) => addEventListener("load", done));
     document.body.classList.add("measuring");
-    for (const sheet of chosen) {
-      setType(sheet);
-      sheet.dataset.full = tooFull(sheet);
-    }
+    fitted = fitSheets(sheets());
     const charts = window.k8seduCharts?.(); // while every slide has its size
     document.body.classList.remove("measuring");
-    return charts;
+    films().forEach(hold);
+    document.addEventListener("keydown", key, true);
+    await Promise.all([Reveal.initialize(settings), charts]);
   }
 
-  // A picture among text has no height until it has loaded, so its slide is measured again.
-  async function measureWithPictures() {
-    const pictures = [...document.querySelectorAll(".sheet :is(.prose, .html, .table) img, .sheet [data-sized]")];
-    if (!pictures.length) return;
-    await Promise.allSettled(pictures.map((picture) => picture.decode()));
-    await measure(new Set(pictures.map((picture) => picture.closest(".sheet"))));
-    sheets().forEach(answer);
-  }
-
-  const measured = Promise.all([measure(sheets()), measureWithPictures()]);
-  films().forEach(hold);
-  document.addEventListener("keydown", key, true);
-  const started = Reveal.initialize({
+  const ready = start({
     width: 1280,
     height: 720,
     margin: 0,
@@ -186,8 +130,7 @@
     keyboardCondition: () => !filmWithKeys(),
     plugins: window.RevealNotes ? [RevealNotes] : [],
   });
-  const ready = Promise.all([started, measured]);
   Reveal.on("slidechanged", leave);
   for (const change of ["slidechanged", "fragmentshown", "fragmenthidden"]) Reveal.on(change, () => sheets().forEach(answer));
-  window.k8seduDeck = { overflowing, measure, ready, films, playerOf };
+  window.k8seduDeck = { overflowing, ready, films, playerOf };
 })();

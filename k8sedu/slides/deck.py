@@ -1,8 +1,8 @@
 """A deck as one self-contained HTML file.
 
-Each slide is a sheet of 1280 × 720, laid out by `deck.css` and measured by `deck.js`, which also
-chooses the largest of four font sizes that fits, and gives a film the remaining space. The file
-contains the player only once.
+Each slide is a sheet of 1280 × 720, laid out by `deck.css`. When the deck opens, `fit.js` and
+`split.js` make each slide fit, and `deck.js` gives a film the remaining space. The file contains
+the player only once.
 
 Left out: custom themes. As everywhere in k8sedu, there is a light and a dark theme.
 """
@@ -70,10 +70,17 @@ def html_of(
         f"<script>{reveal.notes_script()}</script>" if notes else "",
         players() if deck.films else "",
         charts.script(slides),
-        f"<script>{_read('slides/deck.js')}</script>",
+        f"<script>{_script()}</script>",
         "</body></html>\n",
     ]
     return "\n".join(filter(None, parts))
+
+
+def _script() -> str:
+    """Join the deck's modules into a plain script, which a site can also load from a USB drive."""
+    modules = "".join(_read(f"slides/{name}.js") for name in ("split", "fit", "deck"))
+    script = re.sub(r"(?m)^(?:import .*|export )", "", modules)
+    return f"(() => {{\n{script}}})();"
 
 
 def _read(name: str) -> str:

@@ -1,21 +1,22 @@
-"""Measure every slide in a real browser. If a slide overflows, the build fails with an error that
-names it.
+"""Ask a real browser which slides are too full, and what the deck has done about them.
 
 A line that is cut off at the lower edge is usually the important one, and the lecturer would notice
-it only on the projector. Estimates do not help, because fonts differ. So a browser opens the deck
-with its films, chooses the smallest allowed font size if necessary, and checks that each slide
-fits. Without a browser, no deck is written unless `--unmeasured` is set.
+it only on the projector. Estimates do not help, because fonts differ. So a deck splits and scales
+its slides whenever it opens (`fit.js`). The build opens it once, to tell the author.
 
-Left out: splitting slides, which is the author's decision.
+Left out: splitting columns, which are scaled instead.
 """
 
 from __future__ import annotations
 
+from dataclasses import replace
 from pathlib import Path
 from typing import Any
 
+from k8sedu.slides.structure import Deck
 from k8sedu.web.pages.browser import BrowserError, Visit
 
+OVERFLOWING = "() => k8seduDeck.overflowing()"
 MOUNTED = "() => k8seduDeck.films().every((film) => k8seduDeck.playerOf(film))"
 
 
@@ -37,13 +38,41 @@ def open_deck(visit: Visit, file: Path) -> Any:
     return page
 
 
+def fitted_deck(page: Any, deck: Deck) -> Deck:
+    """Return the deck with the slides that the browser has added, and a remark on each slide that
+    was too full. The blocks of a split slide remain listed under its first part.
+    """
+    slides = list(deck.slides)
+    remarks = list(deck.remarks)
+    for full in page.evaluate(OVERFLOWING):
+        number = full["slide"] + len(slides) - len(deck.slides)
+        slide = slides[number - 1]
+        slides[number:number] = [
+            replace(slide, cell=f"{slide.cell}-part-{part}", again=True, blocks=[])
+            for part in range(2, full["parts"] + 1)
+        ]
+        remarks.append(f"slide {number} {full['title']!r} (cell {full['cell']!r}) {_outcome(full)}")
+    return replace(deck, slides=tuple(slides), remarks=tuple(remarks))
+
+
+def _outcome(full: dict[str, Any]) -> str:
+    changes = []
+    if full["parts"] > 1:
+        changes.append(f"was split into {full['parts']} slides")
+    if full["scale"] < 1:
+        changes.append(f"has content that was scaled to {int(full['scale'] * 100)}%")
+    if full["rest"]:
+        changes.append(f"is {full['rest']}")
+    return " and ".join(changes) or "is too full for a title slide, so it has the ordinary layout"
+
+
 def check(page: Any, name: str) -> None:
-    """Raise an error if slides overflow.
+    """Raise an error if slides do not fit as their author wrote them.
 
     Raises:
         SlideOverflowError: the message names each of them.
     """
-    overflowing = page.evaluate("() => k8seduDeck.overflowing()")
+    overflowing = page.evaluate(OVERFLOWING)
     if overflowing:
         slides = "; ".join(
             f"slide {slide['slide']} {slide['title']!r} (cell {slide['cell']!r}) is {slide['by']}"

@@ -17,25 +17,8 @@ async () => {
     while (heading.offsetHeight > measured && size > SMALLEST_HEADING) heading.style.fontSize = `${--size}px`;
   }
 
-  // Nobody can click on paper. Returns the numbers of the slides that have no room for what is folded.
-  async function unfold() {
-    const sheets = [...document.querySelectorAll(".slides section > .sheet")];
-    const folds = [...document.querySelectorAll(".sheet :is(.prose, .html) details:not([open])")];
-    async function set(chosen, isOpen) {
-      if (!chosen.length) return;
-      for (const fold of chosen) fold.open = isOpen;
-      await k8seduDeck.measure(new Set(chosen.map((fold) => fold.closest(".sheet"))));
-      await drawn();
-    }
-    await set(folds, true);
-    const numberOf = (fold) => sheets.indexOf(fold.closest(".sheet")) + 1;
-    const full = k8seduDeck.overflowing().map(({ slide }) => slide);
-    const tooLong = folds.filter((fold) => full.includes(numberOf(fold)));
-    await set(tooLong, false);
-    return [...new Set(tooLong.map(numberOf))];
-  }
-
-  const folded = await unfold();
+  // Nobody can click on paper. The deck has left room for what is folded.
+  for (const fold of document.querySelectorAll("details[data-folded]")) fold.open = true;
 
   // The deck hides one of the two again at every step of a film, so a rule keeps them.
   const style = document.createElement("style");
@@ -51,5 +34,4 @@ async () => {
   }
   await drawn();
   await drawn(); // a film is placed after its size has changed
-  return folded;
 }

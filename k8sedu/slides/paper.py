@@ -22,14 +22,12 @@ OWN_TEXT = """(elements) => elements.flatMap((element) => [...element.childNodes
 
 
 def prepare(page: Any) -> list[str]:
-    """Make a deck in print layout show what belongs on paper, and return remarks on the rest."""
-    script = (files("k8sedu.slides") / "paper.js").read_text(encoding="utf-8")
-    remarks = [
-        f"slide {number}: the content of <details> does not fit, so PDF and PowerPoint omit it"
-        for number in page.evaluate(script)
-    ]
+    """Make a deck in print layout show what belongs on paper. Paper omits nothing, so the returned
+    list of remarks is empty.
+    """
+    page.evaluate((files("k8sedu.slides") / "paper.js").read_text(encoding="utf-8"))
     report_missing(unlisted_letters(page.locator(".slides *:visible").evaluate_all(OWN_TEXT)))
-    return remarks
+    return []
 
 
 def pdf_of(page: Any) -> bytes:

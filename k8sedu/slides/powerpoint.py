@@ -18,6 +18,7 @@ import re
 from collections.abc import Iterator, Mapping
 from dataclasses import dataclass, field, fields, replace
 from importlib.resources import files
+from itertools import count, repeat
 from pathlib import Path
 from typing import Any, NamedTuple
 
@@ -45,6 +46,9 @@ Found = Mapping[str, Any]
 
 LONGEST_ALT = 1_000
 END_OF_LINE = re.compile(r"</(?:p|li|h\d|tr|pre)>|<br ?/?>")
+INDENT = "\ue002"
+"""Stands for one level of indentation while spaces are stripped. It is for private use."""
+
 NO_NUMBER = ".slide-number-pdf { display: none !important }"
 SCROLL_TO = """(number) => {
     const sheet = document.querySelectorAll(".slides section > .sheet")[number];
@@ -102,7 +106,7 @@ class _Sheet:
 def save(deck: Deck, page: Any, target: Path, *, theme: Theme, notes: bool) -> list[str]:
     """Write the PPTX atomically, and return remarks on what it cannot play.
 
-    `page` is a browser page with the deck, after `paper.prepare`.
+    `page` is a browser page with the deck, after `paper.prepare`; `deck` is from `fit.fitted_deck`.
 
     Raises:
         ExportError: python-pptx is not installed.
@@ -124,8 +128,28 @@ def save(deck: Deck, page: Any, target: Path, *, theme: Theme, notes: bool) -> l
 
 def _lines(html: str) -> str:
     """Return speaker notes as text, with a line for each paragraph or list item."""
-    lines = (plain(part).strip() for part in END_OF_LINE.split(html))
-    return "\n".join(filter(None, lines))
+    lines = (plain(part) for part in END_OF_LINE.split(_with_markers(html)))
+    return "\n".join(filter(None, lines)).replace(INDENT, "    ")
+
+
+def _with_markers(html: str) -> str:
+    """Write out the numbers, bullets and indentation that a browser adds to list items."""
+    lists: list[Iterator[str]] = []
+
+    def replace_tag(tag: re.Match[str]) -> str:
+        name = tag[1].lower()
+        if name == "ol":
+            start = re.search(r"start=\W?(\d+)", tag[0])
+            lists.append(f"{number}." for number in count(int(start[1]) if start else 1))
+        elif name == "ul":
+            lists.append(repeat("•"))
+        elif lists and name == "li":
+            return f"<br>{INDENT * (len(lists) - 1)}{next(lists[-1])} "
+        elif lists:
+            lists.pop()
+        return "<br>"
+
+    return re.sub(r"(?i)<(/?[ou]l|li)\b[^>]*>\s*", replace_tag, html)
 
 
 class _Reader:

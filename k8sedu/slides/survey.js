@@ -12,11 +12,12 @@
   const pixel = new OffscreenCanvas(1, 1).getContext("2d", { willReadFrequently: true });
   const colors = new Map();
   let sheet, origin, paper, items, flow;
+  let shrunk = 1; // the scale of the element that is being read
 
   // ---- places and colors
 
   const css = (element, part) => getComputedStyle(element, part);
-  const px = (length) => parseFloat(length) || 0;
+  const px = (length) => shrunk * parseFloat(length) || 0;
   const isShown = (element) => css(element).display !== "none" && css(element).visibility !== "hidden" && !element.matches("script, style, noscript");
   const isInline = (node) => !(node instanceof Element) || css(node).display.startsWith("inline") || css(node).display === "math";
 
@@ -252,6 +253,13 @@
   // ---- the walk
 
   function visit(element) {
+    const outer = shrunk;
+    shrunk *= Number(element.dataset?.shrunk ?? 1);
+    addElement(element);
+    shrunk = outer;
+  }
+
+  function addElement(element) {
     if (!isShown(element)) return;
     if (element.matches(".k8sedu-film")) return addFilm(element);
     if (element.matches(".sheet > .heading")) return addHeading(element);

@@ -70,8 +70,8 @@ def repeats_script() -> str:
 
 @cache
 def frame_script() -> str:
-    """Return the script that fits a saved film into an iframe."""
-    return f"{{\n{_slim(_read('frame.js'))}\n}}"
+    """Return the script that fits a saved film into an iframe, and follows a talk's clicker."""
+    return f"{{\n{_slim(_read('frame.js'))}\n{_slim(_read('clicker.js'))}\n}}"
 
 
 @cache

@@ -11,6 +11,7 @@ from support.documents import election
 from support.sample_film import specimen
 
 from browser.chromium import Watched
+from k8sedu.slides import reveal
 from k8sedu.stage import Player
 from k8sedu.stage.export import Options, Pages
 
@@ -56,6 +57,42 @@ def test_the_player_fits_any_iframe(watch: Watch, tmp_path: Path, film: Any) -> 
     assert frame.evaluate(f"{PLAYER}.clock.goal") == before + 1
     assert frame.locator(".k8sedu-still").is_hidden()
     watched.no_network()
+
+
+def test_a_clicker_steps_through_a_talk(watch: Watch, tmp_path: Path) -> None:
+    """In someone else's reveal.js deck, a clicker shows every step of each animation and moves on,
+    even after a click into the player. The way back skips the steps.
+    """
+    Player(election()).save(tmp_path / "film.html", short=True, steps=(0, 2))
+    slides = "".join(
+        f'<section><iframe {source}="film.html" width="900" height="540"></iframe></section>'
+        for source in ("src", "data-src")
+    )
+    (tmp_path / "talk.html").write_text(
+        f'<!doctype html><meta charset="utf-8"><style>{reveal.style()}</style><div class="reveal">'
+        f'<div class="slides">{slides}<section>End</section></div></div>'
+        f"<script>{reveal.script()}</script><script>Reveal.initialize()</script>",
+        encoding="utf-8",
+    )
+    page = watch(offline=True).page
+    page.goto((tmp_path / "talk.html").as_uri())
+    has_keys = "(h) => document.activeElement === Reveal.getSlide(h).firstChild"
+    for number in range(2):
+        page.wait_for_function(has_keys, arg=number)
+        frame = page.query_selector_all("iframe")[number].content_frame()
+        frame.wait_for_function(f"() => {PLAYER}?.clock.oneByOne")
+        if number:
+            frame.locator(".caption").click()
+        for step in range(3):
+            frame.wait_for_function(
+                f"() => {PLAYER}.clock.index === {step} && !{PLAYER}.clock.busy"
+            )
+            assert page.evaluate("Reveal.getIndices().h") == number
+            page.keyboard.press("PageDown")
+    page.wait_for_function("() => Reveal.isLastSlide() && document.activeElement === document.body")
+    for number in (1, 0):
+        page.keyboard.press("PageUp")
+        page.wait_for_function(has_keys, arg=number)
 
 
 def test_without_scripts_the_last_step_is_a_still(watch: Watch, tmp_path: Path) -> None:

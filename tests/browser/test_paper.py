@@ -5,7 +5,6 @@ from __future__ import annotations
 import base64
 import io
 import re
-from pathlib import Path
 from typing import Any
 
 import pytest
@@ -186,24 +185,3 @@ def test_the_rest_becomes_pictures(
     assert image.width / image.height == pytest.approx(2, abs=0.01)
     assert [each.element.xpath(".//@descr") for each in (image, html)] == [["a red box"], ["Watch"]]
     assert built[1] == ["slide 7: d.pptx has only a picture of its <video>"]
-
-
-@pytest.mark.needs("poppler")
-def test_paper_unfolds_what_fits(browser: Any, tmp_path: Path) -> None:
-    """A folded solution is printed. One that is too long is reported, and so is an overflowing
-    slide of an unmeasured deck.
-    """
-    fold = "## Task\n\n<details><summary>Solution</summary>\n\n{}\n\n</details>"
-    cells = (
-        cell("short", fold.format("forty-two"), "slide"),
-        cell("long", fold.format("endless\n\n" * 40), "slide"),
-        cell("full", "## Full\n\n" + "line\n\n" * 40, "slide"),
-    )
-    order = Order(html=tmp_path / "d.html", pdf=tmp_path / "d.pdf", measured=False)
-    deck = deck_of(Notebook(tmp_path / "d.ipynb", cells))
-    overflow, folded = inspect(deck, html_of(deck), order, browser)
-    assert "slide 3 'Full'" in overflow
-    assert folded.startswith("slide 2: the content of <details> does not fit")
-    short, long, _ = pdf_texts(tmp_path / "d.pdf")
-    assert "forty-two" in short
-    assert "endless" not in long

@@ -233,7 +233,7 @@ def test_a_film_in_a_deck_saves_itself(watch: Watch, deck: Path, tmp_path: Path)
 
 
 def test_a_slide_that_overflows_is_found(browser: Any, tmp_path: Path) -> None:
-    """With too much text or too wide a table, the build fails, names the slides, and writes
+    """With too much text or too wide a table, a strict build fails, names the slides, and writes
     nothing.
     """
     much = "## Too much\n\n" + "\n\n".join(

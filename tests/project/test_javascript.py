@@ -35,6 +35,8 @@ def test_eslint_finds_nothing() -> None:
         "k8sedu/course/first_screen",
         "k8sedu/web/contents",
         "k8sedu/homework/sandbox/webassembly",
+        "k8sedu/slides/fit.js",
+        "k8sedu/slides/split.js",
         "tests/js",
     )
     result = run("eslint/bin/eslint.js", *settings, *folders)

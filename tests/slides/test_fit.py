@@ -4,6 +4,7 @@ import pytest
 
 from k8sedu.errors import K8sEduError
 from k8sedu.slides import fit
+from k8sedu.slides.structure import Deck, Slide
 
 
 class Page:
@@ -31,6 +32,19 @@ def test_a_full_slide_is_named() -> None:
         fit.check(Page(FULL), "deck")
     with pytest.raises(K8sEduError, match=r"slide 3 .*; slide 3 "):
         fit.check(Page(FULL, FULL), "deck")
+
+
+def test_remarks_use_the_numbers_of_the_finished_deck() -> None:
+    """A split moves the later slides back, and each part has the speaker notes."""
+    split = FULL | {"slide": 1, "parts": 3, "scale": 1, "rest": ""}
+    scaled = FULL | {"slide": 2, "parts": 1, "scale": 0.756, "rest": ""}
+    slides = (Slide("a", notes=["first"]), Slide("b"))
+    deck = fit.fitted_deck(Page(split, scaled), Deck("T", "en", slides))
+    assert [slide.notes for slide in deck.slides] == [["first"], ["first"], ["first"], []]
+    assert deck.remarks == (
+        "slide 1 'Too much' (cell 'b') was split into 3 slides",
+        "slide 4 'Too much' (cell 'b') has content that was scaled to 75%",
+    )
 
 
 def test_a_deck_that_fits_is_let_through() -> None:

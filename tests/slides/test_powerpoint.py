@@ -8,6 +8,7 @@ from support.documents import slide_texts, slides_of
 
 from k8sedu.slides import powerpoint
 from k8sedu.slides.structure import Deck, Slide
+from k8sedu.web.pages.prose import html_of
 
 
 def words(text: str) -> dict[str, Any]:
@@ -43,6 +44,16 @@ def test_fragments_come_in_their_order(tmp_path: Path) -> None:
     title = slides[0].shapes.title
     assert (title.left, title.top) == (64 * 9525, 44 * 9525)
     assert title.text_frame.paragraphs[0].runs[0].font.size.pt == 30
+
+
+def test_lists_in_notes_keep_their_markers(tmp_path: Path) -> None:
+    """Numbers begin where the list begins, and continue after a nested list."""
+    notes, _ = html_of("Steps:\n\n3. vote\n   - once\n\n4. count\n\nDone.")
+    deck = Deck("Raft", "en", (Slide("a", notes=[notes]),))
+    page = SimpleNamespace(evaluate=lambda _: [SURVEY])
+    powerpoint.save(deck, page, tmp_path / "a.pptx", theme="light", notes=True)
+    text = slides_of(tmp_path / "a.pptx")[0].notes_slide.notes_text_frame.text
+    assert text == "Steps:\n3. vote\n    • once\n4. count\nDone."
 
 
 def test_a_handout_has_no_notes(tmp_path: Path) -> None:

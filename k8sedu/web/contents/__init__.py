@@ -7,6 +7,6 @@ Read in this order:
 1. `notices`: the notice for something that cannot be shown
 2. `embedding`: pictures, videos and other files become part of the page
 3. `bundles`: finds MathJax, Mermaid and plotly.js in the installed packages
-4. `formulas`, `diagrams`, `charts`: LaTeX, Mermaid and Plotly
+4. `formulas`, `diagrams`, `charts`: LaTeX, Mermaid and Plotly; `terminal`: printed text
 5. `cells`: all cells of a notebook, for a page or a deck
 """

@@ -21,7 +21,7 @@ from k8sedu.stage.forms import ON_PHONE
 from k8sedu.stage.front_end import without_check
 from k8sedu.stage.source import page_script
 from k8sedu.stage.theme import PAPER, Theme
-from k8sedu.web.contents import charts, diagrams, formulas
+from k8sedu.web.contents import charts, diagrams, formulas, terminal
 from k8sedu.web.contents.embedding import data_uri, script_on_server
 from k8sedu.web.contents.notices import missing, source
 from k8sedu.web.pages.notebook import Cell, joined
@@ -80,21 +80,20 @@ def unfinished(cell: Cell, theme: Theme) -> list[Shown]:
         if output_shown is None:
             continue
         if output_shown.kind == "text" and outputs and outputs[-1].kind == "text":
-            before = outputs[-1].html.removesuffix("</pre>")
+            before = outputs[-1].html
             # Only a stream can continue its own line.
             gap = "" if (is_stream and was_stream) or before.endswith("\n") else "\n"
-            after = output_shown.html.removeprefix('<pre class="text">')
-            outputs[-1] = Shown("text", before + gap + after)
+            outputs[-1] = _text(before + gap + output_shown.html)
         else:
             outputs.append(output_shown)
         was_stream = is_stream
-    return outputs
+    return list(map(_render_text, outputs))
 
 
 def complaints(cell: Cell) -> list[str]:
     """Return the first line of each text that a cell wrote to stderr, which pages do not show."""
     texts = [
-        joined(out["text"]).strip()
+        TERMINAL_COLOUR.sub("", joined(out["text"])).strip()
         for out in cell.outputs
         if out["output_type"] == "stream" and out["name"] == "stderr"
     ]
@@ -131,7 +130,7 @@ def of_bundle(
     >>> of_bundle({"text/plain": "<A>", "text/markdown": "*A*"}, {}).kind
     'prose'
     """
-    return _finished(_best(data, metadata, theme, alts))
+    return _finished(_render_text(_best(data, metadata, theme, alts)))
 
 
 def _finished(one: Shown) -> Shown:
@@ -277,5 +276,9 @@ def _label(drawing: str) -> str | None:
 
 
 def _text(text: str) -> Shown:
-    text = re.sub(r"(?m)^.*\r(?=.)", "", text.replace("\r\n", "\n"))  # a progress bar's old states
-    return Shown("text", f'<pre class="text">{escape(TERMINAL_COLOUR.sub("", text))}</pre>')
+    """Return text that is not yet HTML, because the next output may overwrite its last line."""
+    return Shown("text", text)
+
+
+def _render_text(one: Shown) -> Shown:
+    return one._replace(html=terminal.html_of(one.html)) if one.kind == "text" else one

@@ -11,8 +11,15 @@ from __future__ import annotations
 
 from k8sedu.stage.theme import PALETTE, PAPER, Theme, readable
 
-CODE = {"keyword": "blue", "text": "green", "number": "vermillion", "name": "purple"}
-"""Kind of syntax element → its color in the palette."""
+CODE = {
+    "keyword": "blue",
+    "text": "green",
+    "number": "vermillion",
+    "name": "purple",
+    "yellow": "orange",
+    "cyan": "sky",
+}
+"""Kind of syntax element, or one of the remaining ANSI colors → its color in the palette."""
 
 
 def variables(theme: Theme) -> str:

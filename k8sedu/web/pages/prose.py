@@ -18,7 +18,7 @@ from typing import Any
 import mistune
 
 from k8sedu.host.installing import for_extra
-from k8sedu.web.contents import diagrams, formulas
+from k8sedu.web.contents import diagrams, formulas, terminal
 from k8sedu.web.contents.embedding import Files
 from k8sedu.web.contents.notices import collected
 from k8sedu.web.pages.notebook import NotebookError
@@ -100,6 +100,8 @@ class Prose(mistune.HTMLRenderer):
         language = ((info or "").split() or ["text"])[0].strip("{}")
         if language == "mermaid":
             return diagrams.marked(code)
+        if language in {"text", "console"}:  # pasted output
+            return coloured(code, language).replace(">", f"{terminal.column_attributes(code)}>", 1)
         return self.block_math(code) if language == "math" else coloured(code, language)
 
     def image(self, text: str, url: str, title: str | None = None) -> str:

@@ -96,7 +96,7 @@ def test_what_is_printed_in_pieces_is_shown_in_one() -> None:
         ),
     )
     (text,) = shown(cell, "light")
-    assert text.html == '<pre class="text">a &lt; b\nc</pre>'
+    assert text.html == '<pre class="text">a &lt; <span class="ansi-red">b</span>\nc</pre>'
     assert complaints(cell) == ["cell 'c' printed a warning: hot"]
 
 
