@@ -54,11 +54,13 @@ function claimRoom(sheet) {
 
 /** Lay out a box at a larger size, and draw it smaller. @param {HTMLElement} box @param {number} scale @param {number} width @param {number} [height] */
 function shrink(box, scale, width, height) {
-  box.dataset.ownStyle ??= box.style.cssText;
+  box.dataset.ownStyle = box.style.cssText;
   box.dataset.shrunk = String(scale);
   Object.assign(box.style, { flex: "none", boxSizing: "border-box", maxWidth: "none", width: `${width}px` });
   height ??= box.offsetHeight;
-  Object.assign(box.style, { height: `${height}px`, margin: `${getComputedStyle(box).marginTop} ${(scale - 1) * width}px ${(scale - 1) * height}px 0` });
+  const { marginTop, marginBottom } = getComputedStyle(box);
+  const below = parseFloat(marginBottom) + (scale - 1) * height;
+  Object.assign(box.style, { height: `${height}px`, margin: `${marginTop} ${(scale - 1) * width}px ${below}px 0` });
   Object.assign(box.style, { transform: `scale(${scale})`, transformOrigin: "0 0" });
 }
 
@@ -86,6 +88,7 @@ function shrinkBody(sheet) {
   const body = bodyOf(sheet);
   const { clientWidth, clientHeight } = body;
   const fitsAt = (/** @type {number} */ scale) => {
+    restoreSizes(sheet);
     shrink(body, scale, clientWidth / scale, clientHeight / scale);
     shrinkWideBlocks(sheet);
     return !overflowOf(sheet);

@@ -11,7 +11,7 @@ const WORDS = /\p{sc=Han}\p{P}*|[^\s\p{sc=Han}]+/gu;
 const LONG_TEXT = 300; // px; a higher paragraph can break between its words
 const OVERLAP = 4; // px by which the letters of two lines may overlap
 const PADDING = 28; // px around the letters of a slide's first and last line, at most
-const COST = { slide: 100, empty: 70, afterColon: 60, beforeOutput: 30, blankLine: -30 };
+const COST = { slide: 100, empty: 70, afterColon: 60, beforeFormula: 60, afterFormula: 30, beforeOutput: 30, blankLine: -30 };
 /** The cost of a break directly inside an element. Anywhere else, it interrupts a paragraph. */
 const COST_INSIDE = Object.entries({ ".body": 0, "pre, pre *": 140, "table, tbody": 110, "li, li *": 60, "ul, ol, dl": 25, div: 10 });
 const COST_IN_PARAGRAPH = 160;
@@ -62,6 +62,8 @@ function outermost({ node }, before) {
 function costOf(atom, before) {
   const parent = /** @type {HTMLElement} */ (outermost(atom, before).parentElement);
   let cost = COST_INSIDE.find(([selector]) => parent.matches(selector))?.[1] ?? COST_IN_PARAGRAPH;
+  if (elementOf(before.node).closest(".formula")) cost = Math.min(cost, COST.afterFormula);
+  else if (elementOf(atom.node).closest(".formula")) cost += COST.beforeFormula;
   if (/[:：]\s*$/.test(before.node.textContent?.slice(-9) ?? "")) cost += COST.afterColon;
   if (elementOf(before.node).closest("div.code") && !elementOf(atom.node).closest(".code, .prose")) cost += COST.beforeOutput;
   if (parent.closest("pre") && atom.top - before.bottom > (before.bottom - before.top) / 2) cost += COST.blankLine;
@@ -155,7 +157,7 @@ function continueAt(sheet, place) {
   for (const fragment of all(rest, ".fragment")) if (Number(fragment.dataset.fragmentIndex) <= step) fragment.classList.remove("fragment");
   const next = /** @type {HTMLElement} */ (sheet.cloneNode());
   next.append(...[...sheet.children].map((part) => (part === body ? rest : part.cloneNode(true))));
-  next.querySelector(":scope > .heading")?.classList.add("again");
+  next.querySelector(":scope > .heading:not(:has(.found))")?.classList.add("again");
   const copy = /** @type {HTMLElement} */ (section.cloneNode());
   copy.append(...[...section.children].map((part) => (part === sheet ? next : part.cloneNode(true))));
   section.after(copy);
