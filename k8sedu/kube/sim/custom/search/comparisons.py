@@ -152,27 +152,30 @@ def by_name(outcome: Outcome) -> dict[str, ApiObject]:
     return {group_of(found): found for found in made if number[group_of(found)] == 1}
 
 
-def _field(found: ApiObject, field: str, value: object, expected: object) -> Words:
-    """Say that a field has the wrong value."""
+def _field(found: ApiObject, field: str, value: object, usual: object) -> Words:
+    """Say that a field has two values. The search cannot know which of them is right."""
     return Words(
-        f"In the end, `{field}` of {title(found)} is {value!r}, expected {expected!r}.",
-        f"最后 {title(found)} 的 `{field}` 是 {value!r}，应该是 {expected!r}。",
+        f"In the end, `{field}` of {title(found)} is {value!r}, but without faults it is"
+        f" {usual!r}. Both runs should end alike.",
+        f"最后 {title(found)} 的 `{field}` 是 {value!r}，而没有故障时是 {usual!r}。"
+        "两次运行的结果应当相同。",
     )
 
 
-def _number(found: ApiObject, number: int, expected: int) -> Words:
-    """Say that there are too few or too many objects of a group."""
+def _number(found: ApiObject, number: int, usual: int) -> Words:
+    """Say that a group has fewer or more objects than without faults."""
     name = group_of(found).partition("/")[2]
     if not name.endswith("*"):
         return Words(
-            f"{title(found)} {'is missing' if not number else 'is there'} in the end.",
-            f"最后{'缺少' if not number else '多了'} {title(found)}。",
+            f"{title(found)} {'is missing' if not number else 'is there'} in the end, unlike in a"
+            " run without faults.",
+            f"与没有故障时相比，最后{'缺少' if not number else '多了'} {title(found)}。",
         )
     kind, begin = found.KIND, f"{name[:-1]}…"
     return Words(
         f"In the end there {inflected(number, 'is', 'are')} {plural(number, kind)}"
-        f" {begin}, expected {expected}.",
-        f"最后有 {number} 个 {kind} {begin}，应该是 {expected} 个。",
+        f" {begin}, compared with {usual} without faults.",
+        f"最后有 {number} 个 {kind} {begin}，而没有故障时有 {usual} 个。",
     )
 
 

@@ -29,8 +29,8 @@ MISTAKES = {
         'image_of(deployment) != containers[0]["image"]',
         "is_new",
         "Notifications about each Deployment came 5 s late. In the end, "
-        "`spec.template.spec.containers[0].image` of Deployment web is 'shop:2', expected "
-        "'shop:1'.",
+        "`spec.template.spec.containers[0].image` of Deployment web is 'shop:2', but without "
+        "faults it is 'shop:1'. Both runs should end alike.",
     ),
     "website: does not watch": (
         '"ConfigMap", "Deployment", "Service"]',
@@ -74,7 +74,7 @@ MISTAKES = {
         "        api.create(manifest, owner=shop)\n",
         "        api.status(shop, migrated=version)\n        api.create(manifest, owner=shop)\n",
         "It restarted after it had changed the status of Shop web. Job web-to-1 is missing in "
-        "the end.",
+        "the end, unlike in a run without faults.",
     ),
     "peers: only adds": (
         'config["data"] != data',

@@ -39,7 +39,7 @@ EXPLAINED = {
         ("ends alike", "works once"),
         ("delay lists", "about Job"),
         ("delay notifications to NAME about Job by 5s",),
-        "In the end there are 4 Pods web-…, expected 2.",
+        "In the end there are 4 Pods web-…, compared with 2 without faults.",
     ),
     # A rollout creates as many Pods as the Deployment has at that moment.
     "deployment-controller": Known(
@@ -63,7 +63,7 @@ EXPLAINED = {
             "delay notifications to NAME about ReplicaSet by 5s",
             "delete deployment web --cascade=orphan",
         ),
-        "In the end there are 0 ReplicaSets web-…, expected 1.",
+        "In the end there are 0 ReplicaSets web-…, compared with 1 without faults.",
     ),
     # It marks Pods only when it sees their node become lost. If it is interrupted after it has
     # written the node, they stay ready (kubernetes#135205).
@@ -71,7 +71,7 @@ EXPLAINED = {
         ("ends alike",),
         ("restart after write 1 ", "lose response 1 "),
         ("restart after write 1 of NAME", "stop node-1"),
-        "'Ready=True'], expected",
+        "'Ready=True'], but without faults",
     ),
 }
 MENDED = {

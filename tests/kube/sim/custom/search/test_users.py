@@ -102,7 +102,7 @@ MISTAKES = {
         COPY_IF_CHANGED,
         "ends alike",
         "It restarted after it had changed ConfigMap web. In the end, `data.version` of ConfigMap"
-        " web-copy is '1', expected '2'.",
+        " web-copy is '1', but without faults it is '2'.",
         3,
         faults=1,
         without=("repairs",),
