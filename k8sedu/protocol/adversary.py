@@ -47,6 +47,8 @@ _CHOICES = (
 """The values from which each field of a mixture is drawn."""
 _BURSTS = (2, 60, 60, 60)
 """The most ticks that follow the first one. A short burst leaves a counter halfway."""
+_GAP = 0.3
+"""The probability that an unreliable FIFO link loses the messages ahead of the chosen one."""
 
 
 class Adversary:
@@ -62,7 +64,7 @@ class Adversary:
         self.run = run
         self._dice = dice
         self._mixture = Mixture(*map(dice.choice, _CHOICES))
-        if run.system.reliable:
+        if run.system.reliable or run.system.fifo:
             self._mixture = self._mixture._replace(duplicate=0)
         self._servers = run.system.may_crash or run.system.names
         self._group: list[str] = []
@@ -96,12 +98,26 @@ class Adversary:
         event = self._choose(len(self.run.events))
         if event is None:
             return False
-        self.run.play(event)
+        if isinstance(event, Deliver) and self.run.system.fifo:
+            self._deliver_in_order(event.message)
+        else:
+            self.run.play(event)
         self.moves += 1
         if isinstance(event, Timeout):
             self._burst(event)
         self._route(self.run.news)
         return True
+
+    def _deliver_in_order(self, message: Message) -> None:
+        """Deliver the oldest message of this message's link, or lose all that are ahead of it."""
+        run = self.run
+        ahead = run.ahead_of(message)
+        if ahead and (run.system.reliable or self._dice.random() >= _GAP):
+            self._route([message])
+            message = ahead[0]
+        run.play(Deliver(message))
+        self._held = [one for one in self._held if one in run.in_flight]
+        self._waiting = [one for one in self._waiting if one in run.in_flight]
 
     def _burst(self, timeout: Timeout) -> None:
         """Fire a node's only timer again while it sends nothing."""

@@ -10,7 +10,7 @@ from dataclasses import dataclass
 from itertools import pairwise
 from typing import Any
 
-from k8sedu.language import Words, inflected, say
+from k8sedu.language import Words, say
 from k8sedu.protocol.errors import Violation
 from k8sedu.protocol.events import Calm, Event
 from k8sedu.protocol.guard import Guard, guarded
@@ -26,6 +26,16 @@ _TIMES = Words(" {} times", " {} 次")
 _UNKIND = Words(
     "(the random timeouts are unkind: the same node always times out first)",
     "（随机超时很不走运：总是同一个节点最先超时）",
+)
+_NO_INVARIANT = Words(
+    "The system has no invariant, so the search only looked for handlers that fail; pass"
+    " `always=[…]` to `System`.",
+    "系统没有不变式，所以搜索只检查了处理函数是否出错；请给 `System` 传入 `always=[…]`。",
+)
+_NO_EVENT = Words(
+    "No event changes the system, so only its initial state was checked; a node must send a message"
+    " or set a timer in `start`.",
+    "没有任何事件会改变系统，所以只检查了初始状态；需要有节点在 `start` 中发送消息或设置计时器。",
 )
 
 
@@ -130,6 +140,8 @@ class Result:
     is_complete: bool = False
     """Whether those are all reachable states. Only then is the absence of a counterexample a proof.
     """
+    unchecked: tuple[Words, ...] = ()
+    """Each rule or fault that the search has left out, and how to include it."""
 
     @property
     def ok(self) -> bool:
@@ -141,12 +153,15 @@ class Result:
         """One sentence on what broke, or on how much was searched."""
         if self.counterexample is not None:
             return self.counterexample.sentence
+        if not self.system.always and (self.states or not self.system.eventually):
+            return _NO_INVARIANT
+        if self.is_complete and self.states == 1:
+            return _NO_EVENT
         if self.is_complete:
             return say(
-                "The invariants hold in every reachable state ({count:,} {states}).",
+                "The invariants hold in every reachable state ({count:,} states).",
                 "不变式在所有可达状态（共 {count:,} 个）中都成立。",
                 count=self.states,
-                states=inflected(self.states, "state"),
             )
         if self.states:
             return say(
@@ -172,7 +187,12 @@ class Result:
         return self.counterexample.play(**{"advice": self.why} | options)
 
     def __repr__(self) -> str:
-        return self.sentence.in_() if self.counterexample is None else repr(self.counterexample)
+        if self.counterexample is not None:
+            return repr(self.counterexample)
+        return "\n".join(line.in_() for line in (self.sentence, *self._notes()))
+
+    def _notes(self) -> list[Words]:
+        return [say("Not checked: {what}.", "未检查：{what}。", what=one) for one in self.unchecked]
 
     @property
     def _ipython_display_(self) -> Callable[[], None] | None:

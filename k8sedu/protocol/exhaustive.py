@@ -1,8 +1,8 @@
 """Exhaustive search (model checking): visit every state that a small system can reach.
 
 The search is breadth first, so its counterexample is a shortest one. If it ends without one, that
-is a proof for this system with this number of crashes. Messages may arrive in any order or never,
-and any running timer may fire at any moment.
+is a proof for this system with this number of crashes. Messages may be lost or arrive in any
+order that the links allow, and any running timer may fire at any moment.
 
 Left out: progress conditions, which only the random search tests; symmetry and partial-order
 reduction.
@@ -12,6 +12,7 @@ from __future__ import annotations
 
 from collections.abc import Iterator
 from contextlib import suppress
+from dataclasses import replace
 from itertools import pairwise
 
 from k8sedu import limits
@@ -30,6 +31,9 @@ EVENTS_MAX = 1_000
 """The search ends at this depth, which only a counter that never stops reaches."""
 
 _EXPLORING = Words("Exploring all states", "正在遍历所有状态")
+_PROGRESS = Words("progress conditions (use `search`)", "活性条件（请使用 `search`）")
+_CRASHES = Words("crashes (pass `crashes=1`)", "崩溃（请传入 `crashes=1`）")
+_DUPLICATES = Words("duplicates (pass `duplicates=True`)", "重复的消息（请传入 `duplicates=True`）")
 
 
 def explore(
@@ -46,6 +50,8 @@ def explore(
     >>> from k8sedu.protocol.examples import two_phase
     >>> explore(two_phase.system(participants=3), duplicates=True)
     The invariants hold in every reachable state (288 states).
+    Not checked: progress conditions (use `search`).
+    Not checked: crashes (pass `crashes=1`).
 
     Raises:
         CodeError: the code cannot be searched.
@@ -60,6 +66,16 @@ def explore(
             "crashes 是 {crashes}，但没有节点可以崩溃后重启；请在 may_crash 中列出这些节点",
             crashes=crashes,
         )
+    if duplicates and system.fifo:
+        raise refusal(
+            "duplicates is True, but fifo delivers a message at most once; omit one of the two",
+            "duplicates 是 True，但 FIFO 链路上的消息最多送达一次；请去掉 duplicates 或 fifo",
+        )
+    gaps = {
+        _PROGRESS: bool(system.eventually),
+        _CRASHES: bool(system.may_restart) and not crashes,
+        _DUPLICATES: not (duplicates or system.reliable or system.fifo),
+    }
 
     def work(guard: Guard) -> Result:
         run = replay(system, (), guard=guard)
@@ -68,7 +84,7 @@ def explore(
         return _Search(run, guard, duplicates=duplicates, crashes=crashes).run(states_max)
 
     with doing(_EXPLORING):
-        return guarded(work)
+        return replace(guarded(work), unchecked=tuple(note for note in gaps if gaps[note]))
 
 
 class _Search:
@@ -136,7 +152,8 @@ class _Search:
         raise unrepeatable()
 
     def _deliverable(self, run: Run) -> list[Message]:
-        return [*run.in_flight, *(run.sent if self._has_duplicates else ())]
+        copies = run.sent if self._has_duplicates else ()
+        return [*filter(run.keeps_order, run.in_flight), *copies]
 
     def _possible_events(self, run: Run) -> Iterator[Event]:
         yield from map(Deliver, self._deliverable(run))

@@ -86,9 +86,13 @@ class Pauser(Adversary):
             self._deliver_and_answer(message)
 
     def _deliver_and_answer(self, message: Message) -> None:
-        self.run.play(Deliver(message))
+        self._flush_link(message)
         for answer in [one for one in self.run.news if one.to not in self._servers]:
-            self.run.play(Deliver(answer))
+            self._flush_link(answer)
+
+    def _flush_link(self, last: Message) -> None:
+        for message in filter(self.run.keeps_order, [*self.run.ahead_of(last), last]):
+            self.run.play(Deliver(message))
 
 
 def _answers(run: Run) -> int:

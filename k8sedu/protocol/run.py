@@ -8,6 +8,7 @@ from __future__ import annotations
 import copy
 from collections.abc import Hashable, Iterable
 from contextlib import redirect_stdout, suppress
+from itertools import takewhile
 from typing import Any
 
 from k8sedu.protocol.calm import CalmPhase
@@ -115,6 +116,19 @@ class Run(World):
             return event.node in self.nodes
         return all(name in self.nodes for name in event.down)
 
+    def keeps_order(self, message: Message) -> bool:
+        """Return whether a message can arrive now without breaking the order of a FIFO link."""
+        if not self.system.fifo:
+            return True
+        return message in self.in_flight and not (self.system.reliable and self.ahead_of(message))
+
+    def ahead_of(self, message: Message) -> list[Message]:
+        """Return the older messages in flight on the same FIFO link, oldest first."""
+        if not self.system.fifo or message not in self.in_flight:
+            return []
+        older = takewhile(lambda other: other != message, self.in_flight)
+        return [other for other in older if other[:2] == message[:2]]
+
     def values(self, message: Message) -> tuple[Any, ...]:
         """Return a copy of the values of a message."""
         return tuple(unpack(self.sent[message]))
@@ -139,6 +153,8 @@ class Run(World):
         self.actor = event.message.to if isinstance(event, Deliver) else event.node
         if isinstance(event, Deliver):
             message = event.message
+            for lost in self.ahead_of(message):
+                del self.in_flight[lost]
             self.in_flight.pop(message, None)
             self._step("deliver", message.to, "on_" + message.kind, label, message)
         elif isinstance(event, Timeout):
@@ -301,7 +317,8 @@ def replay(
     with suppress(BrokenError):
         run.start()
         for event in events:
-            if run.can_play(event):
+            is_in_order = not isinstance(event, Deliver) or run.keeps_order(event.message)
+            if is_in_order and run.can_play(event):
                 run.play(event)
             elif isinstance(event, Deliver) and (similar := _similar(run, event.message)):
                 run.play(Deliver(similar, event.label))
@@ -309,4 +326,5 @@ def replay(
 
 
 def _similar(run: Run, missing: Message) -> Message | None:
-    return next((message for message in reversed(run.sent) if message[:3] == missing[:3]), None)
+    similar = (message for message in reversed(run.sent) if message[:3] == missing[:3])
+    return next(filter(run.keeps_order, similar), None)

@@ -11,14 +11,13 @@ each state of its node and each message, and the invariants only once for each s
 
 Two states are equal if their parts are equal. Timers count only by name, because any timer may fire
 at any moment. Histories are equal if the same calls come before the same calls. A message that
-would change nothing stays in flight.
+would change nothing stays in flight, unless it blocks a reliable FIFO link.
 """
 
 from __future__ import annotations
 
-from collections import Counter
 from collections.abc import Callable, Hashable, Iterable, Iterator
-from functools import partial
+from functools import partial, reduce
 from typing import Any, Generic, NamedTuple, TypeAlias, TypeVar
 
 from k8sedu.protocol.data import frozen, pack, unpack
@@ -42,6 +41,8 @@ _NO_NOTES = pack({}, "world.past")
 
 Trigger: TypeAlias = int | str | None
 """What calls a handler: the number of a message, the name of a timer, or None for a crash."""
+Inbox: TypeAlias = tuple[tuple[int, int], ...]
+"""The number of each message and how many copies of it there are, oldest first."""
 
 
 class Table(dict[KeyT, ValueT]):
@@ -108,7 +109,7 @@ class StateSpace:
         self.messages: Numbering[Content] = Numbering()
         self._nodes: dict[str, Numbering[tuple[Node, list[str]]]] = Table(lambda _: Numbering())
         self._node_fields = [(n, at, self._nodes[n].values) for n, at in self._shifts.items()]
-        self._inboxes: dict[str, Numbering[Counter[int]]] = Table(lambda _: Numbering())
+        self._inboxes: dict[str, Numbering[Inbox]] = Table(lambda _: Numbering())
         self._histories: Numbering[tuple[tuple[Call, ...], bytes]] = Numbering()
         self._outcomes = Table(self._outcome)
         self._arrivals = Table(self._arrival)
@@ -160,10 +161,9 @@ class StateSpace:
         names = sorted(timers)
         return self._nodes[node.name].number((frozen(vars(node)), *names), (node, names))
 
-    def _inbox_number(self, name: str, inbox: Counter[int]) -> int:
-        if self._has_duplicates:
-            inbox = Counter(inbox.keys())  # one copy can arrive any number of times
-        return self._inboxes[name].number(frozenset(inbox.items()), inbox)
+    def _inbox_number(self, name: str, inbox: Inbox) -> int:
+        key = tuple(sorted(inbox, key=lambda item: self._queue_of(item[0])))
+        return self._inboxes[name].number(key, inbox)
 
     def _history_number(self, history: tuple[Call, ...], past: dict[Any, Any]) -> int:
         order = frozenset(
@@ -177,30 +177,63 @@ class StateSpace:
     def _encode(self, run: Run) -> int:
         state = self._history_number(run.history, run.past) << self._history_shift
         for name, shift in self._shifts.items():
-            inbox = Counter(
+            messages = (
                 self.message_number(message.sender, message.kind, run.sent[message])
                 for message in run.in_flight
                 if message.to == name
             )
+            inbox: Inbox = reduce(self._with_message, messages, ())
             state += self._node_number(run.nodes[name], run.timers[name]) << shift
             state += self._inbox_number(name, inbox) << (shift + BITS)
         return state
+
+    # -- inboxes -----------------------------------------------------------------------------------
+
+    def _queue_of(self, message: int) -> int:
+        """Return the queue in which a message keeps its place: its FIFO link, or one of its own."""
+        return self._shifts[self.messages.values[message].sender] if self._system.fifo else message
+
+    def _with_message(self, inbox: Inbox, message: int) -> Inbox:
+        queue = self._queue_of(message)
+        places = [at for at, (other, _) in enumerate(inbox) if self._queue_of(other) == queue]
+        if not places or inbox[places[-1]][0] != message:
+            return (*inbox, (message, 1))
+        if self._has_duplicates:
+            return inbox  # one copy can arrive any number of times
+        at = places[-1]
+        return (*inbox[:at], (message, inbox[at][1] + 1), *inbox[at + 1 :])
+
+    def _deliveries(self, inbox: Inbox) -> dict[Trigger, Inbox]:
+        """Return each message that can arrive next, with the inbox that remains."""
+        deliveries: dict[Trigger, Inbox] = {}
+        queues = [self._queue_of(message) for message, _ in inbox]
+        for at, (message, copies) in enumerate(inbox):
+            before = inbox[:at]
+            if queues[at] in queues[:at]:
+                if self._system.reliable or message in deliveries:
+                    continue
+                # The older messages of the link are lost.
+                before = tuple(item for item in before if self._queue_of(item[0]) != queues[at])
+            left = ((message, copies - 1),) if copies > 1 else ()
+            deliveries[message] = before + left + inbox[at + 1 :]
+        return deliveries
 
     # -- the entries of the tables -----------------------------------------------------------------
 
     def _moves_of(self, name: str, slot: int) -> list[Move]:
         self._guard.steps += 1  # a sign of life
         inbox_number, node_number = divmod(slot, 1 << BITS)
-        inbox = self._inboxes[name].values[inbox_number]
+        deliveries = self._deliveries(self._inboxes[name].values[inbox_number])
+        is_blocking = self._system.fifo and self._system.reliable
         _, timers = self._nodes[name].values[node_number]
         moves = []
-        triggers: list[Trigger] = [*inbox, *timers]
+        triggers: list[Trigger] = [*deliveries, *timers]
         for trigger in triggers:
             change, updates = self._outcomes[name, node_number, trigger]
-            if not change and not updates:
+            if not change and not updates and not (is_blocking and trigger in deliveries):
                 continue
             if isinstance(trigger, int) and not self._has_duplicates:
-                rest = self._inbox_number(name, inbox - Counter([trigger]))
+                rest = self._inbox_number(name, deliveries[trigger])
                 change += (rest - inbox_number) << (self._shifts[name] + BITS)
             moves.append(Move(change, updates, name, trigger))
         return moves
@@ -251,7 +284,7 @@ class StateSpace:
         shift = self._shifts[name] + BITS
 
         def add(old: int) -> int:
-            inbox = self._inboxes[name].values[old] + Counter([message])
+            inbox = self._with_message(self._inboxes[name].values[old], message)
             return (self._inbox_number(name, inbox) - old) << shift
 
         return shift, Table(add)

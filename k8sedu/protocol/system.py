@@ -28,6 +28,8 @@ class System:
             continues from the runs whose sketch is rare.
         reliable: whether every message arrives exactly once in a random search, however late.
             Use it for a protocol that never sends a message again.
+        fifo: whether the messages from one node to another arrive in the order in which they were
+            sent, and at most once. Unless the system is also `reliable`, some may be lost.
 
     >>> System({"a": Node(), "b": Node()}, may_crash=["a"])
     <System of a, b>
@@ -47,6 +49,7 @@ class System:
         restarts: bool = True,
         sketch: Callable[[World], Hashable] | None = None,
         reliable: bool = False,
+        fifo: bool = False,
     ) -> None:
         _check_nodes(nodes)
         self._blank = {name: (type(node), pack(vars(node), name)) for name, node in nodes.items()}
@@ -58,6 +61,7 @@ class System:
         self.may_restart = self.may_crash if restarts else ()
         self.sketch = sketch
         self.reliable = reliable
+        self.fifo = fifo
         check_count("may_stay_down", may_stay_down)
         if may_stay_down > len(self.may_crash):
             raise refusal(

@@ -4,7 +4,18 @@ from typing import Any
 
 import pytest
 
-from k8sedu.protocol import Crash, Deliver, Node, Run, System, Timeout, explore, replay
+from k8sedu.protocol import (
+    CodeError,
+    Crash,
+    Deliver,
+    Node,
+    Run,
+    System,
+    Timeout,
+    explore,
+    replay,
+    search,
+)
 from k8sedu.protocol.data import frozen
 
 
@@ -99,7 +110,29 @@ def test_an_unfinished_search_claims_no_proof() -> None:
             self.rounds += 1
             self.set_timer("talk", 10)
 
-    for result in (explore(gossip(), states_max=5), explore(System({"a": Clock()}))):
+    endless = System({"a": Clock()}, always=[bool])
+    for result in (explore(gossip(always=[bool]), states_max=5), explore(endless)):
         assert result.ok
         assert not result.is_complete
-        assert str(result).endswith("states, but there are more.")
+        assert result.sentence.en.endswith("states, but there are more.")
+
+
+def test_a_search_that_checks_nothing_claims_no_proof() -> None:
+    """The system has no invariant, or nothing ever happens in it."""
+    for result in (explore(gossip(eventually=[bool])), search(gossip(), steps=50)):
+        assert str(result).startswith("The system has no invariant")
+    assert "only its initial state" in str(explore(System({"a": Node()}, always=[bool])))
+
+
+def test_a_proof_names_what_it_leaves_out() -> None:
+    """Only the rules and faults that the system declares are listed."""
+    text = str(explore(gossip(always=[bool], eventually=[bool])))
+    assert all(gap in text for gap in ("progress conditions", "crashes=1", "duplicates=True"))
+    assert explore(gossip(), crashes=1, duplicates=True).unchecked == ()
+    assert explore(gossip(reliable=True, restarts=False)).unchecked == ()
+
+
+def test_fifo_links_have_no_duplicates() -> None:
+    """The two settings contradict each other."""
+    with pytest.raises(CodeError, match="at most once"):
+        explore(gossip(fifo=True), duplicates=True)

@@ -1,8 +1,8 @@
 """The Chandy-Lamport snapshot: count the money in a bank while its branches keep paying each other.
 
 A marker separates the messages that a branch sent before it saved its balance from those that it
-sent afterward. That works only if a channel keeps its messages in order. The search reorders
-messages, so it finds a snapshot with the wrong total; a simulation with a fixed delay does not.
+sent afterward. That works only if a channel keeps its messages in order. Without `fifo=True`, the
+search reorders messages, and finds a snapshot with the wrong total.
 
 Source: Chandy and Lamport 1985, "Distributed Snapshots".
 Left out: collecting the saved states in one place, and several snapshots at once.
@@ -109,9 +109,9 @@ def money_is_conserved(world: World) -> None:
     )
 
 
-def system(size: int = 2, *, audited: bool = True) -> System:
+def system(size: int = 2, *, audited: bool = True, fifo: bool = False) -> System:
     """Return the branches p1, p2, …, which pay 10, 20, … to the next one. If the bank is
-    `audited`, p1 starts a snapshot.
+    `audited`, p1 starts a snapshot. With `fifo`, each channel keeps its messages in order.
     """
     initiator = "p1" if audited else ""
     names = numbered("p", size, least=2)
@@ -119,4 +119,4 @@ def system(size: int = 2, *, audited: bool = True) -> System:
         name: Branch(names[at + 1 :] + names[:at], 10 * (at + 1), initiator)
         for at, name in enumerate(names)
     }
-    return System(nodes, always=[money_is_conserved], reliable=True)
+    return System(nodes, always=[money_is_conserved], reliable=True, fifo=fifo)

@@ -6,6 +6,7 @@ describe with faults. Handlers take no time.
 
 from __future__ import annotations
 
+from dataclasses import replace
 from functools import partial
 
 from k8sedu.language import Words
@@ -58,7 +59,8 @@ def simulate(
     recording = Recording(
         system, title=title, seed=seed, is_timed=True, faults=lines, source="\n".join(lines)
     )
-    world = World(recording, network or Network(), seed)
+    network = network or Network()
+    world = World(recording, replace(network, reordering=False) if system.fifo else network, seed)
     with recording.recorder.running(until_us):
         _live(world, plan, until_us)
     return recording.recorder.trace()
