@@ -2,7 +2,8 @@
 
 from __future__ import annotations
 
-from collections.abc import Sequence
+import re
+from collections.abc import Callable, Sequence
 from typing import Any, TypeAlias
 
 from k8sedu.protocol.node import Node
@@ -16,6 +17,8 @@ QUICK_TRIES = 8
 """A client then backs off. Each retry may add an entry to the log, and a group that never commits
 would otherwise be slow to search.
 """
+_NOT_LEADER = r"(?i)(no|wrong).{0,6}leader|redirect"
+"""Matches a result that turns the client away, such as "not leader" or `ErrWrongLeader`."""
 
 
 class Client(Node):
@@ -43,7 +46,13 @@ class Client(Node):
 
     def on_answer(self, _server: str, number: int, value: Any) -> None:
         """Take the first answer to the current request, and ignore all others."""
-        if number == self.number <= len(self._requests):
+        if number == self.number <= len(self._requests) and not re.search(_NOT_LEADER, repr(value)):
             self.returned(value)
             self.cancel_timer("retry")
             self.start()
+
+    def __getattr__(self, name: str) -> Callable[..., None]:
+        """Ignore any other message, such as "not_leader": the leader gets every request anyway."""
+        if not name.startswith("on_"):
+            raise AttributeError(name, name=name, obj=self)
+        return lambda *_: None

@@ -81,9 +81,11 @@ REASONS = {
     "commits_are_safe": Words(
         "That server could win a later election, and would then overwrite the committed entry."
         " Either the entry was committed too early (it needs a majority, and the leader's own term:"
-        " Figure 8), or a server has lost an entry that it had confirmed.",
+        " Figure 8), or a server has lost an entry that it had confirmed. A leader may count only"
+        " what a follower has confirmed in this term, so check the term of the last reply.",
         "该服务器可能赢得之后的选举，进而覆盖已提交的条目。要么是条目提交得太早"
-        "（必须存到多数派，并且属于领导者自己的任期，见图 8），要么是某个服务器丢失了已确认的条目。",
+        "（必须存到多数派，并且属于领导者自己的任期，见图 8），要么是某个服务器丢失了已确认的条目。"
+        "领导者只能计入跟随者在本任期确认过的条目，所以请检查最后一条回复的任期。",
     ),
     "matches_are_true": Words(
         "The leader counts this replica toward a majority, so it can commit an entry that the next"
@@ -96,8 +98,10 @@ REASONS = {
     ),
     "answers_are_committed": Words(
         "The next leader may overwrite an entry that is not committed, although the client believes"
-        " that it is stored. Answer when you apply the entry.",
-        "下一任领导者可能覆盖未提交的条目，而客户端却以为它已保存。请在执行条目时再应答。",
+        " that it is stored. Answer when you apply the entry. To turn a client away, send"
+        ' "not_leader" instead of "answer".',
+        "下一任领导者可能覆盖未提交的条目，而客户端却以为它已保存。请在执行条目时再应答。"
+        '要拒绝客户端，请发送 "not_leader"，而不是 "answer"。',
     ),
     "linearizable": Words(
         "A single server could not have given these answers. A retried request may be in the log"
@@ -133,9 +137,11 @@ REASONS = {
     ),
     "requests_are_answered": Words(
         "A majority is running, which must be enough. Check that the leader repairs a follower's"
-        " log, commits with a majority, and answers a retried request again.",
+        " log, commits with a majority, and answers a retried request again. A client ignores"
+        ' every message except "answer" with the number of its request.',
         "多数派仍在运行，这就应该足够了。请检查领导者是否会修复跟随者的日志、"
-        "凭多数派提交，并再次应答重试的请求。",
+        "凭多数派提交，并再次应答重试的请求。"
+        '客户端只接受带有其请求编号的 "answer"，其他消息一律忽略。',
     ),
 }
 """Name of a rule → what its violation leads to."""

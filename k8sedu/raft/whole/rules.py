@@ -372,8 +372,8 @@ def answers_are_committed(world: World) -> None:
         return
     _, known = world.past["committed"]
     for call in world.history:
-        if call.returned is not None:
-            key = call.request[0]
+        key, verb, _ = call.request
+        if call.returned is not None and verb != "?":  # with ReadIndex, a read has no entry
             assert any(key in command for _, command in known), say(
                 "{client} has an answer, but no committed entry contains its key {key!r}",
                 "{client} 已收到应答，但没有任何已提交的条目包含它的键 {key!r}",

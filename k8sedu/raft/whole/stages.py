@@ -69,7 +69,7 @@ class Stage(NamedTuple):
 
 _ELECTIONS = (rules.watch_elections, *_VOTES)
 _REPLICATION = (rules.watch_logs, *_VOTES, *_LOGS, rules.answers_are_committed)
-_STORE = (rules.watch_logs, *_VOTES, *_LOGS, rules.linearizable)
+_STORE = (*_REPLICATION, rules.linearizable)
 
 STAGES = {
     "election": Stage(_ELECTIONS, _PROGRESS[:1], {}, restarts=False, steps=30_000),

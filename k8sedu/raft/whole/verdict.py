@@ -10,19 +10,23 @@ from __future__ import annotations
 
 from collections.abc import Callable, Sequence
 from dataclasses import dataclass, replace
-from functools import cached_property
+from functools import cached_property, partial
+from math import ceil
 
-from k8sedu.language import Words, say
+from k8sedu import limits
+from k8sedu.language import Words, say, sentences
 from k8sedu.protocol.counterexample import Counterexample, Result
 from k8sedu.protocol.guard import guarded
 from k8sedu.protocol.node import Node
 from k8sedu.protocol.random_search import find_violation
 from k8sedu.protocol.run import replay
 from k8sedu.protocol.shrinking import shrink
-from k8sedu.protocol.system import System
+from k8sedu.protocol.system import System, check_count
 from k8sedu.raft import whole
+from k8sedu.raft.whole import rules
 from k8sedu.raft.whole.reasons import reason_for
-from k8sedu.raft.whole.stages import groups, stage_named
+from k8sedu.raft.whole.scripts import SCRIPTS, Director
+from k8sedu.raft.whole.stages import STAGES, group, groups, stage_named
 from k8sedu.raft.whole.state import State
 
 SHORT_EVENTS = 10
@@ -32,12 +36,26 @@ SHRINKING_STEPS = 70_000
 """The budget for shrinking a run without progress, where each attempt simulates many seconds."""
 CALM_EVENTS = 200
 """The number of events of a calm phase that are searched for a needless restart of a timer."""
+EARLIER_SHARE = 0.05
+"""The share of its budget that an earlier stage gets. Later stages check its rules again."""
+SCRIPT_SHRINKING_WORK = 250_000
+"""The steps for shrinking a scripted run, times its events: long logs make each step slow."""
 
 _HINT = Words(
     "Hint: if the same server always times out first, this server may elect no leader. That is"
     " unlikely, so it is not a mistake; `.hint` shows the run.",
     "提示：如果总是同一台服务器最先超时，这个服务器可能选不出领导者。这种情况不太可能发生，"
     "所以不算错误；`.hint` 会展示这次运行。",
+)
+_NO_MATCH_INDEX = Words(
+    "whether a leader counts only confirmed entries (add `match_index`, a dict from each peer's"
+    " name to its last confirmed index; a property works, too)",
+    "领导者是否只计入已确认的条目（请添加字典 `match_index`，按名字记录其他服务器最后确认的索引；"
+    "也可以写成 property）",
+)
+_OFF_SCRIPT = Words(
+    "some scripted leader changes (any up-to-date server must be able to win an election)",
+    "部分按脚本进行的领导者更替（任何日志足够新的服务器都必须能够当选）",
 )
 
 
@@ -46,6 +64,7 @@ class Verdict(Result):
     """The result of `check_server`. A notebook shows the animation of its counterexample."""
 
     stage: str
+    """The stage that the server has passed, or the first one in which it has failed."""
     hint: Counterexample | None = None
     """A run without progress that needs very unlucky timeouts, and does not count as a mistake."""
 
@@ -72,8 +91,16 @@ class Verdict(Result):
 
     def __repr__(self) -> str:
         if self.counterexample is not None:
-            return f"{self.counterexample!r}\n{self.why.in_()}".rstrip()
-        return self.sentence.in_() + (f"\n{_HINT.in_()}" if self.hint else "")
+            return f"{self._failure.in_()}\n{self.counterexample!r}\n{self.why.in_()}".rstrip()
+        return super().__repr__()
+
+    @property
+    def _failure(self) -> Words:
+        english = 'Your server fails the stage "{stage}".'
+        return say(english, "你的服务器没有通过 {stage} 阶段。", stage=self.stage)
+
+    def _notes(self) -> list[Words]:
+        return super()._notes() + ([_HINT] if self.hint else [])
 
     @property
     def _ipython_display_(self) -> Callable[[], None]:
@@ -81,9 +108,11 @@ class Verdict(Result):
 
     def _show(self) -> None:
         if self.counterexample is not None:
-            whole.views.show(self.sentence, self.why, self.play(advice=""))
+            whole.views.show(
+                sentences(self._failure, self.sentence), self.why, self.play(advice="")
+            )
         else:
-            whole.views.show(self.sentence, _HINT if self.hint else self.why, None)
+            whole.views.show(self.sentence, sentences(*self._notes()), None)
 
 
 def check_server(
@@ -95,8 +124,9 @@ def check_server(
         server: a subclass of `protocol.Node`, with `__init__(self, peers)`. The check reads
             `current_term`, `role` and `voted_for`; after the first stage, also `log`,
             `commit_index` and, if it exists, `match_index`.
-        stage: "election", "replication", "persistence" or "store". Each includes the earlier ones.
-        steps: the budget, in calls of handlers; by default, that of the stage.
+        stage: "election", "replication", "persistence" or "store". The earlier ones run first.
+        steps: the budget of this stage's random search, in calls of handlers. Each stage has its
+            own default.
         seed: decides all random choices.
 
     >>> class Server(Node):
@@ -113,8 +143,47 @@ def check_server(
         CodeError: the server cannot be checked.
     """
     budget = stage_named(stage).steps if steps is None else steps
+    check_count("steps", budget, least=1)
+    limits.SEARCH_STEPS.check("steps", budget)
+    # A missing variable is reported at once, even if only the last stage reads it.
+    guarded(lambda guard: replay(group(server, stage), (), guard=guard))
+    names = list(STAGES)
+    earlier = names[: names.index(stage)] if stage in names else []
+    unchecked: tuple[Words, ...] = ()
+    for name in (*earlier, stage):
+        own = budget if name == stage else ceil(EARLIER_SHARE * min(budget, STAGES[name].steps))
+        verdict = _search_stage(server, name, own, seed, unkind=name == stage)
+        if verdict.ok and name == "replication":
+            verdict = _play_scripts(server, verdict)
+        if not verdict.ok:
+            return verdict
+        unchecked += verdict.unchecked
+    return replace(verdict, unchecked=unchecked)
+
+
+def _play_scripts(server: type[Node], verdict: Verdict) -> Verdict:
+    """Add the first scripted run that fails to a verdict, or else what could not be checked."""
+    has_matches = False
+    is_on_script = True
+    for size, script in SCRIPTS:
+        director = guarded(partial(Director, script, group(server, verdict.stage, size=size)))
+        run = director.run
+        if run.violation is not None:
+            found = Counterexample(run.system, tuple(run.events), run.violation, verdict.steps)
+            found = shrink(found, steps=SCRIPT_SHRINKING_WORK // len(run.events))
+            return replace(verdict, system=run.system, counterexample=found, hint=None)
+        is_on_script &= director.is_on_script
+        servers = rules.states(run)
+        has_matches |= any(peer in servers for one in servers.values() for peer in one.match_index)
+    gaps = {_NO_MATCH_INDEX: not has_matches, _OFF_SCRIPT: not is_on_script}
+    return replace(verdict, unchecked=tuple(note for note in gaps if gaps[note]))
+
+
+def _search_stage(
+    server: type[Node], stage: str, budget: int, seed: int, *, unkind: bool
+) -> Verdict:
     systems = groups(server, stage)
-    found = _shortest(systems, budget, seed, unkind=True)
+    found = _shortest(systems, budget, seed, unkind=unkind)
     hint = None
     if found is not None and found.is_unkind and not _restarts_a_timer_for_nothing(found):
         hint = found

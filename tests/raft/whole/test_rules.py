@@ -74,10 +74,10 @@ def test_all_mistakes_are_found_soon_and_shrunk() -> None:
     ],
 )
 def test_a_correct_server_is_not_accused(server: type, steps: int | None) -> None:
-    """The rules hold for each style of Raft."""
-    for stage in ("replication", "store"):
-        verdict = check_once(server, stage, steps=steps)
-        assert verdict.ok, str(verdict)
+    """The rules hold for each style of Raft, in all stages, and none is skipped."""
+    verdict = check_once(server, "store", steps=steps)
+    assert verdict.ok, str(verdict)
+    assert verdict.unchecked == ()
 
 
 @pytest.mark.parametrize("seed", [0, *(pytest.param(n, marks=pytest.mark.slow) for n in (1, 2, 3))])

@@ -1,5 +1,6 @@
 import re
 import runpy
+from itertools import pairwise
 from pathlib import Path
 from typing import Any
 
@@ -85,7 +86,7 @@ def test_an_unknown_stage_is_refused() -> None:
 
 def test_a_verdict_speaks_both_languages_and_can_be_played() -> None:
     """The text has the events, what broke and why it matters."""
-    verdict = raft.check_server(Forgetful, "persistence")
+    verdict = raft.check_server(Forgetful, "persistence", steps=5_000)
     assert "crashes" in str(verdict)
     assert "The vote must be durable" in str(verdict)
     with speaking("zh"):
@@ -98,7 +99,7 @@ def test_a_verdict_speaks_both_languages_and_can_be_played() -> None:
 
 def test_a_verdict_is_played_like_any_result() -> None:
     """`protocol.play` ends with the advice, and `protocol.lab` opens at the violation."""
-    verdict = raft.check_server(Forgetful, "persistence")
+    verdict = raft.check_server(Forgetful, "persistence", steps=5_000)
     assert "The vote must be durable" in protocol.play(verdict).film.frames[-1].scene.caption.en
     assert protocol.lab(verdict).violation == verdict.counterexample.violation
 
@@ -142,9 +143,42 @@ def test_a_notebook_shows_the_reason_above_the_animation(monkeypatch: pytest.Mon
     """A verdict without a counterexample has only its sentence."""
     shown: list[Any] = []
     monkeypatch.setattr(display, "display", lambda value, **_: shown.append(value))
-    raft.check_server(Forgetful, "persistence")._ipython_display_()
+    raft.check_server(Forgetful, "persistence", steps=5_000)._ipython_display_()
     raft.check_server(Server, "election", steps=100)._ipython_display_()
     failure, *animation, success = shown
     assert "The vote must be durable" in failure["text/html"]
     assert "k8sedu-film" in str(animation)
     assert "passes" in success["text/html"]
+
+
+def test_the_first_stage_that_fails_is_reported() -> None:
+    """Each stage also keeps all rules of the stage before it."""
+    verdict = raft.check_server(TABLE["edited"](TABLE["MISTAKES"]["answer-before-commit"]))
+    assert str(verdict).startswith('Your server fails the stage "replication".')
+    assert "Answer when you apply the entry" in verdict.why.en
+    for earlier, later in pairwise(STAGES.values()):
+        assert {*earlier.always[1:], *earlier.eventually} <= {*later.always, *later.eventually}
+
+
+@pytest.mark.slow
+def test_a_pass_names_the_rule_that_it_skipped(monkeypatch: pytest.MonkeyPatch) -> None:
+    """The text and the notebook both say how to enable the rule."""
+    shown: list[Any] = []
+    monkeypatch.setattr(display, "display", lambda value, **_: shown.append(value))
+    verdict = raft.check_server(TABLE["edited"]({}, match_index="acked"), steps=100)
+    verdict._ipython_display_()
+    assert verdict.ok
+    assert "add `match_index`" in str(verdict)
+    assert "match_index" in shown[0]["text/html"]
+
+
+@pytest.mark.slow
+@pytest.mark.parametrize(
+    "reply", ['"not_leader"', '"redirect", number, None', '"answer", number, "ErrWrongLeader"']
+)
+def test_a_follower_may_turn_a_client_away(reply: str) -> None:
+    """The client keeps waiting for the leader's answer."""
+    end = "            self.on_heartbeat()\n"
+    server = TABLE["edited"]({end: f"{end}        else:\n            self.send(client, {reply})\n"})
+    verdict = raft.check_server(server, steps=1_000)
+    assert verdict.ok, str(verdict)
