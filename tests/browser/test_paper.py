@@ -141,7 +141,7 @@ def test_a_pptx_has_a_slide_for_each_step(titled: dict[str, list[Any]]) -> None:
     (last,) = titled[f"{QUESTION} → {ANSWER}"]
     for step, slide in zip(pages.steps, [*titled[QUESTION], last], strict=True):
         assert sorted(list(slide_texts(slide).values())[1:]) == sorted(said(pages, step))
-        assert slide.notes_slide.notes_text_frame.text == "Say this.\nand\nthat"
+        assert slide.notes_slide.notes_text_frame.text == "Say this.\n• and\n• that"
     (chosen,) = titled["In the middle"]
     assert sorted(list(slide_texts(chosen).values())[1:]) == sorted(said(pages, still_step()))
     assert len(titled["With a card"]) == len(bare(specimen(steps=6)))
