@@ -112,6 +112,10 @@ class Laboratory(Explorer):
         is_open = moment.board.task is not None and moment.kind not in CLOSING
         return replace(self.trace, steps=self.trace.steps[: moment.step + (not is_open)])
 
+    def draw_slides(self, start_us: int, end_us: int) -> Document:
+        """Return a period of the run, with its version for slides."""
+        return film_of(self._shown[self.film.step_at(start_us) : self.film.step_at(end_us) + 1])
+
     def _happen(self, event: Event) -> Document | None:
         """Handle an action of the reader, and play on to its consequence."""
         wish, before = event.action or event.control or "", self.plan

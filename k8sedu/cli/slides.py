@@ -29,10 +29,11 @@ PATH = click.Path(path_type=Path, dir_okay=False)
 
 
 @click.command()
-@click.argument("notebook", required=False, metavar="[NOTEBOOK|NAME]")
+@click.argument("notebook", nargs=-1, metavar="[NOTEBOOK|NAME]...")
 @output_option(
     OUTPUT_FILE,
-    "The HTML file; by default, NOTEBOOK with the extension .html, in the current folder.",
+    "The HTML file; by default, NOTEBOOK with the extension .html, in the current folder;"
+    " slides.html for several.",
 )
 @file_option("--pdf", "pdf", "PDF", type=PATH, help="Also write a PDF with one page per slide.")
 @file_option(
@@ -54,12 +55,15 @@ PATH = click.Path(path_type=Path, dir_okay=False)
 )
 @click.option("--list", "listed", is_flag=True, help="List the built-in decks.")
 @json_flag()
-def command(notebook: str | None, listed: bool, as_json: bool, **options: Any) -> None:
+def command(notebook: tuple[str, ...], listed: bool, as_json: bool, **options: Any) -> None:
     """Build slides from a notebook, or a built-in deck by name.
 
-    In the deck, the right arrow, space or a clicker steps through a film and then moves to the next
-    slide. N moves there at once, S opens the speaker view, F toggles full screen, Esc shows all
-    slides.
+    A lesson, or the .md source of your own lesson, becomes a lecture. Several names or files, a
+    range of lessons such as 7-10, or `core` for the core path make one deck.
+
+    In the deck, the right arrow, space or a clicker steps through an animation and then moves to
+    the next slide. N moves there at once, S opens the speaker view, F toggles full screen, Esc
+    shows all slides.
     """
     from k8sedu.course.output_kinds import PAGE
     from k8sedu.slides import catalogue
@@ -71,14 +75,17 @@ def command(notebook: str | None, listed: bool, as_json: bool, **options: Any) -
             else _list()
         )
         return
-    if notebook is None:
+    if not notebook:
         raise click.UsageError(
             "expected a notebook or the name of a built-in deck; --list shows all decks"
         )
-    path = catalogue.found(notebook, options["language"])
-    outputs().reads(path, Path(notebook))
-    options["output"] = claim(options["output"] or _page_for(notebook), PAGE)
-    summary = build(path, notebook, **options)
+    paths = [path for word in notebook for path in _find_notebooks(word, options["language"])]
+    if options["saved"] and any(path.suffix.lower() == ".md" for path in paths):
+        raise click.UsageError("the source of a lesson has no saved outputs; leave out --saved")
+    outputs().reads(*paths, *map(Path, notebook))
+    name = "slides" if notebook[1:] else notebook[0]
+    options["output"] = claim(options["output"] or _page_for(name), PAGE)
+    summary = build(paths, name, **options)
     remarks = cast(list[str], summary["remarks"])
     for remark in remarks:
         click.echo(f"note: {remark}", err=True)
@@ -90,7 +97,13 @@ def command(notebook: str | None, listed: bool, as_json: bool, **options: Any) -
 
 
 def build(
-    path: Path, name: str, *, output: Path | None, no_notes: bool, unmeasured: bool, **more: Any
+    path: Path | list[Path],
+    name: str,
+    *,
+    output: Path | None,
+    no_notes: bool,
+    unmeasured: bool,
+    **more: Any,
 ) -> dict[str, Any]:
     """Build one deck with a progress bar; return the facts to print."""
     from tqdm import tqdm
@@ -103,11 +116,30 @@ def build(
 
         def told(done: int, of: int) -> None:
             bar.total = of
-            bar.update(max(0, done - bar.n))
+            bar.update(done - bar.n)
 
-        deck = slides.build(path, order, told=told)
+        deck = slides.build_series(path if isinstance(path, list) else [path], order, told=told)
     counts = {"slides": len(deck.slides), "films": deck.films, "bytes": target.stat().st_size}
     return {"file": str(target), **counts, "remarks": list(deck.remarks)}
+
+
+def _find_notebooks(word: str, language: str | None) -> list[Path]:
+    """Return a file or a built-in deck, or else the lessons that `site --only` would select."""
+    from k8sedu.course.lesson_list import UnknownLessonError
+    from k8sedu.slides import catalogue
+    from k8sedu.web.pages.notebook import NotebookError
+    from k8sedu.web.website.build import selected
+
+    try:
+        return [catalogue.found(word, language)]
+    except NotebookError as unknown:
+        if Path(word).stem != word:  # a missing lease.md must not become the built-in lesson
+            raise
+        try:
+            entries = selected(word.split(","))
+        except UnknownLessonError as error:
+            raise (error if word[:1].isdigit() else unknown) from None
+    return [catalogue.found(entry.name.removeprefix("lecture_"), language) for entry in entries]
 
 
 def _page_for(name: str) -> Path:

@@ -66,7 +66,7 @@ def _beginning(lesson: Source, language: str) -> str:
 def _cell(section: Section, text: str) -> dict[str, Any]:
     is_step = section.kind == "step"
     tags = ["hide-input"] if is_step else []
-    tags += [option.removeprefix("tag=") for option in section.options if option not in SLIDES]
+    tags += [option.removeprefix("tag=") for option in section.options if "tag=" in option]
     slide = next((word for word in section.options if word in SLIDES), usual_slide(section))
     metadata = {
         "jupyter": {"source_hidden": True} if is_step else None,
@@ -101,7 +101,9 @@ def for_showing(notebook: Notebook) -> Notebook:
     """Prepare a notebook that has run for a page or a deck. Each step gets its code, from which a
     live page takes the names that the reader uses. A cell that spells out an answer is hidden.
     """
-    steps = _steps(notebook)
+    lesson = source_of(notebook)
+    sections = lesson.sections if lesson else ()
+    steps = {section.id: section.code for section in sections if section.kind == "step"}
 
     def prepared(cell: Cell) -> Cell:
         if cell.kind != "code":
@@ -115,14 +117,18 @@ def for_showing(notebook: Notebook) -> Notebook:
     return replace(notebook, cells=tuple(map(prepared, notebook.cells)))
 
 
-def _steps(notebook: Notebook) -> dict[str, str]:
-    """Return the id and the code of each step in the source that a notebook names."""
+def source_of(notebook: Notebook) -> Source | None:
+    """Return the source whose steps a notebook runs, or None if it is not such a lesson."""
     code = "\n".join(cell.source for cell in notebook.cells if cell.kind == "code")
     begin = BEGINS.search(code)
     if begin is None or not STEP.search(code):
-        return {}
+        return None
     if begin["file"]:
-        lesson = source.read(notebook.path.parent / json.loads(begin["file"]))
-    else:
-        lesson = source.of(json.loads(begin["name"]))
-    return {section.id: section.code for section in lesson.sections if section.kind == "step"}
+        return source.read(notebook.path.parent / json.loads(begin["file"]))
+    return source.of(json.loads(begin["name"]))
+
+
+def language_of(notebook: Notebook) -> str:
+    """Return the language in which the notebook of a lesson is written, wherever it is saved."""
+    code = "\n".join(cell.source for cell in notebook.cells if cell.kind == "code")
+    return "zh" if re.search(r'lessons\.begin\(.*language="zh"', code) else "en"

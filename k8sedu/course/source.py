@@ -8,8 +8,9 @@ A line `<!-- KIND ID OPTIONS -->` begins a section, which becomes one cell of th
 | `cell` | a block of Python | a cell that the reader may edit |
 | `step` | Python, and its `TEXT` after `<!-- en -->`, `<!-- zh -->` | `lessons.step("ID")` |
 
-The options are a slide type and `tag=NAME`. A line `<!-- note: ... -->` is for authors only. The
-course's own sources are in `sources/`; docs/lesson-format.md has an example.
+The options are a slide type, `picture=ID` and `tag=NAME`. A line `<!-- note: ... -->` is for
+authors, and `<!-- slide: ... -->` for the deck only. The course's own sources are in `sources/`;
+docs/lesson-format.md has an example.
 """
 
 from __future__ import annotations
@@ -72,6 +73,13 @@ class Section:
     """The line of the file on which the code begins."""
     texts: Mapping[str, str] = field(default_factory=dict)
     options: tuple[str, ...] = ()
+    cues: Mapping[str, list[str]] = field(default_factory=dict)
+    """Language → the lines that a slide shows instead of the key sentences."""
+
+    @property
+    def picture(self) -> str:
+        """Return the id in the option `picture=ID`, or an empty string."""
+        return next((each[8:] for each in self.options if each.startswith("picture=")), "")
 
     @cached_property
     def calls(self) -> frozenset[str]:
@@ -259,6 +267,7 @@ class _Part(NamedTuple):
     line: int
     words: list[str]
     lines: list[str]
+    cues: list[str]
 
     @property
     def body(self) -> str:
@@ -277,13 +286,15 @@ def _parts(text: str, path: Path) -> Iterator[_Part]:
         words = marker[1].split() if marker else []
         if words[:1] == ["note:"]:
             continue
-        if marker:
+        if part and words[:1] == ["slide:"]:
+            part.cues.append(" ".join(words[1:]))
+        elif marker:
             yield from [part] if part else []
-            part = _Part(path, number, words, [])
+            part = _Part(path, number, words, [], [])
             if not words or not (words[0] in KINDS or " ".join(words) in LANGUAGES):
                 raise part.error(
                     f"unknown marker {line.strip()}; expected text, cell or step with an id, or"
-                    " en, zh or note:"
+                    " en, zh, slide: or note:"
                 )
         elif part:
             part.lines.append(line)
@@ -305,8 +316,10 @@ def _section(parts: list[_Part]) -> Section:
     if not ID.fullmatch(name):
         raise head.error(f"expected an id of letters, digits, - and _ after {kind!r}")
     for option in options:
-        if option not in SLIDES and not re.fullmatch(r"tag=\S+", option):
-            raise head.error(f"unknown option {option!r}; expected {', '.join(SLIDES)} or tag=NAME")
+        if option not in SLIDES and not re.fullmatch(r"(?:tag|picture)=\S+", option):
+            raise head.error(
+                f"unknown option {option!r}; expected {', '.join(SLIDES)}, picture=ID or tag=NAME"
+            )
     texts = {"en": head.body} if kind == "text" and head.body else {}
     for part in translations:
         if kind == "cell":
@@ -315,7 +328,8 @@ def _section(parts: list[_Part]) -> Section:
             raise part.error(f"expected exactly one text in {part.words[0]!r} for {name!r}")
         texts[part.words[0]] = part.body
     code, code_line = ("", 0) if kind == "text" else _code(head)
-    section = Section(kind, name, head.line, code, code_line, texts, tuple(options))
+    cues = {"en": head.cues} | {part.words[0]: part.cues for part in translations}
+    section = Section(kind, name, head.line, code, code_line, texts, tuple(options), cues)
     _check_text(section, head)
     for number in SAME_ADDRESS.findall("\n".join(texts.values())):
         if not number.isdecimal() or not 1 <= int(number) <= len(section.addresses):
@@ -369,6 +383,8 @@ def _check_whole(source: Source) -> None:
         if section.id in taken:
             raise SourceError(f"{place}: the id {section.id!r} belongs to {taken[section.id]}")
         taken[section.id] = f"the section on line {section.line}"
+        if section.picture not in {"", *(each.id for each in source.sections if each.code)}:
+            raise SourceError(f"{place}: picture={section.picture} names no step or cell")
         for language in languages if section.texts else ():
             if language not in section.texts:
                 raise SourceError(f"{place}: {section.id!r} lacks <!-- {language} --> and its text")

@@ -102,6 +102,10 @@ class Laboratory(Explorer):
         """The run so far as a scenario, which "copy scenario" returns as text."""
         return scenario_of(self.trace)
 
+    def draw_slides(self, start_us: int, end_us: int) -> Document:
+        """Return a period of the run, with its version for slides."""
+        return self._play_period("election", start_us, end_us)
+
     def _happen(self, event: Event) -> Document:
         """Carry out a user's event, and return the new film."""
         if event.control == UNDO.id:

@@ -9,6 +9,6 @@ Read in this order:
 2. `deck`: the slides as one HTML file; `reveal` finds reveal.js among the installed packages
 3. `fit`: a browser measures every slide; one that overflows is split or scaled
 4. `paper`: the deck as PDF; `powerpoint`: as PPTX with editable text and shapes
-5. `catalogue`: the built-in decks
+5. `catalogue`: the built-in decks; `lessons`: a lesson as a lecture
 6. `build`: all steps in one call
 """

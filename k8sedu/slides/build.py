@@ -9,19 +9,21 @@ Left out: caching outputs between builds. A run takes seconds, and outdated outp
 
 from __future__ import annotations
 
-from collections.abc import Callable, Mapping
+from collections.abc import Callable, Mapping, Sequence
 from dataclasses import dataclass, field, replace
+from functools import partial
 from pathlib import Path
 from typing import Any
 
 from k8sedu.host.files import write_whole
 from k8sedu.slides import fit, paper, powerpoint
 from k8sedu.slides.deck import html_of
+from k8sedu.slides.lessons.running import run_for_deck
 from k8sedu.slides.structure import Deck, deck_of
 from k8sedu.stage.theme import Theme
 from k8sedu.web.contents.branding import branding_of
 from k8sedu.web.pages.browser import PATIENCE_MS, BrowserError, Visit, chromium, folder_in_reach
-from k8sedu.web.pages.execution import as_saved, execute, unheard
+from k8sedu.web.pages.execution import as_saved, unheard
 from k8sedu.web.pages.notebook import Notebook
 
 FINENESS = 1.5
@@ -54,16 +56,37 @@ class Order:
 
 
 def build(path: Path, order: Order, *, told: Callable[[int, int], None] = unheard) -> Deck:
-    """Run a notebook and write its deck.
+    """Run a notebook or a lesson's source, and write its deck.
 
     Raises:
         NotebookError: the notebook cannot be read or run.
         BrowserError: there is no browser; or the order is strict, and a slide overflows, a script
             fails, or the deck loads something from the network.
     """
-    if order.saved:
-        return write(as_saved(path), order)
-    return write(execute(path, language=order.language, is_deck=True, told=told), order)
+    return build_series([path], order, told=told)
+
+
+def build_series(
+    paths: Sequence[Path], order: Order, *, told: Callable[[int, int], None] = unheard
+) -> Deck:
+    """Write one deck with the slides of several notebooks or lessons; see `build`."""
+    run = partial(run_for_deck, language=order.language, told=told)
+    decks = [_arrange(as_saved(path) if order.saved else run(path), order) for path in paths]
+    deck, page = _render(_join(decks) if decks[1:] else decks[0], order)
+    write_whole(order.html, page)
+    return deck
+
+
+def _join(decks: Sequence[Deck]) -> Deck:
+    # The id of a slide is its address, and two notebooks may have the same ids.
+    slides = tuple(
+        replace(slide, cell=f"part{number}-{slide.cell}")
+        for number, deck in enumerate(decks, start=1)
+        for slide in deck.slides
+    )
+    remarks = tuple(f"{deck.title}: {remark}" for deck in decks for remark in deck.remarks)
+    title = " · ".join(deck.title for deck in decks)
+    return replace(decks[0], title=title, slides=slides, remarks=remarks)
 
 
 def write(notebook: Notebook, order: Order) -> Deck:
@@ -77,8 +100,15 @@ def made(notebook: Notebook, order: Order) -> tuple[Deck, str]:
     """Return the deck of an executed notebook, and its HTML. If `order` requires it, measure the
     deck first.
     """
+    return _render(_arrange(notebook, order), order)
+
+
+def _arrange(notebook: Notebook, order: Order) -> Deck:
     branding = branding_of(notebook, logo=order.logo, footer=order.footer)
-    deck = deck_of(notebook, theme=order.theme, language=order.language, branding=branding)
+    return deck_of(notebook, theme=order.theme, language=order.language, branding=branding)
+
+
+def _render(deck: Deck, order: Order) -> tuple[Deck, str]:
     page = html_of(deck, theme=order.theme, notes=order.notes, targets=order.targets)
     if order.measured or order.strict or order.pdf or order.pptx:
         with chromium() as browser:

@@ -34,6 +34,7 @@ from k8sedu.errors import K8sEduError
 from k8sedu.host.files import write_whole
 from k8sedu.language import Words, language
 from k8sedu.stage.document import Document
+from k8sedu.stage.excerpts import cut_film
 from k8sedu.stage.export.options import Choices
 from k8sedu.stage.history import UNDO, History
 from k8sedu.stage.on_screen import OnScreen, shown_part
@@ -169,6 +170,17 @@ class Explorer(Player):
     def trace_until(self, step: int) -> Trace:
         """Return the run as far as the film has shown it at a step; see `Frame.reached`."""
         return shown_part(self.trace, self.film, step)
+
+    def draw_slides(self, start_us: int, end_us: int) -> Document:
+        """Return a period of the run for a deck. A lab overrides this method if its own film omits
+        the version for slides, which would slow down every action.
+        """
+        return cut_film(self.film, start_ms=start_us / 1000, end_ms=end_us / 1000)
+
+    def _play_period(self, view: str, start_us: int, end_us: int) -> Document:
+        """Return a view of the run that opens just before an action at `start_us`."""
+        trace: Trace = self.trace
+        return trace.play(view, start=max(start_us / 1000 - 1, 0), end=end_us / 1000).film
 
     def wait_at(self, time_us: int | None) -> None:
         """Let the animation end at a time, until a question is answered. With None, it plays on."""

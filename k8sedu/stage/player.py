@@ -90,6 +90,8 @@ class Player(anywidget.AnyWidget):
     """Players with the same clock on a page show the same instant; see `clocks`."""
     is_private = False
     """Whether only the owner can read the saved page, as for a private trace."""
+    unedited: Player | None = None
+    """The player from which `edit` has taken the steps."""
     _sent: Encoded | None = None
     """The film that the browser has."""
     _edition = 0
@@ -221,6 +223,7 @@ class Player(anywidget.AnyWidget):
 
         pages = Pages(self.film, Options(steps=steps, title=title, captions=captions))
         player = Player(pages.excerpt())
+        player.unedited = self
         player.is_private = self.is_private
         return player
 

@@ -50,6 +50,11 @@ class Question:
         marked = parts(text)
         self.form: Form = form_of(marked)
         self.name = marked.name
+        self.source = text
+        self.values: Mapping[str, object] | None = None
+        """The values of the run, as soon as they are known."""
+        self.lab_pause: tuple[Explorer, int] | None = None
+        """The lab beside the question, and the time at which the lab waits."""
         self._answer = marked.answer
         self._progress = progress
         self.id = progress.id_of(self.name)
@@ -96,8 +101,9 @@ class Question:
         self._fill(values)
         self.card.card = {**self.card.card, **self.explained}
         self.card.plain = _plain(self.explained["form"])
+        waits_us = lab.now_us if at_ms is None else round(at_ms * 1000)
+        self.lab_pause = (lab, waits_us)
         if Progress.is_on:
-            waits_us = lab.now_us if at_ms is None else round(at_ms * 1000)
             Beside.of(lab).add(Posed(self.name, self.card, waits_us=waits_us))
         self.card.show(is_carried=Progress.is_on)
 
@@ -110,6 +116,7 @@ class Question:
         """Show nothing at the end of a cell, because the card is already on the screen."""
 
     def _fill(self, values: Mapping[str, object]) -> None:
+        self.values = values
         self.explained = with_values({"form": self.form, "answer": html(self._answer)}, values)
 
     def _changed(self) -> None:
@@ -158,7 +165,7 @@ class Reveal:
                 f"{question.name!r}: the marked answer is not what happened in this run"
             )
         self.question, self.after = question, after
-        self.shown = [one if callable(one) else _value(one) for one in shown]
+        self.shown = [one if callable(one) else picture_of(one) for one in shown]
         answer = html(question._answer) if holds else _after_edit(question)
         form = question.form if holds else {**question.form, "type": "words"}
         content = with_values(
@@ -221,7 +228,7 @@ class Reveal:
         self.card.show()
 
     def _pictures(self) -> list[Any]:
-        return [_value(shown) for shown in self.shown]
+        return [picture_of(shown) for shown in self.shown]
 
     def _follow(self) -> None:
         """Pass the answer on to the card, and fill the reserved space as soon as the reader has
@@ -266,7 +273,7 @@ def _needs_play(picture: object) -> bool:
     return not (picture.step if Progress.is_on else picture.film.start)
 
 
-def _value(shown: object) -> Any:
+def picture_of(shown: object) -> Any:
     """Return the object to display. For a chart, this is its figure, which is closed so that
     Jupyter does not show it again at the end of the cell.
     """

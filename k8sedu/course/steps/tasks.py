@@ -98,6 +98,16 @@ class Task:
         """Return whether the reader has solved the task, now or earlier."""
         return bool(self.card.state.get("done"))
 
+    @property
+    def subject(self) -> Any:
+        """Return the lab of the task, or the name of its variable."""
+        return self._on
+
+    @property
+    def own_code(self) -> list[str]:
+        """Return the cells that the reader edits, as the lesson provides them."""
+        return list(self._code.own.values())
+
     def attach(
         self, check: Check, on: Any, controls: Sequence[str] | None, code: TaskCode | None = None
     ) -> None:

@@ -225,6 +225,10 @@ class LeaseLaboratory(Explorer):
         """Replace the opening example by the empty cluster, on which release 0.3.0 opened."""
         self._leave_example()
 
+    def draw_slides(self, start_us: int, end_us: int) -> Document:
+        """Return a period of the run, with its version for slides."""
+        return self._play_period("leases", start_us, end_us)
+
     def _leave_example(self) -> None:
         """Replace the opening example by an empty cluster, and repeat the calls so far there. A
         script that grants its own leases then has the whole picture and all revisions to itself.

@@ -160,6 +160,13 @@ class Laboratory(Explorer):
         self.history.change((*self.lines, command))
         self.show(self._at_the_end())
 
+    def draw_slides(self, start_us: int, end_us: int) -> Document:
+        """Return the commands of a period, with their version for slides."""
+        earlier = (
+            sum(step.time_us <= start_us for step in self.trace.where("ask")) if start_us else 0
+        )
+        return self.trace.play("trees", after=earlier, end=end_us / 1000).film
+
     def _react(self, event: Event) -> Document | None:
         """Handle a command, a read of the past, a click on a key, or a setting."""
         if event.action == OPEN:

@@ -162,6 +162,10 @@ class TermLaboratory(Explorer):
         super().press(control, value=value)
         self.step = self.pause_step
 
+    def draw_slides(self, start_us: int, end_us: int) -> Document:
+        """Return a period of the run, with its version for slides."""
+        return self._play_period("terms", start_us, end_us)
+
     @property
     def _course(self) -> Course:
         return self.history.done.drawn.course

@@ -23,15 +23,18 @@ RECORDS = (Version, Request, Snapshot, ObservedAttempt)
 """What observers collect and never change, so that a checkpoint need not search it."""
 
 
-def draw_close_up(runs: Runs, plan: Plan, view: str, only: str | None, since_us: int) -> Document:
-    """Return a picture of what has happened since the last line of a plan.
+def draw_close_up(
+    runs: Runs, plan: Plan, view: str, only: str | None, since_us: int, *, is_whole: bool = False
+) -> Document:
+    """Return a picture of what has happened since the last line of a plan, or with `is_whole`
+    since `since_us`.
 
     Raises:
         SubjectError, ScalingError: the run has nothing to show in this picture.
     """
     trace = runs.run(plan)
     end_us = trace.duration_us
-    last_us = plan.lines[-1].at_us if plan.lines else 0
+    last_us = plan.lines[-1].at_us if plan.lines and not is_whole else 0
     first_us = max(since_us, end_us - RECENT_US)
     start_us = min(max(last_us, first_us), end_us)
     if view == "scaling":
@@ -43,12 +46,11 @@ def draw_close_up(runs: Runs, plan: Plan, view: str, only: str | None, since_us:
     objects, observer = runs.observe(plan, [ObjectObserver, part.observe], RECORDS)
     subject = objects.histories.find_subject(only, kind=part.kind)
     if view == "routing":
-        film = part.draw(observer.copy_since(start_us), subject, start_ms=start_us / 1_000)
-        return replace(film, lecture=None)
+        return part.draw(observer.copy_since(start_us), subject, start_ms=start_us / 1_000)
     film = part.draw(observer, subject)
     phone = film.phone and _move_frames(film.phone, end_us)
     frames = _move_frames(film.frames, end_us)
-    return replace(film, frames=frames, phone=phone, lecture=None, marks=(), bands=(), pace="step")
+    return replace(film, frames=frames, phone=phone, marks=(), bands=(), pace="step")
 
 
 def _key_of(only: str) -> str:

@@ -12,6 +12,7 @@ from __future__ import annotations
 
 from bisect import bisect_left, bisect_right
 from collections.abc import Iterator, Sequence
+from contextlib import suppress
 from dataclasses import replace
 from typing import Any, NamedTuple
 
@@ -44,6 +45,7 @@ from k8sedu.sim.faults import Fault
 from k8sedu.sim.grammar import format_time
 from k8sedu.sim.scenario import Scenario
 from k8sedu.stage.document import Button, Control, Document, Prompt, Slider, TextBox
+from k8sedu.stage.excerpts import cut_film
 from k8sedu.stage.explore import Event, Explorer, opens
 from k8sedu.stage.history import UNDO, History, dropped
 from k8sedu.trace import Frozen, Trace
@@ -192,6 +194,19 @@ class Laboratory(Explorer):
             self.act(self._last(control="shows", value=document))
         else:
             self.act(self._last(action=_choose_picture(document, only).view, shape=only))
+
+    def draw_slides(self, start_us: int, end_us: int) -> Document:
+        """Return the run from a time to its end, with its version for slides."""
+        from k8sedu.kube.lab.close_ups import draw_close_up
+        from k8sedu.kube.views.cluster_lecture import cluster_lecture
+
+        start_us = max(start_us, self._since_us - GO_ON_US // 2)
+        if self._picture != Picture():
+            with suppress(SubjectError, ScalingError):  # as on screen, the cluster is shown instead
+                plan = self.history.done
+                return draw_close_up(self._runs, plan, *self._picture, start_us, is_whole=True)
+        slides = self.film.lecture or cluster_lecture(self.trace, TITLE, start_s=start_us / 1e6)
+        return cut_film(slides, start_ms=start_us / 1000, end_ms=max(end_us, slides.last_us) / 1000)
 
     def _last(self, **done: str | int | None) -> Event:
         return Event(time_us=self.history.done.end_us, step=len(self.film.frames) - 1, **done)  # type: ignore[arg-type]  # names of its fields
@@ -373,7 +388,7 @@ class Laboratory(Explorer):
             # The picture opens with the effect of the prepared lines, but without the lines.
             since_us = self._since_us - GO_ON_US // 2
             film = draw_close_up(self._runs, plan, *self._picture, since_us)
-            self._close_up = plan, self._picture, replace(film, lasts_s=CLOSE_UP_S)
+            self._close_up = plan, self._picture, replace(film, lecture=None, lasts_s=CLOSE_UP_S)
         return self._close_up[2]
 
     def _controls(self) -> Iterator[Control]:

@@ -58,6 +58,7 @@ def execute(
     language: str | None = None,
     is_deck: bool = False,
     told: Callable[[int, int], None] = unheard,
+    cells: list[dict[str, Any]] | None = None,
 ) -> Notebook:
     """Run a notebook and return it with the new outputs of its cells.
 
@@ -66,12 +67,14 @@ def execute(
         language: language of captions and charts, unless the notebook chooses one.
         is_deck: whether charts have larger text, for slides.
         told: called after each cell with the number of finished cells and of all cells.
+        cells: the cells to run instead of those in the file, as JSON.
 
     Raises:
         NotebookError: a cell failed or took too long, or the packages of the extra `lab` are not
             installed.
     """
-    bare = read(path)
+    given = {"nbformat": 4, "nbformat_minor": 5, "metadata": {}, "cells": cells}
+    bare = read(path) if cells is None else of_json(given, path)
     if not any(cell.kind == "code" and cell.source.strip() for cell in bare.cells):
         return bare  # a notebook without code needs no kernel
     try:
@@ -82,7 +85,8 @@ def execute(
             f"{error.name}, which runs notebooks, is not installed: {for_extra('slides')}"
         ) from error
     form: Any = nbformat  # the package has no type annotations
-    notebook = form.reads(json.dumps(_plain(bare.path)), as_version=4)
+    data = json.loads(bare.path.read_text(encoding="utf-8")) if cells is None else given
+    notebook = form.reads(json.dumps(_plain(data)), as_version=4)
     before = [
         form.v4.new_code_cell(source.format(language=language, is_deck=is_deck))
         for source in BEFORE
@@ -91,6 +95,7 @@ def execute(
     notebook.cells = [*before, *notebook.cells]
     client = NotebookClient(
         notebook,
+        coalesce_streams=cells is not None,
         timeout=SECONDS,
         startup_timeout=SECONDS,
         kernel_name="python3",
@@ -168,10 +173,8 @@ def _close_loop() -> None:
         asyncio.get_event_loop().close()
 
 
-def _plain(path: Path) -> Any:
+def _plain(data: Any) -> Any:
     """Return the notebook without the outputs of an earlier run."""
-    read(path)  # raises an error that says why a file is not a notebook
-    data = json.loads(path.read_text(encoding="utf-8"))
     for cell in data["cells"]:
         if cell["cell_type"] == "code":
             cell |= {"outputs": [], "execution_count": None}

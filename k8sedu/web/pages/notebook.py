@@ -81,7 +81,11 @@ class Notebook:
 
     @property
     def language(self) -> str:
-        """Return the language of the notebook's folder: Chinese in `zh`, otherwise English."""
+        """Return the language of the notebook's folder: Chinese in `zh`, otherwise English. The
+        lecture of a lesson has no folder of its own, so its metadata names the language.
+        """
+        if "k8sedu_language" in self.metadata:
+            return str(self.metadata["k8sedu_language"])
         return "zh" if self.path.absolute().parent.name == "zh" else "en"
 
     @property

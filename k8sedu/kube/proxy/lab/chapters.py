@@ -17,7 +17,9 @@ from k8sedu.kube.proxy.views.routing_scene import RULE_MENU, routing_scene
 from k8sedu.kube.proxy.views.routing_steps import STEP_US, Beat, change, traffic
 from k8sedu.language import Words
 from k8sedu.stage.document import Action, Band, Control, Document, Frame, Jump, LazyFrames
-from k8sedu.stage.forms import PAGE, PHONE, Form
+from k8sedu.stage.excerpts import cut_film
+from k8sedu.stage.forms import PAGE, PHONE, SLIDE, Form
+from k8sedu.stage.lecture import lecture
 from k8sedu.stage.splice import continued
 
 CHAPTER_US = 100_000_000
@@ -96,6 +98,16 @@ def extended(
 def first_step(document: Document, place: int) -> int:
     """Return the number of the first frame of a chapter."""
     return document.steps_before(place * CHAPTER_US)
+
+
+def draw_chapters(chapters: Sequence[Chapter], *, start_us: int, end_us: int) -> Document:
+    """Return a period of a session in its form for slides."""
+    frames: list[Frame] = []
+    for place in range(len(chapters)):
+        last_us = place * CHAPTER_US + END_US
+        frames += _frames(_beats(chapters[: place + 1], last_us), last_us, SLIDE)
+    whole = lecture(chapters[-1].name, frames)
+    return cut_film(whole, start_ms=start_us / 1000, end_ms=end_us / 1000)
 
 
 def _beats(chapters: Sequence[Chapter], end_us: int) -> list[Beat]:

@@ -13,7 +13,7 @@ from typing import NamedTuple
 
 from k8sedu.kube.proxy.lab.actions import MANY, done
 from k8sedu.kube.proxy.lab.chains import BACK, chains_film
-from k8sedu.kube.proxy.lab.chapters import CHAPTER_US, END_US, Chapter, extended
+from k8sedu.kube.proxy.lab.chapters import CHAPTER_US, END_US, Chapter, draw_chapters, extended
 from k8sedu.kube.proxy.lab.lab_state import MOST, POLICIES, LabState
 from k8sedu.kube.proxy.sim import MODES_IN_ORDER
 from k8sedu.kube.proxy.views.routing_words import explanation
@@ -99,6 +99,10 @@ class Laboratory(Explorer):
         screen.
         """
         return self.trace.digest()[:16]
+
+    def draw_slides(self, start_us: int, end_us: int) -> Document:
+        """Return the actions of a period in their form for slides."""
+        return draw_chapters(self.chapters, start_us=start_us, end_us=end_us)
 
     def _happen(self, event: Event) -> None:
         """Apply an action of the reader to the chapter that is shown."""

@@ -20,7 +20,9 @@ from k8sedu.kube.scheduler.views.cycle_board import CycleBoards
 from k8sedu.language import Words
 from k8sedu.stage.document import Action, Band, Button, Control, Document, Jump
 from k8sedu.trace import Frozen, freeze
+from k8sedu.workload.views.decision.film import decision_film
 
+TITLE = Words("Scheduler lab", "调度器实验")
 CHAPTER_US = 100_000_000
 STEP_US = 1_000_000
 OUTCOME_US = 90_000_000
@@ -112,7 +114,7 @@ def film(
     outcomes = tuple(place for place, moment in enumerate(shown) if OUTCOMES.get(moment.kind) == 0)
     return live_film(
         shown,
-        title=Words("Scheduler lab", "调度器实验"),
+        title=TITLE,
         bands=tuple(_bands(chapters)),
         jumps=(Jump(Words("outcome", "结果"), outcomes),),
         menus=MENUS,
@@ -126,6 +128,17 @@ def film(
 def outcome_step(document: Document) -> int:
     """Return the number of the last outcome in a film."""
     return document.jumps[0].steps[-1]
+
+
+def draw_chapters(chapters: Sequence[Chapter], start_us: int) -> Document:
+    """Return the last decision for slides, after the outcomes of the others since `start_us`."""
+    shown = [
+        moment
+        for place in range(start_us // CHAPTER_US, len(chapters))
+        for moment in _moments(chapters[place], place, is_last=place == len(chapters) - 1)
+        if moment.time_us >= start_us
+    ]
+    return decision_film(shown, title=TITLE)
 
 
 def _moments(chapter: Chapter, place: int, *, is_last: bool) -> Iterator[Shown]:

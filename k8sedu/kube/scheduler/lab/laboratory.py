@@ -18,7 +18,14 @@ from k8sedu.kube.api import manifest
 from k8sedu.kube.api.objects import Pod
 from k8sedu.kube.api.objects.meta import ApiObject
 from k8sedu.kube.scheduler.config.profiles import Profile
-from k8sedu.kube.scheduler.lab.chapters import CHAPTER_US, EVICT, Chapter, film, outcome_step
+from k8sedu.kube.scheduler.lab.chapters import (
+    CHAPTER_US,
+    EVICT,
+    Chapter,
+    draw_chapters,
+    film,
+    outcome_step,
+)
 from k8sedu.kube.scheduler.lab.form_controls import picks
 from k8sedu.kube.scheduler.lab.lab_state import PROFILES, LabError, LabState, example
 from k8sedu.kube.scheduler.state.pods import PodInfo
@@ -108,6 +115,10 @@ class Laboratory(Explorer):
         seen.state, seen.explanation = chapter.state, chapter.explanation
         seen.preemption = chapter.preemption
         return seen
+
+    def draw_slides(self, start_us: int, end_us: int) -> Document:
+        """Return the decisions of a period, with their version for slides."""
+        return draw_chapters(self.chapters[: end_us // CHAPTER_US + 1], start_us)
 
     def _happen(self, event: Event) -> None:
         """Apply or undo an action, and show its outcome."""

@@ -1,0 +1,98 @@
+"""Choose the words of a lesson's text that belong on a slide.
+
+A lesson sets each new term, question and finding in bold, so those sentences are its key sentences.
+"""
+
+from __future__ import annotations
+
+import re
+from collections.abc import Sequence
+from unicodedata import east_asian_width
+
+BLOCK = re.compile(r"^```.*?^```|^\$\$.*?\$\$|^ *\S.*?(?=\n\n|\n```|\Z)", re.DOTALL | re.MULTILINE)
+EXHIBIT = re.compile(r"\A(?:```| {4}|\||<(?:div|table|svg|video)|\\begin|\\\[)|\$\$|!\[|<img")
+ITEM = re.compile(r"^(?:[-*]|\d+\.) +", re.MULTILINE)
+SENTENCE_END = re.compile(
+    r"`[^`]*`|\$[^$]*\$|\[[^\]]*\]\([^)]*\)|\([^()]*\)|（[^（）]*）|\b(?:e\.g|i\.e|vs|Fig)\."
+    r"|(?P<end>[.?!][”\"]?(?:\*\*)?\s+|[。？！]”?(?:\*\*(?=\s|$))?\s*)"
+)
+"""Matches the end of a sentence, or something in which no sentence ends."""
+FOR_READERS = re.compile(
+    r"\*Play\*|notebook|\b(?:[Cc]lick(?:ing)?|slider|Press|Drag|Edit|Step (?:back|through))\b|[Tt]his lesson"
+    r"|\b(?:[Tt]his|next|run the) cell|cell (?:below|above|holds)|command prompt|\d\d_\w+\.ipynb"
+    r"|笔记本|单元格|点击|拖动|滑块|按“|单步|命令提示符|本课|这一课"
+)
+"""Matches a sentence about using the notebook, which means nothing to an audience."""
+REFERS_BACK = re.compile(r"(?:This|That|These|It|They|Its|Such)\b|[这它]")
+
+
+def split_blocks(markdown: str) -> tuple[list[str], list[str]]:
+    """Return the paragraphs and list items of a text, and its code, tables and pictures."""
+    blocks = BLOCK.findall(markdown)
+    prose = [block for block in blocks if not EXHIBIT.search(block)]
+    paragraphs = [item.strip() for block in prose for item in ITEM.split(block) if item.strip()]
+    return paragraphs, [block for block in blocks if block not in prose]
+
+
+def split_sentences(paragraph: str) -> list[str]:
+    """Return the sentences of a paragraph. A bold passage is never split.
+
+    >>> split_sentences("Five run `a. b`. **Stop one. Then wait.** Why?")
+    ['Five run `a. b`.', '**Stop one. Then wait.**', 'Why?']
+    """
+    text = paragraph.replace("\n", " ")
+    ends = [match.end() for match in SENTENCE_END.finditer(text) if match["end"]]
+    cuts = [end for end in ends if text.count("**", 0, end) % 2 == 0]
+    pieces = (text[start:end] for start, end in zip([0, *cuts], [*cuts, len(text)], strict=True))
+    return [piece.strip() for piece in pieces if piece.strip()]
+
+
+def spoken_sentences(markdown: str) -> list[str]:
+    """Return the sentences of a text, without those about using the notebook."""
+    sentences = (each for part in split_blocks(markdown)[0] for each in split_sentences(part))
+    return [each for each in sentences if "**" in each or not FOR_READERS.search(each)]
+
+
+def key_sentences(markdown: str) -> list[str]:
+    """Return the sentences with bold words, each with the neighbor that it needs.
+
+    >>> key_sentences("Servers fail. They must agree. This is **consensus**. It is hard.")
+    ['They must agree. This is **consensus**.']
+    """
+    keys = []
+    for paragraph in split_blocks(markdown)[0]:
+        sentences = ["", *spoken_sentences(paragraph), ""]
+        for before, sentence, after in zip(sentences, sentences[1:], sentences[2:], strict=False):
+            if "**" not in sentence:
+                continue
+            needs_before = REFERS_BACK.match(sentence) and "**" not in before
+            is_label = width_of(sentence) < 20 and "**" not in after
+            keys.append(join([before if needs_before else "", sentence, after if is_label else ""]))
+    return keys
+
+
+def opening_sentences(markdown: str, room: int) -> list[str]:
+    """Return how a text without key sentences begins, or how each item of its list begins."""
+    paragraphs = split_blocks(markdown)[0]
+    if ITEM.search(re.sub(r"(?s)```.*?```", "", markdown)):
+        return [first for each in paragraphs for first in spoken_sentences(each)[:1]]
+    return take_first(spoken_sentences(markdown), room)
+
+
+def width_of(markdown: str) -> int:
+    """Return the length of a text as it is shown. A Chinese character counts twice."""
+    text = re.sub(r"\]\([^)]*\)|[*`\[]", "", markdown)
+    return len(text) + sum(east_asian_width(letter) in "WF" for letter in text)
+
+
+def take_first(sentences: Sequence[str], room: int) -> list[str]:
+    """Return as many sentences as fit into a width, but at least one."""
+    count = 1
+    while count < len(sentences) and sum(map(width_of, sentences[: count + 1])) <= room:
+        count += 1
+    return list(sentences[:count])
+
+
+def join(sentences: Sequence[str]) -> str:
+    """Return sentences as a paragraph. Chinese has no space between them."""
+    return re.sub(r"(?<=[。？！]) ", "", " ".join(filter(None, sentences)))

@@ -1,0 +1,132 @@
+"""Go through a lesson in its kernel as a lecturer would: solve each task as soon as it is set.
+
+Questions, answers and tasks become outputs whose metadata has their Markdown, so that a deck
+typesets them like any other text.
+"""
+
+from __future__ import annotations
+
+import ast
+import json
+import sys
+from collections.abc import Mapping
+from contextlib import redirect_stdout
+from html import unescape
+from io import StringIO
+from typing import Any
+
+from k8sedu.course.lessons import _Current
+from k8sedu.course.steps.forms import with_values
+from k8sedu.course.steps.markup import parts
+from k8sedu.course.steps.predictions import display
+from k8sedu.course.steps.questions import Question, picture_of
+from k8sedu.course.steps.tasks import Task
+from k8sedu.language import in_language
+from k8sedu.slides.lessons.pictures import show_film, show_player
+from k8sedu.stage.document import Prompt
+from k8sedu.stage.explore import TOLD, Explorer
+from k8sedu.stage.player import Player
+from k8sedu.trace import Trace
+
+
+class Lecturer:
+    """Follows the lesson that runs in a shell."""
+
+    def __init__(self, shell: Any) -> None:
+        """Make the shell show every animation in its form for slides."""
+        shell.display_formatter.ipython_display_formatter.for_type(Player, show_player)
+        self._posed: set[str] = set()
+        self._answered: set[str] = set()
+
+    def report(self) -> None:
+        """Report what the last cell has asked or answered, and demonstrate its task."""
+        for step in _Current.steps:
+            is_new = step.id not in self._posed
+            self._posed.add(step.id)
+            if isinstance(step, Question):
+                self._report_question(step, is_new=is_new)
+            elif is_new:
+                _demonstrate(step)
+
+    def _report_question(self, question: Question, *, is_new: bool) -> None:
+        text = _fill_in(question.source, question.values or {})
+        if is_new and question.lab_pause:
+            lab, pause_us = question.lab_pause
+            show_film(lab.draw_slides(0, pause_us), is_lab=True)
+            _publish("question", text)
+            show_film(lab.draw_slides(pause_us, lab.film.last_us))
+        elif is_new:
+            _publish("question", text)
+        if question.values is not None and question.id not in self._answered:
+            self._answered.add(question.id)
+            _publish("answer", text)
+
+
+def _demonstrate(task: Task) -> None:
+    subject = task.subject
+    text = task.card.card["source"]
+    if isinstance(subject, Explorer):
+        show_player(subject)
+    _publish("task", text, code="\n\n".join(task.own_code))
+    if isinstance(subject, Explorer):
+        terminal = _solve_in_lab(task, subject)
+        code = ""
+    else:
+        _solve_in_code(task)
+        terminal = []
+        code = parts(text).text("solution")
+    verdict = task.judge()
+    if not verdict.is_done:
+        sys.stderr.write("the task is not solved by its own solution\n")
+    _publish("solution", _fill_in(text, verdict.values), code=code, terminal=terminal)
+
+
+def _solve(task: Task) -> None:
+    # `problems` solves the task only once, even if an answer waits for the same task.
+    with redirect_stdout(StringIO()):
+        _ = task.problems
+
+
+def _solve_in_lab(task: Task, lab: Explorer) -> list[tuple[str, str]]:
+    """Show the consequence of the solution, and return its commands, each with its output."""
+    terminal: list[tuple[str, str]] = []
+    earlier = len(lab.events)
+    digest = lab.run_digest
+
+    def record_command() -> None:
+        event = lab.events[-1]
+        prompt = next((each for each in lab.film.controls if isinstance(each, Prompt)), None)
+        if prompt is not None and (event.action == TOLD or event.control == prompt.id):
+            words = json.loads(str(event.value))[0] if event.action == TOLD else [event.value]
+            terminal.append(("; ".join(map(str, words)), in_language(prompt.printed, None)))
+
+    lab.listeners.append(record_command)
+    _solve(task)
+    lab.listeners.remove(record_command)
+    # Commands that only read change nothing in the picture.
+    if not terminal or lab.run_digest != digest:
+        start_us = min((event.time_us for event in lab.events[earlier:]), default=0)
+        end_us = lab.film.frames[lab.pause_step].time_us
+        # A new setting repeats the whole run.
+        period = (start_us, end_us) if start_us < end_us else (0, lab.film.last_us)
+        show_film(lab.draw_slides(*period))
+        lab.stand_at(end_us)
+    return terminal
+
+
+def _solve_in_code(task: Task) -> None:
+    """Solve a task. If its variable is a run, show the run as the reader's cell does."""
+    _solve(task)
+    if not task.own_code or not isinstance(task.names.get(task.subject), Trace):
+        return
+    last = ast.parse(task.own_code[-1]).body[-1]
+    if isinstance(last, ast.Expr):
+        display(picture_of(eval(ast.unparse(last), task.names)))  # the lesson's own code
+
+
+def _fill_in(markdown: str, values: Mapping[str, object]) -> str:
+    return unescape(with_values(markdown.replace("&", "&amp;"), values))
+
+
+def _publish(kind: str, text: str, **more: object) -> None:
+    display({"text/plain": ""}, raw=True, metadata={"part": {"kind": kind, "text": text, **more}})

@@ -1,0 +1,303 @@
+"""Turn a lesson that has run into the slides of a lecture, as the cells of a new notebook.
+
+A text keeps its heading, its key sentences and a picture, and goes to the speaker notes as a whole.
+The text and the picture that lead up to a question or a task are its facts.
+"""
+
+from __future__ import annotations
+
+import re
+from collections.abc import Mapping, Sequence
+from dataclasses import replace
+from textwrap import dedent
+
+from k8sedu.course.lesson_list import named
+from k8sedu.course.source import Source
+from k8sedu.course.steps.markup import parts as read_marks
+from k8sedu.course.steps.tasks import CODE
+from k8sedu.slides.lessons import key_sentences as prose
+from k8sedu.slides.lessons.choices import wrap, write_choices
+from k8sedu.slides.lessons.parts import Output, Part, read_parts, write_listing
+from k8sedu.web.pages.notebook import Cell, Notebook
+from k8sedu.web.pages.prose import heading_of
+
+LINE = 105
+"""How many letters fit on a line above a picture."""
+HEADING_LINE = 70
+SHORT_LISTING = 6
+"""Longer code stands beside the words of its slide."""
+MOST_LINES = 17
+RUN_IT = re.compile(
+    r",? (?:and|then|and then) run (?:it|the cell)(?: again)?|，(?:然后|再|并)运行(?:单元格|它)?(?=[。*])"
+)
+
+
+def lecture_of(
+    notebook: Notebook, outputs: Mapping[str, Sequence[Output]], lesson: Source, language: str
+) -> Notebook:
+    """Return the lecture for a lesson's notebook, given the outputs of each cell."""
+    parts = read_parts(notebook, outputs, lesson, language)
+    outline = _Outline(parts, notebook.title)
+    if parts and parts[0].kind == "text":
+        subtitle = named(lesson.name).asks.in_(language) if lesson.is_ours else ""
+        outline.add_title(parts.pop(0), subtitle)
+    for part in parts:
+        outline.add(part)
+    outline.explain_lead()
+    attachments = {name: data for cell in notebook.cells for name, data in cell.attachments.items()}
+    cells = [replace(cell, attachments=attachments) for cell in outline.cells]
+    for name, results in outputs.items():  # a deck reports warnings, and does not show them
+        warnings = tuple(output for output in results if output.get("name") == "stderr")
+        cells += [Cell(name, "code", "", outputs=warnings)] if warnings else []
+    return Notebook(notebook.path, tuple(cells), {**notebook.metadata, "k8sedu_language": language})
+
+
+class _Outline:
+    """The slides so far."""
+
+    def __init__(self, parts: Sequence[Part], title: str) -> None:
+        self.cells: list[Cell] = []
+        self.heading = title
+        self.pictures = {part.cell: part.still for part in parts if part.kind == "picture"}
+        self.lead: list[Part] = []
+        """The texts and pictures that have no slide yet."""
+        self.notes: list[str] = []
+        """The speaker notes for the next slide."""
+        self.backdrop: Part | None = None
+        """The picture that a text without its own picture talks about."""
+        self.is_answered = False
+        self.lines = 0
+        """The estimated height of the last slide."""
+
+    def add_title(self, part: Part, subtitle: str) -> None:
+        body = heading_of(part.text)[2]
+        opening = "".join(prose.split_blocks(body)[0][:1])
+        self._add_cell(part.cell, f"# {self.heading}\n\n{subtitle or opening}", "slide")
+        self._add_cell(part.cell, body, "notes")
+        rest = body.replace(opening, "", 1)
+        if part.cues or "**" in rest or prose.split_blocks(rest)[1]:
+            self.lead.append(replace(part, text=rest))
+
+    def add(self, part: Part) -> None:
+        if part.kind in {"question", "task"}:
+            self._pose(part)
+        elif part.kind in {"answer", "solution"}:
+            results = [each for each in self.lead if each.cell == part.cell]
+            self.lead = [each for each in self.lead if each.cell != part.cell]
+            self.explain_lead()
+            self.is_answered = part.kind == "answer"
+            (self._answer if self.is_answered else self._demonstrate)(part, results)
+        elif heading := heading_of(part.text)[1]:
+            self.explain_lead()
+            self.heading = heading
+            if self.is_answered:  # the picture of an answer says nothing about the next topic
+                self.backdrop = None
+            self.lead.append(part)
+        else:
+            self.lead.append(part)
+
+    def explain_lead(self, situation: Part | None = None) -> None:
+        """Give the waiting texts and pictures their slides."""
+        while self.lead:
+            part = self.lead.pop(0)
+            if part.kind == "facts":
+                self.notes.append(part.text)
+            elif part.output and [each.kind for each in self.lead[:2]] in (["text"], ["text"] * 2):
+                self._explain(self.lead.pop(0), part, is_own=True)
+            elif part.output:
+                self._add_slide(part, self.heading, "", part)
+            elif part.kind == "text" and self.lead and self.lead[0].output:
+                self._explain(part, self.lead.pop(0), is_own=True)
+            else:
+                ahead = next((each for each in self.lead if each.kind == "picture"), situation)
+                picture = (ahead if part.text.startswith("#") else None) or self.backdrop or ahead
+                self._explain(part, picture and picture.still, is_own=False)
+
+    def _explain(self, part: Part, picture: Part | None, *, is_own: bool) -> None:
+        _, heading, body = heading_of(part.text)
+        exhibits = prose.split_blocks(body)[1]
+        _, own_heading, cues = heading_of("\n".join(part.cues))
+        self.heading = own_heading or self.heading
+        keys = cues.splitlines() or prose.key_sentences(body)
+        has_list = bool(prose.ITEM.search(body))
+        is_list = all(map(prose.ITEM.match, body.splitlines()))
+        if (
+            part.kind == "notes"
+            or not body
+            or not (keys or exhibits or heading or is_own or has_list)
+        ):
+            self._add_cell(part.cell, body, "notes")
+            self.lead[:0] = [picture] if picture and is_own else []
+            return
+        self.notes.append(body)
+        if heading and is_list and not (keys or is_own):  # a summary
+            self._add_slide(part, heading, body)
+            return
+        if not is_own:
+            picture = self.pictures.get(part.picture, None if exhibits else picture)
+        keys = keys or prose.opening_sentences(body, LINE * (2 if picture or exhibits else 3))
+        while keys or exhibits:
+            first = prose.take_first(keys, LINE * (3 if picture or exhibits else 5) - 30)
+            keys = keys[len(first) :]
+            words = "\n\n".join(first)
+            if exhibits:
+                self._add_slide(part, self.heading, words, exhibit=exhibits.pop(0))
+            else:
+                self._add_slide(part, self.heading, words, picture)
+                picture = picture and picture.still
+                is_own = False
+        if is_own:
+            self._add_slide(part, self.heading, "", picture)
+
+    def _pose(self, part: Part) -> None:
+        """Add a question or a task with its facts."""
+        marked = read_marks(part.text)
+        heading, facts = _split_prompt(part)
+        exhibits = prose.split_blocks(marked.body)[1]
+        figures = [each for each in self.lead if each.output]
+        situation = figures[-1] if figures and not part.code else None
+        if situation and situation.marks.get("steps", 1) <= 2 and situation is self.lead[-1]:
+            self.lead.pop()
+        self.lead = [each for each in self.lead if not each.marks.get("is_lab")]
+        has_picture = situation is not None and situation.kind == "picture"
+        room = LINE * (3 if has_picture else 5) - prose.width_of(prose.join(facts))
+        before, exhibit = self._take_facts(room, has_room=not (situation or exhibits or part.code))
+        self.explain_lead(situation if has_picture else None)
+        words = prose.join(facts if part.cues else [*before, *facts])
+        self.notes += [marked.body]
+        self.notes += [item.whole for item in marked.under("hint")]
+        if part.kind == "question":
+            exhibit = "\n\n".join(exhibits) or exhibit
+            still = situation and situation.still
+            self._add_slide(part, heading, words, still, exhibit, below=write_choices(marked))
+        elif situation is None:
+            is_short = part.code and part.code.count("\n") < MOST_LINES
+            listing = write_listing(part.code) if is_short else exhibit
+            self._add_slide(part, heading, words, exhibit="\n\n".join(exhibits) or listing)
+        elif words:  # otherwise, the first step of the demonstration poses the task
+            self._add_slide(part, heading, words, situation.still)
+
+    def _take_facts(self, room: int, *, has_room: bool) -> tuple[list[str], str]:
+        """Return the last sentences and the last exhibit before a question. The rest of that text
+        keeps its own slide.
+        """
+        if not self.lead or self.lead[-1].kind != "text":
+            return [], ""
+        text = self.lead[-1]
+        body = heading_of(text.text)[2]
+        exhibits = prose.split_blocks(body)[1]
+        sentences = prose.spoken_sentences(body)
+        paragraphs = [
+            prose.join(prose.spoken_sentences(each)) for each in prose.split_blocks(body)[0]
+        ]
+        # A paragraph that introduces a term is no fact, unless the slide has room for everything.
+        while paragraphs and "**" in "".join(paragraphs) and (paragraphs[1:] or not has_room):
+            paragraphs.pop(0)
+        facts = prose.take_first(paragraphs[::-1], room)[::-1]
+        exhibit = exhibits.pop() if exhibits and has_room else ""
+        if not (exhibits or text.cues) and prose.join(facts) == prose.join(sentences):
+            self.lead[-1] = replace(text, kind="facts")
+        return facts, exhibit
+
+    def _answer(self, part: Part, results: Sequence[Part]) -> None:
+        marked = read_marks(part.text)
+        replies = [f"- {item.text}: {item.more}" for item in marked.items if item.mark[0] == "("]
+        self.notes += [marked.answer, "\n".join(replies)]
+        sentences = prose.spoken_sentences(marked.answer)
+        keys = prose.key_sentences(marked.answer)
+        heading = self.heading
+        if keys and keys[0].startswith("**") and prose.width_of(keys[0]) <= LINE:
+            heading = keys.pop(0)
+            sentences = [each for each in sentences if each not in heading]
+        room = LINE * (2 if results else 4) - LINE * (prose.width_of(heading) > HEADING_LINE)
+        words = prose.join(prose.take_first(keys or sentences, room))
+        for result in results:
+            self._add_slide(part, heading, words, result)
+        exhibit = "\n\n".join(prose.split_blocks(marked.answer)[1])
+        if exhibit or (marked.answer and not results):
+            self._add_slide(part, heading, words, exhibit=exhibit)
+        self._add_notes(part)
+
+    def _demonstrate(self, part: Part, results: Sequence[Part]) -> None:
+        marked = read_marks(part.text)
+        done = marked.text("done")
+        self.notes += [marked.text("solution"), done]
+        keys = prose.key_sentences(done) or prose.spoken_sentences(done)
+        finding = prose.join(prose.take_first(keys, 2 * LINE))
+        heading = _split_prompt(part)[0]
+        listings = [write_listing(dedent(each["code"])) for each in CODE.finditer(part.code)]
+        commands = dict.fromkeys(command for command, _ in part.terminal)
+        words = " &ensp;".join(f"`` {command} ``" for command in commands if "\n" not in command)
+        for result in results:
+            self._add_slide(part, heading, words, result, "\n\n".join(listings))
+        if results:
+            self._add_cell(part.cell, wrap("cue finding", finding), "fragment")
+            return
+        if part.terminal:
+            listings = [_write_transcript(part.terminal)]
+        solution = "\n\n".join(listings)
+        if part.code and self.lines + solution.count("\n") <= MOST_LINES - 4:
+            self._add_cell(part.cell, wrap("cue finding", f"{solution}\n\n{finding}"), "fragment")
+            self._add_notes(part)
+        else:
+            self._add_slide(part, heading, finding, exhibit=solution)
+
+    def _add_slide(
+        self,
+        part: Part,
+        heading: str,
+        words: str,
+        figure: Part | None = None,
+        exhibit: str = "",
+        *,
+        below: str = "",
+    ) -> None:
+        title = heading.replace("**", "").rstrip(".。:： ")
+        self._add_cell(part.cell, f"## {title}\n\n{wrap('cue', words)}", "slide")
+        lines = exhibit.splitlines()
+        self.lines = len(lines) + 2 * prose.width_of(title + words) // LINE
+        is_beside = len(lines) > SHORT_LISTING + 2 and max(map(prose.width_of, lines)) < LINE / 2
+        if not is_beside:
+            self._add_cell(part.cell, exhibit)
+        if figure is not None and figure.output is not None:
+            self.cells.append(Cell(figure.cell, "code", "", outputs=(figure.output,)))
+            self.backdrop = figure if figure.kind == "picture" else None
+        self._add_cell(part.cell, below)
+        if is_beside:
+            self._add_cell(part.cell, exhibit, "column")
+        self._add_notes(part)
+
+    def _add_notes(self, part: Part) -> None:
+        self._add_cell(part.cell, "\n\n".join(self.notes), "notes")
+        self.notes = []
+
+    def _add_cell(self, name: str, markdown: str, *tags: str) -> None:
+        if markdown.strip():
+            # A deck has no glossary beside it, and a link would look like a key term.
+            text = re.sub(r"\[([^\]]*)\]\(glossary\.ipynb(?:[^)\"]|\"[^\"]*\")*\)", r"\1", markdown)
+            self.cells.append(Cell(f"{name}-{len(self.cells)}", "markdown", text, {"tags": tags}))
+
+
+def _split_prompt(part: Part) -> tuple[str, list[str]]:
+    """Return the sentence that asks a question or sets a task, and the other sentences."""
+    body = read_marks(part.text).body
+    written = prose.spoken_sentences(body) or [""]
+    sentences = prose.spoken_sentences("\n\n".join(part.cues)) or written
+
+    def bold_width(sentence: str) -> int:
+        return prose.width_of("".join(sentence.split("**")[1::2]))
+
+    prompt = max(
+        reversed(sentences if any(map(bold_width, sentences)) else written), key=bold_width
+    )
+    return RUN_IT.sub("", prompt), [each for each in sentences if each != prompt]
+
+
+def _write_transcript(terminal: Sequence[Sequence[str]]) -> str:
+    """Return commands with their outputs. A long output keeps its end, where the events are."""
+    room = max(MOST_LINES // len(terminal) - 4, 2)
+    lines = []
+    for command, output in terminal:
+        printed = output.splitlines()
+        lines += [f"$ {command}", *(["…", *printed[-room:]] if printed[room + 1 :] else printed)]
+    return "\n".join(["```text", *lines, "```"])

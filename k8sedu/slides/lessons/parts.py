@@ -1,0 +1,103 @@
+"""Read a lesson that has run as a sequence of texts, pictures, questions and tasks."""
+
+from __future__ import annotations
+
+import re
+from collections.abc import Iterator, Mapping, Sequence
+from dataclasses import dataclass, replace
+from typing import Any, TypeAlias
+
+from k8sedu.course.source import Source
+from k8sedu.course.steps.instructions import cells_to_edit
+from k8sedu.web.pages.notebook import HIDDEN_INPUT, HIDDEN_OUTPUT, LEFT_OUT, Cell, Notebook
+from k8sedu.web.pages.outputs import CARD, FOLD, unfinished
+
+Output: TypeAlias = Mapping[str, Any]
+ONE_TEXT = re.compile(r"""\w+ = ("{3}|'{3}|")\\?\n?((?:(?!\1).)*)\1""", re.DOTALL)
+DEFINITION = re.compile(r"(?:@.*\n)*(?:def|class) .*(?:\n(?: .*)?)*")
+
+
+@dataclass(frozen=True, slots=True, kw_only=True)
+class Part:
+    """One thing that a lesson shows."""
+
+    kind: str
+    """text, facts, notes, picture, printout, question, answer, task or solution."""
+    cell: str
+    text: str = ""
+    cues: Sequence[str] = ()
+    """The words that the author has chosen for the slide."""
+    picture: str = ""
+    """The id of the section whose picture the author has chosen for the slide."""
+    output: Output | None = None
+    code: str = ""
+    """The code with which a task begins, or its solution as Markdown."""
+    terminal: Sequence[Sequence[str]] = ()
+    """The commands of a solution, each with its output."""
+
+    @property
+    def marks(self) -> Mapping[str, Any]:
+        """What `pictures.show_film` says about an animation."""
+        return dict((self.output or {}).get("metadata", {}))
+
+    @property
+    def still(self) -> Part:
+        """The same part, with the last picture of its animation."""
+        if "still" not in self.marks:
+            return self
+        data = {"text/html": self.marks["still"]}
+        return replace(self, output={"output_type": "display_data", "data": data})
+
+
+def read_parts(
+    notebook: Notebook, outputs: Mapping[str, Sequence[Output]], lesson: Source, language: str
+) -> list[Part]:
+    """Return the parts in order. The pictures of an answer or a solution come just before it."""
+    sections = {section.id: section for section in lesson.sections}
+    unsolved = {cell.id for task in lesson.sections for cell in cells_to_edit(lesson, task)}
+    parts: list[Part] = []
+    for cell in notebook.cells:
+        blank = Part(kind="text", cell=cell.id)
+        is_skipped = cell.says("skip", *LEFT_OUT, *HIDDEN_OUTPUT) or cell.id in unsolved
+        if section := sections.get(cell.id):
+            blank = replace(blank, cues=section.cues.get(language, ()), picture=section.picture)
+            if "task" in section.calls:  # its cell is always marked `skip`, for other programs
+                is_skipped = "skip" in section.options
+            is_skipped |= bool(section.calls & {"finish", "overview"})
+        if is_skipped:
+            continue
+        if cell.kind == "markdown":
+            kind = "notes" if cell.says("notes") else "text"
+            parts.append(replace(blank, kind=kind, text=cell.source))
+        elif results := list(_read_outputs(blank, outputs.get(cell.id, ()))):
+            parts += results
+        elif parts and parts[-1].kind == "text" and _is_subject(cell):
+            parts[-1] = replace(parts[-1], text=f"{parts[-1].text}\n\n{write_listing(cell.source)}")
+    return parts
+
+
+def write_listing(code: str) -> str:
+    """Return code as Markdown. A manifest or a command is shown without the Python around it."""
+    code = re.sub(r"(?m)^(?:from \S+ )?import .*\n+", "", code).strip().removesuffix(";")
+    if text := ONE_TEXT.fullmatch(code):
+        return f"```{'yaml' if ': ' in text[2] else 'text'}\n{text[2].rstrip()}\n```"
+    return f"```python\n{code}\n```"
+
+
+def _is_subject(cell: Cell) -> bool:
+    """Return whether a cell is a manifest or a definition, which the text above it discusses. All
+    other code only sets up a run.
+    """
+    is_listing = ONE_TEXT.fullmatch(cell.source) or DEFINITION.fullmatch(cell.source)
+    return bool(is_listing) and not cell.says(*HIDDEN_INPUT)
+
+
+def _read_outputs(blank: Part, outputs: Sequence[Output]) -> Iterator[Part]:
+    for output in outputs:
+        html = output.get("data", {}).get("text/html", "")
+        if fields := output.get("metadata", {}).get("part"):
+            yield replace(blank, **fields)
+        elif not any(mark in html for mark in (CARD, FOLD, 'class="k8sedu-details"')):
+            for result in unfinished(Cell(blank.cell, "code", "", outputs=(output,)), "light"):
+                kind = "picture" if result.kind in {"film", "picture", "chart"} else "printout"
+                yield replace(blank, kind=kind, output=output)
