@@ -9,6 +9,8 @@ import pytest
 from click.testing import CliRunner
 
 from k8sedu.cli import main
+from k8sedu.cli.slides import _find_notebooks
+from k8sedu.course.syllabus import CORE_SUBJECTS
 from k8sedu.slides import catalogue
 
 
@@ -90,3 +92,13 @@ def test_a_deck_with_all_its_copies(tmp_path: Path) -> None:
     assert "slide 2 'Too much'" in answer.stderr
     assert "Traceback" not in answer.stderr
     assert (tmp_path / "mine.html").read_bytes() == before
+
+
+def test_a_word_can_select_several_lessons() -> None:
+    """`core` and a range give lessons in order, `raft` stays the lecture, and a missing file is
+    not taken for the lesson of the same name.
+    """
+    assert [path.stem[3:] for path in _find_notebooks("core", None)] == list(CORE_SUBJECTS)
+    assert [path.parent.name for path in _find_notebooks("7-9", "zh")] == ["zh"] * 3
+    assert [path.name for path in _find_notebooks("raft", None)] == ["raft.ipynb"]
+    assert "neither a file" in CliRunner().invoke(main, ["slides", "lease.md"]).output

@@ -19,8 +19,10 @@ from support.lesson_cells import LAWS, Cells, columns, is_answer, texts, written
 from k8sedu.course import generate, previews, source
 from k8sedu.course.lesson_list import LESSONS, named
 from k8sedu.course.steps.markup import parts
+from k8sedu.course.syllabus import CORE_SUBJECTS
 from k8sedu.slides.build import Order, inspect
 from k8sedu.slides.deck import html_of
+from k8sedu.slides.lessons.running import run_for_deck
 from k8sedu.slides.structure import deck_of
 from k8sedu.stage.fonts import CJK_FONTS, installed_cjk_font
 from k8sedu.web.pages.notebook import Notebook, read
@@ -96,16 +98,13 @@ def case_of(name: str, language: str, *, is_nightly: bool) -> Any:
     return pytest.param(name, language, marks=marks)
 
 
-def in_turn(*, is_half: bool = False) -> list[Any]:
-    """Both languages have the same code, so the lessons run in alternating languages, or only half
-    of them; `make nightly` runs all.
+def in_turn() -> list[Any]:
+    """Both languages have the same code, so the lessons run in alternating languages;
+    `make nightly` runs all.
     """
 
     def is_chosen(name: str, language: str) -> bool:
-        number = named(name).number
-        if is_half and number % 4 > 1:
-            return False
-        return (language == "zh") == bool(number % 2)
+        return (language == "zh") == bool(named(name).number % 2)
 
     return [case_of(*edition, is_nightly=not is_chosen(*edition)) for edition in EDITIONS]
 
@@ -152,12 +151,22 @@ def test_the_stills_are_those_of_today(ran: Notebook, name: str, language: str) 
 
 
 @pytest.mark.needs("chromium")
-@pytest.mark.parametrize(("name", "language"), in_turn(is_half=True), scope="module")
-def test_the_lesson_fits_on_slides(ran: Notebook, browser: Any, tmp_path: Path) -> None:
-    """The lesson can be built as a deck: every slide fits, there are no network requests, and every
-    picture has a description.
+@pytest.mark.parametrize(
+    ("name", "language"),
+    [case_of(*edition, is_nightly=edition != ("lease", "en")) for edition in EDITIONS],
+)
+def test_the_lesson_fits_on_slides(name: str, language: str, browser: Any, tmp_path: Path) -> None:
+    """The lesson's lecture passes the strict check, solves every task and answers every question.
+    On the core path, three of four slides have a picture.
     """
-    deck = deck_of(ran)
+    lesson = source.of(name)
+    deck = deck_of(run_for_deck(generate.notebook_path(lesson, language)))
+    posed = {slide.cell.rpartition("-")[0] for slide in deck.slides}
+    assert posed >= {*lesson.questions, *lesson.tasks}
+    kinds = [{block.kind for block in slide.blocks} for slide in deck.slides]
+    assert not any("code" in each for each in kinds)
+    if name in CORE_SUBJECTS:
+        assert sum(bool(each & {"film", "picture"}) for each in kinds) >= 0.75 * len(kinds)
     inspect(deck, html_of(deck), Order(html=tmp_path / "deck.html", strict=True), browser)
     assert deck.remarks == ()
 

@@ -34,7 +34,9 @@ class OneLesson:
         if not hasattr(item, "callspec") or item.callspec.params.get("name") != self.name:
             return False
         # The lesson has just run, so only the slides are worth another run.
-        return "ran" not in item.fixturenames or (self.slides and "browser" in item.fixturenames)
+        return "ran" not in item.fixturenames and (
+            self.slides or "browser" not in item.fixturenames
+        )
 
 
 def main() -> int:

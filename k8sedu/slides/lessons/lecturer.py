@@ -53,13 +53,13 @@ class Lecturer:
         if is_new and question.lab_pause:
             lab, pause_us = question.lab_pause
             show_film(lab.draw_slides(0, pause_us), is_lab=True)
-            _publish("question", text)
+            _publish("question", text, question=question.id)
             show_film(lab.draw_slides(pause_us, lab.film.last_us))
         elif is_new:
-            _publish("question", text)
+            _publish("question", text, question=question.id)
         if question.values is not None and question.id not in self._answered:
             self._answered.add(question.id)
-            _publish("answer", text)
+            _publish("answer", text, question=question.id)
 
 
 def _demonstrate(task: Task) -> None:

@@ -28,7 +28,7 @@ SHORT_LISTING = 6
 """Longer code stands beside the words of its slide."""
 MOST_LINES = 17
 RUN_IT = re.compile(
-    r",? (?:and|then|and then) run (?:it|the cell)(?: again)?|，(?:然后|再|并)运行(?:单元格|它)?(?=[。*])"
+    r",? (?:and|then|and then) run (?:it|the cell|your version)(?: again)?|，(?:然后|再|并)运行(?:单元格|它|你的版本)?(?=[。*])"
 )
 
 

@@ -2,6 +2,7 @@
 
 from __future__ import annotations
 
+import ast
 import re
 from collections.abc import Iterator, Mapping, Sequence
 from dataclasses import dataclass, replace
@@ -13,7 +14,7 @@ from k8sedu.web.pages.notebook import HIDDEN_INPUT, HIDDEN_OUTPUT, LEFT_OUT, Cel
 from k8sedu.web.pages.outputs import CARD, FOLD, unfinished
 
 Output: TypeAlias = Mapping[str, Any]
-ONE_TEXT = re.compile(r"""\w+ = ("{3}|'{3}|")\\?\n?((?:(?!\1).)*)\1""", re.DOTALL)
+ONE_TEXT = re.compile(r"""\w+ \+?= (("{3}|'{3}|")(?:(?!\2).)*\2)""", re.DOTALL)
 DEFINITION = re.compile(r"(?:@.*\n)*(?:def|class) .*(?:\n(?: .*)?)*")
 
 
@@ -29,6 +30,8 @@ class Part:
     """The words that the author has chosen for the slide."""
     picture: str = ""
     """The id of the section whose picture the author has chosen for the slide."""
+    question: str = ""
+    """The id that a question shares with its answer."""
     output: Output | None = None
     code: str = ""
     """The code with which a task begins, or its solution as Markdown."""
@@ -73,14 +76,24 @@ def read_parts(
             parts += results
         elif parts and parts[-1].kind == "text" and _is_subject(cell):
             parts[-1] = replace(parts[-1], text=f"{parts[-1].text}\n\n{write_listing(cell.source)}")
-    return parts
+    return list(_with_answers(parts))
+
+
+def _with_answers(parts: Sequence[Part]) -> Iterator[Part]:
+    """Yield the parts. A question without a `reveal` is followed by its explanation."""
+    answered = {part.question for part in parts if part.kind == "answer"}
+    for part in parts:
+        yield part
+        if part.kind == "question" and part.question not in answered:
+            yield replace(part, kind="answer")
 
 
 def write_listing(code: str) -> str:
     """Return code as Markdown. A manifest or a command is shown without the Python around it."""
     code = re.sub(r"(?m)^(?:from \S+ )?import .*\n+", "", code).strip().removesuffix(";")
-    if text := ONE_TEXT.fullmatch(code):
-        return f"```{'yaml' if ': ' in text[2] else 'text'}\n{text[2].rstrip()}\n```"
+    if assignment := ONE_TEXT.fullmatch(code):
+        text = ast.literal_eval(assignment[1]).strip("\n")
+        return f"```{'yaml' if ': ' in text else 'text'}\n{text}\n```"
     return f"```python\n{code}\n```"
 
 

@@ -1,0 +1,69 @@
+"""The rules of a lecture over all lessons, without running them; `make nightly` builds them."""
+
+from __future__ import annotations
+
+import re
+from typing import Any
+
+import pytest
+
+from k8sedu.course import source
+from k8sedu.course.steps.markup import parts
+from k8sedu.slides.lessons.key_sentences import width_of
+from k8sedu.slides.lessons.outline import LINE, lecture_of
+from k8sedu.web.pages.notebook import Cell, Notebook
+from k8sedu.web.pages.prose import heading_of
+
+PICTURE = {"output_type": "display_data", "data": {"image/png": "AA=="}}
+
+
+def outputs_of(lesson: source.Source, section: source.Section, language: str) -> list[Any]:
+    """Return what the kernel reports for a step, with a placeholder for its picture."""
+    if not section.texts or not section.calls & {"ask", "task"}:
+        return []
+    text = lesson.text(section, language)
+    kinds = ("question", "answer") if "ask" in section.calls else ("task", "solution")
+    first, last = ({"metadata": {"part": {"kind": kind, "text": text}}} for kind in kinds)
+    return [PICTURE, first, PICTURE, last]
+
+
+@pytest.mark.parametrize("language", source.LANGUAGES)
+@pytest.mark.parametrize("name", source.names())
+def test_a_lesson_becomes_a_lecture(name: str, language: str) -> None:
+    """Slides have few words and no setup code, and the notes have all prose. A question has its
+    choices and a hidden answer, and a task ends with its finding.
+    """
+    lesson = source.of(name)
+    sections = [each for each in lesson.sections if "skip" not in each.options]
+    written = [
+        Cell(each.id, "markdown", lesson.text(each, language), {"tags": each.options})
+        if each.kind == "text"
+        else Cell(each.id, "code", each.code if each.kind == "cell" else "")
+        for each in sections
+    ]
+    outputs = {each.id: outputs_of(lesson, each, language) for each in sections}
+    cells = lecture_of(Notebook(lesson.path, tuple(written)), outputs, lesson, language).cells
+    notes = "\n".join(cell.source for cell in cells if cell.says("notes"))
+    visible = [cell for cell in cells if not cell.says("notes")]
+    for cell in visible:
+        assert not re.search(r"\.simulate\(|\.lab\(|lessons\.\w|from k8sedu", cell.source), cell.id
+        if cell.says("slide") and not cell.id.startswith("keep"):
+            assert heading_of(cell.source)[1], cell.id
+            assert width_of(cell.source) <= 7 * LINE, cell.id
+            assert cell.source.count("**") % 2 == 0, cell.id
+    for section in (each for each in sections if each.texts):
+        text = lesson.text(section, language)
+        own = "".join(cell.source for cell in visible if cell.id.rpartition("-")[0] == section.id)
+        marked = parts(text)
+        if section.kind == "text":
+            assert heading_of(text)[2] in notes, section.id
+        elif "task" in section.calls:
+            assert 'class="cue finding"' in own, section.id
+            assert marked.text("done") in notes, section.id
+        elif "ask" in section.calls:
+            assert marked.answer in notes, section.id
+            assert "fragment" in own or not marked.items, section.id
+            for item in marked.under("( )") + marked.under("(x)"):
+                card = own.partition(f"&ensp;{item.text}\n")[2].partition("</div>")[0]
+                assert card, section.id
+                assert ("✓" in card) == (item.mark == "(x)"), section.id
