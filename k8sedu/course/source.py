@@ -78,8 +78,9 @@ class Section:
 
     @property
     def picture(self) -> str:
-        """Return the id in the option `picture=ID`, or an empty string."""
-        return next((each[8:] for each in self.options if each.startswith("picture=")), "")
+        """Return the id in the option `picture=ID` or `animation=ID`, or an empty string."""
+        pairs = (option.partition("=") for option in self.options)
+        return next((value for key, _, value in pairs if key in {"picture", "animation"}), "")
 
     @cached_property
     def calls(self) -> frozenset[str]:
@@ -316,9 +317,10 @@ def _section(parts: list[_Part]) -> Section:
     if not ID.fullmatch(name):
         raise head.error(f"expected an id of letters, digits, - and _ after {kind!r}")
     for option in options:
-        if option not in SLIDES and not re.fullmatch(r"(?:tag|picture)=\S+", option):
+        if option not in SLIDES and not re.fullmatch(r"(?:tag|picture|animation)=\S+", option):
             raise head.error(
-                f"unknown option {option!r}; expected {', '.join(SLIDES)}, picture=ID or tag=NAME"
+                f"unknown option {option!r}; expected {', '.join(SLIDES)},"
+                f" picture=ID, animation=ID or tag=NAME"
             )
     texts = {"en": head.body} if kind == "text" and head.body else {}
     for part in translations:
@@ -384,7 +386,7 @@ def _check_whole(source: Source) -> None:
             raise SourceError(f"{place}: the id {section.id!r} belongs to {taken[section.id]}")
         taken[section.id] = f"the section on line {section.line}"
         if section.picture not in {"", *(each.id for each in source.sections if each.code)}:
-            raise SourceError(f"{place}: picture={section.picture} names no step or cell")
+            raise SourceError(f"{place}: there is no step or cell {section.picture!r} to show")
         for language in languages if section.texts else ():
             if language not in section.texts:
                 raise SourceError(f"{place}: {section.id!r} lacks <!-- {language} --> and its text")

@@ -180,7 +180,8 @@ class Explorer(Player):
     def _play_period(self, view: str, start_us: int, end_us: int) -> Document:
         """Return a view of the run that opens just before an action at `start_us`."""
         trace: Trace = self.trace
-        return trace.play(view, start=max(start_us / 1000 - 1, 0), end=end_us / 1000).film
+        opening_us = max(start_us - (end_us - start_us) // 20, 0)
+        return trace.play(view, start=opening_us / 1000, end=end_us / 1000).film
 
     def wait_at(self, time_us: int | None) -> None:
         """Let the animation end at a time, until a question is answered. With None, it plays on."""

@@ -72,6 +72,13 @@ def still(
     )
 
 
+def bare_still(scene: Scene, time_us: float, *, label: str, theme: Theme) -> str:
+    """Return only the shapes of a scene, for a slide that has words of its own."""
+    pen = Pen(time_us, theme, None)
+    shapes = f'<g transform="translate(2,2)">{drawn(scene.shapes, pen)}</g>'
+    return _page([shapes], scene.width + 4, scene.height + 4, pen, escape(label))
+
+
 def film_strip(
     document: Document,
     steps: Sequence[int],

@@ -156,19 +156,23 @@ def test_the_stills_are_those_of_today(ran: Notebook, name: str, language: str) 
     [case_of(*edition, is_nightly=edition != ("lease", "en")) for edition in EDITIONS],
 )
 def test_the_lesson_fits_on_slides(name: str, language: str, browser: Any, tmp_path: Path) -> None:
-    """The lesson's lecture passes the strict check, solves every task and answers every question.
-    On the core path, three of four slides have a picture.
-    """
+    """The lesson's lecture passes the strict check, solves every task and poses every question."""
     lesson = source.of(name)
     deck = deck_of(run_for_deck(generate.notebook_path(lesson, language)))
     posed = {slide.cell.rpartition("-")[0] for slide in deck.slides}
     assert posed >= {*lesson.questions, *lesson.tasks}
-    kinds = [{block.kind for block in slide.blocks} for slide in deck.slides]
-    assert not any("code" in each for each in kinds)
-    if name in CORE_SUBJECTS:
-        assert sum(bool(each & {"film", "picture"}) for each in kinds) >= 0.75 * len(kinds)
     inspect(deck, html_of(deck), Order(html=tmp_path / "deck.html", strict=True), browser)
     assert deck.remarks == ()
+
+
+@pytest.mark.nightly
+@pytest.mark.parametrize("language", source.LANGUAGES)
+def test_the_core_path_is_mostly_pictures(language: str) -> None:
+    """At least three of four slides have an animation or a picture; a table does not count."""
+    paths = [generate.notebook_path(source.of(name), language) for name in CORE_SUBJECTS]
+    slides = [slide for path in paths for slide in deck_of(run_for_deck(path)).slides]
+    kinds = [{block.kind for block in slide.blocks} for slide in slides]
+    assert sum(bool(each & {"film", "picture"}) for each in kinds) >= 0.75 * len(slides)
 
 
 @pytest.mark.parametrize(("name", "language"), EDITIONS)

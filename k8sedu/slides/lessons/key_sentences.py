@@ -23,7 +23,7 @@ FOR_READERS = re.compile(
     r"|笔记本|单元格|点击|拖动|滑块|按“|单步|命令提示符|本课|这一课"
 )
 """Matches a sentence about using the notebook, which means nothing to an audience."""
-REFERS_BACK = re.compile(r"(?:This|That|These|It|They|Its|Such)\b|[这它]")
+REFERS_BACK = re.compile(r"(?:This|That|These|It|They|Its|Such|For that)\b|[这它]")
 
 
 def split_blocks(markdown: str) -> tuple[list[str], list[str]]:
@@ -66,9 +66,16 @@ def key_sentences(markdown: str) -> list[str]:
             if "**" not in sentence:
                 continue
             needs_before = REFERS_BACK.match(sentence) and "**" not in before
-            is_label = width_of(sentence) < 20 and "**" not in after
+            is_label = width_of(sentence) < 12 and "**" not in after
             keys.append(join([before if needs_before else "", sentence, after if is_label else ""]))
     return keys
+
+
+def summarize(markdown: str, room: int) -> str:
+    """Return as much of a text as fits, or its key sentences if that would cut one off."""
+    opening = join(take_first(spoken_sentences(markdown), room))
+    keys = join(take_first(key_sentences(markdown), room))
+    return keys if keys.count("**") > opening.count("**") else opening
 
 
 def opening_sentences(markdown: str, room: int) -> list[str]:

@@ -6,8 +6,8 @@ typesets them like any other text.
 
 from __future__ import annotations
 
-import ast
 import json
+import re
 import sys
 from collections.abc import Mapping
 from contextlib import redirect_stdout
@@ -19,11 +19,12 @@ from k8sedu.course.lessons import _Current
 from k8sedu.course.steps.forms import with_values
 from k8sedu.course.steps.markup import parts
 from k8sedu.course.steps.predictions import display
-from k8sedu.course.steps.questions import Question, picture_of
+from k8sedu.course.steps.questions import Question
 from k8sedu.course.steps.tasks import Task
+from k8sedu.errors import K8sEduError
 from k8sedu.language import in_language
 from k8sedu.slides.lessons.pictures import show_film, show_player
-from k8sedu.stage.document import Prompt
+from k8sedu.stage.document import Choice, Prompt, Slider
 from k8sedu.stage.explore import TOLD, Explorer
 from k8sedu.stage.player import Player
 from k8sedu.trace import Trace
@@ -65,16 +66,21 @@ class Lecturer:
 def _demonstrate(task: Task) -> None:
     subject = task.subject
     text = task.card.card["source"]
+    terminal: list[tuple[str, str]] = []
+    code = ""
     if isinstance(subject, Explorer):
         show_player(subject)
-    _publish("task", text, code="\n\n".join(task.own_code))
-    if isinstance(subject, Explorer):
+        _publish("task", text)
         terminal = _solve_in_lab(task, subject)
-        code = ""
     else:
-        _solve_in_code(task)
-        terminal = []
-        code = parts(text).text("solution")
+        start = "\n\n".join(task.own_code)
+        has_picture = _show_run(task, is_lab=True)
+        _publish("task", text, code="" if has_picture else start)
+        _solve(task)
+        lines = parts(text).text("solution").splitlines()
+        if _show_run(task, is_lab=False):  # the unchanged lines only set up the run
+            lines = [line for line in lines if line not in start.splitlines()]
+        code = "\n".join(lines)
     verdict = task.judge()
     if not verdict.is_done:
         sys.stderr.write("the task is not solved by its own solution\n")
@@ -88,7 +94,7 @@ def _solve(task: Task) -> None:
 
 
 def _solve_in_lab(task: Task, lab: Explorer) -> list[tuple[str, str]]:
-    """Show the consequence of the solution, and return its commands, each with its output."""
+    """Show the result of the solution, and return its settings and commands with outputs."""
     terminal: list[tuple[str, str]] = []
     earlier = len(lab.events)
     digest = lab.run_digest
@@ -99,12 +105,17 @@ def _solve_in_lab(task: Task, lab: Explorer) -> list[tuple[str, str]]:
         if prompt is not None and (event.action == TOLD or event.control == prompt.id):
             words = json.loads(str(event.value))[0] if event.action == TOLD else [event.value]
             terminal.append(("; ".join(map(str, words)), in_language(prompt.printed, None)))
+        for control in lab.film.controls:
+            if isinstance(control, Choice | Slider) and control.id == event.control:
+                options = dict(control.options) if isinstance(control, Choice) else {}
+                value = in_language(options.get(str(event.value), str(event.value)), None)
+                terminal.append((f"{in_language(control.label, None)}: {value}", ""))
 
     lab.listeners.append(record_command)
     _solve(task)
     lab.listeners.remove(record_command)
     # Commands that only read change nothing in the picture.
-    if not terminal or lab.run_digest != digest:
+    if not any(output for _, output in terminal) or lab.run_digest != digest:
         start_us = min((event.time_us for event in lab.events[earlier:]), default=0)
         end_us = lab.film.frames[lab.pause_step].time_us
         # A new setting repeats the whole run.
@@ -114,14 +125,17 @@ def _solve_in_lab(task: Task, lab: Explorer) -> list[tuple[str, str]]:
     return terminal
 
 
-def _solve_in_code(task: Task) -> None:
-    """Solve a task. If its variable is a run, show the run as the reader's cell does."""
-    _solve(task)
-    if not task.own_code or not isinstance(task.names.get(task.subject), Trace):
-        return
-    last = ast.parse(task.own_code[-1]).body[-1]
-    if isinstance(last, ast.Expr):
-        display(picture_of(eval(ast.unparse(last), task.names)))  # the lesson's own code
+def _show_run(task: Task, *, is_lab: bool) -> bool:
+    """If the variable of a task is a run, play the view that its cell names, and return True."""
+    run = task.names.get(str(task.subject))
+    view = re.search(r'\.(?:play|plot)\("(\w+)"', "\n".join(task.own_code))
+    if not isinstance(run, Trace):
+        return False
+    try:
+        show_film(run.play(view[1] if view else None).film, is_lab=is_lab)
+    except K8sEduError:  # the view is only a chart, or the run has no frames
+        return False
+    return True
 
 
 def _fill_in(markdown: str, values: Mapping[str, object]) -> str:

@@ -26,6 +26,7 @@ LINE = 105
 HEADING_LINE = 70
 SHORT_LISTING = 6
 """Longer code stands beside the words of its slide."""
+COLUMN = 45
 MOST_LINES = 17
 RUN_IT = re.compile(
     r",? (?:and|then|and then) run (?:it|the cell|your version)(?: again)?|，(?:然后|再|并)运行(?:单元格|它|你的版本)?(?=[。*])"
@@ -58,7 +59,9 @@ class _Outline:
     def __init__(self, parts: Sequence[Part], title: str) -> None:
         self.cells: list[Cell] = []
         self.heading = title
-        self.pictures = {part.cell: part.still for part in parts if part.kind == "picture"}
+        self.pictures = {part.cell: part for part in parts if part.kind == "picture"}
+        self.spelled_out = {part.cell for part in parts if part.code or part.terminal}
+        """The tasks whose solution is written above its animation."""
         self.lead: list[Part] = []
         """The texts and pictures that have no slide yet."""
         self.notes: list[str] = []
@@ -133,8 +136,11 @@ class _Outline:
         if heading and is_list and not (keys or is_own):  # a summary
             self._add_slide(part, heading, body)
             return
-        if not is_own:
-            picture = self.pictures.get(part.picture, None if exhibits else picture)
+        if not is_own and (chosen := self.pictures.get(part.picture)):
+            picture = chosen if part.plays else chosen.still
+            exhibits = []
+        elif exhibits and not is_own:
+            picture = None
         keys = keys or prose.opening_sentences(body, LINE * (2 if picture or exhibits else 3))
         while keys or exhibits:
             first = prose.take_first(keys, LINE * (3 if picture or exhibits else 5) - 30)
@@ -174,7 +180,7 @@ class _Outline:
             is_short = part.code and part.code.count("\n") < MOST_LINES
             listing = write_listing(part.code) if is_short else exhibit
             self._add_slide(part, heading, words, exhibit="\n\n".join(exhibits) or listing)
-        elif words:  # otherwise, the first step of the demonstration poses the task
+        elif words or part.cell in self.spelled_out:  # else the demonstration opens with the task
             self._add_slide(part, heading, words, situation.still)
 
     def _take_facts(self, room: int, *, has_room: bool) -> tuple[list[str], str]:
@@ -203,39 +209,42 @@ class _Outline:
         marked = read_marks(part.text)
         replies = [f"- {item.text}: {item.more}" for item in marked.items if item.mark[0] == "("]
         self.notes += [marked.answer, "\n".join(replies)]
-        sentences = prose.spoken_sentences(marked.answer)
-        keys = prose.key_sentences(marked.answer)
-        heading = self.heading
-        if keys and keys[0].startswith("**") and prose.width_of(keys[0]) <= LINE:
-            heading = keys.pop(0)
-            sentences = [each for each in sentences if each not in heading]
+        paragraphs, exhibits = prose.split_blocks(marked.answer)
+        heading = next(filter(_is_headline, prose.spoken_sentences(marked.answer)), self.heading)
+        rest = (each.replace(heading, "") if "**" in heading else each for each in paragraphs)
+        first, *later = [each for each in rest if each.strip()] or [""]
         room = LINE * (2 if results else 4) - LINE * (prose.width_of(heading) > HEADING_LINE)
-        words = prose.join(prose.take_first(keys or sentences, room))
+        words = prose.summarize(first, room)
+        if exhibits or (marked.answer and not results):
+            self._add_slide(part, heading, words, exhibit="\n\n".join(exhibits))
+            words = prose.summarize(later.pop(0), room) if later and results else ""
         for result in results:
             self._add_slide(part, heading, words, result)
-        exhibit = "\n\n".join(prose.split_blocks(marked.answer)[1])
-        if exhibit or (marked.answer and not results):
-            self._add_slide(part, heading, words, exhibit=exhibit)
         self._add_notes(part)
+        for paragraph in (each for each in later if "**" in each):
+            still = results[-1].still if results else None
+            self._add_slide(part, self.heading, prose.summarize(paragraph, 2 * LINE), still)
 
     def _demonstrate(self, part: Part, results: Sequence[Part]) -> None:
         marked = read_marks(part.text)
         done = marked.text("done")
         self.notes += [marked.text("solution"), done]
-        keys = prose.key_sentences(done) or prose.spoken_sentences(done)
-        finding = prose.join(prose.take_first(keys, 2 * LINE))
+        finding = prose.summarize(done, 2 * LINE - 15)
         heading = _split_prompt(part)[0]
         listings = [write_listing(dedent(each["code"])) for each in CODE.finditer(part.code)]
         commands = dict.fromkeys(command for command, _ in part.terminal)
-        words = " &ensp;".join(f"`` {command} ``" for command in commands if "\n" not in command)
+        words = " · ".join(f"`` {command} ``" for command in commands if "\n" not in command)
+        solution = "\n\n".join(listings)
+        if results and solution.count("\n") > 3:  # it would leave too little room for the picture
+            self._add_slide(part, heading, "", exhibit=solution)
+            solution = ""
         for result in results:
-            self._add_slide(part, heading, words, result, "\n\n".join(listings))
+            self._add_slide(part, heading, words, result, solution)
         if results:
             self._add_cell(part.cell, wrap("cue finding", finding), "fragment")
             return
         if part.terminal:
-            listings = [_write_transcript(part.terminal)]
-        solution = "\n\n".join(listings)
+            solution = _write_transcript(part.terminal)
         if part.code and self.lines + solution.count("\n") <= MOST_LINES - 4:
             self._add_cell(part.cell, wrap("cue finding", f"{solution}\n\n{finding}"), "fragment")
             self._add_notes(part)
@@ -253,18 +262,21 @@ class _Outline:
         below: str = "",
     ) -> None:
         title = heading.replace("**", "").rstrip(".。:： ")
-        self._add_cell(part.cell, f"## {title}\n\n{wrap('cue', words)}", "slide")
         lines = exhibit.splitlines()
-        self.lines = len(lines) + 2 * prose.width_of(title + words) // LINE
-        is_beside = len(lines) > SHORT_LISTING + 2 and max(map(prose.width_of, lines)) < LINE / 2
-        if not is_beside:
+        is_beside = len(lines) > SHORT_LISTING + 2 and max(map(prose.width_of, lines)) <= COLUMN
+        self._add_cell(part.cell, f"## {title}", "slide")
+        if is_beside:
             self._add_cell(part.cell, exhibit)
+            self._add_cell(part.cell, wrap("cue", words), "column")
+            self.lines = 4 * prose.width_of(words) // LINE
+        else:
+            self._add_cell(part.cell, wrap("cue", words))
+            self._add_cell(part.cell, exhibit)
+            self.lines = len(lines) + 2 * prose.width_of(title + words) // LINE
         if figure is not None and figure.output is not None:
             self.cells.append(Cell(figure.cell, "code", "", outputs=(figure.output,)))
             self.backdrop = figure if figure.kind == "picture" else None
         self._add_cell(part.cell, below)
-        if is_beside:
-            self._add_cell(part.cell, exhibit, "column")
         self._add_notes(part)
 
     def _add_notes(self, part: Part) -> None:
@@ -276,6 +288,10 @@ class _Outline:
             # A deck has no glossary beside it, and a link would look like a key term.
             text = re.sub(r"\[([^\]]*)\]\(glossary\.ipynb(?:[^)\"]|\"[^\"]*\")*\)", r"\1", markdown)
             self.cells.append(Cell(f"{name}-{len(self.cells)}", "markdown", text, {"tags": tags}))
+
+
+def _is_headline(sentence: str) -> bool:
+    return sentence.startswith("**") and prose.width_of(sentence) <= LINE
 
 
 def _split_prompt(part: Part) -> tuple[str, list[str]]:

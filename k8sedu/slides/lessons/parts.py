@@ -30,6 +30,7 @@ class Part:
     """The words that the author has chosen for the slide."""
     picture: str = ""
     """The id of the section whose picture the author has chosen for the slide."""
+    plays: bool = False
     question: str = ""
     """The id that a question shares with its answer."""
     output: Output | None = None
@@ -64,6 +65,7 @@ def read_parts(
         is_skipped = cell.says("skip", *LEFT_OUT, *HIDDEN_OUTPUT) or cell.id in unsolved
         if section := sections.get(cell.id):
             blank = replace(blank, cues=section.cues.get(language, ()), picture=section.picture)
+            blank = replace(blank, plays=f"animation={section.picture}" in section.options)
             if "task" in section.calls:  # its cell is always marked `skip`, for other programs
                 is_skipped = "skip" in section.options
             is_skipped |= bool(section.calls & {"finish", "overview"})

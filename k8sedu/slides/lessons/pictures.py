@@ -3,17 +3,18 @@
 from __future__ import annotations
 
 from dataclasses import replace
-from html import escape
+from functools import partial
 
 from k8sedu.course.steps.predictions import display
 from k8sedu.language import in_language
 from k8sedu.stage.dark_theme import on_both_papers
 from k8sedu.stage.document import Document, Frame
+from k8sedu.stage.excerpts import with_steps
 from k8sedu.stage.explore import Explorer
 from k8sedu.stage.forms import SLIDE
 from k8sedu.stage.lecture import WIDTH, lecture
 from k8sedu.stage.player import Player, page_part
-from k8sedu.stage.svg import still
+from k8sedu.stage.svg import bare_still
 
 
 def show_player(player: Player) -> None:
@@ -21,7 +22,7 @@ def show_player(player: Player) -> None:
     if isinstance(player, Explorer):
         show_film(player.draw_slides(0, player.now_us or player.film.last_us), is_lab=True)
     else:
-        show_film(_find_edited_slides(player) or player.film)
+        show_film(_find_edited_slides(player) or _end_at_answer(player.film))
 
 
 def show_film(film: Document, *, is_lab: bool = False) -> None:
@@ -37,12 +38,18 @@ def show_film(film: Document, *, is_lab: bool = False) -> None:
 
 
 def _draw_still(frame: Frame, film: Document) -> str:
-    """Return a picture without its title and caption, because the slide has words of its own."""
-    scene = replace(frame.scene, title="", subtitle="", caption="", card_width=0)
-    label = escape(in_language(frame.scene.caption or film.title, None).replace("**", ""))
-    light = still(scene, frame.time_us, theme="light")
-    dark = still(scene, frame.time_us, theme="dark")
-    return on_both_papers(light, dark).replace('aria-label=""', f'aria-label="{label}"')
+    label = in_language(frame.scene.caption or film.title, None).replace("**", "")
+    draw = partial(bare_still, frame.scene, frame.time_us, label=label)
+    return on_both_papers(draw(theme="light"), draw(theme="dark"))
+
+
+def _end_at_answer(film: Document) -> Document:
+    """A lesson opens an animation at the step that shows the answer, so its slides end there."""
+    if film.lecture is None or not film.start or film.start == len(film.frames) - 1:
+        return film
+    last = film.lecture.step_at(film.frames[film.start].time_us)
+    # An animation that opens near its beginning is meant to play on.
+    return with_steps(film.lecture, range(last + 1)) if last > 1 else film
 
 
 def _find_edited_slides(player: Player) -> Document | None:
@@ -59,6 +66,8 @@ def _find_edited_slides(player: Player) -> Document | None:
         slide = slides.get((frame.time_us, frame.kind, frame.actor))
         if slide is None and frame.time_us == whole.frames[-1].time_us:
             slide = short.frames[-1]
+        elif slide is None and len(player.film.frames) == 1:
+            slide = short.frame_at(frame.time_us - 1)  # a later one could give an answer away
         if slide is not None:
             frames.append(slide._replace(scene=replace(slide.scene, caption=frame.scene.caption)))
     return None if slide is None else lecture(player.film.title, frames)

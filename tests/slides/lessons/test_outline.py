@@ -47,9 +47,10 @@ def test_a_lesson_becomes_a_lecture(name: str, language: str) -> None:
     visible = [cell for cell in cells if not cell.says("notes")]
     for cell in visible:
         assert not re.search(r"\.simulate\(|\.lab\(|lessons\.\w|from k8sedu", cell.source), cell.id
-        if cell.says("slide") and not cell.id.startswith("keep"):
+        if cell.says("slide"):
             assert heading_of(cell.source)[1], cell.id
-            assert width_of(cell.source) <= 7 * LINE, cell.id
+        if 'class="cue' in cell.source and not cell.id.startswith("keep"):
+            assert width_of(cell.source) <= 6 * LINE, cell.id
             assert cell.source.count("**") % 2 == 0, cell.id
     for section in (each for each in sections if each.texts):
         text = lesson.text(section, language)
