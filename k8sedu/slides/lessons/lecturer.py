@@ -28,6 +28,7 @@ from k8sedu.stage.document import Choice, Prompt, Slider
 from k8sedu.stage.explore import TOLD, Explorer
 from k8sedu.stage.player import Player
 from k8sedu.trace import Trace
+from k8sedu.web.contents import formulas
 
 
 class Lecturer:
@@ -139,7 +140,11 @@ def _show_run(task: Task, *, is_lab: bool) -> bool:
 
 
 def _fill_in(markdown: str, values: Mapping[str, object]) -> str:
-    return unescape(with_values(markdown.replace("&", "&amp;"), values))
+    # In a formula, only double braces stand for a value.
+    escaped = formulas.replaced(
+        markdown.replace("&", "&amp;"), lambda tex, _, **__: re.sub(r"(?<!\{)\{", "&#123;", tex)
+    )
+    return unescape(with_values(escaped, values))
 
 
 def _publish(kind: str, text: str, **more: object) -> None:

@@ -46,7 +46,13 @@ def lecture_of(
         outline.add(part)
     outline.explain_lead()
     attachments = {name: data for cell in notebook.cells for name, data in cell.attachments.items()}
-    cells = [replace(cell, attachments=attachments) for cell in outline.cells]
+    # A slide may use a LaTeX macro whose definition has moved to the notes after it.
+    cells = [
+        replace(cell, metadata={"tags": ["skip"]})
+        for cell in notebook.cells
+        if cell.kind == "markdown" and "\\" in cell.source
+    ]
+    cells += [replace(cell, attachments=attachments) for cell in outline.cells]
     for name, results in outputs.items():  # a deck reports warnings, and does not show them
         warnings = tuple(output for output in results if output.get("name") == "stderr")
         cells += [Cell(name, "code", "", outputs=warnings)] if warnings else []

@@ -5,7 +5,7 @@ Every link is relative, so you can open the folder with a double click, copy it 
 hand it out. Pages share their scripts and charts (`k8sedu.web.website.shared_files`). For a
 single page that works without the folder, use `k8sedu page` or `k8sedu slides`.
 
-Each notebook runs once, and its page and its slides are built from the same run. The next build
+A lesson runs twice: for its page, and with its tasks solved for its slides. The next build
 runs only notebooks that have changed (`k8sedu.web.website.build_cache`).
 
 The start pages are written last, so they never list a lesson that an interrupted build has not
@@ -29,6 +29,7 @@ from pathlib import Path, PurePath
 from typing import NamedTuple
 
 from k8sedu.course import generate, glossary, reference_pages, source
+from k8sedu.course.lesson_cells import source_of
 from k8sedu.course.lesson_list import LESSONS, Lesson, UnknownLessonError
 from k8sedu.course.notes import CHAPTERS
 from k8sedu.course.notes.page import TITLE as NOTES
@@ -40,8 +41,10 @@ from k8sedu.language import LANGUAGES, Words
 from k8sedu.loading.suggestions import did_you_mean
 from k8sedu.slides.build import Order, made
 from k8sedu.slides.catalogue import LECTURES
+from k8sedu.slides.lessons.running import run_for_deck
 from k8sedu.web.live import bundle
 from k8sedu.web.pages.execution import execute
+from k8sedu.web.pages.notebook import read
 from k8sedu.web.pages.page import Surroundings, linked, page_of, whole
 from k8sedu.web.pages.prose import html_of
 from k8sedu.web.website import front, hosting, online, redirects
@@ -393,7 +396,10 @@ def carry_out(task: Task) -> Written:
     order = Order(
         html=task.site / slides, language=task.language, measured=task.measured, targets=up
     )
-    deck, html = made(notebook, order)
+    lecture = notebook
+    if entry.own_source or source_of(read(task.notebook)):
+        lecture = run_for_deck(entry.own_source or task.notebook, language=task.language)
+    deck, html = made(lecture, order)
     paths, remarks = written(html, slides), list(deck.remarks)
     if not entry.is_lecture:
         page, remarks = page_of(notebook, around=task.around)

@@ -44,7 +44,7 @@ def test_a_lesson_becomes_a_lecture(name: str, language: str) -> None:
     outputs = {each.id: outputs_of(lesson, each, language) for each in sections}
     cells = lecture_of(Notebook(lesson.path, tuple(written)), outputs, lesson, language).cells
     notes = "\n".join(cell.source for cell in cells if cell.says("notes"))
-    visible = [cell for cell in cells if not cell.says("notes")]
+    visible = [cell for cell in cells if not cell.says("notes", "skip")]
     for cell in visible:
         assert not re.search(r"\.simulate\(|\.lab\(|lessons\.\w|from k8sedu", cell.source), cell.id
         if cell.says("slide"):
