@@ -7,7 +7,7 @@ Read the files in this order:
 2. `judging`, `checking`, `judges` - what counts as a right answer, and the two functions for
    writing tests
 3. `split`, `assignment`, `sources`, `roster`, `release` - tests split into call and judge; the
-   instructor's notebook; the class. `scopes`, `proxies` and `conversation` run any other test on
+   instructor's notebook; the class. `scopes`, `proxies` and `conversation` run each test on
    proxies of the student's objects
 4. `places`, `own_code`, `written`, `submission` - finding a student's answers, wherever they are in
    the notebook

@@ -181,6 +181,7 @@ RENAMED = {
     "k8sedu.course.sandbox.host.Cage": "k8sedu.homework.sandbox.cage.Cage",
     "k8sedu.course.sandbox.host.GRACE_S": "k8sedu.homework.sandbox.cage.GRACE_S",
     "k8sedu.course.sandbox.host.START_S": "k8sedu.homework.sandbox.cage.START_S",
+    "k8sedu.course.sandbox.inside.serving.is_changeable": "k8sedu.homework.sandbox.inside.shared_containers.is_changeable",
     "k8sedu.course.sandbox.inside.worker.DROPPED_MOST": "k8sedu.homework.sandbox.inside.printing.DROPPED_MOST",
     "k8sedu.course.shared_files": "k8sedu.web.website.shared_files",
     "k8sedu.course.site": "k8sedu.web.website.build",

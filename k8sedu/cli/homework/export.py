@@ -108,7 +108,9 @@ def command(
         click.echo(f"unchanged: {result.student!r} can submit {until}", err=True)
     results = _with_one_maximum(results, store, scale=options["scale"])
     if form == "gradescope-autograder":
-        loaded = assignment.load(store.folder / sources.KEPT)._replace(name=store.assignment)
+        from k8sedu.homework.marking.editions import load_kept
+
+        loaded, _ = load_kept(store, ())
         by_edition = not Path(store.rule.get("source") or "").is_file()
         _autograder(output, loaded, options["secret"], results, listed, by_edition=by_edition)
     elif form == "gradescope":

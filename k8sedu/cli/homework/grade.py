@@ -302,7 +302,7 @@ def _rule(options: dict[str, Any], policy: LatePolicy) -> dict[str, Any]:
     stored with its offset.
     """
     due = options["due"] if options["zone"] or not policy.due else policy.due.isoformat()
-    names = (*RULE, *OWN, "sent", "notebook", "inputs", "editions")
+    names = (*RULE, *OWN, "sent", "notebook", "inputs", "editions", "older_asserts")
     return {name: options[name] for name in names} | {"due": due}
 
 
@@ -391,6 +391,13 @@ def _assignment(
     if published.notebooks:
         loaded = published.most_common(loaded, notebooks, store.readable())
     options["editions"] = list(published.notebooks)
+    loaded = editions.with_comparison_of_class(loaded, store, notebooks)
+    options["older_asserts"] = loaded.has_older_asserts
+    if loaded.has_older_asserts:
+        note(
+            "this class began with k8sedu 0.4.0 or earlier, so assert still compares as check"
+            " does: a set or a tuple can equal a list"
+        )
     if other:
         click.echo(f"note: {other} is not used; to use it, add --assignment {other}", err=True)
     options["notebook"] = editions.place(store, loaded, source)

@@ -8,7 +8,7 @@ from pathlib import Path
 import click
 
 from k8sedu.cli.options import INPUT_FILE, OUTPUT_FILE, output_option
-from k8sedu.cli.output import claim, outputs
+from k8sedu.cli.output import claim, note, outputs
 
 
 @click.command("import", short_help="Convert an Otter or nbgrader notebook.")
@@ -31,6 +31,8 @@ def command(notebook: Path, output: Path | None) -> None:
     read = nb.parse(beside.read(notebook, is_instructors=True), name=notebook.name)
     text = nb.to_text(importing.imported(read))
     made = assignment.assemble(nb.parse(text.encode(), name=notebook.name))
+    for sentence in importing.list_losses(read, target.parent):
+        note(sentence)
     write_whole(target, text)
     click.echo(
         f"{target}: {len(made.questions)} questions, {made.points:g} points; test it with k8sedu"

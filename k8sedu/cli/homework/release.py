@@ -74,7 +74,7 @@ def command(
     """
     from k8sedu.homework.assignment import assignment, seeds
     from k8sedu.homework.assignment.beside import files_of, paths_of
-    from k8sedu.homework.reports import own_files, release
+    from k8sedu.homework.reports import own_files, release, trial
     from k8sedu.homework.submissions import class_list, owners, roster, sources
 
     if seed_count and not check:
@@ -100,6 +100,9 @@ def command(
     target = output.with_name(f"{output.name}.zip") if platform else None
     target = target and claim(target, own_files.NOTEBOOKS_ARCHIVE)
     _claim_notebooks(loaded, wanted, output)
+    if Path(notebook).is_file() and loaded.splits:
+        for sentence in trial.notes_on_solutions(loaded, with_faults=True):
+            note(sentence)
     if not secret.exists():
         click.echo(
             f"note: created {secret}. Keep it: you need it to grade the submissions", err=True
@@ -190,7 +193,9 @@ def _faults(loaded: Assignment, path: Path, count: int | None) -> list[str]:
         f"{loaded.name}: {len(loaded.questions)} questions, {loaded.points:g} points, edition"
         f" {loaded.edition}{_with_files(loaded)}"
     )
-    wrong = [*rehearse(loaded), *map(str, mistakes.in_the_text(loaded))]
+    wrong = rehearse(loaded)
+    if free := [question.id for question in loaded.questions if not question.points]:
+        click.echo(f"note: no test and no person awards points for {', '.join(free)}")
     wrong_answers = trial.wrong_answers(path)
     beliefs = trial.misconceptions(wrong_answers, path.stem)
     is_seeded = loaded.is_seeded or not loaded.is_live
@@ -208,6 +213,7 @@ def _faults(loaded: Assignment, path: Path, count: int | None) -> list[str]:
     each = trial.faults(loaded, beliefs, hand_in, copied=wrong_answers.get("COPIED", {}))
     try:
         wrong += _told(list(counted(each, len(hand_in), "notebook")))
+        _name_weak_tests(loaded)
     except (AssignmentError, SplitError):
         if not wrong:
             raise
@@ -216,7 +222,6 @@ def _faults(loaded: Assignment, path: Path, count: int | None) -> list[str]:
             f"note: all students have the same answers in {', '.join(same)}, because they do not"
             " depend on `given`"
         )
-    _name_weak_tests(loaded)
     wrong += _public_faults(loaded)
     if not wrong:
         click.echo("no faults found")
@@ -238,8 +243,11 @@ def _name_weak_tests(loaded: Assignment) -> None:
     from k8sedu.homework.marking.evidence import has_sandbox
     from k8sedu.homework.marking.examined import trusted_sites
     from k8sedu.homework.marking.weak_tests import weak_tests, without_partial_credit
+    from k8sedu.homework.reports.trial import notes_on_solutions
 
     if loaded.is_live:
+        for sentence in notes_on_solutions(loaded, with_faults=False):
+            click.echo(f"note: {sentence}")
         for sentence in weak_tests(loaded, trusted_sites(loaded, unsandboxed=not has_sandbox())):
             click.echo(f"not protected against cheating: {sentence}")
         for name in without_partial_credit(loaded):

@@ -67,8 +67,8 @@ def copy_of(source: str, released: str, role: Cell) -> Copy:
 
 @lru_cache(maxsize=256)
 def own_part_of(source: str, role: Cell) -> Copy:
-    r"""Return what a student has defined in a copy of a test that runs on proxies. The test's own
-    statements run in the grader, and must not run a second time.
+    r"""Return what a student has defined in a copy of a test with more than direct calls. Its
+    own statements run in the grader, and must not run a second time.
 
     >>> own_part_of("import math\ndel f\nassert f(1)", Cell("code", "del f")).above.source
     'import math'

@@ -53,7 +53,7 @@ class Piece(NamedTuple):
 
 def own_code(assignment: Assignment, submitted: Notebook) -> list[Piece]:
     """Return the code that Jupyter runs, from top to bottom."""
-    pieces = _pieces(places(assignment), submitted, is_live=assignment.is_live)
+    pieces = _pieces(assignment, submitted)
     return _named(assignment, [piece for piece in pieces if not piece.is_text])
 
 
@@ -62,7 +62,7 @@ def lenient(assignment: Assignment, submitted: Notebook) -> list[Piece]:
     missing answer. Nothing that the assignment has handed out replaces a name of the student's.
     """
     known, called = places(assignment), asked(assignment)
-    pieces = list(_pieces(known, submitted, is_live=assignment.is_live))
+    pieces = list(_pieces(assignment, submitted))
     missing = frozenset().union(*called.values()) - _bound(
         piece for piece in pieces if not piece.is_text or piece.is_answer
     )
@@ -124,8 +124,10 @@ def _locked(known: Places, submitted: Notebook) -> Iterator[Piece]:
             yield from _of_given(cell, copy_of(source, source, cell))
 
 
-def _pieces(known: Places, submitted: Notebook, *, is_live: bool) -> Iterator[Piece]:
+def _pieces(assignment: Assignment, submitted: Notebook) -> Iterator[Piece]:
     """Yield the locked cells that the student has deleted, then all cells from top to bottom."""
+    known = places(assignment)
+    direct = {name for name, test in assignment.splits.items() if test.live and test.live.direct}
     found, read = known.of_all(submitted), code_for_a_person(known, submitted)
     kept = [
         known.cells[place]
@@ -145,7 +147,7 @@ def _pieces(known: Places, submitted: Notebook, *, is_live: bool) -> Iterator[Pi
             is_answer = role is not None and role.is_answer
             text = runnable(text) if is_answer else text
             yield Piece(name, text, text, role if is_answer else None, is_text=True)
-        elif role and role.is_test and is_live:
+        elif role and role.is_test and role.grade_id not in direct:
             yield from _of_given(role, own_part_of(cell.source, role), name)
         elif role and (is_trusted(role) or role.is_test):
             yield from _of_given(role, copy_of(cell.source, released, role), name)

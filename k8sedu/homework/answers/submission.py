@@ -74,8 +74,7 @@ class Prepared(NamedTuple):
     code: tuple[tuple[str, str], ...]
     """The student's own code, with the name of each cell or module."""
     after: Mapping[tuple[str, str], int] = {}
-    """(grade_id of the checks, name that they call) → the cell after which the name is looked up.
-    """
+    """The grade_id of a test, twice → the cell after which it runs."""
     shares: tuple[float, ...] = ()
     """The time limit for each cell, as a fraction of the usual one."""
     limits: Mapping[str, Any] = {}
@@ -99,17 +98,6 @@ class Prepared(NamedTuple):
     """The name and the original text of each answer that was converted to plain Python."""
     solutions: Mapping[str, str] = {}
     """grade_id of an answer → the instructor's code for it, which never enters the sandbox."""
-
-    def above(self, place: int) -> Prepared:
-        """Return the notebook without the cells below this position."""
-        return self._replace(
-            cells=self.cells[: place + 1],
-            names=self.names[: place + 1],
-            shares=self.shares[: place + 1],
-            typed=self.typed[: place + 1],
-            after={call: min(at, place) for call, at in self.after.items()},
-            plots={},
-        )
 
     @property
     def needs_ipython(self) -> bool:
@@ -158,7 +146,7 @@ def prepare(assignment: Assignment, submitted: Notebook, *, is_lenient: bool = F
         (*_notes(submitted, known, answered, is_same=is_same), *_notes_on_pictures(manual)),
         tuple(_flags(assignment, submitted)),
         (*chosen, *_modules(assignment, submitted)),
-        _places_of_calls(assignment, code, is_lenient=is_lenient),
+        dict(_places_of_tests(assignment, code)),
         tuple(_share(piece, assignment) for piece in code),
         limits_of(assignment.notebook),
         files,
@@ -199,32 +187,15 @@ def _share(piece: Piece, assignment: Assignment) -> float:
     return 1.0 if is_given or piece.draws or piece.name in assignment.answers else OTHER_SHARE
 
 
-def _places_of_calls(
-    assignment: Assignment, code: Sequence[Piece], *, is_lenient: bool
-) -> dict[tuple[str, str], int]:
-    """Return the piece after which each cell with checks looks up each name: at its own place, or
-    at the end if the notebook does not have the cell. With `is_lenient`, all cells that check one
-    answer look it up where the first one does.
+def _places_of_tests(
+    assignment: Assignment, code: Sequence[Piece]
+) -> Iterable[tuple[tuple[str, str], int]]:
+    """Yield the piece after which each test runs. Tests share names, so they keep the
+    instructor's order. A test that the notebook lacks runs just before the next one.
     """
     found = {piece.checks: at for at, piece in enumerate(code)}
-    after: dict[tuple[str, str], int] = {}
-    first: dict[str, int] = {}
-    for cell in assignment.notebook.cells:
-        for name in names_of(cell.source).gives if cell.is_answer else ():
-            first.pop(name, None)
-        for name in assignment.splits[cell.grade_id].answers if cell.is_test else ():
-            at = found.get(cell.grade_id, len(code) - 1)
-            after[cell.grade_id, name] = first.setdefault(name, at) if is_lenient else at
-    return after | dict(_places_of_tests(assignment, found, len(code) - 1))
-
-
-def _places_of_tests(
-    assignment: Assignment, found: Mapping[str, int], last: int
-) -> Iterable[tuple[tuple[str, str], int]]:
-    """Yield the piece after which each test runs that works on proxies. These tests share names, so
-    they keep the instructor's order. A test that the notebook lacks runs just before the next one.
-    """
-    names = list(assignment.splits) if assignment.is_live else []
+    last = len(code) - 1
+    names = list(assignment.splits)
     place = 0
     for number, name in enumerate(names):
         place = max(place, next((found[one] for one in names[number:] if one in found), last))

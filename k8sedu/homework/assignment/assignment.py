@@ -27,6 +27,8 @@ from typing import Any, NamedTuple
 from k8sedu.errors import K8sEduError
 from k8sedu.homework.assignment import beside, from_nbgrader, markers
 from k8sedu.homework.assignment import notebook as nb
+from k8sedu.homework.assignment.checking import Spoken
+from k8sedu.homework.assignment.direct_calls import direct_names
 from k8sedu.homework.assignment.judging import AnswerError, plain
 from k8sedu.homework.assignment.limits import faults_of_limits
 from k8sedu.homework.assignment.notebook import (
@@ -39,10 +41,18 @@ from k8sedu.homework.assignment.notebook import (
     inside_region,
     region_lines,
 )
-from k8sedu.homework.assignment.scopes import lives, prepared_cells
+from k8sedu.homework.assignment.scopes import prepared_cells
 from k8sedu.homework.assignment.sent_values import Packed, sent
-from k8sedu.homework.assignment.split import Split, SplitError, bound_names, checks, split
-from k8sedu.homework.assignment.statements import parsed
+from k8sedu.homework.assignment.split import (
+    BUILTIN,
+    Split,
+    SplitError,
+    bound_names,
+    checks,
+    split_cells,
+    used_names,
+)
+from k8sedu.homework.assignment.statements import parsed, statements
 from k8sedu.language import speaking
 
 REFERENCE = ("reference", 0)
@@ -113,8 +123,19 @@ class Assignment(NamedTuple):
 
     @property
     def is_live(self) -> bool:
-        """Return True if the tests run on proxies, because their calls are not known in advance."""
-        return any(found.live for found in self.splits.values())
+        """Return True if a test does more with the student's names than make direct calls."""
+        return any(test.live and not test.live.direct for test in self.splits.values())
+
+    @property
+    def has_older_asserts(self) -> bool:
+        """Return True if `assert f(3) == 4` compares as `check` does (`with_older_asserts`)."""
+        return any(test.live and test.live.has_older_asserts for test in self.splits.values())
+
+    def with_older_asserts(self) -> Assignment:
+        """Return the assignment for a class that began with k8sedu 0.4.0 or earlier."""
+        if not any(test.is_strict for test in self.splits.values()):
+            return self
+        return self._replace(splits=_splits_of(self.notebook, older_asserts=True))
 
     @property
     def is_seeded(self) -> bool:
@@ -142,8 +163,8 @@ class Assignment(NamedTuple):
         return self.notebook.edition
 
     def namespace(self, *, student: str, seed: int, given: Any = None) -> dict[str, Any]:
-        """Return the names that the locked cells bind for a student: `given`, and what the tests
-        use. This runs only the instructor's code.
+        """Return the names that the locked cells up to `setup` bind for a student, such as
+        `given`. This runs only the instructor's code.
 
         Args:
             student: the name in the cell `seed`.
@@ -158,30 +179,17 @@ class Assignment(NamedTuple):
             "__name__": "__main__",
             HANDED_OUT: lambda drawn: _handed_out(drawn, given),
         }
-        cells = self.notebook.cells
-        for cell in prepared_cells(cells) if self.is_live or not self.splits else cells:
-            if is_trusted(cell):
-                source = (
-                    self.seed_line(student=student, seed=seed)
-                    if cell.purpose == "seed"
-                    else cell.source
-                )
-                try:
-                    with speaking(self.language), beside.reachable(self.notebook):
-                        exec(
-                            _compiled(
-                                source,
-                                cell.grade_id or cell.purpose,
-                                is_replaced=given is not None,
-                            ),
-                            names,
-                        )  # the instructor's own code
-                except Exception as error:
-                    met = (
-                        f"the locked cell {cell.grade_id or cell.purpose!r} fails with"
-                        f" {type(error).__name__}: {error}"
-                    )
-                    raise AssignmentError(f"{met}, expected it to run with every seed") from error
+        for cell in prepared_cells(self.notebook.cells):
+            name = cell.grade_id or cell.purpose
+            is_seed = cell.purpose == "seed"
+            source = self.seed_line(student=student, seed=seed) if is_seed else cell.source
+            try:
+                code = _compiled(source, name, is_replaced=given is not None)
+                with speaking(self.language), beside.reachable(self.notebook):
+                    exec(code, names)  # the instructor's own code
+            except Exception as error:
+                met = f"the locked cell {name!r} fails with {type(error).__name__}: {error}"
+                raise AssignmentError(f"{met}, expected it to run with every seed") from error
         return names
 
     def seed_line(self, *, student: str, seed: int) -> str:
@@ -309,11 +317,11 @@ def assemble(notebook: Notebook) -> Assignment:
     if problems := [*faults(notebook), *_not_python(notebook).values()]:
         more = f" (and {len(problems) - 1} more)" if len(problems) > 1 else ""
         raise AssignmentError(f"{notebook.name}: {problems[0]}{more}")
-    splits = _known_in_advance(name, notebook)
-    if splits is None:
-        notebook = from_nbgrader.grouped(notebook)
-        splits = _on_proxies(notebook)
-    return Assignment(name, notebook, tuple(_questions(notebook)), splits)
+    grouped = from_nbgrader.grouped(notebook)
+    # Grouping changes the edition and the names of the questions, which stored results refer to.
+    if grouped is not notebook and not has_only_direct_calls(notebook):
+        notebook = grouped
+    return Assignment(name, notebook, tuple(_questions(notebook)), _splits_of(notebook))
 
 
 def without_wrong_tests(notebook: Notebook) -> tuple[Notebook, dict[str, str]]:
@@ -345,85 +353,40 @@ def _not_python(notebook: Notebook) -> dict[str, str]:
     return wrong
 
 
-def _known_in_advance(name: str, notebook: Notebook) -> dict[str, Split] | None:
-    """Return the split tests if all their calls can be sent to the sandbox at once."""
-    trusted = trusted_names(notebook)
-    try:
-        splits = {
-            cell.grade_id: split(cell.source, name=cell.grade_id, trusted=trusted)._replace(
-                notebook=notebook
-            )
-            for cell in notebook.cells
-            if cell.is_test
-        }
-    except SplitError:
-        return None
-    code = [cell for cell in notebook.cells if cell.kind == "code" and not is_trusted(cell)]
-    answered, others = (
-        frozenset[str]().union(
-            *(bound_names(cell.source) for cell in code if cell.solution == is_so)
-        )
-        for is_so in (True, False)
-    )
-    has_star = any(STAR_IMPORT.search(cell.source) for cell in code)
-    for found in splits.values():
-        if any(one not in answered and (one in others or has_star) for one in found.answers):
-            return None
-    if notebook.homework.get("imported") or not splits:
-        return None if notebook.homework.get("imported") else splits
-    return splits if _can_record(Assignment(name, notebook, (), splits)) else None
+def _splits_of(notebook: Notebook, *, older_asserts: bool = False) -> dict[str, Split]:
+    tests = _split_once(notebook.cells, older_asserts=older_asserts)
+    return {test.name: test._replace(notebook=notebook) for test in tests}
 
 
-def _can_record(assignment: Assignment) -> bool:
-    """Return False if a plain test needs more than recorded calls, such as a function or bytes."""
-    plain_ones = [found for found in assignment.splits.values() if "check(" not in _text(found)]
-    if not plain_ones and not _passes_functions(assignment):
-        return True  # running `setup` may take seconds
+@lru_cache(maxsize=64)  # a command reads the same assignment several times
+def _split_once(cells: tuple[Cell, ...], *, older_asserts: bool) -> tuple[Split, ...]:
+    lines = (line for cell in prepared_cells(cells) for line in statements(cell.source))
+    known = frozenset[str]().union(*(line.binds for line in lines))
+    return tuple(split_cells(cells, known, older_asserts=older_asserts))
+
+
+def has_only_direct_calls(notebook: Notebook) -> bool:
+    """Return True if every test compares direct calls with data from its own or locked cells. Up
+    to 0.4.0, `assert` compared as `check` does in exactly these assignments.
+    """
+    tests = _splits_of(notebook, older_asserts=True)
+    lives = [test.live for test in tests.values() if test.live]
+    if notebook.homework.get("imported") or not all(
+        live.has_older_asserts or direct_names(parsed(live.source)) for live in lives
+    ):
+        return False
+    trusted = trusted_names(notebook) | BUILTIN
+    for live in lives:
+        called = {name for _, name in live.calls.values()}
+        if called != used_names(live.source) - bound_names(live.source) - trusted:
+            return False
     try:
-        names = assignment.namespace(student=REFERENCE[0], seed=REFERENCE[1])
-        asked = {found.name: checks(found, names) for found in assignment.splits.values()}
+        names = Assignment("", notebook, (), tests).namespace(student=REFERENCE[0], seed=0)
+        direct = (test for test in tests.values() if test.live and test.live.direct)
+        claims = [claim for test in direct for claim in checks(test, names).claims]
     except (AssignmentError, SplitError):
         return False
-    return all(asked[found.name].is_strict for found in plain_ones)
-
-
-def _text(found: Split) -> str:
-    cells = found.notebook.cells if found.notebook else ()
-    return next(cell.source for cell in cells if cell.grade_id == found.name)
-
-
-def _passes_functions(assignment: Assignment) -> bool:
-    """Return True if a test may hand a function or a class of its own to a student's function."""
-    sources = [
-        cell.source for cell in assignment.notebook.cells if cell.is_test or is_trusted(cell)
-    ]
-    defined = frozenset(re.findall(r"^\s*(?:def|class) (\w+)", "\n".join(sources), re.MULTILINE))
-    return any(
-        getattr(argument, "id", "") in defined
-        for found in assignment.splits.values()
-        for node in ast.walk(parsed(_text(found)))
-        if isinstance(node, ast.Call) and getattr(node.func, "id", "") in found.answers
-        for argument in node.args
-    )
-
-
-def _on_proxies(notebook: Notebook) -> dict[str, Split]:
-    """Return the tests as they run on proxies."""
-    known = frozenset().union(
-        *(bound_names(cell.source) for cell in prepared_cells(notebook.cells))
-    )
-    return {
-        cell.grade_id: Split(
-            cell.grade_id,
-            live.whole,
-            live.answers,
-            tuple(region_lines(cell.source, HIDDEN)),
-            is_strict=not live.calls,
-            notebook=notebook,
-            live=live,
-        )
-        for cell, live in lives(notebook.cells, known)
-    }
+    return not any(isinstance(claim.call, Spoken) for claim in claims)
 
 
 def trusted_names(notebook: Notebook) -> frozenset[str]:
@@ -518,29 +481,17 @@ def _questions(notebook: Notebook) -> Iterator[Question]:
 def rehearse(
     assignment: Assignment, *, student: str = REFERENCE[0], seed: int = REFERENCE[1]
 ) -> list[str]:
-    """Run all tests as in grading, but without the sandbox. Return any problems with points,
-    answers and parameters, one sentence each.
+    """List all checks as in grading, but without the sandbox. Return any problems with points,
+    markers and parameters, one sentence each.
     """
     names = assignment.namespace(student=student, seed=seed)
     sent_given(names)
-    answered = frozenset(
-        name
-        for cell in assignment.notebook.cells
-        if cell.kind == "code" and cell.solution
-        for name in bound_names(cell.source)
-    )
     # Only a release stops for these: a class that already has the notebook must still be graded.
     wrong = list(markers.faults(assignment.notebook))
     for question in assignment.questions:
         for cell in question.tests:
-            split = assignment.splits[cell.grade_id]
-            wrong += [
-                f"{cell.grade_id} calls {name!r}, which no answer binds"
-                for name in split.answers
-                if name not in answered
-            ]
             try:
-                asked = checks(split, names)
+                asked = checks(assignment.splits[cell.grade_id], names)
             except SplitError as error:
                 wrong.append(str(error))
                 continue

@@ -7,6 +7,9 @@ in solutions and hidden checks are available to the checks, but not to the answe
 that a student hands in with a notebook belong to it even if it does not name them. A
 hidden file such as `.env` belongs only to a student's notebook, and only if the notebook names it.
 
+An instructor's notebook can also list `files` and `hidden_files` in its metadata. A file that only
+a mark scheme or a written solution names stays hidden, even if students get the rest of its folder.
+
 The files are stored in the notebook's metadata. So every process and every copy has them, and a
 notebook with a changed file counts as changed.
 
@@ -30,6 +33,7 @@ from pathlib import Path, PurePosixPath
 from tempfile import mkdtemp
 from typing import Any
 from unicodedata import normalize
+from urllib.parse import unquote
 
 from k8sedu.homework.assignment import notebook as nb
 from k8sedu.homework.assignment.notebook import Notebook, NotebookError, visible
@@ -94,6 +98,12 @@ def read(
         with suppress(FilesError):  # the named files are enough
             files = _contents(_for_code(others), besides=files)
     given_out = _named(others, shown) if is_instructors and files else files
+    if is_instructors:
+        listed = _listed(notebook, "files", path.parent)
+        private = _listed(notebook, "hidden_files", path.parent)
+        secret = {*private, *_only_in_schemes(notebook, given_out, shown)}
+        given_out = {name: file for name, file in given_out.items() if name not in secret} | listed
+        files = files | listed | private
     hidden = {name: file for name, file in files.items() if name not in given_out}
     return _with_files(notebook, {KEY: given_out, HIDDEN_KEY: hidden}) if files else content
 
@@ -250,6 +260,31 @@ def _named(others: Mapping[str, Path], text: str) -> dict[str, bytes]:
             if path.suffix in (".py", ".ipynb")
         )
     return _contents(found)
+
+
+def _listed(notebook: Notebook, key: str, folder: Path) -> dict[str, bytes]:
+    """Return the contents of the files and folders that a notebook's metadata lists."""
+    names = notebook.homework.get(key)
+    inside = filter(_is_inside, map(str, names if isinstance(names, list) else ()))
+    return _contents({name: folder / name for name in inside})
+
+
+def _only_in_schemes(notebook: Notebook, files: Collection[str], shown: str) -> list[str]:
+    """Return the files that mark schemes or written solutions link to, and no visible text."""
+    texts = (
+        cell.source if cell.kind == "markdown" else nb.inside_region(cell.source, nb.SCHEME)
+        for cell in notebook.cells
+    )
+    text = normalize("NFC", unquote("\n".join(texts)))
+    # A solution that reads a file needs it in the sandbox.
+    code = (nb.without_region(one.source, nb.SCHEME) for one in notebook.cells if one.is_answer)
+    needed = normalize("NFC", unquote("\n".join((shown, *code))))
+    return [
+        name
+        for name in files
+        if name in text and not re.search(rf"(?<![\w.-]){re.escape(Path(name).name)}", needed)
+        if DOCUMENTS.fullmatch(name) or re.search(rf"""[("'](?:\./)?{re.escape(name)}""", text)
+    ]
 
 
 def _for_code(others: Mapping[str, Path]) -> dict[str, Path]:

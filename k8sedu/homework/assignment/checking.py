@@ -7,9 +7,8 @@ In a student's notebook, and in nbgrader, both take effect immediately: `check` 
 compares the value, and `earned` returns the points as a number, which nbgrader uses as partial
 credit. Because of the `lambda`, a call that fails costs one check, not the whole cell.
 
-The grader's own process does not contain any student code. There, `check` only records the call
-and the judge, and the sandbox makes the call (`split`). Both processes run the same test code, so
-they cannot differ.
+The grader's own process does not contain any student code. There, the sandbox makes the call, and
+the grader judges its value (`k8sedu.homework.proxies`). Both run the same test code.
 
 `check("q1")` alone runs the checks of a question again and shows which ones fail, with hints.
 
@@ -90,8 +89,7 @@ class Answer:
     ) -> None:
         self.name, self.arguments, self.path = name, arguments, path
         self.test = test
-        """The grade_id of the cell with the check. The name is looked up at the place of this cell.
-        """
+        """The grade_id of the cell with the check, and the check's number."""
         self.is_labelled = bool(path)
         """True if the value must keep its labels, because an item is taken from it, or because the
         judge reads them.
@@ -134,7 +132,7 @@ class Answer:
 
 
 class Spoken(Answer):
-    """A call of a test that runs on proxies. It is known by its text."""
+    """A call that is not direct (`direct_calls`). It is known by its text."""
 
     __slots__ = ("text",)
 
@@ -167,6 +165,11 @@ class Claim(NamedTuple):
     weight: float = 1
     line: int = 0
     """The line of the check in the cell, which distinguishes hidden checks from visible ones."""
+
+    @property
+    def written_call(self) -> Any:
+        """Return the lambda in the test, without the inputs that its judge adds."""
+        return self.call.args[0] if self.judge.batch else self.call
 
 
 class Finding(NamedTuple):
@@ -212,7 +215,7 @@ _ledger: ContextVar[Ledger] = ContextVar("k8sedu_homework_ledger", default=Ledge
 
 @contextmanager
 def recording() -> Iterator[Ledger]:
-    """Make `check` only record the checks, as the trusted process does."""
+    """Make `check` only record the checks."""
     ledger = Ledger(records_only=True)
     token = _ledger.set(ledger)
     try:
@@ -298,10 +301,8 @@ def check(
 
 
 def _call_batch(call: Any, batch: Batch) -> Any:
-    """Call a function with all inputs of its judge, or record this request for the sandbox."""
+    """Call a function with all inputs of its judge."""
     function = call() if getattr(call, "__name__", "") == "<lambda>" else call
-    if type(function) is Answer:
-        return Answer(function.name, (batch,), test=function.test)
     return call_each(function, batch.inputs(), plain)
 
 

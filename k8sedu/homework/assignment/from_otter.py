@@ -20,6 +20,7 @@ import re
 from collections.abc import Iterator, Mapping, Sequence
 from contextlib import suppress
 from itertools import pairwise
+from textwrap import indent as indented
 from typing import Any, NamedTuple
 
 import yaml
@@ -49,6 +50,12 @@ IGNORED = re.compile(r"^[^\n]*# BEGIN IGNORE.*?# END IGNORE[^\n]*\n?", re.DOTALL
 SOLVED = re.compile(r"(\s*)(.*?)\s*# ?SOLUTION( NO PROMPT)?\b.*")
 TARGET = re.compile(r"[\w.,\s]+(?:\[.*?\])*\s*=(?!=)")
 WRITTEN = re.compile(r"(?:\*\*|<strong>)SOLUTION:?(?:\*\*|</strong>):?\s*", re.IGNORECASE)
+KEPT = {
+    "assignment": {"name", "files", "autograder_files"},
+    "question": {"name", "points", "manual", "all_or_nothing"},
+    "test": {"points", "hidden", "failure_message", "success_message"},
+}
+"""The settings that an import converts."""
 CONDITIONS = ("isinstance", "isclose", "allclose", "array_equal", "all", "any")
 OWN_CALLS = re.compile(
     r"^(?:import otter\b|grader = otter\.|grader\.(?:check|export)).*\n?", re.MULTILINE
@@ -86,6 +93,42 @@ def cells_of(notebook: Notebook) -> list[dict[str, Any]]:
             " such as # BEGIN QUESTION"
         )
     return cells
+
+
+def config_of(notebook: Notebook) -> dict[str, Any]:
+    """Return the settings of the whole assignment."""
+    for cell in (cell for cell in notebook.cells if cell.kind != "code"):
+        if (match := BOUNDARY.fullmatch(cell.source)) and match[3]:
+            return _settings(match[4] or "")
+        if (match := FIRST_FORMAT.search(cell.source)) and match[1] == "ASSIGNMENT":
+            return _settings(match[2])
+    return {}
+
+
+def listed_files(notebook: Notebook) -> dict[str, list[str]]:
+    """Return the files for students and for the tests, as `beside` reads them from metadata."""
+    config = config_of(notebook)
+    lists = {"files": config.get("files"), "hidden_files": config.get("autograder_files")}
+    return {
+        key: list(map(str, names if isinstance(names, list) else [names]))
+        for key, names in lists.items()
+        if names
+    }
+
+
+def dropped_settings(notebook: Notebook) -> list[str]:
+    """Return the settings that have no effect after the import."""
+    groups = [("assignment", config_of(notebook))]
+    for settings, parts in _sections(notebook):
+        configs = filter(None, (CONFIG.search(part.cell.source) for part in parts))
+        groups += [("question", settings or {}), *(("test", _settings(one[1])) for one in configs)]
+    names = (
+        f"{key} ({kind})"
+        for kind, settings in groups
+        for key, value in settings.items()
+        if key not in KEPT[kind] and not (key == "seed" and type(value) is int)
+    )
+    return list(dict.fromkeys(names))
 
 
 def _seeded(part: _Part, notebook: Notebook) -> _Part:
@@ -297,14 +340,32 @@ def _test(part: _Part) -> _Test:
     settings = _settings(config[1]) if config else {}
     source = _without_ignored(CONFIG.sub("", source)).strip("\n")
     with suppress(SyntaxError):  # the release reports it
-        source = _asserted(source, part.raw, str(settings.get("failure_message") or ""))
+        source = _asserted(source, part.raw)
+        if message := settings.get("failure_message"):
+            source = _with_message(source, str(message))
+    if message := settings.get("success_message"):
+        source += f"\nprint({str(message)!r})"
     if settings.get("hidden", is_hidden):
         source = f"### {HIDDEN.begin}\n{source}\n### {HIDDEN.end}"
     points = settings.get("points")
     return _Test(source, points if type(points) in (int, float) else None)
 
 
-def _asserted(source: str, raw: Mapping[str, Any], message: str) -> str:
+def _with_message(source: str, message: str) -> str:
+    """Return a test that shows a message if one of its assertions fails."""
+    tree = parsed(source)
+    asserts = [node for node in ast.walk(tree) if isinstance(node, ast.Assert)]
+    if asserts and not any(node.msg for node in asserts) and "assert_" not in source:
+        for node in asserts:
+            node.msg = ast.Constant(message)
+        return ast.unparse(tree)
+    return (
+        f"try:\n{indented(ast.unparse(tree), '    ')}\nexcept AssertionError as error:\n"
+        f"    raise AssertionError({message + ' '!r} + str(error)) from None"
+    )
+
+
+def _asserted(source: str, raw: Mapping[str, Any]) -> str:
     """Return a test with an assertion for its saved output, or with a call of its function."""
     body = parsed(source).body
     last = body[-1] if body else None
@@ -315,19 +376,18 @@ def _asserted(source: str, raw: Mapping[str, Any], message: str) -> str:
     printed = "".join("".join(one["text"]) for one in outputs if one.get("name") == "stdout")
     results = (one["data"] for one in outputs if one.get("output_type") == "execute_result")
     shown = "".join("".join(data.get("text/plain", "")) for data in results).strip()
-    more = f", {message!r}" if message else ""
     if isinstance(last, ast.Expr) and (
         shown or (not outputs and raw.get("execution_count") is None)
     ):
         above = source.split("\n")[: last.lineno - 1]
         above += [ast.unparse(one) for one in body[:-1] if one.lineno == last.lineno]
         test = comparison(last.value, shown) if shown else _unsaved(last.value)
-        source = "\n".join((*above, f"assert {test}{more}")) if test else source
+        source = "\n".join((*above, f"assert {test}")) if test else source
     if printed.strip():
         inner = "\n".join(f"    {line}" for line in ast.unparse(parsed(source)).split("\n"))
         return (
             "import contextlib, io\nwith contextlib.redirect_stdout(io.StringIO()) as printed:\n"
-            f"{inner}\nassert printed.getvalue().split() == {printed.split()!r}{more}"
+            f"{inner}\nassert printed.getvalue().split() == {printed.split()!r}"
         )
     return source if body and any(not _is_constant(one) for one in body) else "assert True"
 

@@ -1,4 +1,4 @@
-"""List the checks of a test that runs on proxies, without any student's code.
+"""List the checks of a test, without any student's code.
 
 Every student must get the same list, or an answer could remove the checks that it would fail. A
 cell with `check` is run once with `Unknown` in place of the student's names. If that is not
@@ -21,10 +21,12 @@ from tempfile import TemporaryDirectory
 from types import CodeType
 from typing import Any, TypeAlias
 
-from k8sedu.homework.assignment.checking import Claim, Spoken, asking
+from k8sedu.homework.assignment.checking import Answer, Claim, Spoken, asking, check
+from k8sedu.homework.assignment.direct_calls import direct_call
 from k8sedu.homework.assignment.judging import Judge
-from k8sedu.homework.assignment.rewriting import COMPARED
+from k8sedu.homework.assignment.rewriting import CHECK, COMPARED, IDENTICAL
 from k8sedu.homework.assignment.scopes import Live
+from k8sedu.homework.sandbox.inside.shared_containers import is_changeable
 from k8sedu.language import Words
 
 Key: TypeAlias = tuple[int, str, int]
@@ -78,18 +80,19 @@ def outline(
 ) -> tuple[tuple[Claim, ...], tuple[bool, ...], tuple[tuple[str, float], ...], bool]:
     """Return the checks of a test, whether each is hidden, its calls of `earned`, and whether it
     earns all points or none.
+
+    Raises:
+        Exception: the test fails, although it has only direct calls and needs no student's value.
     """
     if live.calls and not live.patched:
-        with (
-            suppress(Exception),
-            _elsewhere(live),
-        ):  # grading the instructor's solution reports real errors
-            shown, _ = _listed(live, live.drafts[-2], namespace)
+        # In any other test, grading the instructor's solution reports real errors.
+        with suppress(*() if live.direct else (Exception,)), _elsewhere(live):
             claims, earned = _listed(live, live.drafts[-1], namespace)
-            found = (
-                _named(claim, live, f"{name} {at}") for at, claim in enumerate(claims.values())
-            )
-            return tuple(found), tuple(key not in shown for key in claims), earned, False
+            shown = _listed(live, live.drafts[-2], namespace)[0] if True in live.parts else claims
+            for at, claim in enumerate(claims.values()):
+                claim.call.test = f"{name} {at}"
+            hidden = tuple(key not in shown for key in claims)
+            return tuple(claims.values()), hidden, earned, live.has_older_asserts
     parts = (
         Claim(
             LABELS[is_hidden].in_().format(name),
@@ -108,8 +111,14 @@ def key_of(claim: Claim, counts: Counter[tuple[int, str]]) -> Key:
 
 
 def with_own_given(namespace: Mapping[str, Any]) -> dict[str, Any]:
-    """Return the names with a copy of the student's parameters, which a test may change."""
-    return {name: deepcopy(one) if name == "given" else one for name, one in namespace.items()}
+    """Return the names with a copy of the parameters and other data, which a test may change."""
+    names = dict(namespace)
+    copies: dict[int, Any] = {}
+    for name, value in namespace.items():
+        if name == "given" or (is_changeable(value) and name != "__builtins__"):
+            with suppress(TypeError):  # a list of modules, for example
+                names[name] = deepcopy(value, copies)
+    return names
 
 
 @contextmanager
@@ -136,9 +145,16 @@ def _elsewhere(live: Live) -> Iterator[None]:
         yield
 
 
-def _named(claim: Claim, live: Live, test: str) -> Claim:
+def call_of(claim: Claim, live: Live, names: Mapping[str, Any]) -> Answer:
+    """Return the call in a check's lambda: a direct one with its arguments, or else its text."""
     text, name = live.calls.get(claim.line, ("", ""))
-    return claim._replace(call=Spoken(text, name or text, None if text == name else (), test=test))
+    call = direct_call(claim.written_call, live.direct, names) if live.direct else None
+    if call is None:
+        return Spoken(text, name or text, None if text == name else ())
+    if claim.judge.batch:
+        call = Answer(call.name, (claim.judge.batch,))
+    call.is_labelled = call.is_labelled or claim.judge.reads_labels
+    return call
 
 
 def _listed(
@@ -146,15 +162,20 @@ def _listed(
 ) -> tuple[dict[Key, Claim], tuple[tuple[str, float], ...]]:
     """Run a test without making its calls, and return its checks and its calls of `earned`."""
     idle = dict.fromkeys(("__forget__", "__seeded__", COMPARED, "eval", "exec"), Unknown())
-    names = with_own_given(namespace) | {"__builtins__": _Builtins(vars(builtins) | idle)}
+    tools = {CHECK: check, IDENTICAL: lambda left, right, wanted: (left is right) == wanted}
+    names = with_own_given(namespace) | {"__builtins__": _Builtins(vars(builtins) | idle | tools)}
     claims: list[Claim] = []
+
+    def note(claim: Claim) -> None:
+        claims.append(claim._replace(call=call_of(claim, live, names)))
+
     with redirect_stdout(io.StringIO()), seeded(live):
         for above in live.drafts[:-2]:
             with suppress(Exception):
                 exec(above, names)  # the instructor's own code
         for name in live.owned:
             names.pop(name, None)
-        with asking(claims.append) as ledger:
+        with asking(note) as ledger:
             exec(code, names)  # the instructor's own test
     counts: Counter[tuple[int, str]] = Counter()
     return {key_of(claim, counts): claim for claim in claims}, tuple(ledger.earned)

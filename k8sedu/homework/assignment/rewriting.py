@@ -15,6 +15,9 @@ COMPARED = "__compared__"
 """The name of the value in a cell's last line, and of the function that remembers the two sides of
 an assertion.
 """
+CHECK = "__check__"
+IDENTICAL = "__identical__"
+"""The names of `check` in a notebook that does not import it, and of the function for `is`."""
 
 
 def visible_tree(source: str) -> ast.Module:
@@ -34,7 +37,7 @@ def visible_tree(source: str) -> ast.Module:
 
 def is_check(node: ast.AST) -> bool:
     """Return True for `check(label, call, …)` and `homework.check(label, call, …)`."""
-    return isinstance(node, ast.Call) and name_of(node) == "check" and len(node.args) > 1
+    return isinstance(node, ast.Call) and name_of(node) in ("check", CHECK) and len(node.args) > 1
 
 
 def rewritten(
@@ -81,6 +84,16 @@ class _Rewriter(ast.NodeTransformer):
         if isinstance(test, ast.Compare) and [type(sign) for sign in test.ops] == [ast.Eq]:
             test.left = _call(COMPARED, test, test.left, 0)
             test.comparators = [_call(COMPARED, test, test.comparators[0], 1)]
+        return node
+
+    def visit_Compare(self, node: ast.Compare) -> ast.AST:
+        """Let the grader decide `is`, because a copy of a tuple or a string is another object."""
+        self.generic_visit(node)
+        match node:
+            case ast.Compare(_, _, [ast.Constant(None | True | False)]):
+                return node
+            case ast.Compare(left, [ast.Is() | ast.IsNot() as sign], [right]):
+                return _call(IDENTICAL, node, left, right, isinstance(sign, ast.Is))
         return node
 
     def visit_Delete(self, node: ast.Delete) -> list[ast.stmt]:

@@ -7,6 +7,7 @@ cannot replace `assert_equal`, a helper function or a tolerance. The instructor'
   statements itself, as far as the tests need them.
 - Everything that an answer binds or changes is the student's, and so is all that is computed from
   it. Classes, plots and random data are the student's, too, because both sides need the same ones.
+- An import in a solution counts only if the student's notebook has it, too.
 - A name that a test binds stays in the grader, unless it patches something that the answers use.
 """
 
@@ -19,7 +20,8 @@ from collections.abc import Iterable, Iterator, Mapping, Sequence
 from types import CodeType
 from typing import NamedTuple
 
-from k8sedu.homework.assignment.notebook import HIDDEN, Cell, inside_region
+from k8sedu.homework.assignment.direct_calls import AssertsAsChecks, direct_names
+from k8sedu.homework.assignment.notebook import HIDDEN, Cell, inside_region, visible
 from k8sedu.homework.assignment.rewriting import is_check, rewritten, visible_tree
 from k8sedu.homework.assignment.statements import (
     Statement,
@@ -40,6 +42,9 @@ VARYING = re.compile(
 """Matches code whose result may differ between the grader and the sandbox."""
 LOADS_CODE = re.compile(r"\b(?:pickle|joblib|dill|shelve|marshal|runpy|torch\.load|\w+_pickle)\b")
 USES_FILES = re.compile(r"\b(?:open|load\w*|read\w*|exists|is_?file|Path|genfromtxt|imread|stat)\(")
+RUNS_TEXT = re.compile(r"\b(?:sympify|parse_expr|subprocess|system|popen|allow_pickle|doctest)\b")
+OS_CALLS = re.compile(r"\b(?:os|shutil|importlib|getattr|to_csv|save\w*|query|eval)\b")
+SETS_GIVEN = re.compile(r"^given(?:\[.*\])? *\|?=(?!=)|^given\.update\(", re.MULTILINE)
 WRITTEN = re.compile(r"\s*%%(?:write)?file\s+(?:-\w\s+)?(\w+)\.py")
 IMPORTS_CHECKS = re.compile(
     r"^([^\S\n]*)(?:from|import)[^\S\n]+k8sedu"
@@ -99,20 +104,35 @@ class Live(NamedTuple):
     """The data and helpers that come from the sandbox, although no answer binds them."""
     drafts: tuple[CodeType, ...]
     """What lists the cell's checks without a student: the code above, the visible part, and all."""
+    direct: frozenset[str] = frozenset()
+    """The student's names, if the cell uses them only in `direct_calls`."""
+    has_older_asserts: bool = False
+    """True if its assertions have become checks."""
+    imported: Mapping[str, str] = {}
+    """A name in the test that only a solution imports → that import."""
+    data: frozenset[str] = frozenset()
+    """The instructor's variables in the test, which the student's notebook has, too."""
+    uses_system: bool = False
+    """True if it may use a string as a path or a command."""
 
 
-def lives(cells: Sequence[Cell], known: frozenset[str]) -> Iterator[tuple[Cell, Live]]:
+def lives(
+    cells: Sequence[Cell], known: frozenset[str], *, older_asserts: bool = False
+) -> Iterator[tuple[Cell, Live]]:
     """Yield each test of a notebook. `known` are the names that the cell `setup` provides.
+    With `older_asserts`, `assert f(3) == 4` compares as `check` does.
 
     Raises:
         SyntaxError: a test is not valid Python.
     """
     walk = _Walk([cell for cell in cells if cell.kind == "code"], known)
+    prepared = prepared_cells(cells)
     for cell, lines in walk.cells:
         if cell.is_test:
-            yield cell, walk.test(cell, lines)
-        elif not walk.is_prepared(cell):
+            yield cell, walk.test(cell, lines, older_asserts=older_asserts)
+        elif cell not in prepared:
             for line in lines:
+                walk.note_import(line, cell)
                 walk.visit(line, is_answer=cell.solution)
 
 
@@ -130,7 +150,6 @@ class _Walk:
 
     def __init__(self, cells: Sequence[Cell], known: frozenset[str]) -> None:
         self.cells = [(cell, statements(cell.source)) for cell in cells]
-        self._order = list(cells)
         self._known = known
         self._code = [line for cell, lines in self.cells if not cell.is_test for line in lines]
         self._tests = [line for cell, lines in self.cells if cell.is_test for line in lines]
@@ -152,10 +171,27 @@ class _Walk:
         """Name of a function of the grader's → the names that it reads."""
         self._steps: list[Step] = []
         self._above: list[CodeType] = []
+        self._given_imports = set(known)
+        self._imported: dict[str, str] = {}
+        self._data: set[str] = set()
+        self._seeded = set(known & {"SEED"})
+        self._system_users = _union(
+            line.binds
+            for line in (*self._code, *self._tests)
+            if line.is_definition and _uses_system(ast.unparse(line.node))
+        )
 
-    def is_prepared(self, cell: Cell) -> bool:
-        """Return True if `Assignment.namespace` has run this cell."""
-        return cell in prepared_cells(self._order)
+    def note_import(self, line: Statement, cell: Cell) -> None:
+        """Note whether students get an import, or have to write it."""
+        for name in sorted(line.binds):
+            self._imported.pop(name, None)
+        if not line.is_import:
+            return
+        source = ast.unparse(line.node)
+        text = cell.source.split("\n")[line.node.lineno - 1]
+        if not cell.solution or text in visible(cell).split("\n"):
+            self._given_imports |= line.binds
+        self._imported |= dict.fromkeys(sorted(line.binds - self._given_imports), source)
 
     def _closure(self, names: frozenset[str]) -> frozenset[str]:
         """Return these names, and those that their statements need."""
@@ -180,25 +216,30 @@ class _Walk:
         """Give the names of a statement outside the tests to the grader or to the student."""
         names = line.binds | self._changes(line)
         source = ast.unparse(line.node)
-        varies = not line.is_definition and VARYING.search(source) is not None
+        is_seeded = bool(line.reads & self._seeded)  # both sides draw the same numbers
+        varies = not (line.is_definition or is_seeded) and VARYING.search(source) is not None
         if line.is_import:
             is_own = self._remote.isdisjoint(re.findall(r"^\w+ (\w+)", source))
         elif isinstance(line.node, ast.ClassDef):
-            is_own = not is_answer and "TestCase" in source
+            is_own = not is_answer and re.search(r"TestCase|\bJudge\)", source) is not None
         elif line.is_definition:
             is_own = not is_answer and not line.changes & self._mutable
         else:
-            is_free = self._reads(line).isdisjoint(self._owned | self._tested)
+            reads = self._reads(line) - ({""} if is_seeded else set())
+            is_free = reads.isdisjoint(self._owned | self._tested)
             is_own = is_free and not (is_answer or varies or names & self._mutable)
         is_helper = isinstance(line.node, ast.FunctionDef) or bool(line.reads & self._varying)
         self._tested -= names
         self._varying -= names
+        self._data -= names
         if not is_own:
             self._owned |= names
             self._varying |= names if (varies or is_helper) and not is_answer else set()
             self._steps.append(Step(None, names))
             return
         self._owned -= line.binds
+        self._seeded |= line.binds if is_seeded and "(SEED" in source else set()
+        self._data |= set() if line.is_import or line.is_definition else names
         self._uses |= dict.fromkeys(sorted(line.binds), line.inner)
         if line.is_definition and VARYING.search(source):
             self._uses[min(line.binds)] |= {""}
@@ -208,7 +249,7 @@ class _Walk:
             self._steps.append(Step(code, names, source, line.is_import))
             self._above.append(code)
 
-    def test(self, cell: Cell, lines: Sequence[Statement]) -> Live:
+    def test(self, cell: Cell, lines: Sequence[Statement], *, older_asserts: bool) -> Live:
         """Return a test cell, with the steps since the last one."""
         source = cell.source
         name = cell.grade_id
@@ -217,10 +258,20 @@ class _Walk:
         reads = _union(self._reads(line) for line in lines)
         owned = frozenset(self._owned) - {""}
         shared = self._shared(binds)
-        has_checks = IMPORTS_CHECKS.search(self._text) is not None
+        answers = self._answers(reads, binds)
+        trees = [visible_tree(source), parsed(source)]
+        older = _as_checks(source, answers) if older_asserts else []
+        trees = older or trees
+        has_checks = (
+            bool(older) or "check" in self._known or bool(IMPORTS_CHECKS.search(self._text))
+        )
+        calls = dict(_calls(trees[1], owned | answers)) if has_checks else {}
+        patched = tuple(dict.fromkeys(_patched(lines, self._modules)))
+        students = (reads - binds) & (owned | answers | self._tested)
+        is_direct = calls and not patched and direct_names(trees[1]) == students
         trees = [
             rewritten(tree, shared=shared | owned, owned=owned, has_checks=has_checks)
-            for tree in (visible_tree(source), parsed(source))
+            for tree in trees
         ]
         is_hidden = len(shown) < len(lines) or ast.dump(trees[0]) != ast.dump(trees[1])
         hidden_words = frozenset(re.findall(r"\w+", inside_region(source, HIDDEN)))
@@ -233,34 +284,49 @@ class _Walk:
             whole=_compiled(trees[1], name),
             parts=(False,) * any(map(_may_test, shown)) + (True,) * is_hidden,
             steps=tuple(self._steps),
-            answers=tuple(sorted(self._answers(reads, binds))),
+            answers=tuple(sorted(answers)),
             owned=owned,
             shared=shared,
             hiding=BUILTIN & owned,
             lent=data - shared - (hidden_words - needed),
             definitions=tuple(_definitions(shown, owned)),
-            patched=tuple(dict.fromkeys(_patched(lines, self._modules))),
+            patched=patched,
             modules=self._remote,
             files=frozenset(files),
             inputs=frozenset(files) & frozenset(_files(self._code)),
-            calls=dict(_calls(lines, owned)) if has_checks else {},
+            calls=calls,
             uses_numpy="numpy" in self._text and "random" in self._text,
             loads_code=LOADS_CODE.search(source) is not None,
             varying=reads & self._varying - binds,
             drafts=(*self._above, *(_compiled(tree, name, optimize=1) for tree in trees)),
+            direct=students if is_direct and not students & self._tested else frozenset(),
+            has_older_asserts=bool(older),
+            imported={one: text for one, text in self._imported.items() if one in reads - binds},
+            data=(reads - binds) & self._data,
+            uses_system=_uses_system(source) or bool(reads & self._system_users),
         )
+        self._leave_test(cell, lines, binds - shared, is_hidden=is_hidden)
+        return live
+
+    def _leave_test(
+        self, cell: Cell, lines: Sequence[Statement], own: frozenset[str], *, is_hidden: bool
+    ) -> None:
+        """Note what a test leaves for later ones. Its `own` names stay in the grader."""
+        name = cell.grade_id
+        for line in lines:
+            self.note_import(line, cell)
+            self._data -= line.binds
         # The next test may need an import from a hidden part, also in the run without these parts.
         self._steps = [
             Step(_compiled(line.node, name), frozenset(), is_import=True)
             for line in lines[: len(lines) * is_hidden]
-            if line.is_import and line.binds.isdisjoint(shared)
+            if line.is_import and line.binds <= own
         ]
-        self._tested |= binds - shared - self._modules.keys()
-        self._owned -= binds - shared
+        self._tested |= own - self._modules.keys()
+        self._owned -= own
         self._above += [
             _compiled(line.node, name) for line in lines if line.is_definition or line.is_import
         ]
-        return live
 
     def _shared(self, binds: frozenset[str]) -> frozenset[str]:
         """Return the names with which a test patches the notebook: globals that the functions of
@@ -279,12 +345,30 @@ class _Walk:
         return (answered - (binds - self._owned)) | unbound - {"", "display", "get_ipython"}
 
 
+def _as_checks(source: str, answers: frozenset[str]) -> list[ast.Module]:
+    """Return the visible part and the whole of a test with checks for its assertions, if all of
+    them are direct calls.
+    """
+    trees = [visible_tree(source), parsed(source)]
+    if any(map(is_check, ast.walk(trees[1]))):
+        return []
+    trees = [AssertsAsChecks(answers).visit(tree) for tree in trees]
+    return trees if answers and direct_names(trees[1]) >= answers else []
+
+
+def _uses_system(source: str) -> bool:
+    return any(pattern.search(source) for pattern in (USES_FILES, RUNS_TEXT, LOADS_CODE, OS_CALLS))
+
+
 def prepared_cells(cells: Sequence[Cell]) -> list[Cell]:
-    """Return the cells that generate a student's parameters: `setup`, and the fixed ones above."""
-    last = max(
-        (at for at, cell in enumerate(cells) if cell.purpose in ("seed", "setup")), default=-1
-    )
-    return [cell for cell in cells[: last + 1] if cell.is_trusted]
+    """Return the cells that generate a student's parameters, and the fixed ones above."""
+    fixed = [cell for cell in cells if cell.is_trusted]
+    is_ours = any(cell.purpose or IMPORTS_CHECKS.search(cell.source) for cell in fixed)
+    while fixed and fixed[-1].purpose not in ("seed", "setup"):
+        if is_ours and SETS_GIVEN.search(fixed[-1].source):
+            break
+        fixed.pop()
+    return fixed
 
 
 def _fixed(lines: Sequence[Statement]) -> frozenset[str]:
@@ -353,13 +437,11 @@ def _patched(lines: Iterable[Statement], modules: Mapping[str, str]) -> Iterator
             yield module, name
 
 
-def _calls(
-    lines: Iterable[Statement], owned: frozenset[str]
-) -> Iterator[tuple[int, tuple[str, str]]]:
-    for node in _nodes(lines):
+def _calls(tree: ast.Module, owned: frozenset[str]) -> Iterator[tuple[int, tuple[str, str]]]:
+    for node in ast.walk(tree):
         if isinstance(node, ast.Call) and is_check(node):
             call = first = getattr(node.args[1], "body", node.args[1])
-            while isinstance(first, ast.Call | ast.Attribute | ast.Subscript):
+            while isinstance(first, ast.Call | ast.Attribute | ast.Subscript | ast.Await):
                 first = first.func if isinstance(first, ast.Call) else first.value
             name = root_of(first)
             yield node.lineno, (ast.unparse(call), name if name in owned else "")

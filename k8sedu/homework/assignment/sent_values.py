@@ -16,7 +16,7 @@ from __future__ import annotations
 import math
 import pickle
 from binascii import b2a_base64
-from collections.abc import Sequence
+from collections.abc import Iterator, Sequence
 from copy import deepcopy
 from typing import Any
 
@@ -78,6 +78,17 @@ def sent(value: Any) -> Any:
     if not packed["needs"]:
         plain(value, is_labelled=True)  # rejects values such as object()
     return packed
+
+
+def is_data(value: Any) -> bool:
+    """Return True if the sandbox can restore a value with all its types."""
+    if _is_json(value):
+        return True
+    try:
+        data = pickle.dumps(value)
+    except (pickle.PicklingError, TypeError, AttributeError, RecursionError):
+        return False
+    return not isinstance(value, Iterator) and not any(name in data for name in OWN)
 
 
 def _is_json(value: Any) -> bool:

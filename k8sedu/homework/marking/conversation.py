@@ -1,4 +1,4 @@
-"""Run a notebook whose tests work on proxies: its cells from top to bottom, each test in its place.
+"""Run a notebook: its cells from top to bottom, each test in its place.
 
 What a student reads comes from a run with the visible tests only, because a function can remember
 its arguments and reveal them later. The hidden tests get a second run, together with the visible
@@ -6,6 +6,7 @@ ones, and only their verdicts leave it.
 
 Some tests need a student's own `__eq__`, or expect an argument to change. The instructor's solution
 shows where: a student's code is trusted at these places only (`k8sedu.homework.proxies.link`).
+Wherever that may change the verdict that Python would give, the grader gets a note.
 """
 
 from __future__ import annotations
@@ -14,6 +15,7 @@ import time
 from collections import Counter
 from collections.abc import Callable, Iterator, Mapping
 from contextlib import suppress
+from copy import copy
 from typing import Any, NamedTuple
 
 from k8sedu.homework import sandbox
@@ -26,9 +28,9 @@ from k8sedu.homework.assignment.judging import verdict
 from k8sedu.homework.assignment.outline import Passes, key_of, with_own_given
 from k8sedu.homework.assignment.scopes import Live
 from k8sedu.homework.assignment.split import Checks
-from k8sedu.homework.proxies.link import CHANGES, Link, Rules, Sites, Stopped
+from k8sedu.homework.proxies.link import CHANGES, RAISES, Link, Rules, Site, Sites, Stopped
 from k8sedu.homework.proxies.running import Failure, Ran, Tests
-from k8sedu.homework.proxies.surroundings import apart
+from k8sedu.homework.proxies.surroundings import apart, site_of
 from k8sedu.homework.sandbox import CellReport, Job, Limits, Outcome, Refusal, Value
 from k8sedu.homework.sandbox.inside import FIGURES
 from k8sedu.homework.sandbox.job import missing
@@ -42,6 +44,10 @@ RESULT_BYTES = 400 * 1024**2
 TRIES_MOST = 4
 """Maximum number of tests that a notebook is run again without, because they ended Python."""
 EXITED = Refusal("not reached", "the call exited Python")
+OUT_OF_ORDER = "passes only if it runs again after the cells below it"
+NEEDS_CHANGE = (
+    "passes only because the student's code changes the test's data, so it counts as failed"
+)
 
 
 class _Run(NamedTuple):
@@ -69,6 +75,9 @@ class Conversation:
         permitted: Callable[[], Sites] | None,
     ) -> None:
         self._lives = {name: one.live for name, one in assignment.splits.items() if one.live}
+        self._outlines = asked
+        self._forged: set[str] = set()
+        self._values: dict[str, Value] = {}
         self._places = {name: prepared.after[name, name] for name in self._lives}
         self._files = all_files_of(assignment.notebook)
         self._names = names
@@ -85,6 +94,8 @@ class Conversation:
         """The checks, each with the call that it has made for this student."""
         self.wanted: Sites = frozenset()
         """The places at which the student's code wanted to be trusted."""
+        self.doubts: set[Site] = set()
+        """The places at which Python might give another verdict, each with the reason."""
 
     def calls(self, *, are_hidden: bool) -> dict[str, Answer]:
         """Return the calls that stand for the visible or the hidden checks in a job, by key."""
@@ -101,31 +112,33 @@ class Conversation:
         own = [(name, at) for name, at in wanted if name in self._lives]
         has_hidden = self._sites is None or any(self.asked[name].hidden[at] for name, at in own)
 
-        def run(*, keeps_arguments: bool = False) -> tuple[_Run, Sites]:
+        def run(isolated: Sites = frozenset()) -> tuple[_Run, Rules]:
             for _ in range(TRIES_MOST + 1):
-                rules = Rules(self._sites, keeps_arguments)
+                rules = Rules(self._sites, bool(isolated), isolated=isolated)
                 found = self._talk(
                     job, limits, rules, has_hidden=has_hidden, unsandboxed=unsandboxed
                 )
                 if not found.fatal or not self._skips(found, limits):
                     break
-            return found, frozenset(rules.wanted)
+            return found, rules
 
-        found, self.wanted = run()
-        if self.wanted and self._permitted is not None:
+        found, rules = run()
+        if rules.wanted and self._permitted is not None:
             self._sites = self._permitted()
             self._permitted = None
-            if any(site.operation != CHANGES for site in self.wanted & self._sites):
-                found, self.wanted = run()
-        runs = [found]
+            if any(site.operation != CHANGES for site in rules.wanted & self._sites):
+                found, rules = run()
+        self.wanted = frozenset(rules.wanted)
+        refused = frozenset() if self._sites is None else self.wanted - self._sites
+        changes = frozenset(site for site in refused if site.operation == CHANGES)
         # After `rows.clear()`, any function passes `assert f(rows) == sorted(rows)`.
-        if any(site.operation == CHANGES for site in self.wanted - (self._sites or set())):
-            runs += [run(keeps_arguments=True)[0]] if self._sites is not None else []
+        runs = [found, run(changes)[0]] if changes else [found]
+        self.doubts |= {*rules.doubts, *map(_explain_refusal, refused - changes)}
         answers = tuple(
             self._answer(name, at, runs, has_hidden=has_hidden) if name in self._lives else other
             for (name, at), other in zip(wanted, found.outcome.answers, strict=True)
         )
-        return found.outcome._replace(answers=answers)
+        return found.outcome._replace(answers=answers, notes=(*found.outcome.notes, *self._forged))
 
     def _skips(self, run: _Run, limits: Limits) -> bool:
         """Leave out the test that has ended a run, unless others had used up the time. A loop
@@ -149,9 +162,17 @@ class Conversation:
         ):
             link = Link(talk.ask, rules, folder)
             names = with_own_given(self._names)
-            walk = _Walk(job, link, Tests(link, names, self._files, limits.cell_s), self._questions)
+            tests = Tests(link, names, self._files, limits.cell_s)
+            if has_hidden:
+                tests.values = dict(self._values)
+            else:
+                self._values = tests.values
+            walk = _Walk(job, link, tests, self._questions)
             with suppress(Stopped, StrangeLineError):
                 walk.through(self._tests(has_hidden=has_hidden), has_hidden=has_hidden)
+        if talk.outcome.ended == "crashed" and not unsandboxed:
+            sandbox.expect()  # the cause may be the machine, not the notebook
+        self._forged.update(["forged result"] * link.is_forged)
         found = walk.result(talk.outcome)
         if not has_hidden:  # hidden tests affect no later run
             account().remember(job.cells, found.outcome.cells)
@@ -160,11 +181,12 @@ class Conversation:
     def _tests(self, *, has_hidden: bool) -> Iterator[tuple[str, Live, int]]:
         """Yield each test with its place. A run for the hidden tests ends with the last of them."""
         names = list(self._lives)
-        while has_hidden and self._sites is not None and not any(self.asked[names[-1]].hidden):
+        hidden = {name for name, checks in self.asked.items() if any(checks.hidden)}
+        while has_hidden and self._sites is not None and names[-1] not in hidden:
             names.pop()
         for name in names:
             live = self._lives[name]
-            if name in self._skipped:
+            if name in self._skipped or name not in self.asked:
                 nothing = compile("", live.whole.co_filename, "exec")
                 live = live._replace(visible=nothing, whole=nothing)
             yield name, live, self._places[name]
@@ -174,12 +196,15 @@ class Conversation:
         if name in self._skipped:
             return self._skipped[name]
         checks = self.asked[name]
-        results = [_result(checks, at, self._lives[name], run.tests.get(name)) for run in runs]
+        live = self._lives[name]
+        results = [_result(self._outlines[name], at, live, run.tests.get(name)) for run in runs]
         wrong = (one for one in results[:-1] if not _is_right(*one))
         claim, answer = next(wrong, results[-1])
-        call = claim.call
-        spoken = Spoken(call.text, call.name, call.arguments, test=checks.claims[at].call.test)
-        claims = (*checks.claims[:at], claim._replace(call=spoken), *checks.claims[at + 1 :])
+        if runs[1:] and _is_right(*results[0]) and not _is_right(claim, answer):
+            self.doubts.add(site_of(live, NEEDS_CHANGE))
+        call = copy(claim.call)
+        call.test = checks.claims[at].call.test
+        claims = (*checks.claims[:at], claim._replace(call=call), *checks.claims[at + 1 :])
         score = getattr(runs[0].tests.get(name), "score", None)
         is_last = has_hidden or not any(checks.hidden)
         self.asked[name] = checks._replace(claims=claims, most=score if is_last else None)
@@ -217,7 +242,7 @@ class _Walk:
             self._plots(index)
             for name, live, _ in (test for test in listed if test[2] == index):
                 self._test(name, live, has_hidden=has_hidden)
-                if not live.lent and not live.definitions:
+                if live.direct or not (live.lent or live.definitions):
                     continue
                 later = (names_of(cell.source).needs for cell in self._job.cells)
                 with suppress(Stopped):
@@ -226,12 +251,18 @@ class _Walk:
         for name, live in self._lacking(listed):
             first = self._ran[name]
             self._test(name, live, has_hidden=has_hidden, is_again=True)
-            self._ran[name] = first if self._ran[name].failure else self._ran[name]
+            self._ran[name] = _merge(first, self._ran[name])
+            if self._ran[name] is not first:
+                self._link.rules.doubts.add(site_of(live, OUT_OF_ORDER))
         self._running = ""
 
     def _lacking(self, tests: list[tuple[str, Live, int]]) -> list[tuple[str, Live]]:
-        lacking = {name for name, ran in self._ran.items() if _has_refusal(ran, "no name")}
-        return [(name, live) for name, live, _ in tests if name in lacking]
+        return [
+            (name, live)
+            for name, live, _ in tests
+            if (ran := self._ran.get(name))
+            and (_has_refusal(ran, "no name") or (live.direct and _has_refusal(ran, "error")))
+        ]
 
     def _again(self) -> None:
         count = len(self._cells) + 1
@@ -247,7 +278,7 @@ class _Walk:
         cell = self._job.cells[index]
         self._running = index
         report = {"status": "ok"}
-        if cell.source:
+        if cell.source not in ("", "pass"):
             found = self._link.reply("lead", ("cell", index)).get("report")
             report = (
                 dict(zip(("status", "says"), found, strict=False)) if type(found) is list else {}
@@ -286,11 +317,28 @@ class _Walk:
             answers=tuple(self._answers.get(at, unmade) for at in range(len(self._job.calls))),
             ended="exited" if is_cut and outcome.ended == "finished" else outcome.ended,
             stopped_at=("cell", self._running) if isinstance(self._running, int) else ("", 0),
-            later=(),
-            has_told=False,
         )
         fatal = self._running if isinstance(self._running, str) else ""
         return _Run(whole, self._ran, fatal, self._last_s)
+
+
+def _explain_refusal(site: Site) -> Site:
+    if site.operation == RAISES:
+        return site._replace(operation="gets a RuntimeError for StopIteration or SystemExit")
+    says = f"does not use the student's own {site.operation}, because your solution needs none"
+    return site._replace(operation=says)
+
+
+def _merge(first: Ran, second: Ran) -> Ran:
+    """Return the result of a test that has run twice. A check keeps the first value that it got."""
+    if first.failure or second.failure:
+        return first if second.failure else second
+    values = {
+        key: pair
+        for key, pair in second.checks.items()
+        if isinstance(pair[1], Value) and isinstance(first.checks.get(key, pair)[1], Refusal)
+    }
+    return first._replace(checks={**first.checks, **values}) if values else first
 
 
 def _has_refusal(ran: Ran, reason: str) -> bool:
@@ -313,17 +361,18 @@ def _result(checks: Checks, at: int, live: Live, ran: Ran | None) -> tuple[Claim
     claim = checks.claims[at]
     if ran is None:
         return claim, missing("not reached")
-    failure = ran.failure or (_first_wrong(ran) if checks.is_strict else None)
+    is_whole = isinstance(claim.judge, Passes)
+    failure = ran.failure or (_first_wrong(ran) if is_whole else None)
     if failure is not None:
         spoken = Spoken(
-            _statement(live.source, failure.line) or claim.call.text, claim.call.name, ()
+            _statement(live.source, failure.line) or repr(claim.call), claim.call.name, ()
         )
         if isinstance(failure.error, Refusal):
             return claim._replace(call=spoken), failure.error
         says = Words(f"fails: {failure.error}", f"不成立：{failure.error}").in_().rstrip(": ：")
         return claim._replace(call=spoken, judge=Passes()), Value(says)
-    if checks.is_strict:
-        return claim._replace(judge=Passes()), Value(value=True)
+    if is_whole:
+        return claim, Value(value=True)
     counts: Counter[tuple[int, str]] = Counter()
     earlier = zip(checks.claims[: at + 1], checks.hidden, strict=False)
     keys = [key_of(one, counts) for one, is_hidden in earlier if checks.hidden[at] or not is_hidden]

@@ -21,7 +21,12 @@ from pathlib import Path
 from k8sedu.errors import K8sEduError
 from k8sedu.homework.assignment import beside
 from k8sedu.homework.assignment import notebook as nb
-from k8sedu.homework.assignment.assignment import Assignment, AssignmentError, load
+from k8sedu.homework.assignment.assignment import (
+    Assignment,
+    AssignmentError,
+    has_only_direct_calls,
+    load,
+)
 from k8sedu.homework.assignment.notebook import Notebook
 from k8sedu.homework.marking.results import Result, Store
 from k8sedu.homework.submissions import sources
@@ -61,6 +66,30 @@ def find(
         loaded = load(kept)
     is_same = _is_version_of(before, loaded.notebook)
     return loaded._replace(name=store.assignment or loaded.name) if is_same else loaded
+
+
+def with_comparison_of_class(
+    loaded: Assignment, store: Store, notebooks: Iterable[Path]
+) -> Assignment:
+    """Return the assignment with the meaning that `assert` had when the class received it.
+
+    A student can edit a notebook's metadata, so the majority decides, and only at the first call.
+    """
+    older = loaded.with_older_asserts()
+    if not older.has_older_asserts or loaded.notebook.homework.get("assert") == "python":
+        return loaded
+    kept = store.folder / sources.KEPT
+    if "older_asserts" in store.rule:
+        return older if store.rule["older_asserts"] else loaded
+    if kept.is_file():  # an earlier release has graded this class
+        return older if has_only_direct_calls(nb.read(kept)) else loaded
+    votes: Counter[bool] = Counter()
+    for path in notebooks:
+        with suppress(K8sEduError, OSError):  # grading reports the error
+            homework = nb.read(path).homework
+            votes.update(["assert" not in homework] if "edition" in homework else [])
+    is_older = votes[True] > votes[False] and has_only_direct_calls(loaded.notebook)
+    return older if is_older else loaded
 
 
 def _is_only_saved(old: Notebook, new: Notebook) -> bool:
@@ -169,6 +198,7 @@ def keep_others(store: Store, usual: Assignment, contents: Iterable[bytes]) -> N
 def load_kept(store: Store, results: Iterable[Result]) -> tuple[Assignment, dict[str, Assignment]]:
     """Return the class's assignment, and the other editions by which students were graded."""
     usual = load(store.folder / sources.KEPT)._replace(name=store.assignment)
+    usual = with_comparison_of_class(usual, store, ())
     used = {result.edition for result in results} - {usual.edition}
     return usual, {
         edition: load(store.folder / EARLIER.format(edition))._replace(name=usual.name)

@@ -67,9 +67,7 @@ OUT_OF_TIME = Words(
 """The fault of a check for which no time was left."""
 
 TRIES_MOST = 4
-"""Maximum number of repeated runs of a notebook, each without a cell or function that exited
-Python.
-"""
+"""Maximum number of repeated runs of a notebook, each without a cell that exited Python."""
 
 COMMANDS = re.compile(r"(?:# |^[^\S\n]*)(![^=\n].*)$", re.MULTILINE)
 """Shell commands, including those that `as_python` has turned into comments."""
@@ -146,9 +144,8 @@ def collect(
     results in this order.
 
     A function can remember its arguments and reveal them later, in an error or in another answer.
-    So the sandbox receives the hidden calls only after everything that the student will read is
-    complete. If that is not possible, the hidden calls are made in a separate run, and the student
-    sees nothing from it. `runner` runs a job whose calls stand for tests on proxies.
+    So the hidden calls are made in a separate run, and the student sees nothing from it. `runner`
+    runs a job whose calls stand for checks.
 
     Raises:
         SandboxError: this machine has no sandbox.
@@ -175,29 +172,21 @@ def collect(
         _cells(prepared, limits),
         (*visible, *plots),
         {"given": given},
-        later,
+        (),
         files,
         prepared.restores_given,
         prepared.is_for_ipython,
         # without a sandbox, an honest `!pip uninstall` or `!docker rm` would change this machine
         starts_programs=prepared.is_for_ipython and not unsandboxed,
     )
-    run = partial(runner or _run, limits=limits, unsandboxed=unsandboxed)
+    run = partial(runner or sandbox.run, limits=limits, unsandboxed=unsandboxed)
     outcome, job = _run_to_the_end(job, run)
-    runs = [outcome]
-    if later and not outcome.later:
-        again = job._replace(calls=job.later, later=())
-        runs.append(run(again))
+    runs = [outcome, run(job._replace(calls=later))] if later else [outcome]
     drawn = outcome.answers[len(visible) :][1::2]
-    answers = (
-        *outcome.answers[: len(visible)],
-        *(outcome.later or runs[-1].answers if later else ()),
-    )
+    answers = (*outcome.answers[: len(visible)], *(runs[-1].answers if later else ()))
     unmade = _unmade(prepared, outcome)
     endings = [outcome.ended] * len(visible) + [runs[-1].ended] * len(later)
-    results = tuple(map(partial(_found, unmade), answers, (*visible, *later), endings))
-    # the way in which a run with hidden calls ends could reveal their arguments
-    notes = dict.fromkeys(() if outcome.has_told else _of_the_end(outcome))
+    results = tuple(map(partial(_found, unmade), answers, endings))
     flags = dict.fromkeys(
         (
             *(f"sandbox: {note}" for outcome in runs for note in outcome.notes),
@@ -207,7 +196,7 @@ def collect(
     )
     return Evidence(
         results,
-        tuple(notes),
+        tuple(_of_the_end(outcome)),
         tuple(flags),
         outcome.sandboxed,
         outcome.cells,
@@ -269,72 +258,29 @@ def values_of(
 def _run_to_the_end(
     job: sandbox.Job, run: Callable[[sandbox.Job], sandbox.Outcome]
 ) -> tuple[sandbox.Outcome, sandbox.Job]:
-    """Run a notebook. If a cell or a function exits Python, run the notebook again without it, so
-    that the student loses points only for that question. Return the outcome, and the job that led
-    to it.
-
-    Do not run the notebook again once it may know a hidden call, because the place where it exits
-    could reveal that call to the student.
+    """Run a notebook. If a cell exits Python, run the notebook again without it, so that the
+    student loses points only for that question. Return the outcome, and the job that led to it.
     """
     outcome = run(job)
     reports: dict[int, sandbox.CellReport] = {}
-    whole = job
-    slow_names: set[str] = set()
     for _ in range(TRIES_MOST):
         kind, number = outcome.stopped_at
-        if not kind or outcome.has_told or _is_blameless(job, outcome):
+        # A cell is not the cause if it is ours, or if earlier runs have used up the time.
+        if kind != "cell" or job.cells[number].id == PRELUDE_ID or USED_UP in outcome.notes:
             break
         slow = {at: cell for at, cell in enumerate(outcome.cells) if cell.status == "time"}
         reports |= slow
-        if kind == "cell":
-            if not (slow and outcome.ended == "time"):  # or slow cells have used up its time
-                is_excess = outcome.ended in ("memory", "processes", "time")
-                said = ENDED[outcome.ended].in_() if is_excess else "it exited Python"
-                reports[number] = sandbox.CellReport(job.cells[number].id, "exited", said)
-            cells = [
-                cell._replace(source="") if at in reports else cell
-                for at, cell in enumerate(job.cells)
-            ]
-            job = job._replace(cells=tuple(cells))
-        else:
-            name = job.calls[number].name
-            slow_names.update([name] * (outcome.ended == "time"))
-            calls, later = (
-                tuple(call._replace(name="") if call.name == name else call for call in each)
-                for each in (job.calls, job.later)
-            )
-            job = job._replace(calls=calls, later=later)
+        if not (slow and outcome.ended == "time"):  # or slow cells have used up its time
+            is_excess = outcome.ended in ("memory", "processes", "time")
+            said = ENDED[outcome.ended].in_() if is_excess else "it exited Python"
+            reports[number] = sandbox.CellReport(job.cells[number].id, "exited", said)
+        cells = [
+            cell._replace(source="") if at in reports else cell for at, cell in enumerate(job.cells)
+        ]
+        job = job._replace(cells=tuple(cells))
         outcome = run(job)
-    return outcome._replace(
-        cells=tuple(reports.get(at, cell) for at, cell in enumerate(outcome.cells)),
-        answers=_without_exits(whole.calls, job.calls, outcome.answers, slow_names),
-        later=_without_exits(whole.later, job.later, outcome.later, slow_names),
-    ), job
-
-
-def _is_blameless(job: sandbox.Job, outcome: sandbox.Outcome) -> bool:
-    """Return True if a run has ended before the student's first cell, or in the time that earlier
-    runs have left. Then the cell or function that was running is not the cause.
-    """
-    kind, number = outcome.stopped_at
-    return USED_UP in outcome.notes or (kind == "cell" and job.cells[number].id == PRELUDE_ID)
-
-
-def _without_exits(
-    wanted: tuple[sandbox.Call, ...],
-    made: tuple[sandbox.Call, ...],
-    answers: tuple[sandbox.Value | sandbox.Refusal, ...],
-    slow_names: set[str],
-) -> tuple[sandbox.Value | sandbox.Refusal, ...]:
-    """Return the answers, with an explanation for each call that was left out because it exited
-    Python, or could not be interrupted and used up the time.
-    """
-    exited = sandbox.Refusal("not reached", "the call exited Python")
-    reasons = dict.fromkeys(sorted(slow_names), sandbox.Refusal("time", sandbox.REASONS["time"]))
-    return tuple(
-        answer if call.name else reasons.get(own.name, exited)
-        for own, call, answer in zip(wanted, made, answers, strict=False)
-    )
+    endings = tuple(reports.get(at, cell) for at, cell in enumerate(outcome.cells))
+    return outcome._replace(cells=endings), job
 
 
 def _unseen(outcome: sandbox.Outcome) -> Iterator[str]:
@@ -351,15 +297,6 @@ def _unseen(outcome: sandbox.Outcome) -> Iterator[str]:
                 yield (
                     f"the package {name!r} is installed, but the sandbox does not see it; {advice}"
                 )
-
-
-def _run(job: sandbox.Job, *, limits: sandbox.Limits, unsandboxed: bool) -> sandbox.Outcome:
-    outcome = sandbox.run(job, limits=limits, unsandboxed=unsandboxed)
-    if outcome.ended == "crashed" and not unsandboxed:
-        # a student's notebook can crash its own sandbox, which does not mean that the machine has
-        # none
-        sandbox.expect()
-    return outcome
 
 
 def _has_failed(cell: sandbox.CellReport) -> bool:
@@ -385,12 +322,7 @@ def _unmade(prepared: Prepared, outcome: sandbox.Outcome) -> dict[str, str]:
     }
 
 
-def _found(
-    unmade: Mapping[str, str],
-    answer: sandbox.Value | sandbox.Refusal,
-    call: sandbox.Call,
-    ended: str,
-) -> Found:
+def _found(unmade: Mapping[str, str], answer: sandbox.Value | sandbox.Refusal, ended: str) -> Found:
     """Return the value of a call, or the reason why there is no value. `unmade` is the result of
     `_unmade`, and `ended` is how the call's run has ended.
     """
@@ -398,7 +330,7 @@ def _found(
         return Found(answer.value)
     if answer.reason == "not reached" and ended == "time" and "exited Python" not in answer.says:
         return Found(fault=OUT_OF_TIME.in_())
-    if answer.reason == "no name" and (fault := _lacking(unmade, answer, call)):
+    if answer.reason == "no name" and (fault := _lacking(unmade, answer)):
         return Found(fault=fault)
     if answer.reason == "no name" or "NotImplementedError" in answer.says:
         return Found(fault=UNANSWERED.in_())
@@ -407,12 +339,9 @@ def _found(
     return Found(fault=Words(f"gave no value: {answer.says}", chinese).in_())
 
 
-def _lacking(unmade: Mapping[str, str], answer: sandbox.Refusal, call: sandbox.Call) -> str:
+def _lacking(unmade: Mapping[str, str], answer: sandbox.Refusal) -> str:
     """Return the fault of a call that lacks a name because a cell has failed, if that is so."""
-    if cell := unmade.get(call.name):
-        english = f"does not exist, because the cell {cell} did not finish"
-        return Words(english, f"不存在，因为单元 {cell} 没有运行到底").in_()
-    name = answer.says.rpartition(": ")[2]  # a test on proxies may use any name
+    name = answer.says.rpartition(": ")[2]
     if cell := unmade.get(name):
         english = f"needs {name}, which does not exist, because the cell {cell} did not finish"
         return Words(english, f"需要 {name}，但它不存在，因为单元 {cell} 没有运行到底").in_()

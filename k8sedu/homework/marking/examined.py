@@ -9,7 +9,7 @@ from functools import partial
 from typing import Any, NamedTuple
 
 from k8sedu.homework.answers.submission import Prepared, prepare
-from k8sedu.homework.assignment.assignment import REFERENCE, Assignment, Question, sent_given
+from k8sedu.homework.assignment.assignment import REFERENCE, Assignment, sent_given
 from k8sedu.homework.assignment.checking import Answer
 from k8sedu.homework.assignment.notebook import Notebook
 from k8sedu.homework.assignment.split import Checks, checks
@@ -34,7 +34,9 @@ class Examined(NamedTuple):
     given: Any = None
     """The student's parameters, as they are sent to the sandbox."""
     converse: Callable[[Prepared], Examined] | None = None
-    """Runs other code with the same tests, if they work on proxies."""
+    """Runs other code with the same tests."""
+    doubts: Sites = frozenset()
+    """The places at which Python might give another verdict, each with the reason."""
 
     @property
     def was_cut(self) -> bool:
@@ -52,18 +54,10 @@ class Examined(NamedTuple):
         """Return True if the run has drawn every plot that the notebook does not contain."""
         return self.drawn == len(self.prepared.plots)
 
-    def may_differ_at(self, place: int, question: Question) -> bool:
-        """Return True if a question has hidden calls, and there are cells below this place."""
-        if self.converse:  # these hidden tests run in their place
-            return False
-        _, hidden = _calls({cell.grade_id: self.asked[cell.grade_id] for cell in question.tests})
-        return bool(hidden) and place < len(self.prepared.cells) - 1
-
     def again(self, prepared: Prepared) -> Examined:
         """Run other code with the same parameters and the same checks."""
-        if self.converse:
-            return self.converse(prepared)
-        return _run(prepared, self.asked, self.given, unsandboxed=not self.evidence.sandboxed)
+        assert self.converse is not None
+        return self.converse(prepared)
 
 
 def examine(
@@ -85,7 +79,11 @@ def examine(
     who: dict[str, Any] = {"student": student, "seed": seed, "given": given}
     found = runs(assignment, submitted, **who, unsandboxed=unsandboxed, questions=questions)
     first = next(found)
-    return next(found) if first.was_cut else first
+    first = next(found) if first.was_cut else first
+    may_differ = any(one.fault for one in first.found.values()) or assignment.is_live
+    if may_differ and (first.prepared.needs_ipython or first.evidence.was_refused):
+        return first.again(first.prepared.for_ipython)
+    return first
 
 
 def runs(
@@ -108,11 +106,7 @@ def runs(
     submitted = _with_seed(assignment, submitted, student=student, seed=seed)
     prepared = prepare(assignment, submitted)
     asked = {name: checks(assignment.splits[name], names) for name in _tests(assignment, questions)}
-    first = (
-        _converse(assignment, names, asked, prepared, unsandboxed=unsandboxed)
-        if assignment.is_live
-        else _run(prepared, asked, sent_given(names), unsandboxed=unsandboxed)
-    )
+    first = _converse(assignment, names, asked, prepared, unsandboxed=unsandboxed)
     yield from _with_time(first)
     if prepared.needs_ipython or first.evidence.was_refused:
         yield from _with_time(first.again(prepared.for_ipython))
@@ -124,7 +118,7 @@ def runs(
 
 def _tests(assignment: Assignment, questions: Collection[str] | None) -> list[str]:
     """Return the test cells that have to run for these questions."""
-    if questions is None or assignment.is_live:  # tests on proxies share their names
+    if questions is None or assignment.is_live:  # such tests share their names
         return list(assignment.splits)
     wanted = (question for question in assignment.questions if question.id in questions)
     return [cell.grade_id for question in wanted for cell in question.tests]
@@ -149,21 +143,6 @@ def _with_seed(assignment: Assignment, submitted: Notebook, *, student: str, see
     return submitted._replace(cells=tuple(cells))
 
 
-def _run(
-    prepared: Prepared, asked: dict[str, Checks], given: Any, *, unsandboxed: bool
-) -> Examined:
-    visible, hidden = _calls(asked)
-    evidence = collect(
-        prepared,
-        list(visible.values()),
-        list(hidden.values()),
-        given=given,
-        unsandboxed=unsandboxed,
-    )
-    found = dict(zip((*visible, *hidden), evidence.found, strict=True))
-    return Examined(prepared, asked, found, evidence, given)
-
-
 def _converse(
     assignment: Assignment,
     names: Mapping[str, Any],
@@ -172,7 +151,7 @@ def _converse(
     *,
     unsandboxed: bool,
 ) -> Examined:
-    """Run a notebook with tests that work on proxies."""
+    """Run a notebook with its tests."""
     sites = partial(trusted_sites, assignment, unsandboxed=unsandboxed)
     talk = Conversation(assignment, prepared, names, asked, sites)
     given = sent_given(names)
@@ -184,7 +163,7 @@ def _converse(
     claims = (claim for cell in talk.asked.values() for claim in cell.claims)
     found = {key_of(claim.call): results[claim.call.test] for claim in claims}
     again = partial(_converse, assignment, names, asked, unsandboxed=unsandboxed)
-    return Examined(prepared, talk.asked, found, evidence, given, again)
+    return Examined(prepared, talk.asked, found, evidence, given, again, frozenset(talk.doubts))
 
 
 def trusted_sites(assignment: Assignment, *, unsandboxed: bool) -> Sites:
@@ -192,9 +171,9 @@ def trusted_sites(assignment: Assignment, *, unsandboxed: bool) -> Sites:
     process finds them once, and not at the expense of the student who happens to need them first.
     """
     key = assignment.notebook.digest, unsandboxed
-    if assignment.is_live and key not in _trusted:
+    if key not in _trusted:
         _trusted[key] = Context().run(_sites_of_solution, assignment, unsandboxed=unsandboxed)
-    return _trusted.get(key, frozenset())
+    return _trusted[key]
 
 
 def _sites_of_solution(assignment: Assignment, *, unsandboxed: bool) -> Sites:
@@ -209,21 +188,7 @@ def _sites_of_solution(assignment: Assignment, *, unsandboxed: bool) -> Sites:
     return sites
 
 
-def _calls(asked: Mapping[str, Checks]) -> tuple[dict[str, Answer], dict[str, Answer]]:
-    """Return the calls that visible checks make, and those that only hidden checks make."""
-    claims = [
-        pair for cell in asked.values() for pair in zip(cell.claims, cell.hidden, strict=True)
-    ]
-    visible = {key_of(claim.call): claim.call for claim, hidden in claims if not hidden}
-    return visible, {
-        key: claim.call for claim, _ in claims if (key := key_of(claim.call)) not in visible
-    }
-
-
 def key_of(call: Answer) -> str:
-    """Return a key for a call that must run only once, even if several checks of a cell use it: the
-    call without the item that a check takes from its value. A check that reads labels has its own
-    call.
-    """
+    """Return the key of a call's result, without the item that a check takes from it."""
     arguments = json.dumps(call.arguments)
     return f"{call.test}: {call.name}{arguments}{' with labels' if call.is_labelled else ''}"

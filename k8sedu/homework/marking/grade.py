@@ -231,6 +231,7 @@ def task_of(assignment: Assignment, submission: Submission, settings: Settings) 
         submission.submitted,
         settings,
         *facts,
+        has_older_asserts=assignment.has_older_asserts,
     )
 
 

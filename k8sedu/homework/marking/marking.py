@@ -57,6 +57,7 @@ from k8sedu.homework.marking.results import (
 )
 from k8sedu.homework.marking.steady import steady
 from k8sedu.homework.marking.tries import Try, counted, is_alike, passed, rank, wavers
+from k8sedu.homework.marking.weak_tests import describe_doubts
 from k8sedu.homework.sandbox import time_for_all
 from k8sedu.homework.sandbox.inside.labelled_values import item_of
 from k8sedu.homework.submissions.owners import Owner, is_genuine
@@ -128,6 +129,7 @@ class Task(NamedTuple):
     """The parameters that the student was given, if the assignment generates different ones now."""
     setup: str = ""
     """The released cell that generated the student's parameters."""
+    has_older_asserts: bool = False
 
     @property
     def edition(self) -> str:
@@ -160,6 +162,8 @@ def mark_task(task: Task) -> Result:
 
 def _mark_task(task: Task) -> Result:
     assignment = assembled(task.assignment, task.assignment_name)
+    if task.has_older_asserts:
+        assignment = assignment.with_older_asserts()
     keep_in(None if task.settings.unsandboxed else task.settings.simulated)
     start = time.perf_counter()
     try:
@@ -307,7 +311,7 @@ def mark(
     contains the student's original parameters if the assignment now generates different ones.
 
     The notebook runs as in Jupyter. If it loses points, it may run again in other ways (`runs`),
-    and each question gets all its points from one of these runs (`_tries`). Hidden checks have no
+    and each question gets all its points from one of these runs (`tries`). Hidden checks have no
     effect on which run a student sees, because that would reveal their result.
 
     Raises:
@@ -326,10 +330,13 @@ def mark(
         for at, question in enumerate(assignment.questions):
             own = [Try(one.questions[at], run) for one, run in marked]
             visible = max((result.questions[at], *(one.result for one in own)), key=passed)
-            tries = _tries(assignment, question, own, visible)
+            # A run that fails more visible checks must not be another guess at the hidden ones.
+            tries = [one for one in own if is_alike(one.result, visible)]
             best = max(tries, key=lambda one: (one.result.auto, rank([one.result], hidden=True)))
             questions.append(counted(result.questions[at], visible, best.result))
             flags += [WAVERS.format(question.id)] * wavers(question, best, tries)
+            tests = [cell.grade_id for cell in question.tests]
+            flags += describe_doubts(assignment, best.examined.doubts, tests)
         flags += passed_at_home(assignment, submitted, questions)
         return result._replace(
             student=student, seed=seed, questions=tuple(questions), flags=tuple(flags)
@@ -356,25 +363,6 @@ def _shown(marked: Sequence[tuple[Result, Examined]]) -> Result:
 
 def _lost(question: QuestionResult) -> list[CheckResult]:
     return [check for check in question.checks if check.points < check.max]
-
-
-def _tries(
-    assignment: Assignment, question: Question, marked: Sequence[Try], visible: QuestionResult
-) -> list[Try]:
-    """Return the runs that may count for a question: those that pass the same visible checks as the
-    best one. A run that fails more of them cannot be used for another guess at the hidden ones.
-
-    In Jupyter, checks run before the cells below them. Hidden checks run after the last cell, so
-    that no cell can know their arguments. So if only they fail, the notebook runs again without the
-    cells below them, which may have changed what the answer reads.
-    """
-    tries = [one for one in marked if is_alike(one.result, visible)]
-    best, examined = max(tries, key=lambda one: one.result.auto)
-    lost, place = _lost(best), _last_place(examined.prepared, question)
-    if lost and all(check.hidden for check in lost) and examined.may_differ_at(place, question):
-        above = examined.again(examined.prepared.above(place))
-        tries.append(Try(_question(question, assignment, above), above))
-    return [one for one in tries if is_alike(one.result, visible)]
 
 
 def _last_place(prepared: Prepared, *questions: Question) -> int:

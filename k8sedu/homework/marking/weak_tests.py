@@ -7,15 +7,15 @@ own comparison (`conversation`). The others show in the text of a test.
 from __future__ import annotations
 
 import re
-from collections.abc import Iterator
+from collections.abc import Collection, Iterator
 
 from k8sedu.homework.assignment.assignment import REFERENCE, Assignment
-from k8sedu.homework.assignment.scopes import LOADS_CODE, Live
+from k8sedu.homework.assignment.scopes import LOADS_CODE, RUNS_TEXT, Live
 from k8sedu.homework.assignment.split import checks
-from k8sedu.homework.proxies.link import CHANGES, TEST, Sites
+from k8sedu.homework.marking.conversation import OUT_OF_ORDER
+from k8sedu.homework.proxies.link import CHANGES, RAISES, TEST, Sites
 from k8sedu.homework.proxies.proxies import ARITHMETIC
 
-RUNS_TEXT = re.compile(r"\b(?:sympify|parse_expr|subprocess|system|popen|allow_pickle|doctest)\b")
 OPENS = re.compile(
     r"""(?<!def )\b(?:open|read_\w+|loadtxt|np\.load|imread)\(\s*(?:f["']|[^"'\s)])"""
 )
@@ -32,14 +32,25 @@ def weak_tests(assignment: Assignment, sites: Sites) -> list[str]:
     found: dict[tuple[str, str], int] = {}
     for site in sorted(sites):
         places = [(file[len(TEST) : -1], line) for file, line in site.lines]
-        if places and site.operation not in INPUTS:
+        if places and site.operation not in {*INPUTS, RAISES}:
             found.setdefault((places[-1][0], _of_operation(site.operation)), places[-1][1])
     for name, split in assignment.splits.items():
-        for line, says in _in_the_text(split.live) if split.live else ():
+        for line, says in _in_the_text(split.live) if split.live and not split.live.direct else ():
             found.setdefault((name, says), line)
     order = [*assignment.splits]
     places_in_order = sorted(found, key=lambda key: order.index(key[0]) if key[0] in order else -1)
     return [f"{name}, line {found[name, says]} {says}" for name, says in places_in_order]
+
+
+def describe_doubts(assignment: Assignment, doubts: Sites, tests: Collection[str]) -> list[str]:
+    """Return a sentence for each reason why Python might judge one of these tests differently."""
+    sentences = []
+    for lines, says in sorted(doubts):
+        name = lines[-1][0][len(TEST) : -1] if lines else ""
+        # `check("q1")` lets students run checks again, so their order is no surprise.
+        if name in tests and (says != OUT_OF_ORDER or assignment.splits[name].is_strict):
+            sentences.append(f"Jupyter may give another verdict: {name} {says}")
+    return list(dict.fromkeys(sentences))
 
 
 def without_partial_credit(assignment: Assignment) -> list[str]:
@@ -54,7 +65,7 @@ def without_partial_credit(assignment: Assignment) -> list[str]:
 def _of_operation(operation: str) -> str:
     if operation == CHANGES:
         return (
-            "lets the student's code change its argument; write expected values out, or compute"
+            "lets the student's code change the test's data; write expected values out, or compute"
             " them before the call"
         )
     return (

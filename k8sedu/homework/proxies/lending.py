@@ -12,7 +12,7 @@ import operator
 import pickle
 import sys
 import types
-from collections.abc import Callable, Generator, Iterator
+from collections.abc import Callable, Generator, Iterator, Mapping
 from typing import Any
 
 from k8sedu.homework.proxies.proxies import NUMBER, is_proxy, own
@@ -35,10 +35,18 @@ class Lender:
         self.objects: list[Any] = []
         self._numbers: dict[int, int] = {}
 
-    def packed(self, value: Any, *, by_value: Any = None) -> bytes:
-        """Return a value as a pickle. `by_value` is sent even if the sandbox has its original."""
+    def packed(self, value: Any, *, by_value: Any = None, shared: Mapping[int, int] = {}) -> bytes:
+        """Return a value as a pickle. `shared` has the numbers of the containers that the sandbox
+        knows, by ID. `by_value` is sent even if the sandbox has its original.
+        """
+
+        def key(one: Any) -> Any:
+            if type(one) in PLAIN or one is by_value:
+                return None
+            return ("shared", shared[id(one)]) if id(one) in shared else self._key(one)
+
         file = io.BytesIO()
-        _Writer(file, lambda one: None if one is by_value else self._key(one)).dump(value)
+        _Writer(file, key).dump(value)
         return file.getvalue()
 
     def has_proxies(self, value: Any) -> bool:
@@ -55,7 +63,7 @@ class Lender:
     def _key(self, value: Any) -> tuple[str, Any] | None:
         """Return how the sandbox finds an object that is not sent as data."""
         kind = type(value)
-        if kind in PLAIN:
+        if kind in PLAIN or kind in (list, dict):
             return None
         if is_proxy(value):
             return "object", own(value, NUMBER)

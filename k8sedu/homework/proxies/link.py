@@ -1,8 +1,7 @@
 """The conversation with a student's notebook: requests go in, and replies are read without trust.
 
-Containers are copied, so the link keeps both sides in step. If the test changes a list that it got
-from the notebook, the notebook's list changes before the next request. If a student's function
-changes an argument, the test's object changes, too.
+Containers are copied, so the link keeps both sides in step (`shared_containers`). It notes each
+line of a test whose arguments the student's code changes, because they may be expected values, too.
 
 The other side is `k8sedu.homework.sandbox.inside.serving`.
 """
@@ -14,17 +13,22 @@ import math
 import sys
 import time
 from binascii import b2a_base64
+from collections import deque
 from collections.abc import Callable, Iterator
 from contextlib import contextmanager, suppress
+from copy import copy
 from dataclasses import dataclass, field
+from itertools import count
 from typing import Any, NamedTuple, TypeAlias
 
+from k8sedu.homework.assignment.checking import Answer
 from k8sedu.homework.assignment.judging import AnswerError, plain
 from k8sedu.homework.proxies.lending import Lender
-from k8sedu.homework.proxies.parsing import Reader
+from k8sedu.homework.proxies.parsing import Reader, expect_few_items
 from k8sedu.homework.proxies.proxies import NUMBER, TEXT, Mirror, mirrored, own
 from k8sedu.homework.sandbox.inside.labelled_values import BYTES_MAX
-from k8sedu.homework.sandbox.inside.serving import fill, is_changeable
+from k8sedu.homework.sandbox.inside.serving import ORIGINAL
+from k8sedu.homework.sandbox.inside.shared_containers import SharedContainers, containers_in, fill
 from k8sedu.homework.sandbox.job import Refusal, Value, missing
 from k8sedu.homework.sandbox.reply import answer_in
 
@@ -34,7 +38,11 @@ CHANGES = "changes an argument"
 DEPTH_MAX = 70
 """Maximum number of calls in which the test and the student's code wait for each other."""
 COPIES_MAX = 16
-"""Number of recent containers from the notebook in which the link notices the test's changes."""
+"""Number of recent results that stay shared, so that a loop does not copy them again."""
+COST_MAX = 40_000_000
+"""After a test has compared this many items in search of changes, its containers become copies."""
+TOO_MANY = "shares too much data with the notebook, so some changes to it may have gone unnoticed"
+RAISES = "raises an error that ends a loop or Python"
 WHERE = "_k8sedu_where"
 
 
@@ -55,8 +63,22 @@ class Rules:
     permitted: Sites | None = frozenset()
     """None permits everything, for the instructor's own solution."""
     keeps_arguments: bool = False
-    """True if changes to arguments are ignored, except at the permitted sites."""
+    """True if changes to arguments are ignored at the `isolated` sites."""
     wanted: set[Site] = field(default_factory=set)
+    isolated: Sites = frozenset()
+    doubts: set[Site] = field(default_factory=set)
+    """The places at which Python might give another verdict, each with the reason."""
+
+
+def current_site(operation: str) -> Site:
+    """Return an operation with the running line of the test."""
+    lines = []
+    frame = sys._getframe()
+    while frame.f_back is not None:
+        frame = frame.f_back
+        if frame.f_code.co_filename.startswith(TEST):
+            lines.append((frame.f_code.co_filename, frame.f_lineno))
+    return Site(tuple(dict.fromkeys(lines)), operation)
 
 
 class Stopped(BaseException):
@@ -79,10 +101,19 @@ class Link:
         self.rules = rules
         self.is_open = True
         self._lender = Lender(self._number_of, folder)
+        self._errors: list[Exception] = []
         self._classes: dict[int, type] = {}
         self._objects: dict[int, Any] = {}
-        self._copies: dict[int, tuple[Any, int, bytes]] = {}
-        """ID of a container from the notebook → the container, its number, and its last state."""
+        self._shared = SharedContainers()
+        self._counter = count(-1, -1)
+        self._sites: dict[int, Site] = {}
+        """Number of a container → the last place at which the test has handed it over."""
+        self._recent: deque[Any] = deque(maxlen=COPIES_MAX)
+        self._is_busy = False
+        """True while a message is written or read. Hashing a proxy then makes a request, too."""
+        self._has_lost = False
+        self.is_forged = False
+        """True after a line that the worker has not written."""
         self._depth = 0
         self._is_in_step = False
         self._allowed_s = self._last_s = math.inf
@@ -91,6 +122,7 @@ class Link:
         self.after: Callable[[], None] = lambda: None
         self.failure: BaseException | None = None
         """An error that fails the test even if the test or the student's code has caught it."""
+        self.notes_calls = False
         self.calls: list[int] = []
         """A hash of each call, to tell the questions to a function apart."""
 
@@ -99,6 +131,7 @@ class Link:
         test that reads it.
         """
         self._allowed_s = seconds
+        self._shared.cost = 0
         self._last_s = time.process_time() + seconds
 
     def ask(self, verb: str, *arguments: Any) -> Any:
@@ -108,20 +141,20 @@ class Link:
         return self._result(self.reply(verb, arguments), may_end=is_next)
 
     def call(self, function: Any, arguments: tuple[Any, ...], options: dict[str, Any]) -> Any:
-        """Call a function in the sandbox, and apply its changes to the arguments."""
-        given = (*arguments, *options.values())
-        self._step(given)
+        """Call a function in the sandbox."""
+        self._step((*arguments, *options.values()))
         reply = self.reply("call", (function, arguments, options))
-        is_applied = not reply.get("changed") or self.permits(CHANGES)
-        is_applied = is_applied or not self.rules.keeps_arguments
-        with self._reading():
-            for at, state in reply.get("changed", ()) if is_applied else ():
-                self._apply(given[at], self._value(state))
-            at = reply.get("argument") if is_applied else None
-            returned = () if at is None or not is_changeable(given[at]) else (given[at],)
         with self._in_step():
             self.after()
-        return returned[0] if returned else self._result(reply)
+        return self._result(reply)
+
+    def fetch(self, call: Answer) -> Value | Refusal:
+        """Return the value of a direct call, as a judge reads it."""
+        self._step(call.arguments or ())
+        request = {"name": call.name, "arguments": call.arguments, "is_labelled": call.is_labelled}
+        report = self.reply("lead", ("call", json.loads(json.dumps(request))), by_value=True)
+        with self._reading():
+            return answer_in(report["report"])
 
     def plain(self, value: Any, *, is_labelled: bool) -> Value | Refusal:
         """Return a value as a judge reads it. The sandbox converts the student's own objects."""
@@ -137,26 +170,21 @@ class Link:
 
     def permits(self, operation: str) -> bool:
         """Return True if the instructor's solution needs this operation at the running line."""
-        lines = []
-        frame = sys._getframe()
-        while frame.f_back is not None:
-            frame = frame.f_back
-            if frame.f_code.co_filename.startswith(TEST):
-                lines.append((frame.f_code.co_filename, frame.f_lineno))
-        site = Site(tuple(dict.fromkeys(lines)), operation)
+        site = current_site(operation)
         self.rules.wanted.add(site)
         return self.rules.permitted is None or site in self.rules.permitted
 
     def reply(self, verb: str, arguments: Any, *, by_value: Any = None) -> dict[str, Any]:
-        """Send a request, answer the questions of the student's code, and return the reply."""
+        """Send a request, answer the questions of the student's code, and return the reply.
+        With `by_value`, the sandbox gets copies that are not kept in step.
+        """
         if time.process_time() > self._last_s and not (self._depth or self._is_in_step):
             self.stop(missing("time", f"longer than {self._allowed_s:g} s"))
-        data = self._lender.packed(arguments, by_value=by_value)
-        if verb == "call":
-            self.calls.append(hash(data))
-        reply = self._exchanged(verb, data)
+        if verb == "call" and self.notes_calls:
+            self.calls.append(hash(self._lender.packed(arguments)))
+        reply = self._exchanged(verb, self._pack(arguments, by_value=bool(by_value)))
         while "asks" in reply:
-            reply = self._exchanged("resume", self._answer(reply["asks"]))
+            reply = self._exchanged("resume", self._answer(reply.get("value")))
         if "stopped" in reply:
             with self._reading():
                 refusal = answer_in({key: reply["stopped"][key] for key in ("reason", "says")})
@@ -176,14 +204,22 @@ class Link:
         line = self._exchange(request) if was_open else None
         if line is None:
             self.stop(missing("not reached"))
-        with self._reading():
+        try:
             reply: dict[str, Any] = json.loads(line or b"", parse_constant=int)
-            for number, *names, parents, special in reply["classes"]:
+            classes = reply["classes"]
+        except (ValueError, LookupError, TypeError, RecursionError):
+            self.is_forged = True
+            self.stop(missing("forged"))
+        with self._reading():
+            for number, *names, parents, special in classes:
                 known = [self._classes[parent] for parent in parents]
                 self._classes[number] = mirrored(self, int(number), names, known, special)
             if reply["printed"]:
                 sys.stdout.write(reply["printed"])
         self.is_open = True
+        if "value" in reply or "dropped" in reply:
+            with self._reading(), self._busy():
+                reply["value"] = self._unpack(reply)
         return reply
 
     @contextmanager
@@ -199,32 +235,44 @@ class Link:
     def _answer(self, question: Any) -> bytes:
         """Run a function of the test for the student's code, and return the result as a pickle."""
         with self._reading():
-            number, verb, arguments, options = self._value(question)
+            number, verb, arguments, options = question
         self._depth += 1
         try:
             if self._depth > DEPTH_MAX:
                 raise RecursionError("the test and the notebook call each other too deeply")
-            return self._lender.packed((False, self._lender.used(number, verb, arguments, options)))
+            return self._pack((False, self._lender.used(number, verb, arguments, options)))
         except AssertionError as error:
             self.failure = self.failure or error
-            return self._lender.packed((True, AssertionError()))  # its text may be the answer
+            return self._pack((True, AssertionError()))  # its text may be the answer
         except Exception as error:
-            kind = next(one for one in type(error).__mro__ if one.__module__ == "builtins")
-            is_known = type(error) is kind or NUMBER in vars(error)
-            return self._lender.packed((True, error if is_known else kind(str(error))))
+            return self._pack((True, self._stand_in(error)))
         finally:
             self._depth -= 1
+
+    def _stand_in(self, error: Exception) -> Exception:
+        """Return an error that the sandbox can raise. If it comes back, the test gets its own."""
+        if NUMBER in vars(error):
+            return error
+        kind = next(one for one in type(error).__mro__ if one.__module__ == "builtins")
+        stand_in: Exception = copy(error) if type(error) is kind else kind(str(error))
+        vars(stand_in)[ORIGINAL] = len(self._errors)
+        self._errors.append(error)
+        return stand_in
 
     # -- values ------------------------------------------------------------------------------------
 
     def _result(self, reply: dict[str, Any], *, may_end: bool = False) -> Any:
         with self._reading():
             if "raised" not in reply:
-                return self._remembered(self._value(reply["value"]), reply.get("number"))
-            error = self._value(reply["raised"])
-            if not issubclass(type(error), Exception) or (
-                issubclass(type(error), StopIteration) and not may_end
-            ):  # it would quietly end a loop of the test, or the grader
+                self._recent.append(reply["value"])
+                return reply["value"]
+            error = reply["value"]
+            kind = type(error)
+            # These would quietly end a loop of the test, or the grader.
+            is_ending = issubclass(kind, SystemExit) or (
+                issubclass(kind, StopIteration) and not may_end
+            )
+            if not (self.permits(RAISES) if is_ending else issubclass(kind, Exception)):
                 error = RuntimeError(f"the student's code raised {type(error).__name__}")
             vars(error)[WHERE] = str(reply.get("where", ""))[:300]
         raise error
@@ -236,6 +284,8 @@ class Link:
         """Return the proxy for an object in the sandbox. Each object has one, so `is` works."""
         if tag == "borrowed":
             return self._lender.objects[number]
+        if tag == "original":
+            return self._errors[number]
         if tag == "class":
             return self._classes[number]
         if number not in self._objects:
@@ -272,43 +322,82 @@ class Link:
         if issubclass(type(value), BaseException):
             number: int | None = vars(value).get(NUMBER)
             return number
-        return self._copies[id(value)][1] if id(value) in self._copies else None
+        return None
 
-    def _remembered(self, value: Any, number: Any) -> Any:
-        """Return the earlier copy of a list, dict or set if it is unchanged, so that `is` works."""
-        if type(number) is not int or type(value) not in (list, dict, set):
-            return value
-        state = self._state(value)
-        for key, (copy, known, last) in list(self._copies.items()):
-            if known == number:
-                if last == state:
-                    return copy
-                del self._copies[key]
-        self._copies[id(value)] = value, number, state
-        if len(self._copies) > COPIES_MAX:
-            del self._copies[next(iter(self._copies))]
+    def _pack(self, value: Any, *, by_value: bool = False) -> bytes:
+        """Return a message with a value, and with what has happened to the shared containers."""
+        if self._is_busy:
+            return self._lender.packed((value, None))
+        shared = self._shared
+        if self._has_lost:
+            shared.drop()
+        with self._busy():
+            site = current_site(CHANGES)
+            if by_value or self.isolates(site):
+                value = self._lender.packed(value)  # a pickle of its own shares nothing
+            changed = shared.find_changed()
+            inner = containers_in([value, *changed.values()])
+            new = {next(self._counter): one for one in inner if id(one) not in shared.numbers}
+            contents = {number: one.copy() for number, one in changed.items()}
+            dropped = None if self._has_lost else shared.drop_unused()
+            data = self._lender.packed((value, (new, contents, dropped)), shared=shared.numbers)
+            shared.record(changed | new)
+            self.watch(value, site)
+        self._has_lost = False
+        return data
+
+    def _unpack(self, reply: dict[str, Any]) -> Any:
+        """Return the value in a message, and apply its changes to the shared containers."""
+        shared = self._shared
+        reader = Reader(self._kept, shared)
+        contents = {number: reader.value(one) for number, one in reply.get("changed", ())}
+        value = reader.value(reply.get("value"))
+        changed = {number: shared[number] for number in contents}
+        for number, container in changed.items():
+            if type(contents[number]) is not type(container):
+                raise TypeError("a container cannot change its type")
+            fill(container, contents[number])
+        for view, base in reader.bases.items():  # changing a view changes its base
+            if base in self._sites:
+                self._sites[view] = self._sites[base]
+        self.rules.wanted.update(self._sites[one] for one in changed if one in self._sites)
+        shared.record(changed | reader.new)
+        if reader.has_aliases:
+            expect_few_items([value, *(shared[number] for number in shared.numbers.values())])
+        shared.drop(reply.get("dropped", ()))
+        if shared.cost > COST_MAX:
+            self.rules.doubts.add(current_site(TOO_MANY))
+            self._has_lost = True
+            shared.cost = 0
         return value
 
-    def _state(self, container: Any) -> bytes:
-        return self._lender.packed(container, by_value=container)
+    @contextmanager
+    def _busy(self) -> Iterator[None]:
+        """Write or read a message. If that fails halfway, both sides start with an empty table."""
+        was_busy = self._is_busy
+        self._is_busy = True
+        try:
+            yield
+        except BaseException:
+            self._has_lost = True
+            raise
+        finally:
+            self._is_busy = was_busy
 
-    def _apply(self, argument: Any, content: Any) -> None:
-        if is_changeable(argument) and type(content) is type(argument):
-            fill(argument, content)
-            if id(argument) in self._copies:
-                number = self._copies[id(argument)][1]
-                self._copies[id(argument)] = argument, number, self._state(argument)
+    def isolates(self, site: Site) -> bool:
+        """Return True if this run ignores what the student's code does to the data of a site."""
+        return self.rules.keeps_arguments and site in self.rules.isolated
+
+    def watch(self, value: Any, site: Site) -> None:
+        """Attribute to a site all changes that the student's code makes to a shared value."""
+        for container in containers_in([value]):
+            self._sites[self._shared.numbers.get(id(container), 0)] = site
 
     def _step(self, arguments: tuple[Any, ...]) -> None:
-        """Bring the notebook up to date with what the test has changed."""
-        if self._is_in_step:
-            return
-        with self._in_step():
-            for key, (copy, number, last) in list(self._copies.items()):
-                if (state := self._state(copy)) != last:
-                    self._copies[key] = copy, number, state
-                    self.reply("fill", (copy, copy.copy()))
-            self.before(arguments)
+        """Bring the notebook up to date with the names and files that the test has changed."""
+        if not self._is_in_step:
+            with self._in_step():
+                self.before(arguments)
 
     @contextmanager
     def _in_step(self) -> Iterator[None]:
@@ -320,8 +409,6 @@ class Link:
             self._is_in_step = was_in_step
 
     def forget(self) -> None:
-        """Send the test's last changes, and stop watching its containers."""
-        try:
-            self._step(())
-        finally:
-            self._copies.clear()
+        """Send the test's last changes, and let go of its recent results."""
+        self._recent.clear()
+        self._step(())

@@ -10,6 +10,7 @@ Python, NumPy, pandas or SciPy, and none of the student's methods.
 
 from __future__ import annotations
 
+import math
 import re
 from binascii import a2b_base64
 from collections import Counter, OrderedDict, defaultdict, deque
@@ -22,6 +23,13 @@ from pathlib import Path
 from typing import Any
 
 from k8sedu.errors import K8sEduError
+from k8sedu.homework.sandbox.inside.shared_containers import (
+    NESTING,
+    SharedContainers,
+    fill,
+    is_changeable,
+    items_of,
+)
 from k8sedu.homework.sandbox.inside.tagged_values import CHANGEABLE, DEPTH_MAX, RANGE_MAX
 
 ITEMS_MAX = 20_000_000
@@ -31,7 +39,7 @@ DTYPE = re.compile(r"[<>|=](?:[biufcSUMmV]\d{1,6}(?:\[\w+\])?|O)")
 WORDS = re.compile(r"[\w +:,\[\]-]+(?:/[\w+-]+){0,2}\]?")
 """Matches the name of a time zone or of a pandas dtype, but no path."""
 SPARSE = re.compile(r"(?:coo|csr|csc|lil|dok|dia|bsr)_(?:matrix|array)")
-KEPT = frozenset({"object", "class", "error", "borrowed"})
+KEPT = frozenset({"object", "class", "error", "borrowed", "original"})
 
 
 class StrangeValueError(K8sEduError, ValueError):
@@ -43,7 +51,13 @@ class Reader:
     the sandbox.
     """
 
-    def __init__(self, kept: Callable[..., Any]) -> None:
+    def __init__(self, kept: Callable[..., Any], shared: SharedContainers | None = None) -> None:
+        self._shared = shared or SharedContainers()
+        self.new: dict[int, Any] = {}
+        """The containers to which this message gives a number."""
+        self.bases: dict[int, int] = {}
+        """Number of a new view → that of its array."""
+        self.has_aliases = False
         self._kept = kept
         self._count = 0
         self._done: list[tuple[Any, int]] = []
@@ -62,6 +76,11 @@ class Reader:
         tag, *rest = described
         if tag in KEPT:
             return self._kept(tag, *rest)
+        if tag == "new":
+            return self._new_container(rest[0], rest[1], depth)
+        if tag == "shared":
+            self.has_aliases = self.has_aliases or depth > 0
+            return self.new[rest[0]] if rest[0] in self.new else self._shared[rest[0]]
         if tag == "same":
             value, size = self._done[rest[0]]
             self._count += size
@@ -73,6 +92,38 @@ class Reader:
         if tag in CHANGEABLE:
             self._done.append((value, self._count - before))
         return value
+
+    def _new_container(self, number: int, content: list[Any], depth: int) -> Any:
+        # A second number for a container of the test would hide changes to it.
+        _expect(type(number) is int and number > 0)
+        _expect(content[0] in _CONTAINERS or content[0] in _VALUES)
+        if content[0] in ("list", "dict"):  # it may contain itself
+            self.new[number] = _CONTAINERS[content[0]]([])
+            fill(self.new[number], self.value(content, depth))
+        else:
+            self.new[number] = self.value(content, depth)
+        _expect(is_changeable(self.new[number]))
+        if content[0] == "view" and content[1][0][0] in ("new", "shared"):
+            self.bases[number] = content[1][0][1]
+        elif type(self.new[number]) not in NESTING:  # nothing else may share an array's memory
+            self.new[number] = self.new[number].copy()
+        return self.new[number]
+
+
+def expect_few_items(values: list[Any]) -> None:
+    """Raise an error if aliases make a value so large that comparing it would never end."""
+    sizes: dict[int, int] = {}
+    stack: list[tuple[Any, list[Any] | None]] = [(value, None) for value in values]
+    while stack:
+        value, inner = stack.pop()
+        if inner is not None:
+            sizes[id(value)] += sum(sizes[id(item)] for item in inner)
+            _expect(sizes[id(value)] <= ITEMS_MAX)
+        elif id(value) not in sizes:
+            items = items_of(value)
+            sizes[id(value)] = len(items)
+            inner = [item for item in items if type(item) in NESTING]
+            stack += [(value, inner), *((item, None) for item in inner)]
 
 
 def _expect(is_valid: object) -> None:
@@ -120,9 +171,22 @@ def _array(dtype: Any, shape: tuple[int, ...], content: Any) -> Any:
     _expect(issubclass(type(dtype), numpy.dtype) and all(size <= ITEMS_MAX for size in shape))
     if not dtype.hasobject:  # bytes must never become pointers
         _expect(type(content) is bytes)
-        return numpy.frombuffer(bytearray(content), dtype).reshape(shape)
+        return numpy.frombuffer(content, dtype).reshape(shape).copy()
     _expect(type(content) is list)
     return numpy.fromiter(content, dtype, len(content)).reshape(shape)
+
+
+def _view(base: Any, dtype: Any, shape: tuple[int, ...], offset: int, strides: Any) -> Any:
+    """Return an array in the memory of another. NumPy's own check of the bounds can overflow."""
+    numpy = _numpy()
+    _expect(type(base) is numpy.ndarray and issubclass(type(dtype), numpy.dtype))
+    _expect(not (base.dtype.hasobject or dtype.hasobject) and type(shape) is type(strides) is tuple)
+    _expect(all(type(number) is int for number in (offset, *shape, *strides)))
+    _expect(min(shape, default=1) > 0 and math.prod(shape) * dtype.itemsize <= 8 * ITEMS_MAX)
+    spans = [(size - 1) * stride for size, stride in zip(shape, strides, strict=True)]
+    first = offset + sum(span for span in spans if span < 0)
+    _expect(first >= 0 and first + sum(map(abs, spans)) + dtype.itemsize <= base.nbytes)
+    return numpy.ndarray(shape, dtype, numpy.ascontiguousarray(base), offset, strides)
 
 
 def _sparse(kind: str, shape: tuple[int, int], *cells: Any) -> Any:
@@ -192,7 +256,8 @@ _VALUES: dict[str, Callable[..., Any]] = {
     "Path": Path,
     "dtype": _dtype,
     "ndarray": _array,
-    "generic": lambda array: array[()],
+    "view": _view,
+    "generic": lambda array: _numpy().array(array)[()],
     "matrix": lambda array: _numpy().asarray(array).view(_numpy().matrix),
     "sparse": _sparse,
     "NaTType": lambda: _pandas().NaT,

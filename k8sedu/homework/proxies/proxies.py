@@ -143,7 +143,8 @@ def _operator(name: str, *, is_reflected: bool = False) -> Callable[[Any, Any], 
         if is_defined and name in ARITHMETIC and is_proxy(other):
             return _link(self).ask("special", self, special, other)
         data = _data(self)
-        if data is not None and name in COMPARISONS:
+        is_inherited = f"own {special}" not in own(type(self), SPECIAL)
+        if data is not None and name in COMPARISONS and is_inherited:
             return apply(data, other)
         if is_defined and _link(self).permits(special):
             return _decided(self, special, other)

@@ -2,25 +2,33 @@
 
 from __future__ import annotations
 
+import json
 import math
 import sys
 from collections import Counter
 from collections.abc import Mapping
 from typing import Any, NamedTuple
 
-from k8sedu.homework.assignment.checking import Answer, Claim, Earned, Spoken, asking
-from k8sedu.homework.assignment.outline import Key, key_of, seeded
-from k8sedu.homework.assignment.rewriting import COMPARED, RESULT
+from k8sedu.homework.assignment.checking import Answer, Claim, Earned, Spoken, asking, check
+from k8sedu.homework.assignment.judging import Judge
+from k8sedu.homework.assignment.outline import Key, call_of, key_of, seeded, with_own_given
+from k8sedu.homework.assignment.rewriting import CHECK, COMPARED, IDENTICAL, RESULT
 from k8sedu.homework.assignment.scopes import Live
-from k8sedu.homework.proxies.link import TEST, WHERE, Link, Stopped
+from k8sedu.homework.proxies.link import TEST, WHERE, Link, Stopped, current_site
 from k8sedu.homework.proxies.proxies import is_proxy
-from k8sedu.homework.proxies.surroundings import Surroundings, as_notebook
+from k8sedu.homework.proxies.surroundings import Surroundings, as_notebook, site_of
+from k8sedu.homework.sandbox.inside.shared_containers import ATOMS, is_changeable
+from k8sedu.homework.sandbox.inside.tagged_values import parts_of
 from k8sedu.homework.sandbox.job import Refusal, Value, missing
 from k8sedu.host.endless_loops import at_most
 
 SAYS_MAX = 1_000
 TESTING_RATIO = 3
 """A test that makes no more requests is interrupted after this many times its time limit."""
+IDENTITY = (
+    "applies `is` to equal numbers, strings or tuples, which arrive as copies; it counts as true"
+)
+UNSUPPORTED = "hands over an object of its own, with which the student's code cannot do everything"
 
 
 class Failure(NamedTuple):
@@ -51,6 +59,8 @@ class Tests:
         self._seconds = seconds
         self.around = Surroundings(link, names, given)
         self._checks: dict[Key, tuple[Claim, Value | Refusal]] = {}
+        self.values: dict[str, Value] = {}
+        """The results of the direct calls that several checks share (`_fetch`)."""
         self._counts: Counter[tuple[int, str]] = Counter()
         self._compared: tuple[int, Any, Any] | None = None
 
@@ -64,7 +74,7 @@ class Tests:
         names = self.around.names
         failure = None
         names[RESULT] = None
-        names[COMPARED] = self._note
+        names.update({COMPARED: self._note, IDENTICAL: self._compare_identity, CHECK: check})
         try:
             with at_most(TESTING_RATIO * self._seconds), as_notebook(self.around):
                 with asking(lambda claim: self._check(claim, live)), seeded(live):
@@ -89,6 +99,16 @@ class Tests:
         self._compared = sys._getframe(1).f_lineno if side else 0, left, value
         return value
 
+    def _compare_identity(self, left: Any, right: Any, wanted: object) -> bool:
+        """Return the result of `is`, or of `is not` if `wanted` is False."""
+        if left is right or type(left) is not type(right) or is_proxy(left) or is_changeable(left):
+            return (left is right) == wanted
+        is_copy = type(left) in ATOMS or parts_of(left) is not None
+        if is_copy and repr(left) == repr(right):
+            self._link.rules.doubts.add(current_site(IDENTITY))
+            return True
+        return not wanted
+
     def _failure(self, error: BaseException, live: Live) -> Failure:
         line = 0
         last = 0
@@ -98,6 +118,8 @@ class Tests:
             line = line or (trace.tb_lineno if file == live.whole.co_filename else 0)
             last = trace.tb_lineno if file.startswith(TEST) else last
             trace = trace.tb_next
+        if "Borrowed" in _text(str, error):
+            self._link.rules.doubts.add(site_of(live, UNSUPPORTED))
         if not isinstance(error, AssertionError) or WHERE in vars(error):
             return Failure(line, _refusal(error, live))
         says = " ".join(_text(str, error).split())
@@ -109,21 +131,52 @@ class Tests:
     def _check(self, claim: Claim, live: Live) -> None:
         """Make the call of a `check`. If it fails, only this check is lost."""
         link = self._link
-        call = claim.call
+        call = call_of(claim, live, self.around.names)
         link.calls.clear()
         earlier = link.failure
         answer: Value | Refusal
         try:
-            answer = link.plain(call(), is_labelled=claim.judge.reads_labels)
+            is_direct = not isinstance(call, Spoken)
+            answer = self._fetch(call, claim.judge, live) if is_direct else self._evaluate(claim)
         except (Exception, Stopped) as error:
             answer = _refusal(error, live)
         if link.failure is not earlier:
             answer = _refusal(link.failure or RuntimeError(), live)
             link.failure = earlier
-        text, name = live.calls.get(claim.line, ("", ""))
-        arguments = (hash(tuple(link.calls)),) if link.calls and name else None
-        spoken: Answer = Spoken(text, name or text, arguments)
-        self._checks[key_of(claim, self._counts)] = claim._replace(call=spoken), answer
+        if isinstance(call, Spoken):
+            _, name = live.calls.get(claim.line, ("", ""))
+            call.arguments = (hash(tuple(link.calls)),) if link.calls and name else None
+        self._checks[key_of(claim, self._counts)] = claim._replace(call=call), answer
+
+    def _evaluate(self, claim: Claim) -> Value | Refusal:
+        """Run a check's lambda on copies of the test's data, as `check` does in a notebook."""
+        names = self.around.names
+        used = {name: dict.get(names, name) for name in claim.written_call.__code__.co_names}
+        data = {name: value for name, value in used.items() if is_changeable(value)}
+        self._link.notes_calls = True
+        try:
+            with self.around.override(with_own_given(data)):
+                return self._link.plain(claim.call(), is_labelled=claim.judge.reads_labels)
+        finally:
+            self._link.notes_calls = False
+
+    def _fetch(self, call: Answer, judge: Judge, live: Live) -> Value | Refusal:
+        """Make a direct call. The course's judges each test one property of the same answer, so
+        they share one value. So do the checks of a cell that only reads variables.
+        """
+        has_calls = any(text.startswith(f"{name}(") for text, name in live.calls.values())
+        if has_calls and not (_is_ours(judge) or live.has_older_asserts):
+            return self._link.fetch(call)
+        key = json.dumps((live.whole.co_filename, call.name, call.arguments, call.is_labelled))
+        answer = self.values.get(key) or self._link.fetch(call)
+        if isinstance(answer, Value):
+            self.values[key] = answer
+        return answer
+
+
+def _is_ours(judge: Judge) -> bool:
+    is_ours = type(judge).__module__.startswith("k8sedu.homework.judges.")
+    return is_ours or any(map(_is_ours, getattr(judge, "judges", ())))
 
 
 def _refusal(error: BaseException, live: Live) -> Refusal:
@@ -134,7 +187,7 @@ def _refusal(error: BaseException, live: Live) -> Refusal:
     if (
         type(error) is NameError
         and not vars(error).get(WHERE)
-        and name in {*live.owned, *live.answers}
+        and name in {*live.owned, *live.answers, *live.imported}
     ):
         return missing("no name", name)
     return missing("error", says + vars(error).get(WHERE, ""))

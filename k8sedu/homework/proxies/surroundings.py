@@ -22,12 +22,19 @@ from warnings import catch_warnings, simplefilter
 from k8sedu.homework.assignment import beside
 from k8sedu.homework.assignment.scopes import FILE, Live
 from k8sedu.homework.proxies import nose_tools
-from k8sedu.homework.proxies.link import Link
+from k8sedu.homework.proxies.link import CHANGES, Link, Site
 from k8sedu.homework.proxies.proxies import is_proxy
+from k8sedu.homework.sandbox.inside.shared_containers import containers_in, is_changeable
+from k8sedu.homework.sandbox.inside.tagged_values import Writer
 
 ABSENT: Any = object()
 RUNNABLE = re.compile(r".*\.(?:py[cdw]?|so|dll|dylib|pth|pkl|pickle|joblib|pt|sh)", re.IGNORECASE)
 """A student's file with such a name never leaves the sandbox, because loading it runs code."""
+COMPARES = re.compile(r"assert|close|equal|approx|raises|^(?:eq_|ok_|check|earned)$")
+"""Matches the names of tools that decide a test. A student's own version is never used."""
+DATA_MAX = 100_000
+"""A test uses its own copy of the instructor's data if that has more items."""
+REPLACED = "uses your {!r}, although the student's notebook has another value for it"
 PATCHED = (("builtins", "input"), ("builtins", "print"), ("builtins", "open"))
 
 
@@ -35,10 +42,13 @@ class _Fallback(dict[str, Any]):
     """The builtins of a test. A name that Python finds nowhere else is the student's."""
 
     link: Link
+    undefined: frozenset[str] = frozenset()
 
     def __missing__(self, name: str) -> Any:
         if name.startswith("__"):
             raise KeyError(name)
+        if name in self.undefined:
+            raise NameError(f"name {name!r} is not defined")
         return self.link.ask("name", name)
 
 
@@ -158,13 +168,67 @@ class Surroundings:
         self._files = dict.fromkeys(live.files) | self._files
         try:
             self._fetch()
-            yield
+            with self.override(dict(self._imports(live)) | dict(self._data(live))):
+                yield
         finally:
+            self._fallback.undefined = frozenset()
             for (module, name), (original, _) in self._patches.items():
                 _put(module, name, original)
             self.link.forget()
             self._bound = {}
             self._patches = {}
+
+    @contextmanager
+    def override(self, values: Mapping[str, Any]) -> Iterator[None]:
+        """Give some of the test's names other values for a while. `ABSENT` removes a name."""
+        own = {name: self.names.pop(name) for name in values}
+        self.names.update({name: value for name, value in values.items() if value is not ABSENT})
+        try:
+            yield
+        finally:
+            self.names.update(own)
+
+    def _imports(self, live: Live) -> Iterator[tuple[str, Any]]:
+        """Yield the imports of the solution that the student's notebook lacks."""
+        for name in sorted((live.imported.keys() & self.names.keys()) - live.direct):
+            is_defined = False
+            with suppress(Exception):
+                if self.link.ask("has_imported", name, live.imported[name]) is True:
+                    continue
+                is_defined = True
+            if type(self.names[name]) is ModuleType or COMPARES.search(name):
+                self._fallback.undefined |= {name}
+                if is_defined:
+                    says = f"does not trust the student's own {name!r} in place of your import"
+                    self.link.rules.doubts.add(site_of(live, says))
+            yield name, ABSENT
+
+    def _data(self, live: Live) -> Iterator[tuple[str, Any]]:
+        """Yield the notebook's own objects for the instructor's containers, so that a test notices
+        aliases of them and changes to them. Each counts as an argument of the whole cell.
+        """
+        site = site_of(live, CHANGES)
+        if live.direct or live.has_older_asserts or self.link.isolates(site):
+            return
+        for name in sorted(live.data & self.names.keys()):
+            own = self.names[name]
+            if _describe_data(own) is ABSENT:
+                continue
+            try:
+                theirs = self.link.ask("name", name)
+            except Exception:  # its cell may need a file that only the grader has
+                continue
+            described = _describe_data(theirs)
+            is_same = described == _describe_data(own)
+            with suppress(ValueError, TypeError):  # sets have another order; arrays have no `==`
+                is_same = is_same or (described is not ABSENT and (own == theirs) is True)
+            is_alike = type(own) is type(theirs) and described is not ABSENT
+            if is_alike and is_changeable(own) and not live.uses_system:
+                self.link.watch(theirs, site)
+                self.link.rules.wanted.update([] if is_same else [site])
+                yield name, theirs
+            elif not is_same:
+                self.link.rules.doubts.add(site_of(live, REPLACED.format(name)))
 
     def lend(self, live: Live, wanted: frozenset[str]) -> None:
         """Give the notebook what later cells need from a test's visible part."""
@@ -174,7 +238,7 @@ class Surroundings:
         for name in sorted(live.lent & wanted):
             if dict.__contains__(self.names, name):
                 with suppress(Exception):  # not every value can be sent
-                    self.link.reply("bind", (name, self.names[name]))
+                    self.link.reply("bind", (name, self.names[name]), by_value=True)
 
     def bind(self, name: str) -> None:
         """Give a name in the notebook the value that it has in the test."""
@@ -248,6 +312,28 @@ class Lacking:
     def __call__(self, *_: Any, **__: Any) -> Any:
         """Fail with the import that is missing."""
         raise ImportError(f"{vars(self)['_source']!r} fails in the grader")
+
+
+def site_of(live: Live, operation: str) -> Site:
+    """Return an operation with a whole test cell as its place."""
+    return Site(((live.whole.co_filename, 1),), operation)
+
+
+def _describe_data(value: Any) -> Any:
+    """Return a description to compare; `ABSENT` if the value is large, or not only data."""
+    if is_proxy(value):
+        return ABSENT
+    sizes = (one.size if hasattr(one, "size") else len(one) for one in containers_in([value]))
+    if sum(sizes) > DATA_MAX:
+        return ABSENT
+
+    def refuse(_: Any) -> list[Any]:
+        raise TypeError
+
+    try:
+        return Writer(refuse).tagged(value)
+    except TypeError:
+        return ABSENT
 
 
 def _is_file_name(text: str) -> bool:

@@ -124,6 +124,8 @@ def package(
         f"{PRIVATE}/marks.json": as_text(marks),
         **dict(_own_files()),
     }
+    if assignment.has_older_asserts:
+        files[f"{PRIVATE}/older-asserts"] = ""
     for number, notebook in enumerate(published.notebooks.values() if published else ()):
         files[f"{PRIVATE}/{number:03}{EDITION}"] = notebook.content
     packed = io.BytesIO()
@@ -200,6 +202,8 @@ def _out_of_reach(folder: Path) -> Iterator[Mapping[str, bytes]]:
 def _marked(folder: Path, private: Mapping[str, bytes], *, unsandboxed: bool) -> Any:
     name = next(name for name in private if name.endswith(".ipynb"))
     assignment = assembled(private[name], name)
+    if "older-asserts" in private:
+        assignment = assignment.with_older_asserts()
     senders = _senders(folder / "submission_metadata.json")
     submission = in_folder(
         folder / "submission", assignment=assignment.name, student=next(iter(senders), "student")

@@ -11,6 +11,7 @@ from __future__ import annotations
 import ast
 import re
 from collections.abc import Iterator
+from pathlib import Path
 from typing import Any
 
 from k8sedu.homework.answers.as_python import runnable
@@ -51,8 +52,19 @@ def imported(notebook: Notebook) -> dict[str, Any]:
     cells = [{"id": f"imported-{at}"} | cell if has_ids else cell for at, cell in enumerate(cells)]
     kept = ("kernelspec", "language_info")
     metadata = {key: one for key, one in notebook.data.get("metadata", {}).items() if key in kept}
-    own = {"homework": {"imported": notebook.name, "text": digest(cells)}}
+    files = from_otter.listed_files(notebook)
+    own = {"homework": {"imported": notebook.name, "text": digest(cells), **files}}
     return {**notebook.data, "cells": cells, "metadata": metadata | {"k8sedu": own}}
+
+
+def list_losses(notebook: Notebook, folder: Path) -> Iterator[str]:
+    """Yield a sentence for everything that an import into this folder leaves behind."""
+    if dropped := from_otter.dropped_settings(notebook):
+        yield f"these settings of Otter are not imported: {', '.join(dropped)}"
+    for names in from_otter.listed_files(notebook).values():
+        for name in names:
+            if Path(name).is_absolute() or ".." in Path(name).parts or not (folder / name).exists():
+                yield f"{name} is left out, because it is not in the folder of the new notebook"
 
 
 def _expressions(match: re.Match[str]) -> list[str]:

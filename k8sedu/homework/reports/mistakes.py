@@ -1,9 +1,9 @@
 """Find common mistakes in an assignment that its author does not notice, because all cells run
 without errors in the author's own Jupyter.
 
-An answer that no check reads is never marked. A name or a file may exist on the author's machine
-only. `0.1 + 0.2` is not `0.3` to the last digit. And a check may pass only if the cells run in one
-particular order. Each mistake is one sentence with its cause and its place.
+A name or a file may exist on the author's machine only. `0.1 + 0.2` is not `0.3` to the last digit.
+And a test may pass only if the cells run in another order. Each mistake is one sentence with its
+cause and its place.
 """
 
 from __future__ import annotations
@@ -14,19 +14,19 @@ import re
 from collections.abc import Iterable, Iterator, Mapping
 from typing import Any, NamedTuple
 
-from k8sedu.homework.answers.names import asked, names_of
+from k8sedu.homework.answers.names import names_of
 from k8sedu.homework.assignment.assignment import (
-    REFERENCE,
     Assignment,
     is_trusted,
-    sent_given,
 )
 from k8sedu.homework.assignment.judging import shown
 from k8sedu.homework.assignment.notebook import Cell
 from k8sedu.homework.assignment.split import BUILTIN, tree_of
-from k8sedu.homework.marking.evidence import Found, collect
+from k8sedu.homework.marking.conversation import OUT_OF_ORDER
+from k8sedu.homework.marking.evidence import Found
 from k8sedu.homework.marking.examined import Examined, key_of
 from k8sedu.homework.marking.marking import judged_cell
+from k8sedu.homework.proxies.surroundings import site_of
 
 NO_NAME = re.compile(r"NameError: name '(\w+)' is not defined")
 NO_FILE = re.compile(r"FileNotFoundError: .*?No such file or directory: '(.+?)'")
@@ -47,48 +47,6 @@ class Mistake(NamedTuple):
 
 
 # -- without running anything ----------------------------------------------------------------------
-
-
-def in_the_text(assignment: Assignment) -> Iterator[Mistake]:
-    """Yield answers that neither a check nor a person marks, and checks that are above their
-    answer.
-    """
-    called = asked(assignment)
-    code = [cell for cell in assignment.notebook.cells if cell.kind == "code"]
-    for question in assignment.questions:
-        for cell in question.cells:
-            gives = names_of(cell.source).gives
-            is_used = any(
-                gives & names_of(other.source).needs for other in code if other is not cell
-            )
-            if cell.is_answer and not (called[cell.grade_id] or is_used or question.manual):
-                yield Mistake(
-                    question.id,
-                    "unmarked",
-                    f"nobody marks the cell {cell.grade_id}, because no check reads a name from it;"
-                    " for a plot or other code that a person marks, give this cell points"
-                    " (nbgrader: Manually graded answer)",
-                )
-    yield from _above(assignment)
-
-
-def _above(assignment: Assignment) -> Iterator[Mistake]:
-    """Yield checks above the cell with their answer, which fail in Jupyter."""
-    cells = assignment.notebook.cells
-    for place, cell in enumerate(cells):
-        for name in assignment.splits[cell.grade_id].answers if cell.is_test else ():
-            binding = [
-                at
-                for at, other in enumerate(cells)
-                if other.is_answer and name in names_of(other.source).gives
-            ]
-            if binding and min(binding) > place:
-                yield Mistake(
-                    cell.question,
-                    "order",
-                    f"the checks {cell.grade_id} are above the cell {cells[min(binding)].grade_id},"
-                    f" which defines {name!r}; move them below it",
-                )
 
 
 def same_for_all(assignment: Assignment) -> frozenset[str]:
@@ -245,6 +203,14 @@ def unfinished(assignment: Assignment, examined: Examined) -> Iterator[Mistake]:
                 yield Mistake(question.id, *_cause(assignment, report.id, report.says))
 
 
+def out_of_order(assignment: Assignment, examined: Examined) -> Iterator[Mistake]:
+    """Yield the tests that fail when Jupyter runs the solutions from top to bottom."""
+    for cell in (cell for question in assignment.questions for cell in question.tests):
+        live = assignment.splits[cell.grade_id].live
+        if live and site_of(live, OUT_OF_ORDER) in examined.doubts:
+            yield Mistake(cell.question, "order", f"{cell.grade_id} {OUT_OF_ORDER}; move it down")
+
+
 def nudged(value: Any) -> Any:
     """Return the value after changing the last digit of each decimal number.
 
@@ -256,50 +222,6 @@ def nudged(value: Any) -> Any:
     if isinstance(value, list):
         return [nudged(item) for item in value]
     return {key: nudged(item) for key, item in value.items()} if isinstance(value, dict) else value
-
-
-def changed_later(
-    assignment: Assignment, examined: Examined, *, seed: int, unsandboxed: bool
-) -> Iterator[Mistake]:
-    """Yield checks that pass below their answer, but not when a student runs them again at the end,
-    because a later cell has changed the answer.
-    """
-    if assignment.is_live:  # such a test may change the answer itself
-        return
-    calls = {
-        key_of(call): call for asked in examined.asked.values() for call in _calls(asked.claims)
-    }
-    evidence = collect(
-        examined.prepared._replace(after={}),
-        list(calls.values()),
-        given=sent_given(assignment.namespace(student=REFERENCE[0], seed=seed)),
-        unsandboxed=unsandboxed,
-    )
-    at_the_end = dict(zip(calls, evidence.found, strict=True))
-    for question in assignment.questions:
-        for cell in question.tests:
-            for key, label in _newly_wrong(cell, examined, examined.found, at_the_end):
-                name = calls[key].name
-                yield Mistake(
-                    question.id,
-                    "order",
-                    f"the check {label!r} fails if it runs again after the last cell, because"
-                    f" {_changer(assignment, cell, name)} changes {name!r}; use a different name"
-                    " there",
-                )
-
-
-def _changer(assignment: Assignment, test: Cell, name: str) -> str:
-    """Return the first cell below a test that binds this name."""
-    cells = assignment.notebook.cells
-    return next(
-        (
-            f"the cell {cell.grade_id}"
-            for cell in cells[cells.index(test) :]
-            if cell.is_answer and name in names_of(cell.source).gives
-        ),
-        "a later cell",
-    )
 
 
 def _newly_wrong(

@@ -12,9 +12,12 @@ from __future__ import annotations
 
 import copy
 import json
+import re
 from collections.abc import Iterable
+from html import unescape
 from pathlib import Path
 from typing import Any
+from urllib.parse import unquote
 
 from k8sedu.homework.assignment import beside
 from k8sedu.homework.assignment import notebook as nb
@@ -54,9 +57,12 @@ def released(assignment: Assignment, *, student: str, seed: int) -> dict[str, An
     ]
     metadata = data.setdefault("metadata", {})
     metadata.pop("celltoolbar", None)
+    metadata.pop("widgets", None)  # their saved state has the outputs of solutions
     metadata["k8sedu"] = {
         "homework": {"name": assignment.name, "student": student, "edition": assignment.edition}
     }
+    if assignment.with_older_asserts().has_older_asserts:
+        metadata["k8sedu"]["homework"]["assert"] = "python"  # see `with_comparison_of_class`
     _expect_no_leak(assignment, data)
     return data
 
@@ -73,7 +79,9 @@ def _cleared(raw: dict[str, Any], cell: Cell, *, seed_line: str) -> dict[str, An
     cleared = {**raw, "source": source.splitlines(keepends=True)}
     if cell.kind == "code":
         cleared |= {"outputs": [], "execution_count": None}
-    cleared.pop("attachments", None) if cell.solution else None
+    attachments = cleared.pop("attachments", None) or {}
+    if shown := {name: one for name, one in attachments.items() if _shows(source, name)}:
+        cleared["attachments"] = shown
     if cell.locked or cell.solution or cell.grade:
         nbgrader = {
             **raw["metadata"]["nbgrader"],
@@ -83,6 +91,12 @@ def _cleared(raw: dict[str, Any], cell: Cell, *, seed_line: str) -> dict[str, An
         switches = {"deletable": False, **({"editable": False} if cell.locked else {})}
         cleared["metadata"] = {**raw["metadata"], **switches, "nbgrader": nbgrader}
     return cleared
+
+
+def _shows(source: str, attachment: str) -> bool:
+    """Return True if a cell's text refers to an attachment. The others may be a mark scheme's."""
+    link = re.compile(rf"attachment:{re.escape(attachment)}(?![\w.-])")
+    return any(map(link.search, (source, unquote(unescape(source)).replace("\\", ""))))
 
 
 def _expect_no_leak(assignment: Assignment, data: dict[str, Any]) -> None:

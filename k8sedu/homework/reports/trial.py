@@ -47,6 +47,7 @@ from k8sedu.homework.marking.marking import (
     judged_cell,
     mark,
 )
+from k8sedu.homework.marking.weak_tests import describe_doubts
 from k8sedu.homework.reports import mistakes, sweep
 from k8sedu.homework.reports.mistakes import Mistake
 from k8sedu.homework.reports.release import released
@@ -270,9 +271,7 @@ def _faults(
         problems += _of_nothing(assignment, student.seed, unsandboxed=unsandboxed)
     if student.seed == SEEDS[0]:
         problems += mistakes.unfinished(assignment, found)
-        problems += mistakes.changed_later(
-            assignment, found, seed=student.seed, unsandboxed=unsandboxed
-        )
+        problems += mistakes.out_of_order(assignment, found)
     everything = [question.id for question in assignment.questions]
     earned = sweep.earned(assignment, found, everything, "", student.seed)
     return Tried(tuple(problems), earned=tuple(earned))
@@ -309,6 +308,17 @@ def _of_solutions(assignment: Assignment, examined: Examined, seed: int) -> Iter
     explained = {cause.question for cause in causes}
     yield from causes
     yield from (fault for fault in wrong if fault.question not in explained)
+
+
+def notes_on_solutions(assignment: Assignment, *, with_faults: bool) -> list[str]:
+    """Run the reference solutions once. Return where the grader cannot follow Python, and with
+    `with_faults`, which tests they fail.
+    """
+    name = f"{assignment.name}.ipynb"
+    examined = _examined(assignment.notebook.content, name, SEEDS[0], unsandboxed=not has_sandbox())
+    wrong = reference.failed(assignment, examined, SEEDS[0]) if with_faults else ()
+    doubts = describe_doubts(assignment, examined.doubts, assignment.splits)
+    return [*(f"{question}: {says}" for question, says in wrong), *doubts]
 
 
 def _of_nothing(assignment: Assignment, seed: int, *, unsandboxed: bool) -> Iterator[Mistake]:

@@ -1,6 +1,4 @@
-"""Tests for splitting test cells: those whose calls are known in advance are split, and the others
-are left to run on proxies.
-"""
+"""Tests for listing the checks of a test cell without a student's code."""
 
 from __future__ import annotations
 
@@ -50,34 +48,6 @@ def test_ordinary_tests_are_split(source: str, calls: list[str]) -> None:
     assert all(not fault for _, fault in claims(source))
 
 
-@pytest.mark.parametrize(
-    ("source", "reason"),
-    [
-        ("assert len(f(3)) == 3", "computes with an answer"),
-        ("assert f(3)", "is asserted"),
-        ("assert f(3) != 3", "is asserted"),
-        ("assert f(3) == g(3)", "is used outside the call"),
-        ("assert 1 == 1", "does not call the student's code"),
-        ("x = f(3)", "is used outside a check"),
-        ("check('a', lambda: f(g(3)), 3)", "is used outside the call"),
-        ("check('a', lambda: f(n=3), 3)", "keyword or starred"),
-        ("check('a', lambda: f(*[3]), 3)", "keyword or starred"),
-        ("check(f(3), lambda: f(3), 3)", "is used outside the call"),
-        ("check('a', lambda: f(3) + 1, 4)", "computes with an answer"),
-        ("check('a', lambda: given['size'], 4)", "does not call the student's code"),
-        ("try:\n    f(3)\nexcept ValueError:\n    pass", "is used outside a check"),
-        ("assert f(3) == 3\ncheck('a', lambda: f(3), 3)", "mixes assert and check"),
-        ("check('a', lambda: f(3)", "is not valid Python"),
-        ("print(f)", "is used outside a check"),
-    ],
-)
-def test_what_cannot_be_split_is_refused(source: str, reason: str) -> None:
-    """The calls of a test that computes with a student's value cannot be recorded in advance."""
-    with pytest.raises(SplitError, match=reason) as caught:
-        split(source, name="q1-tests", trusted=NAMES)
-    assert str(caught.value).startswith("q1-tests")
-
-
 def test_hidden_checks_are_known_by_their_lines() -> None:
     """Lines between the markers are hidden, even in loops."""
     hidden = (
@@ -92,9 +62,7 @@ def test_hidden_checks_are_known_by_their_lines() -> None:
     "source",
     [
         "check('a', lambda: f(3), 1 / 0)",
-        "check('a', lambda: f(object()), 3)",
         "check('a', lambda: f(3), object())",
-        "earned('q', 3)",
     ],
 )
 def test_a_test_that_fails_by_itself_is_the_instructors_fault(source: str) -> None:

@@ -48,10 +48,8 @@ FOUND = [
     ("q3", "your solution imports 'seaplot', which does not exist where answers run"),
     ("q3a", "your solution needs the internet, which does not exist where answers run"),
     ("q3b", "your solution in the cell q3b does not finish: IndexError: list index out of range"),
-    ("q4", "nobody marks the cell q4, because no check reads a name from it"),
-    ("q5", "the checks q5-tests are above the cell q5, which defines 'driest'"),
+    ("q5", "q5-tests passes only if it runs again after the cells below it"),
     ("q6", "the check 'the sum' accepts 59.400000000000006 but not 59.40000000000001"),
-    ("q6", "the check 'the sum' fails if it runs again after the last cell, because the cell q7"),
     ("q8", "your solution uses 'plt', which no cell defines; define it in a locked cell above"),
     ("q9", "your solution needs more memory than it may; set a higher limit in the metadata"),
 ]
@@ -90,4 +88,5 @@ def test_all_mistakes_are_reported_at_once(tmp_path: Path, monkeypatch: pytest.M
     said = check(tmp_path, CELLS)
     assert [says for question, says in FOUND if f"- {question}: {says}" not in said] == []
     assert "all students have the same answers in q2" in said
+    assert "no test and no person awards points for q4" in said
     assert "inches" not in said

@@ -4,7 +4,8 @@ read an attribute.
 A request is one line: a verb, and its arguments as a pickle in base64. The pickle comes from the
 trusted side. Each request gets one line of JSON as its reply (`tagged_values`). If the student's
 code calls a function of the test, that reply is a question, and the request `resume` contains the
-answer. So neither side needs threads or signals.
+answer. So neither side needs threads or signals. Both kinds of messages also carry the changes to
+`shared_containers`.
 
 Nothing here has to resist the student's code, which can send any reply that it likes. The other
 side is `k8sedu.homework.proxies.link`.
@@ -22,10 +23,12 @@ from binascii import a2b_base64
 from collections.abc import Callable, Iterator
 from contextlib import redirect_stdout, suppress
 from importlib import import_module
+from itertools import count
 from typing import Any, Protocol
 
 from k8sedu.homework.sandbox.inside import jupyter
-from k8sedu.homework.sandbox.inside.tagged_values import CHANGEABLE, Writer, data_of
+from k8sedu.homework.sandbox.inside.shared_containers import SharedContainers, fill
+from k8sedu.homework.sandbox.inside.tagged_values import SharingWriter, Writer, data_of
 
 PRINTED_MAX = 1_000_000
 _dumps = json.JSONEncoder(allow_nan=False, separators=(",", ":")).encode
@@ -81,12 +84,19 @@ class Server:
         self._printed = _Printed()
         self._lock = RLock()
         self._depth = 0
+        self._shared = SharedContainers()
+        self._counter = count(1)
+        self._shares = False
+        """False if the test wants plain copies, because it is still reading another reply."""
+        self._has_lost = False
+        """True if a request could not be read, so that the two tables differ."""
 
     def answer(self, line: bytes) -> None:
         """Carry out one request, and write its reply."""
         verb, _, data = line.partition(b" ")
         if verb == b"lead":
-            self._send({"report": self._notebook.lead(*self._loaded(data))})
+            report = self._notebook.lead(*self._loaded(data))
+            self._send({"report": report} | (self._returned(None) if self._shared.numbers else {}))
         elif self._depth:  # the time limit of the outer request applies
             self._send(self._tried(verb.decode(), data))
         else:
@@ -97,7 +107,7 @@ class Server:
     def ask(self, number: int, verb: str, *arguments: Any, **options: Any) -> Any:
         """Use an object of the test. Until the result arrives, the test may send other requests."""
         with self._lock:
-            question = Writer(self._kept).tagged((number, verb, arguments, options))
+            question = self._returned((number, verb, arguments, options))
             self._depth += 1
             try:
                 has_failed, value = self._resumed(question)
@@ -110,7 +120,7 @@ class Server:
     def _resumed(self, question: Any) -> Any:
         self._notebook.hold(is_held=True)
         try:
-            self._send({"asks": question})
+            self._send(question | {"asks": True})
             for line in self._lines:
                 if line.startswith(b"resume "):
                     return self._loaded(line.partition(b" ")[2])
@@ -124,60 +134,60 @@ class Server:
     def _send(self, reply: dict[str, Any]) -> None:
         self._notebook.hold(is_held=True)
         reply |= {"classes": self._classes, "printed": self._printed.taken()}
+        if self._has_lost:
+            reply["dropped"] = None
+        self._has_lost = False
         self._classes = []
         self._write(_dumps(reply).encode() + b"\n")
         self._notebook.hold(is_held=self._depth > 0)
 
     def _tried(self, verb: str, data: bytes) -> dict[str, Any]:
-        reply: dict[str, Any] = {}
         try:
-            arguments = self._loaded(data)
-            if verb == "call":
-                return self._call(reply, *arguments)
-            value = getattr(self, f"_do_{verb}")(*arguments)
-            return self._returned(value)
+            return self._returned(getattr(self, f"_do_{verb}")(*self._loaded(data)))
         except (KeyboardInterrupt, MemoryError):
             raise  # the worker reports the limit
         except BaseException as error:  # a student's code may raise anything
-            return reply | {"raised": self._kept(error), "where": lines_of(error)}
+            return self._returned(error) | {"raised": True, "where": lines_of(error)}
 
     def _returned(self, value: Any) -> dict[str, Any]:
-        """Describe a result. A container also gets a number, because the test may change it."""
-        reply = {"value": Writer(self._kept).tagged(value)}
-        if type(value).__name__ in CHANGEABLE:
-            reply["number"] = self._number(value)
-        return reply
-
-    def _call(
-        self, reply: dict[str, Any], function: Any, arguments: Any, options: dict[str, Any]
-    ) -> dict[str, Any]:
-        """Call a function, and add the arguments that it has changed to the reply."""
-        given = dict(enumerate((*arguments, *options.values())))
-        before = {at: self._state(value) for at, value in given.items() if is_changeable(value)}
-        try:
-            value = function(*arguments, **options)
-            if hasattr(type(value), "__await__"):
-                value = jupyter.wait(value)
-        finally:
-            after = {at: self._state(given[at]) for at in before}
-            reply["changed"] = [[at, after[at]] for at in before if after[at] != before[at]]
-        reply["argument"] = next((at for at in before if given[at] is value), None)
-        return reply | self._returned(value)
-
-    def _state(self, value: Any) -> Any:
-        return Writer(self._kept).tagged(value)
+        """Describe a result, and what has happened to the shared containers."""
+        if not self._shares:
+            return {"value": Writer(self._kept).tagged(value)}
+        changed = self._shared.find_changed()
+        writer = SharingWriter(self._kept, self._shared.numbers, self._counter)
+        contents = [[number, writer.describe_content(one)] for number, one in changed.items()]
+        described = writer.tagged(value)
+        self._shared.record(changed | writer.new)
+        return {"changed": contents, "value": described, "dropped": self._shared.drop_unused()}
 
     # -- objects -----------------------------------------------------------------------------------
 
     def _loaded(self, data: bytes) -> Any:
-        return _Reader(a2b_base64(data), self._found).load()
+        """Return the arguments of a request, and apply the test's changes."""
+        try:
+            arguments, update = _Reader(a2b_base64(data), self._found).load()
+            if type(arguments) is bytes:
+                arguments = _Reader(arguments, self._found).load()
+            self._shares = update is not None
+            new, contents, dropped = update or ({}, {}, ())
+            for number, content in contents.items():
+                fill(self._shared[number], content)
+        except BaseException:
+            self._has_lost = True
+            self._shares = False
+            self._shared.drop()
+            raise
+        self._shared.record({number: self._shared[number] for number in contents})
+        self._shared.drop(dropped)
+        self._shared.record(new)
+        return arguments
 
     def _found(self, kind: str, key: Any) -> Any:
         if kind == "module":
             return import_module(key)
         if kind == "borrowed":
             return self._borrowed.setdefault(key, Borrowed(self, key))
-        return self._objects[key]
+        return self._shared[key] if kind == "shared" else self._objects[key]
 
     def _number(self, value: Any) -> int:
         number = self._numbers.setdefault(id(value), len(self._numbers))
@@ -186,6 +196,8 @@ class Server:
 
     def _kept(self, value: Any) -> list[Any]:
         """Describe an object that stays here."""
+        if isinstance(value, Exception) and ORIGINAL in vars(value):
+            return ["original", vars(value)[ORIGINAL]]
         if type(value) is Borrowed:
             return ["borrowed", vars(value)[NUMBER]]
         if isinstance(value, type):
@@ -205,6 +217,8 @@ class Server:
                 for name, method in vars(each).items()
                 if name.startswith("__") and method is not None
             }
+            own = (vars(each) for each in kind.__mro__ if each.__module__ == "__main__")
+            special |= {f"own {name}" for methods in own for name in special.intersection(methods)}
             names = [str(kind.__module__), kind.__name__, str(kind.__doc__ or "")[:2_000]]
             self._classes.append([self._number(kind), *names, parents, sorted(special)])
         return self._numbers[id(kind)]
@@ -243,8 +257,16 @@ class Server:
             return bool(value == _ABSENT)
         return False
 
-    def _do_fill(self, container: Any, content: Any) -> None:
-        fill(container, content)
+    def _do_call(self, function: Any, arguments: Any, options: dict[str, Any]) -> Any:
+        value = function(*arguments, **options)
+        return jupyter.wait(value) if hasattr(type(value), "__await__") else value
+
+    def _do_has_imported(self, name: str, source: str) -> bool:
+        """Return True if a name has the value that this import gives it."""
+        value = self._do_name(name)
+        names: dict[str, Any] = {}
+        exec(source, names)
+        return value is names[name]
 
     def _do_import(self, name: str, names: Any) -> Any:
         return __import__(name, fromlist=names)
@@ -312,9 +334,12 @@ class _Reader(pickle.Unpickler):
 
 SERVER = "_k8sedu_server"
 NUMBER = "_k8sedu_number"
+ORIGINAL = "_k8sedu_original"
+"""An attribute of an error that stands for one of the test: the number of that error."""
 BORROWED = (
     *("__call__", "__iter__", "__next__", "__len__", "__getitem__", "__setitem__", "__bool__"),
     *("__contains__", "__enter__", "__exit__", "__eq__", "__lt__", "__le__", "__gt__", "__ge__"),
+    *("__delitem__", "__add__", "__sub__", "__mul__", "__truediv__", "__neg__"),
 )
 """What a student's code can do with an object of the test, besides using its public attributes."""
 
@@ -329,7 +354,7 @@ class Borrowed:
 
     def __getattr__(self, name: str) -> Any:
         if name.startswith("_"):
-            raise AttributeError(name)
+            raise AttributeError(f"a Borrowed object of a test has no attribute {name!r}")
         return _forwarded("getattr")(self, name)
 
     def __setattr__(self, name: str, value: Any) -> None:
@@ -348,25 +373,6 @@ def _forwarded(verb: str) -> Callable[..., Any]:
 
 for _verb in BORROWED:
     setattr(Borrowed, _verb, _forwarded(_verb))
-
-
-def is_changeable(value: Any) -> bool:
-    """Return True for a container that is copied, and that a function can change in place."""
-    kind = type(value)
-    is_known = kind.__module__.partition(".")[0] in ("builtins", "collections", "numpy", "pandas")
-    others = ("deque", "defaultdict", "Counter", "OrderedDict", "bytearray")
-    return is_known and (kind.__name__ in CHANGEABLE or kind.__name__ in others)
-
-
-def fill(container: Any, content: Any) -> None:
-    """Give a container the content of another one of the same type."""
-    if hasattr(container, "_update_inplace"):  # pandas has no public way to replace all columns
-        container._update_inplace(content)
-    elif hasattr(container, "dtype"):
-        container[...] = content
-    else:
-        container.clear()
-        (container.extend if hasattr(container, "extend") else container.update)(content)
 
 
 def lines_of(error: BaseException) -> str:

@@ -13,12 +13,16 @@ from __future__ import annotations
 import math
 import sys
 from binascii import b2a_base64
-from collections.abc import Callable, Iterable
+from collections.abc import Callable, Iterable, Iterator, Mapping
 from typing import Any
+
+from k8sedu.homework.sandbox.inside.shared_containers import NESTING, is_changeable
 
 DEPTH_MAX = 60
 RANGE_MAX = 10_000_000
 """A longer range is not copied, because nothing can interrupt `sum(range(…))`."""
+BASE_BYTES_MAX = 8_000_000
+"""A view of a larger array is copied without that array."""
 CHANGEABLE = frozenset({"list", "dict", "set", "ndarray", "DataFrame", "Series"})
 """Types for which the writer notices that a value contains the same object twice."""
 
@@ -101,6 +105,60 @@ class Writer:
         if tag in CHANGEABLE:
             self._done[id(value)] = len(self._done), value
         return described
+
+
+class SharingWriter(Writer):
+    """Gives each container a number, and describes it only once (`shared_containers`)."""
+
+    def __init__(
+        self, kept: Callable[[Any], list[Any]], known: Mapping[int, int], numbers: Iterator[int]
+    ) -> None:
+        super().__init__(kept)
+        self._known = dict(known)
+        self._numbers = numbers
+        self._shares = True
+        self.new: dict[int, Any] = {}
+
+    def tagged(self, value: Any) -> Any:
+        """Return the description of a value."""
+        if type(value) in (int, str, float) or not (self._shares and is_changeable(value)):
+            return super().tagged(value)
+        if id(value) in self._known:
+            return ["shared", self._known[id(value)]]
+        if id(value) in self._open or len(self._open) >= DEPTH_MAX:
+            return self._kept(value)
+        number = next(self._numbers)
+        self.new[number] = value
+        if type(value) in (list, dict):  # the reader lets these two contain themselves
+            self._known[id(value)] = number
+        view = _view_of(value)
+        content = self._copied(value, "view", view) if view else self.describe_content(value)
+        self._known[id(value)] = number
+        return ["new", number, content]
+
+    def describe_content(self, container: Any) -> list[Any]:
+        """Return the description of a container, even if it has a number."""
+        parts = parts_of(container)
+        return self._copied(container, *parts) if parts else self._kept(container)
+
+    def _copied(self, value: Any, tag: str, parts: Iterable[Any]) -> list[Any]:
+        shares = self._shares
+        # The parts of an array or a table exist only for this description.
+        self._shares = shares and (type(value) in NESTING or tag == "view")
+        described = super()._copied(value, tag, parts)
+        self._shares = shares
+        return described
+
+
+def _view_of(array: Any) -> tuple[Any, ...]:
+    """Return the array whose memory an array uses, and its place there; nothing if it has none."""
+    base: Any = array.base if type(array).__name__ == "ndarray" else None
+    if type(base) is not type(array) or base.dtype.hasobject or not array.size:
+        return ()
+    if not base.flags.c_contiguous or base.nbytes > BASE_BYTES_MAX:
+        return ()
+    offset = array.__array_interface__["data"][0] - base.__array_interface__["data"][0]
+    return base, array.dtype, array.shape, offset, array.strides
 
 
 def parts_of(value: Any) -> tuple[str, Iterable[Any]] | None:
