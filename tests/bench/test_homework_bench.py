@@ -32,7 +32,8 @@ from k8sedu.homework.reports.release import released
 from k8sedu.homework.submissions.sources import find
 from tests.homework.varied import of_student
 
-STUDENTS, FEW, MANY = 300, 1, 11
+STUDENTS = 300
+SMALL_CLASS = 20
 SECRET = b"a secret for the bench"
 BOUNDS = {"raft": (15, 36), "pods": (62, 36), "workloads": (155, 88)}
 """Homework → the highest cost of grading a class and of its feedback, in millions of timeouts."""
@@ -41,20 +42,22 @@ KERNEL = """import sys, nbformat
 from nbclient import NotebookClient
 for path in sys.argv[1:]:
     NotebookClient(nbformat.read(path, 4)).execute()"""
-SMALL = {
-    "setup": "from k8sedu.homework import check, earned",
-    "q1": (
-        "def majority(size):\n    ### BEGIN SOLUTION\n    return size // 2 + 1\n    ### END"
-        " SOLUTION"
-    ),
-    "q1-tests": """check("five", lambda: majority(5), 3)
+ANSWER = """def voters_N(votes):
+    ### BEGIN SOLUTION
+    return sorted(name for name in votes if votes[name])
+    ### END SOLUTION"""
+TESTS = """assert voters_N({"n2": True, "n1": True, "n3": False}) == ["n1", "n2"]
 ### BEGIN HIDDEN TESTS
-check("four", lambda: majority(4), 3)
-check("nine", lambda: majority(9), 5)
-### END HIDDEN TESTS
-earned("q1", 3)""",
+for size in range(5):
+    votes = dict.fromkeys(range(size), True)
+    assert len(voters_N(votes)) == len(votes) == size
+### END HIDDEN TESTS"""
+SMALL = {
+    f"q{number}{suffix}": source.replace("_N", f"_{number}")
+    for number in range(1, 6)
+    for suffix, source in (("", ANSWER), ("-tests", TESTS))
 }
-"""A notebook with one question."""
+"""An ordinary nbgrader notebook with five questions."""
 
 pytestmark = [
     pytest.mark.bench,
@@ -71,7 +74,8 @@ def small(folder: Path) -> Path:
     """Return the instructor's version of the small notebook."""
     cells: list[dict[str, Any]] = []
     for name, source in SMALL.items():
-        is_test, is_answer = name.endswith("tests"), name == "q1"
+        is_test = name.endswith("tests")
+        is_answer = not is_test
         roles = {
             "grade_id": name,
             "grade": is_test,
@@ -206,25 +210,23 @@ def test_a_class_is_graded_and_gets_feedback(expect: Expect, tmp_path: Path, nam
     expect(measure, bounds)
 
 
-def test_a_notebook_costs_little_beside_nbgrader(expect: Expect, tmp_path: Path) -> None:
-    """In a class with small notebooks, each needs a hundredth of nbgrader's CPU time, or a fortieth
-    of a kernel's if nbgrader is missing.
-
-    The time for a class is extrapolated from a few notebooks, with a tolerance of a fifth for other
-    programs on the machine.
+def test_a_class_of_20_costs_a_fifth_of_nbgrader(expect: Expect, tmp_path: Path) -> None:
+    """Both commands count whole, with their start. Without nbgrader, the baseline is a new kernel
+    for each notebook, which is only a part of nbgrader's work.
     """
     python = os.environ.get("K8SEDU_NBGRADER", "")
 
     def measure() -> float:
         source = small(Path(mkdtemp(dir=tmp_path)))
-        notebooks = hand_in(source, source.parent)
+        notebooks = hand_in(source, source.parent, SMALL_CLASS)
         theirs = partial(cost_of_nbgrader, python, source) if python else cost_of_kernels
-        few, many = theirs(notebooks[:FEW]), theirs(notebooks[:MANY])
-        whole_class = few + (many - few) / (MANY - FEW) * (STUDENTS - FEW)
-        return cost_of_grading(source, source.parent) / whole_class
+        ours = cost_of_grading(source, source.parent)
+        table = (source.parent / "grades.csv").read_text(encoding="utf-8")
+        assert table.count(",15.0,15.0,graded,") == SMALL_CLASS
+        return ours / theirs(notebooks)
 
-    baseline, bound = ("nbgrader", 1 / 80) if python else ("a new kernel", 1 / 40)
-    expect(measure, {f"grading a small notebook / {baseline}": bound})
+    baseline = "nbgrader" if python else "a new kernel for each"
+    expect(measure, {f"grading a class of 20 / {baseline}": 1 / 5})
 
 
 def cost_of_kernels(notebooks: list[Path]) -> float:

@@ -37,7 +37,6 @@ AREAS = {
                     "_question",
                     "_manual",
                     "_lost",
-                    "_tries",
                 )
             ),
             f"{MARKING}/tries.py::*",

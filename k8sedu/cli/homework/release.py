@@ -194,7 +194,7 @@ def _faults(loaded: Assignment, path: Path, count: int | None) -> list[str]:
         f" {loaded.edition}{_with_files(loaded)}"
     )
     wrong = rehearse(loaded)
-    if free := [question.id for question in loaded.questions if not question.points]:
+    if free := [one.id for one in loaded.questions if not (one.tests or one.manual)]:
         click.echo(f"note: no test and no person awards points for {', '.join(free)}")
     wrong_answers = trial.wrong_answers(path)
     beliefs = trial.misconceptions(wrong_answers, path.stem)

@@ -100,7 +100,7 @@ class Conversation:
     def calls(self, *, are_hidden: bool) -> dict[str, Answer]:
         """Return the calls that stand for the visible or the hidden checks in a job, by key."""
         return {
-            claim.call.test: Answer(name, (at,), test=name)
+            claim.call.test: Answer(claim.call.name, (name, at))
             for name, checks in self.asked.items()
             for at, claim in enumerate(checks.claims)
             if checks.hidden[at] == are_hidden
@@ -108,7 +108,7 @@ class Conversation:
 
     def run(self, job: Job, *, limits: Limits, unsandboxed: bool) -> Outcome:
         """Run a job, and answer the calls that stand for checks."""
-        wanted = [(call.name, (call.arguments or (0,))[0]) for call in job.calls]
+        wanted = [("", 0) if call.name == FIGURES else call.arguments or () for call in job.calls]
         own = [(name, at) for name, at in wanted if name in self._lives]
         has_hidden = self._sites is None or any(self.asked[name].hidden[at] for name, at in own)
 

@@ -186,7 +186,7 @@ def collect(
     answers = (*outcome.answers[: len(visible)], *(runs[-1].answers if later else ()))
     unmade = _unmade(prepared, outcome)
     endings = [outcome.ended] * len(visible) + [runs[-1].ended] * len(later)
-    results = tuple(map(partial(_found, unmade), answers, endings))
+    results = tuple(map(partial(_found, unmade), answers, (*visible, *later), endings))
     flags = dict.fromkeys(
         (
             *(f"sandbox: {note}" for outcome in runs for note in outcome.notes),
@@ -322,7 +322,12 @@ def _unmade(prepared: Prepared, outcome: sandbox.Outcome) -> dict[str, str]:
     }
 
 
-def _found(unmade: Mapping[str, str], answer: sandbox.Value | sandbox.Refusal, ended: str) -> Found:
+def _found(
+    unmade: Mapping[str, str],
+    answer: sandbox.Value | sandbox.Refusal,
+    call: sandbox.Call,
+    ended: str,
+) -> Found:
     """Return the value of a call, or the reason why there is no value. `unmade` is the result of
     `_unmade`, and `ended` is how the call's run has ended.
     """
@@ -330,7 +335,7 @@ def _found(unmade: Mapping[str, str], answer: sandbox.Value | sandbox.Refusal, e
         return Found(answer.value)
     if answer.reason == "not reached" and ended == "time" and "exited Python" not in answer.says:
         return Found(fault=OUT_OF_TIME.in_())
-    if answer.reason == "no name" and (fault := _lacking(unmade, answer)):
+    if answer.reason == "no name" and (fault := _lacking(unmade, answer, call)):
         return Found(fault=fault)
     if answer.reason == "no name" or "NotImplementedError" in answer.says:
         return Found(fault=UNANSWERED.in_())
@@ -339,9 +344,12 @@ def _found(unmade: Mapping[str, str], answer: sandbox.Value | sandbox.Refusal, e
     return Found(fault=Words(f"gave no value: {answer.says}", chinese).in_())
 
 
-def _lacking(unmade: Mapping[str, str], answer: sandbox.Refusal) -> str:
+def _lacking(unmade: Mapping[str, str], answer: sandbox.Refusal, call: sandbox.Call) -> str:
     """Return the fault of a call that lacks a name because a cell has failed, if that is so."""
     name = answer.says.rpartition(": ")[2]
+    if name == call.name and name in unmade:
+        english = f"does not exist, because the cell {unmade[name]} did not finish"
+        return Words(english, f"不存在，因为单元 {unmade[name]} 没有运行到底").in_()
     if cell := unmade.get(name):
         english = f"needs {name}, which does not exist, because the cell {cell} did not finish"
         return Words(english, f"需要 {name}，但它不存在，因为单元 {cell} 没有运行到底").in_()

@@ -387,7 +387,7 @@ def _copied(assignment: Assignment, found: Mapping[str, Found], seed: int) -> Ma
     excepted = mistakes.same_for_all(assignment)
     share: dict[str, float] = defaultdict(float)
     for cell in (cell for question in assignment.questions for cell in question.tests):
-        if cell.question in excepted:
+        if cell.question in excepted or not cell.points:
             continue
         asked = checks(assignment.splits[cell.grade_id], names)
         results = {

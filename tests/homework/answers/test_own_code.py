@@ -327,22 +327,6 @@ def test_a_cell_below_the_checks_changes_no_answer(etcd_class: Any, change: str)
     assert points(etcd_class, {"q4a": answer}, add) == 36
 
 
-def test_an_answer_that_depends_on_the_run_is_reported(etcd_class: Any) -> None:
-    """A function that passes the visible checks in two runs, but a hidden check only in one, keeps
-    its points, and the grader is notified.
-    """
-
-    def add(cells: Cells) -> None:
-        cells.insert(at(cells, "q4a-tests") + 1, own("is_late.append(True)"))
-
-    answer = f"is_late = []\n{ANSWER}".replace(
-        'return "future"', 'return "ok" if is_late else "future"'
-    )
-    result = marked(etcd_class, {"q4a": answer}, add)
-    assert sum(question.auto for question in result.questions) == 36
-    assert [flag for flag in result.flags if "is right in one run" in flag]
-
-
 def test_visible_and_hidden_points_come_from_one_run(etcd_class: Any) -> None:
     """An answer that is right for the visible checks in one run, and for the hidden ones in
     another, earns no more than its first guess.

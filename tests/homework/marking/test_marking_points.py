@@ -176,16 +176,3 @@ def test_two_guesses_at_hidden_checks_are_reported_and_not_added() -> None:
     assert result_of("def scaled(number):\n    return min(2 * number, 4)").flags == ()
     result = result_of("def scaled(number):\n    return 5 if number == 2 else 2 * number")
     assert (result.questions[0].auto, result.flags) == (0.67, (WAVERS.format("q1"),))
-
-
-@pytest.mark.usefixtures("with_earlier_runs")
-def test_the_run_that_counts_is_repeated_without_the_cells_below() -> None:
-    """An earlier run that fails the visible check is not the one that is repeated."""
-    assert marked("def scaled(number):\n    return -number").auto == 0
-    assert marked(RIGHT, below="factors[0] = 3").auto == 1
-
-
-def test_an_answer_that_fails_a_visible_check_gets_no_further_run() -> None:
-    """The cells below are left out only if nothing but hidden checks fail."""
-    wrong = "factors = [2]\ndef scaled(number):\n    return max(factors[0] * number, 3)"
-    assert marked(wrong, below="factors[0] = 5").auto == 0

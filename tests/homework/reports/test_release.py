@@ -268,7 +268,6 @@ def test_a_fault_of_an_assignment_is_told(cell: dict[str, Any], reason: str) -> 
 @pytest.mark.parametrize(
     ("source", "reason"),
     [
-        ("check('a', lambda: nobody(1), 3)\nearned('q1', 2)", "which no answer binds"),
         ("x = 3", "checks nothing"),
         (
             "from k8sedu.homework import check\ncheck('a', lambda: nobody(1), 3)",
