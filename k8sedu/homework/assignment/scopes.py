@@ -260,7 +260,7 @@ class _Walk:
         shared = self._shared(binds)
         answers = self._answers(reads, binds)
         trees = [visible_tree(source), parsed(source)]
-        older = _as_checks(source, answers) if older_asserts else []
+        older = _as_checks(source, answers - binds) if older_asserts else []
         trees = older or trees
         has_checks = (
             bool(older) or "check" in self._known or bool(IMPORTS_CHECKS.search(self._text))
@@ -269,6 +269,7 @@ class _Walk:
         patched = tuple(dict.fromkeys(_patched(lines, self._modules)))
         students = (reads - binds) & (owned | answers | self._tested)
         is_direct = calls and not patched and direct_names(trees[1]) == students
+        direct = students if is_direct and not students & self._tested else frozenset()
         trees = [
             rewritten(tree, shared=shared | owned, owned=owned, has_checks=has_checks)
             for tree in trees
@@ -284,7 +285,7 @@ class _Walk:
             whole=_compiled(trees[1], name),
             parts=(False,) * any(map(_may_test, shown)) + (True,) * is_hidden,
             steps=tuple(self._steps),
-            answers=tuple(sorted(answers)),
+            answers=tuple(sorted(direct or answers)),
             owned=owned,
             shared=shared,
             hiding=BUILTIN & owned,
@@ -299,7 +300,7 @@ class _Walk:
             loads_code=LOADS_CODE.search(source) is not None,
             varying=reads & self._varying - binds,
             drafts=(*self._above, *(_compiled(tree, name, optimize=1) for tree in trees)),
-            direct=students if is_direct and not students & self._tested else frozenset(),
+            direct=direct,
             has_older_asserts=bool(older),
             imported={one: text for one, text in self._imported.items() if one in reads - binds},
             data=(reads - binds) & self._data,
