@@ -140,6 +140,8 @@ def _pieces(assignment: Assignment, submitted: Notebook) -> Iterator[Piece]:
         count += cell.kind == "code" and bool(cell.source.strip())
         role = None if place is None else known.cells[place]
         is_untouched = place is not None and known.is_untouched(cell, place)
+        if role and role.is_picture and is_untouched:
+            continue  # it would fail, because the sandbox has no judges to draw with
         released = cell.source if place is None or is_untouched else known.texts[place]
         name = role.grade_id if role and role.solution else f"#{number}"
         if cell.kind != "code":

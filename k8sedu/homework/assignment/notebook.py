@@ -96,6 +96,8 @@ class Cell(NamedTuple):
     """
     group: str = ""
     """The cell's question, if its grade_id does not name it."""
+    is_picture: bool = False
+    """True if the cell only draws the situation of a question."""
 
     @property
     def is_trusted(self) -> bool:
@@ -280,6 +282,7 @@ def _cell(cell: object, where: str) -> Cell:
         locked=nbgrader.get("locked") is True,
         purpose=str(own.get("homework", "")),
         group=str(own.get("question", ""))[:100],
+        is_picture=bool(own.get("picture")),
     )
 
 
