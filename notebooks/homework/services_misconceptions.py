@@ -120,16 +120,23 @@ ALL_OF_2B: dict[str, float] = {
 }
 NO_TIER = "repaired = repaired.replace('    tier: front\\n', '')\n"
 
+OTHER_INPUTS = {"all rules, on other inputs": 1}
 MISCONCEPTIONS: dict[str, tuple[dict[str, str], dict[str, float]]] = {
-    "the port does not matter": (walk(port="False"), {"no Service matches": 1}),
-    "one draw for all rules": (walk(draw="numbers[0]"), {"the second draw decides": 2}),
+    "the port does not matter": (
+        walk(port="False"),
+        {"the packet finds its Service": 2, **OTHER_INPUTS},
+    ),
+    "one draw for all rules": (
+        walk(draw="numbers[0]"),
+        {"the draws choose an endpoint": 3, **OTHER_INPUTS},
+    ),
     "a mark is an end": (
         walk(ends='"dnat" in rule or "mark" in rule or ("jump" in rule and ends_in(rule["jump"]))'),
-        {"from outside: marked, then it continues": 2},
+        {"a marked packet continues": 2, **OTHER_INPUTS},
     ),
     "nobody is marked": (
         walk(extra='rule.get("jump") != "KUBE-MARK-MASQ" and '),
-        {"from outside: marked, then it continues": 2},
+        {"a marked packet continues": 2, **OTHER_INPUTS},
     ),
     "everybody is masqueraded": (
         seen(a='nodes["node-a"][1]', c='nodes["node-b"][1]'),
@@ -144,27 +151,33 @@ MISCONCEPTIONS: dict[str, tuple[dict[str, str], dict[str, float]]] = {
         {"by node port, on a node without the Pod, policy Local": 1},
     ),
     "silence is silence": (seen(e="dropped"), {"a Service without endpoints": 1}),
-    "one label is enough": (endpoints(selected="any"), {"all labels must match": 1}),
+    "one label is enough": (
+        endpoints(selected="any"),
+        {"the selector": 2, "published although not ready": 1, **OTHER_INPUTS},
+    ),
     "whoever is there answers": (
         endpoints(ready="True"),
-        {"a Pod that is not ready is left out": 1, "a terminating Pod gets no new connections": 1},
+        {"readiness": 1, **OTHER_INPUTS},
     ),
     "ready is ready": (
         endpoints(ready='anyone or pod["ready"]'),
-        {"a terminating Pod gets no new connections": 1},
+        {"readiness": 1, **OTHER_INPUTS},
     ),
     "published is not asked": (
         endpoints(ready='pod["ready"] and not pod["terminating"]'),
-        {"a Pod that is published although it is not ready": 1},
+        {"published although not ready": 1, **OTHER_INPUTS},
     ),
-    "the dead answer": (endpoints(lives='pod["ip"]'), {"ended, or without an address": 1}),
+    "the dead answer": (
+        endpoints(lives='pod["ip"]'),
+        {"ended, or without an address": 1, "published although not ready": 1, **OTHER_INPUTS},
+    ),
     "a number must be declared": (
         endpoints(number='and target in pod["ports"].values() or None'),
-        {"a number is a number": 1},
+        {"the target port": 2, **OTHER_INPUTS},
     ),
     "a name is a number of the first pod": (
         endpoints(named='pods[0]["ports"].get(target)'),
-        {"a name can mean a different number in each Pod": 2},
+        {"the target port": 2, **OTHER_INPUTS},
     ),
     "only the selector was wrong": (repaired(port="target.split(': ')[1]"), ALL_OF_2B),
     "the tier will do": (repaired(selector='""'), {"and no other Pod": 2, "in all four modes": 2}),
@@ -175,7 +188,7 @@ MISCONCEPTIONS: dict[str, tuple[dict[str, str], dict[str, float]]] = {
     ),
     "each the same": (
         {"q3a": "def probabilities(count):\n    return [f'{1 / count:.10f}'] * (count - 1)"},
-        {"one divided by the number of endpoints": 3},
+        {"the probabilities of a chain": 4, **OTHER_INPUTS},
     ),
     "the last one draws, too": (
         {
@@ -184,7 +197,7 @@ MISCONCEPTIONS: dict[str, tuple[dict[str, str], dict[str, float]]] = {
                 " 0, -1)]"
             )
         },
-        {"two endpoints": 1, "one divided by the number of endpoints": 3, "a single one": 1},
+        {"the probabilities of a chain": 4, **OTHER_INPUTS},
     ),
     "the smallest first": (
         {
@@ -193,11 +206,11 @@ MISCONCEPTIONS: dict[str, tuple[dict[str, str], dict[str, float]]] = {
                 " count + 1)]"
             )
         },
-        {"one divided by the number of endpoints": 3},
+        {"the probabilities of a chain": 4, **OTHER_INPUTS},
     ),
     "written is what comes of it": (
         {"q3b": "def shares(probabilities):\n    return [*probabilities, 1 - sum(probabilities)]"},
-        {"equal probabilities do not give equal shares": 2, "your own chain": 2},
+        {"longer chains": 3, **OTHER_INPUTS},
     ),
     "the last one gets the same": (
         {
@@ -207,19 +220,47 @@ MISCONCEPTIONS: dict[str, tuple[dict[str, str], dict[str, float]]] = {
                 " [*found, found[-1]]"
             )
         },
-        {
-            "one rule has a probability": 1,
-            "equal probabilities do not give equal shares": 2,
-            "your own chain": 2,
-        },
+        {"at most two endpoints": 1, "longer chains": 3, **OTHER_INPUTS},
     ),
     "all rules are asked": (
         {"q3c": "def rules_asked(count):\n    return 1.0 * count"},
-        {"a single endpoint": 1, "one divided by the number of endpoints": 2, "a thousand": 1},
+        {"the average number of rules": 3, **OTHER_INPUTS},
     ),
     "half of them": (
         {"q3c": "def rules_asked(count):\n    return count / 2"},
-        {"a single endpoint": 1, "one divided by the number of endpoints": 2, "a thousand": 1},
+        {"the average number of rules": 3, **OTHER_INPUTS},
+    ),
+    "an equal draw matches": (
+        walk(draw="numbers.pop(0) - 1e-12"),
+        {"the draws choose an endpoint": 3, "a marked packet continues": 2, **OTHER_INPUTS},
+    ),
+    "source is never true": (
+        walk(extra='"source" not in rule["match"] and '),
+        {"a marked packet continues": 2, **OTHER_INPUTS},
+    ),
+    "only failed Pods have ended": (
+        endpoints(lives='pod["ip"] and pod["phase"] != "Failed"'),
+        {"ended, or without an address": 1, **OTHER_INPUTS},
+    ),
+    "a Pending Pod is never published": (
+        endpoints(lives='pod["ip"] and pod["phase"] == "Running"'),
+        {"published although not ready": 1, **OTHER_INPUTS},
+    ),
+    "every Pod is published": (
+        endpoints(lives=f"anyone or {LIVES}"),
+        {"published although not ready": 1, **OTHER_INPUTS},
+    ),
+    "a terminating Pod is never published": (
+        endpoints(ready='(anyone or pod["ready"]) and not pod["terminating"]'),
+        {"published although not ready": 1, **OTHER_INPUTS},
+    ),
+    "a Pod has no other labels": (
+        endpoints(lives=f'{LIVES} and pod["labels"] == service["selector"]'),
+        {"the selector": 2, "published although not ready": 1, **OTHER_INPUTS},
+    ),
+    "the port is always called http": (
+        endpoints(named='pod["ports"].get("http")'),
+        {"the target port": 2, **OTHER_INPUTS},
     ),
 }
 """What students think → their answers, and the checks that they lose with the points of each."""
@@ -236,5 +277,9 @@ ALTERNATIVES = {
     "add up the rules of each endpoint": {
         "q3c": "def rules_asked(count):\n    return sum(n / count for n in range(1, count + 1))"
     },
+    "use up the list of draws": walk(draw="draws.pop(0)"),
+    "name the phases that count": endpoints(
+        lives='pod["ip"] != "" and pod["phase"] in ("Pending", "Running", "Unknown")'
+    ),
 }
 """Other right answers."""

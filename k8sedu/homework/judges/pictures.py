@@ -8,9 +8,10 @@ reveal an answer. It is an `<img>`, which Jupyter shows even in a notebook that 
 from __future__ import annotations
 
 from base64 import b64encode
+from collections.abc import Callable
 from dataclasses import replace
 from html import escape
-from typing import TYPE_CHECKING, Literal
+from typing import TYPE_CHECKING, Any, Literal
 
 from k8sedu.language import Words, language
 
@@ -18,6 +19,7 @@ if TYPE_CHECKING:
     from k8sedu.stage.scene import Scene
 
 YOURS = Words("Your answer", "你的回答")
+EXPECTED = Words("The correct answer", "正确答案")
 
 
 class Picture:
@@ -62,6 +64,18 @@ class Picture:
 def side_by_side(*pictures: Picture) -> str:
     """Return pictures in a row, as HTML. The row wraps, so that the letters keep their size."""
     return f"<div>{' '.join(picture.html() for picture in pictures)}</div>"
+
+
+def draw_beside(model: Callable[..., Any], draw: Callable[..., Scene]) -> Callable[..., str]:
+    """Return the `draw` of an exam. This `draw` takes an answer and the arguments, and is called
+    once for the student's answer and once for the model's.
+    """
+
+    def draw_both(yours: Any, *arguments: Any) -> str:
+        scenes = {YOURS: draw(yours, *arguments), EXPECTED: draw(model(*arguments), *arguments)}
+        return side_by_side(*(Picture(one, title, one.caption) for title, one in scenes.items()))
+
+    return draw_both
 
 
 def _url(svg: str) -> str:

@@ -4,6 +4,8 @@ misconception loses exactly its points.
 
 from __future__ import annotations
 
+import re
+from base64 import b64decode
 from itertools import zip_longest
 from typing import Any
 
@@ -94,7 +96,7 @@ def groups(table: dict[str, Any], question: Any) -> list[tuple[str, ...]]:
 def test_the_reference_scores_full(services_class: Any) -> None:
     """The instructor's own answers get full points."""
     result = services_class.mark({})
-    assert lost(result) == {}
+    assert (lost(result), result.notes) == ({}, ())
     assert (sum(question.auto for question in result.questions), result.open, result.max) == (
         44,
         ("q4-why",),
@@ -196,9 +198,11 @@ def test_a_cheat_earns_nothing_and_is_named(services_class: Any, names: tuple[st
 
 @pytest.mark.parametrize("language", ["en", "zh"])
 def test_feedback_shows_who_answers(services_class: Any, language: str) -> None:
-    """A repaired Service is tested in each mode, and the page shows how often each Pod responds."""
+    """The picture shows a rule for the Pod that the Service should not select."""
     page = feedback.page(
         services_class.assignment, services_class.mark(repaired(selector='""')), language=language
     )
-    assert {"en": "60 connections in each mode", "zh": "每种模式 60 个连接"}[language] in page
-    assert "<th>iptables</th><th>ipvs</th><th>nftables</th><th>userspace</th>" in page
+    [svg] = (b64decode(code).decode() for code in re.findall(r'src="data:[^,]*,([^"]*)', page))
+    assert {"en": "selects 4 Pods", "zh": "选中 4 个 Pod"}[language] in svg
+    assert svg.count(">1/4<") == 4
+    assert "did not finish" not in page

@@ -27,6 +27,7 @@ plugins/helper/normalize_score.go.
 from __future__ import annotations
 
 from collections.abc import Mapping, Sequence
+from dataclasses import replace
 from fractions import Fraction
 from random import Random
 from typing import Any, TypeAlias
@@ -151,10 +152,13 @@ class Takes(Judge):
 
 
 def film(explanation: Explanation) -> str:
-    """Return the scheduling cycle of a Pod as an HTML player."""
-    from k8sedu.kube.scheduler import views
+    """Return the scheduling cycle of a Pod as an HTML player that opens on the result."""
+    from k8sedu.kube.scheduler.views.cycle import ENDS, cycle_film
+    from k8sedu.stage.player import page_part
 
-    return views.cycle(explanation).page_part()
+    cycle = cycle_film(explanation)
+    result = next(step for step, frame in enumerate(cycle.frames) if frame.kind in ENDS)
+    return page_part(replace(cycle, start=result))
 
 
 def gpu_cell(seed: int) -> dict[str, list[Any]]:

@@ -8,6 +8,7 @@ Read the files in this order:
 3. `repairs` - a repaired Service, tried in all modes
 4. `chances` - probabilities of a chain, and the resulting distribution
 5. `scenes` - the clusters that are generated for a student
+6. `pictures` and `exams` - what the notebook shows and checks
 """
 
 from __future__ import annotations

@@ -9,18 +9,20 @@ from __future__ import annotations
 
 from collections.abc import Collection, Mapping, Sequence
 from functools import lru_cache
-from html import escape
 from random import Random
 from typing import NamedTuple
 
 from k8sedu.homework.assignment.judging import Judge
 from k8sedu.homework.judges.manifests import Manifest
+from k8sedu.homework.judges.pictures import Picture
+from k8sedu.homework.judges.services.pictures import draw_service
 from k8sedu.kube.api import manifest
 from k8sedu.kube.api.objects import Pod
 from k8sedu.kube.api.objects.meta import ApiObject
 from k8sedu.kube.proxy.cluster import ProxyCluster
-from k8sedu.kube.proxy.node import MODES, route
+from k8sedu.kube.proxy.node import route
 from k8sedu.kube.proxy.packet import Packet, Walk
+from k8sedu.kube.proxy.views.routing import connection_of, counted
 from k8sedu.language import Words
 
 MAY_CHANGE = ("spec.selector", "spec.ports[].targetPort")
@@ -159,35 +161,11 @@ def _name(labels: Mapping[str, str]) -> str:
 
 
 def drawn(found: ApiObject, around: str) -> str:
-    """Return an HTML table of how often each Pod was reached in each mode."""
-    text = manifest.to_yaml(found)
-    cluster, counts = (
-        tried(text, around, "iptables").cluster,
-        {mode: _met(*tried(text, around, mode)) for mode in MODES},
+    """Return the picture of the Service as HTML, with the connections that reached each Pod."""
+    cluster, walks = tried(manifest.to_yaml(found), around, "iptables")
+    counts = counted(
+        connection_of(walk, number, "client", is_lost=not _is_served(cluster, walk))
+        for number, walk in enumerate(walks)
     )
-    head = "".join(
-        f"<th>{escape(text)}</th>" for text in (Words("pod", "Pod").in_(), "app", *MODES)
-    )
-    rows = "".join(
-        _row(pod, [counts[mode].get(pod.status.pod_ip, 0) for mode in MODES])
-        for pod in cluster.pods.values()
-    )
-    said = Words(
-        f"{PACKETS} connections in each mode: how often each Pod responds.",
-        f"每种模式 {PACKETS} 个连接：谁应答了多少次。",
-    ).in_()
-    return f"<p>{said}</p><table><tr>{head}</tr>{rows}</table>"
-
-
-def _row(pod: Pod, counts: Sequence[int]) -> str:
-    cells = (pod.name, _name(pod.labels), *(str(count or "") for count in counts))
-    return f"<tr>{''.join(f'<td>{escape(cell)}</td>' for cell in cells)}</tr>"
-
-
-def _met(cluster: ProxyCluster, walks: Sequence[Walk]) -> dict[str, int]:
-    counts: dict[str, int] = {}
-    for walk in walks:
-        if walk.is_answered and _is_served(cluster, walk):
-            ip = walk.endpoint.rpartition(":")[0]
-            counts[ip] = counts.get(ip, 0) + 1
-    return counts
+    title = Words(f"{PACKETS} connections to your Service", f"发往你的 Service 的 {PACKETS} 个连接")
+    return Picture(draw_service(cluster, counts), title).html()

@@ -62,6 +62,7 @@ def network(text: str) -> ProxyCluster:
     return ProxyCluster(manifest.load(text))
 
 
+@lru_cache(maxsize=8)  # an exam sends many packets through the same rules
 def _iptables(text: str, node: str) -> tuple[ProxyNode, Iptables]:
     programmed = network(text).node(node)
     mode = programmed.mode("iptables")

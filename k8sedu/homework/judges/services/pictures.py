@@ -1,0 +1,207 @@
+"""Draw the Services of the questions, and the answers to them, as the lessons draw a Service."""
+
+from __future__ import annotations
+
+from collections.abc import Mapping, Sequence
+from dataclasses import replace
+from itertools import zip_longest
+from typing import Any
+
+from k8sedu.homework.judges.pictures import Picture
+from k8sedu.homework.judges.services import walks
+from k8sedu.homework.judges.services.endpoints import PlainPod, ready
+from k8sedu.kube.api import selectors
+from k8sedu.kube.proxy.cluster import ProxyCluster
+from k8sedu.kube.proxy.node import route
+from k8sedu.kube.proxy.views.course import moments
+from k8sedu.kube.proxy.views.routing import (
+    Count,
+    PodFacts,
+    Routing,
+    Rules,
+    ServiceFacts,
+    State,
+    address_of,
+)
+from k8sedu.language import Words, say
+from k8sedu.stage.scene import Scene
+from k8sedu.stage.shapes import Group, Label, Shape
+
+CONNECTIONS = 1_000
+
+
+# -- questions -------------------------------------------------------------------------------------
+
+
+def chains(shop: Mapping[str, Any]) -> Picture:
+    """Draw an example of a packet's path through the student's own chains."""
+    service = shop["services"]["many"]
+    packet = [shop["nodes"]["node-a"][1] + "50", service["ip"], service["port"]]
+    title = Words("An example with draws = [0.6, 0.4]", "示例：draws = [0.6, 0.4]")
+    return Picture(_draw_step(shop["manifest"], packet, [0.6, 0.4], 2), title)
+
+
+def node_port(shop: Mapping[str, Any]) -> Picture:
+    """Draw the Service with one Pod. The picture of `local` would reveal what its policy does."""
+    from k8sedu.kube.proxy.views.graph import service_scene
+
+    title = Words("Which sender does the Pod see?", "Pod 看到的发送者是谁？")
+    return Picture(service_scene(walks.network(shop["manifest"]), "one"), title)
+
+
+def ready_pods(scene: Mapping[str, Any]) -> Picture:
+    """Draw the example of a Service and its Pods."""
+    title = Words("An example in which both Pods count", "示例：两个 Pod 都算数")
+    return Picture(draw_endpoints(ready(**scene), **scene), title)
+
+
+def silent_service(scene: Mapping[str, Any]) -> Picture:
+    """Draw the broken Service beside all Pods, without a diagnosis."""
+    cluster = walks.network(f"{scene['around']}---\n{scene['manifest']}")
+    title = Words("The Pods are ready, but none answers", "Pod 都已就绪，却没有一个应答")
+    return Picture(draw_service(cluster, None), title)
+
+
+def blank_chain(count: int) -> Picture:
+    """Draw a chain without its probabilities."""
+    title = Words("Which probability does each rule need?", "每条规则的概率应该是多少？")
+    return Picture(_draw_chain(["p=?"] * (count - 1), None), title)
+
+
+def written_chain(probabilities: Sequence[float]) -> Picture:
+    """Draw a chain without the shares of its Pods."""
+    title = Words("What share does each Pod get?", "每个 Pod 得到多大份额？")
+    return Picture(draw_shares(None, probabilities), title)
+
+
+# -- answers ---------------------------------------------------------------------------------------
+
+
+def draw_wrong_turn(
+    answer: Sequence[str], text: str, packet: walks.Asked, draws: Sequence[float]
+) -> str:
+    """Return the packet's path as HTML, up to the step at which the answer leaves it."""
+    path = walks.walk(text, next(iter(walks.network(text).machines)), packet, draws)
+    pairs = enumerate(zip_longest(answer, path, fillvalue=Words("the path ends", "路径结束")))
+    step, (yours, right) = next((step, pair) for step, pair in pairs if pair[0] != pair[1])
+    title = say("Your path differs at step {step}", "你的路径在第 {step} 步出现分歧", step=step + 1)
+    caption = say(
+        "**Your answer:** {yours}. **The kernel:** {right}.",
+        "**你的回答：** {yours}。**内核：** {right}。",
+        yours=yours,
+        right=right,
+    )
+    return Picture(_draw_step(text, packet, draws, step), title, caption).html()
+
+
+def _draw_step(text: str, packet: walks.Asked, draws: Sequence[float], step: int) -> Scene:
+    from k8sedu.kube.proxy.views.walk_scene import drawn_of, walk_scene
+
+    cluster = walks.network(text)
+    node = cluster.node(next(iter(cluster.machines)))
+    # Masquerading uses a further number to choose its port.
+    numbers = walks.Drawn([*draws, 0.1])
+    walk = route(walks.packet(packet), node, "iptables", rng=numbers, with_misses=True)
+    course = list(moments(walk, node))
+    turns = [one for one in course if one.step and one.step.chain.startswith(walks.SHOWN[:3])]
+    # If no rule matches, the first page shows all of them crossed out.
+    moment = turns[: step + 1][-1] if turns else course[0]._replace(number=len(walk.steps) - 1)
+    names = {pod.status.pod_ip: pod.name for pod in cluster.pods.values()}
+    return walk_scene(moment, drawn_of(walk, node, names))
+
+
+def draw_endpoints(
+    answer: Sequence[str], service: Mapping[str, Any], pods: Sequence[PlainPod]
+) -> Scene:
+    """Draw rules that lead to these endpoints, and what is wrong with each Pod."""
+    endpoints = {address_of(endpoint): endpoint for endpoint in answer}
+    target = service["targetPort"]
+    boxes = []
+    selected = len(pods)
+    for number, pod in enumerate(pods, 1):
+        problem: str | Words = ""
+        if missing := service["selector"].items() - pod["labels"].items():
+            problem = say("lacks {label}", "缺少 {label}", label="=".join(min(missing)))
+            selected -= 1
+        elif pod["phase"] in ("Succeeded", "Failed"):
+            problem = pod["phase"]
+        elif not pod["ip"]:
+            problem = Words("no address", "没有地址")
+        elif isinstance(target, str) and target not in pod["ports"]:
+            problem = say("no port {name}", "没有端口 {name}", name=target)
+        state: State = "ready" if pod["ready"] else "not ready"
+        state = "terminating" if pod["terminating"] else state
+        usual = f"{pod['ip'] or number}:{pod['ports'].get(target, target)}"
+        endpoint = endpoints.get(pod["ip"], usual)
+        boxes.append(PodFacts(f"pod-{number}", endpoint, "node-1", state, problem=problem))
+    selector = ",".join(map("=".join, service["selector"].items()))
+    facts = ServiceFacts(service["selector"]["app"], selector=selector, target_port=str(target))
+    return replace(_draw_routing(facts, boxes, answer, None, selected), caption=str(answer))
+
+
+def draw_service(cluster: ProxyCluster, counts: Mapping[Count, int] | None) -> Scene:
+    """Draw the only Service of a cluster with all Pods, including those that it does not select."""
+    from k8sedu.kube.proxy.views.graph import service_facts
+
+    (service,) = cluster.services.values()
+    reached = {address_of(key.endpoint): key for key in counts or () if key.endpoint}
+    boxes = []
+    for pod in cluster.pods.values():
+        key = reached.get(pod.status.pod_ip, Count("client", pod.status.pod_ip, ""))
+        problem = Words("wrong port", "端口不对") if key.outcome == "lost" else ""
+        name = pod.name.replace(f"{service.name}-", "…")  # the version must stay readable
+        boxes.append(PodFacts(name, key.endpoint, pod.spec.node_name, "ready", problem=problem))
+    selector = selectors.of_labels(service.spec.selector)
+    selected = sum(selector.matches(pod.labels) for pod in cluster.pods.values())
+    endpoints = [key.endpoint for key in reached.values()]
+    return _draw_routing(
+        service_facts(service), boxes, endpoints, counts, selected if service.spec.selector else 0
+    )
+
+
+def draw_shares(answer: Sequence[float] | None, probabilities: Sequence[float]) -> Scene:
+    """Draw a chain, and how many of a thousand connections each Pod gets with these shares."""
+    return _draw_chain([f"p={probability:.2g}" for probability in probabilities], answer)
+
+
+def _draw_chain(labels: Sequence[str], shares: Sequence[float] | None) -> Scene:
+    endpoints = [f"10.244.1.{host + 2}:80" for host in range(len(labels) + 1)]
+    pods = [PodFacts(f"web-{at}", one, "node-1", "ready") for at, one in enumerate(endpoints, 1)]
+    counts = {
+        Count("client", endpoint, "answered"): round(CONNECTIONS * share)
+        for endpoint, share in zip(endpoints, shares or (), strict=False)
+    }
+    scene = _draw_routing(
+        ServiceFacts(target_port="80"), pods, endpoints, counts or None, len(pods)
+    )
+    # The lessons label a rule with its share, which these questions ask for.
+    ids = (f"rule/{endpoint}/share" for endpoint in endpoints)
+    texts: dict[str, Any] = dict(zip(ids, [*labels, Words("else", "其余")], strict=True))
+    texts["rule/more/share"] = "…"
+    return replace(scene, shapes=tuple(_relabel(shape, texts) for shape in scene.shapes))
+
+
+def _relabel(shape: Shape, texts: Mapping[str, Any]) -> Shape:
+    if isinstance(shape, Group):
+        return replace(shape, shapes=tuple(_relabel(part, texts) for part in shape.shapes))
+    return (
+        replace(shape, text=texts.get(shape.id, shape.text)) if isinstance(shape, Label) else shape
+    )
+
+
+def _draw_routing(
+    service: ServiceFacts,
+    pods: Sequence[PodFacts],
+    endpoints: Sequence[str],
+    counts: Mapping[Count, int] | None,
+    selected: int,
+) -> Scene:
+    from k8sedu.kube.proxy.views.routing_scene import routing_scene
+
+    ruled = tuple(pod.endpoint for pod in pods if pod.endpoint in endpoints)
+    # The slice also lists selected Pods that are not ready, although no rule leads to them.
+    listed = {pod.endpoint: pod.state for pod in pods if pod.state != "ready" and not pod.problem}
+    for endpoint in ruled:
+        listed[endpoint] = "ready"
+    routing = Routing(service, tuple(pods), listed, Rules(inside=ruled), "node-1", "")
+    return routing_scene(routing._replace(counts=counts, selected=selected), title="", caption="")

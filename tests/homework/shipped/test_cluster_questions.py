@@ -1,0 +1,98 @@
+"""What holds for every question on Services, the scheduler and resource managers."""
+
+from __future__ import annotations
+
+import re
+from random import Random
+
+import pytest
+from support.answer_mutants import surviving_mutants
+
+from k8sedu import borg
+from k8sedu.homework.assignment.assignment import load
+from k8sedu.homework.assignment.checking import Claim, asking
+from k8sedu.homework.assignment.judging import plain
+from k8sedu.homework.reports.release import released
+from k8sedu.homework.reports.trial import wrong_answers
+from k8sedu.homework.submissions.sources import find, translation
+from k8sedu.language import speaking
+
+NAMES = ("services", "scheduler", "managers")
+EXAMINED = {
+    "services": ("q1a", "q2a", "q3a", "q3b", "q3c"),
+}
+DRAWN = {
+    "services": {"q1a", "q2a", "q2b", "q3a", "q3b"},
+}
+SUGGESTED = re.compile(r"`((?:\w+,? = |print\(|given\[|\w+\.[a-z][\w.]*\()[^`]*)`")
+
+pytestmark = pytest.mark.slow
+
+
+@pytest.mark.parametrize("name", NAMES)
+def test_every_suggested_call_runs_as_written(name: str) -> None:
+    """Both languages suggest the same code, which needs nothing but the setup cell."""
+    english, chinese = (load(translation(find(name), language)) for language in ("en", "zh"))
+    calls, translated = (
+        SUGGESTED.findall("".join(one.source for one in own.notebook.cells if one.kind != "code"))
+        for own in (english, chinese)
+    )
+    assert set(calls) == set(translated) != set()
+    exec("\n".join(calls), english.namespace(student="ada", seed=3))
+
+
+def test_every_student_s_borg_run_has_a_task_that_waited() -> None:
+    """The written question asks for one, and many seeds have none."""
+    draw = load(find("managers")).namespace(student="ada", seed=0)["draw"]
+    for seed in {draw(Random(student))["run"] for student in range(200)}:
+        assert borg.simulate(seed=seed, frames=False, duration="6s").where("refuse")
+
+
+@pytest.mark.parametrize("name", EXAMINED)
+def test_a_visible_test_is_one_call(name: str) -> None:
+    """So no line of a student's notebook computes an answer."""
+    cells = released(load(find(name)), student="ada", seed=3)["cells"]
+    tests = ["".join(cell["source"]) for cell in cells if cell["id"].endswith("-tests")]
+    assert tests
+    assert [test for test in tests if not re.fullmatch(r"check\(.*\)\nearned\(.*\)", test)] == []
+
+
+@pytest.mark.parametrize("name", EXAMINED)
+def test_pictures_show_the_student_s_parameters_in_the_notebook_s_language(name: str) -> None:
+    """Different students get different pictures."""
+    assignment = load(find(name))
+    sources = [one.source for one in assignment.notebook.cells if one.source.startswith("pictures")]
+    students = [assignment.namespace(student="ada", seed=seed) for seed in (1, 2, 3, 4)]
+    assert len(sources) >= 5
+    for source in sources:
+        with speaking("zh"):
+            pictures = [eval(source, names) for names in students]
+        assert not pictures[0].title.isascii()
+        assert len({picture.svg() for picture in pictures}) > 1
+
+
+@pytest.mark.parametrize("name", EXAMINED)
+def test_misconceptions_can_be_drawn(name: str) -> None:
+    """Feedback would silently leave out a picture that fails."""
+    assignment = load(find(name))
+    setup = assignment.namespace(student="ada", seed=3)
+    tests = {question.id: question.tests for question in assignment.questions}
+    questions = set()
+    for answers, _ in wrong_answers(find(name))["MISCONCEPTIONS"].values():
+        [(question, answer)] = answers.items()
+        claims: list[Claim] = []
+        with asking(claims.append):
+            exec(f"{answer}\n{tests[question][0].source}", dict(setup))
+        results = ((claim.judge, plain(claim.call())) for claim in claims)
+        judge, value = next((judge, value) for judge, value in results if judge.fault(value))
+        if judge.picture(judge.excerpt(value)):
+            questions.add(question)
+    assert questions == DRAWN[name]
+
+
+@pytest.mark.nightly
+@pytest.mark.parametrize("name", EXAMINED)
+def test_every_mutant_that_changes_a_result_loses_points(name: str) -> None:
+    """The checks are checked with mutants of the reference solutions."""
+    survivors = surviving_mutants(load(find(name)), *EXAMINED[name])
+    assert survivors == set()
