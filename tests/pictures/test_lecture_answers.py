@@ -24,7 +24,7 @@ ANSWERS = {
         "An election raises the term": ("From term 1 to term 2, the revision never falls",),
         "can its history still be read": ("dinner = pizza", "tombstone"),
         "which values must stay": ("drink = tea", "hole"),
-        "Full nodes split": ("lunch = rice",),
+        "Full nodes split": ("dinner = soup",),
         "is an update lost": ("sets counter to 2",),
         "when are its keys deleted": ("expired", "7.1 s", "deleted in one revision"),
         "when does the lease expire": ("old deadline", "7.1 s", "11.3 s"),
