@@ -22,6 +22,7 @@ from k8sedu.protocol.sim.replayed import trace_of
 from k8sedu.protocol.system import System
 from k8sedu.protocol.views.tray import MENUS
 from k8sedu.stage.document import Button, Document
+from k8sedu.stage.excerpts import cut_film
 from k8sedu.stage.explore import Event, Explorer, opens, told
 from k8sedu.stage.history import UNDO, History, dropped
 from k8sedu.stage.player import Player
@@ -104,6 +105,12 @@ class Laboratory(Explorer):
             MoveError: a line is not a move, or the move is not possible.
         """
         self.show(self._after(self.step, lines))
+
+    def draw_slides(self, start_us: int, end_us: int) -> Document:
+        """Return a period of the run without the tray of moves, in its form for slides."""
+        run = replace(self.trace, parameters=self.trace.parameters.evolve(is_lab=False))
+        film = views.film(run, every_step=True)
+        return cut_film(film.lecture or film, start_ms=start_us / 1000, end_ms=end_us / 1000)
 
     def _react(self, event: Event) -> Document:
         if event.control == UNDO.id:

@@ -175,7 +175,9 @@ class Explorer(Player):
         """Return a period of the run for a deck. A lab overrides this method if its own film omits
         the version for slides, which would slow down every action.
         """
-        return cut_film(self.film, start_ms=start_us / 1000, end_ms=end_us / 1000)
+        return cut_film(
+            self.film.lecture or self.film, start_ms=start_us / 1000, end_ms=end_us / 1000
+        )
 
     def _play_period(self, view: str, start_us: int, end_us: int) -> Document:
         """Return a view of the run that opens just before an action at `start_us`."""

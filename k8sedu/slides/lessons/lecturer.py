@@ -29,6 +29,7 @@ from k8sedu.stage.explore import TOLD, Explorer
 from k8sedu.stage.player import Player
 from k8sedu.trace import Trace
 from k8sedu.web.contents import formulas
+from k8sedu.web.live.needed import assigned_names
 
 
 class Lecturer:
@@ -74,7 +75,7 @@ def _demonstrate(task: Task) -> None:
         _publish("task", text)
         terminal = _solve_in_lab(task, subject)
     else:
-        start = "\n\n".join(task.own_code)
+        start = "\n\n".join(each for each in task.own_code if subject in assigned_names(each))
         has_picture = _show_run(task, is_lab=True)
         _publish("task", text, code="" if has_picture else start)
         _solve(task)

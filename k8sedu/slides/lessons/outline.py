@@ -29,7 +29,7 @@ SHORT_LISTING = 6
 COLUMN = 45
 MOST_LINES = 17
 RUN_IT = re.compile(
-    r",? (?:and|then|and then) run (?:it|the cell|your version)(?: again)?|，(?:然后|再|并)运行(?:单元格|它|你的版本)?(?=[。*])"
+    r",? (?:and|then|and then) run (?:it|both cells|the cell|your version)(?: again)?|，(?:然后|再|并)运行(?:单元格|它|你的版本)?(?=[。*])"
 )
 
 
@@ -171,6 +171,8 @@ class _Outline:
         if situation and situation.marks.get("steps", 1) <= 2 and situation is self.lead[-1]:
             self.lead.pop()
         self.lead = [each for each in self.lead if not each.marks.get("is_lab")]
+        if part.kind == "question" and not (situation or self.lead or exhibits):
+            situation = self.backdrop  # the question continues from the last slide
         has_picture = situation is not None and situation.kind == "picture"
         room = LINE * (3 if has_picture else 5) - prose.width_of(prose.join(facts))
         before, exhibit = self._take_facts(room, has_room=not (situation or exhibits or part.code))
@@ -203,7 +205,8 @@ class _Outline:
             prose.join(prose.spoken_sentences(each)) for each in prose.split_blocks(body)[0]
         ]
         # A paragraph that introduces a term is no fact, unless the slide has room for everything.
-        while paragraphs and "**" in "".join(paragraphs) and (paragraphs[1:] or not has_room):
+        fits = has_room and prose.width_of("".join(paragraphs)) <= room - LINE
+        while not fits and "**" in "".join(paragraphs) and (paragraphs[1:] or not has_room):
             paragraphs.pop(0)
         facts = prose.take_first(paragraphs[::-1], room)[::-1]
         exhibit = exhibits.pop() if exhibits and has_room else ""

@@ -62,7 +62,7 @@ def read_parts(
     parts: list[Part] = []
     for cell in notebook.cells:
         blank = Part(kind="text", cell=cell.id)
-        is_skipped = cell.says("skip", *LEFT_OUT, *HIDDEN_OUTPUT) or cell.id in unsolved
+        is_skipped = cell.says("skip", *LEFT_OUT, *HIDDEN_OUTPUT)
         if section := sections.get(cell.id):
             blank = replace(blank, cues=section.cues.get(language, ()), picture=section.picture)
             blank = replace(blank, plays=f"animation={section.picture}" in section.options)
@@ -74,6 +74,12 @@ def read_parts(
         if cell.kind == "markdown":
             kind = "notes" if cell.says("notes") else "text"
             parts.append(replace(blank, kind=kind, text=cell.source))
+        elif cell.id in unsolved:  # an animation shows the problem, such as a counterexample
+            parts += [
+                each
+                for each in _read_outputs(blank, outputs.get(cell.id, ()))
+                if "steps" in each.marks
+            ]
         elif results := list(_read_outputs(blank, outputs.get(cell.id, ()))):
             parts += results
         elif parts and parts[-1].kind == "text" and _is_subject(cell):

@@ -20,7 +20,8 @@ from k8sedu.stage.svg import bare_still
 def show_player(player: Player) -> None:
     """Show an animation, or what has happened in a lab so far."""
     if isinstance(player, Explorer):
-        show_film(player.draw_slides(0, player.now_us or player.film.last_us), is_lab=True)
+        end_us = player.now_us if player.step else player.film.last_us
+        show_film(player.draw_slides(0, end_us), is_lab=True)
     else:
         show_film(_find_edited_slides(player) or _end_at_answer(player.film))
 
