@@ -89,6 +89,8 @@ RENAMED = {
     "k8sedu.course.homework.export": "k8sedu.homework.reports.export",
     "k8sedu.course.homework.exported": "k8sedu.homework.assignment.exported",
     "k8sedu.course.homework.feedback": "k8sedu.homework.reports.feedback",
+    "k8sedu.course.homework.feedback.DRAWING_S": "k8sedu.homework.assignment.judging.DRAWING_S",
+    "k8sedu.course.homework.feedback.DRAWN_MAX": "k8sedu.homework.assignment.judging.DRAWN_MAX",
     "k8sedu.course.homework.grade": "k8sedu.homework.marking.grade",
     "k8sedu.course.homework.gradebook": "k8sedu.homework.reports.gradebook",
     "k8sedu.course.homework.groups": "k8sedu.homework.marking.groups",

@@ -64,9 +64,11 @@ def numbers(lines):
 """
         },
         {
-            "every put is a revision": 2,
-            "a put of the same value is a change": 2,
-            "deleting nothing changes nothing": 2,
+            "puts of new values": 2,
+            "a put of the same value": 1,
+            "deleting a key, and creating it again": 2,
+            "deleting a key that does not exist": 2,
+            "all rules, on other inputs": 1,
         },
     ),
     "the same value is no change": (
@@ -87,7 +89,7 @@ def numbers(lines):
     return found
 """
         },
-        {"a put of the same value is a change": 2},
+        {"a put of the same value": 1, "all rules, on other inputs": 1},
     ),
     "every command is a revision": (
         {
@@ -105,7 +107,7 @@ def numbers(lines):
     return found
 """
         },
-        {"deleting nothing changes nothing": 2},
+        {"deleting a key that does not exist": 2, "all rules, on other inputs": 1},
     ),
     "a version goes on after a deletion": (
         {
@@ -124,14 +126,18 @@ def numbers(lines):
     return found
 """
         },
-        {"a key that is created again starts from scratch": 2},
+        {
+            "deleting a key, and creating it again": 2,
+            "deleting a key that does not exist": 2,
+            "all rules, on other inputs": 1,
+        },
     ),
     "a lock is put": (
         {"q2a": 'claim = f\'put {given["q2"]["lock"]} {given["q2"]["me"]}\''},
         {
-            "a free lock is yours": 2,
-            "a lock that somebody has stays as it is": 2,
-            "the answer shows the owner": 1,
+            "it writes when it may": 2,
+            "otherwise, it changes nothing": 2,
+            "otherwise, it returns the current value": 1,
         },
     ),
     "the value says whether it is free": (
@@ -142,9 +148,9 @@ def numbers(lines):
             )
         },
         {
-            "a free lock is yours": 2,
-            "a lock that somebody has stays as it is": 2,
-            "the answer shows the owner": 1,
+            "it writes when it may": 2,
+            "otherwise, it changes nothing": 2,
+            "otherwise, it returns the current value": 1,
         },
     ),
     "nobody needs to know whose it is": (
@@ -154,7 +160,7 @@ def numbers(lines):
                 ' {q["me"]}\''
             )
         },
-        {"the answer shows the owner": 1},
+        {"otherwise, it returns the current value": 1},
     ),
     "comparing the value is enough": (
         {
@@ -163,7 +169,7 @@ def numbers(lines):
                 ' {key} {value} else get {key}"'
             )
         },
-        {"it does not overwrite a change": 2, "it returns the current value": 1},
+        {"otherwise, it changes nothing": 2, "otherwise, it returns the current value": 1},
     ),
     "the version is the revision": (
         {
@@ -173,9 +179,9 @@ def numbers(lines):
             )
         },
         {
-            "it writes if nobody has changed the key": 2,
-            "it does not overwrite a change": 2,
-            "it returns the current value": 1,
+            "it writes when it may": 2,
+            "otherwise, it changes nothing": 2,
+            "otherwise, it returns the current value": 1,
         },
     ),
     "keys outlive their lease": (
@@ -186,21 +192,37 @@ def numbers(lines):
             )
         },
         {
-            "the keys of a lease are deleted with it": 2,
-            "a put with another lease moves the key": 1,
+            "a lease expires with its keys": 2,
+            "keep_alive restarts the countdown": 2,
+            "a put moves or detaches a key": 2,
             "revoke ends a lease at once": 1,
+            "all rules, on other inputs": 1,
         },
     ),
-    "keep_alive does nothing": (leases(KEEP="pass"), {"keep_alive starts the time again": 2}),
+    "keep_alive does nothing": (
+        leases(KEEP="pass"),
+        {"keep_alive restarts the countdown": 2, "all rules, on other inputs": 1},
+    ),
     "a key stays on its first lease": (
         leases(PUT="tied.setdefault(w[0], w[3] if len(w) > 2 else None)"),
-        {"a put without a lease detaches the key": 2, "a put with another lease moves the key": 1},
+        {
+            "a put moves or detaches a key": 2,
+            "revoke ends a lease at once": 1,
+            "all rules, on other inputs": 1,
+        },
     ),
     "a put without a lease keeps the lease": (
         leases(PUT="tied[w[0]] = w[3] if len(w) > 2 else tied.get(w[0])"),
-        {"a put without a lease detaches the key": 2},
+        {
+            "a put moves or detaches a key": 2,
+            "revoke ends a lease at once": 1,
+            "all rules, on other inputs": 1,
+        },
     ),
-    "a revoked lease runs out": (leases(REVOKE="pass"), {"revoke ends a lease at once": 1}),
+    "a revoked lease runs out": (
+        leases(REVOKE="pass"),
+        {"revoke ends a lease at once": 1, "all rules, on other inputs": 1},
+    ),
     "the compaction's own revision is gone": (
         {
             "q4a": (
@@ -208,11 +230,11 @@ def numbers(lines):
                 ' "ok"'
             )
         },
-        {"at the compaction's own revision": 1},
+        {"reads near the compacted revision": 1, "all rules, on other inputs": 1},
     ),
     "the future is empty": (
         {"q4a": 'def answer(c, k, w):\n    return "compacted" if w < k else "ok"'},
-        {"not written yet": 1},
+        {"reads near the current revision": 1, "all rules, on other inputs": 1},
     ),
     "compaction deletes all that is old": (
         {
@@ -220,7 +242,11 @@ def numbers(lines):
                 "def left(changes, compacted):\n    return [r for r, _ in changes if r > compacted]"
             )
         },
-        {"the newest value before it stays, older ones are deleted": 2},
+        {
+            "a key that was never deleted": 2,
+            "a key with tombstones": 2,
+            "all rules, on other inputs": 1,
+        },
     ),
     "a deletion is remembered": (
         {
@@ -229,14 +255,29 @@ def left(changes, compacted):
     return [r for r, _ in changes if r <= compacted][-1:] + [r for r, _ in changes if r > compacted]
 """
         },
-        {"a deletion does not have to be stored": 2},
+        {"a key with tombstones": 2, "all rules, on other inputs": 1},
     ),
     "nothing is ever forgotten": (
         {"q4b": "def left(changes, compacted):\n    return [r for r, _ in changes]"},
         {
-            "the newest value before it stays, older ones are deleted": 2,
-            "a deletion does not have to be stored": 2,
+            "a key that was never deleted": 2,
+            "a key with tombstones": 2,
+            "all rules, on other inputs": 1,
         },
+    ),
+    "keep_alive adds to the deadline": (
+        leases(KEEP="ends[w[0]] = ends.get(w[0], 0) + ttl[w[0]]"),
+        {
+            "keep_alive restarts the countdown": 2,
+            "revoke ends a lease at once": 1,
+            "all rules, on other inputs": 1,
+        },
+    ),
+    "a deletion is no change": (
+        {
+            "q2b": 'def update(key, seen, value):\n    return f"txn if mod {key} > {seen} then get {key} else put {key} {value}"'
+        },
+        {"otherwise, it changes nothing": 2, "otherwise, it returns the current value": 1},
     ),
     "watch from where the list ended": (
         {"q5": 'watch_from = given["q5"]["listed_at"]'},
@@ -256,7 +297,7 @@ ALTERNATIVES = {
     "ask whether the key has changed": {
         "q2b": (
             "def update(key, seen, value):\n"
-            '    return f"txn if mod {key} > {seen} then get {key} else put {key} {value}"'
+            '    return f"txn if mod {key} != {seen} then get {key} else put {key} {value}"'
         )
     },
     "remove the keys of ended leases after each command": leases(),

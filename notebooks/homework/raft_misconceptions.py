@@ -20,7 +20,7 @@ def legal(logs):
     return [ok(log) for log in logs]
 """
         },
-        {"a term can have no entry": 1},
+        {"skipped terms and empty logs": 1, "all rules, on other inputs": 1},
     ),
     "indexes are not looked at": (
         {
@@ -30,8 +30,9 @@ def legal(logs):
             )
         },
         {
-            "no index may be missing": 1,
-            "an empty log is possible, a log without its first entry is not": 1,
+            "the indexes of a log": 1,
+            "skipped terms and empty logs": 1,
+            "all rules, on other inputs": 1,
         },
     ),
     "an empty log is no log": (
@@ -42,7 +43,7 @@ def legal(logs):
             for log in logs]
 """
         },
-        {"an empty log is possible, a log without its first entry is not": 1},
+        {"skipped terms and empty logs": 1},
     ),
     "terms may fall": (
         {
@@ -51,15 +52,19 @@ def legal(logs):
                 " for log in logs]"
             )
         },
-        {"terms never decrease along a log": 1},
+        {
+            "the order of terms": 1,
+            "skipped terms and empty logs": 1,
+            "all rules, on other inputs": 1,
+        },
     ),
     "everything is legal": (
         {"q1": "def legal(logs):\n    return [True] * len(logs)"},
         {
-            "no index may be missing": 1,
-            "a term can have no entry": 1,
-            "terms never decrease along a log": 1,
-            "an empty log is possible, a log without its first entry is not": 1,
+            "the indexes of a log": 1,
+            "the order of terms": 1,
+            "skipped terms and empty logs": 1,
+            "all rules, on other inputs": 1,
         },
     ),
     "a majority is enough": (
@@ -74,7 +79,7 @@ def safe_to_apply(logs):
         safe += 1
 """
         },
-        {"an old entry on a majority can still be overwritten": 3},
+        {"an old entry on a majority": 2, "all rules, on other inputs": 1},
     ),
     "only what everybody has is safe": (
         {
@@ -89,9 +94,9 @@ def safe_to_apply(logs):
 """
         },
         {
-            "an entry on only one server is not safe": 1,
-            "a majority holds an entry of the newest term": 2,
-            "an old entry on a majority can still be overwritten": 3,
+            "logs that differ only in length": 1,
+            "a log that is long, but old": 2,
+            "all rules, on other inputs": 1,
         },
     ),
     "the longer log is more up to date": (
@@ -107,7 +112,7 @@ def safe_to_apply(logs):
     return safe
 """
         },
-        {"a majority holds an entry of the newest term": 2},
+        {"a log that is long, but old": 2, "all rules, on other inputs": 1},
     ),
     "a follower is never longer": (
         {
@@ -121,7 +126,7 @@ def possible(leader, followers):
     return [fits(f) for f in followers]
 """
         },
-        {"a follower may be longer than the new leader": 1},
+        {"entries that the leader lacks": 1, "all rules, on other inputs": 1},
     ),
     "a follower holds nothing that the leader lacks": (
         {
@@ -130,10 +135,7 @@ def possible(leader, followers):
                 " followers]"
             )
         },
-        {
-            "a follower may have entries that no other server has": 1,
-            "a follower may be longer than the new leader": 1,
-        },
+        {"entries that the leader lacks": 1, "all rules, on other inputs": 1},
     ),
     "log matching is about equal indexes only": (
         {
@@ -145,13 +147,14 @@ def possible(leader, followers):
     return [fits(f) for f in followers]
 """
         },
-        {"a term begins at only one index": 1},
+        {"a term that begins at two indexes": 1, "all rules, on other inputs": 1},
     ),
     "no log matching at all": (
         {"q3": "def possible(leader, followers):\n    return [f == sorted(f) for f in followers]"},
         {
             "same index and term, but different entries before": 1,
-            "a term begins at only one index": 1,
+            "a term that begins at two indexes": 1,
+            "all rules, on other inputs": 1,
         },
     ),
     "a log that goes astray stays astray": (
@@ -284,7 +287,12 @@ late_commit = "\\n".join(lines)
     ),
     "a majority of all servers": (
         {"q8": "def wins(votes, old, new):\n    return len(set(votes)) > len({*old, *new}) / 2"},
-        {"most servers, but not most of the old ones": 2},
+        {
+            "two separate groups": 1,
+            "groups of an even size": 1,
+            "servers in both groups": 1,
+            "all rules, on other inputs": 1,
+        },
     ),
     "half is enough": (
         {
@@ -293,7 +301,7 @@ late_commit = "\\n".join(lines)
                 " len(g) for g in (old, new))"
             )
         },
-        {"half of four is not a majority": 1},
+        {"groups of an even size": 1, "all rules, on other inputs": 1},
     ),
     "a server of both groups has one vote": (
         {
@@ -303,7 +311,7 @@ def wins(votes, old, new):
     return sum(x in votes for x in old) > len(old) / 2 and sum(x in votes for x in rest) > len(new) / 2
 """
         },
-        {"a server of both groups counts in both": 1},
+        {"servers in both groups": 1, "all rules, on other inputs": 1},
     ),
 }
 """What students think → their answers, and the checks that they lose with the points of each."""

@@ -19,6 +19,7 @@ named invariants.
 - `controllers`: controllers that a search tries to break
 - `workloads`: the arithmetic of a rollout, and clusters in which repairs and strategies are tried
 
+`etcd_questions` and `raft_questions` have the checks of those two assignments.
 `examiner` compares a function with a model on generated inputs, and `pictures` draws questions and
 answers.
 

@@ -15,7 +15,8 @@ Left out: clusters. A store's responses do not depend on the number of members.
 from __future__ import annotations
 
 import re
-from collections.abc import Callable, Iterable, Mapping
+from collections.abc import Callable, Iterable, Mapping, Sequence
+from dataclasses import replace
 from functools import lru_cache
 from typing import Any, Literal, NamedTuple
 
@@ -36,7 +37,7 @@ from k8sedu.etcd.api import (
 from k8sedu.etcd.commands import parse
 from k8sedu.etcd.errors import EtcdError
 from k8sedu.etcd.etcdserver.server import Server
-from k8sedu.homework.assignment.judging import Judge, shown, told
+from k8sedu.homework.assignment.judging import Judge, all_of, shown, told
 from k8sedu.homework.judges.lines import text_of
 from k8sedu.language import Words
 
@@ -154,7 +155,10 @@ class Commands(Judge):
         )
         lines = (line.strip() for line in (*self.before, *text_of(value).split("\n"), *self.after))
         run = etcd.run_commands([line for line in lines if line and not WAIT.fullmatch(line)])
-        return etcd.views.play(run, view).page_part()
+        from k8sedu.stage.player import page_part  # slow to load, and only feedback needs it
+
+        film = etcd.views.play(run, view).film
+        return page_part(replace(film, start=len(film.frames) - 1))
 
     def _of(self, value: Any) -> Story | Words:
         text = text_of(value)
@@ -280,6 +284,24 @@ def learns(key: str, value: str, *, before: Iterable[str] = ()) -> Judge:
     return Commands(question, before=before)
 
 
+def acts_like(command: str, *, before: tuple[str, ...], compares_reads: bool = False) -> Judge:
+    """Return a judge that checks whether the answer changes the store as this command does, and
+    with `compares_reads`, whether it returns what the command returns.
+    """
+    right = _story(command, before, ())
+    assert isinstance(right, Story)
+
+    def question(story: Story) -> str:
+        values: dict[str, str | None] = {kv.key.decode(): None for kv in story.kvs()}
+        values |= {kv.key.decode(): kv.value.decode() for kv in right.kvs()}
+        judges = [holds(values, before=before, revision=right.server.store.revision)]
+        reads = _told(right.steps[-1].response) if compares_reads else ()
+        judges += [learns(kv.key.decode(), kv.value.decode(), before=before) for kv in reads]
+        return all_of(*judges).fault(story.steps[-1].line)
+
+    return Commands(question, before=before)
+
+
 def _told(response: Any) -> tuple[KeyValue, ...]:
     if isinstance(response, TxnResponse):
         return tuple(kv for inner in response.responses for kv in _told(inner))
@@ -323,3 +345,32 @@ def keys_after(lines: Iterable[str]) -> list[str]:
     ['b']
     """
     return [kv.key.decode() for kv in carry_out(lines).kvs()]
+
+
+def revisions_after(lines: Iterable[str], key: str) -> list[int]:
+    """Return the revisions of a key that the model's store still has after commands."""
+    records = carry_out(lines).server.store.changes(1)
+    return [at.main for at, record in records if record.kv.key == key.encode()]
+
+
+def compaction_commands(changes: Sequence[Sequence[Any]], compacted: int) -> list[str]:
+    """Return commands that change the key `a` at these revisions, and then compact the store.
+
+    >>> compaction_commands([[2, "x"], [4, None]], 3)
+    ['put a x', 'put b 3', 'delete a', 'compact 3']
+    """
+    own = {at: "delete a" if value is None else f"put a {value}" for at, value in changes}
+    writes = (own.get(at, f"put b {at}") for at in range(2, max([compacted, *own]) + 1))
+    return [*writes, f"compact {compacted}"]
+
+
+def read_commands(current: int, compacted: int, wanted: int) -> list[str]:
+    """Return commands that bring a store to a revision, compact it, and read from it."""
+    changes = [(at, at) for at in range(2, current + 1)]
+    return [*compaction_commands(changes, compacted), f"get a at {wanted}"]
+
+
+def read_result(lines: Iterable[str]) -> str:
+    """Return how the read in the last line ends: "ok", "compacted" or "future"."""
+    refusal = carry_out(lines).steps[-1].refusal
+    return next((word for word in ("compacted", "future") if word in refusal), "ok")

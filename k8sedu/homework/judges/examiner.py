@@ -87,6 +87,7 @@ class Exam:
         draw: takes the student's value and then the arguments, and returns HTML.
         shrink: takes arguments, and yields slightly smaller ones.
         count: the number of inputs to generate for each rule, before they are shrunk.
+        present: converts arguments to the form that the student's function gets, if that differs.
     """
 
     model: Callable[..., Any]
@@ -94,6 +95,7 @@ class Exam:
     draw: Callable[..., str] | None = None
     shrink: Callable[..., Iterator[Arguments]] = without_one_item
     count: int = 16
+    present: Callable[..., Arguments] = lambda *arguments: arguments
     _examiners: dict[str, Examiner] = field(default_factory=dict, init=False, repr=False)
     _cases: dict[str, Case | None] = field(default_factory=dict, init=False, repr=False)
 
@@ -180,7 +182,7 @@ class Examiner(Judge):
     def __init__(self, exam: Exam, cases: Sequence[Case]) -> None:
         self.exam = exam
         self.cases = cases
-        self.batch = Batch([case.arguments for case in cases])
+        self.batch = Batch([exam.present(*case.arguments) for case in cases])
         self._judges = [judge_of(case.expected) for case in cases]
         self._accepted = ""
         """The last right answer as JSON. Most of a class returns the very same values."""
@@ -237,7 +239,8 @@ class Examiner(Judge):
         return self._judges[index].fault(value)
 
     def _named_arguments(self, index: int) -> tuple[tuple[str, str], ...]:
-        call = inspect.signature(self.exam.model).bind(*self.cases[index].arguments)
+        arguments = self.exam.present(*self.cases[index].arguments)
+        call = inspect.signature(self.exam.model).bind(*arguments)
         return tuple((name, repr(value)) for name, value in call.arguments.items())
 
     def _inline_arguments(self, index: int) -> str:

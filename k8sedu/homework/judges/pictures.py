@@ -8,11 +8,12 @@ reveal an answer. It is an `<img>`, which Jupyter shows even in a notebook that 
 from __future__ import annotations
 
 from base64 import b64encode
-from collections.abc import Callable
+from collections.abc import Callable, Mapping, Sequence
 from dataclasses import replace
 from html import escape
 from typing import TYPE_CHECKING, Any, Literal
 
+from k8sedu.homework.assignment.judging import shown
 from k8sedu.language import Words, language
 
 if TYPE_CHECKING:
@@ -20,6 +21,11 @@ if TYPE_CHECKING:
 
 YOURS = Words("Your answer", "你的回答")
 EXPECTED = Words("The correct answer", "正确答案")
+LEFT = 104.0
+"""The room for the label of a row."""
+WIDTH = 400.0
+"""The width of a small scene. Two of them fit side by side on a feedback page."""
+BOXES_MAX = 8
 
 
 class Picture:
@@ -76,6 +82,60 @@ def draw_beside(model: Callable[..., Any], draw: Callable[..., Scene]) -> Callab
         return side_by_side(*(Picture(one, title, one.caption) for title, one in scenes.items()))
 
     return draw_both
+
+
+def with_answers(scene: Scene, yours: Any, right: Any, model: str) -> Scene:
+    """Add two rows below a scene: the items of the student's answer, and those of the model's.
+    Items that the other row lacks are marked.
+    """
+    own = _item_texts(yours)
+    expected = _item_texts(right)
+    rows = {
+        YOURS: [
+            (text, "grey") if text in expected else (f"✗ {text}", "vermillion") for text in own
+        ],
+        Words(model, model): [
+            (text, "grey") if text in own else (f"✓ {text}", "green") for text in expected
+        ],
+    }
+    return box_rows(rows, below=scene)
+
+
+def box_rows(
+    rows: Mapping[Words, Sequence[tuple[str, str]]], *, below: Scene | None = None
+) -> Scene:
+    """Draw labeled rows of boxes, each box with its text and color, optionally below a scene."""
+    from k8sedu.stage.scene import Scene
+    from k8sedu.stage.shapes import Label, Rect
+    from k8sedu.stage.text_metrics import widest
+    from k8sedu.stage.text_styles import bold_right, muted_text
+
+    scene = below or Scene(shapes=(), width=WIDTH, height=0)
+    shapes = list(scene.shapes)
+    width = scene.width
+    y = scene.height + 24
+    for label, boxes in rows.items():
+        shapes.append(bold_right(f"row/{label.en}", LEFT - 12, y, label, size=14))
+        if not boxes:
+            shapes.append(muted_text(f"row/{label.en}/none", LEFT, y, Words("none", "无")))
+        x = LEFT
+        for number, (text, color) in enumerate(boxes):
+            name = f"row/{label.en}/{number}"
+            wide = widest(text, 14) + 20
+            shapes.append(Rect(name, x, y - 14, wide, 28, r=6, fill=f"tint:{color}", stroke=color))
+            shapes.append(Label(f"{name}/text", x + wide / 2, y, text, size=14))
+            x += wide + 6
+        width = max(width, x)
+        y += 38
+    return replace(scene, shapes=tuple(shapes), width=width, height=y - 16)
+
+
+def _item_texts(value: Any) -> list[str]:
+    if isinstance(value, dict):
+        texts = [f"{shown(key)}: {shown(value[key])}" for key in sorted(value)]
+    else:
+        texts = [shown(item) for item in (value if isinstance(value, list) else [value])]
+    return texts if len(texts) <= BOXES_MAX else [*texts[:BOXES_MAX], "…"]
 
 
 def _url(svg: str) -> str:

@@ -17,6 +17,7 @@ checks with weights.
 from __future__ import annotations
 
 from collections.abc import Callable, Sequence
+from dataclasses import replace
 from functools import lru_cache
 from itertools import zip_longest
 from typing import Any, NamedTuple
@@ -36,7 +37,7 @@ from k8sedu.homework.judges.raft_elections import (
 from k8sedu.homework.judges.remembered import remembered
 from k8sedu.language import Words
 from k8sedu.raft.algorithm.rules import Rules
-from k8sedu.raft.counterexamples.schedule_trace import retell
+from k8sedu.raft.counterexamples.schedule_trace import STEP_US, retell
 from k8sedu.raft.drivers.group import Group
 from k8sedu.raft.drivers.schedule import Action, parse_schedule
 from k8sedu.raft.safety.invariants import known_names
@@ -46,6 +47,7 @@ __all__ = [
     "acts",
     "breaks",
     "commits_after_losing",
+    "deposes",
     "diverges",
     "elects",
     "heals",
@@ -135,9 +137,16 @@ class Schedule(Judge):
     """Checks one property of a schedule's run; with `has_steps`, a property of its steps."""
 
     def __init__(
-        self, table: Table, question: Callable[[Played], str], *, has_steps: bool = True
+        self,
+        table: Table,
+        question: Callable[[Played], str],
+        *,
+        has_steps: bool = True,
+        crashes: str = "",
     ) -> None:
         self.table, self.question, self.has_steps = table, question, has_steps
+        self.crashes = crashes
+        """The only server that may crash; empty if all may."""
 
     def fault(self, value: Any) -> str:
         """Run the schedule, then check the property."""
@@ -155,20 +164,29 @@ class Schedule(Judge):
         )
 
     def picture(self, value: Any) -> str:
-        """Return the run as a film."""
+        """Return the run as a film that opens at the first wrong action, or else at its end."""
         text = text_of(value)
         played = play(text, self.table) if type(text) is str else None
-        return film(played.trace) if isinstance(played, Played) and played.actions else ""
+        if not isinstance(played, Played) or not played.actions:
+            return ""
+        for step in played.trace.where("crash"):
+            if self.crashes not in ("", step.actor):
+                return film(played.trace, step.time_us)
+        pairs = zip_longest(played.actions, played.trace.parameters.schedule)
+        skipped = (at for at, (action, done) in enumerate(pairs) if str(action) != done)
+        return film(played.trace, next(skipped) * STEP_US if played.idle.en else None)
 
 
-def film(trace: Trace) -> str:
-    """Return a run as an HTML player. It has no short version, which would skip actions that the
-    student has written.
+def film(trace: Trace, at_us: int | None = None) -> str:
+    """Return a run as an HTML player that opens at this time, by default at the end. It has no
+    short version, which would skip actions that the student has written.
     """
     from k8sedu.stage.player import page_part  # slow to load, and only feedback needs it
 
+    document = raft.views.film(trace, has_short=False)
+    start = document.step_at(document.last_us if at_us is None else at_us)
     # A class has over a thousand of these; level 4 takes half the time, for a tenth more bytes.
-    return page_part(raft.views.film(trace, has_short=False), compression=4)
+    return page_part(replace(document, start=start), compression=4)
 
 
 def acts(
@@ -194,7 +212,7 @@ def acts(
         )
         return played.idle.in_() or (too_many if count > lines_max else "")
 
-    return Schedule(Table(size, _names(without)), question, has_steps=False)
+    return Schedule(Table(size, _names(without)), question, has_steps=False, crashes=crashes)
 
 
 def writes(command: str, *, size: int) -> Judge:
@@ -347,6 +365,19 @@ def two_leaders(old: str, new: str, *, size: int) -> Judge:
     return Schedule(Table(size), question)
 
 
+def deposes(old: str, new: str, *, size: int) -> Judge:
+    """Return a judge that checks whether `new` leads a higher term while `old` still leads."""
+
+    def question(played: Played) -> str:
+        both = (step for step in played.trace if _leads(step, old) and _leads(step, new))
+        if any(_server(step, old).term < _server(step, new).term for step in both):
+            return ""
+        english = f"never lets {new} lead a higher term while {old} still leads"
+        return told(english, f"从未让 {new} 在 {old} 仍是领导者时领导更高的任期")
+
+    return Schedule(Table(size), question)
+
+
 def _server(step: Step, name: str) -> Any:
     return step.frame.nodes[name] if step.frame is not None else None
 
@@ -390,16 +421,44 @@ class Timers(Judge):
                 f"is {shown(value)}, expected [shortest, longest] in {wanted}",
                 f"是 {shown(value)}，{chinese}",
             )
-        return self.question(list(elections(self.size, self.delay_ms, (value[0], value[1]))))
+        runs = list(elections(self.size, self.delay_ms, (value[0], value[1])))
+        fault = self.question(runs)
+        return fault and fault + self._advice(runs, shortest_ms=value[0]).in_()
+
+    def _advice(self, runs: list[Elections], *, shortest_ms: int) -> Words:
+        """Say what to change: recovery is slow with both too short and too long timeouts."""
+        if shortest_ms < ELECTION_DELAYS * self.delay_ms[1]:
+            return Words(
+                "; the timeouts are too short: they expire before an election can finish",
+                "；超时太短，选举还没完成就又超时了",
+            )
+        failed = [run for run in runs if self.question([run] * RUNS)]
+        if (
+            all(run.terms == run.leaders for run in failed)
+            or shortest_ms > PATIENT_DELAYS * self.delay_ms[1]
+        ):
+            return Words("; the timeouts are too long", "；超时太长")
+        return Words(
+            "; servers time out together and split the vote, so widen the range",
+            "；多台服务器同时超时，选票被瓜分，请加大范围",
+        )
 
     def picture(self, value: Any) -> str:
-        """Return the first run as a film."""
+        """Return the first run that fails the check as a film, or else the first run."""
         if not are_timeouts(value, _timeout_ms_max(self.delay_ms)):
             return ""
-        return _first_film(self.size, self.delay_ms, (value[0], value[1]))
+        timeouts_ms = value[0], value[1]
+        runs = zip(RUN_SEEDS, elections(self.size, self.delay_ms, timeouts_ms), strict=True)
+        failed = [seed for seed, run in runs if self.question([run] * RUNS)]
+        seeds = failed if self.fault(value) else RUN_SEEDS
+        return _election_film(self.size, self.delay_ms, timeouts_ms, seeds[0])
 
 
 TIMEOUT_MS_MIN, TIMEOUT_MS_MAX, RATIO_MAX = 10, 20_000, 20
+ELECTION_DELAYS = 3
+"""An election takes three messages: the request, the vote, and the first heartbeat."""
+PATIENT_DELAYS = 15
+"""A shortest timeout of more message delays than this is too long, whatever else goes wrong."""
 RUNS = len(RUN_SEEDS)
 CRASH_AFTER_MS = float(CRASH_AFTER_TICKS)
 """Time from the first election to the crash, on a network on which a tick takes a millisecond."""
@@ -411,8 +470,15 @@ def _timeout_ms_max(delay_ms: tuple[float, float]) -> int:
 
 
 @remembered(str)
-def _first_film(size: int, delay_ms: tuple[float, float], timeouts_ms: tuple[int, int]) -> str:
-    return film(first_run(size, delay_ms, timeouts_ms))
+def _election_film(
+    size: int, delay_ms: tuple[float, float], timeouts_ms: tuple[int, int], seed: int
+) -> str:
+    """Open a run where its first wasted term ends, or else at the last election."""
+    run = first_run(size, delay_ms, timeouts_ms, seed)
+    elected = run.where("become_leader")
+    led = {0, *(step.detail.term for step in elected)}
+    retries = (step for step in run.where("become_candidate") if step.detail.term - 1 not in led)
+    return film(run, next(retries, elected[-1] if elected else run[-1]).time_us)
 
 
 def are_timeouts(value: Any, most_ms: int = TIMEOUT_MS_MAX) -> bool:

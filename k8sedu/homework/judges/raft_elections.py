@@ -74,12 +74,14 @@ def elections(
     )
 
 
-def first_run(size: int, delay_ms: tuple[float, float], timeouts_ms: tuple[int, int]) -> Trace:
-    """Return the first of these runs, with its frames, in the time of this network."""
+def first_run(
+    size: int, delay_ms: tuple[float, float], timeouts_ms: tuple[int, int], seed: int = RUN_SEEDS[0]
+) -> Trace:
+    """Return one of these runs, by default the first, with frames, in the time of this network."""
     timing = _timing(size, delay_ms, timeouts_ms)
-    first = _run(timing, RUN_SEEDS[0], None).where("become_leader")
+    first = _run(timing, seed, None).where("become_leader")
     fate = (first[0].actor, _crash_tick(first[0])) if first else None
-    return _run(timing, RUN_SEEDS[0], fate, tick_ms=tick_length(delay_ms), frames=True)
+    return _run(timing, seed, fate, tick_ms=tick_length(delay_ms), frames=True)
 
 
 @lru_cache(maxsize=64)

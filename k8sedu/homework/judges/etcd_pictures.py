@@ -1,0 +1,137 @@
+"""The pictures of the etcd assignment: the lessons' two trees, transaction card and lease lanes.
+
+The views are imported inside the functions: they load slowly, and grading draws nothing.
+"""
+
+from __future__ import annotations
+
+from collections.abc import Mapping, Sequence
+from functools import lru_cache
+from typing import TYPE_CHECKING, Any
+
+from k8sedu import etcd
+from k8sedu.etcd.commands import parse
+from k8sedu.homework.judges import etcd as model
+from k8sedu.homework.judges.pictures import Picture, with_answers
+from k8sedu.language import Words, say
+
+if TYPE_CHECKING:
+    from k8sedu.stage.scene import Scene
+    from k8sedu.trace import Trace
+
+START_MS = 980
+"""When the commands of a lease picture start: just before a tick at which etcd looks for expired
+leases, so that keys disappear at their deadline, as the question says.
+"""
+LEASE_START = Words("The commands start at 1 s: {}", "命令从 1 秒处开始：{}")
+
+
+def picture(given: Mapping[str, Any], question: str) -> Picture:
+    """Draw the situation with which a question opens: q1, q2, q3, q4 or q5."""
+    a, b, c = given["keys"]
+    own = given.get(question, {})
+    if question == "q3":
+        lease = own["lease"]
+        lines = [f"grant {lease} {own['ttl']}", f"put {a} 1 lease {lease}", "wait 2000"]
+        lines += [f"grant {own['other']} 5", f"put {b} 1 lease {own['other']}", "wait 3000"]
+        return _lease_picture(lines, Words("Two leases are counting down", "两个租约正在倒计时"))
+    if question == "q1":
+        lines = [f"put {a} 1", f"put {b} 1", f"put {c} 1", f"put {a} 2"]
+        title = say("What are the three numbers of {k}?", "{k} 的三个数字是多少？", k=a)
+    elif question == "q2":
+        lines = [f"put {b} 1", f"put {own['lock']} {own['other']}"]
+        title = say(
+            "{me} wants the lock, but {other} may have been faster",
+            "{me} 想要这把锁，但 {other} 可能抢先了一步",
+            me=own["me"],
+            other=own["other"],
+        )
+    elif question == "q4":
+        lines = [f"put {a} 1", f"delete {a}", f"put {b} 1", f"put {a} 2", f"put {b} 2"]
+        lines += [f"put {a} 3", f"put {a} 4"]
+        title = say(
+            "Which records does compact {r} keep?", "compact {r} 会保留哪些记录？", r=own["compact"]
+        )
+    else:
+        puts = (f"put /pods/{'abc'[number % 3]} {number}" for number in range(1, own["listed_at"]))
+        title = say(
+            "The controller lists all Pods at revision {r}",
+            "控制器在版本号 {r} 列出所有 Pod",
+            r=own["listed_at"],
+        )
+        return Picture(_trees(*puts, "get /pods/ prefix"), title)
+    return Picture(_trees(*lines), title, "; ".join(lines))
+
+
+def draw_numbers(yours: Any, lines: Sequence[str]) -> str:
+    """Draw the store, opened at the first key whose numbers are wrong."""
+    right = model.numbers_after(lines)
+    wrong = (key for key in right if not isinstance(yours, dict) or yours.get(key) != right[key])
+    scene = with_answers(_trees(*lines, f"get {next(wrong, 'a')}"), yours, right, "etcd")
+    return Picture(scene, Words("The store at the end", "最后的存储"), "; ".join(lines)).html()
+
+
+def draw_read(yours: Any, current: int, compacted: int, wanted: int) -> str:
+    """Draw a read from a compacted store."""
+    lines = model.read_commands(current, compacted, wanted)
+    scene = with_answers(_trees(*lines), yours, model.read_result(lines), "etcd")
+    return Picture(scene, say("A read at revision {r}", "在版本号 {r} 处读取", r=wanted)).html()
+
+
+def draw_compaction(yours: Any, changes: Sequence[Sequence[Any]], compacted: int) -> str:
+    """Draw a key's revisions before a compaction, above those that are left."""
+    lines = model.compaction_commands(changes, compacted)
+    before = _trees(*lines[:-1], f"get a at {compacted}")
+    title = say(
+        "Which revisions of a does compact {r} keep?",
+        "compact {r} 会保留 a 的哪些版本号？",
+        r=compacted,
+    )
+    return Picture(
+        with_answers(before, yours, model.revisions_after(lines, "a"), "etcd"), title
+    ).html()
+
+
+def draw_transaction(lines: Sequence[str], fault: str) -> str:
+    """Draw the transaction in the last line, with the values that its conditions saw."""
+    store = model.carry_out(lines[:-1]).server.store
+    card = etcd.views.txn_card(etcd.txn_account(store, parse(lines[-1])))
+    return Picture(card, Words("Your transaction", "你的事务"), fault).html()
+
+
+def draw_leases(yours: Any, lines: Sequence[str]) -> str:
+    """Draw the countdowns of the leases, above the keys that exist at the end."""
+    lanes = _lease_picture(lines, Words("Which keys exist at the end?", "最后还有哪些键？"))
+    lanes.scene = with_answers(lanes.scene, yours, model.keys_after(lines), "etcd")
+    return lanes.html()
+
+
+def simulate_leases(lines: Sequence[str]) -> Trace:
+    """Run commands and waits on a single member."""
+    now_ms = START_MS
+    script = []
+    for line in lines:
+        if wait := model.WAIT.fullmatch(line):
+            now_ms += int(wait[1])
+        else:
+            script.append(f"at {now_ms} {line}")
+    # A run that ends exactly at a deadline includes the tick that follows it.
+    end_ms = now_ms if (now_ms - START_MS) % 500 else now_ms + 60
+    return etcd.simulate(
+        script, size=1, duration_ms=end_ms, election_timeout_ms=300, delay_ms=0.1, check=False
+    )
+
+
+def _lease_picture(lines: Sequence[str], title: Words) -> Picture:
+    from k8sedu.etcd.views.lease.film import whole_scene
+
+    run = simulate_leases(lines)
+    caption = LEASE_START.in_().format("; ".join(lines))
+    return Picture(whole_scene(run), title, caption, time_us=run.duration_us)
+
+
+@lru_cache(maxsize=256)  # many students share a situation
+def _trees(*lines: str) -> Scene:
+    frame = etcd.run_commands(lines)[-1].frame
+    assert frame is not None
+    return etcd.views.two_trees(frame)

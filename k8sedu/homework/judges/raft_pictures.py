@@ -1,0 +1,203 @@
+"""The pictures of the Raft assignment: logs as in the paper's figures, and the lessons' cluster.
+
+The views are imported inside the functions: they load slowly, and grading draws nothing.
+"""
+
+from __future__ import annotations
+
+from collections.abc import Mapping, Sequence
+from functools import lru_cache
+from math import inf
+from typing import TYPE_CHECKING, Any
+
+from k8sedu import raft
+from k8sedu.homework.assignment.judging import shown, told
+from k8sedu.homework.judges.lines import text_of
+from k8sedu.homework.judges.pictures import (
+    LEFT,
+    WIDTH,
+    Picture,
+    box_rows,
+    side_by_side,
+    with_answers,
+)
+from k8sedu.homework.judges.raft import Table
+from k8sedu.language import Words, joined, say
+from k8sedu.raft.counterexamples.schedule_trace import retell
+
+if TYPE_CHECKING:
+    from k8sedu.stage.document import Frame
+    from k8sedu.stage.player import Player
+    from k8sedu.stage.scene import Scene
+
+Logs = Mapping[str, Sequence[int]]
+
+CAN_EXIST = Words("Which logs can exist?", "哪些日志可能存在？")
+FOLLOWERS = Words("Which followers are possible?", "哪些跟随者是可能的？")
+TERMS = Words("Each box shows the term of an entry.", "方框内是条目的任期。")
+NUMBERED = Words(
+    "Each box shows the term of an entry, above its index.", "方框内上面是条目的任期，下面是索引。"
+)
+
+
+def watch(schedule: str | list[str], *, size: int = 3, without: str = "") -> Player:
+    """Play a schedule, optionally with one of Raft's rules turned off."""
+    table = Table(size, (without,) if without else ())
+    return raft.views.play(retell(text_of(schedule), table.group), has_short=False)
+
+
+def picture(given: Mapping[str, Any], question: str) -> Picture:
+    """Draw the situation with which a question opens: q1 to q8, or q3b."""
+    a, b, c = range(given["term"], given["term"] + 3)
+    own = given.get(question, {})
+    if question == "q1":
+        logs = [[[1, a], [2, b], [3, a]], [[1, a], [2, a], [3, c]], [[1, a], [2, b], [4, b]]]
+        return Picture(_numbered_logs(logs), CAN_EXIST, NUMBERED)
+    if question == "q2":
+        group = {"n1": [a, a, b, b], "n2": [a, a, b], "n3": [a, a, b], "n4": [a], "n5": [a, a, c]}
+        return Picture(_logs(group), Words("Which entries are safe?", "哪些条目是安全的？"), TERMS)
+    if question == "q3":
+        followers = [[a], [a, a, b, b, b], [a, b, c], [a, c]]
+        return Picture(_followers([a, a, c, c], followers), FOLLOWERS, TERMS)
+    if question == "q3b":
+        group = {"n1": [2], "n2": [2], "n3": [2], own["straggler"]: [1, 1]}
+        title = say(
+            "How can {n} get here, and back?",
+            "{n} 怎样走到这一步，又怎样恢复？",
+            n=own["straggler"],
+        )
+        return Picture(_logs(group), title, TERMS)
+    if question == "q4":
+        title = Words(
+            "next_index should be 4. What if it is 2, or 6?",
+            "next_index 应为 4。变成 2 或 6 会怎样？",
+        )
+        return Picture(_followers([a, a, b, b, c, c], [[a, a, b]]), title, TERMS)
+    if question == "q8":
+        title = Words("Whose votes elect a leader?", "哪些选票能选出领导者？")
+        return Picture(_groups((), own["old"], own["new"]), title)
+    return _cluster_picture(own, question)
+
+
+def _cluster_picture(own: Mapping[str, Any], question: str) -> Picture:
+    if question == "q5":
+        frame = _old_timeouts(own["size"], *own["delay_ms"])
+        title = say(
+            "The old timeouts, with delays of {a} to {b} ms",
+            "延迟为 {a} 到 {b} 毫秒时，沿用原来的超时",
+            a=own["delay_ms"][0],
+            b=own["delay_ms"][1],
+        )
+    elif question == "q6":
+        name = own["forgetful"]
+        frame = _after_election(own["size"], "n2" if name == "n1" else "n1", f"crash {name}")
+        title = say(
+            "{n} has crashed. What must it remember?", "{n} 崩溃了。它必须记住什么？", n=name
+        )
+    else:
+        frame = _after_election(own["size"], own["old"], "")
+        title = say(
+            "{old} leads and has written an entry; {new} will be elected next",
+            "{old} 是领导者，已写下一个条目；接下来 {new} 将当选",
+            old=own["old"],
+            new=own["new"],
+        )
+    return Picture(frame.scene, title, time_us=frame.time_us)
+
+
+@lru_cache(maxsize=8)  # a class has only a few different clusters
+def _old_timeouts(size: int, shortest_ms: int, longest_ms: int) -> Frame:
+    run = raft.simulate(size=size, seed=1, delay_ms=(shortest_ms, longest_ms), duration_ms=900)
+    return raft.views.film(run, has_short=False).frames[-1]
+
+
+@lru_cache(maxsize=8)
+def _after_election(size: int, leader: str, last_action: str) -> Frame:
+    lines = [f"timeout {leader}"]
+    voters = [name for name in Table(size).group().names if name != leader]
+    lines += [f"deliver request_vote {leader}->{voter}" for voter in voters]
+    lines += [f"deliver request_vote_reply {voter}->{leader}" for voter in voters[: size // 2]]
+    run = retell("\n".join([*lines, last_action]), Table(size).group)
+    return raft.views.film(run, has_short=False).frames[-1]
+
+
+def draw_legal(yours: Any, right: list[bool], logs: Sequence[Sequence[Sequence[int]]]) -> str:
+    """Draw single logs, above both verdicts on them."""
+    return Picture(
+        with_answers(_numbered_logs(logs), [yours], [right], "Raft"), CAN_EXIST, NUMBERED
+    ).html()
+
+
+def draw_possible(
+    yours: Any, right: list[bool], leader: Sequence[int], followers: Sequence[Sequence[int]]
+) -> str:
+    """Draw the logs of a leader and its followers, above both verdicts on them."""
+    scene = with_answers(_followers(leader, followers), [yours], [right], "Raft")
+    return Picture(scene, FOLLOWERS, TERMS).html()
+
+
+def draw_safe(yours: Any, right: int, logs: Logs) -> str:
+    """Draw the logs twice: with the indexes that the student calls safe, and with the safe ones."""
+    dashed = Words("The entries after this index are dashed.", "这个索引之后的条目画成虚线。")
+    winners = say(
+        "{n} can win the next election.",
+        "{n} 能赢得下一次选举。",
+        n=joined(raft.Situation(logs).electable),
+    )
+    title = say("Your answer: {i}", "你的回答：{i}", i=shown(yours))
+    return side_by_side(
+        Picture(_logs(logs, safe=yours if type(yours) is int else 0), title, dashed),
+        Picture(_logs(logs, safe=right), say("Raft: {i}", "Raft：{i}", i=right), winners),
+    )
+
+
+def draw_votes(
+    yours: Any, right: object, votes: Sequence[str], old: Sequence[str], new: Sequence[str]
+) -> str:
+    """Draw the votes of both groups, above both verdicts."""
+    title = Words("Do these votes (✓) elect a leader?", "这些选票（✓）能选出领导者吗？")
+    return Picture(with_answers(_groups(votes, old, new), [yours], [right], "Raft"), title).html()
+
+
+def _groups(votes: Sequence[str], old: Sequence[str], new: Sequence[str]) -> Scene:
+    groups = {Words("old servers", "旧成员"): old, Words("new servers", "新成员"): new}
+    return box_rows(
+        {
+            label: [
+                (f"{name} ✓", "green") if name in votes else (name, "grey")
+                for name in sorted(names)
+            ]
+            for label, names in groups.items()
+        }
+    )
+
+
+def _followers(leader: Sequence[int], followers: Sequence[Sequence[int]]) -> Scene:
+    logs = {told(f"follower {at}", f"跟随者 {at}"): log for at, log in enumerate(followers, 1)}
+    return _logs({told("leader", "领导者"): leader, **logs})
+
+
+def _numbered_logs(logs: Sequence[Sequence[Sequence[int]]]) -> Scene:
+    terms = {
+        told(f"log {at}", f"日志 {at}"): [term for _, term in log] for at, log in enumerate(logs, 1)
+    }
+    return _logs(terms, indexes=[[index for index, _ in log] for log in logs])
+
+
+def _logs(logs: Logs, *, safe: float = inf, indexes: Sequence[Sequence[int]] = ()) -> Scene:
+    """Draw a row for each log. Unlike `situation_figure`, this accepts logs that cannot exist."""
+    from k8sedu.raft.views.paper_figures.log_pictures import Block
+    from k8sedu.stage.scene import Scene
+    from k8sedu.stage.text_styles import bold_right, muted_text
+
+    block = Block("log", LEFT, 4, 34, 42) if indexes else Block("log", LEFT, 24, 34)
+    shapes = [] if indexes else list(block.indices(max(map(len, logs.values())), size=13))
+    for row, (name, log) in enumerate(logs.items()):
+        middle = block.corner(row, 1)[1] + block.high / 2
+        shapes.append(bold_right(f"name/{row}", LEFT - 12, middle, name, size=14))
+        if not log:
+            shapes.append(muted_text(f"log/{row}/empty", LEFT, middle, Words("empty", "空")))
+        for place, term in enumerate(log, 1):
+            index = f"#{indexes[row][place - 1]}" if indexes else ""
+            shapes += block.box(row, place, term, is_doomed=place > safe, command=index)
+    return Scene(shapes=tuple(shapes), width=WIDTH, height=block.corner(len(logs), 1)[1])

@@ -1,0 +1,438 @@
+"""The checks of the Raft assignment. The model examines the functions on generated logs and votes,
+and runs the schedules and timeouts.
+
+>>> SAFE.model({"n1": [1, 2], "n2": [1, 2], "n3": [1, 3]})
+1
+"""
+
+from __future__ import annotations
+
+from collections.abc import Callable, Iterator, Mapping, Sequence
+from dataclasses import replace
+from functools import cache, partial, reduce
+from itertools import accumulate
+from math import ceil
+from operator import eq
+from random import Random
+from typing import Any
+
+from k8sedu.homework.assignment.checking import Criterion, Text
+from k8sedu.homework.assignment.judging import JudgeError, all_of, letter
+from k8sedu.homework.judges import raft, raft_pictures
+from k8sedu.homework.judges.examiner import Arguments, Exam, Rule, without_one_item
+from k8sedu.homework.judges.raft_pictures import Logs, picture, watch
+from k8sedu.raft.algorithm.quorum import VoteResult, joint_vote_result, majority
+from k8sedu.raft.situations.given import (
+    Given,
+    ImpossibleLogsError,
+    checked,
+    on_a_majority,
+    recency,
+    shared,
+)
+from k8sedu.raft.situations.outlook import fates
+
+__all__ = ["LEGAL", "POSSIBLE", "SAFE", "WINS", "picture", "watch"]
+
+
+# -- logs that can exist ---------------------------------------------------------------------------
+
+
+def _terms(random: Random, count: int, first: int = 1) -> list[int]:
+    return sorted(random.choices(range(first, first + 4), k=count))
+
+
+def _can_coexist(*logs: Sequence[int]) -> bool:
+    """Return whether a group can have these logs, if its other servers vote for anyone."""
+    try:
+        checked([Given(f"n{at}", tuple(log)) for at, log in enumerate([*logs, (), (), ()])])
+    except ImpossibleLogsError:
+        return False
+    return True
+
+
+def _numbered_logs(random: Random, *, flaws: Sequence[str], stride: int = 1) -> Arguments:
+    """Return a legal log and one with flaws, in any order."""
+    logs = []
+    for own_flaws in random.sample([(), flaws], 2):
+        indexes = [1, 2, 3, 4]
+        terms = list(accumulate([random.randint(1, stride), *random.choices((0, stride), k=3)]))
+        if "terms" in own_flaws:
+            at = random.randrange(3)
+            before = terms[max(at - 1, 0)]
+            terms[at : at + 2] = before + 1, before
+        if "indexes" in own_flaws:
+            at = random.randrange(4)
+            shift = random.choice((-1, 1))
+            shifted = indexes[:at] + [index + shift for index in indexes[at:]]
+            indexes = random.choice((shifted, shifted, [1, 3, 2, 4], [1, 2, 2, 4]))
+        logs.append([list(entry) for entry in zip(indexes, terms, strict=True)])
+    return (logs,)
+
+
+def _smaller_logs(*arguments: Any) -> Iterator[Arguments]:
+    """Reduce the last argument to one of its logs, and then shorten that log."""
+    *others, logs = arguments
+    if logs[1:]:
+        yield from ((*others, [log]) for log in logs)
+    elif logs[0]:
+        yield (*others, [logs[0][:-1]])
+
+
+def _legal(logs: Sequence[Sequence[Sequence[int]]]) -> list[bool]:
+    return [
+        all(index == at for at, (index, _) in enumerate(log, 1))
+        and _can_coexist([term for _, term in log])
+        for log in logs
+    ]
+
+
+LEGAL = Exam(
+    _legal,
+    {
+        "indexes": Rule(
+            ("the indexes of a log", "日志的索引"),
+            partial(_numbered_logs, flaws=["indexes"]),
+            (
+                "a log starts at index 1 and grows by one entry at a time",
+                "日志从索引 1 开始，每次增加一个条目",
+            ),
+            applies=all,
+        ),
+        "terms": Rule(
+            ("the order of terms", "任期的顺序"),
+            partial(_numbered_logs, flaws=["terms"]),
+            (
+                "a leader appends entries of its own term, which is the highest it knows",
+                "领导者追加的条目属于它自己的任期，也就是它所知的最高任期",
+            ),
+            applies=all,
+        ),
+        "skipped": Rule(
+            ("skipped terms and empty logs", "跳过的任期和空日志"),
+            partial(_numbered_logs, flaws=["indexes", "terms"], stride=2),
+            (
+                "a term can end without an entry, and a new server has none",
+                "一个任期可以没有条目，新服务器也没有条目",
+            ),
+        ),
+    },
+    lambda yours, logs: raft_pictures.draw_legal(yours, _legal(logs), logs),
+    _smaller_logs,
+)
+
+
+def _kind(leader: Sequence[int], follower: Sequence[int]) -> str:
+    """Return the rule of `POSSIBLE` that decides on a follower."""
+    agreed = len(shared(tuple(leader), tuple(follower)))
+    if agreed == len(follower) or follower != sorted(follower):
+        return "alone"
+    if any(map(eq, leader[agreed:], follower[agreed:])):
+        return "matching"
+    return "start" if set(leader[agreed:]) & set(follower[agreed:]) else "extra"
+
+
+def _follower_rule(kind: str, label: Text, hint: Text) -> Rule:
+    def generate(random: Random) -> Arguments:
+        leader = _terms(random, random.randint(2, 4))
+        prefix = leader[: random.randint(0, len(leader))]
+        follower = prefix + _terms(random, random.randint(1, 3), max(prefix, default=1))
+        falling = [*prefix, 6, 5]
+        # The second follower has the opposite verdict, so that no constant answer passes.
+        pair = {"alone": [prefix, falling], "extra": [follower, falling]}
+        return leader, random.sample(pair.get(kind, [follower, prefix]), 2)
+
+    return Rule(
+        label,
+        generate,
+        hint,
+        applies=lambda leader, logs: kind in (_kind(leader, log) for log in logs),
+    )
+
+
+def _possible(leader: Sequence[int], followers: Sequence[Sequence[int]]) -> list[bool]:
+    return [_can_coexist(leader, follower) for follower in followers]
+
+
+POSSIBLE = Exam(
+    _possible,
+    {
+        "alone": _follower_rule(
+            "alone",
+            (
+                "followers that lag behind, and logs whose terms decrease",
+                "落后的跟随者，以及任期下降的日志",
+            ),
+            ("first ask whether the log can exist by itself", "先看这份日志本身能否存在"),
+        ),
+        "extra": _follower_rule(
+            "extra",
+            ("entries that the leader lacks", "领导者没有的条目"),
+            (
+                "an earlier leader may have crashed, and the new one did not need every vote",
+                "之前的领导者可能已经崩溃，而新领导者不需要所有选票",
+            ),
+        ),
+        "matching": _follower_rule(
+            "matching",
+            ("same index and term, but different entries before", "索引和任期相同，之前却不同"),
+            ("recall the Log Matching Property", "想想日志匹配性质"),
+        ),
+        "start": _follower_rule(
+            "start",
+            ("a term that begins at two indexes", "同一个任期从两个索引开始"),
+            (
+                "a term has one leader, which appends only to the end of its own log",
+                "一个任期只有一个领导者，它只在自己的日志末尾追加",
+            ),
+        ),
+    },
+    lambda yours, *logs: raft_pictures.draw_possible(yours, _possible(*logs), *logs),
+    _smaller_logs,
+    count=12,
+)
+
+
+# -- entries that are safe -------------------------------------------------------------------------
+
+
+def _group(random: Random, *, forks: bool = True) -> Arguments:
+    """Return logs that are prefixes of the logs of up to three leaders."""
+    base = [1] * random.randint(0, 2)
+    main = base + [2] * random.randint(1, 2) + [4]
+    branches = [main, main, main, [*base, 3, 3, 3], [*base, 1, 1, 1]] if forks else [main]
+    logs = random.choices(branches, k=random.choice((3, 5, 5)))
+    return (
+        {f"n{at}": log[: len(log) - random.choice((0, 0, 1, 1, 2))] for at, log in enumerate(logs, 1)},
+    )
+
+
+def _shorter_group(logs: Logs) -> Iterator[Arguments]:
+    """Remove one index from all logs."""
+    for at in range(max(map(len, logs.values()))):
+        yield ({name: [*log[:at], *log[at + 1 :]] for name, log in logs.items()},)
+
+
+def _servers(logs: Logs) -> list[Given]:
+    return [Given(name, tuple(log)) for name, log in logs.items()]
+
+
+def _kept_by_next_leader(logs: Logs, votes: int) -> int:
+    ranked = sorted((tuple(log) for log in logs.values()), key=recency)
+    return len(reduce(shared, ranked[votes - 1 :]))
+
+
+def _safe(logs: Logs) -> int:
+    safe = sum(fate.status in ("committed", "safe") for fate in fates(checked(_servers(logs))))
+    # Rarely, only a later leader can lose an entry. The question looks one election ahead.
+    if safe != _kept_by_next_leader(logs, majority(len(logs))):
+        raise JudgeError(f"{logs} needs several elections, expected logs that need one")
+    return safe
+
+
+def _is_figure_8(logs: Logs) -> bool:
+    return _kept_by_next_leader(logs, majority(len(logs))) < len(on_a_majority(_servers(logs)))
+
+
+def _has_long_stale_log(logs: Logs) -> bool:
+    ranked = sorted(logs.values(), key=recency)
+    return len(ranked[0]) >= len(ranked[-1]) and ranked[0] != ranked[-1] and not _is_figure_8(logs)
+
+
+SAFE = Exam(
+    _safe,
+    {
+        "lag": Rule(
+            ("logs that differ only in length", "只有长度不同的日志"),
+            partial(_group, forks=False),
+            ("which servers can get a majority of the votes?", "哪些服务器能得到多数选票？"),
+        ),
+        "stale": Rule(
+            ("a log that is long, but old", "很长但很旧的日志"),
+            _group,
+            (
+                "voters compare the last term first, then the length",
+                "投票者先比较最后的任期，再比较长度",
+            ),
+            2,
+            _has_long_stale_log,
+        ),
+        "figure 8": Rule(
+            ("an old entry on a majority", "多数派上的旧条目"),
+            _group,
+            (
+                "can a server without the entry still win (Figure 8)?",
+                "没有这个条目的服务器还能当选吗（图 8）？",
+            ),
+            2,
+            _is_figure_8,
+        ),
+    },
+    lambda yours, logs: raft_pictures.draw_safe(yours, _safe(logs), logs),
+    _shorter_group,
+)
+
+
+# -- joint consensus -------------------------------------------------------------------------------
+
+
+def _election(random: Random, *, sizes: Sequence[int], overlap: int = 0) -> Arguments:
+    names = [f"n{number}" for number in range(1, 11)]
+    old = names[: random.choice(sizes)]
+    new = names[len(old) - overlap :][: random.choice(sizes)]
+    return [name for name in dict.fromkeys(old + new) if random.random() < 0.7], old, new
+
+
+def _wins(
+    votes: Sequence[str],
+    old: Sequence[str],
+    new: Sequence[str],
+    quorum_of: Callable[[int], int] = majority,
+) -> bool:
+    return (
+        joint_vote_result(new, old, dict.fromkeys(votes, True), quorum_of=quorum_of)
+        is VoteResult.WON
+    )
+
+
+WINS = Exam(
+    _wins,
+    {
+        "separate": Rule(
+            ("two separate groups", "两个不相交的组"),
+            partial(_election, sizes=(3, 3, 5)),
+            ("count the votes of each group", "分别统计每一组的选票"),
+        ),
+        "even": Rule(
+            ("groups of an even size", "成员数为偶数的组"),
+            partial(_election, sizes=(2, 4)),
+            ("exactly half is not enough", "恰好一半是不够的"),
+        ),
+        "overlap": Rule(
+            ("servers in both groups", "同属两组的服务器"),
+            partial(_election, sizes=(3, 5), overlap=2),
+            ("such a server has a vote in each group", "这样的服务器在每一组都有一票"),
+        ),
+    },
+    lambda yours, *groups: raft_pictures.draw_votes(yours, _wins(*groups), *groups),
+    lambda votes, *groups: ((*fewer, *groups) for fewer in without_one_item(votes)),
+    count=10,
+)
+
+
+# -- schedules, letters and timeouts ---------------------------------------------------------------
+
+ALLOWED = ("every action is allowed and can happen", "每个动作都被允许且能够发生")
+
+
+def letter_checks(name: str) -> list[Criterion]:
+    """Return a check of the form of a multiple-choice answer."""
+    return [Criterion((f"{name} is a letter", f"{name} 是一个字母"), letter("ABCD"), weight=0)]
+
+
+def astray_checks(given: Mapping[str, Any]) -> list[Criterion]:
+    """Return the checks of a schedule in which a log diverges and is repaired."""
+    size = given["q3b"]["size"]
+    straggler = given["q3b"]["straggler"]
+    own = raft.writes(given["command"], size=size)
+    return [
+        Criterion(ALLOWED, raft.acts(size=size), weight=0),
+        Criterion(
+            ("its log diverges", "它的日志分叉"),
+            all_of(own, raft.diverges(straggler, size=size)),
+            ("let it lead while its entries do not arrive", "让它当领导者，但它的条目送不出去"),
+            2,
+        ),
+        Criterion(
+            ("its log becomes the same again", "它的日志恢复一致"),
+            all_of(own, raft.heals(straggler, size=size)),
+            (
+                "the last leader's entries must reach both followers",
+                "最后一任领导者的条目必须送达两个跟随者",
+            ),
+            3,
+        ),
+    ]
+
+
+LOSSES = {
+    "vote": (
+        "election_safety",
+        ("two leaders in one term", "一个任期两个领导者"),
+        ("let it vote twice in one term", "让它在一个任期投两次票"),
+    ),
+    "log": (
+        "leader_completeness",
+        ("a leader lacks a committed entry", "领导者缺少已提交的条目"),
+        ("commit first, then lose the log", "先提交，再丢失日志"),
+    ),
+}
+"""What a disk loses → the invariant to break, the label, and the hint."""
+
+
+def loss_checks(given: Mapping[str, Any], lost: str) -> list[Criterion]:
+    """Return the checks of a schedule in which a server loses its "vote" or its "log"."""
+    invariant, label, hint = LOSSES[lost]
+    group: dict[str, Any] = {"size": given["q6"]["size"], "without": f"{lost}_persistence"}
+    acts = raft.acts(**group, crashes=given["q6"]["forgetful"])
+    own = raft.writes(given["command"], size=group["size"])
+    return [
+        Criterion(ALLOWED, acts, weight=0),
+        Criterion(label, all_of(own, acts, raft.breaks(invariant, **group)), hint),
+    ]
+
+
+def late_commit_checks(given: Mapping[str, Any]) -> list[Criterion]:
+    """Return the checks of a schedule in which a deposed leader commits an entry."""
+    size = given["q7"]["size"]
+    leaders = given["q7"]["old"], given["q7"]["new"]
+    both = all_of(raft.writes(given["command"], size=size), raft.deposes(*leaders, size=size))
+    return [
+        Criterion(ALLOWED, raft.acts(size=size), weight=0),
+        Criterion(
+            ("both lead at the same time", "两者同时当领导者"),
+            both,
+            ("the old leader must not learn about the new term", "旧领导者不能得知新任期"),
+            3,
+        ),
+        Criterion(
+            ("the old leader commits late", "旧领导者迟到的提交"),
+            all_of(both, raft.commits_after_losing(*leaders, size=size)),
+            ("which messages can still be on their way?", "哪些消息可能还在路上？"),
+            4,
+        ),
+    ]
+
+
+def timeout_checks(given: Mapping[str, Any]) -> list[Criterion]:
+    """Return the checks of election timeouts. Their judges say what to change."""
+    wan: dict[str, Any] = {"size": given["q5"]["size"], "delay_ms": tuple(given["q5"]["delay_ms"])}
+    soon = raft.recovers(**wan, within_ms=20 * wan["delay_ms"][1])
+    return [
+        Criterion(("after a crash there is soon a new leader", "崩溃后很快有新领导者"), soon),
+        Criterion(
+            ("one leader per term", "每个任期一个领导者"),
+            all_of(soon, raft.one_leader_per_term(**wan)),
+            weight=2,
+        ),
+    ]
+
+
+# -- the rules of `homework vary` (Raft's pictures would contradict some) --------------------------
+
+LEGAL_NEWEST_FIRST = replace(LEGAL, present=lambda logs: ([log[::-1] for log in logs],))
+WINS_TWO_THIRDS = replace(
+    WINS, model=partial(_wins, quorum_of=lambda size: ceil(2 * size / 3)), draw=None
+)
+
+
+@cache
+def safe_with_quorum(share: float) -> Exam:
+    """Return `SAFE` for a group in which a candidate needs this share of the votes."""
+    rules = {"lag": SAFE.rules["lag"]._replace(hint=""), "stale": SAFE.rules["stale"]}
+    return Exam(
+        lambda logs: _kept_by_next_leader(logs, ceil(share * len(logs))),
+        rules,
+        shrink=lambda _: iter(()),
+        count=40,
+    )
