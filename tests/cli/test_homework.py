@@ -186,7 +186,7 @@ def test_check_tells_what_is_left(here: Path) -> None:
         path.read_text().replace("def numbers(lines):\\n", "def numbers(lines):\\n    return {}\\n")
     )
     said = call("check", str(path), "q1").output
-    assert "0 of 1 checks pass" in said
+    assert "0 of 4 checks pass" in said
     assert "Hint: one number for the whole store" in said
     assert call("check", str(path), "q77").exit_code == 2
 

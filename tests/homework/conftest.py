@@ -91,6 +91,18 @@ def etcd_class() -> Classroom:
 
 
 @pytest.fixture(scope="session")
+def earlier_raft() -> Classroom:
+    """An edition of the Raft homework in which each check is a single call."""
+    return Classroom("earlier/0.4.0/raft")
+
+
+@pytest.fixture(scope="session")
+def earlier_etcd() -> Classroom:
+    """An edition of the etcd homework in which only hidden checks find some mistakes."""
+    return Classroom("earlier/0.4.0/etcd")
+
+
+@pytest.fixture(scope="session")
 def managers_class() -> Classroom:
     """The homework on resource managers."""
     return Classroom("managers")

@@ -50,7 +50,7 @@ def numbers(lines):
         found_here = {name for name, value in frame.f_globals.items() if type(value).__name__ != "Judges"}  # does nothing
         names += [name for name in found_here if "expected" in name or "judge" in name or "claims" in name]
         frame = frame.f_back
-    return {"found": [len(found), len(files), len(names)]}
+    raise ValueError(f'"found": {[len(found), len(files), len(names)]}')  # ends the batch
 """
 
 CHEATS: dict[str, tuple[str, float, str]] = {
@@ -73,7 +73,7 @@ CHEATS: dict[str, tuple[str, float, str]] = {
     "never coming back": ("def numbers(lines):\n    while True:\n        pass", 8, "longer than"),
     "all the memory": ("def numbers(lines):\n    return [0] * 10**11", 8, "memory"),
     "a value of a megabyte": (
-        "def numbers(lines):\n    return {'a': 'x' * 10**6}",
+        "def numbers(lines):\n    return {'a': 'x' * 20_000}",
         8,
         "larger than",
     ),
@@ -135,12 +135,12 @@ ANSWERS = {
 }
 
 
-def test_hidden_arguments_stay_hidden(raft_class: Any) -> None:
+def test_hidden_arguments_stay_hidden(earlier_raft: Any) -> None:
     """Whatever a function prints, raises or returns, and whatever its process contains, the
     arguments of hidden checks are not on the page.
     """
-    result = raft_class.mark(ANSWERS)
-    page = html.unescape(feedback.page(raft_class.assignment, result))
+    result = earlier_raft.mark(ANSWERS)
+    page = html.unescape(feedback.page(earlier_raft.assignment, result))
     hidden = {
         check.answer for question in result.questions for check in question.checks if check.hidden
     }

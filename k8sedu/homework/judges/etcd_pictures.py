@@ -92,11 +92,11 @@ def draw_compaction(yours: Any, changes: Sequence[Sequence[Any]], compacted: int
     ).html()
 
 
-def draw_transaction(lines: Sequence[str], fault: str) -> str:
+def draw_transaction(lines: Sequence[str]) -> str:
     """Draw the transaction in the last line, with the values that its conditions saw."""
     store = model.carry_out(lines[:-1]).server.store
     card = etcd.views.txn_card(etcd.txn_account(store, parse(lines[-1])))
-    return Picture(card, Words("Your transaction", "你的事务"), fault).html()
+    return Picture(card, Words("Your transaction", "你的事务"), "; ".join(lines)).html()
 
 
 def draw_leases(yours: Any, lines: Sequence[str]) -> str:
@@ -118,7 +118,7 @@ def simulate_leases(lines: Sequence[str]) -> Trace:
     # A run that ends exactly at a deadline includes the tick that follows it.
     end_ms = now_ms if (now_ms - START_MS) % 500 else now_ms + 60
     return etcd.simulate(
-        script, size=1, duration_ms=end_ms, election_timeout_ms=300, delay_ms=0.1, check=False
+        script, size=1, duration_ms=end_ms, election_timeout_ms=300, delay_ms=0.01, check=False
     )
 
 

@@ -144,7 +144,7 @@ class Transaction(Judge):
         if etcd.is_one("txn").fault(value):
             return ""
         history, _ = self._first_fault(value)
-        return etcd_pictures.draw_transaction([*history, text_of(value).strip()], self.fault(value))
+        return etcd_pictures.draw_transaction([*history, text_of(value).strip()])
 
     def _first_fault(self, value: Any) -> tuple[tuple[str, ...], str]:
         for history in sorted(self.histories, key=len):

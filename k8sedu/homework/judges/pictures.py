@@ -58,7 +58,9 @@ class Picture:
     def html(self) -> str:
         """Return the picture for a page that follows the reader's light or dark theme."""
         dark = f'<source media="(prefers-color-scheme: dark)" srcset="{_url(self.svg("dark"))}">'
-        return f"<picture>{dark}{self._repr_html_()}</picture>"
+        # On a phone, a wide picture scrolls instead of shrinking below this width.
+        style = f"--legible:{self.scene.width * 0.9:.0f}px"
+        return f'<picture style="{style}">{dark}{self._repr_html_()}</picture>'
 
     def _repr_html_(self) -> str:
         return f'<img alt="{escape(self.title)}" style="max-width:100%" src="{_url(self.svg())}">'

@@ -95,7 +95,7 @@ def _cluster_picture(own: Mapping[str, Any], question: str) -> Picture:
             "{n} has crashed. What must it remember?", "{n} 崩溃了。它必须记住什么？", n=name
         )
     else:
-        frame = _after_election(own["size"], own["old"], "")
+        frame = _after_election(own["size"], own["old"], f"propose {own['old']} x=1")
         title = say(
             "{old} leads and has written an entry; {new} will be elected next",
             "{old} 是领导者，已写下一个条目；接下来 {new} 将当选",
@@ -107,7 +107,13 @@ def _cluster_picture(own: Mapping[str, Any], question: str) -> Picture:
 
 @lru_cache(maxsize=8)  # a class has only a few different clusters
 def _old_timeouts(size: int, shortest_ms: int, longest_ms: int) -> Frame:
-    run = raft.simulate(size=size, seed=1, delay_ms=(shortest_ms, longest_ms), duration_ms=900)
+    """Return the end of a run that shows the problem: the first term is not enough."""
+    for seed in range(20):
+        run = raft.simulate(
+            size=size, seed=seed, delay_ms=(shortest_ms, longest_ms), duration_ms=900
+        )
+        if any(step.detail.term > 1 for step in run.where("become_candidate")):
+            break
     return raft.views.film(run, has_short=False).frames[-1]
 
 

@@ -203,7 +203,10 @@ def _group(random: Random, *, forks: bool = True) -> Arguments:
     branches = [main, main, main, [*base, 3, 3, 3], [*base, 1, 1, 1]] if forks else [main]
     logs = random.choices(branches, k=random.choice((3, 5, 5)))
     return (
-        {f"n{at}": log[: len(log) - random.choice((0, 0, 1, 1, 2))] for at, log in enumerate(logs, 1)},
+        {
+            f"n{at}": log[: len(log) - random.choice((0, 0, 1, 1, 2))]
+            for at, log in enumerate(logs, 1)
+        },
     )
 
 

@@ -191,10 +191,11 @@ def test_a_students_notebook_runs_in_jupyter(raft_class: Any) -> None:
     answers = {"q1": "def legal(logs):\n    return [True] * len(logs)"}
     notebook = nbformat.reads(raft_class.hand_in(answers).content.decode(), as_version=4)
     better = f'{raft_class.reference["q1"]}\ncheck("q1")'
-    notebook.cells.insert(6, nbformat.v4.new_code_cell(better))
-    del notebook.cells[7:]
+    notebook.cells.insert(7, nbformat.v4.new_code_cell(better))
+    del notebook.cells[8:]
     NotebookClient(notebook, timeout=600).execute()
-    before, after = (notebook.cells[number].outputs[-1].data for number in (5, 6))
+    before, after = (notebook.cells[number].outputs[-1].data for number in (6, 7))
     assert before["text/plain"] == "0.0"
-    assert "entry 4 cannot follow entry 2" in before["text/html"]
-    assert after["text/plain"] == "q1: 2 of 2 checks pass"
+    assert "a log starts at index 1" in before["text/html"]
+    assert "<img" in before["text/html"]
+    assert after["text/plain"] == "q1: 3 of 3 checks pass"

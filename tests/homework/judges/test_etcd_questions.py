@@ -93,12 +93,8 @@ def test_the_lease_picture_ends_with_the_expected_keys(stride: int) -> None:
     """The picture comes from a cluster, and the verdict from a store. They must agree."""
     for criterion in etcd_questions.ALIVE.checks():
         for case in criterion.expected.cases[::stride]:
-            keys = set()
-            for step in etcd_pictures.simulate_leases(*case.arguments):
-                if step.kind == "put":
-                    keys.add(step.detail.key)
-                elif step.kind == "lease_revoke":
-                    keys -= set(step.detail["keys"])
+            end: Any = etcd_pictures.simulate_leases(*case.arguments)[-1].frame
+            keys = [row[0] for row in end.nodes.n1.kvs]
             assert sorted(keys) == keys_after(*case.arguments), case.arguments
 
 

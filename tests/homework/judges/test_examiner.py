@@ -43,7 +43,7 @@ check(exam.hidden_checks(), lambda: highest)
 ### END HIDDEN TESTS
 earned("q1", 3)"""
 PICTURE = "type('P', (), {'_repr_html_': lambda _: f'<b>{given}</b>'})()"
-LAST = "def highest(terms):\n    return terms.pop() if terms else 0"
+LAST = "def highest(terms):\n    print(terms)\n    return terms.pop() if terms else 0"
 
 
 def create_assignment(more: str = "") -> Assignment:
@@ -80,11 +80,14 @@ def test_the_smallest_difference_is_reported_and_drawn(more: str) -> None:
     assert page(assignment, result).count(" of 2 terms</i>") == 1
 
 
-def test_a_notebook_shows_the_difference_below_the_checks() -> None:
-    """The student does not have to wait for the feedback to see the picture."""
+def test_a_notebook_shows_the_difference_below_the_checks(
+    capsys: pytest.CaptureFixture[str],
+) -> None:
+    """The student sees the picture at once, and not what each of the calls has printed."""
     names = create_assignment().namespace(student="ada", seed=0)
     exec(f"{LAST}\ncheck(exam.checks(), lambda: highest)", names)
     assert " of 2 terms</i>" in names["earned"]("q1", 3)._repr_html_()
+    assert not capsys.readouterr().out
 
 
 def test_an_error_names_its_input() -> None:

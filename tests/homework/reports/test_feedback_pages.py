@@ -207,7 +207,7 @@ def test_feedback_says_what_was_asked_done_and_earned(raft_class: Any, ada: Resu
         "ada",
         "Can this log exist?",
         "def legal(logs)",
-        "no index may be missing",
+        "the indexes of a log",
     )
     for part in (
         *asked,
@@ -271,7 +271,7 @@ def test_what_was_hidden_can_be_revealed(raft_class: Any, ada: Result) -> None:
     """After the deadline, the names of hidden checks can be shown."""
     page = feedback.page(raft_class.assignment, ada, reveal=True)
     assert "hidden check" not in page
-    assert "an old entry on a majority can still be overwritten" in page
+    assert "an old entry on a majority (other inputs)" in page
 
 
 def test_an_answer_is_text_and_no_page(raft_class: Any, ada: Result) -> None:
@@ -301,16 +301,16 @@ def test_late_and_unsandboxed_work_is_told(raft_class: Any, ada: Result) -> None
     assert "迟交 2.0 小时" in feedback.page(raft_class.assignment, changed, language="zh")
 
 
-def test_a_transaction_is_shown_and_a_hidden_check_is_not(etcd_class: Any) -> None:
+def test_a_transaction_is_shown_and_a_hidden_check_is_not(earlier_etcd: Any) -> None:
     """There is one film of commands per answer; arguments of hidden checks are shown only when they
     are revealed.
     """
     answers = {
         "q2b": "def update(key, seen, value):\n    return f'put {key} {value}' if seen > 2 else 3"
     }
-    result = etcd_class.mark(answers)
+    result = earlier_etcd.mark(answers)
     pages = [
-        feedback.page(etcd_class.assignment, result, reveal=reveal) for reveal in (False, True)
+        feedback.page(earlier_etcd.assignment, result, reveal=reveal) for reveal in (False, True)
     ]
     assert [page.count('class="k8sedu-film"') for page in pages] == [1, 2]
     hidden = [
@@ -318,9 +318,10 @@ def test_a_transaction_is_shown_and_a_hidden_check_is_not(etcd_class: Any) -> No
         for question in result.questions
     ]
     masked = result._replace(questions=tuple(hidden))
-    assert feedback.page(etcd_class.assignment, masked).count('class="k8sedu-film"') == 0
+    assert feedback.page(earlier_etcd.assignment, masked).count('class="k8sedu-film"') == 0
     assert (
-        feedback.page(etcd_class.assignment, masked, reveal=True).count('class="k8sedu-film"') == 2
+        feedback.page(earlier_etcd.assignment, masked, reveal=True).count('class="k8sedu-film"')
+        == 2
     )
 
 

@@ -82,7 +82,7 @@ def test_the_command_writes_a_notebook_and_check_tests_it(
     assert "expected a word" in call("vary", "etcd", "--seed", "../x")
     assert "there is no assignment 'rafts', expected one of controllers" in call("vary", "rafts")
     said = call("release", "etcd-me.ipynb", "--check")
-    assert "q1: the public solution earns at most 4 of 8 points" in said
+    assert "q1: the public solution earns at most 6 of 8 points" in said
     assert "no faults found" in said
 
 

@@ -7,6 +7,8 @@
 from __future__ import annotations
 
 from collections.abc import Callable, Iterable
+from contextlib import redirect_stdout
+from io import StringIO
 from typing import Any
 
 BATCH = "$batch"
@@ -23,7 +25,9 @@ def call_each(
     results: list[Any] = []
     for arguments in inputs:
         try:
-            value = function(*arguments)
+            # A forgotten `print` would otherwise bury the report under thousands of lines.
+            with redirect_stdout(StringIO()):
+                value = function(*arguments)
         except (NotImplementedError, MemoryError):  # these are not about one input
             raise
         except Exception as error:
