@@ -116,9 +116,9 @@ def test_a_chinese_notebook_is_checked_in_chinese(here: Path) -> None:
             cell["source"] = "def numbers(lines):\n    return {}"
     path.write_text(json.dumps(data))
     said = call("check", str(path), "q1").output
-    assert "每次 put 都是一个版本号: numbers(['put " in said
+    assert "写入新的值: numbers(…) 对于 lines = ['put " in said
     assert "给出 {}，应为 {" in said
-    assert "提示：整个存储共用一个数，而不是每个键一个" in said
+    assert "提示：版本号属于整个存储" in said
     assert "批改时还会运行更多检查。" in said
     assert call("check", str(path), "q2a").output.endswith("尚未作答\n批改时还会运行更多检查。\n")
     assert language() == "en"
@@ -187,7 +187,7 @@ def test_check_tells_what_is_left(here: Path) -> None:
     )
     said = call("check", str(path), "q1").output
     assert "0 of 4 checks pass" in said
-    assert "Hint: one number for the whole store" in said
+    assert "Hint: revisions belong to the whole store" in said
     assert call("check", str(path), "q77").exit_code == 2
 
 

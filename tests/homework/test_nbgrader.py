@@ -32,16 +32,16 @@ WRONG = {
     },
     "raises": {
         "q2": "def safe_to_apply(logs):\n    return logs['n9']",
+        "q3": "possible = None",
         "q8": "def wins(votes, old, new):\n    return 1 / 0",
     },
     "constant": {
         "q1": "def legal(logs):\n    return [True, False]",
         "q8": "def wins(votes, old, new):\n    return False",
     },
-    "by heart": {
+    "a tie wins": {
         "q8": (
-            "def wins(votes, old, new):\n    return [True, False][votes == ['n1', 'n4', 'n5',"
-            " 'n6']]"
+            "def wins(votes, old, new):\n    return all(2 * len({*votes} & {*g}) >= len(g) for g in (old, new))"
         )
     },
     "types": {

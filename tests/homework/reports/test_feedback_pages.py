@@ -218,7 +218,7 @@ def test_feedback_says_what_was_asked_done_and_earned(raft_class: Any, ada: Resu
     ):
         assert part in text, part
     assert page.count('class="k8sedu-film"') == 5
-    assert read(page).addresses == [
+    assert [one for one in read(page).addresses if not one.startswith("data:")] == [
         f"#{question.id}" for question in ada.questions
     ]  # no address outside the page
 

@@ -23,14 +23,14 @@ def call_each(
     the input that caused it.
     """
     results: list[Any] = []
-    for arguments in inputs:
-        try:
-            # A forgotten `print` would otherwise bury the report under thousands of lines.
-            with redirect_stdout(StringIO()):
+    # A forgotten `print` would otherwise bury the report under thousands of lines.
+    with redirect_stdout(StringIO()):
+        for arguments in inputs:
+            try:
                 value = function(*arguments)
-        except (NotImplementedError, MemoryError):  # these are not about one input
-            raise
-        except Exception as error:
-            return [*results, {ERROR: f"{type(error).__name__}: {error}"[:300]}]
-        results.append(convert(value))  # now, because the next call may change the same object
+            except (NotImplementedError, MemoryError):  # these are not about one input
+                raise
+            except Exception as error:
+                return [*results, {ERROR: f"{type(error).__name__}: {error}"[:300]}]
+            results.append(convert(value))  # now, because the next call may change the object
     return results
