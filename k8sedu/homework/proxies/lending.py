@@ -8,6 +8,7 @@ can call them and use their public attributes, and each use is a message.
 from __future__ import annotations
 
 import io
+import math
 import operator
 import pickle
 import sys
@@ -17,6 +18,7 @@ from typing import Any
 
 from k8sedu.homework.proxies.proxies import NUMBER, is_proxy, own
 from k8sedu.homework.sandbox.inside.serving import BORROWED
+from k8sedu.homework.sandbox.inside.tagged_values import name_of_nan
 
 PLAIN = frozenset({type(None), bool, int, float, str, bytes, tuple})
 OF_THE_TEST = frozenset({"__main__", "k8sedu", "unittest", "mock", "_io", "io", "tempfile"})
@@ -32,6 +34,8 @@ class Lender:
     def __init__(self, copied: Callable[[Any], int | None], folder: str) -> None:
         self._copied = copied
         self._folder = folder
+        self.has_lent_instance = False
+        """True if the test has handed over an object of a class that it defines."""
         self.objects: list[Any] = []
         self._numbers: dict[int, int] = {}
 
@@ -41,6 +45,8 @@ class Lender:
         """
 
         def key(one: Any) -> Any:
+            if type(one) is float and math.isnan(one) and (module := name_of_nan(one)):
+                return "nan", module
             if type(one) in PLAIN or one is by_value:
                 return None
             return ("shared", shared[id(one)]) if id(one) in shared else self._key(one)
@@ -73,13 +79,14 @@ class Lender:
             return "module", value.__name__
         if not self._stays(value):
             return None
+        self.has_lent_instance = self.has_lent_instance or kind.__module__ == "__main__"
         if id(value) not in self._numbers:
             self._numbers[id(value)] = len(self.objects)
             self.objects.append(value)
         return "borrowed", self._numbers[id(value)]
 
     def _stays(self, value: Any) -> bool:
-        if isinstance(value, types.MethodType | Generator | Iterator):
+        if type(value) is object or isinstance(value, types.MethodType | Generator | Iterator):
             return True
         if isinstance(value, types.BuiltinMethodType):  # such as `calls.append`
             return not isinstance(value.__self__, types.ModuleType | type | None)
@@ -100,6 +107,9 @@ class Lender:
             value = target(*arguments, **options)
         elif verb == "__bool__":
             value = bool(target)
+        elif verb in ("__str__", "__repr__"):  # a bound method would show its object
+            is_own = type(target).__module__ == "__main__"
+            value = getattr(target, verb)() if is_own else f"<{type(target).__name__}>"
         elif verb in BORROWED:
             method = getattr(operator, verb, None) or getattr(type(target), verb, None)
             if method is None:

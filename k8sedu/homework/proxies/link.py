@@ -12,6 +12,7 @@ import json
 import math
 import sys
 import time
+import warnings
 from binascii import b2a_base64
 from collections import deque
 from collections.abc import Callable, Iterator
@@ -42,6 +43,7 @@ COPIES_MAX = 16
 COST_MAX = 40_000_000
 """After a test has compared this many items in search of changes, its containers become copies."""
 TOO_MANY = "shares too much data with the notebook, so some changes to it may have gone unnoticed"
+USES_COPY = "hands over a copy of a library's object, which the student's code changes or returns"
 RAISES = "raises an error that ends a loop or Python"
 WHERE = "_k8sedu_where"
 
@@ -100,7 +102,7 @@ class Link:
         self._exchange = exchange
         self.rules = rules
         self.is_open = True
-        self._lender = Lender(self._number_of, folder)
+        self.lender = Lender(self._number_of, folder)
         self._errors: list[Exception] = []
         self._classes: dict[int, type] = {}
         self._objects: dict[int, Any] = {}
@@ -132,6 +134,7 @@ class Link:
         """
         self._allowed_s = seconds
         self._shared.cost = 0
+        self.lender.has_lent_instance = False
         self._last_s = time.process_time() + seconds
 
     def ask(self, verb: str, *arguments: Any) -> Any:
@@ -146,6 +149,15 @@ class Link:
         reply = self.reply("call", (function, arguments, options))
         with self._in_step():
             self.after()
+        if reply.get("has_used_copy"):
+            self.rules.doubts.add(current_site(USES_COPY))
+        with self._reading():
+            sent = reply.get("warnings", ())
+            warned = [
+                self._error(self._classes[kind], ["list", [text]], text) for kind, text in sent
+            ]
+        for warning in warned:
+            warnings.warn(warning, stacklevel=1)
         return self._result(reply)
 
     def fetch(self, call: Answer) -> Value | Refusal:
@@ -158,7 +170,7 @@ class Link:
 
     def plain(self, value: Any, *, is_labelled: bool) -> Value | Refusal:
         """Return a value as a judge reads it. The sandbox converts the student's own objects."""
-        if not self._lender.has_proxies(value):
+        if not self.lender.has_proxies(value):
             try:
                 form = plain(value, is_labelled=is_labelled)
             except AnswerError as error:
@@ -181,7 +193,7 @@ class Link:
         if time.process_time() > self._last_s and not (self._depth or self._is_in_step):
             self.stop(missing("time", f"longer than {self._allowed_s:g} s"))
         if verb == "call" and self.notes_calls:
-            self.calls.append(hash(self._lender.packed(arguments)))
+            self.calls.append(hash(self.lender.packed(arguments)))
         reply = self._exchanged(verb, self._pack(arguments, by_value=bool(by_value)))
         while "asks" in reply:
             reply = self._exchanged("resume", self._answer(reply.get("value")))
@@ -240,7 +252,7 @@ class Link:
         try:
             if self._depth > DEPTH_MAX:
                 raise RecursionError("the test and the notebook call each other too deeply")
-            return self._pack((False, self._lender.used(number, verb, arguments, options)))
+            return self._pack((False, self.lender.used(number, verb, arguments, options)))
         except AssertionError as error:
             self.failure = self.failure or error
             return self._pack((True, AssertionError()))  # its text may be the answer
@@ -266,7 +278,7 @@ class Link:
             if "raised" not in reply:
                 self._recent.append(reply["value"])
                 return reply["value"]
-            error = reply["value"]
+            error, cause = reply["value"]
             kind = type(error)
             # These would quietly end a loop of the test, or the grader.
             is_ending = issubclass(kind, SystemExit) or (
@@ -274,6 +286,7 @@ class Link:
             )
             if not (self.permits(RAISES) if is_ending else issubclass(kind, Exception)):
                 error = RuntimeError(f"the student's code raised {type(error).__name__}")
+            error.__cause__ = cause
             vars(error)[WHERE] = str(reply.get("where", ""))[:300]
         raise error
 
@@ -283,7 +296,7 @@ class Link:
     def _kept(self, tag: str, number: int, *more: Any) -> Any:
         """Return the proxy for an object in the sandbox. Each object has one, so `is` works."""
         if tag == "borrowed":
-            return self._lender.objects[number]
+            return self.lender.objects[number]
         if tag == "original":
             return self._errors[number]
         if tag == "class":
@@ -327,20 +340,20 @@ class Link:
     def _pack(self, value: Any, *, by_value: bool = False) -> bytes:
         """Return a message with a value, and with what has happened to the shared containers."""
         if self._is_busy:
-            return self._lender.packed((value, None))
+            return self.lender.packed((value, None))
         shared = self._shared
         if self._has_lost:
             shared.drop()
         with self._busy():
             site = current_site(CHANGES)
             if by_value or self.isolates(site):
-                value = self._lender.packed(value)  # a pickle of its own shares nothing
+                value = self.lender.packed(value)  # a pickle of its own shares nothing
             changed = shared.find_changed()
             inner = containers_in([value, *changed.values()])
             new = {next(self._counter): one for one in inner if id(one) not in shared.numbers}
             contents = {number: one.copy() for number, one in changed.items()}
             dropped = None if self._has_lost else shared.drop_unused()
-            data = self._lender.packed((value, (new, contents, dropped)), shared=shared.numbers)
+            data = self.lender.packed((value, (new, contents, dropped)), shared=shared.numbers)
             shared.record(changed | new)
             self.watch(value, site)
         self._has_lost = False

@@ -30,7 +30,12 @@ from k8sedu.homework.sandbox.inside.shared_containers import (
     is_changeable,
     items_of,
 )
-from k8sedu.homework.sandbox.inside.tagged_values import CHANGEABLE, DEPTH_MAX, RANGE_MAX
+from k8sedu.homework.sandbox.inside.tagged_values import (
+    CHANGEABLE,
+    DEPTH_MAX,
+    NAN_MODULES,
+    RANGE_MAX,
+)
 
 ITEMS_MAX = 20_000_000
 """Maximum number of items in a value. A list that contains another one twice counts it twice."""
@@ -239,7 +244,7 @@ _CONTAINERS: dict[str, Callable[[list[Any]], Any]] = {
 }
 _VALUES: dict[str, Callable[..., Any]] = {
     "int": lambda digits: int(digits, 16),
-    "float": float,
+    "float": lambda text: import_module(text).nan if text in NAN_MODULES else float(text),
     "complex": complex,
     "bytes": a2b_base64,
     "bytearray": lambda content: bytearray(memoryview(content)),

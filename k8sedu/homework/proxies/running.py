@@ -118,7 +118,7 @@ class Tests:
             line = line or (trace.tb_lineno if file == live.whole.co_filename else 0)
             last = trace.tb_lineno if file.startswith(TEST) else last
             trace = trace.tb_next
-        if "Borrowed" in _text(str, error):
+        if self._link.lender.has_lent_instance:
             self._link.rules.doubts.add(site_of(live, UNSUPPORTED))
         if not isinstance(error, AssertionError) or WHERE in vars(error):
             return Failure(line, _refusal(error, live))

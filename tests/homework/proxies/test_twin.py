@@ -142,7 +142,19 @@ SAME = (
     ),
     Case(*["def o(): raise SystemExit"] * 2, RAISES.format("o()", "SystemExit")),
     Case(*["def p(f):\n    x = []\n    f(x)\n    return x"] * 2, "assert p(lambda x: x.append(1))"),
-    Case(*["q = np.nan"] * 2, "assert q is np.nan"),
+    Case(*["def q(x): return x[:]"] * 2, "odd = [np.nan, object()]\nassert q(odd) == odd"),
+    Case(
+        *["def t(x): return str(x)"] * 2,
+        "class T:\n    __str__ = lambda _: 't'\nassert t(T()) == 't'",
+    ),
+    Case(
+        *["def u(): raise ValueError from KeyError()"] * 2,
+        "import pytest\nassert type(pytest.raises(ValueError, u).value.__cause__) is KeyError",
+    ),
+    Case(
+        *["def v():\n    import warnings\n    warnings.warn('old')"] * 2,
+        "import pytest\nwith pytest.warns(UserWarning, match='old'):\n    v()",
+    ),
     Case(
         *["class K:\n    __eq__ = lambda a, b: a is b\n    __hash__ = lambda _: 1\ns = {K(): []}"]
         * 2,
@@ -155,6 +167,11 @@ DIFFERENT = (
     Case("c = 1", "c = LIMIT = 9", "assert c <= LIMIT", "LIMIT = 2"),
     Case("def d(t): return t", "def d(t): return (*t,)", "t = (1, 2)\nassert d(t) is t"),
     Case("from math import isclose", "isclose = max", "assert isclose(1, 1)"),
+    Case(
+        *["def e(r): return r.random()"] * 2,
+        "from random import Random\nr = Random(1)\nassert e(r) != e(r)",
+    ),
+    Case(*["def f(x): return isinstance(x, int)"] * 2, "class F(int): pass\nassert f(F())"),
 )
 
 

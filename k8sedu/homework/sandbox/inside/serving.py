@@ -18,6 +18,7 @@ import json
 import operator
 import pickle
 import sys
+import warnings
 from _thread import RLock
 from binascii import a2b_base64
 from collections.abc import Callable, Iterator
@@ -27,9 +28,10 @@ from itertools import count
 from typing import Any, Protocol
 
 from k8sedu.homework.sandbox.inside import jupyter
-from k8sedu.homework.sandbox.inside.shared_containers import SharedContainers, fill
-from k8sedu.homework.sandbox.inside.tagged_values import SharingWriter, Writer, data_of
+from k8sedu.homework.sandbox.inside.shared_containers import ATOMS, SharedContainers, fill
+from k8sedu.homework.sandbox.inside.tagged_values import SharingWriter, Writer, data_of, parts_of
 
+WARNINGS_MAX = 20
 PRINTED_MAX = 1_000_000
 _dumps = json.JSONEncoder(allow_nan=False, separators=(",", ":")).encode
 _ABSENT = object()
@@ -88,8 +90,8 @@ class Server:
         self._counter = count(1)
         self._shares = False
         """False if the test wants plain copies, because it is still reading another reply."""
-        self._has_lost = False
-        """True if a request could not be read, so that the two tables differ."""
+        self._remarks: dict[str, Any] = {}
+        """Further entries for the next reply."""
 
     def answer(self, line: bytes) -> None:
         """Carry out one request, and write its reply."""
@@ -134,9 +136,9 @@ class Server:
     def _send(self, reply: dict[str, Any]) -> None:
         self._notebook.hold(is_held=True)
         reply |= {"classes": self._classes, "printed": self._printed.taken()}
-        if self._has_lost:
-            reply["dropped"] = None
-        self._has_lost = False
+        if "asks" not in reply:
+            reply |= self._remarks
+            self._remarks = {}
         self._classes = []
         self._write(_dumps(reply).encode() + b"\n")
         self._notebook.hold(is_held=self._depth > 0)
@@ -147,7 +149,10 @@ class Server:
         except (KeyboardInterrupt, MemoryError):
             raise  # the worker reports the limit
         except BaseException as error:  # a student's code may raise anything
-            return self._returned(error) | {"raised": True, "where": lines_of(error)}
+            return self._returned((error, error.__cause__)) | {
+                "raised": True,
+                "where": lines_of(error),
+            }
 
     def _returned(self, value: Any) -> dict[str, Any]:
         """Describe a result, and what has happened to the shared containers."""
@@ -173,7 +178,7 @@ class Server:
             for number, content in contents.items():
                 fill(self._shared[number], content)
         except BaseException:
-            self._has_lost = True
+            self._remarks["dropped"] = None  # the two tables may differ now, so both are emptied
             self._shares = False
             self._shared.drop()
             raise
@@ -185,6 +190,8 @@ class Server:
     def _found(self, kind: str, key: Any) -> Any:
         if kind == "module":
             return import_module(key)
+        if kind == "nan":
+            return import_module(key).nan
         if kind == "borrowed":
             return self._borrowed.setdefault(key, Borrowed(self, key))
         return self._shared[key] if kind == "shared" else self._objects[key]
@@ -258,8 +265,29 @@ class Server:
         return False
 
     def _do_call(self, function: Any, arguments: Any, options: dict[str, Any]) -> Any:
-        value = function(*arguments, **options)
-        return jupyter.wait(value) if hasattr(type(value), "__await__") else value
+        given = (*arguments, *options.values())
+        before = list(map(self._state_of_copy, given))
+        with warnings.catch_warnings(record=True) as caught:
+            warnings.simplefilter("default", DeprecationWarning)
+            value = function(*arguments, **options)
+            if hasattr(type(value), "__await__"):
+                value = jupyter.wait(value)
+        warned = caught[:WARNINGS_MAX]
+        self._remarks["warnings"] = [
+            [self._class(one.category), str(one.message)] for one in warned
+        ]
+        for argument, state in zip(given, before, strict=True):
+            if state and (argument is value or state != self._state_of_copy(argument)):
+                self._remarks["has_used_copy"] = True
+        return value
+
+    def _state_of_copy(self, value: Any) -> bytes:
+        """Return the state of a library's object from the test, which is not kept in step."""
+        is_known = id(value) in self._numbers or id(value) in self._shared.numbers
+        if not (is_known or type(value) in ATOMS or callable(value) or parts_of(value)):
+            with suppress(Exception):  # a module, for example
+                return pickle.dumps(value)
+        return b""
 
     def _do_has_imported(self, name: str, source: str) -> bool:
         """Return True if a name has the value that this import gives it."""
@@ -339,7 +367,16 @@ ORIGINAL = "_k8sedu_original"
 BORROWED = (
     *("__call__", "__iter__", "__next__", "__len__", "__getitem__", "__setitem__", "__bool__"),
     *("__contains__", "__enter__", "__exit__", "__eq__", "__lt__", "__le__", "__gt__", "__ge__"),
-    *("__delitem__", "__add__", "__sub__", "__mul__", "__truediv__", "__neg__"),
+    *(
+        "__delitem__",
+        "__add__",
+        "__sub__",
+        "__mul__",
+        "__truediv__",
+        "__neg__",
+        "__str__",
+        "__repr__",
+    ),
 )
 """What a student's code can do with an object of the test, besides using its public attributes."""
 
@@ -354,7 +391,7 @@ class Borrowed:
 
     def __getattr__(self, name: str) -> Any:
         if name.startswith("_"):
-            raise AttributeError(f"a Borrowed object of a test has no attribute {name!r}")
+            raise AttributeError(name)
         return _forwarded("getattr")(self, name)
 
     def __setattr__(self, name: str, value: Any) -> None:

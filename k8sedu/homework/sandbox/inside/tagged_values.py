@@ -23,8 +23,15 @@ RANGE_MAX = 10_000_000
 """A longer range is not copied, because nothing can interrupt `sum(range(…))`."""
 BASE_BYTES_MAX = 8_000_000
 """A view of a larger array is copied without that array."""
+NAN_MODULES = ("math", "numpy")
 CHANGEABLE = frozenset({"list", "dict", "set", "ndarray", "DataFrame", "Series"})
 """Types for which the writer notices that a value contains the same object twice."""
+
+
+def name_of_nan(value: float) -> str:
+    """Return the module whose `nan` this is, if any. In a list, it equals only itself."""
+    nans = {name: getattr(sys.modules.get(name), "nan", None) for name in NAN_MODULES}
+    return next((name for name, nan in nans.items() if nan is value), "")
 
 
 def _flat(mapping: Any) -> list[Any]:
@@ -89,7 +96,7 @@ class Writer:
         if kind is int:
             return value if value.bit_length() < 64 else ["int", [hex(value)]]
         if kind is float:
-            return value if math.isfinite(value) else ["float", [repr(value)]]
+            return value if math.isfinite(value) else ["float", [name_of_nan(value) or repr(value)]]
         if kind is bytes:
             return ["bytes", [b2a_base64(value, newline=False).decode()]]
         if id(value) in self._done:
