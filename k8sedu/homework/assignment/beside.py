@@ -99,8 +99,8 @@ def read(
             files = _contents(_for_code(others), besides=files)
     given_out = _named(others, shown) if is_instructors and files else files
     if is_instructors:
-        listed = _listed(notebook, "files", path.parent)
-        private = _listed(notebook, "hidden_files", path.parent)
+        listed = _read_listed_files(notebook, "files", path.parent)
+        private = _read_listed_files(notebook, "hidden_files", path.parent)
         secret = {*private, *_only_in_schemes(notebook, given_out, shown)}
         given_out = {name: file for name, file in given_out.items() if name not in secret} | listed
         files = files | listed | private
@@ -262,7 +262,7 @@ def _named(others: Mapping[str, Path], text: str) -> dict[str, bytes]:
     return _contents(found)
 
 
-def _listed(notebook: Notebook, key: str, folder: Path) -> dict[str, bytes]:
+def _read_listed_files(notebook: Notebook, key: str, folder: Path) -> dict[str, bytes]:
     """Return the contents of the files and folders that a notebook's metadata lists."""
     names = notebook.homework.get(key)
     inside = filter(_is_inside, map(str, names if isinstance(names, list) else ()))
