@@ -20,7 +20,7 @@ SENTENCE_END = re.compile(
 FOR_READERS = re.compile(
     r"\*Play\*|notebook|\b(?:[Cc]lick(?:ing)?|slider|Press|Drag|Edit|Step (?:back|through))\b|[Tt]his lesson"
     r"|\b(?:[Tt]his|next|run the) cell|cell (?:below|above|holds)|command prompt|\d\d_\w+\.ipynb"
-    r"|笔记本|单元格|点击|拖动|滑块|按“|单步|命令提示符|本课|这一课"
+    r"|笔记本|单元格|点击|拖动|滑块|按“|单步|往回|修改下面|命令提示符|本课|这一课"
 )
 """Matches a sentence about using the notebook, which means nothing to an audience."""
 REFERS_BACK = re.compile(r"(?:This|That|These|It|They|Its|Such|For that)\b|[这它]")

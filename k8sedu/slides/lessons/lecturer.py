@@ -107,6 +107,8 @@ def _solve_in_lab(task: Task, lab: Explorer) -> list[tuple[str, str]]:
         if prompt is not None and (event.action == TOLD or event.control == prompt.id):
             words = json.loads(str(event.value))[0] if event.action == TOLD else [event.value]
             terminal.append(("; ".join(map(str, words)), in_language(prompt.printed, None)))
+        elif prompt is not None and lab.run_digest == digest:  # a menu item that only explains
+            terminal.append(("", in_language(prompt.printed, None)))
         for control in lab.film.controls:
             if isinstance(control, Choice | Slider) and control.id == event.control:
                 options = dict(control.options) if isinstance(control, Choice) else {}

@@ -29,7 +29,7 @@ SHORT_LISTING = 6
 COLUMN = 45
 MOST_LINES = 17
 RUN_IT = re.compile(
-    r",? (?:and|then|and then) run (?:it|both cells|the cell|your version)(?: again)?|，(?:然后|再|并)运行(?:单元格|它|你的版本)?(?=[。*])"
+    r",? (?:and|then|and then) run (?:it|both cells|the cell|your version)(?: again)?|，(?:然后|再|并)(?:重新)?运行(?:\w*单元格|它|一次|你的版本)?(?=[。*])"
 )
 
 
@@ -189,7 +189,8 @@ class _Outline:
             listing = write_listing(part.code) if is_short else exhibit
             self._add_slide(part, heading, words, exhibit="\n\n".join(exhibits) or listing)
         elif words or part.cell in self.spelled_out:  # else the demonstration opens with the task
-            self._add_slide(part, heading, words, situation.still)
+            exhibit = "" if part.cues else "\n\n".join(exhibits)
+            self._add_slide(part, heading, words, situation.still, exhibit)
 
     def _take_facts(self, room: int, *, has_room: bool) -> tuple[list[str], str]:
         """Return the last sentences and the last exhibit before a question. The rest of that text
@@ -219,7 +220,8 @@ class _Outline:
         replies = [f"- {item.text}: {item.more}" for item in marked.items if item.mark[0] == "("]
         self.notes += [marked.answer, "\n".join(replies)]
         paragraphs, exhibits = prose.split_blocks(marked.answer)
-        heading = next(filter(_is_headline, prose.spoken_sentences(marked.answer)), self.heading)
+        finding = next((each for each in paragraphs if "**" in each), "")
+        heading = next(filter(_is_headline, prose.spoken_sentences(finding)), self.heading)
         rest = (each.replace(heading, "") if "**" in heading else each for each in paragraphs)
         first, *later = [each for each in rest if each.strip()] or [""]
         room = LINE * (2 if results else 4) - LINE * (prose.width_of(heading) > HEADING_LINE)
@@ -241,7 +243,7 @@ class _Outline:
         finding = prose.summarize(done, 2 * LINE - 15)
         heading = _split_prompt(part)[0]
         listings = [write_listing(dedent(each["code"])) for each in CODE.finditer(part.code)]
-        commands = dict.fromkeys(command for command, _ in part.terminal)
+        commands = dict.fromkeys(command for command, _ in part.terminal if command)
         words = " · ".join(f"`` {command} ``" for command in commands if "\n" not in command)
         solution = "\n\n".join(listings)
         if results and solution.count("\n") > 3:  # it would leave too little room for the picture
@@ -270,7 +272,7 @@ class _Outline:
         *,
         below: str = "",
     ) -> None:
-        title = heading.replace("**", "").rstrip(".。:： ")
+        title = heading.replace("**", "").replace("， ", "，").rstrip(".。:： ")
         lines = exhibit.splitlines()
         is_beside = len(lines) > SHORT_LISTING + 2 and max(map(prose.width_of, lines)) <= COLUMN
         self._add_cell(part.cell, f"## {title}", "slide")
@@ -324,5 +326,6 @@ def _write_transcript(terminal: Sequence[Sequence[str]]) -> str:
     lines = []
     for command, output in terminal:
         printed = output.splitlines()
-        lines += [f"$ {command}", *(["…", *printed[-room:]] if printed[room + 1 :] else printed)]
+        lines += [f"$ {command}"] if command else []
+        lines += ["…", *printed[-room:]] if printed[room + 1 :] else printed
     return "\n".join(["```text", *lines, "```"])

@@ -48,7 +48,10 @@ def _end_at_answer(film: Document) -> Document:
     """A lesson opens an animation at the step that shows the answer, so its slides end there."""
     if film.lecture is None or not film.start or film.start == len(film.frames) - 1:
         return film
-    last = film.lecture.step_at(film.frames[film.start].time_us)
+    answer_us = film.frames[film.start].time_us
+    # If that step has no slide, the next slide shows its result.
+    last = max(film.lecture.step_at(answer_us), film.lecture.steps_before(answer_us))
+    last = min(last, len(film.lecture.frames) - 1)
     # An animation that opens near its beginning is meant to play on.
     return with_steps(film.lecture, range(last + 1)) if last > 1 else film
 

@@ -136,7 +136,6 @@ def draw_chapters(chapters: Sequence[Chapter], start_us: int) -> Document:
         moment
         for place in range(start_us // CHAPTER_US, len(chapters))
         for moment in _moments(chapters[place], place, is_last=place == len(chapters) - 1)
-        if moment.time_us >= start_us
     ]
     return decision_film(shown, title=TITLE)
 
