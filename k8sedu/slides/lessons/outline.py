@@ -29,7 +29,8 @@ SHORT_LISTING = 6
 COLUMN = 45
 MOST_LINES = 17
 RUN_IT = re.compile(
-    r",? (?:and|then|and then) run (?:it|both cells|the cell|your version)(?: again)?|，(?:然后|再|并)(?:重新)?运行(?:\w*单元格|它|一次|你的版本)?(?=[。*])"
+    r",? (?:and|then|and then) run (?:it|both cells|the cell|your version)(?: again)?"
+    r"|，(?:然后|再|并)(?:重新)?运行(?:\w*单元格|它|一次|你的版本)?(?=[。*])"
 )
 
 
