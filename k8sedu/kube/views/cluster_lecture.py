@@ -477,7 +477,9 @@ def _requests(hall: Hall, frame: Frozen, told: News | None, number: int) -> Iter
     is_losing = requests(frame)[1] > 0 or (
         told is not None and bool(told.moment.kinds & {"lost", "traffic lost"})
     )
-    for place, (key, (x1, y1), (x2, y2), is_dead) in enumerate(ways):
+    for place, (pod, (x1, y1), (x2, y2), is_dead) in enumerate(ways):
+        # Several Services can select the same Pod.
+        key = f"{pod}/{place}" if any(earlier == pod for earlier, *_ in ways[:place]) else pod
         yield Line(f"way/{key}", x1, y1, x2, y2, stroke="muted", width=2)
         is_lost = is_dead and is_losing
         share = 0.7 if is_lost else (0.4, 0.62, 0.28)[place % 3]

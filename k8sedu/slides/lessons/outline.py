@@ -9,6 +9,7 @@ from __future__ import annotations
 import re
 from collections.abc import Mapping, Sequence
 from dataclasses import replace
+from math import ceil
 from textwrap import dedent
 
 from k8sedu.course.lesson_list import named
@@ -261,7 +262,10 @@ class _Outline:
             self._add_cell(part.cell, wrap("cue finding", f"{solution}\n\n{finding}"), "fragment")
             self._add_notes(part)
         else:
-            self._add_slide(part, heading, finding, exhibit=solution)
+            *earlier, last = _split_listing(solution)
+            for listing in earlier:
+                self._add_slide(part, heading, "", exhibit=listing)
+            self._add_slide(part, heading, finding, exhibit=last)
 
     def _add_slide(
         self,
@@ -319,6 +323,15 @@ def _split_prompt(part: Part) -> tuple[str, list[str]]:
         reversed(sentences if any(map(bold_width, sentences)) else written), key=bold_width
     )
     return RUN_IT.sub("", prompt), [each for each in sentences if each != prompt]
+
+
+def _split_listing(listing: str) -> list[str]:
+    """Return a block of code in equal parts that each fit on a slide."""
+    if listing.count("```") != 2:
+        return [listing]
+    fence, *lines, _ = listing.splitlines()
+    size = ceil(len(lines) / ceil(len(lines) / MOST_LINES))
+    return ["\n".join([fence, *lines[at : at + size], "```"]) for at in range(0, len(lines), size)]
 
 
 def _write_transcript(terminal: Sequence[Sequence[str]]) -> str:
