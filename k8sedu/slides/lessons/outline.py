@@ -292,6 +292,7 @@ class _Outline:
         if figure is not None and figure.output is not None:
             self.cells.append(Cell(figure.cell, "code", "", outputs=(figure.output,)))
             self.backdrop = figure if figure.kind == "picture" else None
+            self.lines = MOST_LINES
         self._add_cell(part.cell, below)
         self._add_notes(part)
 
