@@ -117,6 +117,7 @@ def answers(
 
 
 UNSEEN = {"the cell that you know is filled well": 3, "a cell that you have not seen": 2}
+OTHER_INPUTS = {"all rules, on other inputs": 1}
 MISCONCEPTIONS: dict[str, tuple[dict[str, str], dict[str, float]]] = {
     "spread the load": (
         score("return sum(after)"),
@@ -145,18 +146,21 @@ MISCONCEPTIONS: dict[str, tuple[dict[str, str], dict[str, float]]] = {
         score("return -sum(after)", fits="request[0] <= left[0] or request[1] <= left[1]"),
         {"no resources are stranded": 3, "shares, not units": 3, **UNSEEN},
     ),
-    "who runs the fewest tasks": (turn(share="tasks[user]"), {"shares, not tasks": 2}),
+    "who runs the fewest tasks": (
+        turn(share="tasks[user]"),
+        {"the lowest dominant share": 4, "equal shares": 1, **OTHER_INPUTS},
+    ),
     "who has the fewest cores": (
         turn(share='tasks[user] * demands[user]["cpu"] / capacity["cpu"]'),
-        {"the lowest dominant share": 2},
+        {"the lowest dominant share": 4, "equal shares": 1, **OTHER_INPUTS},
     ),
     "who has the least of everything together": (
         turn(share="sum(tasks[user] * demands[user][name] / capacity[name] for name in capacity)"),
-        {"shares, not tasks": 2},
+        {"the lowest dominant share": 4, "equal shares": 1, **OTHER_INPUTS},
     ),
     "whether it fits is not asked": (
         turn(returned="return min(demands, key=lambda user: (share[user], user))"),
-        {"a user whose task does not fit is skipped": 2, "no task fits": 1},
+        {"the cluster is almost full": 2, **OTHER_INPUTS},
     ),
     "the poorest who does not fit ends it": (
         turn(
@@ -165,11 +169,11 @@ MISCONCEPTIONS: dict[str, tuple[dict[str, str], dict[str, float]]] = {
                 " if poorest in fitting else None"
             )
         ),
-        {"a user whose task does not fit is skipped": 2},
+        {"the cluster is almost full": 2, **OTHER_INPUTS},
     ),
     "of equals whoever came first": (
         turn(returned="return min(fitting, key=lambda user: share[user], default=None)"),
-        {"at the beginning": 1},
+        {"equal shares": 1, **OTHER_INPUTS},
     ),
     "refusals are forgotten at once": (
         {"q2b": 'one, two = given["q2b"]["running"]\noffered = [one, one, one, one]'},
@@ -206,36 +210,42 @@ MISCONCEPTIONS: dict[str, tuple[dict[str, str], dict[str, float]]] = {
         {
             "high priority first": 1,
             "users take turns": 2,
-            "users, not jobs, take turns": 2,
-            "no turns between priorities": 1,
+            "a user has several jobs": 2,
+            **OTHER_INPUTS,
         },
     ),
     "within a priority the order of arrival": (
         scan(turn='""'),
-        {"users take turns": 2, "users, not jobs, take turns": 2},
+        {"users take turns": 2, "a user has several jobs": 2, **OTHER_INPUTS},
     ),
-    "jobs take turns": (scan(turn="name"), {"users, not jobs, take turns": 2}),
+    "jobs take turns": (scan(turn="name"), {"a user has several jobs": 2, **OTHER_INPUTS}),
     "everybody takes turns with everybody": (
         scan(line='""', jobs="sorted(jobs, key=lambda job: -job[2])"),
-        {"no turns between priorities": 1},
+        {"high priority first": 1, "a user has several jobs": 2, **OTHER_INPUTS},
     ),
     "users in the order of the alphabet": (
         scan(jobs="sorted(jobs, key=lambda job: job[1])"),
-        {"users take turns": 2, "users, not jobs, take turns": 2},
+        {"users take turns": 2, "a user has several jobs": 2, **OTHER_INPUTS},
     ),
     "low numbers first": (
         scan(line="-priority"),
-        {"high priority first": 1, "no turns between priorities": 1},
+        {"high priority first": 1, "a user has several jobs": 2, **OTHER_INPUTS},
     ),
-    "what was admitted is forgotten": (quota(counts="False"), {"admitted jobs use quota": 1}),
-    "asking costs": (quota(counts="True"), {"rejected jobs use no quota": 1}),
+    "what was admitted is forgotten": (
+        quota(counts="False"),
+        {"jobs use up a quota": 1, "a quota for each user and priority": 1, **OTHER_INPUTS},
+    ),
+    "asking costs": (
+        quota(counts="True"),
+        {"jobs use up a quota": 1, "a quota for each user and priority": 1, **OTHER_INPUTS},
+    ),
     "one quota for all priorities": (
         quota(granted='grants.get(user, {}).get("200", 0)', key="user"),
-        {"each priority has its own quota, and 0 is unlimited": 1},
+        {"a quota for each user and priority": 1, "jobs without a grant": 1, **OTHER_INPUTS},
     ),
     "priority 0 is a priority like others": (
         quota(free=""),
-        {"each priority has its own quota, and 0 is unlimited": 1},
+        {"jobs without a grant": 1, **OTHER_INPUTS},
     ),
     "whoever comes later waits behind all": (
         {
@@ -253,28 +263,64 @@ MISCONCEPTIONS: dict[str, tuple[dict[str, str], dict[str, float]]] = {
     "the port of the container can be taken, too": (
         {"q4a": STARTED.format(taken="any(inner == there for *_, there in taken)")},
         {
-            "a port of the host can be used only once": 1,
-            "each container has its own ports": 1,
+            "a host port can be used only once": 1,
             "the host has several addresses": 2,
+            **OTHER_INPUTS,
         },
     ),
     "a port is taken on all addresses": (
         {"q4a": STARTED.format(taken="any(port == other for _, other, _ in taken)")},
-        {"the host has several addresses": 2},
+        {"the host has several addresses": 2, **OTHER_INPUTS},
     ),
     "containers can talk only to their host": (
         answers(lost="True"),
-        {"a container asks another one": 1, "127.0.0.1 in a container": 1},
+        {"requests from a container": 2, "127.0.0.1 in a container": 1, **OTHER_INPUTS},
     ),
     "everybody knows the address of a container": (
         answers(lost="False"),
-        {"another machine and the address of a container": 1},
+        {"requests from another machine": 2, **OTHER_INPUTS},
     ),
     "a container also listens on the port of the host": (
         answers(port='port in (one["listens"], one["published"])'),
-        {"the address of a container and a port of the host": 1},
+        {"requests from a container": 2, "127.0.0.1 in a container": 1, **OTHER_INPUTS},
     ),
-    "127.0.0.1 is the host": (answers(itself='"192.168.0.10"'), {"127.0.0.1 in a container": 1}),
+    "127.0.0.1 is the host": (
+        answers(itself='"192.168.0.10"'),
+        {"127.0.0.1 in a container": 1, **OTHER_INPUTS},
+    ),
+    "the share includes the next task": (
+        turn(share=DOMINANT.replace("tasks[user]", "(tasks[user] + 1)")),
+        {
+            "the lowest dominant share": 4,
+            "equal shares": 1,
+            "the cluster is almost full": 2,
+            **OTHER_INPUTS,
+        },
+    ),
+    "one sum for all users": (
+        quota(key="priority"),
+        {"a quota for each user and priority": 1, **OTHER_INPUTS},
+    ),
+    "no grant means no limit": (
+        quota(granted="grants.get(user, {}).get(str(priority), 99)"),
+        {"jobs without a grant": 1, **OTHER_INPUTS},
+    ),
+    "all addresses are just another address": (
+        {"q4a": STARTED.format(taken="any((address, port) == one[:2] for one in taken)")},
+        {"the host has several addresses": 2, **OTHER_INPUTS},
+    ),
+    "only the later container can hold all addresses": (
+        {
+            "q4a": STARTED.format(
+                taken="any(port == one[1] and address in ('0.0.0.0', one[0]) for one in taken)"
+            )
+        },
+        {"the host has several addresses": 2, **OTHER_INPUTS},
+    ),
+    "a container answers itself on any port": (
+        answers(port='(one["listens"] == port or request[1] == "127.0.0.1")'),
+        {"127.0.0.1 in a container": 1, **OTHER_INPUTS},
+    ),
 }
 """What students think → their answers, and the checks that they lose with the points of each."""
 
@@ -298,5 +344,12 @@ ALTERNATIVES = {
             "waits = [f'batch/{many - 1 - n}' for n in range(many + 1 + top - given['q3c']['cores'])]"
         )
     },
+    "the share of one task, times the tasks": turn(
+        share="tasks[user] * max(demands[user][name] / capacity[name] for name in capacity)"
+    ),
+    "a quota of infinity": quota(
+        free="",
+        granted="(grants.get(user, {}).get(str(priority), 0) if priority else float('inf'))",
+    ),
 }
 """Other right answers."""

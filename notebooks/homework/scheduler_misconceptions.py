@@ -71,7 +71,7 @@ def score(pod, nodes):
 """
 DROP = 'shares = shares if pod["gpus"] else shares[:1]'
 MEAN = "sum(weight * share for weight, share in shares) // sum(weight for weight, _ in shares)"
-GPU, CPU = '100 * (gpus_used + pod["gpus"]) // gpus', '100 * (cpu_used + pod["cpu"]) // cpu'
+GPU, CPU = '100 * (gpus_used + pod["gpus"]) // max(gpus, 1)', '100 * (cpu_used + pod["cpu"]) // cpu'
 MENDED = """
 scene = given["q1c"]
 right = next(key for node in scene["nodes"] for key, value in node["labels"].items() if value == "ssd")
@@ -192,45 +192,71 @@ for wish in ("nodeSelector", "affinity", "tolerations"):
 {name} = yaml.safe_dump(document)
 """
 ALL_OF_1C: dict[str, float] = {
-    "it gets a node": 3,
+    "it is scheduled": 3,
     "not on other teams' nodes": 1,
     "not on nodes in maintenance": 1,
     "not without an SSD": 1,
-}
-ALL_OF_2B: dict[str, float] = {
-    "two nodes": 1,
-    "in the default profile the right node wins": 2,
-    "rounded down, twice": 2,
-    "a resource that is not requested does not count": 2,
 }
 ALL_OF_3C: dict[str, float] = {
     "all four run": 2,
     "never on spot machines": 1,
     "only in zones with the cache": 1,
-    "it follows the cache": 1,
+    "the rules hold after the cache has moved": 1,
 }
 
+OTHER_INPUTS = {"all rules, on other inputs": 1}
 MISCONCEPTIONS: dict[str, tuple[dict[str, str], dict[str, float]]] = {
-    "room must be left": (reasons(more=">="), {"the rest is enough": 1}),
+    "room must be left": (
+        reasons(more=">="),
+        {"resources": 2, "all four filters, in order": 2, **OTHER_INPUTS},
+    ),
     "one reason is enough": (
         reasons(returned="return (found + lacking)[:1]"),
-        {"all missing resources are listed": 1},
+        {"resources": 2, "all four filters, in order": 2, **OTHER_INPUTS},
     ),
     "everybody speaks": (
         reasons(returned="return found + lacking"),
-        {"taints are checked before resources": 1, "a cordoned node": 1},
+        {"all four filters, in order": 2, **OTHER_INPUTS},
     ),
-    "every taint refuses": (reasons(hard="True"), {"a soft taint rejects no Pod": 1}),
-    "the key is enough": (reasons(bears="True"), {"the value counts": 1}),
+    "every taint refuses": (
+        reasons(hard="True"),
+        {"taints": 1, "all four filters, in order": 2, **OTHER_INPUTS},
+    ),
+    "the key is enough": (reasons(bears="True"), {"tolerations with Equal": 1, **OTHER_INPUTS}),
     "a value must always be equal": (
         reasons(bears='toleration.get("value", "") == taint["value"]'),
-        {"no effect means every effect": 1},
+        {"tolerations with Exists": 1, **OTHER_INPUTS},
     ),
-    "no effect means no effect": (reasons(effect='"none"'), {"no effect means every effect": 1}),
-    "cordoned nodes are like others": (reasons(cordon="pass"), {"a cordoned node": 1}),
-    "sorted by number": (message(order="key=told.count, reverse=True"), {"sorted as texts": 2}),
-    "sorted by reason": (message(order="key=str"), {"sorted as texts": 2}),
-    "a node counts once": (message(reasons="reasons[:1]"), {"a node can count twice": 1}),
+    "no effect means no effect": (
+        reasons(effect='"none"'),
+        {"tolerations with Equal": 1, "tolerations with Exists": 1, **OTHER_INPUTS},
+    ),
+    "cordoned nodes are like others": (
+        reasons(cordon="pass"),
+        {"all four filters, in order": 2, **OTHER_INPUTS},
+    ),
+    "sorted by number": (
+        message(order="key=told.count, reverse=True"),
+        {
+            "one reason per node": 1,
+            "several reasons per node": 1,
+            "counts with two digits": 1,
+            **OTHER_INPUTS,
+        },
+    ),
+    "sorted by reason": (
+        message(order="key=str"),
+        {
+            "one reason per node": 1,
+            "several reasons per node": 1,
+            "counts with two digits": 1,
+            **OTHER_INPUTS,
+        },
+    ),
+    "a node counts once": (
+        message(reasons="reasons[:1]"),
+        {"several reasons per node": 1, **OTHER_INPUTS},
+    ),
     "tolerate everything": (
         changed(TOLERATION, "  - operator: Exists\n"),
         {"not on other teams' nodes": 1, "not on nodes in maintenance": 1},
@@ -249,63 +275,70 @@ MISCONCEPTIONS: dict[str, tuple[dict[str, str], dict[str, float]]] = {
     "name the node": (changed("spec:\n", "spec:\n  nodeName: node-1\n"), ALL_OF_1C),
     "one must be left": (
         {"q2a": PASSES.format(begin=KEPT, more=">")},
-        {"exactly enough is enough": 2},
+        {"enough free GPUs": 2, "the right model": 2, **OTHER_INPUTS},
     ),
     "without GPUs anywhere": (
         {"q2a": PASSES.format(begin="", more=">=")},
-        {"a Pod without GPUs stays away": 1},
+        {"a Pod without GPUs": 1, **OTHER_INPUTS},
     ),
     "any model": (
-        {"q2a": PASSES.format(begin=KEPT, more=">=").replace('model in pod["models"]', "model")},
-        {"the right model": 1, "one of several models": 1},
+        {"q2a": PASSES.format(begin=KEPT, more=">=").replace('model in pod["models"]', "True")},
+        {"the right model": 2, **OTHER_INPUTS},
     ),
     "spread, do not pack": (
         score(gpu=f"100 - {GPU}", cpu=f"100 - {CPU}"),
-        ALL_OF_2B,
+        {"GPUs and CPU": 4, "a Pod without GPUs": 2, **OTHER_INPUTS},
     ),
     "rounded once": (
         score(
-            gpu='100 * (gpus_used + pod["gpus"]) / gpus',
+            gpu='100 * (gpus_used + pod["gpus"]) / max(gpus, 1)',
             cpu='100 * (cpu_used + pod["cpu"]) / cpu',
             mean=f"int({MEAN})",
         ),
-        {"rounded down, twice": 2},
+        {"GPUs and CPU": 4, **OTHER_INPUTS},
     ),
     "both alike": (
         score(mean="sum(share for _, share in shares) // len(shares)"),
-        {"two nodes": 1, "in the default profile the right node wins": 2, "rounded down, twice": 2},
+        {"GPUs and CPU": 4, **OTHER_INPUTS},
     ),
     "fractions": (
         score(mean=MEAN.replace("//", "/")),
-        {"two nodes": 1, "in the default profile the right node wins": 2, "rounded down, twice": 2},
+        {"GPUs and CPU": 4, **OTHER_INPUTS},
     ),
     "what is not asked for counts": (
         score(drop="pass"),
-        {"a resource that is not requested does not count": 2},
+        {"a Pod without GPUs": 2, **OTHER_INPUTS},
     ),
-    "the lowest is 0": ({"q2c": STRETCHED}, {"the highest is 100": 1, "the lowest is not 0": 1}),
-    "turned before it is rounded": ({"q2c": TURNED_FIRST}, {"reversed": 1}),
-    "nothing stays nothing": ({"q2c": NOTHING}, {"all counts are 0": 1}),
+    "the lowest is 0": (
+        {"q2c": STRETCHED},
+        {"the highest count is 100": 1, "reversed": 1, **OTHER_INPUTS},
+    ),
+    "turned before it is rounded": ({"q2c": TURNED_FIRST}, {"reversed": 1, **OTHER_INPUTS}),
+    "nothing stays nothing": ({"q2c": NOTHING}, {"counts of 0": 1}),
     "the new pod does not count": (
         allowed(skew="count - emptiest <= max_skew"),
-        {"a skew of 1": 1, "fewer zones than minDomains": 2},
+        {"the skew": 2, "the minimum number of zones": 2, **OTHER_INPUTS},
     ),
     "the new pod always counts": (
         allowed(skew="count + 1 - emptiest <= max_skew"),
-        {"a Pod that does not match the selector": 2},
+        {
+            "a Pod that does not match the selector": 1,
+            "the minimum number of zones": 2,
+            **OTHER_INPUTS,
+        },
     ),
     "just as far is too far": (
         allowed(skew="count + matches_itself - emptiest < max_skew"),
         {
-            "a skew of 1": 1,
-            "a skew of 2": 1,
-            "a Pod that does not match the selector": 2,
-            "fewer zones than minDomains": 2,
+            "the skew": 2,
+            "a Pod that does not match the selector": 1,
+            "the minimum number of zones": 2,
+            **OTHER_INPUTS,
         },
     ),
     "how many zones there are does not matter": (
         allowed(emptiest="min(counts.values())"),
-        {"fewer zones than minDomains": 2},
+        {"the minimum number of zones": 2, **OTHER_INPUTS},
     ),
     "a preference will do": (
         spread(when="ScheduleAnyway"),
@@ -341,12 +374,20 @@ MISCONCEPTIONS: dict[str, tuple[dict[str, str], dict[str, float]]] = {
     ),
     "spot machines are machines": (
         repaired(("[spot]", "[spot, reserved]"), SAME_ZONE, CACHE),
-        {"never on spot machines": 1},
+        {"never on spot machines": 1, "the rules hold after the cache has moved": 1},
     ),
-    "the operator was right": (repaired(SAME_ZONE, CACHE), {"never on spot machines": 1}),
+    "the operator was right": (
+        repaired(SAME_ZONE, CACHE),
+        {"never on spot machines": 1, "the rules hold after the cache has moved": 1},
+    ),
     "beside it is on its node": (
         repaired(NOT_SPOT, CACHE),
-        {"all four run": 2, "never on spot machines": 1, "only in zones with the cache": 1},
+        {
+            "all four run": 2,
+            "never on spot machines": 1,
+            "only in zones with the cache": 1,
+            "the rules hold after the cache has moved": 1,
+        },
     ),
     "only the key was wrong": (repaired(NOT_SPOT, SAME_ZONE), ALL_OF_3C),
     "who wishes nothing runs": (
@@ -355,7 +396,58 @@ MISCONCEPTIONS: dict[str, tuple[dict[str, str], dict[str, float]]] = {
     ),
     "away with the affinity": (
         repaired(NOT_SPOT, SAME_ZONE, CACHE, ("podAffinity:", "podAntiAffinity:")),
-        {"only in zones with the cache": 1, "it follows the cache": 1},
+        {"only in zones with the cache": 1, "the rules hold after the cache has moved": 1},
+    ),
+    "only NoSchedule rejects": (
+        reasons(hard='taint["effect"] == "NoSchedule"'),
+        {
+            "taints": 1,
+            "tolerations with Equal": 1,
+            "tolerations with Exists": 1,
+            "all four filters, in order": 2,
+            **OTHER_INPUTS,
+        },
+    ),
+    "only the first taint counts": (
+        reasons(hard='taint is node["taints"][0] and taint["effect"] != "PreferNoSchedule"'),
+        {"taints": 1, "tolerations with Equal": 1, "all four filters, in order": 2, **OTHER_INPUTS},
+    ),
+    "the default operator is Exists": (
+        reasons(bears=BEARS.replace("Equal", "Exists")),
+        {"tolerations with Equal": 1, **OTHER_INPUTS},
+    ),
+    "no value means every value": (
+        reasons(bears=BEARS.replace('""', 'taint["value"]')),
+        {"tolerations with Equal": 1, **OTHER_INPUTS},
+    ),
+    "the default effect is NoSchedule": (
+        reasons(effect='"NoSchedule"'),
+        {"tolerations with Exists": 1, **OTHER_INPUTS},
+    ),
+    "labels are checked before taints": (
+        reasons(returned='return found[:1] if node["unschedulable"] else found[-1:] or lacking'),
+        {"all four filters, in order": 2, **OTHER_INPUTS},
+    ),
+    "the smallest count first": (
+        message(order="key=told.count"),
+        {"counts with two digits": 1, **OTHER_INPUTS},
+    ),
+    "as many zones as minDomains are too few": (
+        allowed(emptiest=EMPTIEST.replace(">=", ">")),
+        {"the minimum number of zones": 2, **OTHER_INPUTS},
+    ),
+    "preferring other machines avoids spot machines": (
+        repaired(
+            SAME_ZONE,
+            CACHE,
+            ("[spot]", "[spot, reserved]"),
+            (
+                "nodeAffinity:\n",
+                "nodeAffinity:\n          preferredDuringSchedulingIgnoredDuringExecution: [{weight: 100, "
+                "preference: {matchExpressions: [{key: lifecycle, operator: NotIn, values: [spot]}]}}]\n",
+            ),
+        ),
+        {"never on spot machines": 1},
     ),
 }
 """What students think → their answers, and the checks that they lose with the points of each."""
@@ -368,5 +460,10 @@ ALTERNATIVES = {
         + "\nkinds = {node['labels']['lifecycle'] for node in given['q3c']['nodes']} - {'spot'}"
         + "\nrepaired = repaired.replace('[spot]', str(sorted(kinds)))"
     },
+    "shortages in another order": reasons(returned="return found[:1] or tuple(lacking[::-1])"),
+    "divide floats, then round down": score(
+        gpu='int((gpus_used + pod["gpus"]) / max(gpus, 1) * 100)',
+        cpu='int((cpu_used + pod["cpu"]) / cpu * 100)',
+    ),
 }
 """Other right answers."""

@@ -7,7 +7,7 @@ named invariants.
 - `protocols`: any protocol, such as a whole Raft; the judge repeats a search on its transcript
 - `etcd`: commands sent to a store, its responses and its final content
 - `managers`: placements in a cell, the order in which DRF serves users, Mesos offers, Borg's queue
-  and quota
+  and quota; `manager_exams` and `manager_pictures` complete them
 - `scaling`: an autoscaler's calculation and its rules under a day's load, and a database's disks
   after it loses Pods and nodes
 - `scheduler`: kube-scheduler's reasons and messages, plugins that work on columns, manifests that

@@ -1,5 +1,5 @@
 """Draw a cell after a placement as an HTML table, with the used and the free resources of each
-machine.
+machine. Only programs of releases up to 0.4.0 use it.
 
 >>> "<td>2 cores, 8 GB</td>" in bars([([2, 8], [0.5, 0.25])])
 True

@@ -31,8 +31,8 @@ from k8sedu.borg.cluster_state.quota import Grant, Quota
 from k8sedu.borg.scheduling import scoring
 from k8sedu.borg.scheduling.queue import FifoQueue, PendingQueue, positions
 from k8sedu.homework.assignment.judging import Judge, JudgeError, gave, shown, told
+from k8sedu.homework.judges import manager_pictures
 from k8sedu.homework.judges.among import among  # noqa: F401  # notebooks say judge.among
-from k8sedu.homework.judges.cell_picture import bars
 from k8sedu.homework.judges.ports import (  # noqa: F401  # the same
     HOST,
     host_with_ports,
@@ -83,17 +83,10 @@ class Placement(Judge):
         return outcome if isinstance(outcome, str) else self.question(outcome)
 
     def picture(self, value: Any) -> str:
-        """Return the cell after the placement as HTML: a bar for each machine and resource."""
-        free = _booked(self.cell, value)
-        if isinstance(free, str):
+        """Return the cell after the placement as HTML, with the tasks that found no room."""
+        if isinstance(_booked(self.cell, value), str):
             return ""
-        capacities = [machine["capacity"] for machine in self.cell["machines"]]
-        return bars(
-            [
-                (left, _shares(left, capacity))
-                for left, capacity in zip(free, capacities, strict=True)
-            ]
-        )
+        return manager_pictures.cell(self.cell, value).html()
 
 
 def played(cell: Cell, value: Any) -> Outcome | str:

@@ -20,9 +20,22 @@ from k8sedu.language import speaking
 NAMES = ("services", "scheduler", "managers")
 EXAMINED = {
     "services": ("q1a", "q2a", "q3a", "q3b", "q3c"),
+    "scheduler": ("q1a", "q1b", "q2a", "q2b", "q2c", "q3a"),
+    "managers": ("q2a", "q3a", "q3b", "q4a", "q4b"),
 }
 DRAWN = {
     "services": {"q1a", "q2a", "q2b", "q3a", "q3b"},
+    "scheduler": {"q1a", "q1c", "q2a", "q2b", "q2c", "q3a", "q3b", "q3c"},
+    "managers": {"q1", "q2a", "q3a", "q3b", "q4a", "q4b"},
+}
+EQUIVALENT_MUTANTS = {
+    # The mean is rounded down, too, and a fraction of the weight 1 cannot change it.
+    "scheduler": {"q2b: shares = [(1, 100 * (cpu_used + pod['cpu']) / cpu)]"},
+    # A job needs at least one core, and `-p` has at most one address.
+    "managers": {
+        "q3b: left = grants.get(user, {}).get(str(priority), -1) - used.get((user, priority), 0)",
+        "q4a: address = address[-1] if address else '0.0.0.0'",
+    },
 }
 SUGGESTED = re.compile(r"`((?:\w+,? = |print\(|given\[|\w+\.[a-z][\w.]*\()[^`]*)`")
 
@@ -59,7 +72,7 @@ def test_a_visible_test_is_one_call(name: str) -> None:
 
 @pytest.mark.parametrize("name", EXAMINED)
 def test_pictures_show_the_student_s_parameters_in_the_notebook_s_language(name: str) -> None:
-    """Different students get different pictures."""
+    """Only the cell of the scorer is the same for everyone."""
     assignment = load(find(name))
     sources = [one.source for one in assignment.notebook.cells if one.source.startswith("pictures")]
     students = [assignment.namespace(student="ada", seed=seed) for seed in (1, 2, 3, 4)]
@@ -68,7 +81,7 @@ def test_pictures_show_the_student_s_parameters_in_the_notebook_s_language(name:
         with speaking("zh"):
             pictures = [eval(source, names) for names in students]
         assert not pictures[0].title.isascii()
-        assert len({picture.svg() for picture in pictures}) > 1
+        assert len({picture.svg() for picture in pictures}) > 1 or "whole_cell" in source
 
 
 @pytest.mark.parametrize("name", EXAMINED)
@@ -93,6 +106,6 @@ def test_misconceptions_can_be_drawn(name: str) -> None:
 @pytest.mark.nightly
 @pytest.mark.parametrize("name", EXAMINED)
 def test_every_mutant_that_changes_a_result_loses_points(name: str) -> None:
-    """The checks are checked with mutants of the reference solutions."""
+    """The scorer is left out, because many different ones are right."""
     survivors = surviving_mutants(load(find(name)), *EXAMINED[name])
-    assert survivors == set()
+    assert survivors == EQUIVALENT_MUTANTS.get(name, set())

@@ -110,10 +110,10 @@ def test_a_placement_is_not_believed_but_played(placement: Any, reason: str) -> 
     assert reason in judge.fills(CELL, at_least=7).fault(placement)
 
 
-def test_a_placement_is_shown_as_bars() -> None:
-    """There is a row per machine, and no picture for an invalid placement."""
-    picture = judge.fills(CELL, at_least=7).picture(judge.place(CELL, judge.SCORES["hybrid"]))
-    assert picture.count("<tr>") == 5
+def test_a_placement_is_drawn() -> None:
+    """The picture counts the tasks that found no room. An invalid placement has none."""
+    picture = judge.fills(CELL, at_least=7).picture(judge.place(CELL, judge.SCORES["epvm"]))
+    assert "Your scorer leaves 3 tasks pending" in picture
     assert judge.fills(CELL, at_least=7).picture("nonsense") == ""
 
 

@@ -107,23 +107,23 @@ def test_every_student_has_tasks_of_the_same_difficulty(scheduler_class: Any, se
 
 @pytest.mark.parametrize("language", ["en", "zh"])
 def test_feedback_shows_what_an_answer_did(scheduler_class: Any, language: str) -> None:
-    """The scheduling cycle of a Pod is shown as a film, spreading as a table; hidden checks stay
-    hidden, and the text is in the reader's language.
+    """A Pod's cycle is a film, a Deployment is drawn on the cluster in which it fails, and scores
+    are drawn beside the right ones, all in the reader's language.
     """
     answers = {
         **mended("", operator="Exists"),
-        **spread(when="ScheduleAnyway"),
+        **spread(more=""),
         **score(drop="pass"),
     }
     page = feedback.page(
         scheduler_class.assignment, scheduler_class.mark(answers), language=language
     )
-    assert {
-        "en": "zone</th><th>node</th><th>its pods",
-        "zh": "可用区（zone）</th><th>节点</th><th>它的 Pod",
-    }[language] in page
+    titles = {
+        "en": ("Your Pods: 6 running, 0 Pending", "The correct answer"),
+        "zh": ("你的 Pod：6 个在运行，0 个处于 Pending", "正确答案"),
+    }
+    assert [title for title in titles[language] if f'alt="{title}"' not in page] == []
     assert page.count('class="film"') >= 3
-    assert "not on other teams" not in page
 
 
 def test_what_was_given_out_earns_nothing(scheduler_class: Any) -> None:

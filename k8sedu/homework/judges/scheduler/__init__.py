@@ -10,6 +10,7 @@ Read the files in this order:
 3. `manifests` - repaired and written manifests, scheduled on the given cluster and on clusters that
    students have not seen
 4. `scenes` - the clusters that are generated for a student
+5. `pictures` and `exams` - what the notebook shows and checks
 """
 
 from __future__ import annotations

@@ -12,13 +12,14 @@ from __future__ import annotations
 
 from collections import Counter
 from collections.abc import Collection, Iterator, Mapping, Sequence
-from html import escape
 from typing import Any, NamedTuple
 
 from k8sedu.homework.assignment.judging import Judge
 from k8sedu.homework.judges.manifests import Manifest
+from k8sedu.homework.judges.pictures import Picture
 from k8sedu.homework.judges.scheduler.clusters import PlainNode, cluster
 from k8sedu.homework.judges.scheduler.columns import film
+from k8sedu.homework.judges.scheduler.pictures import draw_cluster
 from k8sedu.kube import scheduler
 from k8sedu.kube.api.fields import plain
 from k8sedu.kube.api.objects import Deployment, Pod
@@ -62,6 +63,10 @@ def lands(given: str, nodes: Sequence[PlainNode], *, never_on: Collection[str] =
     """Return a judge that checks whether the Pod runs on a node of the cluster, and stays pending
     if the cluster has only nodes that it must not use.
     """
+    forbidden = [node for node in nodes if node["name"] in never_on]
+
+    def find_forbidden_node(found: ApiObject) -> str:
+        return scheduler.schedule(_pod(found), cluster(forbidden)).node if forbidden else ""
 
     def question(found: ApiObject) -> str:
         if gives_up(given, found):
@@ -71,16 +76,14 @@ def lands(given: str, nodes: Sequence[PlainNode], *, never_on: Collection[str] =
             return Words(
                 f"stays pending: {decision.message}", f"仍处于 Pending：{decision.message}"
             ).in_()
-        forbidden = [node for node in nodes if node["name"] in never_on]
-        taken = scheduler.schedule(_pod(found), cluster(forbidden)).node if forbidden else ""
+        taken = find_forbidden_node(found)
         return Words(f"would run on {taken}, too", f"也会在 {taken} 上运行").in_() if taken else ""
 
-    return Manifest(
-        given,
-        MAY_CHANGE,
-        question,
-        lambda found: film(scheduler.explain(_pod(found), cluster(nodes))),
-    )
+    def draw(found: ApiObject) -> str:
+        shown = forbidden if find_forbidden_node(found) else nodes
+        return film(scheduler.explain(_pod(found), cluster(shown)))
+
+    return Manifest(given, MAY_CHANGE, question, draw)
 
 
 def _pod(found: ApiObject) -> Pod:
@@ -104,6 +107,8 @@ class Wish(NamedTuple):
     """Nodes that must not run any of the Pods."""
     only_in: Collection[str] | None = None
     """The zones to which the Pods are restricted."""
+    is_strict: bool = False
+    """Whether the Pods must avoid the nodes of `never_on` even if all others are full."""
 
 
 class Landed(NamedTuple):
@@ -128,14 +133,28 @@ def runs(given: str, nodes: Sequence[PlainNode], **wish: Any) -> Judge:
     """
     wanted = Wish(**wish)
 
-    def question(found: ApiObject) -> str:
-        return (
-            GIVEN_UP.in_()
-            if gives_up(given, found)
-            else next(_faults(place(found, nodes), wanted), "")
-        )
+    def find_fault(found: ApiObject) -> tuple[str, Sequence[PlainNode]]:
+        fault = next(_faults(place(found, nodes), wanted), "")
+        if fault or not wanted.is_strict:
+            return fault, nodes
+        full = [node if node["name"] in wanted.never_on else _fill_node(node) for node in nodes]
+        for name in place(found, full).nodes:
+            english = f"runs on {name} when the other nodes are full"
+            return Words(english, f"其他节点满了时，会在 {name} 上运行").in_(), full
+        return "", nodes
 
-    return Manifest(given, MAY_CHANGE, question, lambda found: drawn(place(found, nodes), nodes))
+    def question(found: ApiObject) -> str:
+        return GIVEN_UP.in_() if gives_up(given, found) else find_fault(found)[0]
+
+    def draw(found: ApiObject) -> str:
+        _, shown = find_fault(found)
+        return drawn(place(found, shown), shown)
+
+    return Manifest(given, MAY_CHANGE, question, draw)
+
+
+def _fill_node(node: PlainNode) -> PlainNode:
+    return {**node, "requested": {**node["allocatable"], "pods": 1}}
 
 
 def _faults(landed: Landed, wish: Wish) -> Iterator[str]:
@@ -180,19 +199,9 @@ def place(found: ApiObject, nodes: Sequence[PlainNode]) -> Landed:
 
 
 def drawn(landed: Landed, nodes: Sequence[PlainNode]) -> str:
-    """Return the resulting cluster as an HTML table: a row per node, a dot per Pod, and the pending
-    Pods.
-    """
-    counts = Counter(landed.nodes)
-    rows = "".join(
-        f"<tr><td>{escape(node['labels'].get(ZONE, ''))}</td><td>{escape(node['name'])}</td><td>{'● ' * counts[node['name']]}</td></tr>"
-        for node in sorted(nodes, key=lambda node: (node["labels"].get(ZONE, ""), node["name"]))
+    """Return the resulting cluster as HTML, with the scheduler's message about pending Pods."""
+    title = Words(
+        f"Your Pods: {len(landed.nodes)} running, {landed.waiting} Pending",
+        f"你的 Pod：{len(landed.nodes)} 个在运行，{landed.waiting} 个处于 Pending",
     )
-    heads = (Words("zone", "可用区（zone）"), Words("node", "节点"), Words("its pods", "它的 Pod"))
-    head = "".join(f"<th>{words.in_()}</th>" for words in heads)
-    waits = Words(
-        f"{landed.waiting} pending: {landed.message}",
-        f"{landed.waiting} 个在等待：{landed.message}",
-    ).in_()
-    below = f"<p>{escape(waits)}</p>" if landed.waiting else ""
-    return f"<table><tr>{head}</tr>{rows}</table>{below}"
+    return Picture(draw_cluster(nodes, landed.nodes, landed.waiting), title, landed.message).html()

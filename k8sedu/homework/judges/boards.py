@@ -1,0 +1,27 @@
+"""The rows of the picture of scheduling, small enough to show an answer beside the right one."""
+
+from __future__ import annotations
+
+from collections.abc import Sequence
+
+from k8sedu.borg.views.cell_board import PLACING
+from k8sedu.language import Words
+from k8sedu.stage.scene import Scene
+from k8sedu.workload.views.decision.amounts import NAMES
+from k8sedu.workload.views.decision.board import Board, Hidden, Row
+from k8sedu.workload.views.decision.layout import Area, layout_in
+from k8sedu.workload.views.decision.scene import machines
+
+WIDTH = 390
+"""Two of these pictures fit side by side on a page."""
+
+
+def draw_rows(rows: Sequence[Row], resources: tuple[str, ...], caption: str | Words = "") -> Scene:
+    """Draw machines with their verdicts and scores."""
+    board = Board(PLACING, resources, tuple(rows))
+    bottom = 22 + 52 * len(rows)
+    area = Area(0, WIDTH, 22, bottom, WIDTH - 60, WIDTH - 60, WIDTH - 46, len(rows))
+    shapes = tuple(machines(board, rows, Hidden(), layout_in(area, board, rows, len(rows))))
+    if resources[0] not in NAMES:  # a mere count has no capacity for a heading to name
+        shapes = shapes[1:]
+    return Scene(shapes=shapes, caption=caption, width=WIDTH, height=bottom)

@@ -1,0 +1,308 @@
+"""The checks of the homework on resource managers: cells for its scorer, and generated inputs for
+its other functions.
+"""
+
+from __future__ import annotations
+
+from collections.abc import Mapping, Sequence
+from dataclasses import replace
+from functools import cache, partial
+from random import Random
+
+from k8sedu.homework.assignment.judging import Judge
+from k8sedu.homework.judges import manager_pictures as pictures
+from k8sedu.homework.judges.examiner import Arguments, Exam, Rule
+from k8sedu.homework.judges.managers import (
+    Cell,
+    admitted,
+    cores_and_gigabytes,
+    enough,
+    fills,
+    large_after_small,
+    next_turn,
+    scan,
+    two_shapes,
+    whole_cell,
+)
+from k8sedu.homework.judges.pictures import draw_beside
+from k8sedu.homework.judges.ports import HOST, NAMES, started, who_answers
+from k8sedu.mesos.drf import Vector, consumed, dominant_shares
+
+USERS = ("ann", "bob", "eve")
+KNOWN_SEED = 54
+
+
+def _small_cell(random: Random, topic: str) -> Arguments:
+    cores = random.choice((16, 32, 64))
+    if topic == "large":
+        return (large_after_small(cores=cores, machines=4, halves=4),)
+    cell = two_shapes(cores=cores) if topic == "shapes" else cores_and_gigabytes(cores=cores)
+    # The wrong machine comes first, and a last task punishes any use of the empty one.
+    machines = cell["machines"] if topic == "shapes" else cell["machines"][::-1]
+    whole = machines[0]["capacity"]
+    return (
+        {
+            "machines": [*machines, {"capacity": whole, "free": list(whole)}],
+            "tasks": [*cell["tasks"], list(whole)],
+        },
+    )
+
+
+def _fill_judge(cell: Cell) -> Judge:
+    is_small = len(cell["machines"]) < 12
+    return fills(cell, at_least=len(cell["tasks"]) if is_small else enough(cell))
+
+
+PLACE = Exam(
+    _fill_judge,
+    {
+        "large": Rule(
+            ("large tasks find empty machines", "大任务能找到空机器"),
+            partial(_small_cell, topic="large"),
+            ("fill the machines that already run tasks", "先填已经有任务的机器"),
+            3,
+        ),
+        "shapes": Rule(
+            ("no resources are stranded", "没有资源搁浅"),
+            partial(_small_cell, topic="shapes"),
+            ("no task can use memory without cores", "没有核的内存对谁都没用"),
+            3,
+        ),
+        "units": Rule(
+            ("shares, not units", "比较份额，而不是单位"),
+            partial(_small_cell, topic="units"),
+            ("which machine is fuller, relative to its capacity?", "相对于容量，哪台机器更满？"),
+            3,
+        ),
+        "whole": Rule(
+            ("the cell that you know is filled well", "已知的单元装得好"),
+            lambda _: (whole_cell(seed=KNOWN_SEED),),
+            (
+                "pack tightly, but keep free cores and memory in proportion",
+                "装得紧一些，同时让空闲的核与内存成比例",
+            ),
+            3,
+        ),
+    },
+    lambda yours, cell: _fill_judge(cell).picture(yours),
+    count=1,
+)
+"""Many scorers are right, so the model judges the placement and not the scores."""
+
+
+def _users(random: Random) -> Arguments:
+    # Powers of two keep equal shares equal, however an answer divides its floats.
+    capacity = {"cpu": random.choice((8, 16, 32)), "gb": random.choice((16, 32, 64))}
+    users = random.sample(USERS, random.randint(2, 3))
+    demands = {user: {"cpu": random.randint(1, 4), "gb": random.randint(1, 8)} for user in users}
+    return capacity, demands, {user: random.randint(0, 3) for user in users}
+
+
+def _is_turn_about(
+    topic: str, capacity: Vector, demands: Mapping[str, Vector], tasks: Mapping[str, int]
+) -> bool:
+    free = {name: capacity[name] - used for name, used in consumed(demands, tasks).items()}
+    if min(free.values()) < 0:
+        return False
+    if any(demand[name] >= free[name] for demand in demands.values() for name in free):
+        return topic == "full"
+    lowest, second, *_ = sorted(dominant_shares(capacity, demands, tasks).values())
+    if lowest == second:
+        return topic == "tie"
+    # Almost any measure agrees with DRF about a user who is far behind.
+    return topic == "share" and 3 * lowest >= 2 * second
+
+
+NEXT_TURN = Exam(
+    next_turn,
+    {
+        topic: Rule(label, _users, hint, weight, partial(_is_turn_about, topic))
+        for topic, label, hint, weight in (
+            (
+                "share",
+                ("the lowest dominant share", "最低的主导份额"),
+                (
+                    "take the largest share that a user's running tasks hold",
+                    "看用户正在运行的任务占比最大的资源",
+                ),
+                4,
+            ),
+            ("tie", ("equal shares", "份额相同"), ("the alphabet decides", "按字母顺序"), 1),
+            (
+                "full",
+                ("the cluster is almost full", "集群快满了"),
+                (
+                    "a task needs room in every resource, and may use all that is left",
+                    "每种资源都要放得下，剩下的可以全部用掉",
+                ),
+                2,
+            ),
+        )
+    },
+    draw_beside(next_turn, pictures.draw_turn),
+    count=24,
+)
+
+
+def _queue(users: Sequence[str], priorities: Sequence[int], random: Random) -> Arguments:
+    count = min(len(users), len(priorities))
+    jobs = zip(
+        random.sample(NAMES, count),
+        random.sample(users, count),
+        random.sample(priorities, count),
+        strict=True,
+    )
+    # Eleven tasks show whether an answer sorts their names as text.
+    return ([[*job, random.choices((1, 2, 3, 11), (6, 6, 4, 1))[0]] for job in jobs],)
+
+
+SCAN = Exam(
+    scan,
+    {
+        "priority": Rule(
+            ("high priority first", "高优先级在先"),
+            partial(_queue, USERS, (0, 50, 200)),
+            ("there are no turns between priorities", "优先级之间不轮流"),
+        ),
+        "turns": Rule(
+            ("users take turns", "用户轮流"),
+            partial(_queue, USERS, (200,) * 3),
+            ("one task of each user in every round; who begins?", "每轮每人一个任务；谁先开始？"),
+            2,
+        ),
+        "jobs": Rule(
+            ("a user has several jobs", "一个用户有多个作业"),
+            partial(_queue, USERS[:2] * 3, (100, 100, 200, 200, 200)),
+            ("each user has one line at each priority", "每个用户在每个优先级上排一条队"),
+            2,
+        ),
+    },
+    draw_beside(scan, pictures.draw_scan),
+)
+
+
+def _submissions(users: Sequence[str], priorities: Sequence[int], random: Random) -> Arguments:
+    grants = {
+        user: {str(level): random.randint(2, 6) for level in priorities if level in (100, 200)}
+        for user in users
+        if user != "eve"
+    }
+    jobs = [
+        [random.choice(users), random.choice(priorities), random.randint(1, 4)] for _ in range(5)
+    ]
+    return jobs, grants
+
+
+ADMITTED = Exam(
+    admitted,
+    {
+        "one": Rule(
+            ("jobs use up a quota", "作业消耗配额"),
+            partial(_submissions, ["ann"], [200]),
+            (
+                "only admitted jobs count, and they may use all of it",
+                "只有接纳的作业才算，配额可以用完",
+            ),
+        ),
+        "own": Rule(
+            ("a quota for each user and priority", "每个用户、每个优先级各有配额"),
+            partial(_submissions, ["ann", "bob"], [100, 200]),
+            ("keep a separate sum for each", "分别累计"),
+        ),
+        "none": Rule(
+            ("jobs without a grant", "没有配额的作业"),
+            partial(_submissions, ["ann", "eve"], [0, 1, 200, 300]),
+            ("only priority 0 needs no quota", "只有优先级 0 不需要配额"),
+        ),
+    },
+    draw_beside(admitted, pictures.draw_quota),
+)
+
+
+def _containers(addresses: Sequence[str], random: Random) -> Arguments:
+    ports = ("80:80", "8080:80", "8080:90")
+    options = ["", *(address + port for address in addresses for port in ports)]
+    return ([[name, random.choice(options)] for name in random.sample(NAMES, 5)],)
+
+
+STARTED = Exam(
+    started,
+    {
+        "ports": Rule(
+            ("a host port can be used only once", "宿主机的每个端口只能用一次"),
+            partial(_containers, [""]),
+            (
+                "the host port is the number before the last colon",
+                "宿主机端口是最后一个冒号前面的数字",
+            ),
+        ),
+        "addresses": Rule(
+            ("the host has several addresses", "宿主机有好几个地址"),
+            partial(_containers, ["", "0.0.0.0:", "127.0.0.1:", f"{HOST}:"]),
+            ("which addresses does each running container hold?", "正在运行的容器各占用哪些地址？"),
+            2,
+        ),
+    },
+    pictures.draw_start,
+    count=24,
+)
+
+
+def _request(addresses: Sequence[str], random: Random, *, is_outside: bool = False) -> Arguments:
+    names = random.sample(NAMES, 2)
+    published = random.sample((None, 80, 8080), 2)
+    containers = {
+        name: {
+            "address": f"172.17.0.{at + 2}",
+            "listens": random.choice((80, 3000)),
+            "published": published[at],
+        }
+        for at, name in enumerate(names)
+    }
+    sender = "outside" if is_outside else random.choice(names)
+    return containers, [sender, random.choice(addresses), random.choice((80, 80, 3000, 8080))]
+
+
+WHO_ANSWERS = Exam(
+    who_answers,
+    {
+        "outside": Rule(
+            ("requests from another machine", "来自别的机器的请求"),
+            partial(_request, [HOST, HOST, "172.17.0.2", "127.0.0.1"], is_outside=True),
+            ("it reaches only the published ports of the host", "它只能访问宿主机上发布的端口"),
+            2,
+        ),
+        "bridge": Rule(
+            ("requests from a container", "来自容器的请求"),
+            partial(_request, [HOST, "172.17.0.2", "172.17.0.3", "172.17.0.4"]),
+            ("a published port belongs to the host's address only", "发布的端口只属于宿主机的地址"),
+            2,
+        ),
+        "itself": Rule(
+            ("127.0.0.1 in a container", "容器里的 127.0.0.1"),
+            partial(_request, ["127.0.0.1"]),
+            ("on which port does the sender itself listen?", "发送者自己监听哪个端口？"),
+        ),
+    },
+    pictures.draw_request,
+    shrink=lambda *_: iter(()),  # two containers are already the smallest host
+    count=32,
+)
+
+SCAN_NEWEST_FIRST = replace(SCAN, model=lambda jobs: scan(jobs[::-1]), draw=None)
+"""A rule of `k8sedu homework vary`."""
+
+
+@cache
+def started_on(address: str) -> Exam:
+    """Return the variant in which Docker publishes ports on this address by default."""
+
+    def model(containers: Sequence[Sequence[str]]) -> list[str]:
+        return started(
+            [
+                [name, f"{address}:{port}" if port.count(":") == 1 else port]
+                for name, port in containers
+            ]
+        )
+
+    return replace(STARTED, model=model, draw=None)

@@ -1,0 +1,430 @@
+"""The checks of the homework on the scheduler: generated inputs for its functions, and clusters
+that tempt its manifests to break each rule.
+"""
+
+from __future__ import annotations
+
+from collections import Counter
+from collections.abc import Iterator, Mapping, Sequence
+from dataclasses import replace
+from functools import partial
+from math import ceil
+from random import Random
+from typing import Any
+
+from k8sedu.homework.assignment.checking import Criterion
+from k8sedu.homework.assignment.judging import any_order
+from k8sedu.homework.judges.examiner import Arguments, Exam, Rule
+from k8sedu.homework.judges.pictures import draw_beside
+from k8sedu.homework.judges.scheduler import pictures
+from k8sedu.homework.judges.scheduler.clusters import allowed, message, reasons
+from k8sedu.homework.judges.scheduler.columns import Asked, Columns, normalized, passes, scores
+from k8sedu.homework.judges.scheduler.manifests import lands, runs, wishes_only
+from k8sedu.homework.judges.scheduler.scenes import nodes_in
+from k8sedu.kube.scheduler.builders import ZONE
+
+EFFECTS = ("NoSchedule", "NoExecute", "PreferNoSchedule")
+MODELS = ("T4", "A10", "A100")
+SHORTAGES = ("Too many pods", "Insufficient cpu", "Insufficient memory")
+
+
+def _pod_and_node(random: Random, topics: str) -> Arguments:
+    """Return a Pod and a node that only the filters of these topics can reject."""
+    pod: dict[str, Any] = {"nodeSelector": {}, "tolerations": []}
+    pod["requests"] = {"cpu": 500, "memory": 256}
+    node: dict[str, Any] = {"name": "n1", "labels": {}, "taints": []}
+    node["unschedulable"] = "cordon" in topics and random.random() < 0.3
+    node["allocatable"] = {"cpu": 4_000, "memory": 8_192, "pods": random.randint(3, 4)}
+    node["requested"] = {"cpu": random.randrange(1_000, 3_000, 100), "memory": 2_048, "pods": 1}
+    if "room" in topics:
+        for name, amount in (pod["requests"] | {"pods": 1}).items():
+            node["requested"][name] = node["allocatable"][name] - amount + random.choice((-1, 0, 1))
+    if "labels" in topics:
+        for key, value in random.sample([("disk", "ssd"), ("os", "linux")], random.randint(1, 2)):
+            pod["nodeSelector"] |= random.choice([{key: value}] * 3 + [{}])
+            node["labels"] |= random.choice([{key: value}] * 2 + [{key: "other"}, {}])
+    if "taints" in topics:
+        for key in random.sample(("gpu", "team"), random.randint(1, 2)):
+            effect = random.choice(EFFECTS if "soft" in topics else EFFECTS[:2])
+            node["taints"].append({"key": key, "value": "a", "effect": effect})
+            pod["tolerations"] += _tolerations(random, node["taints"][-1], topics)
+        random.shuffle(pod["tolerations"])
+    return pod, node
+
+
+def _tolerations(random: Random, taint: dict[str, str], topics: str) -> list[dict[str, str]]:
+    if "fields" not in topics:
+        return random.choice([[], [taint | {"operator": "Equal"}]])
+    # At most one field differs from the taint, so that this field decides.
+    misses = [{"key": "spot"}, {"value": "b"}, {"value": ""}, {"effect": random.choice(EFFECTS)}]
+    fields = taint | random.choice([{}, {"effect": ""}]) | random.choice([{}, {}, {}, *misses])
+    if "exists" in topics:
+        fields |= {"operator": "Exists", "value": ""}
+    else:
+        fields["operator"] = random.choice(("Equal", ""))
+    return [{name: value for name, value in fields.items() if value}]
+
+
+REASONS = Exam(
+    lambda pod, node: any_order(reasons(pod, node)),
+    {
+        topics: Rule(label, partial(_pod_and_node, topics=topics), hint, weight)
+        for topics, label, hint, weight in (
+            (
+                "room",
+                ("resources", "资源"),
+                (
+                    "a Pod may use all that is left; list every shortage",
+                    "剩下的可以全部用掉；缺什么都要列出",
+                ),
+                2,
+            ),
+            (
+                "labels",
+                ("the node selector", "节点选择算符"),
+                ("the node needs every label of the selector", "节点要带有选择算符的全部标签"),
+                1,
+            ),
+            (
+                "soft taints",
+                ("taints", "污点"),
+                ("check each taint, and look at its effect", "逐个检查污点，并看它的 effect"),
+                1,
+            ),
+            (
+                "taints, fields",
+                ("tolerations with Equal", "Equal 容忍"),
+                (
+                    "key, value and effect count, and fields may be missing",
+                    "key、value 和 effect 都要看，字段可能缺省",
+                ),
+                1,
+            ),
+            (
+                "taints, fields, exists",
+                ("tolerations with Exists", "Exists 容忍"),
+                ("Exists ignores only the value", "Exists 只是不看 value"),
+                1,
+            ),
+            (
+                "cordon, soft taints, labels, room",
+                ("all four filters, in order", "四个过滤插件及其顺序"),
+                ("only the first filter that rejects is reported", "只报告第一个拒绝的插件"),
+                2,
+            ),
+        )
+    },
+    draw_beside(reasons, pictures.draw_reasons),
+)
+
+
+def _rejections(random: Random, *, nodes: int, each: int) -> Arguments:
+    common = random.sample(SHORTAGES, 1)
+    lists = [random.sample(SHORTAGES, random.randint(1, each)) for _ in range(5)]
+    # Ten nodes with one reason show whether counts are sorted as numbers or as text.
+    lists += [list(common) for _ in range(nodes - 5)]
+    return ({f"n{number}": own for number, own in enumerate(lists, 1)},)
+
+
+def _without_one_node(found: Mapping[str, Any]) -> Iterator[Arguments]:
+    for gone in found if len(found) > 1 else ():
+        yield ({name: own for name, own in found.items() if name != gone},)
+
+
+MESSAGE = Exam(
+    lambda found: message(found),  # noqa: PLW0108  # students see the name of the argument
+    {
+        "one": Rule(
+            ("one reason per node", "每个节点一条原因"),
+            partial(_rejections, nodes=5, each=1),
+            ("compare the order of the parts, and the punctuation", "对照各部分的顺序和标点"),
+        ),
+        "several": Rule(
+            ("several reasons per node", "每个节点多条原因"),
+            partial(_rejections, nodes=5, each=3),
+            ("a node counts once for each of its reasons", "节点的每条原因各计一次"),
+        ),
+        "many": Rule(
+            ("counts with two digits", "两位数的计数"),
+            partial(_rejections, nodes=14, each=1),
+            ("numbers and strings sort differently", "数字和文本的排序不同"),
+        ),
+    },
+    shrink=_without_one_node,
+    count=8,
+)
+
+
+def _gpu_nodes(
+    random: Random, *, has_gpus: bool = True, models: int = 0, fits: bool = False
+) -> Arguments:
+    """Return a Pod and nodes as columns. With `fits`, each node has room for the Pod."""
+    wanted = random.randint(1, 3) if has_gpus else 0
+    pod = {
+        "gpus": wanted,
+        "models": random.sample(MODELS, random.randint(min(models, 1), models)),
+        "cpu": random.randint(1, 6),
+    }
+    reserved = wanted if fits else 0
+    sizes = [size for size in (0, 1, 3, 4, 6, 8) if size >= reserved]
+    gpus = random.choices(sizes, k=random.randint(2, 4))
+    # With these sizes, an answer that divides floats before it rounds down is exact, too.
+    cores = [random.choice((24, 36, 48)) for _ in gpus]
+    return pod, {
+        "name": [f"gpu-{number + 1}" for number in range(len(gpus))],
+        "gpus": gpus,
+        "gpus_used": [random.randint(0, count - reserved) for count in gpus],
+        "model": [random.choice(MODELS) if count else "" for count in gpus],
+        "cpu": cores,
+        "cpu_used": [random.randint(1, count - 6) for count in cores],
+    }
+
+
+def _without_one_row(pod: Asked, nodes: Columns) -> Iterator[Arguments]:
+    for at in range(len(nodes["name"]) if len(nodes["name"]) > 1 else 0):
+        yield pod, {name: [*column[:at], *column[at + 1 :]] for name, column in nodes.items()}
+
+
+NO_GPUS = ("a Pod without GPUs", "不要 GPU 的 Pod")
+PASSES = Exam(
+    lambda pod, nodes: passes(pod, nodes),  # noqa: PLW0108  # as in MESSAGE
+    {
+        "free": Rule(
+            ("enough free GPUs", "空闲的 GPU 够用"),
+            _gpu_nodes,
+            ("a Pod may take the last free ones, of any model", "最后几个空闲的也可以用，型号不限"),
+            2,
+        ),
+        "model": Rule(
+            ("the right model", "型号符合"),
+            partial(_gpu_nodes, models=2),
+            ("enough free GPUs of any listed model", "列出的任一型号有足够的空闲即可"),
+            2,
+        ),
+        "none": Rule(
+            NO_GPUS,
+            partial(_gpu_nodes, has_gpus=False),
+            ("which nodes have no GPUs at all?", "哪些节点根本没有 GPU？"),
+        ),
+    },
+    draw_beside(passes, pictures.draw_column),
+    _without_one_row,
+)
+SCORE = Exam(
+    lambda pod, nodes: scores(pod, nodes),  # noqa: PLW0108  # as in MESSAGE
+    {
+        "both": Rule(
+            ("GPUs and CPU", "GPU 和 CPU"),
+            partial(_gpu_nodes, fits=True),
+            (
+                "include the Pod; round down each percentage, then their weighted mean",
+                "把这个 Pod 算上；先对每个百分比向下取整，再对加权平均向下取整",
+            ),
+            4,
+        ),
+        "none": Rule(
+            NO_GPUS,
+            partial(_gpu_nodes, has_gpus=False),
+            ("then only the CPU counts", "这时只看 CPU"),
+            2,
+        ),
+    },
+    draw_beside(scores, pictures.draw_column),
+    count=8,
+)
+
+
+def _counts(random: Random, *, reverse: bool) -> Arguments:
+    return [random.randint(0, 9) for _ in range(4)], reverse
+
+
+NORMALIZE = Exam(
+    lambda scores, reverse: normalized(scores, reverse),  # noqa: PLW0108  # as in MESSAGE
+    {
+        "plain": Rule(
+            ("the highest count is 100", "最大的是 100"),
+            partial(_counts, reverse=False),
+            ("a whole percentage of the highest count", "占最大值的百分比，取整数"),
+            applies=lambda counts, _: any(counts),
+        ),
+        "reverse": Rule(
+            ("reversed", "反过来"),
+            partial(_counts, reverse=True),
+            ("round before you subtract", "先取整，再相减"),
+            applies=lambda counts, _: any(counts),
+        ),
+        "zero": Rule(
+            ("counts of 0", "个数为 0"),
+            lambda random: ([0, random.randint(0, 99), 0], random.random() < 0.5),
+            ("with reverse, 0 is the best count", "reverse 时 0 最好"),
+            applies=lambda counts, _: 0 in counts,
+        ),
+    },
+    draw_beside(normalized, pictures.draw_normalized),
+)
+
+
+def _zones(random: Random, *, matches: bool = True, has_minimum: bool = False) -> Arguments:
+    names = random.sample("abcd", random.randint(2, 3))
+    counts = {zone: random.randint(int(has_minimum), 4) for zone in names}
+    if has_minimum:
+        return (
+            counts,
+            random.randint(1, 3),
+            random.random() < 0.7,
+            len(names) + random.randint(0, 1),
+        )
+    return counts, random.randint(1, 2), matches, 1
+
+
+ALLOWED = Exam(
+    allowed,
+    {
+        "skew": Rule(
+            ("the skew", "偏差"),
+            _zones,
+            (
+                "count the new Pod, allow a skew of max_skew, and sort the zones",
+                "新 Pod 也要算，偏差可以等于 max_skew，结果要排序",
+            ),
+            2,
+        ),
+        "other": Rule(
+            ("a Pod that does not match the selector", "不符合选择算符的 Pod"),
+            partial(_zones, matches=False),
+            ("it does not change the count of a zone", "它不改变可用区的计数"),
+        ),
+        "domains": Rule(
+            ("the minimum number of zones", "可用区的最少个数"),
+            partial(_zones, has_minimum=True),
+            ("measure from 0 only if there are fewer zones", "只有可用区更少时才从 0 量起"),
+            2,
+        ),
+    },
+    draw_beside(allowed, pictures.draw_zones),
+    count=12,
+)
+
+
+# -- the rules of `k8sedu homework vary` -----------------------------------------------------------
+
+
+def _message_by_frequency(found: Mapping[str, Sequence[str]]) -> str:
+    counts = Counter(sorted(reason for own in found.values() for reason in own))
+    parts = ", ".join(f"{count} {reason}" for reason, count in counts.most_common())
+    return f"0/{len(found)} nodes are available: {parts}."
+
+
+def _normalize_upward(scores: Sequence[int], reverse: int) -> list[int]:
+    shares = [ceil(100 * score / max(*scores, 1)) for score in scores]
+    return [100 - share for share in shares] if reverse else shares
+
+
+def _allow_near_average(
+    counts: Mapping[str, int], max_skew: int, matches_itself: int, min_domains: int
+) -> list[str]:
+    average = sum(counts.values()) // len(counts) if len(counts) >= min_domains else 0
+    return sorted(zone for zone in counts if counts[zone] + matches_itself - average <= max_skew)
+
+
+MESSAGE_BY_FREQUENCY = replace(MESSAGE, model=_message_by_frequency)
+NORMALIZE_UPWARD = replace(NORMALIZE, model=_normalize_upward, draw=None)
+ALLOWED_NEAR_AVERAGE = replace(ALLOWED, model=_allow_near_average, draw=None)
+
+
+# -- manifests -------------------------------------------------------------------------------------
+
+
+def _form_check(text: str) -> Criterion:
+    label = ("only the scheduling rules are changed", "只改了调度规则")
+    return Criterion(label, wishes_only(text), weight=0)
+
+
+def pending_checks(scene: Mapping[str, Any]) -> list[Criterion]:
+    """Return the checks of the repaired Pod."""
+    nodes = scene["nodes"]
+    judge = partial(lands, scene["manifest"], nodes)
+    taints = {node["name"]: taint["value"] for node in nodes for taint in node["taints"]}
+    planned = [name for name in taints if taints[name] == "planned"]
+    others = [name for name in taints if taints[name] not in ("planned", scene["owner"])]
+    slow = [node["name"] for node in nodes if "ssd" not in node["labels"].values()]
+    return [
+        _form_check(scene["manifest"]),
+        Criterion(
+            ("it is scheduled", "它被调度到节点上"),
+            judge(),
+            (
+                "compare the manifest with the nodes' labels and taints",
+                "把清单与节点的标签、污点对照",
+            ),
+            3,
+        ),
+        Criterion(("not on other teams' nodes", "不占用其他团队的节点"), judge(never_on=others)),
+        Criterion(("not on nodes in maintenance", "不去维护中的节点"), judge(never_on=planned)),
+        Criterion(("not without an SSD", "没有 SSD 就不去"), judge(never_on=slow)),
+    ]
+
+
+def spread_checks(scene: Mapping[str, Any]) -> list[Criterion]:
+    """Return the checks of the Deployment that spreads its Pods."""
+    judge = partial(runs, scene["manifest"])
+    stranger = {"running": [{"app": "other", "tier": "web"}]}
+    crowded = [node if node["requested"]["cpu"] else node | stranger for node in scene["nodes"]]
+    return [
+        _form_check(scene["manifest"]),
+        Criterion(
+            ("all six run, evenly spread", "六个都运行，分布均匀"),
+            judge(scene["nodes"], running=6, skew=1),
+            ("see topologySpreadConstraints", "参见 topologySpreadConstraints"),
+            2,
+        ),
+        Criterion(
+            ("never two on the same node", "同一节点绝不放两个"),
+            judge(nodes_in("xyz"), running=3, per_node=1),
+            ("with three nodes, three Pods must wait", "三个节点时，三个必须等待"),
+            2,
+        ),
+        Criterion(
+            ("a full zone makes the others wait", "一个可用区满了，别处要等"),
+            judge(nodes_in("xyz", each=3, full=["z"]), running=2, skew=1),
+            ("see maxSkew and whenUnsatisfiable", "参见 maxSkew 和 whenUnsatisfiable"),
+            3,
+        ),
+        Criterion(
+            ("other Pods do not count", "其他应用的 Pod 不计"), judge(crowded, running=6, skew=1)
+        ),
+    ]
+
+
+def cache_checks(scene: Mapping[str, Any]) -> list[Criterion]:
+    """Return the checks of the Deployment that follows its cache."""
+    nodes = scene["nodes"]
+    judge = partial(runs, scene["manifest"])
+    spot = [node["name"] for node in nodes if node["labels"]["lifecycle"] == "spot"]
+    home = {node["labels"][ZONE] for node in nodes if node.get("running")}
+    away = [node["name"] for node in nodes if node["labels"][ZONE] not in home]
+    # The cache moves to a full node, and new names defeat a manifest that lists nodes.
+    moved = [node | {"name": f"new-{at}", "running": []} for at, node in enumerate(nodes, 1)]
+    moved[-1]["running"] = [{"app": scene["cache"]}]
+    new_spot = [node["name"] for node in moved if node["labels"]["lifecycle"] == "spot"]
+    return [
+        _form_check(scene["manifest"]),
+        Criterion(
+            ("all four run", "四个都运行"),
+            judge(nodes, running=4),
+            ("the given manifest has three mistakes", "给出的清单有三处错误"),
+            2,
+        ),
+        Criterion(
+            ("never on spot machines", "绝不在 spot 机器上"),
+            judge(nodes, running=4, never_on=spot, is_strict=True),
+        ),
+        Criterion(
+            ("only in zones with the cache", "只在有缓存的可用区"),
+            judge(nodes, running=4, never_on=away, is_strict=True),
+        ),
+        Criterion(
+            ("the rules hold after the cache has moved", "缓存搬走后规则依然成立"),
+            judge(moved, running=4, only_in=[moved[-1]["labels"][ZONE]], never_on=new_spot),
+        ),
+    ]

@@ -1,0 +1,173 @@
+"""Draw the clusters of the questions, and the answers to them, in the picture of scheduling."""
+
+from __future__ import annotations
+
+from collections.abc import Iterator, Mapping, Sequence
+from typing import Any
+
+from k8sedu.homework.judges.boards import draw_rows
+from k8sedu.homework.judges.pictures import Picture
+from k8sedu.homework.judges.scheduler.clusters import PlainNode, PlainPod
+from k8sedu.homework.judges.scheduler.columns import GPU, USUAL, Asked, Columns
+from k8sedu.kube.scheduler.builders import ZONE
+from k8sedu.kube.scheduler.views.node_rows import BINDING, section
+from k8sedu.language import Words, both, say, separated
+from k8sedu.stage.scene import Scene
+from k8sedu.workload.views.decision.amounts import needs
+from k8sedu.workload.views.decision.board import Board, Row, Score, Task, Verdict
+from k8sedu.workload.views.decision.scene import board_scene
+
+RESOURCES = ("cpu", "memory")
+FEASIBLE = Verdict("check", (Words("feasible", "可行"),))
+REJECTED = Verdict("cross", (Words("rejected", "被排除"),))
+
+
+# -- questions -------------------------------------------------------------------------------------
+
+
+def one_node(scene: Mapping[str, Any]) -> Picture:
+    """Draw the example of a node and a Pod."""
+    drawn = draw_reasons(None, scene["pod"], scene["node"])
+    return Picture(drawn, Words("Can the Pod run here?", "Pod 能在这里运行吗？"), drawn.caption)
+
+
+def pending_pods(scene: Mapping[str, Any], count: int = 1) -> Picture:
+    """Draw a cluster with its labels and taints, before the scheduler has looked at it."""
+    title = Words("Where may the pending Pods run?", "等待中的 Pod 可以在哪里运行？")
+    caption: str | Words = Words(f"zone stands for the label {ZONE}.", f"zone 表示标签 {ZONE}。")
+    if "owner" in scene:
+        caption = ""
+        title = say(
+            "A Pod of team {owner} stays Pending",
+            "团队 {owner} 的 Pod 一直处于 Pending",
+            owner=scene["owner"],
+        )
+    return Picture(draw_cluster(scene["nodes"], (), count), title, caption)
+
+
+def gpu_nodes(nodes: Columns) -> Picture:
+    """Draw the nodes that a plugin receives as columns."""
+    queue = (section("active", [Task("Pod", state="acting")]),)
+    board = Board(BINDING, (GPU, "cpu"), tuple(_gpu_rows(nodes)), queue=queue)
+    title = Words("Which node should get the Pod?", "Pod 应该去哪个节点？")
+    return Picture(board_scene(board), title, _describe_gpu_pod(USUAL))
+
+
+def zones(counts: Mapping[str, int]) -> Picture:
+    """Draw the matching Pods in each zone."""
+    title = Words("Which zones can take the next Pod?", "下一个 Pod 可以去哪些可用区？")
+    return Picture(draw_rows(_count_rows(counts, "Pod"), ("count",)), title)
+
+
+# -- answers ---------------------------------------------------------------------------------------
+
+
+def draw_cluster(nodes: Sequence[PlainNode], chosen: Sequence[str], pending: int) -> Scene:
+    """Draw a cluster with one new Pod on each chosen node, and further Pods in the queue."""
+    # The real requests would be too thin to count, so these Pods are listed beside their nodes.
+    rows = [_node_row(node, chosen.count(node["name"])) for node in nodes]
+    pods = [Task(f"Pod {len(chosen) + number + 1}", state="acting") for number in range(pending)]
+    queue = (section("unschedulable", pods)._replace(title=both("Pending")),) if pods else ()
+    return board_scene(Board(BINDING, RESOURCES, tuple(rows), queue=queue))
+
+
+def draw_reasons(answer: Sequence[str] | None, pod: PlainPod, node: PlainNode) -> Scene:
+    """Draw a node with the reasons against it; None leaves the verdict open."""
+    verdict = Verdict("cross", (both(", ".join(answer)),)) if answer else FEASIBLE
+    row = _node_row(node)._replace(verdict=None if answer is None else verdict)
+    wishes: list[str | Words] = ["=".join(label) for label in pod["nodeSelector"].items()]
+    wishes += [
+        say("tolerates {it}", "容忍 {it}", it=" ".join(toleration.values()))
+        for toleration in pod["tolerations"]
+    ]
+    left = {name: amount - node["requested"][name] for name, amount in node["allocatable"].items()}
+    free = "{cpu}m CPU, {memory} MiB".format_map(left)
+    caption = say(
+        "**Pod:** {pod}. **Node:** {node}.",
+        "**Pod：** {pod}。**节点：** {node}。",
+        pod=separated(["{cpu}m CPU, {memory} MiB".format_map(pod["requests"]), *wishes]),
+        node=separated(
+            [
+                Words(f"{free} free", f"空闲 {free}"),
+                f"{node['requested']['pods']}/{node['allocatable']['pods']} Pods",
+                *_describe_node(node),
+            ]
+        ),
+    )
+    return draw_rows([row], RESOURCES, caption)
+
+
+def draw_column(answer: Sequence[Any], pod: Asked, nodes: Columns) -> Scene:
+    """Draw the nodes with the results of a filter, or with scores."""
+    rows = []
+    for row, result in zip(_gpu_rows(nodes), answer, strict=True):
+        if isinstance(result, bool) and row.verdict:
+            sign, reasons, *_ = FEASIBLE if result else REJECTED
+            rows.append(row._replace(verdict=Verdict(sign, reasons + row.verdict.reasons)))
+        else:
+            rows.append(row._replace(score=Score(f"{result:.4g}")))
+    return draw_rows(rows, (GPU, "cpu"), _describe_gpu_pod(pod))
+
+
+def draw_normalized(answer: Sequence[float], scores: Sequence[int], *_: bool) -> Scene:
+    """Draw each node's count as blocks, beside its normalized score."""
+    counts = {f"n{number}": count for number, count in enumerate(scores, 1)}
+    pairs = zip(_count_rows(counts, "1"), answer, strict=True)
+    return draw_rows(
+        [row._replace(score=Score(f"{score:.4g}")) for row, score in pairs], ("count",)
+    )
+
+
+def draw_zones(answer: Sequence[str], counts: Mapping[str, int], *_: int) -> Scene:
+    """Draw the zones, and which of them may get the next Pod."""
+    rows = _count_rows(counts, "Pod")
+    rows = [row._replace(verdict=FEASIBLE if row.name in answer else REJECTED) for row in rows]
+    return draw_rows(rows, ("count",), str(answer))
+
+
+def _count_rows(counts: Mapping[str, int], label: str) -> list[Row]:
+    blocks = tuple(Task(str(at), (1,), shown_as=label) for at in range(max(counts.values())))
+    return [Row(name, (len(blocks) + 1,), blocks[:count]) for name, count in counts.items()]
+
+
+def _node_row(node: PlainNode, new_pods: int = 0) -> Row:
+    capacity, used = (
+        (node[field]["cpu"], node[field]["memory"] * 2**20)
+        for field in ("allocatable", "requested")
+    )
+    verdict = Verdict("dot", tuple(_describe_node(node)))
+    if new_pods:
+        count = Words(f"your Pods: {new_pods}", f"你的 Pod：{new_pods} 个")
+        verdict = Verdict("flag", (count, separated(verdict.reasons)))
+    return Row(node["name"], capacity, (Task("Pods", used),), verdict)
+
+
+def _describe_node(node: PlainNode) -> Iterator[Words]:
+    labels = [f"{key}={value}".replace(ZONE, "zone") for key, value in node["labels"].items()]
+    cordon = [Words("cordoned", "不可调度")] if node["unschedulable"] else []
+    yield separated([", ".join(labels) or Words("no labels", "没有标签"), *cordon])
+    for taint in node["taints"]:
+        yield say("taint {key}={value}:{effect}", "污点 {key}={value}:{effect}", **taint)
+    for pod in node.get("running", ()):
+        yield say("runs {app}", "运行着 {app}", app=pod["app"])
+
+
+def _gpu_rows(nodes: Columns) -> Iterator[Row]:
+    for values in zip(*nodes.values(), strict=True):
+        node = dict(zip(nodes, values, strict=True))
+        usage = say(
+            "{gpus_used}/{gpus} {kind}, {cpu_used}/{cpu} cores in use",
+            "已用 {gpus_used}/{gpus} 个 {kind}、{cpu_used}/{cpu} 核",
+            kind=node["model"] or "GPU",
+            **node,
+        )
+        pods = Task("Pods", (node["gpus_used"], 1000 * node["cpu_used"]))
+        yield Row(
+            node["name"], (node["gpus"], 1000 * node["cpu"]), (pods,), Verdict("dot", (usage,))
+        )
+
+
+def _describe_gpu_pod(pod: Asked) -> Words:
+    models = ["/".join(pod["models"])] if pod["models"] else []
+    request = needs(("cpu", GPU), (1000 * pod["cpu"], pod["gpus"]), models)
+    return say("The Pod {request}.", "Pod {request}。", request=request)
