@@ -24,7 +24,7 @@ NO_TEST_RAN := 5
 unexport PYTHONPATH PYTHONHOME PYTHONDONTWRITEBYTECODE
 
 .DEFAULT_GOAL := help
-.PHONY: help lab quick test slow newest bench nightly mutants docs figures notebooks lesson format lock clean
+.PHONY: help lab quick test slow newest bench nightly mutants docs reference figures notebooks lesson format lock clean
 
 help: ## This list
 	@echo 'k8sedu: see how Kubernetes works, in Jupyter.'
@@ -71,6 +71,9 @@ mutants: $(VENV)/.mutants ## Plant small bugs in a copy, and list those that no 
 docs: $(VENV)/.docs ## Build the manual, with its gallery and reference, into build/docs
 	@$(BIN)/python -m sphinx --fail-on-warning --quiet --fresh-env --doctree-dir build/doctrees docs build/docs
 	@echo 'The manual is in build/docs/index.html.'
+
+reference: $(VENV)/.lab ## Generate the lists of commands, faults and steps in docs/reference/
+	@PYTHONPATH=docs $(BIN)/python -m generator.reference
 
 figures: $(VENV)/.lab ## Draw figures/ again, byte for byte
 	@$(BIN)/k8sedu figures

@@ -1,9 +1,12 @@
 """The generated parts of the manual, as a Sphinx extension.
 
-The pages are plain Markdown. A comment such as `<!-- make docs: faults -->` marks the place where
-`make docs` inserts text that it derives from the code, so this text cannot become outdated.
+The pages are plain Markdown, and comments mark the text that is derived from the code.
+`make reference` stores its text between `<!-- make reference: steps -->` and `<!-- end -->`, so it
+can be read in a checkout, and a test keeps it current. The docstrings of the API and the gallery's
+pictures are too large for that: they replace `<!-- make docs: gallery -->` only in the built site.
 
 - `extension`: what Sphinx calls
+- `reference`: what `make reference` runs
 - `gallery`: runs the examples of `docs/gallery/` and draws their results
 - `api`, `commands`, `faults`, `steps`: the reference
 - `search`: makes the names in the reference searchable

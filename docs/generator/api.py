@@ -23,7 +23,7 @@ from types import ModuleType
 from typing import Any, TypeVar
 
 import k8sedu
-from generator.markdown import code, docstring, prose, table
+from generator.markdown import anchor, code, docstring, prose, table
 from k8sedu.loading.contents import list_own_names
 from k8sedu.sim.kinds import Kind
 
@@ -128,15 +128,29 @@ def _page_of(path: str) -> str:
     return max(around, key=len, default="k8sedu")
 
 
-def overview() -> str:
-    """Return the table of packages, their navigation, and the names of the top level."""
-    pages = {package: f"api/{package.removeprefix('k8sedu.')}" for package in _packages()}
+def _file_of(package: str) -> str:
+    return f"api/{package.removeprefix('k8sedu.')}.md"
+
+
+def address(value: Any) -> str:
+    """Return the page and anchor of a package's public name, relative to `docs/reference/`."""
+    home = _homes()[id(value)]
+    return f"{_file_of(_page_of(home))}#{anchor(home.removeprefix('k8sedu.'))}"
+
+
+def package_table() -> str:
+    """Return the table of packages, with a link to the page of each."""
     rows = [
-        (f"[`{package}`]({page}.md)", _summary(modules()[package]))
-        for package, page in pages.items()
+        (f"[`{package}`]({_file_of(package)})", _summary(import_module(package)))
+        for package in _packages()
     ]
-    navigation = "\n".join(["```{toctree}", ":hidden:", "", *pages.values(), "```"])
-    return "\n".join([table(("package", "what it is"), rows), navigation, page("k8sedu")])
+    return table(("package", "what it is"), rows)
+
+
+def top_level() -> str:
+    """Return the navigation to the packages, and the names of the top level."""
+    navigation = ["```{toctree}", ":hidden:", "", *map(_file_of, _packages()), "```"]
+    return "\n".join([*navigation, page("k8sedu")])
 
 
 def page(package: str) -> str:

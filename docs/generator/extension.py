@@ -10,21 +10,12 @@ from pathlib import Path
 from pygments.lexers.special import TextLexer
 from sphinx.application import Sphinx
 
-from generator import api, commands, faults, gallery, search, steps
+from generator import api, gallery, search
 
 MARKER = re.compile(r"^<!-- make docs: ([a-z-]+) ?(\S*) -->$", re.MULTILINE)
 GENERATORS: dict[str, Callable[..., str]] = {
     "api": api.page,
-    "packages": api.overview,
-    "commands": commands.page,
-    "faults": faults.kinds,
-    "described": faults.described,
-    "lines": faults.lines,
-    "phrases": faults.phrases,
-    "forms": faults.forms,
-    "settings": faults.settings,
-    "defaults": faults.defaults,
-    "steps": steps.page,
+    "top-level": api.top_level,
     "gallery": gallery.overview,
 }
 """The first word of a marker → the function that gets the second word, if there is one."""

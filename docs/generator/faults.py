@@ -53,7 +53,7 @@ def _row(kind: Kind) -> tuple[str, str]:
     # Another system may have a fault of the same name with other arguments.
     function = getattr(in_python, kind.name, None)
     if isinstance(function, Kind) and function.parts == kind.parts:
-        notes.append(f"In Python: {api.link(function, kind.name)}.")
+        notes.append(f"In Python: [`{kind.name}`]({api.address(function)}).")
     return f"`{kind.usage().replace('at MS', 'at TIME', 1)}`", " ".join(notes)
 
 

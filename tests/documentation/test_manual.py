@@ -13,7 +13,7 @@ from typing import Any
 
 import click
 import pytest
-from generator import api, commands, extension, gallery, markdown
+from generator import api, commands, gallery, markdown, reference
 from support.taught_names import names_in, teaching_texts
 
 from k8sedu.sim.kinds import Kinds
@@ -27,9 +27,9 @@ PICTURE = re.compile(r"\b(Player|Explorer|Axes|Figure|Picture)\b")
 """Matches the result of a function that returns an animation, a lab, a chart or a diagram."""
 
 
-def generated(page: str) -> str:
-    """Return a page of the reference with its generated parts."""
-    return extension.expanded((DOCS / "reference" / page).read_text(encoding="utf-8"))
+def read_reference(page: str) -> str:
+    """Return a page of the reference as a checkout has it."""
+    return (reference.FOLDER / page).read_text(encoding="utf-8")
 
 
 def public_views() -> dict[str, Any]:
@@ -119,12 +119,29 @@ def test_every_figure_is_linked() -> None:
     assert [name for name in figures if f"figures/{name}" not in text] == []
 
 
+@pytest.mark.slow
+def test_the_stored_reference_is_current() -> None:
+    """A checkout lists today's commands, faults, formats and steps without a build."""
+    for page in sorted(reference.FOLDER.glob("*.md")):
+        lines = reference.current_text(page).splitlines()
+        assert read_reference(page.name).splitlines() == lines, "run `make reference`"
+
+
+def test_a_block_without_an_end_is_refused(tmp_path: Path) -> None:
+    """The prose before the next block is not mistaken for generated text and replaced."""
+    page = tmp_path / "page.md"
+    marker = "<!-- make reference: forms etcd.commands:FORMS -->"
+    page.write_text(f"{marker}\nProse.\n{marker}\n<!-- end -->\n", encoding="utf-8")
+    with pytest.raises(ValueError, match="block without"):
+        reference.current_text(page)
+
+
 def test_every_fault_is_in_the_reference() -> None:
     """Each fault of each system has its line and says what happens."""
     from k8sedu.course.runs import SYSTEMS
     from k8sedu.kube.sim.faults import FAULTS
 
-    rows = generated("faults.md").replace(r"\|", "|")
+    rows = read_reference("faults.md").replace(r"\|", "|")
     vocabularies = [FAULTS, *map(vocabulary_of, SYSTEMS)]
     kinds = [kind for each in vocabularies if isinstance(each, Kinds) for kind in each]
     assert [kind.name for kind in kinds if not kind.meaning] == []
@@ -135,7 +152,7 @@ def test_every_fault_is_in_the_reference() -> None:
 def test_every_option_is_in_the_reference() -> None:
     """Each command has a section, with each of its options."""
     sections = dict(
-        section.split("\n", 1) for section in re.split(r"\n##+ ", generated("commands.md"))
+        section.split("\n", 1) for section in re.split(r"\n##+ ", read_reference("commands.md"))
     )
     assert "k8sedu homework grade" in sections
     for context in commands.contexts():
@@ -146,7 +163,7 @@ def test_every_option_is_in_the_reference() -> None:
 
 def test_every_kind_of_step_is_in_the_reference() -> None:
     """Each known kind is named, and a common one has its caption and its fields."""
-    page = generated("steps.md")
+    page = read_reference("steps.md")
     assert [kind for kinds in KINDS.values() for kind in kinds if f"`{kind}`" not in page] == []
     assert re.search(r"\| `become_leader` \| .* becomes leader .*Fields: .*`term`", page)
 

@@ -150,9 +150,9 @@ def check_pictures(case: Case, trace: Any) -> None:
 def check_manual(case: Case) -> None:
     """Check that the reference has the fault's line, and its step with a caption."""
     sys.path.insert(0, str(DOCS))
-    from generator import extension, steps
+    from generator import reference, steps
 
-    page = extension.expanded((DOCS / "reference" / "faults.md").read_text(encoding="utf-8"))
+    page = reference.current_text(reference.FOLDER / "faults.md")
     assert "| `at TIME unplug " in page
     assert "Pull the plug." in page
     if case.section:

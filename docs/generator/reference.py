@@ -1,0 +1,52 @@
+"""The generated lists that are stored in the pages of `docs/reference/`: `make reference`."""
+
+from __future__ import annotations
+
+import re
+from collections.abc import Callable
+from pathlib import Path
+
+from generator import api, commands, faults, steps
+
+FOLDER = Path(__file__).parent.parent / "reference"
+BLOCK = re.compile(
+    r"^(<!-- make reference: ([a-z]+) ?(\S*) -->)\n(?:(?!<!--).*\n)*<!-- end -->$", re.MULTILINE
+)
+GENERATORS: dict[str, Callable[..., str]] = {
+    "packages": api.package_table,
+    "commands": commands.page,
+    "faults": faults.kinds,
+    "described": faults.described,
+    "lines": faults.lines,
+    "phrases": faults.phrases,
+    "forms": faults.forms,
+    "settings": faults.settings,
+    "defaults": faults.defaults,
+    "steps": steps.page,
+}
+"""The first word of a marker → the function that gets the second word, if there is one."""
+
+
+def current_text(page: Path) -> str:
+    """Return a page with each block generated from today's code."""
+    text, blocks = BLOCK.subn(_generate_block, page.read_text(encoding="utf-8"))
+    if blocks != text.count("<!-- make reference:"):
+        raise ValueError(f"{page} has a block without `<!-- end -->`")
+    return text
+
+
+def _generate_block(block: re.Match[str]) -> str:
+    marker, name, argument = block.groups()
+    text = GENERATORS[name](*argument.split())
+    text = re.sub(r"\n{3,}", "\n\n", text.strip())
+    return f"{marker}\n\n{text}\n\n<!-- end -->"
+
+
+def write_pages() -> None:
+    """Bring every page of the reference up to date."""
+    for page in sorted(FOLDER.glob("*.md")):
+        page.write_text(current_text(page), encoding="utf-8", newline="\n")
+
+
+if __name__ == "__main__":
+    write_pages()
