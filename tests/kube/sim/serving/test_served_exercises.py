@@ -21,10 +21,7 @@ SPEED = 10
 
 
 def test_each_exercise_expects_something() -> None:
-    """Each command prints a line, because only a missing line makes the test wait for the cluster.
-
-    `docs/trust.md` has the same number of exercises.
-    """
+    """Each command prints a line: only a missing line makes the test wait for the cluster."""
     exercises = [exercise for path in FILES for exercise in read_exercises(path)]
     assert len(exercises) == 135
     for exercise in exercises:
