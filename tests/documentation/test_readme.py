@@ -97,11 +97,9 @@ def test_workloads_can_be_read(text: str) -> None:
 )
 def test_links_lead_somewhere(page: Path) -> None:
     """Every link inside the project leads to an existing file and heading."""
-    links = [
-        link
-        for link in re.findall(r"\]\(([^)]+)\)", page.read_text(encoding="utf-8"))
-        if "://" not in link and not link.startswith(("lesson:", "reference:", "same:"))
-    ]
+    # A link in code is only an example.
+    prose = re.sub(r"`[^`]+`", "", BLOCK.sub("", page.read_text(encoding="utf-8")))
+    links = [link for link in re.findall(r"\]\(([^)]+)\)", prose) if "://" not in link]
     assert [link for link in links if not leads_somewhere(page, *link.partition("#")[::2])] == []
 
 
