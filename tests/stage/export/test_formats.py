@@ -107,7 +107,8 @@ def test_the_manual_starts_with_a_split_vote(
     assert captions[6].startswith("Split vote")
     assert captions[9].startswith("In the end, n3 leads term 3")
     scenario = tmp_path / "split-vote.scenario"
-    scenario.write_text("system raft" + manual.split("```\nsystem raft")[1].split("```")[0])
+    tutorial = MANUAL.with_name("tutorial-lecturer.md").read_text(encoding="utf-8")
+    scenario.write_text(tutorial.split("```text\n")[1].split("```")[0])
     for run in (names["run"], raft.run_scenario(scenario)):
         running = [(it.actor, it.detail.term) for it in run.where("become_candidate")]
         assert running == [("n1", 1), ("n2", 2), ("n4", 2), ("n3", 3)]
