@@ -16,7 +16,7 @@ import click
 import pytest
 import yaml
 
-from k8sedu import kube
+from k8sedu import __version__, kube
 from k8sedu.cli import main
 from k8sedu.course.lesson_list import named
 from k8sedu.course.syllabus import HOMEWORK
@@ -124,11 +124,38 @@ def test_every_page_is_in_the_readme() -> None:
 @pytest.mark.parametrize("page", [README, CHINESE_README], ids=lambda page: page.name)
 def test_headline_figures_come_from_the_accuracy_page(page: Path) -> None:
     """The README has no measured figure of its own, so it cannot become outdated alone."""
-    headlines = re.findall(r"^- \*\*.*", page.read_text(encoding="utf-8"), re.MULTILINE)
+    headlines = re.findall(r"^- \*\*.*(?:\n  .*)*", page.read_text(encoding="utf-8"), re.MULTILINE)
     number = re.compile(r"\d+(?:[.,]\d+)*")
     measured = number.findall((ROOT / "docs" / "trust.md").read_text(encoding="utf-8"))
     assert len(headlines) == 4
     assert set(number.findall(" ".join(headlines))) <= set(measured)
+
+
+@pytest.mark.parametrize(
+    ("name", "words"),
+    [("CHANGELOG.md", 1_500), ("CONTRIBUTING.md", 1_200), ("docs/pictures.md", 1_500)],
+)
+def test_a_page_stays_short(name: str, words: int) -> None:
+    """Details belong in docs/upgrading.md, docs/architecture.md and the code."""
+    assert len((ROOT / name).read_text(encoding="utf-8").split()) <= words
+
+
+def test_the_changelog_begins_with_this_version() -> None:
+    """The first section is that of `__version__`, and every earlier release has a date."""
+    text = (ROOT / "CHANGELOG.md").read_text(encoding="utf-8")
+    newest, *earlier = re.findall(r"^## (.+)", text, re.MULTILINE)
+    assert newest.split()[0] == __version__
+    assert all(re.fullmatch(r"[\d.]+ \(\d{4}-\d\d-\d\d\)", heading) for heading in earlier)
+
+
+@pytest.mark.parametrize("name", ["CONTRIBUTING.md", "docs/architecture.md"])
+def test_files_named_for_contributors_exist(name: str) -> None:
+    """A file's path starts at the repository or at the package. Placeholders have capitals."""
+    text = (ROOT / name).read_text(encoding="utf-8")
+    paths = re.findall(r"[` ]((?:[a-z_]+/)+[a-z_-]+\.[a-z]+)[` ]", text)
+    assert paths
+    for path in paths:
+        assert (ROOT / path).exists() or (ROOT / "k8sedu" / path).exists(), path
 
 
 def test_each_assignment_follows_its_lesson() -> None:

@@ -1,7 +1,7 @@
 """Apply the rules of the code to the package, and each rule to a planted violation, so that no rule
 is without effect.
 
-The rules themselves are in tests/support/; CONTRIBUTING.md gives the reason for each.
+The rules themselves are in tests/support/; docs/architecture.md gives the reason for each.
 """
 
 from __future__ import annotations

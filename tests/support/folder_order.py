@@ -1,7 +1,7 @@
 """The order of the folders inside a package, and the systems that the grader may import.
 
 `layers.py` separates cores, simulations and views. The folders of `kube` have an order, too;
-CONTRIBUTING.md lists them in this order.
+docs/architecture.md lists them in this order.
 """
 
 from __future__ import annotations
