@@ -7,7 +7,7 @@ from unittest.mock import Mock
 import pytest
 
 from k8sedu import raft
-from k8sedu.course import lessons
+from k8sedu.course import lessons, sketch
 
 
 def stops(*numbers: int) -> str:
@@ -95,7 +95,7 @@ def test_a_stopped_follower_does_not_spoil_two_leaders(attempt):
 
 def test_the_answer_opens_on_the_split_vote(attempt):
     """The lesson finds this step by its caption, which a rewording could change."""
-    names = {"raft": raft, "lessons": lessons, "split": Mock()}
+    names = {"raft": raft, "lessons": lessons, "sketch": sketch, "split": Mock()}
     for section in attempt.lesson.sections:
         if section.id in {"split-run", "split-film"}:
             exec(section.code, names)

@@ -15,12 +15,11 @@ from k8sedu.kube.scheduler.attempts import find_victims
 from k8sedu.kube.scheduler.explain.explanation import Explanation, explain
 from k8sedu.kube.scheduler.lab.lab_state import LabState
 from k8sedu.kube.scheduler.preemption.evaluator import Preemption
-from k8sedu.kube.scheduler.views.cycle import Shown, cycle_moments, live_film
+from k8sedu.kube.scheduler.views.cycle import Shown, cycle_moments, join_cycles, live_film
 from k8sedu.kube.scheduler.views.cycle_board import CycleBoards
 from k8sedu.language import Words
 from k8sedu.stage.document import Action, Band, Button, Control, Document, Jump
 from k8sedu.trace import Frozen, freeze
-from k8sedu.workload.views.decision.film import decision_film
 
 TITLE = Words("Scheduler lab", "调度器实验")
 CHAPTER_US = 100_000_000
@@ -137,7 +136,7 @@ def draw_chapters(chapters: Sequence[Chapter], start_us: int) -> Document:
         for place in range(start_us // CHAPTER_US, len(chapters))
         for moment in _moments(chapters[place], place, is_last=place == len(chapters) - 1)
     ]
-    return decision_film(shown, title=TITLE)
+    return join_cycles(shown, title=TITLE)
 
 
 def _moments(chapter: Chapter, place: int, *, is_last: bool) -> Iterator[Shown]:

@@ -94,6 +94,11 @@ def live_film(shown: Sequence[Shown], **more: Any) -> Document:
     return decision_film(shown, is_live=True, **more)
 
 
+def join_cycles(shown: Sequence[Shown], *, title: Words) -> Document:
+    """Return the film of several cycles. Unlike a lab's film, it has a version for slides."""
+    return decision_film(shown, title=title)
+
+
 def cycle_moments(boards: CycleBoards) -> list[Shown]:
     """Return the moments of a cycle with their boards, one `STEP_US` apart."""
     return [
