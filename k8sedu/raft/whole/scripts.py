@@ -95,6 +95,19 @@ class Director:
             queue.extend(reply for reply in self.run.news if reply.to in group)
 
 
+def replicate_old_entry(director: Director) -> None:
+    """A majority gets an entry of an earlier term, but not the leader's own entry (Figure 8)."""
+    for leader, client in (("n1", "c1"), ("n3", "c2")):
+        director.elect(leader, "n2")
+        director.write(client)
+    director.elect("n1", "n2")
+    group = states(director.run)
+    director.deliver(director.fire_timers("n1"), "n1", "n2", until=lambda: bool(group["n2"].log))
+    replies = director.run.news
+    director.write("c2")
+    director.deliver(replies, "n1")
+
+
 def repair_long_log(director: Director, batch: int) -> None:
     """A former leader has a wrong entry after a whole batch of right ones. The message with that
     batch carries a commit index beyond its own entries.
@@ -132,6 +145,7 @@ def repeat_old_replies(director: Director) -> None:
 
 
 SCRIPTS: tuple[tuple[int, Callable[[Director], None]], ...] = (
+    (3, replicate_old_entry),
     *((3, partial(repair_long_log, batch=batch)) for batch in (1, 4, 16, 64)),
     (5, repeat_old_replies),
 )
