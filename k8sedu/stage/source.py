@@ -27,8 +27,9 @@ MODULES = (
 LIVE_PARTS = ("memory", "python", "pages", "links", "cells", "live")
 FOLDER = files("k8sedu.stage") / "js"
 LAST_COMMENT = re.compile(r"(?<=[;{,]) // .*")
-NEEDLESS_BREAK = re.compile(r"(?<=\{)\n|(?<=;)\n(?=\})")
-"""A line break at either end of a block."""
+NEEDLESS_BREAK = re.compile(r"(?<=\{)\n|(?<=;)\n(?=\}|const |return )")
+"""A line break at either end of a block, or between common statements."""
+SPACED_OPERATOR = re.compile(r" (=>|===|!==|&&|\|\||\?\?) ")
 
 
 @cache
@@ -88,6 +89,7 @@ def _body() -> str:
     joined = re.sub(r"^import .*\n", "", joined, flags=re.MULTILINE)
     joined = re.sub(r"^export ", "", joined, flags=re.MULTILINE)
     joined = NEEDLESS_BREAK.sub("", joined)
+    joined = SPACED_OPERATOR.sub(r"\1", joined)
     text = style().replace("\\", "\\\\").replace("`", "\\`").replace("${", "\\${")
     return f"const STYLE = `{text}`;\n{joined}"
 

@@ -25,7 +25,7 @@ from pathlib import Path
 
 from k8sedu.host.files import write_whole
 from k8sedu.loading.library import LIBRARY, TEACHING_TOOLS
-from k8sedu.web.live.bytecode import archive, compiled, replaced, unpacked
+from k8sedu.web.live.bytecode import archive, compiled, replaced, unpacked, without_comments
 from k8sedu.web.live.pyodide import FILES, pyodide
 
 NAME, KUBE = "python.js", "python-kube.js"
@@ -106,7 +106,7 @@ def scripts(pyodide_folder: Path | None = None, *, compiling: bool = True) -> di
     library = unpacked(runtime["python_stdlib.zip"]) | _own("sitecustomize.py")
     runtime |= {"python_stdlib.zip": archive(library)}
     bytecode = compiled(runtime, modules) if compiling else {}
-    standard = archive(replaced(library, bytecode))
+    standard = archive(without_comments(replaced(library, bytecode)))
     lock = json.dumps(
         json.loads(runtime["pyodide-lock.json"]) | {"packages": {}}
     ).encode()  # a page cannot load other files

@@ -7,6 +7,7 @@ the modules remain source code, and a page starts more slowly.
 from __future__ import annotations
 
 import io
+import re
 import shutil
 import subprocess
 import tempfile
@@ -19,6 +20,13 @@ from k8sedu.web.live.pyodide import PyodideError
 
 DATE = (1980, 1, 1, 0, 0, 0)
 PATIENCE_S = 600
+COMMENT = re.compile(
+    rb"(?P<kept>\A(?:#[^\n]*\n|\n)+"
+    rb"""|(?P<quote>"{3}|'{3}|"|')(?:\\.|[^\\])*?(?P=quote))"""
+    rb"|[ \t]*#[^\n]*",
+    re.DOTALL,
+)
+"""Matches a comment, or what must be `kept`: the comments that open a file, or a string."""
 
 
 def compiled(runtime: Mapping[str, bytes], modules: Mapping[str, bytes]) -> dict[str, bytes]:
@@ -74,12 +82,25 @@ def replaced(modules: Mapping[str, bytes], bytecode: Mapping[str, bytes]) -> dic
     }
 
 
+def without_comments(modules: Mapping[str, bytes]) -> dict[str, bytes]:
+    r"""Remove the comments from source files. Line numbers and opening notices stay.
+
+    >>> without_comments({"a.py": b"# License\nsign = '#'  # why\n"})
+    {'a.py': b"# License\nsign = '#'\n"}
+    """
+    return {
+        name: COMMENT.sub(rb"\g<kept>", data) if name.endswith(".py") else data
+        for name, data in modules.items()
+    }
+
+
 def archive(found: Mapping[str, bytes]) -> bytes:
     """Return the files as an archive. The same files always give the same bytes."""
     buffer = io.BytesIO()
     with zipfile.ZipFile(buffer, "w") as packed:
-        for name, data in found.items():
-            packed.writestr(zipfile.ZipInfo(name, DATE), data)
+        # Files of one type compress better side by side.
+        for name in sorted(found, key=lambda name: name.rpartition(".")[2]):
+            packed.writestr(zipfile.ZipInfo(name, DATE), found[name])
     return buffer.getvalue()
 
 

@@ -1,13 +1,14 @@
 from __future__ import annotations
 
+import ast
 import shutil
 import subprocess
 from pathlib import Path
 
 import pytest
 
-from k8sedu.web.live.bytecode import archive, compiled, unpacked
-from k8sedu.web.live.pyodide import PyodideError
+from k8sedu.web.live.bytecode import archive, compiled, unpacked, without_comments
+from k8sedu.web.live.pyodide import PyodideError, pyodide
 
 
 def test_without_node_modules_stay_source(monkeypatch: pytest.MonkeyPatch) -> None:
@@ -44,3 +45,20 @@ def test_an_archive_gives_back_its_files() -> None:
     found = {"k8sedu/raft/algorithm/log.py": b"1", "numpy/core.so": b"\0"}
     assert unpacked(archive(found)) == found
     assert archive(found) == archive(dict(found))
+
+
+@pytest.mark.needs("npm")
+@pytest.mark.nightly
+def test_the_standard_library_means_the_same_without_comments() -> None:
+    """Each module has the same syntax tree, if this release of Python can parse it."""
+    library = unpacked(pyodide()["python_stdlib.zip"])
+    compared = 0
+    for name, shorter in without_comments(library).items():
+        assert shorter.count(b"\n") == library[name].count(b"\n"), name
+        try:
+            tree = ast.parse(library[name])
+        except SyntaxError:
+            continue
+        assert ast.dump(ast.parse(shorter)) == ast.dump(tree), name
+        compared += 1
+    assert compared > 0.9 * len(library)
