@@ -105,6 +105,16 @@ class Silent(SimpleHTTPRequestHandler):
     def log_message(self, format: str, *args: object) -> None:  # noqa: A002 (as the real one has it)
         """Print nothing."""
 
+    def guess_type(self, path: Any) -> str:
+        """Give a compressed page the type of its content."""
+        return super().guess_type(str(path).removesuffix(".gz"))
+
+    def end_headers(self) -> None:
+        """Tell the browser to unpack a compressed page."""
+        if self.path.endswith(".gz"):
+            self.send_header("Content-Encoding", "gzip")
+        super().end_headers()
+
 
 @pytest.fixture(scope="module")
 def folder(tmp_path_factory: pytest.TempPathFactory) -> Path:
@@ -229,18 +239,20 @@ def test_a_slow_phone_shows_the_first_lesson_soon(
     expect: Expect, browser: Any, folder: Path, address: str
 ) -> None:
     """The text is there long before the page has arrived, and the first film soon after. Python is
-    not loaded before the reader acts.
+    not loaded before the reader acts. The lesson travels in gzip, as GitHub Pages sends it.
     """
     notebook = execute(lessons.home() / LESSONS[1].file)
     page_text, _ = page_of(notebook, around=Surroundings(python=NAME))
-    (folder / "lesson.html").write_text(page_text, encoding="utf-8")
-    assert len(page_text.encode()) <= PAGE_BYTES
+    sent = gzip.compress(page_text.encode(), 6)
+    (folder / "lesson.html.gz").write_bytes(sent)
+    print(f"\nthe lesson: {len(page_text.encode()) // 1000} kB, in gzip {len(sent) // 1000} kB")
+    assert len(sent) <= PAGE_BYTES
 
     def measure() -> tuple[float, float]:
         with slow_phone(browser) as page:
             asked: list[str] = []
             page.on("request", lambda request: asked.append(request.method))
-            page.goto(f"{address}/lesson.html", wait_until="commit")
+            page.goto(f"{address}/lesson.html.gz", wait_until="commit")
             film = page.wait_for_function(f"{PLAYER} && performance.now()", timeout=300_000)
             film_ms = film.json_value()
             text = page.evaluate("performance.getEntriesByName('first-contentful-paint')[0]")
