@@ -222,7 +222,7 @@ def _of_command(entry: Entry, flags: str | None) -> Iterator[str]:
             yield f"{command} no longer takes {flag}"
             continue
         _, takes_now, is_repeatable_now, choices_now = now[flag]
-        if takes != takes_now:
+        if takes_now not in {takes, -1}:  # -1 is any number
             yield f"{command} {flag} takes {takes_now} values, and took {takes}"
         if is_repeatable and not is_repeatable_now:
             yield f"{command} {flag} can be given only once"

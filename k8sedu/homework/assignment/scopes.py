@@ -196,8 +196,8 @@ class _Walk:
     def _closure(self, names: frozenset[str]) -> frozenset[str]:
         """Return these names, and those that their statements need."""
         while True:
-            own = (line for line in self._code if (line.binds | self._changes(line)) & names)
-            more = names | _union(line.reads for line in own)
+            lines = (line for line in self._code if (line.binds | self._changes(line)) & names)
+            more = names | _union(line.reads for line in lines)
             if more == names:
                 return names
             names = more

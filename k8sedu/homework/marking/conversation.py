@@ -138,7 +138,8 @@ class Conversation:
             self._answer(name, at, runs, has_hidden=has_hidden) if name in self._lives else other
             for (name, at), other in zip(wanted, found.outcome.answers, strict=True)
         )
-        return found.outcome._replace(answers=answers, notes=(*found.outcome.notes, *self._forged))
+        notes = (*found.outcome.notes, *sorted(self._forged))
+        return found.outcome._replace(answers=answers, notes=notes)
 
     def _skips(self, run: _Run, limits: Limits) -> bool:
         """Leave out the test that has ended a run, unless others had used up the time. A loop

@@ -267,7 +267,7 @@ def build(
 def pages_of(course: Sequence[Entry]) -> list[str]:
     """Return the paths of the pages that `build` writes."""
     ready = [entry for entry in course if entry.file]
-    names = [
+    stems = [
         "index",
         "notes",
         "glossary",
@@ -275,7 +275,7 @@ def pages_of(course: Sequence[Entry]) -> list[str]:
         *(entry.name for entry in ready if not entry.is_lecture),
         *(f"slides/{entry.name}" for entry in ready),
     ]
-    pages = [f"{folder_of(language)}{name}.html" for language in LANGUAGES for name in names]
+    pages = [f"{folder_of(language)}{stem}.html" for language in LANGUAGES for stem in stems]
     return [*pages, *_redirects(course)]
 
 
