@@ -173,7 +173,7 @@ live_options = together(
     click.option(
         "--live",
         is_flag=True,
-        help="Let laboratories run in the reader's browser; adds Python to the output (17 MB).",
+        help="Let labs run in the reader's browser; adds Python to the output (17 MB).",
     ),
     click.option(
         "--pyodide",

@@ -33,7 +33,7 @@ class _Notebook(click.Path):
 @click.command()
 @click.argument("notebook", type=_Notebook(exists=True, dir_okay=False, path_type=Path))
 @output_option(OUTPUT_FILE, "The HTML file; by default, NOTEBOOK with the extension .html.")
-@theme_option("The colour theme.", "auto", "light", "dark")
+@theme_option("The color theme.", "auto", "light", "dark")
 @language_option("Use the notebook's translation into this language.")
 @notebook_options
 @live_options

@@ -25,6 +25,7 @@ from k8sedu.cli.options import (
 )
 from k8sedu.cli.output import claim
 from k8sedu.course.runs import cluster_run_of, run_of, system_of, title_of
+from k8sedu.language import plural
 from k8sedu.text.control_characters import one_line
 from k8sedu.trace.verbs import VerbError, verbs_of
 
@@ -203,7 +204,7 @@ def _report(trace: Trace, target: Path, *, as_json: bool, is_whole: bool) -> Non
         "steps": len(trace),
         "digest": trace.digest(),
     }
-    shown = f"{len(trace)} steps" if is_whole else "a run"
+    shown = plural(len(trace), "step") if is_whole else "a run"
     line = f"{target}: {shown} of {trace.system}, {size // 1000} kB"
     click.echo(json.dumps(summary) if as_json else line)
     for step in trace.where("answer") if trace.system == "kube" else ():

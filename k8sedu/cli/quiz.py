@@ -17,6 +17,7 @@ from k8sedu.cli import interruptible
 from k8sedu.cli.options import OUTPUT_FOLDER, language_option, output_option
 from k8sedu.cli.output import claim, note, outputs
 from k8sedu.host.files import write_whole
+from k8sedu.language import plural
 from k8sedu.quiz.variants import CURRENT, LEGACY, TOPICS
 
 if TYPE_CHECKING:
@@ -144,8 +145,8 @@ def _expect_no_fewer(paths: Iterable[Path], variants: int) -> None:
     largest = max(counts, key=lambda path: counts[path] or 0)
     if (most := counts[largest] or 0) > variants:
         raise click.ClickException(
-            f"{largest} has {most} variants, but the new quiz has only {variants}; use --variants"
-            f" {most} or another folder, or replace it with --force"
+            f"{largest} has {plural(most, 'variant')}, but the new quiz has only {variants}; use"
+            f" --variants {most} or another folder, or replace it with --force"
         )
     for path in (path for path, count in counts.items() if count is None):
         raise click.ClickException(

@@ -22,6 +22,7 @@ from k8sedu.cli.options import (
     workers_option,
 )
 from k8sedu.cli.raft_situation import situation
+from k8sedu.language import plural
 
 
 @click.group()
@@ -147,7 +148,8 @@ def _split_text(measured: Any) -> str:
         ("split votes, by formula", f"{model.split_probability:.2%}"),
         (
             "split votes, simulated",
-            f"{measured.rate:.2%} (± {measured.standard_error:.2%}, {measured.trials} first terms)",
+            f"{measured.rate:.2%} (± {measured.standard_error:.2%},"
+            f" {plural(measured.trials, 'first term')})",
         ),
         ("terms until a leader, by formula", f"{model.terms_mean:.2f}"),
         ("crash to leader, by formula", f"{model.election_mean:.3f} timeout ranges"),

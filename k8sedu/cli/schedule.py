@@ -23,6 +23,7 @@ from k8sedu.cli.options import (
     workers_option,
 )
 from k8sedu.host.files import read_text
+from k8sedu.language import plural
 
 if TYPE_CHECKING:
     from k8sedu.trace import Trace
@@ -351,7 +352,7 @@ def _unplaceable(workload: Workload) -> list[str]:
     if len(jobs) == len(workload.jobs):
         raise WorkloadError(f"{jobs[0]}; no job in the workload can run")
     more = (
-        [f"{len(jobs) - MISFITS_TOLD} more jobs cannot run either"]
+        [f"{plural(len(jobs) - MISFITS_TOLD, 'more job')} cannot run either"]
         if len(jobs) > MISFITS_TOLD
         else []
     )

@@ -12,6 +12,7 @@ import click
 
 from k8sedu.cli.options import OUTPUT_FOLDER, live_options, output_option, unmeasured_option
 from k8sedu.cli.output import claim
+from k8sedu.language import plural
 
 
 def _address(_context: click.Context, _option: click.Parameter, address: str) -> str:
@@ -116,4 +117,4 @@ def command(
         )
     for remark in remarks:
         click.echo(f"note: {remark}", err=True)
-    click.echo(f"{output / 'index.html'}: {sum(1 for _ in output.rglob('*.html'))} pages")
+    click.echo(f"{output / 'index.html'}: {plural(sum(1 for _ in output.rglob('*.html')), 'page')}")

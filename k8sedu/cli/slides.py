@@ -24,6 +24,7 @@ from k8sedu.cli.options import (
     unmeasured_option,
 )
 from k8sedu.cli.output import claim, file_option, outputs
+from k8sedu.language import plural
 
 PATH = click.Path(path_type=Path, dir_okay=False)
 
@@ -43,7 +44,7 @@ PATH = click.Path(path_type=Path, dir_okay=False)
     type=PATH,
     help="Also write a PowerPoint file: editable text and shapes, a slide per step.",
 )
-@theme_option("The colour theme.", "light", "dark")
+@theme_option("The color theme.", "light", "dark")
 @language_option("Use the notebook's translation into this language.")
 @click.option("--no-notes", is_flag=True, help="Omit the speaker notes, for a handout.")
 @notebook_options
@@ -89,10 +90,9 @@ def command(notebook: tuple[str, ...], listed: bool, as_json: bool, **options: A
     remarks = cast(list[str], summary["remarks"])
     for remark in remarks:
         click.echo(f"note: {remark}", err=True)
-    told_short = (
-        f"{summary['file']}: {summary['slides']} slides, {summary['films']} films,"
-        f" {summary['bytes'] // 1000} kB"
-    )
+    slides = plural(cast(int, summary["slides"]), "slide")
+    animations = plural(cast(int, summary["films"]), "animation")
+    told_short = f"{summary['file']}: {slides}, {animations}, {summary['bytes'] // 1000} kB"
     click.echo(json.dumps(summary) if as_json else told_short)
 
 

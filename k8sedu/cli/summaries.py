@@ -49,7 +49,7 @@ SUMMARIES: Mapping[str, Mapping[str, str]] = {
         "manual": "Grade written answers, or change any mark.",
         "feedback": "Write a page for every student.",
         "report": "Write a report about the class.",
-        "export": "Export the marks for a platform.",
+        "export": "Export the grades for a platform.",
         "similarity": "Find submissions that share code.",
     },
     "k8sedu.cli.kube": {

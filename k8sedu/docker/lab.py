@@ -151,7 +151,7 @@ class Laboratory(Explorer):
         """Return the run as a film that opens at the given step."""
         whole = film(
             self.trace,
-            title=Words("One host: the lab", "一台宿主机：实验室"),
+            title=Words("One host: the lab", "一台宿主机：实验"),
             language=self.language,
         )
         without_end = whole.frames[: len(self.trace) - 1] or whole.frames

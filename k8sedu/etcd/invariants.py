@@ -26,7 +26,7 @@ from typing import Literal, NamedTuple
 from k8sedu.errors import K8sEduError
 from k8sedu.etcd.frames import store_frame
 from k8sedu.etcd.store.mvcc import Store
-from k8sedu.language import Words
+from k8sedu.language import Words, plural
 from k8sedu.trace import Frozen, Trace
 
 Predicate = Callable[[Frozen | None, Frozen], str]
@@ -202,7 +202,7 @@ def versions_count_puts(_: Frozen | None, now: Frozen) -> str:
         whole = bool(life) and _main(life[0]) == entry.create_revision
         if entry.version < len(life) or (whole and entry.version != len(life)):
             return (
-                f"{key} has version {entry.version}, but {len(life)} puts since revision"
+                f"{key} has version {entry.version}, but {plural(len(life), 'put')} since revision"
                 f" {entry.create_revision}."
             )
     return ""

@@ -16,7 +16,7 @@ from fractions import Fraction
 from itertools import count
 from typing import TYPE_CHECKING, Any, Literal
 
-from k8sedu.language import Words
+from k8sedu.language import Words, plural
 from k8sedu.mesos.drf import Allocation, Vector, dominant, dominant_shares, fill
 from k8sedu.stage.box import Box
 from k8sedu.stage.document import Document, Frame, Jump
@@ -506,7 +506,7 @@ def _slides(
         )
         if number == len(steps):
             said = Words(
-                f"**After {number} tasks, no more fit.**",
+                f"**After {plural(number, 'task')}, no more fit.**",
                 f"**{number} 个任务之后，再也放不下了。**",
             )
         elif not number:

@@ -16,7 +16,7 @@ from pathlib import Path
 from k8sedu import limits
 from k8sedu.host import progress
 from k8sedu.host.files import write_whole
-from k8sedu.language import Words, known_language
+from k8sedu.language import Words, known_language, plural
 from k8sedu.language import language as chosen_language
 from k8sedu.quiz import moodle, qti, sheets
 from k8sedu.quiz.edition import Edition
@@ -40,7 +40,7 @@ class Quiz:
 
     def __repr__(self) -> str:
         """Leave out the seed and the answers, because a notebook may be on the projector."""
-        return f"<Quiz on {self.topic.name}, {len(self.variants)} variants>"
+        return f"<Quiz on {self.topic.name}, {plural(len(self.variants), 'variant')}>"
 
     def edition(self, language: str | None = None) -> Edition:
         """Return the quiz in one language; by default, in the chosen one.

@@ -17,7 +17,7 @@ from random import Random
 from typing import Any, TypeAlias
 
 from k8sedu.errors import K8sEduError
-from k8sedu.language import LANGUAGES, Words, in_language
+from k8sedu.language import LANGUAGES, Words, in_language, plural
 from k8sedu.stage.scene import Scene
 
 Text: TypeAlias = str | Words
@@ -137,7 +137,9 @@ def question(kind: str, text: Words, *, right: Choice, wrong: Iterable[Choice]) 
             kept.append(choice)
         if len(kept) == CHOICES:
             return Question(kind, text, tuple(kept))
-    raise UnsuitableError(f"the question {kind!r} has {len(kept)} choices, expected {CHOICES}")
+    raise UnsuitableError(
+        f"the question {kind!r} has {plural(len(kept), 'choice')}, expected {CHOICES}"
+    )
 
 
 def around(random: Random, right: Choice, wrong: Iterable[Choice]) -> list[Choice]:

@@ -15,7 +15,7 @@ from importlib import import_module
 from inspect import signature
 from itertools import count
 
-from k8sedu.language import Words
+from k8sedu.language import Words, plural
 from k8sedu.quiz.balance import Balance
 from k8sedu.quiz.model import CHOICES, Question, QuizError, Topic, UnsuitableError, Variant
 from k8sedu.sim.seeds import stream
@@ -118,7 +118,9 @@ def _new_variant(
         if shown not in seen:
             seen.add(shown)
             return variant
-    raise QuizError(f"the topic {topic.name!r} has only {number} different variants; ask for fewer")
+    raise QuizError(
+        f"the topic {topic.name!r} has only {plural(number, 'different variant')}; ask for fewer"
+    )
 
 
 def _arranged(asked: Question, topic: Topic, seed: int, number: int) -> Question:

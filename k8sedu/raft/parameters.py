@@ -17,6 +17,7 @@ from numbers import Integral
 from typing import Any, NamedTuple, TypeVar
 
 from k8sedu.errors import K8sEduError
+from k8sedu.language import inflected, plural
 from k8sedu.limits import CLIENTS, RAFT_DURATION, SERVERS, Limit, check_numbers, shown
 from k8sedu.loading.settings_classes import documents_fields, settings_class
 from k8sedu.raft.algorithm.config import Config
@@ -184,7 +185,11 @@ class Parameters(NamedTuple):
         if self.situation:
             expect(not self.logs, "got both a situation and logs", "only one of them")
             size = len(self.situation)
-            expect(self.size == size, f"size is {self.size}", f"the situation's {size} servers")
+            expect(
+                self.size == size,
+                f"size is {self.size}",
+                f"the situation's {plural(size, 'server')}",
+            )
             clients = {f"c{number + 1}" for number in range(min(self.clients.count, CLIENTS.most))}
             for server in self.given:
                 name = check_name(server.name)
@@ -298,8 +303,9 @@ def check_steps(parameters: Any, limit: Limit, *, busy_clients: int) -> None:
     steps = round((heartbeats + requests) * (1 + 2 * followers))
     if steps > limit.most:
         raise limit.error(
-            f"a run of {shown(parameters.duration_us / 1000)} ms with {parameters.size} servers and"
-            f" {busy_clients:,} active clients would have about {steps:,} steps or more"
+            f"a run of {shown(parameters.duration_us / 1000)} ms with"
+            f" {plural(parameters.size, 'server')} and {busy_clients:,}"
+            f" {inflected(busy_clients, 'active client')} would have about {steps:,} steps or more"
         )
 
 

@@ -28,8 +28,8 @@ MORE = re.compile(r'<(?:img|table|pre)\b|class="formula"')
 """Matches prose that is more than text."""
 
 SPEAKER = Words(
-    "The film waits at every step. Press the clicker, the right arrow or space to continue; after"
-    " the last step they open the next slide. N skips the rest.",
+    "The animation waits at every step. Press the clicker, the right arrow or space to continue;"
+    " after the last step they open the next slide. N skips the rest.",
     "动画在每一步停下：翻页笔、右箭头或空格继续，最后一步之后翻到下一页。按 N 跳过剩余部分。",
 )
 

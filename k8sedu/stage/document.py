@@ -18,7 +18,7 @@ from itertools import pairwise
 from typing import Any, Literal, NamedTuple, TypeAlias
 
 from k8sedu.errors import K8sEduError
-from k8sedu.language import Words
+from k8sedu.language import Words, plural
 from k8sedu.stage.scene import Scene
 
 
@@ -234,7 +234,7 @@ class Document:
             raise DocumentError("the document has no frames, expected at least one")
         if self.phone is not None and len(self.phone) != len(self.frames):
             raise DocumentError(
-                f"the document has {len(self.phone)} frames for a phone, expected"
+                f"the document has {plural(len(self.phone), 'frame')} for a phone, expected"
                 f" {len(self.frames)} as on a page"
             )
         if not isinstance(self.frames, CheckedFrames):
@@ -306,7 +306,9 @@ class LazyFrames(CheckedFrames):
     @cached_property
     def _frames(self) -> tuple[Frame, ...]:
         frames = tuple(self._draw())
-        assert len(frames) == self._length, f"drew {len(frames)} frames, not {self._length}"
+        assert len(frames) == self._length, (
+            f"drew {plural(len(frames), 'frame')}, not {self._length}"
+        )
         _check(frames)
         return frames
 

@@ -261,7 +261,7 @@ class Explorer(Player):
         """Repeat a recorded call of a method marked with `told`. The method shows its own film."""
         method: Any = getattr(type(self), event.shape or "", None)
         if not getattr(method, "is_told", False):
-            raise K8sEduError(f"a laboratory has no action {event.shape!r}")
+            raise K8sEduError(f"a lab has no action {event.shape!r}")
         self.step = min(event.step, len(self.film.frames) - 1)
         positional, named = json.loads(str(event.value))
         method(self, *positional, **named)
@@ -288,7 +288,7 @@ class Explorer(Player):
         page, problem = self._page()
         write_whole(Path(path), page)
         if problem:
-            warnings.warn(f"{path} is a film: {problem}", stacklevel=2)
+            warnings.warn(f"{path} is only an animation: {problem}", stacklevel=2)
         return Path(path)
 
     def _page(self) -> tuple[str, str]:

@@ -31,7 +31,7 @@ import traitlets
 from k8sedu.host.files import write_whole
 from k8sedu.host.gc_pauses import collector_asleep
 from k8sedu.host.progress import doing
-from k8sedu.language import Words, in_language, language
+from k8sedu.language import Words, in_language, language, plural
 from k8sedu.stage.document import Document, DocumentError, Frame
 from k8sedu.stage.embedding import page_of
 from k8sedu.stage.encoding import Encoder, encode, phone_of
@@ -284,7 +284,7 @@ class Player(anywidget.AnyWidget):
             time_us = read_time_us("step", step)
             if isinstance(step, str) and time_us > film.last_us:
                 raise DocumentError(
-                    f"{step} is not in the film, which ends at {film.last_us / 1e6:g} s"
+                    f"{step} is not in the animation, which ends at {film.last_us / 1e6:g} s"
                 )
             return frame_for(film, step if isinstance(step, Step) else time_us)
         number = self.step if step is None else step
@@ -376,14 +376,14 @@ def page_part(
     return (
         f'<div class="k8sedu-film"{attributes}><script type="text/plain"'
         f' class="k8sedu-data">{packed}</script><script'
-        f' type="module">\n{page_script()}</script><noscript>{escape(_summary(document))}: this film'
-        " needs JavaScript.</noscript></div>"
+        f' type="module">\n{page_script()}</script><noscript>{escape(_summary(document))}: this'
+        " animation needs JavaScript.</noscript></div>"
     )
 
 
 def _summary(document: Document) -> str:
     title = in_language(document.title, document.language)
-    return f"Player({title!r}, {len(document.frames)} steps)"
+    return f"Player({title!r}, {plural(len(document.frames), 'step')})"
 
 
 def player_of(film: Callable[Given, Document], name: str) -> Callable[Given, Player]:
@@ -449,6 +449,6 @@ def _json(value: object) -> str:
 def _known(document: Document, step: int) -> int:
     if not 0 <= step < len(document.frames):
         raise DocumentError(
-            f"step {step} is not in the film, expected 0 to {len(document.frames) - 1}"
+            f"step {step} is not in the animation, expected 0 to {len(document.frames) - 1}"
         )
     return step

@@ -251,6 +251,6 @@ def _line(text: str, x: float, y: float, size: float) -> str:
 def _frame(document: Document, step: int) -> Frame:
     if not 0 <= step < len(document.frames):
         raise SceneError(
-            f"step {step} is not in the film, expected 0 to {len(document.frames) - 1}"
+            f"step {step} is not in the animation, expected 0 to {len(document.frames) - 1}"
         )
     return document.frames[step]

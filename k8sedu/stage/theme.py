@@ -96,7 +96,7 @@ def canonical(role: str) -> str:
     name = ALIASES.get(name, name)
     if (name not in PALETTE and name not in PAPER["light"]) or prefix not in {"", *SHADES}:
         raise RoleError(
-            f"unknown role {role!r}, expected a colour such as 'blue', 'term-3', 'ink',"
+            f"unknown role {role!r}, expected a color such as 'blue', 'term-3', 'ink',"
             " 'tint:blue' or 'on:blue'"
         )
     return prefix + colon + name

@@ -28,6 +28,7 @@ from itertools import chain, islice
 from typing import Literal, NamedTuple, TypeAlias
 
 from k8sedu.errors import K8sEduError
+from k8sedu.language import plural
 from k8sedu.text.numerals import AmbiguousNumberError, read
 from k8sedu.text.spelling import folded, nearest
 
@@ -246,12 +247,12 @@ class Table:
     def _measured(self, fields: list[str]) -> list[str] | CellError:
         if len(fields) < self._least:
             return CellError(
-                self.header[len(fields)], f"only {len(fields)} fields", str(self._least)
+                self.header[len(fields)], f"only {plural(len(fields), 'field')}", str(self._least)
             )
         if any(map(str.strip, fields[len(self.header) :])):
             return CellError(
                 str(len(self.header) + 1),
-                f"{len(fields)} fields",
+                plural(len(fields), "field"),
                 f"{self._width}; quote values that contain a separator",
             )
         return fields

@@ -25,6 +25,7 @@ from k8sedu.errors import K8sEduError
 from k8sedu.host.files import read_text, write_whole
 from k8sedu.host.format_numbers import check_format
 from k8sedu.host.suffixes import suffix_for
+from k8sedu.language import plural
 from k8sedu.limits import MIB, TRACE_SIZE, LimitError
 from k8sedu.text.decoding import TextInputError
 from k8sedu.text.json_input import loads, too_deep
@@ -264,7 +265,9 @@ class _Reader:
                     )
             case {"sha256": str()}:
                 raise self.error(
-                    line, f"the file has {line - 2} steps", f"{rows_expected}, as line 1 says"
+                    line,
+                    f"the file has {plural(line - 2, 'step')}",
+                    f"{rows_expected}, as line 1 says",
                 )
             case _:
                 raise self.error(line, "the file ends here", "a last line with the checksum")

@@ -36,7 +36,7 @@ from typing import (
 
 from k8sedu.errors import K8sEduError
 from k8sedu.host.progress import doing
-from k8sedu.language import Words
+from k8sedu.language import Words, plural
 from k8sedu.loading.suggestions import no_attribute, suggests_keywords
 from k8sedu.trace import lines
 from k8sedu.trace.frozen import Frozen
@@ -473,7 +473,7 @@ class Trace:
 
     def __repr__(self) -> str:
         return (
-            f"Trace({self.system}, seed {self.seed}, {len(self)} steps,"
+            f"Trace({self.system}, seed {self.seed}, {plural(len(self), 'step')},"
             f" {self.duration_us / 1000:g} ms)"
         )
 

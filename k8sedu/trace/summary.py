@@ -12,7 +12,7 @@ from html import escape
 from textwrap import shorten
 from typing import Any, Protocol
 
-from k8sedu.language import Words
+from k8sedu.language import Words, inflected
 from k8sedu.trace.frozen import Frozen, short
 
 MOST_LISTED = 8
@@ -24,7 +24,7 @@ PLAYED = ("raft", "etcd", "docker", "mesos", "swarm", "borg", "kube")
 PLAYED_IN_KUBE = ("kube.apiserver", "kube.kubelet", "kube.proxy", "kube.scheduler")
 """With `PLAYED`, the systems whose `views.play` takes a trace."""
 
-TITLE = Words("{}, seed {}: {:,} steps in {} ms", "{}，种子 {}：{:,} 步，{} ms")
+TITLE = Words("{}, seed {}: {:,} {steps} in {} ms", "{}，种子 {}：{:,} 步，{} ms")
 FAULTS = Words("Faults and commands:", "故障与命令：")
 VIOLATION = Words("An invariant is violated at {} ms: ", "{} ms 时违反了不变式：")
 HEADS = (
@@ -71,7 +71,10 @@ def summary(run: Run, digest: str) -> str:
     for step in run.steps:
         by_kind.setdefault(step.kind, []).append(step)
     duration = _format_ms(run.steps[-1].time_us if run.steps else 0)
-    title = TITLE.in_().format(run.system, run.seed, len(run.steps), duration)
+    count = len(run.steps)
+    title = TITLE.in_().format(
+        run.system, run.seed, count, duration, steps=inflected(count, "step")
+    )
     settings = [f"{key} = {short(value)}" for key, value in run.parameters.items()]
     parts = [
         f"<p><b>{escape(title)}</b></p>",

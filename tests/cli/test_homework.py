@@ -87,7 +87,7 @@ def test_a_term_from_release_to_export(here: Path) -> None:
         (here / "manual.csv").read_text().replace("ada,q5-why,,4,,", "ada,q5-why,3.5,4,good,", 1)
     )
     assert (
-        "points changed for 1 students, 0 answers are not graded yet"
+        "points changed for 1 student, 0 answers are not graded yet"
         in call("manual", "in", "grades.csv", "manual.csv").output
     )
     assert "3 pages" in call("feedback", "grades.csv").output

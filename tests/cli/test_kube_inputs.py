@@ -146,8 +146,8 @@ def test_all_mistakes_are_told_at_once() -> None:
         (("--validate",), 1, "Error: my.yaml, line 6: strict decoding error: unknown"),
         (("--validate=true",), 1, "Error: my.yaml, line 6: strict decoding error: unknown"),
         (("--validate=warn",), 0, 'Warning: my.yaml, line 6: unknown field "spec.nodeselector"'),
-        (("--validate=false",), 0, "1 of 1 pods placed."),
-        (("--validate=ignore",), 0, "1 of 1 pods placed."),
+        (("--validate=false",), 0, "1 of 1 pod placed."),
+        (("--validate=ignore",), 0, "1 of 1 pod placed."),
         (("--validate=perhaps",), 2, "'perhaps' is not one of"),
     ],
 )
@@ -237,7 +237,7 @@ def test_a_dump_is_always_read() -> None:
     )
     Path("nodes.yaml").write_text(newer)
     result = schedule(POD)
-    assert (result.exit_code, result.stderr) == (0, "1 of 1 pods placed.\n")
+    assert (result.exit_code, result.stderr) == (0, "1 of 1 pod placed.\n")
     Path("nodes.yaml").write_text(
         "apiVersion: v1\nkind: Node\nmetadata: {name: n1}\nspec: {taint: []}\nstatus: {allocatable:"
         " {pods: 9}}\n"

@@ -33,7 +33,7 @@ def test_the_site_is_built_where_it_is_asked_for(
     assert answer.exit_code == 0, answer.output
     assert (asked["home"], asked["jobs"], asked["measured"]) == (lessons.home(), 3, False)
     assert "note: one: a picture without alternative text" in answer.output
-    assert f"{tmp_path / 'out' / 'index.html'}: 1 pages" in answer.output
+    assert f"{tmp_path / 'out' / 'index.html'}: 1 page" in answer.output
 
 
 @pytest.mark.parametrize(

@@ -18,7 +18,7 @@ from functools import reduce
 from pathlib import Path
 
 import pytest
-from support import code_style, folder_order, import_cycles, layers, portability, purity
+from support import code_style, folder_order, import_cycles, layers, portability, purity, wording
 from support.source import SYSTEMS, Module, planted, read_package, walk
 
 from k8sedu import K8sEduError
@@ -113,6 +113,8 @@ LAWS: dict[str, Law] = {
     "functions are short": code_style.long_functions,
     "names say what is inside": code_style.empty_names,
     "modules and public names are documented": code_style.undocumented,
+    "messages use the words of the manual": wording.replaced_words,
+    "nouns agree with their counts": wording.fixed_plurals,
 }
 
 
@@ -236,6 +238,10 @@ VIOLATIONS: list[tuple[Law, dict[str, str]]] = [
     (portability.default_encodings, {"cli__vote": "path.read_text()"}),
     (portability.default_encodings, {"cli__vote": "path.open('w')"}),
     (portability.default_encodings, {"cli__vote": "subprocess.run(call, text=True)"}),
+    (wording.replaced_words, {"stage__player": "f'step {step} is not in the film.'.strip()"}),
+    (wording.replaced_words, {"cli__page": "@command\ndef page():\n    'Open a laboratory.'"}),
+    (wording.fixed_plurals, {"stage__player": "text = f'{len(frames)} steps'"}),
+    (wording.fixed_plurals, {"cli__slides": "echo(f'{count} notebooks')"}),
     (code_style.long_functions, {"raft__algorithm__node": LONG}),
     (code_style.empty_names, {"raft__utils": "", "raft__": ""}),
     (code_style.undocumented, {"raft__algorithm__node": "x = 1"}),

@@ -56,5 +56,5 @@ def test_a_still_takes_any_moment() -> None:
     assert player.still(-1) == player.still("30ms") == player.still(4)
     assert player.still(Step(99, 10_000, "b", "", Frozen(), None)) == player.still(1)
     for outside in (-6, "1s"):
-        with pytest.raises(DocumentError, match=f"{outside} is not in the film"):
+        with pytest.raises(DocumentError, match=f"{outside} is not in the animation"):
             player.still(outside)

@@ -25,6 +25,7 @@ from typing import NamedTuple
 
 from k8sedu.borg.machine.borglet import Report, Running
 from k8sedu.errors import K8sEduError, choices
+from k8sedu.language import plural
 
 
 class ShardError(K8sEduError, ValueError):
@@ -127,7 +128,7 @@ def share_out(
     """
     if not shards:
         raise ShardError(
-            f"got {len(machines)} borglets but no link shards; at least one is required"
+            f"got {plural(len(machines), 'borglet')} but no link shards; at least one is required"
         )
     count = len(shards)
     return {

@@ -17,6 +17,7 @@ import simpy
 from k8sedu.borg.master.borgmaster import REPLICAS, CellState
 from k8sedu.borg.sim.masters import Masters, rebuild_us
 from k8sedu.errors import K8sEduError
+from k8sedu.language import plural
 from k8sedu.limits import check_numbers
 
 SETTLE_US = 5_000_000
@@ -53,7 +54,8 @@ def failover(*, seed: int = 0, machines: int = 30, tasks: int = 300) -> Failover
     check_numbers(seed=seed, machines=machines, tasks=tasks)
     if machines < 0 or tasks < 0:
         raise FailoverError(
-            f"got a cell of {machines} machines and {tasks} tasks, expected numbers of 0 or more"
+            f"got a cell of {plural(machines, 'machine')} and {plural(tasks, 'task')}, expected"
+            " numbers of 0 or more"
         )
     env, heard = simpy.Environment(initial_time=0), list[tuple[str, int]]()
 

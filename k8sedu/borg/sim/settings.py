@@ -12,6 +12,7 @@ from k8sedu.borg.master.borgmaster import REPLICAS
 from k8sedu.borg.scheduling.scheduler import ALL_ON, Switches
 from k8sedu.borg.scheduling.scoring import SCORERS
 from k8sedu.errors import K8sEduError
+from k8sedu.language import plural
 from k8sedu.loading.settings_classes import settings_class
 from k8sedu.sim.faults import Fault, OneOrMoreFaults, read_faults
 from k8sedu.trace import Frozen
@@ -178,13 +179,13 @@ def _check_names(
     for name in (*extras, *crashes):
         if name not in jobs:
             raise BorgRunError(
-                f"unknown job {name!r}, expected one of the workload's {len(jobs)} jobs"
+                f"unknown job {name!r}, expected one of the workload's {plural(len(jobs), 'job')}"
             )
     for name in (machine for bad in crashes.values() for machine in bad):
         if name not in machines:
             raise BorgRunError(
                 f"unknown machine {name!r} in crashes, expected one of the workload's"
-                f" {len(machines)} machines"
+                f" {plural(len(machines), 'machine')}"
             )
 
 

@@ -6,7 +6,7 @@ from __future__ import annotations
 
 from collections.abc import Callable
 
-from k8sedu.language import Words
+from k8sedu.language import Words, plural
 from k8sedu.trace import Frozen, Step
 from k8sedu.workload.views.captions import caption as common
 
@@ -36,8 +36,8 @@ def _poll(detail: Frozen, actor: str) -> Words:
     silent_en = f" **{missed}** did not answer." if missed else ""
     silent_zh = f" **{missed}** 没有回答。" if missed else ""
     return Words(
-        f"**{actor} polls {asked} borglets:** they report {read} lines, and the link shards forward"
-        f" {passed}.{silent_en}",
+        f"**{actor} polls {plural(asked, 'borglet')}:** they report {plural(read, 'line')}, and"
+        f" the link shards forward {passed}.{silent_en}",
         f"**{actor} 轮询 {asked} 个 borglet：** 上报 {read} 行，链接分片（link shard）只转发"
         f" {passed} 行。{silent_zh}",
     )
@@ -46,8 +46,8 @@ def _poll(detail: Frozen, actor: str) -> Words:
 def _fetch(detail: Frozen, _: str) -> Words:
     changes = _count(detail.changes, "one change", "{} changes")
     return Words(
-        f"**The scheduler fetches {changes}** and updates its copy; {detail.pending} tasks are"
-        " pending.",
+        f"**The scheduler fetches {changes}** and updates its copy;"
+        f" {plural(detail.pending, 'task is', 'tasks are')} pending.",
         f"**调度器取回 {detail.changes} 条变更，** 更新自己的副本；{detail.pending} 个任务在等待。",
     )
 
@@ -95,8 +95,8 @@ def _reconnected(detail: Frozen, actor: str) -> Words:
 
 def _unreachable(detail: Frozen, actor: str) -> Words:
     return Words(
-        f"**{actor} has missed {detail.missed} polls in a row:** the master marks it as unreachable"
-        " and places no new tasks there.",
+        f"**{actor} has missed {plural(detail.missed, 'poll')} in a row:** the master marks it as"
+        " unreachable and places no new tasks there.",
         f"**{actor} 连续错过 {detail.missed} 次轮询：** 判为不可达，不再往上放新任务。",
     )
 
@@ -151,7 +151,7 @@ def _replica_down(detail: Frozen, actor: str) -> Words:
 def _replica_up(detail: Frozen, actor: str) -> Words:
     return Words(
         f"**{actor} starts from its checkpoint:** a snapshot up to {detail.snapshot} and"
-        f" {detail.log} changes. The other replicas send it the rest.",
+        f" {plural(detail.log, 'change')}. The other replicas send it the rest.",
         f"**{actor} 从检查点（checkpoint）启动：** 到 {detail.snapshot} 的快照和 {detail.log}"
         " 条变更，其余由其他副本补上。",
     )

@@ -79,7 +79,8 @@ def _rows(layout: Layout) -> Iterator[Shape]:
         yield bold_text(f"row/{name}", x, y, text, size=LETTERS, halo="paper", layer=3)
     if layout.hidden > 0:
         more = Words(
-            f"{layout.hidden} more machines not shown", f"另有 {layout.hidden} 台机器未画出"
+            f"{plural(layout.hidden, 'more machine')} not shown",
+            f"另有 {layout.hidden} 台机器未画出",
         )
         yield muted_right(
             "row/hidden", WIDTH - 12, HEIGHT - 11, more, size=LETTERS, halo="paper", layer=3

@@ -12,7 +12,7 @@ from collections.abc import Sequence
 from matplotlib.axes import Axes
 
 from k8sedu.borg.findings import Compaction, SwitchCount
-from k8sedu.language import Words
+from k8sedu.language import Words, plural
 from k8sedu.stage import charts
 from k8sedu.stage.theme import PAPER, Theme, colour
 
@@ -54,7 +54,8 @@ def compaction_chart(
             language
         ),
         x=Words(
-            f"% of the original cell, {trials} trials", f"占原 cell 的比例（%），{trials} 次试验"
+            f"% of the original cell, {plural(trials, 'trial')}",
+            f"占原 cell 的比例（%），{trials} 次试验",
         ).in_(language),
         size=(7.6, 1.3 + 0.55 * len(found)),
         theme=theme,

@@ -11,7 +11,7 @@ from collections.abc import Iterator, Sequence
 from k8sedu.borg.frames import CellFrame, frame_of
 from k8sedu.borg.views.captions import caption
 from k8sedu.borg.views.layout import Layout
-from k8sedu.language import Words
+from k8sedu.language import Words, plural
 from k8sedu.raft.views.words import term_role
 from k8sedu.stage.document import Document, Frame
 from k8sedu.stage.labels import Labels
@@ -58,7 +58,7 @@ def _said(step: Step) -> Words:
     shards = step.detail.shards.values()
     read, passed = (sum(shard[key] for shard in shards) for key in ("lines", "passed_lines"))
     return Words(
-        f"**Borglets report {read} lines; link shards forward {passed}.**",
+        f"**Borglets report {plural(read, 'line')}; link shards forward {passed}.**",
         f"**borglet 上报 {read} 行，链接分片转发 {passed} 行。**",
     )
 

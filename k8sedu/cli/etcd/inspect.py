@@ -23,6 +23,7 @@ from k8sedu.etcd.inspection.auth_and_alarms import guards_of
 from k8sedu.etcd.inspection.datadir import load, members_in
 from k8sedu.etcd.inspection.one_line import described, one_line
 from k8sedu.etcd.inspection.reconstruction import Member
+from k8sedu.language import inflected, plural
 
 VALUE_SHOWN = 40
 """Longer values are truncated in the table."""
@@ -98,8 +99,9 @@ def _one(member: Member) -> Iterator[str]:
     if late:
         base = "newest snapshot" if isinstance(member.bolt, NoDatabase) else "database"
         yield (
-            f"the {base} contained entry {member.flushed_index}; {late} committed entries of the"
-            " log were applied on top"
+            f"the {base} contained entry {member.flushed_index};"
+            f" {plural(late, 'committed entry', 'committed entries')} of the log"
+            f" {inflected(late, 'was', 'were')} applied on top"
         )
     if member.log.torn:
         yield (
@@ -211,7 +213,7 @@ def _pages(member: Member) -> Iterator[str]:
     uses = bolt.page_map()
     counts = Counter(use.use for use in uses)
     yield (
-        f"\n{len(uses)} pages of {bolt.page_bytes} bytes:"
+        f"\n{plural(len(uses), 'page')} of {bolt.page_bytes} bytes:"
         f" {', '.join(f'{count} {use}' for use, count in counts.items())}"
     )
     for title, group in groupby(uses, _page_title):
@@ -223,7 +225,7 @@ def _pages(member: Member) -> Iterator[str]:
         )
         yield (
             f"{f'{first} to {last}' if first < last else first:>14} "
-            f" {title}{f', {elements} elements' if elements else ''}"
+            f" {title}{', ' + plural(elements, 'element') if elements else ''}"
         )
 
 

@@ -17,6 +17,7 @@ from k8sedu.cli.options import INPUT_FILE
 from k8sedu.etcd.etcdserver.transcript import Step, TranscriptError, replay
 from k8sedu.host.interrupts import INTERRUPTED
 from k8sedu.host.progress import counting
+from k8sedu.language import plural
 from k8sedu.limits import LINE_SIZE, MIB
 
 
@@ -46,9 +47,12 @@ def command(files: tuple[Path, ...]) -> None:
         click.echo(f"Error: {error}", err=True)
         sys.exit(1)
     except KeyboardInterrupt:
-        click.echo(f"stopped after {steps} steps, {differing} differ", err=True)
+        click.echo(
+            f"stopped after {plural(steps, 'step')}, {plural(differing, 'differs', 'differ')}",
+            err=True,
+        )
         sys.exit(INTERRUPTED)
-    click.echo(f"{steps} steps, {differing} differ")
+    click.echo(f"{plural(steps, 'step')}, {plural(differing, 'differs', 'differ')}")
     sys.exit(1 if differing else 0)
 
 

@@ -15,6 +15,7 @@ import click
 from k8sedu.cli.homework.graded import expect_own_marks, open_results, students_of
 from k8sedu.cli.options import grades_argument, output_option, secret_option, students_option
 from k8sedu.cli.output import claim, note, outputs
+from k8sedu.language import inflected, plural
 
 if TYPE_CHECKING:
     from collections.abc import Sequence
@@ -24,7 +25,7 @@ if TYPE_CHECKING:
     from k8sedu.homework.submissions.students import Student
 
 
-@click.command("export", short_help="Export the marks for a platform.")
+@click.command("export", short_help="Export the grades for a platform.")
 @click.argument(
     "form",
     type=click.Choice(
@@ -45,7 +46,7 @@ if TYPE_CHECKING:
 @click.option(
     "--scale",
     is_flag=True,
-    help="Scale the marks if the platform or a student's edition has a different maximum.",
+    help="Scale the grades if the platform or a student's edition has a different maximum.",
 )
 @click.option(
     "--gradebook",
@@ -58,7 +59,7 @@ if TYPE_CHECKING:
 @secret_option("gradescope-autograder: the key file.")
 @click.option("--open-as-zero", is_flag=True, help="Count answers that are not graded yet as zero.")
 @click.option(
-    "--unfinished", is_flag=True, help="Export the existing marks although grading is unfinished."
+    "--unfinished", is_flag=True, help="Export the existing grades although grading is unfinished."
 )
 def command(
     form: str,
@@ -68,14 +69,14 @@ def command(
     gradebook: str | None,
     **options: Any,
 ) -> None:
-    """Write the marks in GRADES to a file for a platform.
+    """Write the grades in GRADES to a file for a platform.
 
     If the class list is the platform's own table (Canvas: the exported gradebook, Moodle: the
     grading worksheet, Blackboard: the downloaded Grade Center), the command fills in the
     assignment's column, and you can import the file directly.
 
     gradescope-autograder creates the archive that lets Gradescope grade by itself. GRADES is then
-    an assignment, such as raft, or a table of existing marks to include.
+    an assignment, such as raft, or a table of existing grades to include.
     """
     from k8sedu.homework.assignment import assignment, beside
     from k8sedu.homework.marking import grade
@@ -122,7 +123,7 @@ def command(
             usual = assignment.load(store.folder / sources.KEPT)
             results = [book.with_questions_of(usual, result) for result in results]
         count = book.write(results, gradebook, students=listed, name=export.name_in_nbgrader(store))
-        click.echo(f"{gradebook}: {count} submissions")
+        click.echo(f"{gradebook}: {plural(count, 'submission')}")
     elif not _filled(form, results, students or store.class_list, output, store, options):
         _table(output or Path(f"{form}.csv"), form, results, listed, store, options["column"])
 
@@ -140,7 +141,8 @@ def _with_one_maximum(results: list[Result], store: Store, *, scale: bool) -> li
     if unequal and not scale:
         raise click.ClickException(
             f"the edition of {listed(unequal)} has a different maximum than the class's"
-            f" {usual.points:g} points; use --scale to convert their grades"
+            f" {usual.points:g} {inflected(usual.points, 'point')}; use --scale to convert their"
+            " grades"
         )
     return [scale_to(one, usual.points) if one.student in unequal else one for one in results]
 
@@ -197,8 +199,8 @@ def _autograder(
     for result in results:
         if result.group and result.points != common[result.student].points:
             met = (
-                f"{result.student} has {result.points:g} points, but the group has"
-                f" {common[result.student].points:g}"
+                f"{result.student} has {result.points:g} {inflected(result.points, 'point')}, but"
+                f" the group has {common[result.student].points:g}"
             )
             click.echo(
                 f"change this mark in Gradescope: {met}; Gradescope accepts only one mark per"
@@ -206,7 +208,7 @@ def _autograder(
                 err=True,
             )
     count = len([result for result in autograder.shared(results) if result.status != "missing"])
-    marks = f", with the marks of {count} submissions" if results else ""
+    marks = f", with the grades of {plural(count, 'submission')}" if results else ""
     click.echo(f"{target}: the autograder of {loaded.name} for Gradescope{marks}")
 
 
@@ -222,7 +224,7 @@ def _gradescope(folder: Path, results: Sequence[Result]) -> None:
     for path, result in zip(paths, results, strict=True):
         path.parent.mkdir(parents=True, exist_ok=True)
         write_whole(path, export.as_text(export.gradescope(result)))
-    click.echo(f"{folder}: {len(results)} results.json files")
+    click.echo(f"{folder}: {plural(len(results), 'results.json file')}")
 
 
 def _filled(
@@ -265,15 +267,17 @@ def _filled(
             )
     if more := sheets.cut(sheet, results, to):
         click.echo(
-            f"reduced to {to.possible:g} points, because Moodle accepts no more than the"
-            f" assignment's maximum: {', '.join(more)}",
+            f"reduced to {to.possible:g} {inflected(to.possible, 'point')}, because Moodle accepts"
+            f" no more than the assignment's maximum: {', '.join(more)}",
             err=True,
         )
     for name in sheets.standing(sheet, results, to):
         click.echo(
             f"unchanged: {name!r} has a mark in {form.title()} but no notebook here", err=True
         )
-    click.echo(f"{target}: {len(graded)} students, in the column {sheet.header[to.place]!r}")
+    click.echo(
+        f"{target}: {plural(len(graded), 'student')}, in the column {sheet.header[to.place]!r}"
+    )
     _warn_of_name(form, sheet.header[to.place])
     return True
 
@@ -321,5 +325,5 @@ def _table(
     }
     text = forms[form]()
     write_table(_claim_table(target, list(csv.reader(io.StringIO(text))), store), text)
-    click.echo(f"{target}: {len(results)} students")
+    click.echo(f"{target}: {plural(len(results), 'student')}")
     _warn_of_name(form, column or store.assignment)

@@ -14,6 +14,7 @@ from k8sedu.cli.homework.graded import open_results
 from k8sedu.cli.options import OUTPUT_FOLDER, grades_argument, language_option, output_option
 from k8sedu.cli.output import claim
 from k8sedu.cli.progress import counted
+from k8sedu.language import plural
 
 if TYPE_CHECKING:
     from collections.abc import Iterable
@@ -64,7 +65,7 @@ def command(
         pages = feedback.write(
             loaded, results, output, language=language, reveal=reveal, editions=others
         )
-        click.echo(f"{output}: {_number(pages, len(results), 'page')} pages")
+        click.echo(f"{output}: {plural(_number(pages, len(results), 'page'), 'page')}")
         return
     returned, target = (
         sending.addressed(platform, results, store.students()),
@@ -81,7 +82,8 @@ def command(
         editions=others,
     )
     click.echo(
-        f"{target}: {_number(written, len(returned.names), 'file')} files for {platform.title()}"
+        f"{target}: {plural(_number(written, len(returned.names), 'file'), 'file')} for"
+        f" {platform.title()}"
     )
     if returned.left_out:
         met = (

@@ -425,7 +425,9 @@ def _prepare(
 
     if store.assignment not in ("", loaded.name):
         advice = f"so use a separate table for {loaded.name!r}, such as -o {table_for(loaded.name)}"
-        raise click.ClickException(f"{output} contains the marks of {store.assignment!r}, {advice}")
+        raise click.ClickException(
+            f"{output} contains the grades of {store.assignment!r}, {advice}"
+        )
     outputs().reads(*inputs)
     table = claim_table(output, store)
     unfinished.begin(store)

@@ -9,6 +9,7 @@ import click
 
 from k8sedu.cli.options import INPUT_FILE, OUTPUT_FILE, output_option
 from k8sedu.cli.output import claim, note, outputs
+from k8sedu.language import inflected, plural
 
 
 @click.command("import", short_help="Convert an Otter or nbgrader notebook.")
@@ -35,6 +36,6 @@ def command(notebook: Path, output: Path | None) -> None:
         note(sentence)
     write_whole(target, text)
     click.echo(
-        f"{target}: {len(made.questions)} questions, {made.points:g} points; test it with k8sedu"
-        " homework release --check"
+        f"{target}: {plural(len(made.questions), 'question')}, {made.points:g}"
+        f" {inflected(made.points, 'point')}; test it with k8sedu homework release --check"
     )

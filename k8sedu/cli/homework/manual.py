@@ -19,6 +19,7 @@ from k8sedu.cli.options import (
     students_option,
 )
 from k8sedu.cli.output import claim, guarded, outputs
+from k8sedu.language import inflected, plural
 
 if TYPE_CHECKING:
     from collections.abc import Sequence
@@ -112,10 +113,10 @@ def bring_in(grades: Path, filled: Path, students: Path | None, by: str) -> None
     _write(table, store, students_of(students, store))
     waiting = sum(len(result.open) for result in store.latest())
     commented = sum((result.points, result.open) == before[result.student] for result in changed)
-    comments = f"{commented} have only new comments, " if commented else ""
+    comments = f"{plural(commented, 'has', 'have')} only new comments, " if commented else ""
     click.echo(
-        f"{grades}: points changed for {len(changed) - commented} students, {comments}{waiting}"
-        " answers are not graded yet"
+        f"{grades}: points changed for {plural(len(changed) - commented, 'student')},"
+        f" {comments}{plural(waiting, 'answer is', 'answers are')} not graded yet"
     )
 
 
@@ -168,7 +169,8 @@ def set_points(grades: Path, student: str, question: str, points: str, why: str,
     _write(table, store, store.students())
     for result in changes[:1] if matched else ():
         click.echo(
-            f"{grades}: {result.student} has {result.points:g} of {result.max:g} points in total"
+            f"{grades}: {result.student} has {result.points:g} of {result.max:g}"
+            f" {inflected(result.max, 'point')} in total"
         )
     if not matched:
         for result in list(results.values())[:1]:
@@ -176,8 +178,8 @@ def set_points(grades: Path, student: str, question: str, points: str, why: str,
             example = hands.changed(result, name, points, why=why, by=by)
             store.set_for_everyone(name, example.changes.get(name))
         later = len(results) - len(changes)
-        more = f"; those without a submission ({later}) get them when they hand in" if later else ""
-        click.echo(f"{grades}: points changed for {len(changes)} students{more}")
+        more = f"; those without a submission ({later}) get them when they submit" if later else ""
+        click.echo(f"{grades}: points changed for {plural(len(changes), 'student')}{more}")
 
 
 def _known(student: str) -> Student:

@@ -8,6 +8,7 @@ import click
 
 from k8sedu.cli.options import INPUT_FILE
 from k8sedu.cli.output import claim, guarded, outputs
+from k8sedu.language import plural
 
 
 def _is_edited(target: Path) -> bool:
@@ -45,5 +46,6 @@ def command(text: Path) -> None:
     data = drafts.notebook(text.read_text(encoding="utf-8-sig"))
     write_whole(target, notebook.to_text(data))
     click.echo(
-        f"{target}: {len(data['cells'])} cells; test it with k8sedu homework release --check"
+        f"{target}: {plural(len(data['cells']), 'cell')}; test it with k8sedu homework release"
+        " --check"
     )

@@ -19,6 +19,7 @@ from k8sedu.cli.options import (
 )
 from k8sedu.cli.output import claim, note, outputs
 from k8sedu.cli.progress import counted
+from k8sedu.language import inflected, plural
 
 if TYPE_CHECKING:
     from k8sedu.homework.assignment.assignment import Assignment
@@ -110,14 +111,14 @@ def command(
     each = counted(wanted, len(wanted), "notebook")
     written = release.release(loaded, each, output, secret=seeds.secret_at(secret))
     click.echo(
-        f"{output}: {len(written)} notebooks of {loaded.name}, {loaded.points:g} points, edition"
-        f" {loaded.edition}{_with_files(loaded)}"
+        f"{output}: {plural(len(written), 'notebook')} of {loaded.name}, {loaded.points:g}"
+        f" {inflected(loaded.points, 'point')}, edition {loaded.edition}{_with_files(loaded)}"
     )
     if target:
         from k8sedu.homework.reports import sending
 
         count = sending.hand_out(target, written, listed_class.students, files_of(loaded.notebook))
-        click.echo(f"{target}: {count} notebooks for Moodle to distribute")
+        click.echo(f"{target}: {plural(count, 'notebook')} for Moodle to distribute")
 
 
 def _edition_of_class(current: Path, folder: Path, language: str) -> Path:
@@ -190,8 +191,8 @@ def _faults(loaded: Assignment, path: Path, count: int | None) -> list[str]:
     from k8sedu.homework.reports import mistakes, trial
 
     click.echo(
-        f"{loaded.name}: {len(loaded.questions)} questions, {loaded.points:g} points, edition"
-        f" {loaded.edition}{_with_files(loaded)}"
+        f"{loaded.name}: {plural(len(loaded.questions), 'question')}, {loaded.points:g}"
+        f" {inflected(loaded.points, 'point')}, edition {loaded.edition}{_with_files(loaded)}"
     )
     wrong = rehearse(loaded)
     if free := [one.id for one in loaded.questions if not (one.tests or one.manual)]:
@@ -203,13 +204,13 @@ def _faults(loaded: Assignment, path: Path, count: int | None) -> list[str]:
     wanted = range(count) if count else trial.SEEDS
     seeds = wanted if is_seeded else wanted[:1]
     hand_in = trial.students(beliefs, seeds)
-    whose = f" with the parameters of {len(seeds)} students" if is_seeded else ""
+    whose = f" with the parameters of {plural(len(seeds), 'student')}" if is_seeded else ""
     right = sum(not lost for _, lost in beliefs.values())
     kinds = (
         "the reference solutions, the empty notebook, constant functions, copies,"
-        f" {right} alternatives and {len(beliefs) - right} misconceptions"
+        f" {plural(right, 'alternative')} and {plural(len(beliefs) - right, 'misconception')}"
     )
-    click.echo(f"grading {len(hand_in)} notebooks{whose}: {kinds}")
+    click.echo(f"grading {plural(len(hand_in), 'notebook')}{whose}: {kinds}")
     each = trial.faults(loaded, beliefs, hand_in, copied=wrong_answers.get("COPIED", {}))
     try:
         wrong += _told(list(counted(each, len(hand_in), "notebook")))
@@ -265,7 +266,10 @@ def _public_faults(loaded: Assignment) -> list[str]:
 
     original, solved = variants.original_of(loaded), []
     for question, earned, most in variants.public_points(loaded, original) if original else ():
-        click.echo(f"{question}: the public solution earns at most {earned:g} of {most:g} points")
+        click.echo(
+            f"{question}: the public solution earns at most {earned:g} of {most:g}"
+            f" {inflected(most, 'point')}"
+        )
         if earned >= most:
             solved.append(
                 f"{question}: the public solution is still right; change the rule further"
@@ -276,6 +280,8 @@ def _public_faults(loaded: Assignment) -> list[str]:
 def _expect_no_faults(path: Path, wrong: list[str]) -> None:
     """Raise an error if the assignment has faults. It lists all of them."""
     if wrong[1:]:
-        raise click.ClickException("\n- ".join([f"{path.name} has {len(wrong)} problems:", *wrong]))
+        raise click.ClickException(
+            "\n- ".join([f"{path.name} has {plural(len(wrong), 'problem')}:", *wrong])
+        )
     if wrong:
         raise click.ClickException(f"{path.name}: {wrong[0]}")

@@ -11,6 +11,7 @@ import click
 from k8sedu.cli.homework.graded import open_results
 from k8sedu.cli.options import OUTPUT_FILE, grades_argument, language_option, output_option
 from k8sedu.cli.output import claim, note
+from k8sedu.language import plural
 
 
 @click.command("report", short_help="Write a report about the class.")
@@ -56,4 +57,4 @@ def command(grades: Path, output: Path | None, language: str | None, reveal: boo
             unfinished=is_unfinished(store, results, grades),
         ),
     )
-    click.echo(f"{target}: {len(rows)} questions")
+    click.echo(f"{target}: {plural(len(rows), 'question')}")

@@ -11,6 +11,7 @@ import click
 from k8sedu.cli.homework.graded import open_results
 from k8sedu.cli.options import OUTPUT_FILE, grades_argument, output_option
 from k8sedu.cli.output import claim
+from k8sedu.language import plural
 
 SHOWN = 20
 """Maximum number of findings of each kind in the terminal."""
@@ -52,8 +53,14 @@ def command(grades: Path, output: Path | None, at_least: float) -> None:
         )
     for sign in seen[:SHOWN]:
         click.echo(f"look at {sign.student}: {sign}")
-    click.echo(f"{len(results)} submissions, {len(report)} pairs share at least {at_least:.0%}")
+    click.echo(
+        f"{plural(len(results), 'submission')},"
+        f" {plural(len(report), 'pair shares', 'pairs share')} at least {at_least:.0%}"
+    )
     if copied:
-        click.echo(f"{len(copied)} submissions share at least as much with the reference solutions")
+        click.echo(
+            f"{plural(len(copied), 'submission shares', 'submissions share')} at least as much"
+            " with the reference solutions"
+        )
     if not output and max(len(copied), len(report), len(seen)) > SHOWN:
         click.echo("to see all of them, write the report with -o similarity.html")

@@ -9,6 +9,7 @@ from typing import TYPE_CHECKING
 
 import click
 
+from k8sedu.language import inflected, plural
 from k8sedu.text.control_characters import one_line
 
 if TYPE_CHECKING:
@@ -42,8 +43,8 @@ def print_summary(
     mean = sum(result.points for result in found.results) / max(len(found.results), 1)
     states = ", ".join(f"{number} {status}" for status, number in sorted(count.items()))
     click.echo(
-        f"{output}: {len(found.results)} submissions ({states or 'none'}), {found.kept} graded"
-        f" earlier, mean {mean:.1f} points"
+        f"{output}: {plural(len(found.results), 'submission')} ({states or 'none'}), {found.kept}"
+        f" graded earlier, mean {mean:.1f} points"
     )
     students: dict[str, list[str]] = {}  # flag → students
     for result in found.results:
@@ -60,7 +61,10 @@ def print_summary(
     _print_changed(output, found.results, {now, *continued})
     waiting = sum(len(result.open) for result in found.results)
     if waiting:
-        click.echo(f"{waiting} answers need grading by hand: k8sedu homework manual out {output}")
+        click.echo(
+            f"{plural(waiting, 'answer needs', 'answers need')} grading by hand: k8sedu homework"
+            f" manual out {output}"
+        )
 
 
 def _print_changed(output: Path, results: Sequence[Result], runs: Collection[str]) -> None:
@@ -115,8 +119,9 @@ def _print_unknown_times(graded: Graded, policy: LatePolicy) -> None:
     ]  # Canvas marks late submissions in their file names
     if unknown and policy.due and policy.per_day:
         met = (
-            f"the submission time of {len(unknown)} submissions is unknown ({_shortened(unknown)}),"
-            " so they count as on time"
+            f"the submission time of {plural(len(unknown), 'submission')} is unknown"
+            f" ({_shortened(unknown)}), so {inflected(len(unknown), 'it counts', 'they count')} as"
+            " on time"
         )
         click.echo(f"{met}: a file's timestamp is the time of the download.")
         click.echo(
@@ -133,14 +138,12 @@ def _check_failures(graded: Graded) -> None:
     failed = [result for result in tried if result.status == "failed"]
     if failed:
         why = next((flag for result in failed for flag in result.flags), "the grader failed")
-        met = (
-            f"{len(failed)} of {len(tried)}"
-            if len(failed) < len(tried)
-            else f"none of {len(tried)}"
-        )
-        could = "could not" if len(failed) < len(tried) else "could"
+        is_none = len(failed) == len(tried) > 1
+        met = f"{'none' if is_none else len(failed)} of {plural(len(tried), 'submission')}"
+        could = "could" if is_none else "could not"
         raise click.ClickException(
-            f"{met} submissions {could} be graded: {why}. Run the same command to try them again"
+            f"{met} {could} be graded: {why}. Run the same command to try"
+            f" {inflected(len(failed), 'it', 'them')} again"
         )
 
 

@@ -10,6 +10,7 @@ import click
 
 from k8sedu.cli.options import OUTPUT_FILE, language_option, output_option
 from k8sedu.cli.output import claim
+from k8sedu.language import inflected, plural
 
 
 @click.command("vary", short_help="Change the rules of some questions.")
@@ -38,6 +39,9 @@ def command(name: str, seed: str | None, output: Path | None, language: str) -> 
     made.data["metadata"]["k8sedu"]["homework"]["name"] = target.stem  # `grade` looks for this file
     content = notebook.to_text(made.data).encode()
     write_whole(claim(target, own_files.VARIANT, content), content)
-    click.echo(f"{target}: {len(made.rules)} questions of {name} have a new rule")
+    click.echo(
+        f"{target}: {plural(len(made.rules), 'question')} of {name}"
+        f" {inflected(len(made.rules), 'has', 'have')} a new rule"
+    )
     for question, rule in made.rules.items():
         click.echo(f"  {question}: {rule}")

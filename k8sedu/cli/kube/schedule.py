@@ -27,6 +27,7 @@ from k8sedu.cli.options import json_file_option, language_option
 from k8sedu.host.files import read_text
 from k8sedu.host.gc_pauses import collector_asleep
 from k8sedu.host.progress import counting, doing
+from k8sedu.language import plural
 
 if TYPE_CHECKING:
     from k8sedu.kube.api.objects import ApiObject
@@ -264,7 +265,7 @@ def _why(found: Placement, language: str | None) -> str:
 
 def _sum_up(placements: list[Placement], missing: int) -> None:
     placed = sum(bool(placement.node) for placement in placements)
-    click.echo(f"{placed} of {len(placements) + missing} pods placed.", err=True)
+    click.echo(f"{placed} of {plural(len(placements) + missing, 'pod')} placed.", err=True)
 
 
 def _as_json(

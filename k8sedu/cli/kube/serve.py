@@ -32,6 +32,7 @@ from k8sedu.kube.sim.serving.etcd_port import etcd_port
 from k8sedu.kube.sim.serving.node_ports import NodePorts
 from k8sedu.kube.sim.serving.served import ServedCluster, new_key
 from k8sedu.kube.sim.settings import Settings
+from k8sedu.language import plural
 from k8sedu.text.control_characters import escaped
 
 FASTEST = 1000
@@ -140,7 +141,7 @@ def command(
             )
             running = len(served.live.cluster.kubelets.on)  # a data folder brings its nodes back
             click.echo(
-                f"listening on {served.url}, {running} nodes"
+                f"listening on {served.url}, {plural(running, 'node')}"
                 + (f", data in {data}" if data else "")
             )
             for line in environment_lines(place):

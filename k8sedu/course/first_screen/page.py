@@ -18,7 +18,7 @@ from k8sedu.course.first_screen import election
 from k8sedu.course.first_screen.icons import SHAPES, icon
 from k8sedu.course.lesson_list import LESSONS, Lesson
 from k8sedu.course.syllabus import ALL_PATHS, CORE, CORE_LESSONS, ELECTIVES, Part, Path, parts_of
-from k8sedu.language import Words, language
+from k8sedu.language import Words, inflected, language
 
 HEADLINE = Words("See how Kubernetes works", "看见 Kubernetes 如何工作")
 PITCH = Words(
@@ -33,8 +33,8 @@ LESSON = Words("Lesson {}", "第 {} 课")
 LESSON_RANGE = Words("Lessons {}", "第 {} 课")
 MINUTES = Words("{} min", "{} 分钟")
 COURSE = Words("The course", "课程")
-LENGTH = Words("{} lessons, about {} hours", "{} 课，约 {} 小时")
-DONE_OF = Words("{} of {} lessons done", "已完成 {} / {} 课")
+LENGTH = Words("{} {lessons}, about {} {hours}", "{} 课，约 {} 小时")
+DONE_OF = Words("{} of {} {lessons} done", "已完成 {} / {} 课")
 COUNT = Words("{} of {}", "{} / {}")
 DONE = Words("done", "已完成")
 BEGUN = Words("started", "已开始")
@@ -175,9 +175,11 @@ def _total(path: Path, standing: Standing) -> str:
     """Return a heading for a path's lessons, with their length or the reader's progress."""
     lessons = [LESSONS[number] for stage in path.stages for number in stage.lessons]
     names = {lesson.name for lesson in lessons}
-    total = LENGTH.in_().format(len(lessons), round(sum(one.minutes for one in lessons) / 60))
+    hours = round(sum(one.minutes for one in lessons) / 60)
+    nouns = {"lessons": inflected(len(lessons), "lesson"), "hours": inflected(hours, "hour")}
+    total = LENGTH.in_().format(len(lessons), hours, **nouns)
     if not names.isdisjoint([*standing.finished, *standing.begun]):
-        total = DONE_OF.in_().format(len(names & standing.finished), len(lessons))
+        total = DONE_OF.in_().format(len(names & standing.finished), len(lessons), **nouns)
     title = COURSE if path in syllabus.PATHS else path.title
     return f'<b role="heading" aria-level="2">{title.in_()}</b><span>{total}</span>'
 

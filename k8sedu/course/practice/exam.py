@@ -14,6 +14,7 @@ from random import Random
 
 from k8sedu.kube.practice.catalog import summary_of
 from k8sedu.kube.practice.task import Group, TaskError
+from k8sedu.language import inflected
 
 WEIGHTS: Mapping[str, Mapping[Group, int]] = {
     "cka": {
@@ -78,8 +79,8 @@ def drawn(names: Sequence[str], minutes: float, *, exam: str, seed: int) -> tupl
     if not chosen:
         shortest = min(length.values())
         raise TaskError(
-            f"{minutes:g} minutes is too short for an exam; the shortest task takes {shortest}"
-            " minutes"
+            f"{minutes:g} {inflected(minutes, 'minute')} is too short for an exam; the shortest"
+            f" task takes {shortest} minutes"
         )
     random.shuffle(chosen)
     return tuple(chosen)

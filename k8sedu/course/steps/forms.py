@@ -16,6 +16,7 @@ import mistune
 
 from k8sedu.course.steps.markup import Item, Marked, parts
 from k8sedu.errors import K8sEduError
+from k8sedu.language import plural
 from k8sedu.text.mathml import mathml
 from k8sedu.web.contents import formulas
 
@@ -133,8 +134,8 @@ def _choice(marked: Marked) -> Form:
     right = [number for number, item in enumerate(items) if item.mark == "(x)"]
     if len(right) != 1 or len(items) < 2:
         raise StepError(
-            f"the question {_start(marked)} has {len(items)} choices and {len(right)} right ones,"
-            " expected at least 2 choices and exactly one '(x)'"
+            f"the question {_start(marked)} has {plural(len(items), 'choice')} and {len(right)}"
+            " right ones, expected at least 2 choices and exactly one '(x)'"
         )
     choices = [
         {"label": line(item.text), "reply": _reply(item.more, is_right=item.mark == "(x)")}
@@ -148,7 +149,8 @@ def _order(marked: Marked) -> Form:
     items = [item for item in marked.items if re.fullmatch(r"\d+\.", item.mark)]
     if len(items) < 3:
         raise StepError(
-            f"the question {_start(marked)} has {len(items)} items to order, expected at least 3"
+            f"the question {_start(marked)} has {plural(len(items), 'item')} to order, expected at"
+            " least 3"
         )
     shown = list(range(len(items)))
     order = random.Random(marked.body)  # the same on every screen

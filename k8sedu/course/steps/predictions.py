@@ -23,7 +23,7 @@ from typing import Any, Literal, NamedTuple, TypeAlias
 
 from k8sedu.errors import K8sEduError
 from k8sedu.host.files import read_progress, write_whole
-from k8sedu.language import Words
+from k8sedu.language import Words, plural
 
 Text: TypeAlias = str | tuple[str, str]
 """One text for both languages, or a pair in English and Chinese."""
@@ -275,8 +275,8 @@ def question_of(
     takes_choices = kind in {"choice", "order"}
     if takes_choices and len({choice.en for choice in options}) < max(2, len(options)):
         raise PredictionError(
-            f"the question {_words(question).en!r} has {len(options)} choices, expected at least 2,"
-            " all different"
+            f"the question {_words(question).en!r} has {plural(len(options), 'choice')}, expected"
+            " at least 2, all different"
         )
     if options and not takes_choices:
         raise PredictionError(

@@ -17,12 +17,12 @@ import os
 from pathlib import Path
 from typing import Any
 
-from k8sedu.language import Words
+from k8sedu.language import Words, plural
 from k8sedu.text.json_input import loads
 
 CONTINUED = Words(
-    "This lesson was opened again, so the {} cells above ran first.",
-    "这一课是重新打开的，所以先运行了上面的 {} 个单元格。",
+    "This lesson was opened again, so the {1} above ran first.",
+    "这一课是重新打开的，所以先运行了上面的 {0} 个单元格。",
 )
 
 
@@ -47,7 +47,8 @@ def _missing(shell: Any, kind: type, error: NameError, trace: Any, tb_offset: An
     shell.k8sedu_is_resuming = True
     try:
         _run_silently(shell, above)
-        print(CONTINUED.in_().format(len(above)))  # noqa: T201 (a notebook shows it)
+        cells = plural(len(above), "cell")
+        print(CONTINUED.in_().format(len(above), cells))  # noqa: T201 (a notebook shows it)
         shell.run_cell(cell.raw_cell, store_history=False)
     finally:
         shell.k8sedu_is_resuming = False

@@ -2,7 +2,7 @@
 
 from __future__ import annotations
 
-from k8sedu.language import Words
+from k8sedu.language import Words, plural
 from k8sedu.trace import Step
 
 
@@ -23,6 +23,8 @@ def caption(step: Step) -> Words:
     ports = ", ".join(detail.get("ports", ()))
     english, chinese = PLAIN[step.kind]
     words = {**detail, "name": step.actor, "told": _told(ports), "told_zh": _told_zh(ports)}
+    if step.kind == "host_down":
+        words["lost"] = plural(len(detail.containers), "container")
     words["count"] = len(detail.get("containers", ()))
     return Words(english.format(**words), chinese.format(**words))
 
@@ -107,7 +109,7 @@ PLAIN = {
         "**冲突：** {text}。宿主机的每个端口只能分配一次。",
     ),
     "host_down": Words(
-        "**The host fails with {count} containers.** They are not restarted on a different host.",
+        "**The host fails with {lost}.** Containers are not restarted on a different host.",
         "**宿主机失效，{count} 个容器随之消失。** 它们不会在其他主机上重新启动。",
     ),
     "host_up": Words(

@@ -202,13 +202,13 @@ def _table(
     counts = frame.counts
     rows = plural(counts.rows, "row")
     title = Words(
-        f"port table: {rows}, {counts.rules} rules",
+        f"port table: {rows}, {plural(counts.rules, 'rule')}",
         f"端口表：{counts.rows} 行，{counts.rules} 条规则",
     )
     notes = [TextRow("title", title, -10, left=0, weight=600)]
     hidden = sum(line >= ROWS for line in (lines[row_key(row)] for row in frame.rows))
     if hidden:
-        more = Words(f"and {hidden} more rows", f"还有 {hidden} 行")
+        more = Words(f"and {plural(hidden, 'more row')}", f"还有 {hidden} 行")
         notes.append(TextRow("more", more, TABLE.h - 12, fill="muted"))
     if not frame.rows:
         empty = Words("nothing is published", "没有发布任何端口")
@@ -360,7 +360,7 @@ def _container_details(name: str, state: Frozen) -> tuple[tuple[str | Words, str
 def _hidden(frame: Frozen, boxes: Mapping[str, Box]) -> Iterator[Shape]:
     hidden = len(frame.containers) - sum(name in boxes for name in frame.containers)
     if hidden > 0:
-        more = Words(f"and {hidden} more containers", f"还有 {hidden} 个容器")
+        more = Words(f"and {plural(hidden, 'more container')}", f"还有 {hidden} 个容器")
         yield muted_right("shelf/more", SHELF.x + SHELF.w, SHELF.y - 10, more, size=LETTERS)
 
 

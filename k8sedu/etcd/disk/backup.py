@@ -13,6 +13,7 @@ from __future__ import annotations
 from hashlib import sha256
 
 from k8sedu.etcd.disk.bolt import Bolt
+from k8sedu.language import plural
 
 HASH_BYTES = 32
 SECTOR_BYTES = 512
@@ -36,7 +37,7 @@ def read_saved(data: bytes, *, name: str = "snapshot.db") -> tuple[Bolt, str]:
         )
         return bolt, "" if met == expected else changed
     missing = (
-        f"{name} is truncated: it has {len(data)} bytes, expected whole pages of {bolt.page_bytes}"
-        " bytes and an optional SHA-256"
+        f"{name} is truncated: it has {plural(len(data), 'byte')}, expected whole pages of"
+        f" {bolt.page_bytes} bytes and an optional SHA-256"
     )
     return bolt, missing if rest or len(data) < bolt.meta.high_water * bolt.page_bytes else ""

@@ -21,6 +21,7 @@ from collections.abc import Iterator
 from typing import NamedTuple
 
 from k8sedu.errors import K8sEduError
+from k8sedu.language import plural
 
 BRANCH, LEAF, META, FREELIST = 0x01, 0x02, 0x04, 0x10
 KINDS = {BRANCH: "branch", LEAF: "leaf", META: "meta", FREELIST: "freelist"}
@@ -121,7 +122,7 @@ class Bolt:
         self.metas = tuple(self._metas())
         if not self.metas:
             raise BoltError(
-                f"{name}: not a bbolt database: no valid meta page in {len(data)} bytes."
+                f"{name}: not a bbolt database: no valid meta page in {plural(len(data), 'byte')}."
             )
         self.meta = max(self.metas, key=lambda meta: meta.transaction)
         self.page_bytes = self.meta.page_bytes
@@ -272,16 +273,16 @@ class Bolt:
         inline = element.value[BUCKET.size :]
         if len(inline) < HEADER.size:
             raise BoltError(
-                f"{self.name}, page {element.page}: the inline bucket is too short ({len(inline)}"
-                " bytes)."
+                f"{self.name}, page {element.page}: the inline bucket is too short"
+                f" ({plural(len(inline), 'byte')})."
             )
         yield from self._elements(inline, HEADER.unpack_from(inline)[2], element.page)
 
     def _root_of(self, bucket: Element) -> int:
         if len(bucket.value) < BUCKET.size:
             raise BoltError(
-                f"{self.name}, page {bucket.page}: the bucket is too short ({len(bucket.value)}"
-                " bytes)."
+                f"{self.name}, page {bucket.page}: the bucket is too short"
+                f" ({plural(len(bucket.value), 'byte')})."
             )
         root: int = BUCKET.unpack_from(bucket.value)[0]
         return root

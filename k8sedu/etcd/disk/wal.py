@@ -42,6 +42,7 @@ from k8sedu.etcd.disk.schema import (
 )
 from k8sedu.etcd.wire.crc32c import crc32c
 from k8sedu.etcd.wire.protobuf import Field, Message, ProtobufError, decode, encode
+from k8sedu.language import plural
 
 METADATA, ENTRY_TYPE, STATE, CRC, SNAPSHOT_TYPE = 1, 2, 3, 4, 5
 KINDS = {
@@ -417,8 +418,8 @@ def _frame_at(
         return Torn(name, offset)
     left = len(data) - offset
     raise WalError(
-        f"{name}, offset {offset}: found a frame of {size} bytes, but the remaining {left} bytes"
-        " do not hold a complete record."
+        f"{name}, offset {offset}: found a frame of {size} bytes, but the remaining"
+        f" {plural(left, 'byte does', 'bytes do')} not hold a complete record."
     )
 
 

@@ -15,6 +15,7 @@ from typing import NamedTuple
 
 from k8sedu.etcd.frames import readable
 from k8sedu.etcd.wire.protobuf import Field, Message, ProtobufError, decode
+from k8sedu.language import plural
 
 KUBERNETES = b"k8s\0"
 CONTROL = re.compile(r"[\x00-\x1f\x7f-\x9f\u2028\u2029]")
@@ -66,5 +67,5 @@ def described(value: bytes) -> str:
         except ProtobufError:
             meta = None
         if meta is not None and meta.kind:
-            return f"{meta.api_version} {meta.kind}, {len(value)} bytes"
+            return f"{meta.api_version} {meta.kind}, {plural(len(value), 'byte')}"
     return one_line(value)

@@ -54,7 +54,7 @@ from k8sedu.trace import Frozen, Trace
 FUTURE_MS = 8_000
 """Minimum time that the run continues after an action."""
 ELECTION = "at 200 timeout n1"
-TITLE = Words("Lease lab", "租约实验室")
+TITLE = Words("Lease lab", "租约实验")
 
 
 class LeaseLaboratory(Explorer):

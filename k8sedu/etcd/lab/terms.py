@@ -30,7 +30,7 @@ from k8sedu.stage.explore import Event, Explorer, opens, told
 from k8sedu.stage.history import UNDO, History, dropped
 from k8sedu.trace import Trace
 
-TITLE = Words("Term and revision lab", "任期与版本号实验室")
+TITLE = Words("Term and revision lab", "任期与版本号实验")
 WRITER = Clients(
     writers=1,
     think_ms_min=650,

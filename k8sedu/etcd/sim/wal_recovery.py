@@ -29,6 +29,7 @@ from k8sedu.etcd.disk.wal import Encoder, WalError, must_sync, read
 from k8sedu.etcd.inspection.identity import LOG_OWNER, LogOwner
 from k8sedu.etcd.inspection.wal_analysis import take_apart
 from k8sedu.etcd.wire.protobuf import encode
+from k8sedu.language import plural
 from k8sedu.loading.suggestions import suggests_keywords
 from k8sedu.sim.recorder import Recorder
 from k8sedu.trace import Frozen, Trace
@@ -172,15 +173,15 @@ class _Writer:
         last = take_apart(self.segments)[-1]
         if not 0 < kept < len(last.raw):
             raise LogStoryError(
-                f"cannot keep {kept} of the last record's {len(last.raw)} bytes; keep 1 to"
-                f" {len(last.raw) - 1}."
+                f"cannot keep {kept} of the last record's {plural(len(last.raw), 'byte')}; keep 1"
+                f" to {len(last.raw) - 1}."
             )
         name, data = self.segments[-1]
         self.segments[-1] = name, data[: last.offset + kept]
         self.is_torn = read(self.segments).torn is not None
         if not self.is_torn:
             raise LogStoryError(
-                f"keeping {kept} bytes leaves the record complete; keep fewer to tear it."
+                f"keeping {plural(kept, 'byte')} leaves the record complete; keep fewer to tear it."
             )
         return {"bytes": kept, "of": len(last.raw)}
 

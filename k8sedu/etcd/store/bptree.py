@@ -23,6 +23,7 @@ from typing import Any, Generic, NamedTuple, TypeVar
 from k8sedu.errors import K8sEduError
 from k8sedu.etcd.revision import Revision
 from k8sedu.etcd.store.btree import TreeEvent
+from k8sedu.language import plural
 
 Record = TypeVar("Record")
 
@@ -391,7 +392,7 @@ class BPlusTree(Generic[Record]):
             ), f"page {page.id} is misplaced"
             return [page]
         assert 1 <= len(page.keys) <= self.branch_keys, (
-            f"page {page.id} has {len(page.keys)} children"
+            f"page {page.id} has {plural(len(page.keys), 'child', 'children')}"
         )
         assert len({child.is_leaf for child in page.items}) == 1
         ends = [*page.keys[1:], high]

@@ -20,6 +20,7 @@ from itertools import pairwise
 from typing import Any, Generic, NamedTuple, TypeAlias, TypeVar
 
 from k8sedu.errors import K8sEduError
+from k8sedu.language import plural
 
 Key = TypeVar("Key")
 Value = TypeVar("Value")
@@ -320,7 +321,7 @@ class BTree(Generic[Key, Value]):
     def _check_node(self, node: Node[Key, Value], depth: int) -> int | None:
         min_keys = 0 if node is self.root else self.min_keys
         assert min_keys <= len(node.keys) <= self.max_keys, (
-            f"node {node.id} has {len(node.keys)} keys"
+            f"node {node.id} has {plural(len(node.keys), 'key')}"
         )
         assert len(node.values) == len(node.keys)
         assert not node.children or len(node.children) == len(node.keys) + 1

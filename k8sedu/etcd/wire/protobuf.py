@@ -19,6 +19,7 @@ from typing import Any, NamedTuple
 
 from k8sedu.errors import K8sEduError
 from k8sedu.etcd.api import KeyValue
+from k8sedu.language import plural
 
 VARINT, FIXED64, BYTES, FIXED32 = 0, 1, 2, 5
 """The wire types."""
@@ -154,7 +155,8 @@ def fields(data: bytes) -> Iterator[tuple[int, int, Any, int]]:
             item, offset = data[offset : offset + size], offset + size
             if offset > len(data):
                 raise ProtobufError(
-                    f"field {number} is truncated: got {len(data)} bytes, expected {offset}."
+                    f"field {number} is truncated: got {plural(len(data), 'byte')}, expected"
+                    f" {offset}."
                 )
         else:
             raise ProtobufError(f"got wire type {wire} at offset {offset}, expected 0, 1, 2 or 5.")

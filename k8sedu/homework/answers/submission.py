@@ -35,6 +35,7 @@ from k8sedu.homework.assignment.notebook import (
     without_region,
 )
 from k8sedu.homework.sandbox.inside import JUDGE
+from k8sedu.language import plural
 
 WITHOUT_CHECKS = f"""
 def check(*_, **__): pass
@@ -262,7 +263,7 @@ def _notes(
     if strangers and is_same:
         name, more = strangers[0], len(strangers) - 1
         several = told(
-            f"{name} and {more} more cells belong to another assignment",
+            f"{name} and {plural(more, 'more cell')} belong to another assignment",
             f"{name} 和另外 {more} 个单元属于别的作业",
         )
         yield (

@@ -53,7 +53,7 @@ from k8sedu.homework.assignment.split import (
     used_names,
 )
 from k8sedu.homework.assignment.statements import parsed, statements
-from k8sedu.language import speaking
+from k8sedu.language import inflected, speaking
 
 REFERENCE = ("reference", 0)
 """The student name and the seed in the instructor's notebook."""
@@ -498,7 +498,7 @@ def rehearse(
             if cell.points and not sum(claim.weight for claim in asked.claims):
                 wrong.append(
                     f"{cell.grade_id} checks nothing, so every answer would earn its"
-                    f" {cell.points:g} points"
+                    f" {cell.points:g} {inflected(cell.points, 'point')}"
                 )
             if not asked.is_strict and asked.earned != ((question.id, cell.points),):
                 end = f"earned({question.id!r}, {cell.points:g}) as its last line"
@@ -511,7 +511,7 @@ def rehearse(
             total = sum(item.points for item in assignment.rubric(cell))
             if total and total != cell.points:
                 wrong.append(
-                    f"the rubric of {cell.grade_id} adds up to {total:g} points, expected"
-                    f" {cell.points:g}"
+                    f"the rubric of {cell.grade_id} adds up to {total:g}"
+                    f" {inflected(total, 'point')}, expected {cell.points:g}"
                 )
     return wrong

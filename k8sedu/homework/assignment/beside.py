@@ -38,6 +38,7 @@ from urllib.parse import unquote
 from k8sedu.homework.assignment import notebook as nb
 from k8sedu.homework.assignment.notebook import Notebook, NotebookError, visible
 from k8sedu.host.files import write_whole
+from k8sedu.language import plural
 
 BYTES_MAX, FILES_MAX = 10_000_000, 100
 KEY, HIDDEN_KEY = "beside", "beside_hidden"
@@ -315,7 +316,7 @@ def _contents(found: Mapping[str, Path], *, besides: Mapping[str, bytes] = {}) -
     size = sum(path.stat().st_size for path in paths.values()) + sum(map(len, besides.values()))
     if size > BYTES_MAX or len(paths) + len(besides) > FILES_MAX:
         raise FilesError(
-            f"the notebook uses {', '.join(sorted(found))}: {len(paths)} files with"
+            f"the notebook uses {', '.join(sorted(found))}: {plural(len(paths), 'file')} with"
             f" {size / 1e6:.0f} MB, expected at most {FILES_MAX} files with {BYTES_MAX / 1e6:.0f} MB"
         )
     contents = {name: path.read_bytes() for name, path in paths.items()}

@@ -49,7 +49,7 @@ from k8sedu.homework.assignment.sent_values import Batch, sent
 from k8sedu.homework.assignment.unanswered import go_on
 from k8sedu.homework.sandbox.inside.batches import call_each
 from k8sedu.homework.sandbox.inside.labelled_values import BYTES_MAX
-from k8sedu.language import Words
+from k8sedu.language import Words, inflected, plural
 
 if TYPE_CHECKING:
     from collections.abc import Callable, Iterable, Iterator
@@ -337,7 +337,8 @@ def earned(question: str, points: float) -> Earned:
         return Earned.of(question, points, ())
     if not (ledger.claims or ledger.findings):
         raise CheckError(
-            f"{question} earns {points:g} points but has no check, expected check(…) above it"
+            f"{question} earns {points:g} {inflected(points, 'point')} but has no check, expected"
+            " check(…) above it"
         )
     ledger.earned.append((question, points))
     findings, ledger.findings = without_constants(ledger.findings), []
@@ -538,7 +539,8 @@ def holding(good: int, count: int) -> str:
     >>> holding(1, 2)
     '1 of 2 checks pass'
     """
-    return Words(f"{good} of {count} checks pass", f"{count} 项检查中 {good} 项通过").in_()
+    checks_pass = plural(count, "check passes", "checks pass")
+    return Words(f"{good} of {checks_pass}", f"{count} 项检查中 {good} 项通过").in_()
 
 
 def said(fault: str, hint: str) -> str:

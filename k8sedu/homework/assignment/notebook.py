@@ -32,6 +32,7 @@ from typing import Any, NamedTuple
 
 from k8sedu.errors import K8sEduError
 from k8sedu.homework.assignment.rescued import UnreadableError, as_format_4, rescued
+from k8sedu.language import plural
 
 BYTES_MAX = 40_000_000
 """Maximum size of a submission. Photos of drawings take up to 4 MB each. A notebook above this size
@@ -247,7 +248,9 @@ def _check_notebook(data: object, name: str) -> None:
             " Jupyter"
         )
     if len(data["cells"]) > CELLS_MAX:
-        raise NotebookError(f"{name} has {len(data['cells'])} cells, expected at most {CELLS_MAX}")
+        raise NotebookError(
+            f"{name} has {plural(len(data['cells']), 'cell')}, expected at most {CELLS_MAX}"
+        )
     metadata = _mapping(data.get("metadata"))
     language = (
         _mapping(metadata.get("language_info")).get("name")

@@ -28,6 +28,7 @@ from pathlib import Path
 
 from k8sedu.errors import K8sEduError
 from k8sedu.host.operating_system import BINARY
+from k8sedu.language import plural
 
 SECRET_FILE = "course.secret"
 BYTES_MIN = 16
@@ -58,7 +59,8 @@ def read_secret(path: Path) -> bytes:
         raise SecretError(f"{path} cannot be read ({error.strerror}), {wanted}") from None
     if len(secret) < BYTES_MIN:
         raise SecretError(
-            f"{path} contains {len(secret)} bytes, expected at least {BYTES_MIN} random bytes"
+            f"{path} contains {plural(len(secret), 'byte')}, expected at least {BYTES_MIN} random"
+            " bytes"
         )
     return secret
 

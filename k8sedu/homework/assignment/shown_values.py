@@ -12,7 +12,7 @@ from collections.abc import Callable
 from typing import Any
 
 from k8sedu.homework.sandbox.inside.labelled_values import kind_of
-from k8sedu.language import Words
+from k8sedu.language import Words, plural
 
 SHOWN_MAX = 120
 
@@ -82,7 +82,7 @@ def _table(content: dict[str, Any]) -> str:
     columns = ", ".join(in_full(column).strip('"') for column in content["columns"])
     return _Bare(
         Words(
-            f"a table with {count} rows and the columns {columns}",
+            f"a table with {plural(count, 'row')} and the columns {columns}",
             f"{count} 行、列为 {columns} 的表格",
         ).in_()
     )

@@ -9,7 +9,7 @@ which the two differ.
 ...     return max(terms)
 >>> check(exam.checks(), lambda: highest)
 >>> earned("q1", 2).report
-q1: 0 of 1 checks pass
+q1: 0 of 1 check passes
   ✗ the highest term: for terms = [], raised ValueError: max() ...
 
 The inputs do not depend on a student's seed, so the same answer gets the same verdict for everyone,

@@ -40,7 +40,7 @@ from k8sedu.homework.judges.ports import (  # noqa: F401  # the same
     who_answers,
 )
 from k8sedu.homework.reports.hybrid_score import hybrid_in_shares
-from k8sedu.language import Words
+from k8sedu.language import Words, plural
 from k8sedu.mesos.drf import check_demands, dominant_shares
 from k8sedu.mesos.master import Master, Running
 from k8sedu.workload.jobs import Machine
@@ -108,7 +108,7 @@ def _booked(cell: Cell, value: Any) -> list[list[int]] | str:
         return gave(
             value,
             Words(
-                f"a list of {len(tasks)} machines, one per task",
+                f"a list of {plural(len(tasks), 'machine')}, one per task",
                 f"{len(tasks)} 个位置的列表，每个任务一个",
             ),
         )
@@ -164,8 +164,8 @@ def fills(cell: Cell, *, at_least: int) -> Judge:
     def question(outcome: Outcome) -> str:
         share = f"{100 * outcome.stranded:.0f} %"
         english = (
-            f"places {outcome.placed} of {count} tasks, expected {at_least}; {share} of the"
-            " machines is stranded"
+            f"places {outcome.placed} of {plural(count, 'task')}, expected {at_least}; {share} of"
+            " the machines is stranded"
         )
         chinese = (
             f"{count} 个任务中放置了 {outcome.placed} 个，应为 {at_least} 个；机器的 {share} 搁浅"
@@ -422,7 +422,9 @@ class Listed(Judge):
     def fault(self, value: Any) -> str:
         """Check the length and each item."""
         if type(value) is not list or len(value) != self.count:
-            return gave(value, Words(f"a list of {self.count} items", f"{self.count} 项的列表"))
+            return gave(
+                value, Words(f"a list of {plural(self.count, 'item')}", f"{self.count} 项的列表")
+            )
         strange, possible = (
             [item for item in value if item not in self.possible],
             ", ".join(map(shown, self.possible)),
@@ -462,7 +464,7 @@ class Counts(Judge):
             else gave(
                 value,
                 Words(
-                    f"a list of {self.count} whole numbers, 0 or more",
+                    f"a list of {plural(self.count, 'whole number')}, 0 or more",
                     f"{self.count} 个不小于 0 的整数的列表",
                 ),
             )

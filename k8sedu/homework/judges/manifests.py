@@ -23,7 +23,7 @@ from k8sedu.homework.judges.lines import text_of
 from k8sedu.kube.api import manifest
 from k8sedu.kube.api.fields import Value, fields_of, plain
 from k8sedu.kube.api.objects.meta import ApiObject
-from k8sedu.language import Words
+from k8sedu.language import Words, plural
 
 CHARACTERS_MAX = 10_000
 
@@ -87,7 +87,7 @@ def read(value: Any, given: str, may_change: tuple[str, ...]) -> ApiObject | Unr
     if not value.strip():
         return Unreadable(UNANSWERED.in_())
     if len(value) > CHARACTERS_MAX:
-        english = f"has {len(value)} characters, expected at most {CHARACTERS_MAX}"
+        english = f"has {plural(len(value), 'character')}, expected at most {CHARACTERS_MAX}"
         return Unreadable(Words(english, f"有 {len(value)} 个字符，最多 {CHARACTERS_MAX} 个").in_())
     return _read(value, given, may_change, Words("your manifest", "你的清单").in_())
 

@@ -35,7 +35,7 @@ from k8sedu.homework.judges.raft_elections import (
     tick_length,
 )
 from k8sedu.homework.judges.remembered import remembered
-from k8sedu.language import Words
+from k8sedu.language import Words, plural
 from k8sedu.raft.algorithm.rules import Rules
 from k8sedu.raft.counterexamples.schedule_trace import STEP_US, retell
 from k8sedu.raft.drivers.group import Group
@@ -507,7 +507,7 @@ def elects(*, size: int, delay_ms: tuple[float, float]) -> Judge:
         lost = sum(run.recovery_ms is None for run in runs)
         return (
             told(
-                f"leaves {lost} of {len(runs)} runs without a leader",
+                f"leaves {lost} of {plural(len(runs), 'run')} without a leader",
                 f"{len(runs)} 次运行中有 {lost} 次没有领导者",
             )
             if lost
@@ -525,7 +525,9 @@ def one_leader_per_term(*, size: int, delay_ms: tuple[float, float], runs_min: i
     def question(runs: list[Elections]) -> str:
         good = sum(run.terms == run.leaders > 0 for run in runs)
         wasted, most = len(runs) - good, len(runs) - runs_min
-        english = f"wastes a term in {wasted} of {len(runs)} runs, expected at most {most}"
+        english = (
+            f"wastes a term in {wasted} of {plural(len(runs), 'run')}, expected at most {most}"
+        )
         return (
             ""
             if good >= runs_min
@@ -545,7 +547,7 @@ def recovers(
     def question(runs: list[Elections]) -> str:
         good = sum(run.recovery_ms is not None and run.recovery_ms <= within_ms for run in runs)
         slow = len(runs) - good
-        english = f"takes longer than {within_ms:g} ms in {slow} of {len(runs)} runs"
+        english = f"takes longer than {within_ms:g} ms in {slow} of {plural(len(runs), 'run')}"
         return (
             ""
             if good >= runs_min

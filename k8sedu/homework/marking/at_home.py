@@ -17,7 +17,7 @@ from k8sedu.homework.marking.results import QuestionResult
 
 DIFFERS = (
     "the saved output shows that the visible checks of {} pass, but they fail when the notebook runs"
-    " from top to bottom here: check whether it needs the network or a file that was not handed in"
+    " from top to bottom here: check whether it needs the network or a file that was not submitted"
 )
 
 

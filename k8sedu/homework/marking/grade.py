@@ -44,7 +44,9 @@ from k8sedu.homework.tables.written_tables import as_id, as_text, harmless
 from k8sedu.host.processes import pool, processors
 from k8sedu.text.control_characters import one_line
 
-ELSEWHERE = "no notebook is in this folder, so the marks of the one that was graded before are kept"
+NOT_HERE = "no notebook is in this folder"
+"""How `ELSEWHERE` starts in every release; stored results may have another ending."""
+ELSEWHERE = f"{NOT_HERE}, so the grade of the earlier one is kept"
 
 Progress = Callable[[Result], None]
 """Function that `grade` calls with every result."""
@@ -189,7 +191,8 @@ def _of_another_folder(task: Task, store: Store, here: Collection[str]) -> Resul
     old = _old(store, task.student) if task.fault.startswith("nothing") else None
     if old is None or old.status != "graded" or old.submission in here:
         return None
-    return old._replace(flags=tuple(dict.fromkeys((*old.flags, ELSEWHERE))))
+    flags = (flag for flag in old.flags if not flag.startswith(NOT_HERE))
+    return old._replace(flags=(*flags, ELSEWHERE))
 
 
 def _with_facts(result: Result, submission: Submission, settings: Settings) -> Result:
@@ -199,7 +202,7 @@ def _with_facts(result: Result, submission: Submission, settings: Settings) -> R
     due, came = settings.policy.due_for(result.student), submission.submitted
     submitted = came.astimezone(due.tzinfo).isoformat() if came and due else result.submitted
     flags = tuple(flag for flag in result.flags if flag != LATE or LATE in submission.remarks)
-    flags = tuple(flag for flag in flags if flag != ELSEWHERE or not submission.path)
+    flags = tuple(flag for flag in flags if not flag.startswith(NOT_HERE) or not submission.path)
     date = due.isoformat() if due else NO_DEADLINE if settings.policy.due else ""
     return result._replace(
         group=submission.group, sent=submission.sent, submitted=submitted, due=date, flags=flags

@@ -34,7 +34,7 @@ from k8sedu.homework.marking.results import (
     QuestionResult,
     Result,
 )
-from k8sedu.language import Words
+from k8sedu.language import Words, inflected
 from k8sedu.text.numerals import AmbiguousNumberError, read
 from k8sedu.text.spelling import folded
 
@@ -154,8 +154,9 @@ def told(result: Result) -> Iterator[str]:
             ),
             "",
         )
+        noun = "points" if instead else inflected(mark.points, "point")
         yield (
-            f"{name}: {mark.points:g}{instead} points"
+            f"{name}: {mark.points:g}{instead} {noun}"
             f" ({': '.join(filter(None, (mark.by, mark.why)))})"
         )
 
@@ -253,13 +254,14 @@ def _lost(result: Result, old: Result, known: Mapping[str, QuestionResult]) -> I
             )
         elif question and question.max != known[name].max:
             yield (
-                f"{name}{SET} {mark.points:g} of {known[name].max:g} points by hand, but its maximum is"
-                f" now {question.max:g} points"
+                f"{name}{SET} {mark.points:g} of {known[name].max:g}"
+                f" {inflected(known[name].max, 'point')} by hand, but its maximum is now"
+                f" {question.max:g} {inflected(question.max, 'point')}"
             )
         elif question and result.submission != old.submission:
             yield (
-                f"{name}{SET} {mark.points:g} points by hand for an earlier submission; its checks"
-                f" give {question.auto:g} now"
+                f"{name}{SET} {mark.points:g} {inflected(mark.points, 'point')} by hand for an"
+                f" earlier submission; its checks give {question.auto:g} now"
             )
 
 
@@ -284,7 +286,9 @@ def _with_points(one: ManualResult, marked: Sequence[ManualResult]) -> ManualRes
     old = next((old for old in marked if old.id == one.id), None)
     if old is None:
         return one
-    points_before = "" if old.points is None else f"{old.points:g} of {old.max:g} points"
+    points_before = (
+        "" if old.points is None else f"{old.points:g} of {old.max:g} {inflected(old.max, 'point')}"
+    )
     return one._replace(before=": ".join(filter(None, (points_before, old.comment))))
 
 

@@ -22,6 +22,7 @@ from typing import NamedTuple
 from k8sedu.errors import K8sEduError
 from k8sedu.homework.marking.results import Late
 from k8sedu.homework.submissions.times import iso, placed, read_written
+from k8sedu.language import plural
 
 
 class LateError(K8sEduError, ValueError):
@@ -48,8 +49,8 @@ class LatePolicy(NamedTuple):
         """
         if not (0 <= self.per_day <= 100 and 0 <= self.at_least <= 100 and self.grace_minutes >= 0):
             met = (
-                f"{self.per_day:g}% per day, at least {self.at_least:g}%, {self.grace_minutes}"
-                " minutes of grace"
+                f"{self.per_day:g}% per day, at least {self.at_least:g}%,"
+                f" {plural(self.grace_minutes, 'minute')} of grace"
             )
             raise LateError(
                 f"the rule for late work is {met}, expected percentages from 0 to 100 and 0 or more"

@@ -80,7 +80,7 @@ def doubt(store: Store, results: Sequence[Result], table: Path) -> str:
     ]
     if older:
         return (
-            f"grading may be unfinished: the marks of {listed(older)} are from an earlier version"
+            f"grading may be unfinished: the grades of {listed(older)} are from an earlier version"
             " of the assignment; run grade again"
         )
     if not store.expected and not table.exists():  # the first release did not record the class

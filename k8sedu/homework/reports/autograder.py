@@ -58,9 +58,9 @@ LEFT_OUT = ("notebooks", "__pycache__")
 solutions.
 """
 NO_SANDBOX = (
-    "this notebook gets no marks, because {}. Grade on your own machine and upload the autograder"
-    " again with the marks, or set unsandboxed=True in run_autograder, which lets students forge"
-    " their marks"
+    "this notebook gets no grade, because {}. Grade on your own machine and upload the autograder"
+    " again with the grades, or set unsandboxed=True in run_autograder, which lets students forge"
+    " their grades"
 )
 DENO = "deno>=2.9.8"
 EDITION = ".edition"
@@ -232,7 +232,7 @@ def _fresh(task: Task, total: float) -> Any:
     sys.stdout.write("".join(f"{line}\n" for line in (f"sandbox: {name}", *result.flags)))
     if result.status == "failed":
         sys.exit(
-            f"this notebook could not be graded, so it gets no marks: {'; '.join(result.flags)}."
+            f"this notebook could not be graded, so it gets no grade: {'; '.join(result.flags)}."
             " Let Gradescope run it again"
         )
     _expect_nothing_lacking(result)
@@ -248,8 +248,8 @@ def _expect_nothing_lacking(result: Result) -> None:
     lacking = [flag for flag in result.flags if CAUSE.partition("{}")[2] in flag]
     if lacking and not all(check.holds for one in result.questions for check in one.checks):
         sys.exit(
-            f"this notebook gets no marks ({lacking[0]}). Then upload the autograder again with"
-            " the marks"
+            f"this notebook gets no grade ({lacking[0]}). Then upload the autograder again with"
+            " the grades"
         )
 
 

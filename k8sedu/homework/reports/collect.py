@@ -49,9 +49,10 @@ from k8sedu.homework.submissions.students import (
 )
 from k8sedu.homework.submissions.times import UNPLACED, stamp
 from k8sedu.host.files import write_whole
+from k8sedu.language import plural
 from k8sedu.text.spelling import folded
 
-NOTHING = "nothing was handed in"
+NOTHING = "nothing was submitted"
 
 
 class Collected(NamedTuple):
@@ -71,12 +72,10 @@ class Collected(NamedTuple):
         ]
         unknown = [submission for submission in self.submissions if UNLISTED in submission.fault]
         unknown += [one for one in self.submissions if DOUBT in one.fault]
-        yield (
-            f"{len(self.submissions) - len(missing) - len(unknown)} students have handed in"
-            f" {self.assignment}"
-        )
+        count = len(self.submissions) - len(missing) - len(unknown)
+        yield (f"{plural(count, 'student has', 'students have')} submitted {self.assignment}")
         if missing:
-            yield f"{len(missing)} are missing: {', '.join(missing)}"
+            yield f"{plural(len(missing), 'is', 'are')} missing: {', '.join(missing)}"
         for submission in self.submissions:
             for sentence in (
                 *([submission.fault] if submission.fault not in ("", NOTHING) else []),

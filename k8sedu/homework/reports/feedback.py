@@ -47,7 +47,7 @@ from k8sedu.homework.submissions.students import place_name
 from k8sedu.host.files import write_whole
 from k8sedu.host.gc_pauses import short_lived
 from k8sedu.host.processes import pool, processors
-from k8sedu.language import Words, speaking
+from k8sedu.language import Words, inflected, speaking
 from k8sedu.stage.sentence import with_code
 
 PICTURE_MAX = 1_500_000
@@ -55,7 +55,7 @@ A_CLASS = 8
 """Minimum number of pages for which starting more processes saves time."""
 
 WORDS = {
-    "points": Words("{} of {} points", "{} / {} 分"),
+    "points": Words("{} of {} {noun}", "{} / {} 分"),
     "open": Words(
         "Answers still to be graded: {}. The points are not final.",
         "还有 {} 个回答等待人工批阅，分数尚未最终确定。",
@@ -79,7 +79,7 @@ WORDS = {
         "Hidden checks for up to {} more points follow after the last deadline ({}).",
         "隐藏检查最多还有 {} 分，在最后的截止时间（{}）之后公布。",
     ),
-    "late": Words("Handed in {} hours late: {} of the points count.", "迟交 {} 小时：按 {} 计分。"),
+    "late": Words("Submitted {} hours late: {} of the points count.", "迟交 {} 小时：按 {} 计分。"),
     "times": Words(" Submitted: {}, due: {}.", "提交于 {}，截止时间为 {}。"),
     "unsandboxed": Words("Graded without a sandbox.", "批改时未使用沙箱。"),
     "hidden": Words("hidden checks: {}", "隐藏检查：{} 项"),
@@ -90,7 +90,7 @@ WORDS = {
     "did": Words("What your answer did", "你的回答做了什么"),
     "waits": Words("not graded yet", "等待批阅"),
     "empty": Words("No answer.", "未作答。"),
-    "missing": Words("Nothing was handed in.", "没有提交作业。"),
+    "missing": Words("Nothing was submitted.", "没有提交作业。"),
     "refused": Words("Nothing was graded.", "没有可批改的内容。"),
     "failed": Words(
         "The automatic grading failed; a person will grade it.", "自动批改未能完成，将由人工处理。"
@@ -203,7 +203,7 @@ def title_of(assignment: Assignment) -> str:
 
 
 def _head(title: str, assignment: Assignment, result: Result, lang: str) -> str:
-    points = WORDS["points"].in_(lang).format(f"{result.points:g}", f"{result.max:g}")
+    points = _score(result.points, result.max, lang)
     head = f'<div class="head"><h1>{escape(title)}</h1><span class="points">{points}</span></div>'
     is_told_below = (
         {question.id for question in result.questions} if result.status == "graded" else set()
@@ -221,6 +221,12 @@ def _head(title: str, assignment: Assignment, result: Result, lang: str) -> str:
     ]
     notes = [*_state(result, lang), *by_hand, *general]
     return head + "".join(f'<p class="note">{escape(note)}</p>' for note in notes)
+
+
+def _score(points: float, most: float, lang: str) -> str:
+    return (
+        WORDS["points"].in_(lang).format(f"{points:g}", f"{most:g}", noun=inflected(most, "point"))
+    )
 
 
 def _concerns(note: str, question: Question) -> bool:
@@ -294,7 +300,7 @@ def _section(
         *([reason(result.id, result.hand, lang)] if result.hand else []),
         *(note for note in whole.notes if _concerns(note, question)),
     ]
-    points = WORDS["points"].in_(lang).format(f"{result.points:g}", f"{result.max:g}")
+    points = _score(result.points, result.max, lang)
     answers = [
         code[cell.grade_id] for cell in question.cells if cell.is_answer and cell.grade_id in code
     ]

@@ -38,11 +38,11 @@ anyway.
 """
 
 WORDS = {
-    "summary": Words("{} handed in, {} of {} points on average", "{} 人提交，平均 {} / {} 分"),
+    "summary": Words("{} submitted, {} of {} points on average", "{} 人提交，平均 {} / {} 分"),
     "unfinished": Words(
         "Grading is unfinished; these numbers may change.", "批改尚未完成，这些数字可能还会变化。"
     ),
-    "full": Words("full marks", "满分"),
+    "full": Words("full credit", "满分"),
     "some": Words("some", "部分得分"),
     "none": Words("none", "零分"),
     "missed": Words("{1} of {2} missed: {0}", "{1} / {2} 人出错：{0}"),

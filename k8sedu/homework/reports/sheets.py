@@ -32,6 +32,7 @@ from k8sedu.homework.submissions.class_list import opened, read_class
 from k8sedu.homework.submissions.students import Directory, Student
 from k8sedu.homework.tables.written_tables import write_table
 from k8sedu.host.files import write_whole
+from k8sedu.language import inflected
 from k8sedu.text.numerals import AmbiguousNumberError, read
 from k8sedu.text.spelling import folded
 
@@ -151,7 +152,7 @@ def target(sheet: Sheet, wanted: str, *, most: float, scale: bool = False) -> Ta
         sheet: the platform's table.
         wanted: the assignment's name on the platform, or a part of it.
         most: the maximum number of points.
-        scale: convert the marks if the platform has a different maximum.
+        scale: convert the grades if the platform has a different maximum.
 
     Raises:
         ExportError: several columns match, or the platform has a different maximum or grades in
@@ -181,10 +182,10 @@ def target(sheet: Sheet, wanted: str, *, most: float, scale: bool = False) -> Ta
         return Target(places[0], possible)
     if not scale:
         met = (
-            f"{sheet.form.title()} has a maximum of {possible:g} points for {known[places[0]]!r},"
-            f" but these marks have a maximum of {most:g}"
+            f"{sheet.form.title()} has a maximum of {possible:g} {inflected(possible, 'point')}"
+            f" for {known[places[0]]!r}, but these grades have a maximum of {most:g}"
         )
-        raise ExportError(f"{met}; change it there, or convert the marks with --scale")
+        raise ExportError(f"{met}; change it there, or convert the grades with --scale")
     return Target(places[0], possible, possible / most)
 
 

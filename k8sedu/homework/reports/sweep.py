@@ -18,6 +18,7 @@ from typing import NamedTuple
 from k8sedu.homework.assignment.assignment import Assignment
 from k8sedu.homework.marking.examined import Examined
 from k8sedu.homework.marking.marking import judged_cell
+from k8sedu.language import inflected, plural
 
 NAMED_MAX = 8
 """Maximum number of seeds that a sentence lists for one number of points."""
@@ -60,8 +61,8 @@ class Difference(NamedTuple):
         count = sum(map(len, self.seeds.values()))
         rest = " and ".join(f"{points:g} with {_named(seeds)}" for points, seeds in others)
         return (
-            f"{who} earns {usual:g} of {self.most:g} points with {len(seeds)} of {count} seeds,"
-            f" but {rest}"
+            f"{who} earns {usual:g} of {self.most:g} {inflected(self.most, 'point')} with"
+            f" {len(seeds)} of {plural(count, 'seed')}, but {rest}"
         )
 
     def __str__(self) -> str:
@@ -99,5 +100,5 @@ def differences(found: Iterable[Earned]) -> list[Difference]:
 def _named(seeds: Sequence[int]) -> str:
     listed = ", ".join(map(str, seeds[:NAMED_MAX]))
     if seeds[NAMED_MAX:]:
-        return f"{len(seeds)} seeds ({listed}, …)"
+        return f"{plural(len(seeds), 'seed')} ({listed}, …)"
     return f"seeds {listed}" if seeds[1:] else f"seed {listed}"

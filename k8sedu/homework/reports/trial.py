@@ -52,7 +52,7 @@ from k8sedu.homework.reports import mistakes, sweep
 from k8sedu.homework.reports.mistakes import Mistake
 from k8sedu.homework.reports.release import released
 from k8sedu.host.processes import pool, processors
-from k8sedu.language import speaking
+from k8sedu.language import inflected, speaking
 
 SEEDS = range(50)
 BELIEVERS = 10
@@ -331,7 +331,8 @@ def _of_nothing(assignment: Assignment, seed: int, *, unsandboxed: bool) -> Iter
             yield Mistake(
                 question.id,
                 "nothing",
-                f"the empty notebook earns {question.auto:g} points (seed {seed}), expected none",
+                f"the empty notebook earns {question.auto:g} {inflected(question.auto, 'point')}"
+                f" (seed {seed}), expected none",
             )
 
 
@@ -451,8 +452,8 @@ def _of_constants(assignment: Assignment, examined: Examined, seed: int) -> Iter
     for earned, value, name, cell in best:
         if earned and (earned >= cell.points or sum(constant[0] for constant in best) > allowed):
             met = (
-                f"{name} earns {earned:g} of {cell.points:g} points although it always returns"
-                f" {value} (seed {seed})"
+                f"{name} earns {earned:g} of {cell.points:g} {inflected(cell.points, 'point')}"
+                f" although it always returns {value} (seed {seed})"
             )
             yield Mistake(
                 cell.question, "constant", f"{met}, expected checks with different answers"

@@ -23,6 +23,7 @@ from pathlib import Path, PurePosixPath
 from unicodedata import normalize
 
 from k8sedu.errors import K8sEduError
+from k8sedu.language import plural
 from k8sedu.text.code_pages import NAMED_PAGE, NoDetectorError, code_pages
 
 BYTES_MAX, FILES_MAX = 4 << 30, 50_000
@@ -145,7 +146,7 @@ def _of_tar(archive: Path, most_bytes: int) -> Iterator[tuple[str, bytes]]:
 def _expect_few(archive: Path, count: int, size: int, most_bytes: int) -> None:
     """Raise an error if an archive has too many files or is too large."""
     if size > most_bytes or count > FILES_MAX:
-        met = f"{archive.name} contains {count} files with {size >> 20} MB"
+        met = f"{archive.name} contains {plural(count, 'file')} with {size >> 20} MB"
         raise ArchiveError(f"{met}, expected at most {FILES_MAX} files with {most_bytes >> 20} MB")
 
 

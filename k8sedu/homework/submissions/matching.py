@@ -175,7 +175,7 @@ def _of_another(student: str, owner: Owner) -> tuple[str, ...]:
     name = owner.student[:60]
     return (
         (
-            f"the notebook was made for {name!r} and handed in by {student!r}; it was graded with"
+            f"the notebook was made for {name!r} and submitted by {student!r}; it was graded with"
             f" {name}'s parameters"
         ),
     )

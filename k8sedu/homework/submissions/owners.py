@@ -24,6 +24,7 @@ from k8sedu.homework.assignment import notebook as nb
 from k8sedu.homework.assignment.notebook import Notebook, NotebookError
 from k8sedu.homework.assignment.seeds import SecretError, read_secret, seed
 from k8sedu.homework.submissions.students import EVERYONE
+from k8sedu.language import plural
 
 LOOKED_AT = 50
 """Number of released notebooks that are checked against a secret."""
@@ -107,8 +108,8 @@ def expect_secret(
     strange = [owner for owner in seeded if not is_genuine(owner, assignment, secret)]
     if len(strange) * 2 > len(seeded):
         met = (
-            f"{where} did not generate {len(strange)} of {len(seeded)} notebooks (such as that of"
-            f" {strange[0].student!r})"
+            f"{where} did not generate {len(strange)} of {plural(len(seeded), 'notebook')} (such"
+            f" as that of {strange[0].student!r})"
         )
         raise SecretError(f"{met}; pass the secret file from their release as --secret")
 

@@ -124,7 +124,7 @@ class Entry(NamedTuple):
     fault: str = ""
     is_surely_sent: bool = True
     """False if the file may have been put there for another reason. Everything in a platform's
-    download was handed in.
+    download was submitted.
     """
     source: Path | None = None
     sent: str = ""
@@ -151,7 +151,7 @@ def in_folder(folder: Path, *, assignment: str, student: str) -> Submission:
     """Return the submission in a student's own folder."""
     entry = next(
         _entry(folder, Sender((student,)), None),
-        Entry(folder.name, Sender((student,)), fault="nothing was handed in"),
+        Entry(folder.name, Sender((student,)), fault="nothing was submitted"),
     )
     entry, notebook = _chosen(entry, assignment)
     path, owner, submitted = notebook or Found(None)
@@ -250,7 +250,7 @@ def _entry(path: Path, by: Sender, zone: tzinfo | None) -> Iterator[Entry]:
             if is_packed and archives.opens(path)
             else "ask the student for the notebook itself"
         )
-        fault = f"{path.name} was handed in, expected a notebook (.ipynb); {advice}"
+        fault = f"{path.name} was submitted, expected a notebook (.ipynb); {advice}"
         yield Entry(name, by, fault=fault, is_surely_sent=is_packed or bool(by.platform))
 
 
@@ -541,7 +541,7 @@ def _one(student: str, several: Sequence[Submission], assignment: str) -> Submis
     a picture or a draft, and the latest of several attempts.
     """
     if not several:
-        return Submission(student, None, "nothing was handed in")
+        return Submission(student, None, "nothing was submitted")
     real = [notebook for notebook in several if notebook.path] or several[:1]
     real = [notebook for notebook in real if notebook.owner.assignment == assignment] or real
     if len(real) == 1:
@@ -550,7 +550,7 @@ def _one(student: str, several: Sequence[Submission], assignment: str) -> Submis
     if len(times) == len(real) and len(set(times)) > 1:
         latest = [notebook for notebook in real if notebook.submitted == max(times)]
         last = _one(student, latest, assignment)
-        remark = f"{len(set(times))} attempts were handed in; the latest counts"
+        remark = f"{len(set(times))} attempts were submitted; the latest counts"
         return last._replace(remarks=(*last.remarks, remark))
     real = [notebook for notebook in real if _is_begun(Found(notebook.path))] or real
     if (
@@ -561,5 +561,5 @@ def _one(student: str, several: Sequence[Submission], assignment: str) -> Submis
     return Submission(
         student,
         None,
-        f"{student!r} has handed in twice ({names}), expected one notebook or folder per student",
+        f"{student!r} has submitted twice ({names}), expected one notebook or folder per student",
     )

@@ -21,6 +21,7 @@ from k8sedu.homework.tables import opendocument, web_tables
 from k8sedu.homework.tables.cells import Grid, shown
 from k8sedu.homework.tables.headers import understood
 from k8sedu.host.installing import for_extra
+from k8sedu.language import inflected, plural
 from k8sedu.text.csv_tables import Column, columns_found
 from k8sedu.text.decoding import TextInputError
 
@@ -248,8 +249,9 @@ def _as_sheet(grid: Grid, file: str) -> Sheet:
             rows[at] = [*rows[at], *[""] * (column + 1 - len(rows[at]))]
             rows[at][column] = rows[first][column]
     hidden = sum(any(rows[number]) for number in grid.hidden_rows if number < len(rows))
+    were = inflected(hidden, "was", "were")
     notes = (
-        [f"{file}: {hidden} hidden rows of the sheet {grid.name!r} were read, too"]
+        [f"{file}: {plural(hidden, 'hidden row')} of the sheet {grid.name!r} {were} read, too"]
         if hidden
         else []
     )

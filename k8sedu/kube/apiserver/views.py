@@ -14,7 +14,7 @@ from typing import Literal
 
 from k8sedu.errors import K8sEduError
 from k8sedu.kube.views.story_lecture import story_lecture
-from k8sedu.language import Words
+from k8sedu.language import Words, plural
 from k8sedu.stage.box import Box
 from k8sedu.stage.document import Document, Frame, Jump, Legend
 from k8sedu.stage.named_box import TextRow, named_box
@@ -50,8 +50,8 @@ def film(
     """
     if trace.system != "kube.apiserver" or not len(trace):
         raise ApiStoryError(
-            f"got a trace of {trace.system!r} with {len(trace)} steps, expected a trace from"
-            " kube.apiserver.tell"
+            f"got a trace of {trace.system!r} with {plural(len(trace), 'step')}, expected a trace"
+            " from kube.apiserver.tell"
         )
     frames = tuple(
         Frame(step.time_us, step.kind, step.actor, scene(step, trace.parameters.first))

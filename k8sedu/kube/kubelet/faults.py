@@ -126,7 +126,7 @@ def execute(run: NodeActions, *, container: str, command: str) -> None:
 @Kind(
     "send",
     (POD, Part("rate", "number")),
-    Words("**{n} receives {rate} requests per second.**", "**{n} 每秒收到 {rate} 个请求。**"),
+    Words("**{n} receives requests,** {rate} per second.", "**{n} 每秒收到 {rate} 个请求。**"),
     icon="person",
 ).does
 def send(run: NodeActions, *, pod: str, rate: int) -> None:

@@ -20,7 +20,7 @@ from k8sedu.kube.views.cluster_names import pictured
 from k8sedu.kube.views.cluster_storyboard import Storyboard, storyboard
 from k8sedu.kube.views.ordinals import Plan, disk_beats, film_of_beats, plan_of
 from k8sedu.kube.views.ordinals_lecture import ordinals_lecture
-from k8sedu.language import Words
+from k8sedu.language import Words, plural
 from k8sedu.stage.document import Document
 from k8sedu.stage.scene import Scene
 from k8sedu.stage.splice import continued
@@ -185,7 +185,7 @@ def what_now(trace: Trace) -> Words:
         en, zh = f"{ready} of {wanted} Pods are ready. ", f"{wanted} 个 Pod 中有 {ready} 个就绪。"
     else:
         en, zh = (
-            f"{ready} Pods are ready; desired: {wanted}. ",
+            f"{plural(ready, 'Pod is', 'Pods are')} ready; desired: {wanted}. ",
             f"{ready} 个 Pod 就绪，期望 {wanted} 个。",
         )
     if not wanted and not ready:  # for example, if there is only a finished Job

@@ -69,5 +69,5 @@ YOURS = Words("Your session", "你的操作")
 GOOD = Words("A model solution", "参考解法")
 CLICK = Words(
     "Play or step through both. Click a Pod to see why it exists.",
-    "两部影片都可以播放或逐步查看。点击 Pod，可以看到它为什么存在。",
+    "两个动画都可以播放或逐步查看。点击 Pod，可以看到它为什么存在。",
 )

@@ -441,7 +441,11 @@ def _answered(trace: Trace, step: Step) -> Words:
             f"**第一个得到响应的请求：** {node} 上的客户端访问 Service {name}，有 Pod 响应。",
         )
     lost = pictured(step.frame, "Service", service).get("lost", 0)
-    count = Words(f" {lost} were lost.", f"一共丢了 {lost} 个。") if lost else Words("", "")
+    count = (
+        Words(f" {plural(lost, 'was', 'were')} lost.", f"一共丢了 {lost} 个。")
+        if lost
+        else Words("", "")
+    )
     return Words(
         f"**All requests to {name} are answered again.**{count.en}",
         f"**发给 {name} 的请求又都得到响应。** {count.zh}",

@@ -26,7 +26,7 @@ from k8sedu.kube.views.cluster_scene import View, draw, messages
 from k8sedu.kube.views.cluster_storyboard import Storyboard, shown_times
 from k8sedu.kube.views.cluster_traffic import with_traffic
 from k8sedu.kube.views.looks import POD_LOOKS
-from k8sedu.language import Words
+from k8sedu.language import Words, plural
 from k8sedu.stage.document import Document, Frame, Jump, LazyFrames, Legend, Mark
 from k8sedu.stage.frame_progress import with_progress
 from k8sedu.trace import Frozen, Trace
@@ -83,7 +83,7 @@ def film(
     """
     if trace.system != "kube" or not len(trace) or trace[0].frame is None:
         raise FilmError(
-            f"got a run of {trace.system!r} with {len(trace)} steps, expected a run from"
+            f"got a run of {trace.system!r} with {plural(len(trace), 'step')}, expected a run from"
             " kube.simulate with frames"
         )
     trace = with_traffic(trace)

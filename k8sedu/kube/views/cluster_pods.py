@@ -20,7 +20,7 @@ from k8sedu.kube.views.cluster_own import in_short, is_own
 from k8sedu.kube.views.graphs import why
 from k8sedu.kube.views.looks import pod_state
 from k8sedu.kube.views.pod_box import TALL, name_room, pod_box
-from k8sedu.language import Words
+from k8sedu.language import Words, plural
 from k8sedu.stage.box import Box
 from k8sedu.stage.labels import Labels
 from k8sedu.stage.shapes import Detail, Shape
@@ -172,7 +172,7 @@ def reasons(trace: Trace, step: int, known: dict[int, Link] | None = None) -> tu
         return ()
     if len(sentences) > LINKS:
         left = len(sentences) - LINKS + 1
-        sentences[1 : left + 1] = [Words(f"{left} more steps", f"还有 {left} 步")]
+        sentences[1 : left + 1] = [Words(plural(left, "more step"), f"还有 {left} 步")]
     return tuple(
         ("", Words(f"{'→ ' * bool(row)}{words.en}", f"{'→ ' * bool(row)}{words.zh}"))
         for row, words in enumerate(sentences)

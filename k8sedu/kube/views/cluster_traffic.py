@@ -9,7 +9,7 @@ from dataclasses import replace
 
 from k8sedu.kube.views.cluster_names import label_object, pods
 from k8sedu.kube.views.scaling_run import duration_text
-from k8sedu.language import Words, inflected
+from k8sedu.language import Words, inflected, plural
 from k8sedu.trace import Frozen, Step, Trace
 
 
@@ -124,7 +124,7 @@ def traffic(trace: Trace, step: Step) -> Words:
         )
     took = duration_text(report.latency_us)
     return Words(
-        f"**{name} receives {report.per_s} requests a second.** {pods(report.pods)}"
+        f"**{name} receives {plural(report.per_s, 'request')} a second.** {pods(report.pods)}"
         f" {inflected(report.pods, 'serves', 'serve')} them, in {took} each.",
         f"**每秒有 {report.per_s} 个请求发给 {name}。** {report.pods} 个 Pod 响应，每个请求用时"
         f" {took}。",

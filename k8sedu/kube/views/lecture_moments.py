@@ -202,8 +202,13 @@ def opening(frame: Frozen) -> Words:
     if frame.get("pods"):
         pods = len(frame.pods)
         who = plural(pods, "Pod runs", "Pods run")
-        return Words(f"**{who}** on {nodes} nodes.", f"**{nodes} 个节点上有 {pods} 个 Pod。**")
-    return Words(f"**{nodes} nodes** have no Pods yet.", f"**{nodes} 个节点**还没有 Pod。")
+        return Words(
+            f"**{who}** on {plural(nodes, 'node')}.", f"**{nodes} 个节点上有 {pods} 个 Pod。**"
+        )
+    return Words(
+        f"**{plural(nodes, 'node')}** {inflected(nodes, 'has', 'have')} no Pods yet.",
+        f"**{nodes} 个节点**还没有 Pod。",
+    )
 
 
 Said = tuple[Words, Sequence[str]]
@@ -351,14 +356,16 @@ def _completes(_: Trace, moment: Moment, names: Names) -> Said | None:
     what = {names.pod(moment.after.pods[key]) for key in alive}
     if len(moment.after.get("sets", ())) < 2 or len(what) != 1:
         count, done = len(alive), {"Ready", "Terminating", "Completed", *GONE}
-        if set(states_of(moment.after).values()) <= done:
+        if count != 1 and set(states_of(moment.after).values()) <= done:
             return Words(f"**All {count} Pods are ready.**", f"**{count} 个 Pod 都已就绪。**"), ()
-        return Words(f"**{count} Pods are ready.**", f"**{count} 个 Pod 已就绪。**"), ()
+        pods_are = plural(count, "Pod is", "Pods are")
+        return Words(f"**{pods_are} ready.**", f"**{count} 个 Pod 已就绪。**"), ()
     name, (answered, lost) = what.pop(), requests(moment.after)
     if not answered + lost:
         return Words(f"**All Pods run {name}.**", f"**所有 Pod 都运行 {name}。**"), ()
+    pods_run = inflected(len(alive), "The Pod runs", f"All {plural(len(alive), 'Pod')} run")
     return Words(
-        f"**All {len(alive)} Pods run {name}.** {describe_losses(lost).en}",
+        f"**{pods_run} {name}.** {describe_losses(lost).en}",
         f"**{len(alive)} 个 Pod 都运行 {name}。**{describe_losses(lost).zh}",
     ), ()
 

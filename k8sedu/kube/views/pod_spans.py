@@ -13,6 +13,7 @@ from typing import NamedTuple
 from k8sedu.errors import K8sEduError
 from k8sedu.kube.views.cluster_names import pictured
 from k8sedu.kube.views.looks import pod_state
+from k8sedu.language import plural
 from k8sedu.trace import Frozen, Step, Trace
 
 
@@ -80,7 +81,7 @@ def changes(trace: Trace) -> Iterator[Step]:
     """
     if trace.system != "kube" or not len(trace) or trace[0].frame is None:
         raise RunError(
-            f"got a run of {trace.system!r} with {len(trace)} steps, expected a run from"
+            f"got a run of {trace.system!r} with {plural(len(trace), 'step')}, expected a run from"
             " kube.simulate with frames"
         )
     last = None

@@ -15,7 +15,7 @@ from k8sedu.kube.views.cluster_beats import Beat, beats
 from k8sedu.kube.views.cluster_names import object_of
 from k8sedu.kube.views.lecture_moments import answering, states_of
 from k8sedu.kube.views.looks import POD_LOOKS
-from k8sedu.language import Words
+from k8sedu.language import Words, plural
 from k8sedu.stage.document import Document, Frame
 from k8sedu.stage.lecture import SMALLEST, lecture, picture
 from k8sedu.stage.shapes import Group, Label, Line, Rect, Shape
@@ -92,13 +92,15 @@ def _acts(trace: Trace, told: Sequence[Beat]) -> Iterator[Act]:
         if caption is None or (actor, beat.kind) in done:
             continue
         done.add((actor, beat.kind))
-        words = Words(caption.en.format(n=count), caption.zh.format(n=count))
+        words = Words(
+            caption.en.format(n=count, pods=plural(count, "Pod")), caption.zh.format(n=count)
+        )
         yield Act(actor, words, trace[beat.last].frame or Frozen(), trace[beat.last].time_us)
     last = trace[-1].frame or Frozen()
     count = len(answering(last))
     if count:
         end = Words(
-            f"**{count} Pods are serving.** No component called another.",
+            f"**{plural(count, 'Pod is', 'Pods are')} serving.** No component called another.",
             f"**{count} 个 Pod 应答。**没有哪个组件调用过另一个。",
         )
         yield Act("", end, last, trace[-1].time_us)
@@ -113,7 +115,7 @@ SENTENCES = {
         "**Deployment 控制器**看到它，创建一个 ReplicaSet。",
     ),
     ("replicaset-controller", "create Pod"): Words(
-        "**The ReplicaSet controller** creates {n} Pods, with no node.",
+        "**The ReplicaSet controller** creates {pods}, with no node.",
         "**ReplicaSet 控制器**创建 {n} 个 Pod，还没有节点。",
     ),
     ("kube-scheduler", "bind Pod"): Words(

@@ -9,7 +9,7 @@ from __future__ import annotations
 from collections.abc import Iterator, Sequence
 
 from k8sedu.kube.sim.reconciliation import NODES, Copy, Moment
-from k8sedu.language import Words
+from k8sedu.language import Words, plural
 from k8sedu.stage.document import Document, Frame
 from k8sedu.stage.lecture import SMALLEST, lecture, picture
 from k8sedu.stage.shapes import Group, Label, Line, Rect, Shape
@@ -150,7 +150,7 @@ def caption(moment: Moment) -> Words:
     )
     return {
         "ask": Words(
-            f"**You ask for {wanted} Pods.** {there} exist.",
+            f"**You ask for {plural(wanted, 'Pod')}.** {plural(there, 'exists', 'exist')}.",
             f"**你要 {wanted} 个 Pod。**现有 {there} 个。",
         ),
         "delete": Words(
@@ -169,7 +169,7 @@ def caption(moment: Moment) -> Words:
             "**The scheduler** assigns each new Pod to a node.", "**调度器**给每个新 Pod 选节点。"
         ),
         "run": Words(
-            f"**{wanted} desired, {there} exist:** nothing to do.",
+            f"**{wanted} desired, {plural(there, 'exists', 'exist')}:** nothing to do.",
             f"**期望 {wanted}，现有 {there}：**无事可做。",
         ),
     }[moment.kind]

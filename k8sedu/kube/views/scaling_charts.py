@@ -12,7 +12,7 @@ from matplotlib.axes import Axes
 
 from k8sedu.kube.views.incidents import incidents_of
 from k8sedu.kube.views.scaling_run import Moment, ScalingRun, duration_text, scaling_run
-from k8sedu.language import Words, in_language
+from k8sedu.language import Words, in_language, inflected
 from k8sedu.stage import charts
 from k8sedu.stage.incidents import mark
 from k8sedu.stage.theme import Theme, colour
@@ -201,7 +201,7 @@ def _totals(run: ScalingRun) -> Words:
     """Return the totals, with which you can compare two autoscalers."""
     return Words(
         f"{run.pod_minutes:,.0f} Pod-minutes, max latency {duration_text(run.slowest_us)},"
-        f" {run.lost:,} requests lost",
+        f" {run.lost:,} {inflected(run.lost, 'request')} lost",
         f"{run.pod_minutes:,.0f} Pod·分钟，最慢 {duration_text(run.slowest_us)}，丢失"
         f" {run.lost:,} 个请求",
     )

@@ -197,7 +197,8 @@ def caption(run: ScalingRun, beat: Beat) -> Words:
         return beat.words
     if beat.kind == "start":
         return Words(
-            f"**{plural(pods, 'Pod serves', 'Pods serve')}** {rate:,} requests a second.",
+            f"**{plural(pods, 'Pod serves', 'Pods serve')}** {rate:,} {inflected(rate, 'request')}"
+            " a second.",
             f"**{pods} 个 Pod** 每秒应答 {rate:,} 个请求。",
         )
     if beat.kind == "lost":
@@ -221,7 +222,7 @@ def caption(run: ScalingRun, beat: Beat) -> Words:
     if beat.kind == "most":
         most = detail["most"]
         return Words(
-            f"**The maximum is {most} Pods,** even if more are needed.",
+            f"**The maximum is {plural(most, 'Pod')},** even if more are needed.",
             f"**最多 {most} 个 Pod，**不够也不再增加。",
         )
     if beat.kind == "down":
@@ -238,7 +239,7 @@ def caption(run: ScalingRun, beat: Beat) -> Words:
         "ScaleUpLimit": Words("It can at most double", "每次最多翻一倍"),
     }.get(detail["reasons"][-1], Words("New Pods count as idle", "新 Pod 按空闲计算"))
     return Words(
-        f"**{why.en}:** from {before} to {wanted} Pods.",
+        f"**{why.en}:** from {before} to {plural(wanted, 'Pod')}.",
         f"**{why.zh}：**{before} → {wanted} 个 Pod。",
     )
 

@@ -122,8 +122,9 @@ def asked_pods(each: Decision) -> int:
 def _start(run: ScalingRun) -> Words:
     first = run.moments[0]
     return Words(
-        f"**{pods(first.pods)} {inflected(first.pods, 'serves', 'serve')} {first.per_s}"
-        " requests a second.** The pale line is the future load, which the autoscaler cannot see.",
+        f"**{pods(first.pods)} {inflected(first.pods, 'serves', 'serve')}"
+        f" {plural(first.per_s, 'request')} a second.** The pale line is the future load, which"
+        " the autoscaler cannot see.",
         f"**{first.pods} 个 Pod 每秒响应 {first.per_s} 个请求。** 浅色的线是未来的负载，"
         "自动扩缩器并不知道。",
     )
@@ -133,22 +134,22 @@ def _changes(each: Decision) -> Words:
     detail, before, wanted = each.step.detail, each.before, each.wanted
     if detail.utilization is None or not detail.target:
         return Words(
-            f"**The autoscaler asks for {wanted} Pods** instead of {before}.",
+            f"**The autoscaler asks for {plural(wanted, 'Pod')}** instead of {before}.",
             f"**自动扩缩器要 {wanted} 个 Pod**，不再是 {before} 个。",
         )
     share, target, asked = detail.utilization, detail.target, asked_pods(each)
     result = f"{before} × {share} / {target} = {before * share / target:.1f}"
     if wanted < before:
         return Words(
-            f"**{before - wanted} Pods are no longer needed.** In its stabilization window, the"
-            f" autoscaler never asked for more than {wanted}.",
+            f"**{plural(before - wanted, 'Pod is', 'Pods are')} no longer needed.** In its"
+            f" stabilization window, the autoscaler never asked for more than {wanted}.",
             f"**不再需要 {before - wanted} 个 Pod。** 在稳定窗口内，自动扩缩器从未要求超过"
             f" {wanted} 个。",
         )
     if asked == wanted:
         return Words(
             f"**The Pods use {share} % of their CPU request; the target is {target} %:** {result},"
-            f" so {wanted} Pods.",
+            f" so {plural(wanted, 'Pod')}.",
             f"**Pod 用了 CPU 请求量的 {share}%，目标是 {target}%：** {result}，所以要 {wanted} 个"
             " Pod。",
         )
@@ -160,8 +161,8 @@ def _changes(each: Decision) -> Words:
         Words("Pods that have just started count as idle", "刚启动的 Pod 按空闲计算"),
     )
     return Words(
-        f"**The Pods use {share} %; the target is {target} %.** The autoscaler asks for {wanted}"
-        f" Pods: {why.en}.",
+        f"**The Pods use {share} %; the target is {target} %.** The autoscaler asks for"
+        f" {plural(wanted, 'Pod')}: {why.en}.",
         f"**Pod 用了 {share}%，目标是 {target}%。** 自动扩缩器要 {wanted} 个 Pod：{why.zh}。",
     )
 
@@ -178,7 +179,8 @@ def _held(each: Decision) -> Words:
 def _most(each: Decision) -> Words:
     most = each.step.detail.most
     return Words(
-        f"**The maximum is {most} Pods.** The metric calls for more, but no more are created.",
+        f"**The maximum is {plural(most, 'Pod')}.** The metric calls for more, but no more are"
+        " created.",
         f"**最多 {most} 个 Pod。** 指标要求更多，但不会再增加。",
     )
 
@@ -193,8 +195,8 @@ def _lost(run: ScalingRun) -> Iterator[Told]:
                 "lost",
                 silent(label_object(run.service), moment.pods, moment.dead)
                 or Words(
-                    f"**Clients time out.** {moment.pods} Pods cannot handle {moment.per_s}"
-                    " requests a second.",
+                    f"**Clients time out.** {plural(moment.pods, 'Pod')} cannot handle"
+                    f" {plural(moment.per_s, 'request')} a second.",
                     f"**客户端超时。** 每秒 {moment.per_s} 个请求超过了 {moment.pods} 个 Pod 的能力。",
                 ),
             )
@@ -204,8 +206,9 @@ def _lost(run: ScalingRun) -> Iterator[Told]:
 def _end(run: ScalingRun) -> Words:
     lost, cost, worst = run.lost, run.pod_minutes, duration_text(run.slowest_us)
     return Words(
-        f"**{lost:,} requests were lost, the slowest took {worst}, and it cost {cost:,.0f}"
-        " Pod-minutes.** Fewer Pods cost less, but clients wait longer.",
+        f"**{lost:,} {inflected(lost, 'request was', 'requests were')} lost, the slowest took"
+        f" {worst}, and it cost {cost:,.0f} Pod-minutes.** Fewer Pods cost less, but clients wait"
+        " longer.",
         f"**丢失 {lost:,} 个请求，最慢的用时 {worst}，花费 {cost:,.0f} Pod·分钟。** Pod 少则省钱，"
         "但客户端要等。",
     )

@@ -9,7 +9,17 @@ import re
 from collections.abc import Iterator, Sequence
 from itertools import groupby
 
-from k8sedu.language import Words, both, duration, joined, plural, say, sentences, separated
+from k8sedu.language import (
+    Words,
+    both,
+    duration,
+    inflected,
+    joined,
+    plural,
+    say,
+    sentences,
+    separated,
+)
 from k8sedu.protocol.faults import FAULTS
 from k8sedu.protocol.notation import cut, text_of
 from k8sedu.protocol.views.story import Row, find_flight_ends
@@ -183,7 +193,8 @@ def _describe_event(row: Row) -> Words:
     step = row.step
     detail = step.detail
     if row.skipped:
-        return say("{count:,} steps are not shown", "省略 {count:,} 步", count=row.skipped)
+        steps_are = inflected(row.skipped, "step is", "steps are")
+        return Words(f"{row.skipped:,} {steps_are} not shown", f"省略 {row.skipped:,} 步")
     if row.times > 1:
         return say(
             "{n}’s {timer} timer fires {times} times",

@@ -7,7 +7,7 @@ from collections.abc import Iterator, Sequence
 from typing import Literal
 
 from k8sedu.errors import K8sEduError
-from k8sedu.language import Words, both, say
+from k8sedu.language import Words, both, plural, say
 from k8sedu.protocol.faults import FAULTS
 from k8sedu.protocol.notation import cut
 from k8sedu.protocol.views.captions import caption, headline, rule_of, with_advice
@@ -244,9 +244,8 @@ def _title(trace: Trace) -> Words:
         return Words("Protocol lab", "协议实验")
     end = violation_of(trace)
     if end is None:
-        return say(
-            "A run of {count} nodes", "{count} 个节点的一次运行", count=len(trace.parameters.names)
-        )
+        count = len(trace.parameters.names)
+        return Words(f"A run of {plural(count, 'node')}", f"{count} 个节点的一次运行")
     if end.detail.kind not in ("invariant", "progress"):
         return Words("A run in which the code fails", "一次代码出错的运行")
     if len(rule_of(end).en) <= TITLE_RULE:

@@ -13,7 +13,7 @@ from random import Random
 from typing import NamedTuple
 
 from k8sedu.etcd.etcdserver.server import Server
-from k8sedu.language import Words, sentences
+from k8sedu.language import Words, plural, sentences
 from k8sedu.quiz.model import Choice, Question, Text, Topic, UnsuitableError, Variant
 from k8sedu.quiz.topics.distractors import listed, number_question
 from k8sedu.quiz.topics.givens import figure_of, heading
@@ -133,13 +133,12 @@ def _situation(timeline: Timeline) -> Words:
     one, two = timeline.isolated, timeline.crashed
     return Words(
         f"At 0 s, a three-member etcd cluster grants lease 1 (TTL {one.ttl_s} s) to client c1 and"
-        f" lease 2 (TTL {two.ttl_s} s) to client c2. The clients immediately attach {one.keys} keys"
-        f" to lease 1 and {two.keys} keys to lease 2. The store is then at revision"
-        f" {timeline.start}, and no client writes again. The figure shows every KeepAlive that"
-        " renews a lease, and every failure.\n"
-        "Ignore all network and processing delays. Lease checkpoints are off, as they are by default."
-        f" A new leader adds one election timeout ({ELECTION_TIMEOUT_S} s) to the time that it gives"
-        " a lease.",
+        f" lease 2 (TTL {two.ttl_s} s) to client c2. The clients immediately attach"
+        f" {plural(one.keys, 'key')} to lease 1 and {plural(two.keys, 'key')} to lease 2. The"
+        f" store is then at revision {timeline.start}, and no client writes again. The figure"
+        " shows every KeepAlive that renews a lease, and every failure.\nIgnore all network and"
+        " processing delays. Lease checkpoints are off, as they are by default. A new leader adds"
+        f" one election timeout ({ELECTION_TIMEOUT_S} s) to the time that it gives a lease.",
         f"第 0 秒，一个三成员的 etcd 集群向客户端 c1 发放租约 1（TTL 为 {one.ttl_s} 秒），"
         f"向客户端 c2 发放租约 2（TTL 为 {two.ttl_s} 秒）。客户端随即把 {one.keys} 个键绑定到租约 1，"
         f"把 {two.keys} 个键绑定到租约 2。此时存储的版本号（revision）是 {timeline.start}，"

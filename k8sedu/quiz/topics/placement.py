@@ -18,7 +18,7 @@ from k8sedu.kube.scheduler.framework.decision import Decision
 from k8sedu.kube.scheduler.framework.runtime import Framework
 from k8sedu.kube.scheduler.preemption.evaluator import Preemption
 from k8sedu.kube.scheduler.preemption.victims import Candidate, priority_of
-from k8sedu.language import Words, sentences
+from k8sedu.language import Words, plural, sentences
 from k8sedu.quiz.balance import add_distractors
 from k8sedu.quiz.model import Choice, Question, Topic, Variant, question
 from k8sedu.quiz.topics.distractors import listed, names_choice
@@ -70,10 +70,11 @@ def _situation(site: Site) -> Words:
     return Words(
         "The figure shows four Kubernetes nodes with their allocatable cores. Two new Pods have no"
         f" tolerations: `web` requests {cores(site.web_cpu).en} and has priority 0, and `urgent`"
-        f" requests {site.urgent_cpu} cores and has priority {site.priority}. Each question starts"
-        " from the state in the figure, and only the Pod that it names arrives.\n"
-        "Consider only CPU. The scheduler's only score is LeastAllocated: the percentage of a node's"
-        " cores that are still available after the Pod is placed. There are no PodDisruptionBudgets.",
+        f" requests {plural(site.urgent_cpu, 'core')} and has priority {site.priority}. Each"
+        " question starts from the state in the figure, and only the Pod that it names"
+        " arrives.\nConsider only CPU. The scheduler's only score is LeastAllocated: the"
+        " percentage of a node's cores that are still available after the Pod is placed. There"
+        " are no PodDisruptionBudgets.",
         "图中是 Kubernetes 集群的四个节点。有两个新 Pod，都没有容忍度："
         f"`web` 请求 {site.web_cpu} 核，优先级为 0；`urgent` 请求 {site.urgent_cpu} 核，"
         f"优先级为 {site.priority}。每道题都从图中的状态开始，并且只有题中提到的那个 Pod 到达。\n"
@@ -179,8 +180,8 @@ def _victims(random: Random, site: Site, candidate: Candidate) -> Question:
     spared = listed(_names(pod for pod in reversed(rising) if pod.name not in evicted))
     rule = Words(
         "The scheduler removes all lower-priority Pods, then puts them back from the highest priority"
-        f" down, keeping each one that leaves {site.urgent_cpu} cores for `urgent`. That spares"
-        f" {spared.en}.",
+        f" down, keeping each one that leaves {plural(site.urgent_cpu, 'core')} for `urgent`. That"
+        f" spares {spared.en}.",
         "调度器先在试算中移除所有优先级更低的 Pod，再按优先级从高到低逐个放回，"
         f"只要还能给 `urgent` 留下 {site.urgent_cpu} 核就保留。这样保留下来的是 {spared.zh}。",
     )
@@ -206,7 +207,8 @@ def _wrong_victims(
     freed = rising[0].cpu + rising[1].cpu
     needless = Words("That evicts more Pods than necessary.", "这样驱逐的 Pod 比需要的多。")
     short = Words(
-        f"That frees {freed} cores, but `urgent` needs {lacking} more than {host.name} has left.",
+        f"That frees {plural(freed, 'core')}, but `urgent` needs {lacking} more than {host.name}"
+        " has left.",
         f"这样只能腾出 {freed} 核，而 `urgent` 在 {host.name} 上还缺 {lacking} 核。",
     )
     return [

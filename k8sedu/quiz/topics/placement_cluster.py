@@ -165,7 +165,7 @@ def _shapes(site: Site) -> Iterator[Shape]:
         y = 24 + ROW * row
         yield Line(f"rule/{row}", 4, y, 586, y, stroke="grey", width=1)
         lines = [
-            Words(f"{host.name}: {host.cpu} cores", f"{host.name}：可分配 {host.cpu} 核"),
+            Words(f"{host.name}: {plural(host.cpu, 'core')}", f"{host.name}：可分配 {host.cpu} 核"),
             Words(f"{cores(host.used).en} in actual use", f"实际使用 {host.used} 核"),
         ]
         if host.is_tainted:
@@ -186,7 +186,9 @@ def description(site: Site) -> Words:
     for host in site.hosts:
         taint = Words(f", taint {TAINT}", f"，污点 {TAINT}") if host.is_tainted else Words("", "")
         pods = ", ".join(f"{pod.name} ({cores(pod.cpu).en}, {pod.priority})" for pod in host.pods)
-        english.append(f"{host.name}: {host.cpu} cores, {host.used} in use{taint.en}; {pods}.")
+        english.append(
+            f"{host.name}: {plural(host.cpu, 'core')}, {host.used} in use{taint.en}; {pods}."
+        )
         pods = "、".join(f"{pod.name}（{pod.cpu} 核，{pod.priority}）" for pod in host.pods)
         chinese.append(
             f"{host.name}：可分配 {host.cpu} 核，实际使用 {host.used} 核{taint.zh}；{pods}。"

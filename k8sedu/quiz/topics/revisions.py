@@ -139,10 +139,10 @@ def _run(history: History) -> Run:
 def _situation(history: History) -> Words:
     return Words(
         f"An etcd store is at revision {history.start}, and none of the three keys in the figure"
-        f" exists. A client then sends the {len(history.requests)} requests in the figure, one after"
-        " another (`del` is short for delete). No request fails, and no other client writes. Between requests"
-        f" {history.election} and {history.election + 1}, the cluster elects a new leader. The"
-        " history is not compacted unless a question says so.",
+        f" exists. A client then sends the {plural(len(history.requests), 'request')} in the"
+        " figure, one after another (`del` is short for delete). No request fails, and no other"
+        f" client writes. Between requests {history.election} and {history.election + 1}, the"
+        " cluster elects a new leader. The history is not compacted unless a question says so.",
         f"一个 etcd 存储当前的版本号（revision）是 {history.start}，图中的三个键都不存在。"
         f"客户端依次发出图中的 {len(history.requests)} 个请求（`del` 表示删除）。"
         f"没有请求失败，也没有其他客户端写入。在请求 {history.election} 和请求"

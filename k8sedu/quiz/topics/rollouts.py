@@ -19,7 +19,7 @@ from k8sedu.kube.controllers.deployments.rolling_arithmetic import (
     bounds_of,
     first_wave,
 )
-from k8sedu.language import Words
+from k8sedu.language import Words, plural
 from k8sedu.quiz.balance import add_distractors
 from k8sedu.quiz.model import (
     FIGURE_WIDTH,
@@ -181,7 +181,7 @@ def _limits(facts: Rollout, random: Random) -> Question:
 
 def _pair(most: int, least: int, reason: Words) -> Choice:
     text = Words(
-        f"at most {most} Pods, at least {least} available",
+        f"at most {plural(most, 'Pod')}, at least {least} available",
         f"最多 {most} 个 Pod，至少 {least} 个可用",
     )
     return Choice(text, reason, (most, least))
@@ -192,7 +192,8 @@ def _progress(facts: Rollout, random: Random) -> Question:
     old, least = facts.sizes(ready=ready).old, count - facts.bounds.unavailable
     right = number_choice(
         old,
-        f"{down.en}, so {least} Pods must be available: the {ready} new ones and {old} old ones.",
+        f"{down.en}, so {plural(least, 'Pod')} must be available: the {ready} new ones and {old}"
+        " old ones.",
         f"{down.zh}，所以必须有 {least} 个 Pod 可用：{ready} 个新的，加上 {old} 个旧的。",
     )
     text = Words(
@@ -240,8 +241,8 @@ def _stall(facts: Rollout, random: Random) -> Question:
     up, down = _surge(facts), _unavailable(facts)
     right = number_choice(
         new,
-        f"{down.en}, so {old} old Pods stay. {up.en}, so {old + new} Pods may exist. The update"
-        f" stalls with {new} new ones.",
+        f"{down.en}, so {old} old Pods stay. {up.en}, so {plural(old + new, 'Pod')} may exist. The"
+        f" update stalls with {new} new ones.",
         f"{down.zh}，所以留下 {old} 个旧 Pod。{up.zh}，所以最多可以有 {old + new} 个 Pod。"
         f"上线停滞在 {new} 个新 Pod。",
     )

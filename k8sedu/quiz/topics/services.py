@@ -14,7 +14,7 @@ from k8sedu.kube.proxy.cluster import ProxyCluster
 from k8sedu.kube.proxy.example_service import OUTSIDE
 from k8sedu.kube.proxy.iptables.proxier import Iptables
 from k8sedu.kube.proxy.packet import Packet, Walk
-from k8sedu.language import Words, sentences
+from k8sedu.language import Words, plural, sentences
 from k8sedu.quiz.balance import add_distractors
 from k8sedu.quiz.model import Choice, Question, Topic, UnsuitableError, Variant, question
 from k8sedu.quiz.topics.distractors import names_choice, number_question
@@ -192,7 +192,7 @@ def _requests(random: Random, network: Network, chosen: Member, kernel: Iptables
     total = f"{kept} + {fresh}/{len(shares)} = {expected}"
     rule = Words(
         f"A connection stays with its Pod, and {home} spreads new connections evenly over all"
-        f" {len(shares)} ready endpoints: {total}.",
+        f" {plural(len(shares), 'ready endpoint')}: {total}.",
         f"一个连接始终到达同一个 Pod，而 {home} 把新连接均匀地分给全部 {len(shares)} 个就绪的端点：{total}。",
     )
     mistakes = _wrong_totals(network, kept=kept, fresh=fresh, endpoints=len(shares))
@@ -238,8 +238,8 @@ def _probability(random: Random, network: Network) -> Question:
     probability = _choosing_rules(kernel, walk)[number - 1][1]
     left = count - number + 1
     rule = Words(
-        f"A connection that reaches rule {number} has {left} endpoints left, so the rule must match"
-        f" with probability {probability}.",
+        f"A connection that reaches rule {number} has {plural(left, 'endpoint')} left, so the rule"
+        f" must match with probability {probability}.",
         f"到达第 {number} 条规则的连接还有 {left} 个端点可选，所以这条规则的概率必须是 {probability}。",
     )
     text = Words(

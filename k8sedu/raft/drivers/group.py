@@ -27,6 +27,7 @@ from random import Random
 from typing import Any
 
 from k8sedu.errors import K8sEduError
+from k8sedu.language import plural
 from k8sedu.limits import SERVERS
 from k8sedu.raft.algorithm.config import Config
 from k8sedu.raft.algorithm.membership import MembershipError
@@ -492,8 +493,8 @@ class Group:
                 return count
             self.do(Action("deliver", text=self.name_of(number)))
         raise GroupError(
-            f"the group does not settle: after {ROUNDS_MAX} messages, {len(self.messages)} are"
-            " still in flight."
+            f"the group does not settle: after {ROUNDS_MAX} messages,"
+            f" {plural(len(self.messages), 'is', 'are')} still in flight."
         )
 
     def _can_travel(self, message: Message, awake: list[str]) -> bool:

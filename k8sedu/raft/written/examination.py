@@ -19,7 +19,7 @@ from contextlib import suppress
 from functools import partial
 from typing import Any, NamedTuple
 
-from k8sedu.language import Words
+from k8sedu.language import Words, plural
 from k8sedu.loading.suggestions import suggests_keywords
 from k8sedu.raft.counterexamples.schedule_trace import retell
 from k8sedu.raft.counterexamples.search import FURTHER, Search, SearchError, explain
@@ -70,7 +70,7 @@ class Examination(NamedTuple):
     def words(self) -> Words:
         """The result in one sentence."""
         return self.mistake or Words(
-            f"**No invariant was violated** in {self.schedules} random runs.",
+            f"**No invariant was violated** in {plural(self.schedules, 'random run')}.",
             f"**{self.schedules} 次随机运行，**没有违反任何不变式。",
         )
 

@@ -6,7 +6,7 @@ from __future__ import annotations
 
 from collections.abc import Callable
 
-from k8sedu.language import Words
+from k8sedu.language import Words, plural
 from k8sedu.swarm.mode.updater import PAUSED, ROLLED_BACK
 from k8sedu.text.templates import in_words
 from k8sedu.trace import Frozen, Step
@@ -85,7 +85,8 @@ def _fail(detail: Frozen, _: str) -> Words:
 def _manager_down(detail: Frozen, actor: str) -> Words:
     if "running" in detail:
         return Words(
-            f"**The manager fails.** {detail.running} containers keep running, but docker"
+            "**The manager fails.**"
+            f" {plural(detail.running, 'container keeps', 'containers keep')} running, but docker"
             " run gets no response.",
             f"**管理者失效。** {detail.running} 个容器照常运行，但 docker run 得不到响应。",
         )
@@ -118,8 +119,8 @@ def _manager_up(detail: Frozen, actor: str) -> Words:
 
 def _refresh(detail: Frozen, actor: str) -> Words:
     return Words(
-        f"**{actor} reports {detail.containers} containers.** The manager knows {detail.known}"
-        " hosts again.",
+        f"**{actor} reports {plural(detail.containers, 'container')}.** The manager knows"
+        f" {plural(detail.known, 'host')} again.",
         f"**{actor} 上报 {detail.containers} 个容器。** 管理者重新掌握了 {detail.known} 台主机。",
     )
 
@@ -132,16 +133,16 @@ def _engine_lost(detail: Frozen, _: str) -> Words:
         else nothing
     )
     return Words(
-        f"**The manager notices that {detail.machine} is gone,** and {detail.containers} containers"
-        f" with it. {does.en}",
+        f"**The manager notices that {detail.machine} is gone,** and"
+        f" {plural(detail.containers, 'container')} with it. {does.en}",
         f"**管理者发现 {detail.machine} 已失效，** 同时失去 {detail.containers} 个容器。{does.zh}",
     )
 
 
 def _leader(detail: Frozen, actor: str) -> Words:
     return Words(
-        f"**{actor} leads in term {detail.term}.** It knows {detail.tasks} tasks from the log and"
-        " continues.",
+        f"**{actor} leads in term {detail.term}.** It knows {plural(detail.tasks, 'task')} from"
+        " the log and continues.",
         f"**{actor} 在任期 {detail.term} 领导。** 它从日志里知道 {detail.tasks} 个任务，继续工作。",
     )
 
@@ -150,7 +151,8 @@ def _leader_lost(detail: Frozen, actor: str) -> Words:
     nobody = Words("Without a majority, no new leader can be elected.", "没有多数派，选不出新的。")
     then = Words("The others elect a new one.", "其余的会选出新的。") if detail.quorum else nobody
     return Words(
-        f"**The leader {actor} is gone.** {detail.running} tasks keep running. {then.en}",
+        f"**The leader {actor} is gone.** {plural(detail.running, 'task keeps', 'tasks keep')}"
+        f" running. {then.en}",
         f"**领导者 {actor} 失效。** {detail.running} 个任务照常运行。{then.zh}",
     )
 

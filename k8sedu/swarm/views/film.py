@@ -13,7 +13,7 @@ from collections.abc import Iterator
 from dataclasses import replace
 from typing import Any, Literal
 
-from k8sedu.language import Words
+from k8sedu.language import Words, plural
 from k8sedu.raft.views.words import term_role
 from k8sedu.stage.box import Box
 from k8sedu.stage.document import Document, Jump, Legend, Mark
@@ -177,7 +177,7 @@ def _classic(frame: Frozen) -> Iterator[Shape]:
         yield body_text("managers/state", 8, FOOT + 66, below, size=LETTERS)
     else:
         known = Words(
-            f"knows {len(more.known)} of {len(frame.machines)} hosts",
+            f"knows {len(more.known)} of {plural(len(frame.machines), 'host')}",
             f"已知 {len(more.known)}/{len(frame.machines)} 台主机",
         )
         rows = TextRow("strategy", more.strategy, 15, weight=600), TextRow("known", known, 34)

@@ -14,7 +14,7 @@ from collections.abc import Iterator, Sequence
 from typing import Literal
 
 from k8sedu.docker.walk import Hop
-from k8sedu.language import Words
+from k8sedu.language import Words, plural
 from k8sedu.stage.document import Document, Frame, Legend
 from k8sedu.stage.named_box import TextRow, named_box
 from k8sedu.stage.player import player_of
@@ -60,7 +60,7 @@ def mesh_film(
         ScheduleError: there are no requests, or too many nodes for a picture.
     """
     if not requests or len(mesh.nodes) > NODES:
-        met = f"got {len(requests)} requests and {len(mesh.nodes)} nodes"
+        met = f"got {plural(len(requests), 'request')} and {plural(len(mesh.nodes), 'node')}"
         raise ScheduleError(f"{met}, expected at least 1 request and at most {NODES} nodes")
     running, answered, frames = mesh.copy(), dict[str, int](), list[Frame]()
     routes = []

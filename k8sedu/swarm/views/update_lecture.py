@@ -9,7 +9,7 @@ from __future__ import annotations
 from collections import Counter
 from collections.abc import Iterator, Sequence
 
-from k8sedu.language import Words
+from k8sedu.language import Words, plural
 from k8sedu.stage.document import Document, Frame
 from k8sedu.stage.labels import Labels, label_names
 from k8sedu.stage.lecture import (
@@ -116,7 +116,7 @@ def _running(frame: Frozen, service: str) -> Counter[int]:
 def _opening(step: Step, service: str) -> Words:
     total = sum(_running(step.expect_frame(), service).values())
     return Words(
-        f"**{service} runs {total} tasks.** A new version is next.",
+        f"**{service} runs {plural(total, 'task')}.** A new version is next.",
         f"**{service} 有 {total} 个任务在运行。**现在来了新版本。",
     )
 

@@ -25,8 +25,8 @@ from k8sedu.web.pages.page import whole
 def save(
     laboratory: Explorer, path: str | os.PathLike[str], *, pyodide_folder: Path | None = None
 ) -> Path:
-    """Write the page of `live_page` to a file. `laboratory.save` does the same, and writes a film
-    if that is not possible.
+    """Write the page of `live_page` to a file. `laboratory.save` does the same, and writes an
+    animation if that is not possible.
 
     Raises:
         RecipeError, PyodideError: for the same reasons as `live_page`.
@@ -55,7 +55,7 @@ def live_page(laboratory: Explorer, *, pyodide_folder: Path | None = None) -> st
     if LIVE not in film:
         raise RecipeError(
             f"a page cannot open {laboratory!r}, expected one of {', '.join(LABORATORIES)}; its own"
-            " `save` writes a film"
+            " `save` writes an animation"
         )
     film = film.replace(LIVE, f'{LIVE} data-step="{laboratory.step}"', 1)
     spoken, title = laboratory.film.language or language(), laboratory.film.title

@@ -33,20 +33,19 @@ EXERCISE = re.compile(r"lessons\.task\(.*\bon=\"(\w+)\"\)", re.DOTALL)
 """A task that checks a variable of the lesson. Only programs of earlier releases use this."""
 
 FILM_ONLY = Words(
-    "This laboratory is shown as a film, because it uses an object that exists only in the"
+    "This lab is shown as an animation, because it uses an object that exists only in the"
     " notebook. Run the notebook to change it.",
-    "这个实验室在这里是录像，因为它所用的数据只在笔记本里才有。要改变它，请运行笔记本。",
+    "这个实验在这里只是动画，因为它所用的数据只在笔记本里才有。要改变它，请运行笔记本。",
 )
 AS_DRAWN = Words(
-    "The charts were drawn when this page was built and do not change. Films and laboratories"
-    " work.",
-    "图表保持本页生成时的样子；动画和实验室可以播放。",
+    "The charts were drawn when this page was built and do not change. Animations and labs work.",
+    "图表保持本页生成时的样子；动画和实验可以播放。",
 )
 
 ABOUT = Words(
-    "The laboratories of this page run in your browser, with Pyodide {}, Mistune, NumPy, PyYAML,"
-    " SimPy and traitlets. Their licences",
-    "本页的实验室在你的浏览器里运行，使用 Pyodide {}、Mistune、NumPy、PyYAML、SimPy 和 traitlets。"
+    "The labs on this page run in your browser, with Pyodide {}, Mistune, NumPy, PyYAML,"
+    " SimPy and traitlets. Their licenses",
+    "本页的实验在你的浏览器里运行，使用 Pyodide {}、Mistune、NumPy、PyYAML、SimPy 和 traitlets。"
     "它们的许可证",
 )
 

@@ -236,7 +236,7 @@ def without_data(html: str) -> str:
 
 def _film_name(html: str) -> str:
     """Return the title of a film, from its notice for readers without JavaScript."""
-    match = re.search(r"<noscript>Player\((.*), \d+ steps\)", html)
+    match = re.search(r"<noscript>Player\((.*), \d+ steps?\)", html)
     return plain(match[1]).strip("'\"") if match else ""
 
 

@@ -78,7 +78,7 @@ def page_of(
     if around.python:
         parts = completed(kept, with_tasks(kept, parts, language), language)
         remarks += [
-            f"cell {content.cell.id!r}: its laboratory is shown as a film, because a page cannot"
+            f"cell {content.cell.id!r}: its lab is shown as an animation, because a page cannot"
             " open it"
             for content, part in zip(contents, parts, strict=True)
             if sum(bool(result.recipe) for result in content.results) > part.count(LIVE)

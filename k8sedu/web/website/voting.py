@@ -30,7 +30,7 @@ from urllib.parse import parse_qs
 
 from k8sedu.errors import K8sEduError
 from k8sedu.host.http_server import BodyError, Handler, HttpServer, ListenError
-from k8sedu.language import Words, language
+from k8sedu.language import Words, language, plural
 from k8sedu.web.pages.palette import variables
 
 MOST_VOTERS = 2_000
@@ -79,8 +79,8 @@ class Poll(NamedTuple):
             raise VotingError("the question is empty")
         if not 2 <= len(set(self.choices)) == len(self.choices) <= MOST_CHOICES:
             raise VotingError(
-                f"got {len(self.choices)} choices ({len(set(self.choices))} distinct), expected 2"
-                f" to {MOST_CHOICES} distinct choices"
+                f"got {plural(len(self.choices), 'choice')} ({len(set(self.choices))} distinct),"
+                f" expected 2 to {MOST_CHOICES} distinct choices"
             )
         return self
 

@@ -23,6 +23,7 @@ from contextlib import closing
 from pathlib import Path
 from typing import Any
 
+from k8sedu.language import inflected, plural
 from k8sedu.trace import Frozen
 from k8sedu.workload.jobs import Job, Machine
 from k8sedu.workload.readers.rows import (
@@ -115,13 +116,14 @@ def _read(
         Machine(f"m{number}", machine, Frozen(kind=str(kind))) for number in range(1, machines + 1)
     ]
     notes = [
-        f"{machines} machines of kind {kind} are assumed, because the trace does not say how many"
-        " there are"
+        f"{plural(machines, 'machine')} of kind {kind} {inflected(machines, 'is', 'are')} assumed,"
+        " because the trace does not say how many there are"
     ]
     if elsewhere:
         notes.append(
-            f"{len(elsewhere)} VMs are skipped because their types run only on other kinds of"
-            " machines"
+            f"{plural(len(elsewhere), 'VM is', 'VMs are')} skipped because"
+            f" {inflected(len(elsewhere), 'its type runs', 'their types run')} only on other kinds"
+            " of machines"
         )
     return sieve.reading(have, jobs, notes=tuple(notes))
 

@@ -30,6 +30,7 @@ import re
 from collections.abc import Iterable, Iterator
 from typing import NamedTuple
 
+from k8sedu.language import plural
 from k8sedu.limits import MACHINES, check_digits
 from k8sedu.text.spelling import nearest
 from k8sedu.trace import Frozen
@@ -128,7 +129,8 @@ def _bare_bytes(machines: list[Machine], jobs: list[Job]) -> Iterator[str]:
         if 0 < job.request.memory_bytes < 1 << 20:
             size = job.request.memory_bytes
             yield (
-                f"the job {job.name!r} requests only {size} bytes of memory; did you mean {size}Mi?"
+                f"the job {job.name!r} requests only {plural(size, 'byte')} of memory; did you"
+                f" mean {size}Mi?"
             )
 
 

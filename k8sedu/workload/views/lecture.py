@@ -11,7 +11,7 @@ from __future__ import annotations
 from collections import Counter
 from collections.abc import Callable, Iterator, Mapping, Sequence
 
-from k8sedu.language import Words
+from k8sedu.language import Words, plural
 from k8sedu.stage.document import Document, Frame
 from k8sedu.stage.labels import Labels
 from k8sedu.stage.lecture import (
@@ -79,7 +79,7 @@ def _picture(step: Step, colours: Mapping[str, str], labels: Labels) -> Iterator
         yield from _machine(name, frame, box, colours, labels)
     if len(names) > MOST:
         more = len(names) - MOST
-        text = Words(f"and {more} more machines", f"另有 {more} 台机器")
+        text = Words(f"and {plural(more, 'more machine')}", f"另有 {more} 台机器")
         yield muted_text("more", 30, BOTTOM - 14, text, size=SMALLEST)
 
 

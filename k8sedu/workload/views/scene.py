@@ -18,7 +18,7 @@ from collections.abc import Iterable, Iterator, Mapping
 from functools import lru_cache
 from typing import NamedTuple
 
-from k8sedu.language import Words
+from k8sedu.language import Words, plural
 from k8sedu.stage.box import Box
 from k8sedu.stage.labels import Labels, label_names
 from k8sedu.stage.named_box import TextRow, named_box
@@ -173,7 +173,10 @@ def _title(frame: Frozen, *, hidden: int) -> Iterator[Shape]:
     )
     yield bold_text("title/machines", LEFT, 14, text, size=LETTERS)
     if hidden > 0:
-        more = Words(f"{hidden} more machines are not drawn", f"另有 {hidden} 台机器未画出")
+        more = Words(
+            f"{plural(hidden, 'more machine is', 'more machines are')} not drawn",
+            f"另有 {hidden} 台机器未画出",
+        )
         yield muted_right("title/hidden", WIDTH - 8, 14, more, size=LETTERS)
 
 

@@ -115,5 +115,5 @@ def test_an_election_deals_anew() -> None:
 
 def test_somebody_must_poll() -> None:
     """There must be at least one shard."""
-    with pytest.raises(ShardError, match="got 1 borglets but no link shard"):
+    with pytest.raises(ShardError, match="got 1 borglet but no link shard"):
         share_out(["m1"], [])

@@ -126,7 +126,7 @@ def test_what_fits_nowhere_is_told() -> None:
     made = make_cell(stream(3, "cell"), SMALL._replace(machines=3, jobs=2, tasks=4))
     giant = made.jobs[0]._replace(limit=made.jobs[0].limit._replace(cpu_millicores=10**9))
     with pytest.raises(
-        CompactionError, match="1 jobs do not fit into 8 copies of their 3 machines"
+        CompactionError, match="1 job does not fit into 8 copies of their 3 machines"
     ):
         compact(made.machines, [giant], seed=1)
     with pytest.raises(CompactionError, match="trials is 0"):

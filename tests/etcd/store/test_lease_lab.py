@@ -300,7 +300,7 @@ def test_the_lab_offers_its_scenario_in_both_languages() -> None:
     laboratory = etcd.lease_lab(scene="cut")
     assert etcd.run_scenario(laboratory.scenario).digest() == laboratory.trace.digest()
     assert laboratory.film.source.strip() == laboratory.scenario.format().strip()
-    assert laboratory.film.title == Words("Lease lab", "租约实验室")
+    assert laboratory.film.title == Words("Lease lab", "租约实验")
     assert etcd.lease_lab(trace=laboratory.trace).trace is laboratory.trace
 
 

@@ -101,7 +101,7 @@ def test_a_question_can_be_asked_again() -> None:
     check("it", lambda: 2, 1, hint="one less")
     earned("q1", 1)
     report = check("q1")
-    assert repr(report) == "q1: 0 of 1 checks pass\n  ✗ it: gave 2, expected 1. Hint: one less"
+    assert repr(report) == "q1: 0 of 1 check passes\n  ✗ it: gave 2, expected 1. Hint: one less"
     assert "More checks run when it is graded." in report._repr_html_()
 
 

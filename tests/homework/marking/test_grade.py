@@ -228,7 +228,7 @@ def test_a_notebook_of_somebody_else_is_told(etcd_class: Any, folder: Path) -> N
     ada, bob = graded(etcd_class, folder).results
     assert (ada.points, ada.flags) == (36, ())
     assert bob.points == 36
-    assert "made for 'ada' and handed in by 'bob'" in bob.flags[0]
+    assert "made for 'ada' and submitted by 'bob'" in bob.flags[0]
 
 
 def watched(classroom: Any, student: str) -> int:

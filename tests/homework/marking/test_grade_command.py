@@ -145,8 +145,8 @@ def test_two_people_grade_half_a_class_each(folder: Path) -> None:
     assert "not in this folder, so removed from grades.csv: ada" in grade()
     told = grade("--students", "class.csv")
     assert (
-        "look at ada: no notebook is in this folder, so the marks of the one that was graded before"
-        " are kept" in told
+        "look at ada: no notebook is in this folder, so the grade of the earlier one is kept"
+        in told
     )
     assert points() == {"ada": 36, "bob": 36, "eve": 0}
 

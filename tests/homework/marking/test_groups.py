@@ -105,7 +105,7 @@ def test_one_hands_in_and_all_have_the_marks(etcd_class: Any, tmp_path: Path, na
             archive.writestr("submission_metadata.yml", METADATA)
     groups = None if name.startswith("submission") else {"Team 3": ("ada", "bob")}
     found = collect(tmp_path / "download.zip", tmp_path / "in", students=CLASS, groups=groups)
-    assert list(found.told()) == ["2 students have handed in etcd", "1 are missing: eve"]
+    assert list(found.told()) == ["2 students have submitted etcd", "1 is missing: eve"]
     noted, store = notes.read(tmp_path / "in"), Store(tmp_path / "results")
     submissions = matched(
         entries(tmp_path / "in"), assignment="etcd", students=CLASS, groups=noted.groups
@@ -169,4 +169,4 @@ def test_a_group_that_nobody_has_named_is_told(etcd_class: Any, tmp_path: Path) 
     found = collect(
         tmp_path / "download.zip", tmp_path / "again", students=CLASS, listed_groups=listed
     )
-    assert list(found.told()) == ["2 students have handed in etcd", "1 are missing: eve"]
+    assert list(found.told()) == ["2 students have submitted etcd", "1 is missing: eve"]

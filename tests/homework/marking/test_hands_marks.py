@@ -85,7 +85,7 @@ def test_graders_and_students_read_each_change() -> None:
     )
     assert list(told(marked)) == [
         "q1: 3 instead of 0 points (eve: unclear)",
-        "bonus: 1 points (help)",
+        "bonus: 1 point (help)",
     ]
     assert list(reasons(marked, "en")) == [
         "q1: points set by hand to 3: unclear",

@@ -61,7 +61,7 @@ def test_every_reader_says_that_grading_is_unfinished() -> None:
         assert "interrupted before it reached bo;" in answer.stderr
         assert answer.exit_code == (1 if "export" in line else 0)
     assert not Path("canvas.csv").exists()
-    assert "canvas.csv: 1 students" in call("export canvas grades.csv --unfinished").stdout
+    assert "canvas.csv: 1 student" in call("export canvas grades.csv --unfinished").stdout
     assert "1 graded earlier" in call(GRADE).stdout
     assert call("export canvas grades.csv").output == "canvas.csv: 2 students\n"
 

@@ -92,7 +92,7 @@ def test_each_platforms_archive_is_sorted(
     found = collect(
         zipped(tmp_path, files), tmp_path / "in", students=CLASS, zone=zone_of("America/New_York")
     )
-    assert list(found.told())[:2] == ["3 students have handed in etcd", "1 are missing: s06"]
+    assert list(found.told())[:2] == ["3 students have submitted etcd", "1 is missing: s06"]
     again = submissions(tmp_path / "in", assignment="etcd", students=CLASS)
     assert [one.path and one.path.relative_to(tmp_path / "in").as_posix() for one in again] == [
         "s01/etcd/etcd.ipynb",
@@ -124,9 +124,9 @@ def test_what_is_odd_is_told_and_kept(tmp_path: Path, notebook: Any) -> None:
     }
     told = "\n".join(collect(zipped(tmp_path, files), tmp_path / "in", students=CLASS).told())
     for words in (
-        "s04.png was handed in",
+        "s04.png was submitted",
         "s05 contains 2 notebooks",
-        "made for 's01' and handed in by 's06'",
+        "made for 's01' and submitted by 's06'",
         "'s99' is not in the class list",
     ):
         assert words in told
@@ -140,7 +140,7 @@ def test_what_is_odd_is_told_and_kept(tmp_path: Path, notebook: Any) -> None:
         False,
         True,
     ]
-    assert not any("nothing was handed in" in one.fault for one in again.values())
+    assert not any("nothing was submitted" in one.fault for one in again.values())
     with pytest.raises(RosterError, match="already contains files"):
         collect(tmp_path / "download.zip", tmp_path / "in")
 
@@ -192,7 +192,7 @@ def test_an_unpacked_download_is_left_alone(tmp_path: Path, notebook: Any) -> No
     found = collect(tmp_path / "download", tmp_path / "in", students=CLASS[:2])
     assert [one.student for one in found.submissions if one.path] == ["s01"]
     assert notes.read(tmp_path / "in").sent["s01"] == "lovelaceada_1_11_homework.zip"
-    assert "text.html was handed in" in found.submissions[1].fault
+    assert "text.html was submitted" in found.submissions[1].fault
     assert len(list((tmp_path / "download").iterdir())) == 2
 
 
@@ -212,10 +212,10 @@ def test_all_that_a_platform_hands_out_was_handed_in(tmp_path: Path, notebook: A
         collect(zipped(tmp_path, files), tmp_path / "in", students=CLASS, groups=groups).told()
     )
     assert told.startswith(
-        "4 students have handed in etcd\nlook at s04: HW_s04_attempt_2026-12-01-12-00-00.txt was"
-        " handed in"
+        "4 students have submitted etcd\nlook at s04: HW_s04_attempt_2026-12-01-12-00-00.txt was"
+        " submitted"
     )
-    assert "look at s05: 王小明_3_13_notes.md was handed in" in told
+    assert "look at s05: 王小明_3_13_notes.md was submitted" in told
     assert "s01" not in told
     assert "s06" not in told
 
@@ -225,7 +225,7 @@ def test_a_receipt_is_no_submission(tmp_path: Path) -> None:
     stem = "HW_s04_attempt_2026-12-01-12-00-00"
     archive = zipped(tmp_path, {f"{stem}.txt": b"Name: Dan", f"{stem}_etcd.py": b"x = 1"})
     (found,) = collect(archive, tmp_path / "in", students=CLASS[1:2]).submissions
-    assert found.fault.startswith(f"{stem}_etcd.py was handed in")
+    assert found.fault.startswith(f"{stem}_etcd.py was submitted")
 
 
 def test_a_folder_packed_anew_is_the_same_download(tmp_path: Path, notebook: Any) -> None:
@@ -246,7 +246,7 @@ def test_a_folder_packed_anew_is_the_same_download(tmp_path: Path, notebook: Any
         "__MACOSX/submissions 2/._x": b"x"
     }
     found = collect(zipped(tmp_path, files), tmp_path / "in", students=CLASS)
-    assert list(found.told()) == ["2 students have handed in etcd", "2 are missing: s05, s06"]
+    assert list(found.told()) == ["2 students have submitted etcd", "2 are missing: s05, s06"]
 
 
 def test_students_pack_as_they_like(tmp_path: Path, notebook: Any) -> None:
@@ -301,8 +301,8 @@ def test_two_of_one_name_are_told_apart_or_asked_for(tmp_path: Path, etcd_class:
         tmp_path, {"wangwei_2_11_etcd.ipynb": etcd_class.hand_in({}, student="everyone").content}
     )
     assert list(collect(archive, tmp_path / "in", students=both).told()) == [
-        "1 students have handed in etcd",
-        "1 are missing: w1",
+        "1 student has submitted etcd",
+        "1 is missing: w1",
     ]
     found = collect(
         archive, tmp_path / "other", students=[student._replace(others={}) for student in both]

@@ -345,10 +345,10 @@ def test_films_speak_the_pages_language(raft_class: Any, ada: Result) -> None:
 
 def test_a_page_for_everybody(raft_class: Any, store: Store, tmp_path: Path) -> None:
     """Each student has a page, even without a submission."""
-    missing = Result("gone", "raft", "", "missing", notes=("nothing was handed in",), max=60)
+    missing = Result("gone", "raft", "", "missing", notes=("nothing was submitted",), max=60)
     paths = list(feedback.write(raft_class.assignment, [*store.all(), missing], tmp_path / "pages"))
     assert [path.name for path in paths] == ["ada.html", "bob.html", "gone.html"]
-    assert paths[2].read_text().count("othing was handed in") == 1
+    assert paths[2].read_text().count("othing was submitted") == 1
 
 
 def test_a_class_is_drawn_by_all_processors(raft_class: Any, bob: Result, tmp_path: Path) -> None:

@@ -112,7 +112,7 @@ def test_gradescope_never_drops_the_protection_silently(
     assert json.loads(results.read_bytes())["extra_data"]["sandbox"] == "landlock"
     results.unlink()
     monkeypatch.setenv("K8SEDU_SANDBOX", "bubblewrap")
-    with pytest.raises(SystemExit, match=r"gets no marks, because bubblewrap"):
+    with pytest.raises(SystemExit, match=r"gets no grade, because bubblewrap"):
         autograder.run(str(tmp_path))
     assert (results.exists(), forged.exists()) == (False, False)
     autograder.run(str(tmp_path), unsandboxed=True)

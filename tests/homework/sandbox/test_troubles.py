@@ -117,7 +117,7 @@ def test_a_sandbox_that_ends_in_the_middle_gives_no_marks(
     Path("in", "ada").rename("submission")
     Path("starts").write_text("start\n")
     sandbox.close()  # from a different test
-    with pytest.raises(SystemExit, match="gets no marks"):
+    with pytest.raises(SystemExit, match="gets no grade"):
         autograder.run(str(tmp_path))
     assert not Path("results", "results.json").exists()
 

@@ -191,7 +191,7 @@ def test_a_workbook_says_what_it_shows(tmp_path: Path) -> None:
     book.save(tmp_path / "class.xlsx")
     found = read_class(tmp_path / "class.xlsx")
     assert [one.id for one in found.students] == ["001234", "00-05"]
-    assert "1 hidden rows" in found.notes[0]
+    assert "1 hidden row" in found.notes[0]
     other = book.copy_worksheet(book.active)
     other["A3"] = 4321
     book.save(tmp_path / "class.xlsx")
@@ -332,7 +332,7 @@ def test_a_workbook_of_libreoffice_is_read(form: str) -> None:
         "2026-0012": "王小明",
     }
     assert [note.partition(":")[2] for note in found.notes] == [
-        " 1 hidden rows of the sheet 'Sheet' were read, too"
+        " 1 hidden row of the sheet 'Sheet' was read, too"
     ]
 
 

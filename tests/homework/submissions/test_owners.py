@@ -43,7 +43,7 @@ def test_a_second_secret_is_not_made_in_silence(etcd_class: Any, tmp_path: Path)
     with pytest.raises(SecretError, match="is missing"):
         expect_first_secret(other, folder)
     secret_at(other)
-    with pytest.raises(SecretError, match="1 of 1 notebooks"):
+    with pytest.raises(SecretError, match="1 of 1 notebook "):
         expect_first_secret(other, folder)
 
 

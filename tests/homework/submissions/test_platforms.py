@@ -84,8 +84,8 @@ def term(tmp_path: Path, monkeypatch: pytest.MonkeyPatch, etcd_class: Any) -> Ca
             for name, text in (more or {}).items():
                 archive.writestr(name, text)
         told = call("collect", "download.zip", "--students", listed, "--zone", "Europe/Berlin")
-        assert "3 students have handed in etcd" in told
-        assert "1 are missing" in told
+        assert "3 students have submitted etcd" in told
+        assert "1 is missing" in told
         assert " -o etcd.csv" in told
         assert "look at" not in told
         rule = ("--due", "2026-12-01 18:00", "--zone", "Europe/Berlin", "--late-per-day", 50)
@@ -396,7 +396,7 @@ def test_gradescope(term: Callable[..., str], tmp_path: Path) -> None:
     )
     call("manual", "set", "etcd.csv", "Ada Lovelace", "bonus", 2, "--why", "found our mistake")
     call("export", "gradescope-autograder", "etcd.csv", "--open-as-zero")
-    assert "with the marks" not in call(
+    assert "with the grades" not in call(
         "export", "gradescope-autograder", "etcd", "-o", "another-class.zip"
     )
     machine = Machine(tmp_path, Path("autograder.zip"))

@@ -91,7 +91,7 @@ def test_a_class_list_knows_people_by_their_names(handed_in: Any) -> None:
     names = ("adalovelace_1_2_etcd.ipynb", "_99_3_etcd.ipynb", "mu\u0308ller.ipynb", "123.ipynb")
     found = handed_in(dict.fromkeys(names, "everyone"), *students)
     met = [one.path.name if one.path else one.fault for one in found.values()]
-    assert met == [names[3], names[0], names[1], "nothing was handed in", names[2]]
+    assert met == [names[3], names[0], names[1], "nothing was submitted", names[2]]
 
 
 def test_a_name_may_stand_among_other_words(handed_in: Any) -> None:
@@ -113,7 +113,7 @@ def test_anothers_notebook_is_told(handed_in: Any) -> None:
     for students in ((), (Student("ada"), Student("bob"))):
         found = handed_in(files, *students)
         assert found["ada"].remarks == ()
-        assert "made for 'ada' and handed in by 'bob'" in found["bob"].remarks[0]
+        assert "made for 'ada' and submitted by 'bob'" in found["bob"].remarks[0]
 
 
 def test_whatever_was_handed_in_is_told(handed_in: Any) -> None:
@@ -134,11 +134,11 @@ def test_whatever_was_handed_in_is_told(handed_in: Any) -> None:
     assert {
         student: one.fault.partition(",")[0] for student, one in found.items() if not one.path
     } == {
-        "b": "b.zip was handed in",
-        "c": "c.png was handed in",
+        "b": "b.zip was submitted",
+        "c": "c.png was submitted",
         "d": "d contains photo.png",
-        "e": "nothing was handed in",
-        "f": "f.pages was handed in",
+        "e": "nothing was submitted",
+        "f": "f.pages was submitted",
     }
 
 

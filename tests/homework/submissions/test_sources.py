@@ -52,7 +52,7 @@ def test_packed_homework_is_read_as_before(installed: Path, tmp_path: Path) -> N
     )
     assert beliefs == others != {}
     said = CliRunner().invoke(main, ["homework", "release", "raft", "--student", "ada"])
-    assert "1 notebooks of raft" in said.output
+    assert "1 notebook of raft" in said.output
     assert (tmp_path / "release" / "ada" / "raft.ipynb").is_file()
 
 

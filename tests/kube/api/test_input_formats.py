@@ -93,7 +93,7 @@ TEXTS = {
     "indentation": (
         "apiVersion: v1\nkind: Pod\nmetadata:\n  name: a\n   labels: {}\n",
         5,
-        "indentation differs from that of its neighbours",
+        "indentation differs from that of its neighbors",
     ),
 }
 

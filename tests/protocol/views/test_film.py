@@ -220,7 +220,7 @@ def test_a_long_run_counts_what_it_leaves_out():
     trace, film = run_of("raft")
     captions = " ".join(frame.scene.caption.en for frame in film.frames)
     quiet = sum(map(int, re.findall(r"Not shown: (\d+) step", captions)))
-    gaps = [int(count) for count in re.findall(r"(\d+) steps are not shown", captions)]
+    gaps = [int(count) for count in re.findall(r"(\d+) (?:step is|steps are) not shown", captions)]
     assert quiet > 0
     steps = [frame for frame in film.frames if frame.kind != "no_effect"]
     assert len(steps) - len(gaps) + sum(gaps) + quiet == len(trace)

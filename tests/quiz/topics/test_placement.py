@@ -69,7 +69,7 @@ def test_the_large_pod_evicts_what_the_printed_text_says() -> None:
     for variant in quizzes.drawn("placement"):
         nodes, (*_, nominated, evicted) = nodes_of(variant), variant.questions
         asked = re.findall(
-            r"`urgent` requests (\d+) cores and has priority (\d+)", variant.situation.en
+            r"`urgent` requests (\d+) cores? and has priority (\d+)", variant.situation.en
         )
         cpu, priority = map(int, asked[0])
         assert all(node.free < cpu for node in nodes.values())

@@ -50,6 +50,6 @@ def test_what_no_page_can_open_is_refused(folder: Path) -> None:
     a film, and no file is written.
     """
     laboratory = lab(trace=raft.simulate(size=3, seed=7, duration_ms=50))
-    with pytest.raises(RecipeError, match="its own `save` writes a film"):
+    with pytest.raises(RecipeError, match="its own `save` writes an animation"):
         live.save(laboratory, folder / "raft.html", pyodide_folder=folder)
     assert not (folder / "raft.html").exists()

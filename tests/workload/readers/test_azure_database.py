@@ -67,7 +67,7 @@ def test_vms_of_other_machines_are_counted_and_are_no_fault(tmp_path: Path) -> N
     path = database(tmp_path, [GOOD, (2, 5, 2, 1, 0.0, None)])
     reading = azure(path)
     assert (len(reading.workload.jobs), reading.bad) == (1, ())
-    assert any(note.startswith("1 VMs are skipped") for note in reading.notes)
+    assert any(note.startswith("1 VM is skipped") for note in reading.notes)
     assert [job.name for job in azure(path, machine_id=17).workload.jobs] == ["vm-2"]
 
 

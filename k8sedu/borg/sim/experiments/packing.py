@@ -27,6 +27,7 @@ from k8sedu.borg.scheduling.scheduler import ALL_ON, Pass, Scheduler, Switches
 from k8sedu.borg.scheduling.scoring import SCORERS
 from k8sedu.borg.scheduling.weights import PACKING, Weights
 from k8sedu.errors import K8sEduError
+from k8sedu.language import plural
 from k8sedu.sim.seeds import stream
 from k8sedu.workload.jobs import Machine
 
@@ -111,8 +112,8 @@ def compact(
         low, high = high, 2 * high
         if high > COPIES * len(machines):
             met = (
-                f"{len(jobs)} jobs do not fit into {COPIES} copies of their {len(machines)}"
-                " machines"
+                f"{plural(len(jobs), 'job does', 'jobs do')} not fit into {COPIES} copies of their"
+                f" {plural(len(machines), 'machine')}"
             )
             raise CompactionError(
                 f"{met}; use smaller tasks, or constraints that some machine meets"

@@ -12,7 +12,7 @@ from k8sedu.kube.proxy.iptables.unknown_matches import UnknownCondition
 from k8sedu.kube.proxy.packet import Packet, Step, Walk, socket_of, socket_text
 from k8sedu.kube.proxy.seen import SIGHTS, Seen
 from k8sedu.kube.proxy.seen_in_dump import Branch, Outcome
-from k8sedu.language import Words
+from k8sedu.language import Words, plural
 
 
 def as_text(request: Request, outcomes: list[Outcome], language: str) -> Iterator[str]:
@@ -65,8 +65,8 @@ def _needs(branch: Branch, language: str) -> str:
 def _walked(request: Request, walk: Walk) -> Iterator[str]:
     explain = request.wish.explain
     yield (
-        f"Request, in {request.wish.mode} mode: {walk.packet}   ({walk.rules_asked} rules and"
-        " lookups checked)"
+        f"Request, in {request.wish.mode} mode: {walk.packet}"
+        f"   ({plural(walk.rules_asked, 'rule or lookup', 'rules and lookups')} checked)"
     )
     yield from (line for step in walk.steps for line in _step(step, explain=explain))
     if walk.arrived is not None:

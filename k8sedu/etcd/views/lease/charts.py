@@ -163,7 +163,7 @@ class _Leases(NamedTuple):
 
 def _who(row: Any) -> Words:
     return Words(
-        f"{plural(row.leases, 'lease')}, {row.keys} keys",
+        f"{plural(row.leases, 'lease')}, {plural(row.keys, 'key')}",
         f"{row.leases} 个租约，{row.keys} 个键",
     )
 

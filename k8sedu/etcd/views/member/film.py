@@ -165,7 +165,7 @@ LEGEND = (
     ),
     Legend(
         Words(
-            "an entry in the colour of its term; dashed: not committed",
+            "an entry in the color of its term; dashed: not committed",
             "条目，颜色表示任期；虚线：未提交",
         ),
         role="blue",

@@ -304,7 +304,7 @@ def _details(part: str, node: MemberFrame) -> Iterator[Detail]:
             yield (
                 lease,
                 Words(
-                    f"{held['ttl_s']} s, {len(held['keys'])} keys",
+                    f"{held['ttl_s']} s, {plural(len(held['keys']), 'key')}",
                     f"{held['ttl_s']} 秒，{len(held['keys'])} 个键",
                 ),
             )

@@ -9,7 +9,7 @@ from collections.abc import Iterator
 from typing import Literal, NamedTuple, TypeAlias
 
 from k8sedu.etcd.txn_trace import Comparison, Operation, Result, Transaction
-from k8sedu.language import Words
+from k8sedu.language import Words, plural
 
 What: TypeAlias = Literal["if", "then", "else", "operation"]
 
@@ -116,7 +116,7 @@ def _read(answer: Result) -> Words | str:
         return NO_KEY
     if len(kvs) == 1 == count:
         return Words(f"{kvs[0][1]} (mod {kvs[0][2]})", f"{kvs[0][1]}（mod {kvs[0][2]}）")
-    return Words(f"{count} keys", f"{count} 个键")
+    return Words(plural(count, "key"), f"{count} 个键")
 
 
 def branch_rows(node: Transaction, name: Branch) -> tuple[Row, ...]:

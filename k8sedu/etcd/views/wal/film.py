@@ -14,7 +14,7 @@ from k8sedu.etcd.run_frames import wal_frame_of
 from k8sedu.etcd.views.wal.lecture import wal_lecture
 from k8sedu.etcd.views.wal.scene import log_scene
 from k8sedu.etcd.views.wal.words import kind_words, says
-from k8sedu.language import Words
+from k8sedu.language import Words, plural
 from k8sedu.stage.document import Band, Document, Frame, Jump, Legend, Mark
 from k8sedu.trace import Step, Trace
 
@@ -180,8 +180,8 @@ TOLD: dict[str, Callable[[Any], Words]] = {
         "所以条目未被确认。",
     ),
     "repair": lambda d: Words(
-        f"**The restarted member removes {d['bytes']} bytes** and continues after the last complete"
-        f" record, with {d['entries']} entries.",
+        f"**The restarted member removes {plural(d['bytes'], 'byte')}** and continues after the"
+        f" last complete record, with {plural(d['entries'], 'entry', 'entries')}.",
         f"**下次启动切掉 {d['bytes']} 字节，** 从最后一条完整记录之后继续，共有 {d['entries']}"
         " 个条目。",
     ),
@@ -288,7 +288,7 @@ def _jumps(frames: tuple[Frame, ...]) -> tuple[Jump, ...]:
 
 
 LEGEND = (
-    Legend(Words("an entry, in the colour of its term", "条目，颜色表示其任期"), role="blue"),
+    Legend(Words("an entry, in the color of its term", "条目，颜色表示其任期"), role="blue"),
     Legend(
         Words("checksum, metadata, state, snapshot", "校验和、元数据、状态、快照"),
         role="grey",

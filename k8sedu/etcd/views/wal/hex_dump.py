@@ -7,7 +7,7 @@ from __future__ import annotations
 from collections.abc import Iterator
 
 from k8sedu.etcd.inspection.wal_analysis import PART_NAMES, Part, PartName, Piece
-from k8sedu.language import Words
+from k8sedu.language import Words, plural
 from k8sedu.stage.shapes import Label, Rect, Shape
 from k8sedu.stage.text_metrics import text_width
 from k8sedu.stage.text_styles import body_text, muted_right, muted_text
@@ -154,5 +154,5 @@ def _legend(piece: Piece, y: float, width: float) -> Iterator[Shape]:
             size=LETTERS,
         )
     elif hidden > 0:
-        text = Words(f"… {hidden} more bytes", f"… 还有 {hidden} 字节")
+        text = Words(f"… {plural(hidden, 'more byte')}", f"… 还有 {hidden} 字节")
         yield muted_right("legend/hidden", width, y, text, size=LETTERS)

@@ -18,7 +18,7 @@ from dataclasses import replace
 from k8sedu.etcd.inspection.wal_analysis import Piece, take_apart
 from k8sedu.etcd.views.wal.hex_dump import HEX_HEIGHT, hex_strip
 from k8sedu.etcd.views.wal.words import kind_words, part_rows, says
-from k8sedu.language import Words, separated
+from k8sedu.language import Words, plural, separated
 from k8sedu.raft.views.words import term_role
 from k8sedu.stage.named_box import TextRow, named_box
 from k8sedu.stage.scene import Scene
@@ -95,7 +95,7 @@ def log_scene(
     if subtitle is None:
         size = sum(len(data) for _, data in segments)
         subtitle = Words(
-            f"{len(pieces)} records · {size} bytes", f"{len(pieces)} 条记录 · {size} 字节"
+            f"{plural(len(pieces), 'record')} · {size} bytes", f"{len(pieces)} 条记录 · {size} 字节"
         )
     return Scene(
         shapes=shapes,
@@ -374,7 +374,9 @@ def _checksum(chosen: Piece) -> Iterator[Shape]:
     elif chosen.kind == "crc":
         warning = Words("no data: no change", "无数据，只负责传递")
     else:
-        warning = Words(f"+ {len(chosen.data)} bytes of data", f"+ {len(chosen.data)} 字节数据")
+        warning = Words(
+            f"+ {plural(len(chosen.data), 'byte')} of data", f"+ {len(chosen.data)} 字节数据"
+        )
     verdict = Words("as written", "与写入一致")
     icon, role = "check", "good"
     if is_torn:

@@ -4,7 +4,7 @@ from __future__ import annotations
 
 from k8sedu.etcd.inspection.wal_analysis import Piece
 from k8sedu.etcd.views.wal.hex_dump import WORDS
-from k8sedu.language import Words
+from k8sedu.language import Words, plural
 from k8sedu.stage.shapes import Detail
 from k8sedu.stage.text_metrics import fit
 
@@ -68,7 +68,7 @@ def part_rows(piece: Piece) -> tuple[Detail, ...]:
     for part in piece.parts:
         raw = piece.raw[part.start : part.end]
         text: str | Words = (
-            raw.hex(" ") if len(raw) <= 8 else Words(f"{len(raw)} bytes", f"{len(raw)} 字节")
+            raw.hex(" ") if len(raw) <= 8 else Words(plural(len(raw), "byte"), f"{len(raw)} 字节")
         )
         rows.append((WORDS[part.name], text))
     rows += [(name, fit(text, 180, 13)) for name, text in piece.fields]
@@ -81,5 +81,5 @@ def part_rows(piece: Piece) -> tuple[Detail, ...]:
         )
     if piece.status == "torn":
         missing = piece.promised_bytes - len(piece.raw)
-        rows.append((Words("missing", "缺失"), Words(f"{missing} bytes", f"{missing} 字节")))
+        rows.append((Words("missing", "缺失"), Words(plural(missing, "byte"), f"{missing} 字节")))
     return tuple(rows)

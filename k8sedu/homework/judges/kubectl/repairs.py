@@ -32,7 +32,7 @@ from k8sedu.kube.api.fields import plain
 from k8sedu.kube.rest.sessions import request_of
 from k8sedu.kube.sim import LiveCluster
 from k8sedu.kube.sim.settings import Settings
-from k8sedu.language import language
+from k8sedu.language import language, plural
 from k8sedu.sim.faults import Fault
 from k8sedu.trace import Frozen, Trace
 
@@ -185,8 +185,8 @@ def _silent(app: App, deployment: Any, then: Frozen, now: Frozen) -> str:
     if pods.count((app.image,)) < app.replicas or len(set(pods)) > 1:
         ready = pods.count((app.image,))
         english = (
-            f"ends with {ready} ready Pods of {app.image} behind the Service {app.name}, expected"
-            f" {app.replicas}"
+            f"ends with {plural(ready, 'ready Pod')} of {app.image} behind the Service {app.name},"
+            f" expected {app.replicas}"
         )
         return told(
             english,

@@ -29,6 +29,7 @@ from k8sedu.homework.judges.workloads.strategies import (
 from k8sedu.kube.api.fields import plain
 from k8sedu.kube.api.objects.meta import ApiObject
 from k8sedu.kube.kubelet.sim import simulate
+from k8sedu.language import plural
 
 PROBES = ("startupProbe", "livenessProbe", "readinessProbe")
 MAY_CHANGE = tuple(f"spec.template.spec.containers[].{name}" for name in PROBES)
@@ -171,7 +172,11 @@ def loses_no_request(scene: Mapping[str, Any], *, seed: int) -> Judge:
                 f"has not replaced the Pods after {plan.seconds} s",
                 f"{plan.seconds} 秒后还没有换完 Pod",
             )
-        return told(f"loses {cost.lost} requests", f"丢了 {cost.lost} 个请求") if cost.lost else ""
+        return (
+            told(f"loses {plural(cost.lost, 'request')}", f"丢了 {cost.lost} 个请求")
+            if cost.lost
+            else ""
+        )
 
     return _probes_of(scene, question, lambda found: film_of(found, plan, BEGIN_S - 1))
 

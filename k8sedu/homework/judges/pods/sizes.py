@@ -22,6 +22,7 @@ from k8sedu.homework.judges.remembered import remembered
 from k8sedu.kube.kubelet.admission import asked_by, insufficient_resource
 from k8sedu.kube.kubelet.sim import simulate
 from k8sedu.kube.kubelet.sim.manifest import read_pods
+from k8sedu.language import plural
 
 SPARE = 1.15
 """Size of a node relative to the needs of its Pods. The spare room is not enough for another
@@ -181,11 +182,14 @@ def _wrong(outcome: Outcome, known: Program) -> str:
                 ("more", "放了更多") if met > known.copies else (f"only {met}", f"只放了 {met} 个")
             )
             english_fault = (
-                f"fits {number[0]} Pods on a node with enough {english} for {known.copies}"
+                f"fits {plural(number[0], 'Pod')} on a node with enough {english} for"
+                f" {known.copies}"
             )
             return told(english_fault, f"在{chinese}够 {known.copies} 个 Pod 用的节点上{number[1]}")
     died = outcome.killed + outcome.evicted
-    english = f"is not enough memory: containers die {died} times within {known.lasts_s} s"
+    english = (
+        f"is not enough memory: containers die {plural(died, 'time')} within {known.lasts_s} s"
+    )
     return told(english, f"内存太少：{known.lasts_s} 秒内容器死了 {died} 次") if died else ""
 
 

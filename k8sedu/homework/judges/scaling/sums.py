@@ -25,6 +25,7 @@ from k8sedu.kube.api.objects.autoscaling import ScalingBehavior
 from k8sedu.kube.controllers.autoscaling.behavior import DesiredReplicas, Memory, allowed
 from k8sedu.kube.controllers.autoscaling.replicas import Workload, by_utilization
 from k8sedu.kube.controllers.runtime.metrics import Sample
+from k8sedu.language import plural
 
 
 def count(scene: Mapping[str, Any], place: int) -> int:
@@ -96,7 +97,8 @@ class Counts(Judge):
         ):
             return ""
         return gave(
-            value, told(f"a list of {self.length} whole numbers", f"{self.length} 个整数的列表")
+            value,
+            told(f"a list of {plural(self.length, 'whole number')}", f"{self.length} 个整数的列表"),
         )
 
 

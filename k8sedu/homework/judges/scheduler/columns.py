@@ -40,7 +40,7 @@ from k8sedu.kube.api.objects import Pod
 from k8sedu.kube.scheduler import builders
 from k8sedu.kube.scheduler.explain.explanation import Explanation
 from k8sedu.kube.scheduler.plugins.normalizing import scale_scores
-from k8sedu.language import Words
+from k8sedu.language import Words, plural
 
 Columns: TypeAlias = Mapping[str, Sequence[Any]]
 """`name`, `gpus`, `gpus_used`, `model`, `cpu`, `cpu_used`: lists with one item per node; cores are
@@ -117,7 +117,7 @@ class Takes(Judge):
         if type(value) is not list or [type(item) for item in value] != [int] * len(
             self.nodes["name"]
         ):
-            text = f"expected a list of {len(self.nodes['name'])} whole numbers"
+            text = f"expected a list of {plural(len(self.nodes['name']), 'whole number')}"
             return Words(
                 f"gave {shown(value)}, {text}",
                 f"给出 {shown(value)}，应为 {len(self.nodes['name'])} 个整数的列表",

@@ -27,7 +27,7 @@ from k8sedu.kube.api.objects.meta import ApiObject
 from k8sedu.kube.scheduler.builders import ZONE
 from k8sedu.kube.scheduler.dry_run.expansion import pods_of
 from k8sedu.kube.validation.defaults import with_defaults
-from k8sedu.language import Words
+from k8sedu.language import Words, plural
 
 WISHES = ("nodeSelector", "affinity", "tolerations", "topologySpreadConstraints")
 """The fields of a Pod's spec that control where it may run and where it prefers to run."""
@@ -166,7 +166,7 @@ def _faults(landed: Landed, wish: Wish) -> Iterator[str]:
     if met != wish.running:
         why = f" ({landed.message})" if landed.message else ""
         yield Words(
-            f"runs {met} pods, expected {wish.running}{why}",
+            f"runs {plural(met, 'pod')}, expected {wish.running}{why}",
             f"有 {met} 个 Pod 运行，应为 {wish.running} 个{why}",
         ).in_()
     if wish.skew is not None and max(counts.values()) - min(counts.values()) > wish.skew:
@@ -176,7 +176,9 @@ def _faults(landed: Landed, wish: Wish) -> Iterator[str]:
             f"分布为 {zones}，偏差最多 {wish.skew}",
         ).in_()
     if wish.per_node is not None and most > wish.per_node:
-        yield Words(f"puts {most} Pods on one node", f"把 {most} 个 Pod 放在同一节点").in_()
+        yield Words(
+            f"puts {plural(most, 'Pod')} on one node", f"把 {most} 个 Pod 放在同一节点"
+        ).in_()
     for name in sorted(set(landed.nodes) & set(wish.never_on)):
         yield Words(f"runs on {name}", f"在 {name} 上运行").in_()
     for zone in (

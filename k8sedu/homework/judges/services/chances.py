@@ -15,7 +15,7 @@ from typing import Any
 
 from k8sedu.homework.assignment.judging import Judge, gave, shown
 from k8sedu.kube.proxy.iptables.probability import chances, rule_probability
-from k8sedu.language import Words
+from k8sedu.language import Words, plural
 
 
 def probabilities(count: int) -> list[str]:
@@ -55,7 +55,7 @@ class Near(Judge):
             type(value) is not list
             or [type(item) in (int, float) for item in value] != [True] * count
         ):
-            return gave(value, Words(f"a list of {count} numbers", f"{count} 个数的列表"))
+            return gave(value, Words(f"a list of {plural(count, 'number')}", f"{count} 个数的列表"))
         far = [
             abs(met - wanted) > self.within
             for met, wanted in zip(value, self.expected, strict=True)

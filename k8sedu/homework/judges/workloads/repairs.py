@@ -35,6 +35,7 @@ from k8sedu.kube.api.fields import plain
 from k8sedu.kube.api.yaml.form import documents, to_text
 from k8sedu.kube.kubectl import Kubectl
 from k8sedu.kube.sim import LiveCluster
+from k8sedu.language import plural
 from k8sedu.trace import Frozen, Trace
 
 LINES_MAX, CHARACTERS_MAX = 10, 10_000
@@ -349,7 +350,7 @@ def loses_nothing(scene: Mapping[str, Any], *, seed: int) -> Judge:
         if wrong := _wrong(repair, case):
             return wrong
         if repair.lost:
-            return told(f"loses {repair.lost} requests", f"丢了 {repair.lost} 个请求")
+            return told(f"loses {plural(repair.lost, 'request')}", f"丢了 {repair.lost} 个请求")
         gap = told(
             "has only Pods that are terminating or not ready for a while",
             "有一段时间只剩下正在终止或没有就绪的 Pod",

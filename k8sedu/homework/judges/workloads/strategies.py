@@ -34,6 +34,7 @@ from k8sedu.kube.api.objects import Deployment
 from k8sedu.kube.api.objects.meta import ApiObject
 from k8sedu.kube.api.objects.workloads import RollingUpdateDeployment
 from k8sedu.kube.api.yaml.form import to_text
+from k8sedu.language import plural
 from k8sedu.trace import Frozen, Trace
 
 MAY_CHANGE = (
@@ -316,7 +317,9 @@ def answers_everybody(scene: Mapping[str, Any], *, seed: int) -> Judge:
     def question(cost: Cost) -> str:
         return _done(
             cost,
-            told(f"loses {cost.lost} requests", f"丢了 {cost.lost} 个请求") if cost.lost else "",
+            told(f"loses {plural(cost.lost, 'request')}", f"丢了 {cost.lost} 个请求")
+            if cost.lost
+            else "",
         )
 
     return _asked(scene, question, seed=seed)
@@ -327,7 +330,9 @@ def has_enough(scene: Mapping[str, Any], *, seed: int) -> Judge:
     least = scene["ready"]
 
     def question(cost: Cost) -> str:
-        english = f"has only {cost.fewest} ready Pods for a while, expected {least} or more"
+        english = (
+            f"has only {plural(cost.fewest, 'ready Pod')} for a while, expected {least} or more"
+        )
         return _done(
             cost,
             (
@@ -367,7 +372,9 @@ def stops_a_bad_version(scene: Mapping[str, Any], *, seed: int) -> Judge:
     least = scene["ready"]
 
     def question(cost: Cost) -> str:
-        english = f"leaves {cost.old} Pods of the working version, expected {least} or more"
+        english = (
+            f"leaves {plural(cost.old, 'Pod')} of the working version, expected {least} or more"
+        )
         return (
             told(english, f"能用的版本只剩 {cost.old} 个 Pod，应至少 {least} 个")
             if cost.old < least

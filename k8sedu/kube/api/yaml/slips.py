@@ -49,11 +49,11 @@ PLAINER = (
     (
         "mapping values are not allowed",
         (
-            "a key in the wrong place: its indentation differs from that of its neighbours, or a"
+            "a key in the wrong place: its indentation differs from that of its neighbors, or a"
             " string needs quotes"
         ),
     ),
-    ("did not find expected key", "a line whose indentation differs from that of its neighbours"),
+    ("did not find expected key", "a line whose indentation differs from that of its neighbors"),
     (
         "did not find expected '-' indicator",
         ("a line that does not belong to any item of the list above it; check its indentation"),
@@ -77,7 +77,7 @@ def in_plain_words(problem: str) -> str:
     """Return the parser's message in plain words.
 
     >>> in_plain_words("not valid YAML: while parsing, did not find expected key")
-    'not valid YAML: a line whose indentation differs from that of its neighbours'
+    'not valid YAML: a line whose indentation differs from that of its neighbors'
     """
     return next(
         (f"not valid YAML: {plain}" for message, plain in PLAINER if message in problem), problem

@@ -19,7 +19,7 @@ from k8sedu.kube.kubelet.views.room import Span
 from k8sedu.kube.kubelet.views.scene import View, draw
 from k8sedu.kube.views.lecture_points import pause_at_slides
 from k8sedu.kube.views.looks import NODE_LOOKS
-from k8sedu.language import Words
+from k8sedu.language import Words, plural
 from k8sedu.stage.document import Document, Frame, Jump, Legend, Mark
 from k8sedu.stage.frame_progress import with_progress
 from k8sedu.stage.player import player_of
@@ -108,7 +108,7 @@ def _shown_beats(trace: Trace) -> tuple[tuple[Beat, ...], list[int]]:
     """
     if trace.system != SYSTEM or not len(trace) or trace[0].frame is None:
         raise FilmError(
-            f"got a run of {trace.system!r} with {len(trace)} steps, expected a run from"
+            f"got a run of {trace.system!r} with {plural(len(trace), 'step')}, expected a run from"
             " kube.kubelet.simulate with frames"
         )
     shown, times = beats(trace), [-1]
@@ -172,7 +172,7 @@ LEGEND = (
         role="ink",
     ),
     Legend(
-        Words("a coloured roof: the Pod is ready", "屋顶涂满：Pod 已就绪"), icon="box", role="blue"
+        Words("a colored roof: the Pod is ready", "屋顶涂满：Pod 已就绪"), icon="box", role="blue"
     ),
     Legend(
         Words("number of container restarts", "容器重启的次数"),

@@ -22,7 +22,7 @@ from k8sedu.kube.kubelet.messages import failed_probe
 from k8sedu.kube.kubelet.views.layout import Layout, layout_of
 from k8sedu.kube.kubelet.views.room import state_of
 from k8sedu.kube.views.looks import POD_LOOKS, pod_bar
-from k8sedu.language import Words, in_language
+from k8sedu.language import Words, in_language, plural
 from k8sedu.sim.faults import Fault
 from k8sedu.stage import charts
 from k8sedu.stage.incidents import Incident, What, mark
@@ -112,7 +112,7 @@ def spans(trace: Trace) -> list[Span]:
     """
     if trace.system != SYSTEM or not len(trace) or trace[0].frame is None:
         raise TimelineError(
-            f"got a run of {trace.system!r} with {len(trace)} steps, expected a run from"
+            f"got a run of {trace.system!r} with {plural(len(trace), 'step')}, expected a run from"
             " kube.kubelet.simulate with frames"
         )
     begun: dict[str, Span] = {}

@@ -12,7 +12,7 @@ from k8sedu.kube.practice.conditions import is_unharmed, keeps_cpu_requests, pod
 from k8sedu.kube.practice.manifests import ONE_CPU, deployment, namespaces, together
 from k8sedu.kube.practice.rules import FINISHED
 from k8sedu.kube.practice.task import Check, Mistake, Task
-from k8sedu.language import Words
+from k8sedu.language import Words, inflected
 
 MOST = 7
 WEB_CPUS = 3
@@ -74,7 +74,8 @@ def task(random: Random) -> Task:
         used = max(requested_cpus(state, big) for state in (attempt.end, attempt.after))
         if used > MOST:
             return Words(
-                f"The Pods in {big} request {used:g} CPUs, now or this evening; its share is {MOST}.",
+                f"The Pods in {big} request {used:g} {inflected(used, 'CPU')}, now or this"
+                f" evening; its share is {MOST}.",
                 f"{big} 的 Pod 现在或今晚请求了 {used:g} 个 CPU，它的份额是 {MOST} 个。",
             )
         if any(name in CPU and cpus <= MOST for name, cpus in quotas(attempt.after, big)):

@@ -8,7 +8,7 @@ from k8sedu.kube.practice.attempt import Attempt
 from k8sedu.kube.practice.conditions import out_of_service
 from k8sedu.kube.practice.manifests import deployment, service, together
 from k8sedu.kube.practice.task import Check, Mistake, Task
-from k8sedu.language import Words
+from k8sedu.language import Words, plural
 
 AUTOSCALER = """\
 apiVersion: autoscaling/v2
@@ -49,7 +49,8 @@ def task(random: Random) -> Task:
         if lost <= MOST_LOST:
             return out_of_service(attempt, attempt.begin, app)
         return Words(
-            f"{lost} requests were lost in the rush; the limit is {MOST_LOST}.",
+            f"{plural(lost, 'request was', 'requests were')} lost in the rush; the limit is"
+            f" {MOST_LOST}.",
             f"高峰期丢了 {lost} 个请求，最多应为 {MOST_LOST} 个。",
         )
 

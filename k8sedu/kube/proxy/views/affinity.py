@@ -15,7 +15,7 @@ from matplotlib.patches import Rectangle
 from k8sedu.kube.proxy.packet import Walk
 from k8sedu.kube.proxy.views.spread import ROLES
 from k8sedu.kube.proxy.views.walk import WalkError
-from k8sedu.language import Words
+from k8sedu.language import Words, plural
 from k8sedu.stage import charts
 from k8sedu.stage.theme import Theme, colour
 
@@ -75,7 +75,7 @@ def affinity_chart(
 def _title(clients: dict[str, list[str]]) -> Words:
     loyal = sum(len(set(answers)) == 1 for answers in clients.values())
     return Words(
-        f"{loyal} of {len(clients)} clients used only one endpoint",
+        f"{loyal} of {plural(len(clients), 'client')} used only one endpoint",
         f"{len(clients)} 个客户端中有 {loyal} 个始终使用同一个端点",
     )
 

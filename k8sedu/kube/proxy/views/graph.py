@@ -53,8 +53,8 @@ def balancing_scene(
     """
     if not inside or not outside:
         raise WalkError(
-            f"got {len(inside)} walks from inside and {len(outside)} from outside; at least one of"
-            " each is needed"
+            f"got {plural(len(inside), 'walk')} from inside and {len(outside)} from outside; at"
+            " least one of each is needed"
         )
     port = _port_of(inside[0], node)
     backends = node.tracker.backends.get(port.name, ())

@@ -19,7 +19,7 @@ from k8sedu.kube.proxy.views.rule_words import done, short_chain
 from k8sedu.kube.proxy.views.walk import STEP_US, WalkError
 from k8sedu.kube.proxy.views.walk_words import ENDS
 from k8sedu.kube.views.message import message
-from k8sedu.language import Words
+from k8sedu.language import Words, plural
 from k8sedu.stage.box import Box
 from k8sedu.stage.document import Document, Frame, Jump, Legend
 from k8sedu.stage.named_box import TextRow, named_box
@@ -184,7 +184,7 @@ def modes_scene(
 
 def _rules(count: int) -> Words:
     shown = f"{count:,}".replace(",", "\u202f")
-    return Words(f"{shown} rules", f"{shown} 条规则")
+    return Words(plural(shown, "rule"), f"{shown} 条规则")
 
 
 def _caption(columns: Sequence[tuple[Walk, tuple[Hop, ...]]], at: int) -> Words:
@@ -192,7 +192,7 @@ def _caption(columns: Sequence[tuple[Walk, tuple[Hop, ...]]], at: int) -> Words:
     if at == 0:
         way = f"{packet.source} → {packet.destination}:{packet.destination_port}"
         return Words(
-            f"**The same packet, {way},** enters a node in {len(columns)} modes.",
+            f"**The same packet, {way},** enters a node in {plural(len(columns), 'mode')}.",
             f"**同一个数据包 {way}，** 以 {len(columns)} 种模式进入节点。",
         )
     done_ = [LONG[walk.mode] for walk, hops in columns if len(hops) <= at]
@@ -222,7 +222,7 @@ def _column(
     walk: Walk, found: tuple[Hop, ...], at: int, *, x: float, width: float, most: int
 ) -> Iterator[Shape]:
     key, is_done = walk.mode, at >= len(found)
-    count = Words(f"{min(at, len(found))} hops", f"{min(at, len(found))} 站")
+    count = Words(plural(min(at, len(found)), "hop"), f"{min(at, len(found))} 站")
     yield Rect(f"{key}/box", x, 0, width, HEIGHT, r=10, fill="card", stroke="line")
     yield bold_text(f"{key}/name", x + 14, 20, LONG[walk.mode], size=14)
     yield muted_right(f"{key}/hops", x + width - 14, 20, count, size=LETTERS)
@@ -234,7 +234,7 @@ def _column(
 def _rows(key: str, found: tuple[Hop, ...], at: int, x: float, width: float) -> Iterator[Shape]:
     first = max(0, len(found) - ROWS)
     if first:
-        more, right = Words(f"{first} earlier hops", f"前面还有 {first} 站"), x + width - 14
+        more, right = Words(plural(first, "earlier hop"), f"前面还有 {first} 站"), x + width - 14
         yield muted_right(f"{key}/more", right, 38, more, size=LETTERS)
     for place, hop in enumerate(found[first:], first):
         y = TOP + ROW * (place - first)

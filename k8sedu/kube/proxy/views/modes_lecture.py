@@ -82,9 +82,9 @@ def _says_fewest(walks: Sequence[Walk], odd: set[str]) -> Words:
     names, least = _listed(odd, walks), min(walk.rules_asked for walk in walks)
     verb = inflected(len(odd), "checks", "check")
     return Words(
-        f"**{names.en} {verb} only {least} rules.** So is it the fastest?"
+        f"**{names.en} {verb} only {plural(least, 'rule')}.** So is it the fastest?"
         if len(odd) == 1
-        else f"**{names.en} {verb} {least} rules.**",
+        else f"**{names.en} {verb} {plural(least, 'rule')}.**",
         f"**{names.zh} 只检查 {least} 条规则。**那么它最快吗？"
         if len(odd) == 1
         else f"**{names.zh} 检查 {least} 条规则。**",

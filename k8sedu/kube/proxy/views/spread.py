@@ -24,7 +24,7 @@ from k8sedu.kube.proxy.frames import frame_of
 from k8sedu.kube.proxy.packet import Walk
 from k8sedu.kube.proxy.views.run_tables import connections_of
 from k8sedu.kube.proxy.views.walk import WalkError
-from k8sedu.language import Words
+from k8sedu.language import Words, inflected
 from k8sedu.stage import charts
 from k8sedu.stage.labels import label_names
 from k8sedu.stage.theme import Theme, colour
@@ -157,11 +157,12 @@ def _title(table: pd.DataFrame) -> Words:
     total_text = f"{total:,}".replace(",", "\u202f")
     if out == 0:
         return Words(
-            f"{total_text} requests: every share is within random variation",
+            f"{total_text} {inflected(total, 'request')}: every share is within random variation",
             f"{total_text} 个请求：每个端点得到的都在随机波动之内",
         )
     return Words(
-        f"{total_text} requests: {out} of the shares are outside random variation",
+        f"{total_text} {inflected(total, 'request')}: {out} of the shares"
+        f" {inflected(out, 'is', 'are')} outside random variation",
         f"{total_text} 个请求：有 {out} 个份额超出随机波动",
     )
 

@@ -298,7 +298,7 @@ def _picture(story: Story, kind: str, passed: int) -> Iterator[Shape]:
         yield from _pods(story, "")
         return
     more = (
-        Words(f", {story.hidden} more Pods", f"，另有 {story.hidden} 个 Pod")
+        Words(f", {plural(story.hidden, 'more Pod')}", f"，另有 {story.hidden} 个 Pod")
         if story.hidden
         else Words("", "")
     )

@@ -8,7 +8,7 @@ from k8sedu.kube.proxy.backends import choose
 from k8sedu.kube.proxy.packet import Packet, Reason, Step, Walk, socket_text
 from k8sedu.kube.proxy.views.course import Moment
 from k8sedu.kube.proxy.views.rule_words import short_chain
-from k8sedu.language import Words
+from k8sedu.language import Words, plural
 
 
 def caption(moment: Moment, walk: Walk, node: Any = None) -> Words:
@@ -94,7 +94,7 @@ def arrived(walk: Walk) -> Words:
             f"It sees the client's own address, {source}.", f"它看到的来源就是客户端 {source}。"
         )
     return Words(
-        f"**The Pod at {walk.endpoint} gets the packet** after {walk.rules_asked} checks."
+        f"**The Pod at {walk.endpoint} gets the packet** after {plural(walk.rules_asked, 'check')}."
         f" {remark.en}",
         f"**{walk.endpoint} 的 Pod 收到数据包，** 共比较了 {walk.rules_asked} 次。{remark.zh}",
     )

@@ -33,6 +33,7 @@ from k8sedu.kube.scheduler.statuses import (
     Rejection,
     SchedulerError,
 )
+from k8sedu.language import plural
 from k8sedu.loading.suggestions import suggests_keywords
 
 Function = Callable[[PodInfo, Nodes], Any]
@@ -150,8 +151,8 @@ def checked_rejections(name: str, found: Any, nodes: Nodes) -> Sequence[Rejectio
             )
         if len(rejection.where) != len(nodes):
             raise PluginError(
-                f"the filter {name} returned {len(rejection.where)} values, expected one for each of the"
-                f" {len(nodes)} nodes"
+                f"the filter {name} returned {plural(len(rejection.where), 'value')}, expected one"
+                f" for each of the {plural(len(nodes), 'node')}"
             )
     return found
 
@@ -205,7 +206,7 @@ def _as_column(name: str, found: Any, nodes: Nodes) -> Any:
         actual = "one value" if column.ndim == 0 else f"a column of shape {column.shape}"
         raise PluginError(
             f"the plugin {name} returned {actual}, expected a column with one value for each of the"
-            f" {len(nodes)} nodes"
+            f" {plural(len(nodes), 'node')}"
         )
     return column
 

@@ -31,6 +31,7 @@ from k8sedu.kube.scheduler.state.neighbours import Neighbours
 from k8sedu.kube.scheduler.state.occupancy import Occupancy
 from k8sedu.kube.scheduler.state.pods import PodInfo, info_of
 from k8sedu.kube.scheduler.statuses import Ints, SchedulerError, Truth
+from k8sedu.language import plural
 
 Rows = NDArray[np.intp]
 REMEMBERED = 4096
@@ -104,7 +105,9 @@ class NodeTable:
         return name in self._row
 
     def __repr__(self) -> str:
-        return f"{type(self).__name__}({len(self)} nodes, {len(self._pods)} pods)"
+        return (
+            f"{type(self).__name__}({plural(len(self), 'node')}, {plural(len(self._pods), 'pod')})"
+        )
 
     # -- nodes -------------------------------------------------------------------------------------
 

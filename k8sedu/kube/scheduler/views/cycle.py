@@ -189,7 +189,9 @@ def _describe_scores(moment: Moment, explanation: Explanation) -> Told:
     high = max(scores)
     if low == high:
         return Told(moment, caption, Words(f"{plugin} adds its score", f"{plugin} 打分"))
-    title = Words(f"{plugin} adds {low} to {high} points", f"{plugin} 加 {low} 到 {high} 分")
+    title = Words(
+        f"{plugin} adds {low} to {plural(high, 'point')}", f"{plugin} 加 {low} 到 {high} 分"
+    )
     return Told(moment, caption, title, role="detail")
 
 

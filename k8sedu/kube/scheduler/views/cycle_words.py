@@ -11,7 +11,7 @@ from k8sedu.kube.scheduler.preemption.victims import NO_VICTIMS_STATUS, priority
 from k8sedu.kube.scheduler.statuses import Code
 from k8sedu.kube.scheduler.views.plugin_colors import asked, said
 from k8sedu.kube.scheduler.views.winning import Scores
-from k8sedu.language import Words
+from k8sedu.language import Words, inflected
 
 MANY = 4
 """Maximum number of names in a list; the others are counted."""
@@ -69,7 +69,9 @@ def prefiltered(explanation: Explanation) -> Words:
         "**PreFilter：** 每个过滤插件先检查一次这个 Pod。",
     )
     if skipped:
-        en += f" {len(skipped)} of them do not apply to it and are skipped."
+        do = inflected(len(skipped), "does", "do")
+        are = inflected(len(skipped), "is", "are")
+        en += f" {len(skipped)} of them {do} not apply to it and {are} skipped."
         zh += f"其中 {len(skipped)} 个与它无关，直接跳过。"
     if narrowed is not None:
         en += f" Only {listed(sorted(narrowed))} can match."

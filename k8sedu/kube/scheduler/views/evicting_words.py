@@ -5,7 +5,7 @@ from __future__ import annotations
 from k8sedu.kube.scheduler.preemption.candidates import CRITERIA, Round
 from k8sedu.kube.scheduler.preemption.evaluator import Preemption
 from k8sedu.kube.scheduler.views.cycle_words import listed, searched
-from k8sedu.language import Words, inflected
+from k8sedu.language import Words, inflected, plural
 
 TITLES = {criterion.name: criterion.title for criterion in CRITERIA}
 
@@ -73,7 +73,7 @@ def criterion(found: Round) -> Words:
     """Return the title for the result of one criterion."""
     title, count = TITLES[found.criterion], len(found.left)
     return Words(
-        f"{title.en[0].upper()}{title.en[1:]}: {count} of {len(found.costs)} nodes left",
+        f"{title.en[0].upper()}{title.en[1:]}: {count} of {plural(len(found.costs), 'node')} left",
         f"{title.zh}：{len(found.costs)} 个节点中剩下 {count} 个",
     )
 

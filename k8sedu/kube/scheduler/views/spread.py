@@ -18,7 +18,7 @@ from matplotlib.axes import Axes
 from matplotlib.patches import Rectangle
 
 from k8sedu.kube.api import selectors
-from k8sedu.language import Words
+from k8sedu.language import Words, plural
 from k8sedu.stage import charts
 from k8sedu.stage.theme import Theme, colour
 
@@ -123,12 +123,12 @@ def spread_chart(
 def _title(spread: Spread, key: str) -> Words:
     pods, number, name = sum(spread.counts.values()), len(spread.domains), key.rpartition("/")[2]
     subject = (
-        Words(f"{number} zones", f"{number} 个区")
+        Words(plural(number, "zone"), f"{number} 个区")
         if key == ZONE
-        else Words(f"{number} values of {name}", f"{number} 个 {name}")
+        else Words(f"{plural(number, 'value')} of {name}", f"{number} 个 {name}")
     )
     return Words(
-        f"{pods} Pods over {subject.en}: skew {spread.skew}",
+        f"{plural(pods, 'Pod')} over {subject.en}: skew {spread.skew}",
         f"{pods} 个 Pod 分布在 {subject.zh}：偏差（skew）{spread.skew}",
     )
 

@@ -250,7 +250,7 @@ def _victims(mine: Any, theirs: Any) -> Merit:
                 f"它只需 {len(mine)} 个牺牲者，而不是 {len(theirs)} 个",
             ),
             Words(
-                f"needs {len(theirs)} victims, not {len(mine)}",
+                f"needs {plural(len(theirs), 'victim')}, not {len(mine)}",
                 f"需要 {len(theirs)} 个牺牲者，而不是 {len(mine)} 个",
             ),
         )

@@ -49,8 +49,8 @@ def _describe_leaders(trace: Trace, start_us: int, last_us: int) -> Words:
             + "，".join(f"其后 {reign.leader} 领导任期 {reign.term}" for reign in later),
         )
     return Words(
-        f"Leadership changes {len(leaders) - 1} times, from {first.leader} in term {first.term} to"
-        f" {last.leader} in term {last.term}",
+        f"Leadership changes {plural(len(leaders) - 1, 'time')}, from {first.leader} in term"
+        f" {first.term} to {last.leader} in term {last.term}",
         f"领导权更替 {len(leaders) - 1} 次：从任期 {first.term} 的 {first.leader} 到任期"
         f" {last.term} 的 {last.leader}",
     )
