@@ -23,9 +23,8 @@ def caption(step: Step) -> Words:
     ports = ", ".join(detail.get("ports", ()))
     english, chinese = PLAIN[step.kind]
     words = {**detail, "name": step.actor, "told": _told(ports), "told_zh": _told_zh(ports)}
-    if step.kind == "host_down":
-        words["lost"] = plural(len(detail.containers), "container")
-    words["count"] = len(detail.get("containers", ()))
+    count = len(detail.get("containers", ()))
+    words.update(count=count, lost=plural(count, "container"))
     return Words(english.format(**words), chinese.format(**words))
 
 

@@ -182,7 +182,8 @@ def what_now(trace: Trace) -> Words:
     frame = trace[-1].frame or Frozen()
     ready, wanted = pods_ready(frame)
     if ready <= wanted:
-        en, zh = f"{ready} of {wanted} Pods are ready. ", f"{wanted} 个 Pod 中有 {ready} 个就绪。"
+        en = f"{ready} of {plural(wanted, 'Pod is', 'Pods are')} ready. "
+        zh = f"{wanted} 个 Pod 中有 {ready} 个就绪。"
     else:
         en, zh = (
             f"{plural(ready, 'Pod is', 'Pods are')} ready; desired: {wanted}. ",

@@ -5,7 +5,7 @@ work is done, and how the Job finishes.
 from __future__ import annotations
 
 from k8sedu.kube.views.cluster_names import before_and_after, does, label_object, object_of, pods
-from k8sedu.language import Words
+from k8sedu.language import Words, inflected, plural
 from k8sedu.trace import Frozen, Step, Trace
 
 
@@ -55,7 +55,10 @@ def count_daemons(trace: Trace, step: Step) -> Words:
             f"reports that {every} daemon {name}.",
             f"报告：匹配的 {count} 个节点上都有 {name}。",
         )
-    en = f"reports that {after.available} of {after.replicas} nodes run the daemon {name}."
+    en = (
+        f"reports that {after.available} of {plural(after.replicas, 'node runs', 'nodes run')} the"
+        f" daemon {name}."
+    )
     return does(step.actor, en, f"报告：{after.replicas} 个节点中 {after.available} 个有 {name}。")
 
 
@@ -101,7 +104,8 @@ def count_job(trace: Trace, step: Step) -> Words:
         return does(step.actor, en, f"报告：{name} 第 {after.failed} 次失败。")
     return does(
         step.actor,
-        f"reports that {done} of {wanted} Pods of {name} have succeeded.",
+        f"reports that {done} of {plural(wanted, 'Pod')} of {name}"
+        f" {inflected(wanted, 'has', 'have')} succeeded.",
         f"报告：{name} 需要 {wanted} 个成功，已有 {done} 个。",
     )
 

@@ -12,7 +12,7 @@ from matplotlib.axes import Axes
 from matplotlib.ticker import FuncFormatter
 
 from k8sedu.kube.scheduler.explain.comparison import Comparison, Side
-from k8sedu.language import Words
+from k8sedu.language import Words, plural
 from k8sedu.stage import charts
 from k8sedu.stage.theme import Theme, colour
 
@@ -67,8 +67,8 @@ def _title(comparison: Comparison) -> Words:
     left, other = (side.imbalance["cpu"].deviation for side in comparison.sides)
     moved, pods = len(comparison.differences), len(comparison.one.placements)
     return Words(
-        f"{moved} of {pods} Pods are on a different node; standard deviation of cpu: {left:.0f} %"
-        f" and {other:.0f} %",
+        f"{moved} of {plural(pods, 'Pod is', 'Pods are')} on a different node; standard deviation"
+        f" of cpu: {left:.0f} % and {other:.0f} %",
         f"{pods} 个 Pod 中 {moved} 个所在节点不同；节点间 cpu 的标准差为 {left:.0f}% 与"
         f" {other:.0f}%",
     )
