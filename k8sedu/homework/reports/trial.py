@@ -231,7 +231,9 @@ def _of_copies(shares: Sequence[Mapping[str, float]]) -> Iterator[Mistake]:
     for share in shares:
         total.update(share)
     earned = [sum(share.values()) for share in shares]
-    if earned and mean(earned) - pstdev(earned) / len(earned) ** 0.5 > SHARE_MAX:
+    # A single lucky copy has no spread, so add one that earns nothing.
+    sample = [*earned, 0.0]
+    if mean(sample) - pstdev(sample) / len(sample) ** 0.5 > SHARE_MAX:
         (question, most), *_ = total.most_common(1)
         met = (
             f"a student who copies from another earns {mean(earned):.0%} of all"

@@ -200,3 +200,10 @@ def test_the_courses_own_assignments_stand_every_trial(name: str) -> None:
     """
     seeds = range(1) if name == "whole_raft" else trial.SEEDS  # it has no parameters
     assert trial.told_once(trial.faults(load(find(name)), {}, trial.students({}, seeds))) == []
+
+
+def test_one_lucky_copy_is_not_a_fault() -> None:
+    """With two seeds, only one student copies, and the two may share a small answer by chance."""
+    lucky = trial.Tried(copied={"q1": 0.08})
+    assert not trial.told_once([lucky])
+    assert trial.told_once([lucky] * 5)
