@@ -191,14 +191,13 @@ def cost_of_grading(source: Path, folder: Path) -> float:
 def test_a_class_is_graded_and_gets_feedback(expect: Expect, tmp_path: Path, name: str) -> None:
     """The benchmark grades 300 notebooks in the sandbox, and writes their feedback.
 
-    For homework with clusters, `tests.homework.varied` writes the answers: most are right, some
-    have a typical mistake, and each student writes them in a different way, with a different
-    application and different numbers.
+    `tests.homework.varied` writes the answers: most are right, some have a typical mistake, and each
+    student has different names and numbers.
     """
 
     def measure() -> tuple[float, float]:
         folder = Path(mkdtemp(dir=tmp_path))
-        hand_in(find(name), folder, is_varied=name != "raft")
+        hand_in(find(name), folder, is_varied=True)
         feedback = (sys.executable, "-m", "k8sedu", "homework", "feedback", "grades.csv")
         return cost_of_grading(find(name), folder), cost(*feedback, folder=folder)
 

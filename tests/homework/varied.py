@@ -28,6 +28,16 @@ def of_student(
     return {**reference, **VARIED[assignment](names, random)}
 
 
+def _raft(names: dict[str, Any], random: Random) -> dict[str, str]:
+    """Cut every third schedule short, so that feedback has runs to draw."""
+    schedules = {"q3b": "astray", "q6a": "vote_lost", "q6b": "log_lost", "q7": "late_commit"}
+    return {
+        question: f"{name} = {names[name].strip().splitlines()[:-3]!r}"
+        for question, name in schedules.items()
+        if random.random() < 1 / 3
+    }
+
+
 def _workloads(names: dict[str, Any], random: Random) -> dict[str, str]:
     return {
         "q2a": f"mended = '''\n{_repair(names, random)}\n'''",
@@ -145,6 +155,7 @@ def _causes(names: dict[str, Any], random: Random) -> str:
 
 
 VARIED: dict[str, Callable[[dict[str, Any], Random], dict[str, str]]] = {
+    "raft": _raft,
     "workloads": _workloads,
     "pods": _pods,
 }

@@ -59,6 +59,12 @@ def command(
             f"note: the pages contain no points for hidden checks until the last deadline, {last}",
             err=True,
         )
+    elif not reveal and (questions := disclosed.hidden_mistakes(results)):
+        click.echo(
+            f"note: some mistakes in {', '.join(questions)} are shown only with --reveal;"
+            " use it after the last submission",
+            err=True,
+        )
     if platform is None:
         for result in results:
             claim(output / f"{place_name(result.student)}.html", PAGE)

@@ -8,9 +8,11 @@ from collections.abc import Mapping, Sequence
 from dataclasses import replace
 from functools import cache, partial
 from random import Random
+from typing import Any
 
-from k8sedu.homework.assignment.judging import Judge
+from k8sedu.homework.assignment.judging import Judge, any_order
 from k8sedu.homework.judges import manager_pictures as pictures
+from k8sedu.homework.judges.among import among
 from k8sedu.homework.judges.examiner import Arguments, Exam, Rule
 from k8sedu.homework.judges.managers import (
     Cell,
@@ -18,14 +20,18 @@ from k8sedu.homework.judges.managers import (
     cores_and_gigabytes,
     enough,
     fills,
+    first_looks,
     large_after_small,
     next_turn,
+    offered,
     scan,
     two_shapes,
+    waiting,
     whole_cell,
 )
-from k8sedu.homework.judges.pictures import draw_beside
+from k8sedu.homework.judges.pictures import Illustrated, draw_beside
 from k8sedu.homework.judges.ports import HOST, NAMES, started, who_answers
+from k8sedu.language import say
 from k8sedu.mesos.drf import Vector, consumed, dominant_shares
 
 USERS = ("ann", "bob", "eve")
@@ -71,7 +77,11 @@ PLACE = Exam(
         "units": Rule(
             ("shares, not units", "比较份额，而不是单位"),
             partial(_small_cell, topic="units"),
-            ("which machine is fuller, relative to its capacity?", "相对于容量，哪台机器更满？"),
+            (
+                "compare shares of the capacity, and do not avoid a machine for an imbalance that it"
+                " already had",
+                "比较占容量的份额；不要因为一台机器原本就不均衡而避开它",
+            ),
             3,
         ),
         "whole": Rule(
@@ -288,6 +298,40 @@ WHO_ANSWERS = Exam(
     shrink=lambda *_: iter(()),  # two containers are already the smallest host
     count=32,
 )
+
+
+def offer_judge(scene: Mapping[str, Any], number: int) -> Judge:
+    """Return the judge of one of the four offers, which are counted from 0."""
+    right = offered(**scene)
+    return Illustrated(
+        among(number, right[number]), lambda yours: pictures.draw_offer(yours, right, scene, number)
+    )
+
+
+def looks_judge(scene: Mapping[str, Any], *, has_turns: bool) -> Judge:
+    """Return the judge of the number of tasks before the second job."""
+    jobs = scene["jobs"]
+    name, user, *_ = jobs[1]
+    right = first_looks(jobs, user)[has_turns]
+    # If all jobs belong to one user, there are no turns.
+    order = scan(jobs if has_turns else [[job[0], user, *job[2:]] for job in jobs])
+    title = say("How many tasks are ahead of {job}/0?", "{job}/0 前面有几个任务？", job=name)
+    return Illustrated(right, lambda yours: pictures.draw_queue(yours, right, order, jobs, title))
+
+
+def waiting_judge(scene: Mapping[str, Any]) -> Judge:
+    """Return the judge of the tasks that wait after one pass."""
+    jobs = scene["jobs"]
+    right = waiting(jobs, cores=scene["cores"])
+    title = say(
+        "The first {n} tasks fit. Which ones wait?",
+        "前 {n} 个任务放得下，哪些要等？",
+        n=scene["cores"],
+    )
+    return Illustrated(
+        any_order(right), lambda yours: pictures.draw_queue(yours, right, scan(jobs), jobs, title)
+    )
+
 
 SCAN_NEWEST_FIRST = replace(SCAN, model=lambda jobs: scan(jobs[::-1]), draw=None)
 """A rule of `k8sedu homework vary`."""

@@ -12,7 +12,7 @@ from k8sedu import docker
 from k8sedu.borg.views.cell_board import PLACING
 from k8sedu.homework.judges import ports
 from k8sedu.homework.judges.boards import draw_rows
-from k8sedu.homework.judges.pictures import Picture
+from k8sedu.homework.judges.pictures import WIDTH, Picture, with_answers
 from k8sedu.language import Words, plural, say
 from k8sedu.mesos.drf import Allocation, Vector, consumed, dominant, dominant_shares
 from k8sedu.stage.scene import Scene
@@ -94,6 +94,14 @@ def draw_scan(answer: Sequence[str], jobs: Sequence[Sequence[Any]]) -> Scene:
     return Scene(shapes=shapes, width=240, height=70 + 26 * len(tasks))
 
 
+def draw_queue(
+    yours: Any, right: Any, order: Sequence[str], jobs: Sequence[Sequence[Any]], title: Words
+) -> str:
+    """Return the queue as HTML, above both answers to a question about it."""
+    scene = replace(draw_scan(order, jobs), width=WIDTH)
+    return Picture(with_answers(scene, yours, right, "Borg"), title).html()
+
+
 def draw_quota(
     answer: Sequence[bool], jobs: Sequence[Sequence[Any]], grants: Mapping[str, Mapping[str, int]]
 ) -> Scene:
@@ -168,11 +176,39 @@ def draw_turn(
 
 def agents(scene: Mapping[str, Any]) -> Picture:
     """Draw the three agents. The lessons' bars of dominant shares would reveal the answer."""
-    rows = [_machine_row("a1", scene["agent"], ())]
-    for role, (name, size) in zip(ROLES, scene["running"].items(), strict=False):
-        rows.append(_machine_row(f"a{len(rows) + 1}", size, (Task(name, _amounts(size), role),)))
     title = Words("Which framework is offered a1?", "a1 会提供给哪个框架？")
-    return Picture(draw_rows(rows, RESOURCES), title, f"launched = {scene['launched']}")
+    return Picture(_draw_agents(scene), title, f"launched = {scene['launched']}")
+
+
+def draw_offer(
+    yours: Sequence[Any], right: Sequence[str | None], scene: Mapping[str, Any], number: int
+) -> str:
+    """Return the agents at one of the four offers as HTML, with the shares and the refusals."""
+    launcher = right[1] if number >= 2 else None
+    total = [sum(sizes) for sizes in zip(scene["agent"], *scene["running"].values(), strict=True)]
+    shares = []
+    for name, size in scene["running"].items():
+        more = scene["launched"] if name == launcher else (0, 0)
+        shares.append(f"{name} {max((size[at] + more[at]) / total[at] for at in (0, 1)):.0%}")
+    refusers = right[:number] if number < 3 else ()  # the last offer is six seconds later
+    caption = say(
+        "Dominant shares: {shares}. Refused a1 in the last 5 s: {names}.",
+        "主导份额：{shares}。最近 5 秒内拒绝过 a1：{names}。",
+        shares=", ".join(shares),
+        names=", ".join(map(str, refusers)) or NONE,
+    )
+    rows = with_answers(_draw_agents(scene, launcher), yours[number], right[number], "Mesos")
+    return Picture(rows, say("Offer {n}", "第 {n} 次邀约", n=number + 1), caption).html()
+
+
+def _draw_agents(scene: Mapping[str, Any], launcher: str | None = None) -> Scene:
+    roles = dict(zip(scene["running"], ROLES, strict=False))
+    tasks = (Task(launcher, _amounts(scene["launched"]), roles[launcher]),) if launcher else ()
+    rows = [_machine_row("a1", scene["agent"], tasks)]
+    for name, size in scene["running"].items():
+        task = Task(name, _amounts(size), roles[name])
+        rows.append(_machine_row(f"a{len(rows) + 1}", size, (task,)))
+    return draw_rows(rows, RESOURCES)
 
 
 # -- Docker ----------------------------------------------------------------------------------------

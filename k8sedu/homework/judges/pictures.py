@@ -13,7 +13,7 @@ from dataclasses import replace
 from html import escape
 from typing import TYPE_CHECKING, Any, Literal
 
-from k8sedu.homework.assignment.judging import shown
+from k8sedu.homework.assignment.judging import Judge, judge_of, shown
 from k8sedu.language import Words, language
 
 if TYPE_CHECKING:
@@ -67,6 +67,24 @@ class Picture:
 
     def __repr__(self) -> str:
         return self.title
+
+
+class Illustrated(Judge):
+    """Gives a check of a single value a picture. `draw` takes the wrong value and returns HTML."""
+
+    draws_right_answers = False
+
+    def __init__(self, expected: Any, draw: Callable[[Any], str]) -> None:
+        self.judge = judge_of(expected)
+        self.draw = draw
+
+    def fault(self, value: Any) -> str:
+        """Compare the value with the expected one."""
+        return self.judge.fault(value)
+
+    def picture(self, value: Any) -> str:
+        """Draw the value."""
+        return self.draw(value)
 
 
 def side_by_side(*pictures: Picture) -> str:

@@ -44,6 +44,7 @@ from k8sedu.raft.safety.invariants import known_names
 from k8sedu.trace import Frozen, Step, Trace
 
 __all__ = [
+    "accepts",
     "acts",
     "breaks",
     "commits_after_losing",
@@ -87,6 +88,8 @@ class Played(NamedTuple):
     """The steps of the run; none if they were not asked for."""
     broken: str = ""
     """The invariant that the run has broken, if any."""
+    commands: tuple[str, ...] = ()
+    """The commands that a leader has accepted."""
 
 
 class Unreadable(NamedTuple):
@@ -106,7 +109,8 @@ def play(text: str, table: Table, *, has_steps: bool = True) -> Played | Unreada
         group = table.group()
         trace = retell(actions, lambda: group) if has_steps else _without_steps(actions, group)
         broken = group.violation.name if group.violation else ""
-        return Played(actions, _idle(actions, group), trace, broken)
+        commands = tuple(action.text for action in group.actions if action.kind == "propose")
+        return Played(actions, _idle(actions, group), trace, broken, commands)
     except (K8sEduError, ValueError, RecursionError) as error:
         return Unreadable(Words(f"cannot be run: {error}", f"无法执行：{error}"))
 
@@ -135,6 +139,8 @@ def _idle(actions: Sequence[Action], group: Group) -> Words:
 
 class Schedule(Judge):
     """Checks one property of a schedule's run; with `has_steps`, a property of its steps."""
+
+    draws_right_answers = False
 
     def __init__(
         self,
@@ -185,7 +191,7 @@ def film(trace: Trace, at_us: int | None = None) -> str:
 
     document = raft.views.film(trace, has_short=False)
     start = document.step_at(document.last_us if at_us is None else at_us)
-    # A class has over a thousand of these; level 4 takes half the time, for a tenth more bytes.
+    # A class has hundreds of these; level 4 takes half the time, for a tenth more bytes.
     return page_part(replace(document, start=start), compression=4)
 
 
@@ -215,18 +221,37 @@ def acts(
     return Schedule(Table(size, _names(without)), question, has_steps=False, crashes=crashes)
 
 
-def writes(command: str, *, size: int) -> Judge:
-    """Return a judge that checks whether a client sends this command. The command differs for each
-    student, so a copied run fails.
+def accepts(command: str, *, size: int, without: str | Sequence[str] = ()) -> Judge:
+    """Return a judge that checks whether a leader accepts this command. The command differs for
+    each student, so a copied run fails.
     """
+    table = Table(size, _names(without))
+
+    def question(played: Played) -> str:
+        if played.broken and command not in played.commands:
+            # A run stops at a violation, but the command may come after it.
+            text = "\n".join(map(str, played.actions))
+            whole = play(text, table._replace(invariants=()), has_steps=False)
+            if isinstance(whole, Unreadable):
+                return whole.reason.in_()
+            played = whole
+        return "" if command in played.commands else _missing_command(command)
+
+    return Schedule(table, question, has_steps=False)
+
+
+def _missing_command(command: str) -> str:
+    english = f"does not send your own command, {command}, to a leader"
+    return told(english, f"没有让任何领导者收到你自己的命令 {command}")
+
+
+def writes(command: str, *, size: int) -> Judge:
+    """Like `accepts`, but a command counts even if no leader gets it, as in earlier editions."""
 
     def question(played: Played) -> str:
         if any(action.kind == "propose" and action.text == command for action in played.actions):
             return ""
-        return told(
-            f"does not send your own command, {command}, to a leader",
-            f"没有让任何领导者收到你自己的命令 {command}",
-        )
+        return _missing_command(command)
 
     return Schedule(Table(size), question, has_steps=False)
 
@@ -399,6 +424,8 @@ def _names(rules: str | Sequence[str]) -> tuple[str, ...]:
 
 class Timers(Judge):
     """Runs a group with these election timeouts six times, and checks the elections."""
+
+    draws_right_answers = False
 
     def __init__(
         self, size: int, delay_ms: tuple[float, float], question: Callable[[list[Elections]], str]

@@ -326,6 +326,7 @@ WINS = Exam(
 # -- schedules, letters and timeouts ---------------------------------------------------------------
 
 ALLOWED = ("every action is allowed and can happen", "每个动作都被允许且能够发生")
+OWN_COMMAND = ("a leader receives your own command", "领导者收到你自己的命令")
 
 
 def letter_checks(name: str) -> list[Criterion]:
@@ -337,9 +338,10 @@ def astray_checks(given: Mapping[str, Any]) -> list[Criterion]:
     """Return the checks of a schedule in which a log diverges and is repaired."""
     size = given["q3b"]["size"]
     straggler = given["q3b"]["straggler"]
-    own = raft.writes(given["command"], size=size)
+    own = raft.accepts(given["command"], size=size)
     return [
         Criterion(ALLOWED, raft.acts(size=size), weight=0),
+        Criterion(OWN_COMMAND, own, weight=0),
         Criterion(
             ("its log diverges", "它的日志分叉"),
             all_of(own, raft.diverges(straggler, size=size)),
@@ -378,10 +380,11 @@ def loss_checks(given: Mapping[str, Any], lost: str) -> list[Criterion]:
     invariant, label, hint = LOSSES[lost]
     group: dict[str, Any] = {"size": given["q6"]["size"], "without": f"{lost}_persistence"}
     acts = raft.acts(**group, crashes=given["q6"]["forgetful"])
-    own = raft.writes(given["command"], size=group["size"])
+    own = raft.accepts(given["command"], **group)
     return [
         Criterion(ALLOWED, acts, weight=0),
-        Criterion(label, all_of(own, acts, raft.breaks(invariant, **group)), hint),
+        Criterion(OWN_COMMAND, own, weight=0),
+        Criterion(label, all_of(acts, own, raft.breaks(invariant, **group)), hint),
     ]
 
 
@@ -389,9 +392,11 @@ def late_commit_checks(given: Mapping[str, Any]) -> list[Criterion]:
     """Return the checks of a schedule in which a deposed leader commits an entry."""
     size = given["q7"]["size"]
     leaders = given["q7"]["old"], given["q7"]["new"]
-    both = all_of(raft.writes(given["command"], size=size), raft.deposes(*leaders, size=size))
+    own = raft.accepts(given["command"], size=size)
+    both = all_of(own, raft.deposes(*leaders, size=size))
     return [
         Criterion(ALLOWED, raft.acts(size=size), weight=0),
+        Criterion(OWN_COMMAND, own, weight=0),
         Criterion(
             ("both lead at the same time", "两者同时当领导者"),
             both,

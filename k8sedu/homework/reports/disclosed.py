@@ -35,6 +35,18 @@ def until_the_deadline(results: Iterable[Result], now: datetime) -> list[Result]
     return [result._replace(until=last.isoformat()) for result in known] if last > now else known
 
 
+def hidden_mistakes(results: Iterable[Result]) -> list[str]:
+    """Return the questions in which a student fails only hidden checks, and so cannot see why."""
+    return sorted(
+        {
+            question.id
+            for result in results
+            for question in result.questions
+            if {check.hidden for check in question.checks if not check.holds} == {True}
+        }
+    )
+
+
 def revealed(result: Result) -> Result:
     """Return the same result with every hidden check marked as visible."""
     questions = (

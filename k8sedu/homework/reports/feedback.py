@@ -51,6 +51,8 @@ from k8sedu.language import Words, inflected, speaking
 from k8sedu.stage.sentence import with_code
 
 PICTURE_MAX = 1_500_000
+REPEATED_MAX = 160
+"""A longer fault is not repeated in the next row."""
 A_CLASS = 8
 """Minimum number of pages for which starting more processes saves time."""
 
@@ -63,6 +65,10 @@ WORDS = {
     "other": Words(
         "They test different cases from the checks in your notebook.",
         "它们检查的情况与笔记本里的检查不同。",
+    ),
+    "only": Words(
+        "Only these checks grade this answer. Your instructor can reveal what they found.",
+        "这个回答只由这些检查评分。教师可以公布检查的详情。",
     ),
     "time": Words("Time ran out before they finished.", "这些检查还没完成，时间就用完了。"),
     "all": Words(
@@ -95,6 +101,7 @@ WORDS = {
     "failed": Words(
         "The automatic grading failed; a person will grade it.", "自动批改未能完成，将由人工处理。"
     ),
+    "same": Words("for the same reason", "原因同上"),
     "hint": Words("Hint: ", "提示："),
     "check": Words("check", "检查项"),
     "result": Words("result", "结果"),
@@ -362,8 +369,15 @@ def _table(whole: Result, result: QuestionResult, lang: str) -> str:
 def _row(check: CheckResult, result: QuestionResult, lang: str) -> str:
     """Return the table row for one check."""
     fault = f"{check.answer} {check.fault}" if check.fault else ""
-    hint = f"{WORDS['hint'].in_(lang)}{check.hint}" if check.hint else ""
-    text = Words(". ", "。").in_(lang).join(part for part in (fault, hint) if part)
+    # If a check of the answer's form has found this fault, the hint is about something else.
+    earlier = result.checks[: result.checks.index(check)]
+    is_repeated = any(one.fault == check.fault and not (one.max or one.hidden) for one in earlier)
+    hint = f"{WORDS['hint'].in_(lang)}{check.hint}" if check.hint and not is_repeated else ""
+    above = [(one.answer, one.fault, one.data) for one in earlier if not one.hidden][-1:]
+    if len(fault) > REPEATED_MAX and above == [(check.answer, check.fault, check.data)]:
+        fault = WORDS["same"].in_(lang)
+    parts = (fault.removesuffix("."), hint) if hint else (fault,)
+    text = Words(". ", "。").in_(lang).join(filter(None, parts))
     text = text or _all_or_nothing([check], result, lang)
     data = "".join(item.html() for item in check.data)
     points = _of_most(check.points, check.max) if check.max else ""
@@ -385,7 +399,8 @@ def _row_of_hidden(
     }
     faults = [check.fault for check in hidden if check.fault]
     told = dict.fromkeys(one for one in faults if one in open_faults and not is_timeout(one))
-    why = WORDS["time" if any(map(is_timeout, faults)) else "other"].in_(lang)
+    usual = "other" if any(check.max for check in result.checks if not check.hidden) else "only"
+    why = WORDS["time" if any(map(is_timeout, faults)) else usual].in_(lang)
     text = " ".join(told) or (why if faults else _all_or_nothing(hidden, result, lang))
     most = sum(check.max for check in hidden)
     points = _of_most(sum(check.points for check in hidden), most) if most else ""

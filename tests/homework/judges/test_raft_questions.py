@@ -107,3 +107,14 @@ def test_feedback_opens_at_the_mistake(
     """That is just before an impossible action, at a forbidden one, or else at the end."""
     monkeypatch.setattr(player, "page_part", lambda film, **_: film.frames[film.start].actor)
     assert raft.acts(size=3, crashes="n1").picture(f"timeout n1\n{line}\ntimeout n3") == actor
+
+
+@pytest.mark.parametrize("server", ["n2", "n3"])
+def test_a_command_counts_only_if_a_leader_gets_it(server: str) -> None:
+    """That also holds after a violation. Earlier editions keep accepting any `propose`."""
+    vote = "timeout {0}\ndeliver request_vote {0}->n2\ndeliver request_vote_reply n2->{0}\n"
+    text = f"{vote.format('n1')}crash n2\nrestart n2\n{vote.format('n3')}propose {server} x=1"
+    fault = raft.accepts("x=1", size=3, without="vote_persistence").fault(text)
+    assert bool(fault) == (server == "n2")
+    assert raft.accepts("x=1", size=3).fault(text)
+    assert not raft.writes("x=1", size=3).fault(text)

@@ -20,7 +20,7 @@ from k8sedu.homework.assignment import judging
 from k8sedu.homework.assignment.judging import Judge
 from k8sedu.homework.assignment.notebook import HIDDEN, SOLUTION, inside_region
 from k8sedu.homework.marking.results import Late, Result, Store, as_json, from_json
-from k8sedu.homework.reports import export, feedback, manual, similarity
+from k8sedu.homework.reports import disclosed, export, feedback, manual, similarity
 from k8sedu.homework.reports.export import ExportError
 from k8sedu.homework.reports.manual import ManualError
 from k8sedu.homework.submissions.roster import Student
@@ -197,8 +197,8 @@ def read(html: str) -> Reader:
 
 
 def test_feedback_says_what_was_asked_done_and_earned(raft_class: Any, ada: Result) -> None:
-    """The page contains each question with its text, the answer, every check, the points, and the
-    runs as films.
+    """The page contains each question with its text, the answer, every check, and the points.
+    Right schedules get no film, which would take most of the time.
     """
     page = feedback.page(raft_class.assignment, ada)
     text = " ".join(read(page).text)
@@ -217,10 +217,24 @@ def test_feedback_says_what_was_asked_done_and_earned(raft_class: Any, ada: Resu
         "Answers still to be graded: 4.",
     ):
         assert part in text, part
-    assert page.count('class="k8sedu-film"') == 5
+    assert 'class="k8sedu-film"' not in page
     assert [one for one in read(page).addresses if not one.startswith("data:")] == [
         f"#{question.id}" for question in ada.questions
     ]  # no address outside the page
+
+
+@pytest.mark.slow
+def test_feedback_points_to_the_cause(raft_class: Any) -> None:
+    """A schedule without a command gets a film, but no hint on logs. A wrong letter is explained
+    only with `reveal`, and both the student and the instructor learn that.
+    """
+    result = raft_class.mark({"q3b": "astray = 'timeout n1'", "q4": "too_low = too_high = 'A'"})
+    page = feedback.page(raft_class.assignment, result)
+    assert page.count('class="k8sedu-film"') == 1
+    assert "does not send your own command" in page
+    assert ". Hint: " not in page
+    assert page.count("Your instructor can reveal") == 1
+    assert disclosed.hidden_mistakes([result]) == ["q4"]
 
 
 def test_hidden_checks_are_masked(raft_class: Any, ada: Result) -> None:
@@ -325,12 +339,14 @@ def test_a_transaction_is_shown_and_a_hidden_check_is_not(earlier_etcd: Any) -> 
     )
 
 
-def test_films_speak_the_pages_language(raft_class: Any, ada: Result) -> None:
+@pytest.mark.slow
+def test_films_speak_the_pages_language(raft_class: Any) -> None:
     """On a Chinese page, the films start in Chinese, and the language setting is restored
     afterwards.
     """
+    result = raft_class.mark({"q3b": "astray = 'timeout n1'"})
     pages = {
-        code: feedback.page(raft_class.assignment, ada, language=code) for code in ("en", "zh")
+        code: feedback.page(raft_class.assignment, result, language=code) for code in ("en", "zh")
     }
     packed = {
         code: re.findall(r'class="k8sedu-data">([^<]+)<', page) for code, page in pages.items()
@@ -528,3 +544,14 @@ def test_the_report_of_a_class(raft_class: Any, ada: Result, bob: Result) -> Non
     (pair,) = similarity.of_class(raft_class.assignment, [ada, bob, twin], at_least=0.5)
     assert (pair.first, pair.second, pair.share) == ("ada", "twin", 1)
     assert "<td>ada</td><td>twin</td><td>100%</td>" in similarity.page([pair])
+
+
+def test_a_long_fault_is_not_repeated(raft_class: Any, ada: Result) -> None:
+    """A Pod that stays Pending fails every check with the scheduler's whole message."""
+    fault = "no node is available. " * 9 + "None."
+    first = ada.questions[0]
+    checks = tuple(check._replace(answer="pod", fault=fault, hint="x") for check in first.checks)
+    result = ada._replace(questions=(first._replace(checks=checks),))
+    page = feedback.page(raft_class.assignment, result)
+    assert page.count(f"{fault} Hint: x") == 1
+    assert page.count("for the same reason") == 2

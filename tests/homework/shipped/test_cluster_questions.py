@@ -6,7 +6,7 @@ import re
 from random import Random
 
 import pytest
-from support.answer_mutants import surviving_mutants
+from support.answer_mutants import failed_checks, surviving_mutants
 
 from k8sedu import borg
 from k8sedu.homework.assignment.assignment import load
@@ -24,9 +24,9 @@ EXAMINED = {
     "managers": ("q2a", "q3a", "q3b", "q4a", "q4b"),
 }
 DRAWN = {
-    "services": {"q1a", "q2a", "q2b", "q3a", "q3b"},
-    "scheduler": {"q1a", "q1c", "q2a", "q2b", "q2c", "q3a", "q3b", "q3c"},
-    "managers": {"q1", "q2a", "q3a", "q3b", "q4a", "q4b"},
+    "services": {"q1a", "q1b", "q2a", "q2b", "q3a", "q3b", "q3c"},
+    "scheduler": {"q1a", "q1b", "q1c", "q2a", "q2b", "q2c", "q3a", "q3b", "q3c"},
+    "managers": {"q1", "q2a", "q2b", "q3a", "q3b", "q3c", "q4a", "q4b"},
 }
 EQUIVALENT_MUTANTS = {
     # The mean is rounded down, too, and a fraction of the weight 1 cannot change it.
@@ -37,6 +37,16 @@ EQUIVALENT_MUTANTS = {
         "q4a: address = address[-1] if address else '0.0.0.0'",
     },
 }
+ANY_KEY = """
+def reasons(pod, node, exact=reasons):
+    missing = {k: v for k, v in pod["nodeSelector"].items() if v not in node["labels"].values()}
+    return exact(pod | {"nodeSelector": missing}, node)
+"""
+ANY_APP = """
+import re
+any_app = "matchExpressions: [{key: app, operator: Exists}]"
+repaired = re.sub("matchLabels:[^:]*: .*-cache", any_app, repaired)
+"""
 SUGGESTED = re.compile(r"`((?:\w+,? = |print\(|given\[|\w+\.[a-z][\w.]*\()[^`]*)`")
 
 pytestmark = pytest.mark.slow
@@ -101,6 +111,21 @@ def test_misconceptions_can_be_drawn(name: str) -> None:
         if judge.picture(judge.excerpt(value)):
             questions.add(question)
     assert questions == DRAWN[name]
+
+
+@pytest.mark.parametrize(
+    ("question", "change", "label"),
+    [
+        ("q1a", ANY_KEY, "the node selector"),
+        ("q3c", ANY_APP, "the rules hold after the cache has moved"),
+    ],
+    ids=["any key", "any app"],
+)
+def test_a_selector_that_matches_too_much_fails(question: str, change: str, label: str) -> None:
+    """The clusters contain labels and Pods that only resemble the right ones."""
+    assignment = load(find("scheduler"))
+    [reference] = (one.source for one in assignment.notebook.cells if one.grade_id == question)
+    assert label in failed_checks(assignment, question, reference + change)
 
 
 @pytest.mark.nightly

@@ -43,6 +43,8 @@ def _pod_and_node(random: Random, topics: str) -> Arguments:
         for key, value in random.sample([("disk", "ssd"), ("os", "linux")], random.randint(1, 2)):
             pod["nodeSelector"] |= random.choice([{key: value}] * 3 + [{}])
             node["labels"] |= random.choice([{key: value}] * 2 + [{key: "other"}, {}])
+            if key not in node["labels"]:  # the right value under another key is not a match
+                node["labels"][f"old-{key}"] = value
     if "taints" in topics:
         for key in random.sample(("gpu", "team"), random.randint(1, 2)):
             effect = random.choice(EFFECTS if "soft" in topics else EFFECTS[:2])
@@ -143,14 +145,17 @@ MESSAGE = Exam(
             ("several reasons per node", "每个节点多条原因"),
             partial(_rejections, nodes=5, each=3),
             ("a node counts once for each of its reasons", "节点的每条原因各计一次"),
+            applies=lambda found: any(own[1:] for own in found.values()),
         ),
         "many": Rule(
             ("counts with two digits", "两位数的计数"),
             partial(_rejections, nodes=14, each=1),
             ("numbers and strings sort differently", "数字和文本的排序不同"),
+            applies=lambda found: max(Counter(map(tuple, found.values())).values()) >= 10,
         ),
     },
-    shrink=_without_one_node,
+    pictures.draw_message,
+    _without_one_node,
     count=8,
 )
 
@@ -327,7 +332,7 @@ def _allow_near_average(
     return sorted(zone for zone in counts if counts[zone] + matches_itself - average <= max_skew)
 
 
-MESSAGE_BY_FREQUENCY = replace(MESSAGE, model=_message_by_frequency)
+MESSAGE_BY_FREQUENCY = replace(MESSAGE, model=_message_by_frequency, draw=None)
 NORMALIZE_UPWARD = replace(NORMALIZE, model=_normalize_upward, draw=None)
 ALLOWED_NEAR_AVERAGE = replace(ALLOWED, model=_allow_near_average, draw=None)
 
@@ -405,6 +410,7 @@ def cache_checks(scene: Mapping[str, Any]) -> list[Criterion]:
     away = [node["name"] for node in nodes if node["labels"][ZONE] not in home]
     # The cache moves to a full node, and new names defeat a manifest that lists nodes.
     moved = [node | {"name": f"new-{at}", "running": []} for at, node in enumerate(nodes, 1)]
+    moved[0]["running"] = [{"app": "other"}]  # attracts Pods whose selector is too broad
     moved[-1]["running"] = [{"app": scene["cache"]}]
     new_spot = [node["name"] for node in moved if node["labels"]["lifecycle"] == "spot"]
     return [

@@ -2,12 +2,14 @@
 
 from __future__ import annotations
 
+import re
 from collections.abc import Iterator, Mapping, Sequence
+from itertools import zip_longest
 from typing import Any
 
 from k8sedu.homework.judges.boards import draw_rows
-from k8sedu.homework.judges.pictures import Picture
-from k8sedu.homework.judges.scheduler.clusters import PlainNode, PlainPod
+from k8sedu.homework.judges.pictures import Picture, box_rows, with_answers
+from k8sedu.homework.judges.scheduler.clusters import PlainNode, PlainPod, message
 from k8sedu.homework.judges.scheduler.columns import GPU, USUAL, Asked, Columns
 from k8sedu.kube.scheduler.builders import ZONE
 from k8sedu.kube.scheduler.views.node_rows import BINDING, section
@@ -95,6 +97,16 @@ def draw_reasons(answer: Sequence[str] | None, pod: PlainPod, node: PlainNode) -
         ),
     )
     return draw_rows([row], RESOURCES, caption)
+
+
+def draw_message(answer: str, found: Mapping[str, Sequence[str]]) -> str:
+    """Return the reasons against each node as HTML, above the first wrong part of the event."""
+    nodes = box_rows({both(name): [(one, "grey") for one in own] for name, own in found.items()})
+    parts = (re.split("(?<=[:,]) ", text) for text in (answer, message(found)))
+    pairs = enumerate(zip_longest(*parts), 1)
+    number, (yours, right) = next((at, pair) for at, pair in pairs if pair[0] != pair[1])
+    title = say("Your event differs in part {n}", "你的事件从第 {n} 部分开始不同", n=number)
+    return Picture(with_answers(nodes, yours or [], right or [], "Kubernetes"), title).html()
 
 
 def draw_column(answer: Sequence[Any], pod: Asked, nodes: Columns) -> Scene:

@@ -11,9 +11,10 @@ from random import Random
 from typing import Any
 
 from k8sedu.homework.assignment.checking import Criterion
-from k8sedu.homework.assignment.judging import close_to
+from k8sedu.homework.assignment.judging import Judge, close_to
+from k8sedu.homework.judges.among import among
 from k8sedu.homework.judges.examiner import Arguments, Exam, Rule
-from k8sedu.homework.judges.pictures import draw_beside
+from k8sedu.homework.judges.pictures import Illustrated, draw_beside
 from k8sedu.homework.judges.services import pictures, walks
 from k8sedu.homework.judges.services.chances import near, probabilities, rules_asked, shares
 from k8sedu.homework.judges.services.endpoints import ready
@@ -239,7 +240,8 @@ RULES_ASKED = Exam(
             3,
         )
     },
-    shrink=_shorter_chain,
+    lambda yours, count: pictures.draw_cost(yours, round(rules_asked(count), 3), count),
+    _shorter_chain,
     count=8,
 )
 
@@ -257,6 +259,16 @@ def weighted_probabilities(weight: int) -> Exam:
         return [f"{weight / (count + weight - 1):.10f}", *probabilities(count - 1)][: count - 1]
 
     return replace(PROBABILITIES, model=model, draw=draw_beside(model, _draw_probabilities))
+
+
+def sender_judge(given: Mapping[str, Any], letter: str) -> Judge:
+    """Return the judge of one packet's outcome and sender."""
+    text = given["q1"]["manifest"]
+    case = given["q1b"][letter]
+    return Illustrated(
+        among(letter, walks.seen(text, case[0], case[1:])),
+        lambda seen: pictures.draw_sender(seen[letter], text, letter, case),
+    )
 
 
 def repair_checks(scene: Mapping[str, Any]) -> list[Criterion]:

@@ -7,13 +7,14 @@ from dataclasses import replace
 from itertools import zip_longest
 from typing import Any
 
-from k8sedu.homework.judges.pictures import Picture
+from k8sedu.homework.judges.pictures import Picture, with_answers
 from k8sedu.homework.judges.services import walks
 from k8sedu.homework.judges.services.endpoints import PlainPod, ready
 from k8sedu.kube.api import selectors
 from k8sedu.kube.proxy.cluster import ProxyCluster
 from k8sedu.kube.proxy.node import route
-from k8sedu.kube.proxy.views.course import moments
+from k8sedu.kube.proxy.packet import Walk
+from k8sedu.kube.proxy.views.course import Moment, moments
 from k8sedu.kube.proxy.views.routing import (
     Count,
     PodFacts,
@@ -28,6 +29,7 @@ from k8sedu.stage.scene import Scene
 from k8sedu.stage.shapes import Group, Label, Shape
 
 CONNECTIONS = 1_000
+ELSE = Words("else", "其余")
 
 
 # -- questions -------------------------------------------------------------------------------------
@@ -95,10 +97,9 @@ def draw_wrong_turn(
 
 
 def _draw_step(text: str, packet: walks.Asked, draws: Sequence[float], step: int) -> Scene:
-    from k8sedu.kube.proxy.views.walk_scene import drawn_of, walk_scene
-
     cluster = walks.network(text)
-    node = cluster.node(next(iter(cluster.machines)))
+    name = next(iter(cluster.machines))
+    node = cluster.node(name)
     # Masquerading uses a further number to choose its port.
     numbers = walks.Drawn([*draws, 0.1])
     walk = route(walks.packet(packet), node, "iptables", rng=numbers, with_misses=True)
@@ -106,8 +107,28 @@ def _draw_step(text: str, packet: walks.Asked, draws: Sequence[float], step: int
     turns = [one for one in course if one.step and one.step.chain.startswith(walks.SHOWN[:3])]
     # If no rule matches, the first page shows all of them crossed out.
     moment = turns[: step + 1][-1] if turns else course[0]._replace(number=len(walk.steps) - 1)
+    return _draw_moment(moment, walk, cluster, name)
+
+
+def _draw_moment(moment: Moment, walk: Walk, cluster: ProxyCluster, node: str) -> Scene:
+    from k8sedu.kube.proxy.views.walk_scene import drawn_of, walk_scene
+
     names = {pod.status.pod_ip: pod.name for pod in cluster.pods.values()}
-    return walk_scene(moment, drawn_of(walk, node, names))
+    return walk_scene(moment, drawn_of(walk, cluster.node(node), names))
+
+
+def draw_sender(answer: Any, text: str, letter: str, case: Sequence[Any]) -> str:
+    """Return one of the lettered packets as HTML, at the Pod or at the rule that stops it."""
+    name, *packet = case
+    walk = walks.followed(text, name, packet)
+    cluster = walks.network(text)
+    course = list(moments(walk, cluster.node(name)))
+    moment = next((one for one in course if one.kind == "arrive"), course[-1])
+    scene = _draw_moment(moment, walk, cluster, name)
+    title = say("Packet {letter} on {node}", "{node} 上的数据包 {letter}", letter=letter, node=name)
+    return Picture(
+        with_answers(scene, answer, walks.seen(text, name, packet), "Linux"), title
+    ).html()
 
 
 def draw_endpoints(
@@ -164,7 +185,19 @@ def draw_shares(answer: Sequence[float] | None, probabilities: Sequence[float]) 
     return _draw_chain([f"p={probability:.2g}" for probability in probabilities], answer)
 
 
-def _draw_chain(labels: Sequence[str], shares: Sequence[float] | None) -> Scene:
+def draw_cost(answer: Any, right: float, count: int) -> str:
+    """Return a chain with numbered rules as HTML, above both averages."""
+    scene = _draw_chain([f"#{at}" for at in range(1, count)], [1 / count] * count, f"#{count}")
+    title = Words(
+        "A connection that matches rule #k has checked k rules",
+        "匹配第 k 条规则的连接检查了 k 条规则",
+    )
+    return Picture(with_answers(scene, answer, right, "Linux"), title).html()
+
+
+def _draw_chain(
+    labels: Sequence[str], shares: Sequence[float] | None, last: str | Words = ELSE
+) -> Scene:
     endpoints = [f"10.244.1.{host + 2}:80" for host in range(len(labels) + 1)]
     pods = [PodFacts(f"web-{at}", one, "node-1", "ready") for at, one in enumerate(endpoints, 1)]
     counts = {
@@ -176,7 +209,7 @@ def _draw_chain(labels: Sequence[str], shares: Sequence[float] | None) -> Scene:
     )
     # The lessons label a rule with its share, which these questions ask for.
     ids = (f"rule/{endpoint}/share" for endpoint in endpoints)
-    texts: dict[str, Any] = dict(zip(ids, [*labels, Words("else", "其余")], strict=True))
+    texts: dict[str, Any] = dict(zip(ids, [*labels, last], strict=True))
     texts["rule/more/share"] = "…"
     return replace(scene, shapes=tuple(_relabel(shape, texts) for shape in scene.shapes))
 
