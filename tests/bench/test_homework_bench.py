@@ -191,8 +191,8 @@ def cost_of_grading(source: Path, folder: Path) -> float:
 def test_a_class_is_graded_and_gets_feedback(expect: Expect, tmp_path: Path, name: str) -> None:
     """The benchmark grades 300 notebooks in the sandbox, and writes their feedback.
 
-    `tests.homework.varied` writes the answers: most are right, some have a typical mistake, and each
-    student has different names and numbers.
+    `tests.homework.varied` writes the answers: most are right, some have a typical mistake, and
+    each student has different names and numbers.
     """
 
     def measure() -> tuple[float, float]:

@@ -99,7 +99,7 @@ def draw_queue(
 ) -> str:
     """Return the queue as HTML, above both answers to a question about it."""
     scene = replace(draw_scan(order, jobs), width=WIDTH)
-    return Picture(with_answers(scene, yours, right, "Borg"), title).html()
+    return Picture(with_answers(scene, yours, right, Words("Expected", "应为").in_()), title).html()
 
 
 def draw_quota(

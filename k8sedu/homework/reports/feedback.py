@@ -15,7 +15,7 @@ from __future__ import annotations
 
 import re
 from collections.abc import Iterable, Iterator, Mapping, Sequence
-from functools import lru_cache, partial
+from functools import lru_cache, partial, reduce
 from html import escape
 from itertools import pairwise
 from pathlib import Path
@@ -28,7 +28,7 @@ from k8sedu.homework.assignment.assignment import (
     Question,
 )
 from k8sedu.homework.assignment.checking import UNANSWERED, Claim
-from k8sedu.homework.assignment.judging import Judge, picture_of, shown
+from k8sedu.homework.assignment.judging import picture_of, shown
 from k8sedu.homework.assignment.notebook import to_text
 from k8sedu.homework.assignment.split import SplitError, checks
 from k8sedu.homework.marking.evidence import is_timeout
@@ -43,6 +43,7 @@ from k8sedu.homework.marking.results import (
 )
 from k8sedu.homework.reports.disclosed import concealed, revealed
 from k8sedu.homework.reports.report import without_points
+from k8sedu.homework.sandbox.inside.labelled_values import item_of
 from k8sedu.homework.submissions.students import place_name
 from k8sedu.host.files import write_whole
 from k8sedu.host.gc_pauses import short_lived
@@ -496,7 +497,7 @@ def _pictures(assignment: Assignment, result: Result) -> dict[str, tuple[str, ..
     values = {question.id: iter(question.checks) for question in result.questions}
     pictures: dict[str, tuple[str, ...]] = {}
     for question in assignment.questions:
-        chosen: dict[str, tuple[Judge, CheckResult]] = {}
+        chosen: dict[str, tuple[Claim, CheckResult]] = {}
         for claim, check in _pairs(question, assignment, names, values.get(question.id, iter(()))):
             # One mistake in an examined function often breaks several rules.
             key = claim.call.name + ("" if claim.judge.batch else shown(check.value))
@@ -505,15 +506,24 @@ def _pictures(assignment: Assignment, result: Result) -> dict[str, tuple[str, ..
                 and not check.hidden
                 and (key not in chosen or chosen[key][1].holds)
             ):
-                chosen[key] = (claim.judge, check)
+                chosen[key] = (claim, check)
         pictures[question.id] = tuple(
             picture
-            for judge, check in chosen.values()
-            if judge.draws_right_answers or not check.holds
-            for picture in [picture_of(judge, check.value)]
+            for claim, check in chosen.values()
+            if claim.judge.draws_right_answers or not check.holds
+            for picture in [_draw_claim(claim, check.value)]
             if picture
         )
     return pictures
+
+
+def _draw_claim(claim: Claim, value: Any) -> str:
+    """Draw the item that a check reads, such as `looks[0]`. The result has the whole value."""
+    try:
+        item = reduce(item_of, claim.call.path, value)
+    except (LookupError, ValueError, TypeError, AttributeError):
+        return ""
+    return picture_of(claim.judge, item)
 
 
 def _pairs(

@@ -555,3 +555,13 @@ def test_a_long_fault_is_not_repeated(raft_class: Any, ada: Result) -> None:
     page = feedback.page(raft_class.assignment, result)
     assert page.count(f"{fault} Hint: x") == 1
     assert page.count("for the same reason") == 2
+
+
+@pytest.mark.slow
+def test_a_picture_gets_the_item_that_was_checked(
+    managers_class: Any, monkeypatch: pytest.MonkeyPatch
+) -> None:
+    """The check reads `looks[0]`, so the other number must not be marked as wrong."""
+    monkeypatch.setattr(feedback, "picture_of", lambda _, value: f"drawn: {value};")
+    result = managers_class.mark({"q3c": "looks, waits = [99, 2], []"})
+    assert "drawn: 99;" in feedback.page(managers_class.assignment, result, reveal=True)
