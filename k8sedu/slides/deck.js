@@ -53,12 +53,15 @@
   const isShown = (film) => film.closest("section").classList.contains("present") && !film.closest(".fragment:not(.visible)");
 
   function key(event) {
-    const film = filmWithKeys() ?? films().find(isShown), turn = TURNS[event.key];
+    const shown = filmWithKeys() ? [filmWithKeys()] : films().filter(isShown), film = shown[0], turn = TURNS[event.key];
     if (!film || event.ctrlKey || event.metaKey || event.altKey || Reveal.isOverview() || isOpen(film)) return;
     if (event.key === "Escape" && filmWithKeys()) document.activeElement.blur();
     else if (!turn || event.composedPath()[0].matches("input, select, textarea")) return;
-    else if (!step(film, turn) && filmWithKeys()) turn > 0 ? Reveal.next() : Reveal.prev();
-    else if (!film.dataset.hasStepped) return;
+    else if (!(turn > 0 ? shown : shown.reverse()).some((each) => step(each, turn))) {
+      if (!filmWithKeys()) return;
+      if (turn > 0) Reveal.next();
+      else Reveal.prev();
+    }
     event.preventDefault();
     event.stopPropagation();
   }
@@ -67,7 +70,6 @@
   function step(film, turn) {
     const player = playerOf(film), has = Boolean(player) && (turn > 0 || film.dataset.visited === "yes") && player.advance(turn);
     if (has) film.dataset.visited = "yes";
-    film.dataset.hasStepped = has ? "yes" : "";
     return has;
   }
 

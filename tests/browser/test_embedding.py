@@ -64,10 +64,8 @@ def test_a_clicker_steps_through_a_talk(watch: Watch, tmp_path: Path) -> None:
     even after a click into the player. The way back skips the steps.
     """
     Player(election()).save(tmp_path / "film.html", short=True, steps=(0, 2))
-    slides = "".join(
-        f'<section><iframe {source}="film.html" width="900" height="540"></iframe></section>'
-        for source in ("src", "data-src")
-    )
+    embed = '<iframe {}="film.html" width="450" height="400"></iframe>'.format
+    slides = f"<section>{embed('src')}</section><section>{embed('data-src') * 2}</section>"
     (tmp_path / "talk.html").write_text(
         f'<!doctype html><meta charset="utf-8"><style>{reveal.style()}</style><div class="reveal">'
         f'<div class="slides">{slides}<section>End</section></div></div>'
@@ -76,18 +74,20 @@ def test_a_clicker_steps_through_a_talk(watch: Watch, tmp_path: Path) -> None:
     )
     page = watch(offline=True).page
     page.goto((tmp_path / "talk.html").as_uri())
-    has_keys = "(h) => document.activeElement === Reveal.getSlide(h).firstChild"
-    for number in range(2):
+    has_keys = "(h) => document.activeElement.parentElement === Reveal.getSlide(h)"
+    for index, number in enumerate((0, 1, 1)):
         page.wait_for_function(has_keys, arg=number)
-        frame = page.query_selector_all("iframe")[number].content_frame()
+        frame = page.query_selector_all("iframe")[index].content_frame()
         frame.wait_for_function(f"() => {PLAYER}?.clock.oneByOne")
-        if number:
+        if index == 1:
             frame.locator(".caption").click()
-        for step in range(3):
+        for step in (1, 2):
+            page.keyboard.press("PageDown")
             frame.wait_for_function(
                 f"() => {PLAYER}.clock.index === {step} && !{PLAYER}.clock.busy"
             )
             assert page.evaluate("Reveal.getIndices().h") == number
+        if index != 1:  # the second slide has one more animation
             page.keyboard.press("PageDown")
     page.wait_for_function("() => Reveal.isLastSlide() && document.activeElement === document.body")
     for number in (1, 0):

@@ -8,6 +8,10 @@ const DECK_KEYS = ["Escape", "n", "p", "b", "."]; // these reach the deck even a
 
 let isOnSlide = false;
 let hasStepped = false;
+/** The frames with the other animations of this slide. @type {Set<unknown>} */
+const slideNeighbors = new Set();
+
+const deckFrames = () => Array.from({ length: parent.length }, (_, index) => parent[index]);
 
 /** @returns {import("./player.js").Player | undefined} */
 const framedPlayer = () => Reflect.get(document.querySelector(".k8sedu-film > div") ?? {}, "k8sedu");
@@ -29,16 +33,54 @@ function takeFocus() {
   if (isOnSlide && parent === top) window.focus();
 }
 
+function announceToFrames() {
+  for (const frame of deckFrames()) if (frame !== window) frame.postMessage(isOnSlide ? "k8sedu:start" : "k8sedu:stop", "*");
+}
+
+/** The slide's animations, in the order in which they are offered a click. @param {number} turn */
+function framesInTurn(turn) {
+  const frames = deckFrames().filter((frame) => frame === window || slideNeighbors.has(frame));
+  return turn > 0 ? frames : frames.reverse();
+}
+
+/** Take a step, or pass the click on to the next animation, and finally to the deck. @param {{turn: number, keyCode: number}} click */
+function takeClick(click) {
+  // An animation that an earlier visit has shown does not block the way back.
+  if ((click.turn > 0 || hasStepped) && framedPlayer()?.advance(click.turn)) {
+    hasStepped = true;
+    return;
+  }
+  const frames = framesInTurn(click.turn);
+  const next = frames[frames.indexOf(window) + 1];
+  if (next) next.postMessage({ k8seduClick: click }, "*");
+  else callDeck("triggerKey", click.keyCode);
+}
+
+/** @param {MessageEvent} message */
+function followNeighbors({ source, data }) {
+  if (!isOnSlide || !deckFrames().some((frame) => frame === source)) return;
+  if (data?.k8seduClick) takeClick(data.k8seduClick);
+  else if (data === "k8sedu:stop") {
+    if (slideNeighbors.delete(source)) setTimeout(takeFocus, 50);
+  } else if (data === "k8sedu:start" && !slideNeighbors.has(source)) {
+    slideNeighbors.add(source);
+    announceToFrames(); // that frame may have started after this one
+  }
+}
+
 /** @param {MessageEvent} message */
 function followDeck({ source, data }) {
   if (source !== parent) return;
   if (data === "slide:start") {
     isOnSlide = true;
+    announceToFrames();
     prepareForTalk();
     setTimeout(takeFocus, 50); // after an animation on the previous slide has returned the focus
   } else if (data === "slide:stop") {
     isOnSlide = false;
     hasStepped = false;
+    slideNeighbors.clear();
+    announceToFrames();
     if (framedPlayer()?.clock.playing) framedPlayer()?.toggle();
     if (document.hasFocus()) parent.focus();
   }
@@ -54,13 +96,13 @@ function handleKey(event) {
   if (!turn && target !== document.body && !DECK_KEYS.includes(event.key)) return;
   event.preventDefault();
   event.stopPropagation();
-  // An animation that an earlier visit has shown does not block the way back.
-  if ((turn > 0 || (turn < 0 && hasStepped)) && player?.advance(turn)) hasStepped = true;
+  if (turn) framesInTurn(turn)[0].postMessage({ k8seduClick: { turn, keyCode: event.keyCode } }, "*");
   else callDeck("triggerKey", event.keyCode);
 }
 
 if (parent !== window) {
   addEventListener("message", followDeck);
+  addEventListener("message", followNeighbors);
   addEventListener("keydown", handleKey, true);
   addEventListener("k8sedu-step", prepareForTalk, { once: true });
   addEventListener("load", () => callDeck("sync")); // repeats "slide:start" if the slide was shown before this frame had loaded
