@@ -46,6 +46,15 @@ SPACED_PICTURE = re.compile(
 )
 """Matches code, or a picture whose name may have spaces, as Jupyter inserts it for a screenshot."""
 
+TABLE = re.compile(
+    r"^ *(`{3,}|~{3,})(?s:.*?)\1"
+    r"|^(?P<table> {0,3}\|.*\n *\|[ :]*-[-|: ]*$(?:\n *\|.*)*)",
+    re.MULTILINE,
+)
+"""Matches a code block, or a table whose rows start with a pipe."""
+
+PIPE = re.compile(r"(?<!\\)\|")
+
 BOLD = re.compile(r"\*\*([^*\s](?:[^*\n]*[^*\s])?)\*\*")
 CHINESE_MARKS = "，。、：；！？（）《》「」【】“”‘’…\ue000\ue001"
 """Punctuation, and the two ends of a formula's place."""
@@ -78,6 +87,7 @@ class Prose(mistune.HTMLRenderer):
             lambda found: f"{found['start']}<{found['name']}>" if found["name"] else found[0],
             formulas.replaced(markdown, self._taken_out),
         )
+        text = TABLE.sub(_complete_rows, text)
         render = mistune.create_markdown(renderer=self, plugins=[*PLUGINS, *NESTED_TABLES])
         html = str(render(BOLD.sub(bold_in_chinese, text))).replace(LETTER, "")
         html = _with_placeholders(_with_pipes(html))
@@ -135,9 +145,20 @@ def _with_pipes(html: str) -> str:
     return re.sub(r"<t[dh]\b.*?</t[dh]>", lambda cell: cell[0].replace("\\|", "|"), html)
 
 
+def _complete_rows(match: re.Match[str]) -> str:
+    """Add the pipes that are missing at the end of a row. Only mistune needs them, not Jupyter."""
+    if not match["table"]:
+        return match[0]
+    rows = match[0].split("\n")
+    pipes = len(re.findall("-+", rows[1])) + 1
+    return "\n".join(row + " |" * (pipes - len(PIPE.findall(row))) for row in rows)
+
+
 def _with_placeholders(html: str) -> str:
     """Keep `<pod-name>` and `List<String>` as text. A browser would hide them as unknown tags."""
     ended = {name.lower() for name in re.findall(r"</([\w:-]+)", html)}
+    if "style" not in ended and re.search(r"(?m)^<style>[^<]*\{", html):
+        html += "</style>"  # a style sheet that its author left open
 
     def tag(found: re.Match[str]) -> str:
         if not found["name"] or LEFT_OPEN.fullmatch(found["inside"].strip()):

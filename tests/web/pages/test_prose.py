@@ -9,7 +9,15 @@ import pytest
 
 from k8sedu.host.installing import for_extra
 from k8sedu.web.pages.notebook import NotebookError
-from k8sedu.web.pages.prose import coloured, formula, heading_of, html_of, plain, without_network
+from k8sedu.web.pages.prose import (
+    Prose,
+    coloured,
+    formula,
+    heading_of,
+    html_of,
+    plain,
+    without_network,
+)
 
 
 def test_formulas_need_no_script() -> None:
@@ -159,3 +167,11 @@ def test_a_pipe_in_a_table_loses_its_backslash() -> None:
     """Outside of a table, the backslash belongs to the code."""
     html, _ = html_of("| a |\n|---|\n| `ps \\| wc` |\n\n`x\\|y`")
     assert re.findall("<code>(.*?)</code>", html) == ["ps | wc", "x\\|y"]
+
+
+def test_a_table_row_may_end_early() -> None:
+    """The last pipe and empty cells are optional. A table in a code block stays as it is."""
+    table = "| a | b\n|---|:-:\n| 1 | $|x|$\n| 2 |\n| 3 | 4 |\n"
+    prose = Prose(None, {})
+    assert prose.html(table).count("<td") == 6
+    assert table.strip() in prose.html(f"```\n{table}```")
