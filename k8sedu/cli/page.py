@@ -54,7 +54,7 @@ def command(
     from k8sedu.host.files import write_whole
     from k8sedu.web.contents.branding import branding_of
     from k8sedu.web.live.bundle import KUBE, NAME, asked, scripts, write_python
-    from k8sedu.web.pages.execution import as_saved, execute
+    from k8sedu.web.pages.execution import as_saved, execute, suggest_saved_outputs
     from k8sedu.web.pages.notebook import in_language
     from k8sedu.web.pages.page import Paper, Surroundings, page_of
 
@@ -68,7 +68,11 @@ def command(
         scripts(
             pyodide, compiling=True
         )  # fail before the notebook runs if Pyodide is not available
-    shown = as_saved(source) if saved else execute(source, language=language)
+    if saved:
+        shown = as_saved(source)
+    else:
+        with suggest_saved_outputs(source):
+            shown = execute(source, language=language)
     page, remarks = page_of(
         shown,
         theme=cast(Paper, theme),

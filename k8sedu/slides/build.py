@@ -10,8 +10,8 @@ Left out: caching outputs between builds. A run takes seconds, and outdated outp
 from __future__ import annotations
 
 from collections.abc import Callable, Mapping, Sequence
+from contextlib import ExitStack
 from dataclasses import dataclass, field, replace
-from functools import partial
 from pathlib import Path
 from typing import Any
 
@@ -23,7 +23,7 @@ from k8sedu.slides.structure import Deck, deck_of
 from k8sedu.stage.theme import Theme
 from k8sedu.web.contents.branding import branding_of
 from k8sedu.web.pages.browser import PATIENCE_MS, BrowserError, Visit, chromium, folder_in_reach
-from k8sedu.web.pages.execution import as_saved, unheard
+from k8sedu.web.pages.execution import as_saved, suggest_saved_outputs, unheard
 from k8sedu.web.pages.notebook import Notebook
 
 FINENESS = 1.5
@@ -60,8 +60,8 @@ def build(path: Path, order: Order, *, told: Callable[[int, int], None] = unhear
 
     Raises:
         NotebookError: the notebook cannot be read or run.
-        BrowserError: there is no browser; or the order is strict, and a slide overflows, a script
-            fails, or the deck loads something from the network.
+        BrowserError: there is no browser for a PDF, a PPTX or a strict order; or the order is
+            strict, and a slide overflows, a script fails, or the deck uses the network.
     """
     return build_series([path], order, told=told)
 
@@ -70,11 +70,17 @@ def build_series(
     paths: Sequence[Path], order: Order, *, told: Callable[[int, int], None] = unheard
 ) -> Deck:
     """Write one deck with the slides of several notebooks or lessons; see `build`."""
-    run = partial(run_for_deck, language=order.language, told=told)
-    decks = [_arrange(as_saved(path) if order.saved else run(path), order) for path in paths]
+    decks = [_arrange(_load_notebook(path, order, told), order) for path in paths]
     deck, page = _render(_join(decks) if decks[1:] else decks[0], order)
     write_whole(order.html, page)
     return deck
+
+
+def _load_notebook(path: Path, order: Order, told: Callable[[int, int], None]) -> Notebook:
+    if order.saved:
+        return as_saved(path)
+    with suggest_saved_outputs(path):
+        return run_for_deck(path, language=order.language, told=told)
 
 
 def _join(decks: Sequence[Deck]) -> Deck:
@@ -110,10 +116,18 @@ def _arrange(notebook: Notebook, order: Order) -> Deck:
 
 def _render(deck: Deck, order: Order) -> tuple[Deck, str]:
     page = html_of(deck, theme=order.theme, notes=order.notes, targets=order.targets)
-    if order.measured or order.strict or order.pdf or order.pptx:
-        with chromium() as browser:
-            deck = _measure_and_print(deck, page, order, browser)
-    return deck, page
+    needs_browser = order.strict or order.pdf or order.pptx
+    if not (order.measured or needs_browser):
+        return deck, page
+    with ExitStack() as stack:
+        try:
+            browser = stack.enter_context(chromium())
+        except BrowserError as error:
+            if needs_browser:
+                raise
+            remark = f"full slides are fitted when the deck opens, but cannot be listed: {error}"
+            return replace(deck, remarks=(*deck.remarks, remark)), page
+        return _measure_and_print(deck, page, order, browser), page
 
 
 def inspect(deck: Deck, html: str, order: Order, browser: Any) -> list[str]:

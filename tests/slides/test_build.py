@@ -14,16 +14,19 @@ NOTEBOOK = Notebook(
 )
 
 
-def test_without_a_browser_a_deck_is_not_called_right(
+def test_without_a_browser_only_a_strict_build_fails(
     tmp_path: Path, monkeypatch: pytest.MonkeyPatch
 ) -> None:
-    """If no browser can measure the slides, nothing is written, and an existing deck is kept."""
+    """A strict build keeps the existing deck. Any other writes it, and says what is missing."""
     monkeypatch.setenv("K8SEDU_CHROMIUM", "/no/such/browser")
     target = tmp_path / "deck.html"
     target.write_text("yesterday's")
     with pytest.raises(BrowserError, match="no Chromium at /no/such/browser"):
-        write(NOTEBOOK, Order(html=target))
+        write(NOTEBOOK, Order(html=target, strict=True))
     assert target.read_text() == "yesterday's"
+    (remark,) = write(NOTEBOOK, Order(html=target)).remarks
+    assert "no Chromium at /no/such/browser" in remark
+    assert "say this" in target.read_text(encoding="utf-8")
 
 
 def test_a_deck_may_be_left_unmeasured(tmp_path: Path, monkeypatch: pytest.MonkeyPatch) -> None:

@@ -116,9 +116,14 @@ def chromium() -> Iterator[Browser]:
             "the browser cannot be started from a notebook: run k8sedu slides in a terminal"
         ) from error
     try:
-        browser = engine.chromium.launch(
-            executable_path=path, args=list(FLAGS), timeout=PATIENCE_MS
-        )
+        try:
+            browser = engine.chromium.launch(
+                executable_path=path, args=list(FLAGS), timeout=PATIENCE_MS
+            )
+        except Error as error:
+            raise BrowserError(
+                f"the browser {path} did not start; set K8SEDU_CHROMIUM to the path of another one"
+            ) from error
         yield browser
     finally:
         engine.stop()

@@ -15,8 +15,8 @@ import atexit
 import json
 import os
 import threading
-from collections.abc import Callable
-from contextlib import suppress
+from collections.abc import Callable, Iterator
+from contextlib import contextmanager, suppress
 from pathlib import Path
 from typing import Any
 
@@ -50,6 +50,20 @@ def unheard(done: int, of: int) -> None:
 def as_saved(path: Path) -> Notebook:
     """Return a notebook with the outputs that were saved in it. No code runs."""
     return for_showing(read(path))
+
+
+@contextmanager
+def suggest_saved_outputs(path: Path) -> Iterator[None]:
+    """Mention `--saved` in the error of a run, if the notebook has saved outputs."""
+    has_outputs = path.suffix.lower() != ".md" and any(cell.outputs for cell in read(path).cells)
+    try:
+        yield
+    except NotebookError as error:
+        if not has_outputs:
+            raise
+        raise NotebookError(
+            f"{error}; to show the saved outputs without running any code, add --saved"
+        ) from error
 
 
 def execute(
@@ -185,8 +199,8 @@ def _plain(data: Any) -> Any:
 def _failed(notebook: Any) -> str:
     """Return the cell that stopped the run: the last one with an error in its outputs."""
     names = [
-        cell.get("id", "?")
-        for cell in notebook.cells
+        repr(cell["id"]) if "id" in cell else f"number {number}"  # no ids before format 4.5
+        for number, cell in enumerate(notebook.cells, start=1 - len(BEFORE))
         if any(out.get("output_type") == "error" for out in cell.get("outputs", ()))
     ]
-    return f"cell {names[-1]!r} failed" if names else "a cell failed"
+    return f"cell {names[-1]} failed" if names else "a cell failed"

@@ -99,11 +99,10 @@ def test_an_error_on_purpose_is_shown(shown: dict[str, list[dict[str, object]]])
 
 def test_a_failing_cell_is_named(tmp_path: Path) -> None:
     """If a cell fails, no deck is built, and the message contains the cell and the error."""
-    with pytest.raises(
-        NotebookError,
-        match=r"lesson\.ipynb: cell 'second' failed: ZeroDivisionError: division by zero",
-    ):
-        execute(saved(tmp_path, {"first": "1", "second": "1 / 0"}))
+    path = saved(tmp_path, {"first": "1", "second": "1 / 0"})
+    message = r"lesson\.ipynb: cell 'second' failed: ZeroDivisionError: division by zero; .*--saved"
+    with pytest.raises(NotebookError, match=message), execution.suggest_saved_outputs(path):
+        execute(path)
 
 
 def test_a_kernel_that_does_not_start_is_an_error(
