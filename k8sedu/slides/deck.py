@@ -17,15 +17,19 @@ from importlib.resources import files
 from k8sedu.language import Words
 from k8sedu.slides import reveal
 from k8sedu.slides.structure import Block, Deck, Slide
+from k8sedu.stage.text_metrics import text_width
 from k8sedu.stage.theme import Theme
 from k8sedu.web.contents import charts
 from k8sedu.web.contents.branding import Branding
 from k8sedu.web.pages.page import linked, players
 from k8sedu.web.pages.palette import variables
-from k8sedu.web.pages.prose import without_network
+from k8sedu.web.pages.prose import plain, without_network
 
 MORE = re.compile(r'<(?:img|table|pre)\b|class="formula"')
 """Matches prose that is more than text."""
+
+SUBTITLE_EM = 70
+"""Maximum length of the text on a later title slide: about three lines."""
 
 SPEAKER = Words(
     "The animation waits at every step. Press the clicker, the right arrow or space to continue;"
@@ -102,11 +106,20 @@ def _sections(deck: Deck, *, notes: bool) -> str:
     )
 
 
+def _is_title(slide: Slide, deck: Deck) -> bool:
+    """Return whether a slide opens a talk. Many authors also use `#` for ordinary slides."""
+    if any(block.kind != "prose" for block in slide.blocks):
+        return False
+    html = "".join(block.html for block in slide.blocks)
+    if slide is deck.slides[0]:
+        return slide.level == 1 or not MORE.search(html)
+    is_short = text_width(plain(html), 1.0) <= SUBTITLE_EM
+    return slide.level == 1 and is_short and "<li" not in html and not MORE.search(html)
+
+
 def _kind(slide: Slide, deck: Deck) -> str:
-    """Return the layout of a slide. A first slide with more than text is not a title slide."""
-    is_text = all(block.kind == "prose" and not MORE.search(block.html) for block in slide.blocks)
-    is_large = any(block.kind in {"film", "picture", "chart"} for block in slide.blocks)
-    if (slide.level == 1 and not is_large) or (slide is deck.slides[0] and is_text):
+    """Return the layout of a slide."""
+    if _is_title(slide, deck):
         return "title"
     return "part" if slide.heading and not slide.blocks else "plain"
 

@@ -1,7 +1,7 @@
 // Make a slide fit: choose the largest font size, split the slide if even the smallest is too large, and scale what cannot be split.
 // This runs in the reader's browser, because its fonts may differ from those of the build.
 
-import { all, bodyOf, chooseBreaks, split } from "./split.js";
+import { all, bodyOf, chooseBreaks, split, wrapColumns } from "./split.js";
 
 const TYPE = [40, 36, 32, 28, 25, 22.5, 20.5]; // px on a sheet of 1280 × 720: the smallest is still 2.8 % of the sheet's height
 const TYPE_WITH_PICTURE = TYPE.slice(3); // the picture gets the room
@@ -9,6 +9,7 @@ const TYPE_WHEN_FULL = TYPE.slice(4);
 const SMALLEST_PICTURE = 240; // px of height, unless its author chose less
 const TALLEST_HEADING = 210; // px, on a slide that is too full
 const SMALLEST_SCALE = 0.02;
+const WIDEST_TABLE = 2000; // px; the letters of a wider one would be scaled to less than 12 px
 const NUMBER = { right: 90, top: 689 }; // the slide's number is in its lower left corner
 const BLOCKS = ".body :is(pre, table, p, li, .formula), :is(.body, .column) > :not(.film, .chart, .columns)";
 
@@ -123,8 +124,20 @@ function setType(sheet, sizes, { mayScale = false } = {}) {
   });
 }
 
+/** Like `setType`, but no line of code may wrap. @param {HTMLElement} sheet @param {number[]} sizes */
+function setTypeForCode(sheet, sizes) {
+  if (!sheet.querySelector("pre")) return false;
+  sheet.classList.add("unwrapped");
+  const fits = setType(sheet, sizes);
+  sheet.classList.remove("unwrapped");
+  return fits;
+}
+
 /** @param {HTMLElement} sheet */
 function splitAndScale(sheet) {
+  for (const table of sheet.querySelectorAll("table")) {
+    if (table.offsetWidth > WIDEST_TABLE && !table.closest(".columns")) wrapColumns(table, WIDEST_TABLE);
+  }
   if (setType(sheet, TYPE_WHEN_FULL, { mayScale: true })) return [sheet];
   sheet.classList.remove("title", "part"); // their centered layout is for a few lines
   sheet.classList.add("plain", "splitting");
@@ -144,7 +157,7 @@ function splitAndScale(sheet) {
 function fitSheet(sheet) {
   claimRoom(sheet);
   const sizes = sheet.querySelector(".picture, .film, .chart") ? TYPE_WITH_PICTURE : TYPE;
-  if (setType(sheet, sizes)) return { by: "", parts: [sheet], scale: 1, rest: "" };
+  if (setTypeForCode(sheet, sizes) || setType(sheet, sizes)) return { by: "", parts: [sheet], scale: 1, rest: "" };
   const by = overflowOf(sheet);
   const fonts = all(sheet, ":scope > :is(.heading, .footer)").map(shrinkFont);
   const parts = Math.min(...fonts) < 1 && setType(sheet, sizes) ? [sheet] : splitAndScale(sheet);

@@ -11,7 +11,7 @@ const WORDS = /\p{sc=Han}\p{P}*|[^\s\p{sc=Han}]+/gu;
 const LONG_TEXT = 300; // px; a higher paragraph can break between its words
 const OVERLAP = 4; // px by which the letters of two lines may overlap
 const PADDING = 28; // px around the letters of a slide's first and last line, at most
-const COST = { slide: 100, empty: 70, afterColon: 60, beforeFormula: 60, afterFormula: 30, beforeOutput: 30, blankLine: -30 };
+const COST = { slide: 100, empty: 70, afterColon: 150, beforeFormula: 60, afterFormula: 30, beforeOutput: 30, blankLine: -30 };
 /** The cost of a break directly inside an element. Anywhere else, it interrupts a paragraph. */
 const COST_INSIDE = Object.entries({ ".body": 0, "pre, pre *": 140, "table, tbody": 110, "li, li *": 60, "ul, ol, dl": 25, div: 10 });
 const COST_IN_PARAGRAPH = 160;
@@ -108,6 +108,26 @@ export function chooseBreaks(sheet) {
   const chosen = [];
   for (let index = best[best.length - 1].start; index; index = best[index].start) chosen.push(breaks[index]);
   return chosen;
+}
+
+// ---- tables with too many columns
+
+/** Continue a table below itself, as pandas does in a terminal. Each part repeats the row labels. @param {HTMLTableElement} table @param {number} room */
+export function wrapColumns(table, room) {
+  const cells = [...(table.tBodies[0]?.rows[0]?.cells ?? [])];
+  const labels = cells.findIndex((cell) => cell.matches("td"));
+  const isGrid = [...table.rows].every((row) => row.cells.length === cells.length) && !table.querySelector("col, table");
+  if (labels < 0 || !isGrid) return;
+  const values = table.offsetWidth - cells[labels].offsetLeft;
+  const share = values / Math.ceil(values / room);
+  const partOf = cells.map((cell) => Math.floor((cell.offsetLeft + cell.offsetWidth / 2 - cells[labels].offsetLeft) / share));
+  const parts = [...new Set(partOf.slice(labels))].map((part) => {
+    const copy = /** @type {HTMLTableElement} */ (table.cloneNode(true));
+    for (const row of copy.rows) row.replaceChildren(...[...row.cells].filter((_, column) => column < labels || partOf[column] === part));
+    copy.classList.add("wrapped");
+    return copy;
+  });
+  table.replaceWith(...parts);
 }
 
 // ---- the slide after a break

@@ -63,6 +63,8 @@ ASKS = re.compile(
 
 WHOLE = "the heading is shown whole; if its arrow leads to an answer, tag the cell question"
 
+FINAL_COLON = re.compile(r"[:：](?:\s|</\w+>)*\Z")
+
 HEADING = re.compile(r"\s*<h([1-6])\b[^>]*>(.*?)</h\1>\n?", re.DOTALL)
 
 
@@ -145,14 +147,15 @@ def _gathered(pieces: Sequence[Piece], *, by_hand: bool) -> list[Slide]:
     slides: list[Slide] = []
     notes: list[str] = []
     column, step, lines = 0, 0, 0.0
-    for piece in pieces:
+    for piece, needed in zip(pieces, _lines_needed(pieces), strict=True):
         if piece.cell.says("notes"):
             (slides[-1].notes if slides else notes).append(piece.notes)
             continue
         if not (piece.blocks or piece.heading):
             continue
         is_bare = bool(slides) and slides[-1].level > 1 and not slides[-1].blocks
-        full = lines + piece.lines > ROOM and not is_bare  # a heading stays with its content
+        # A heading stays with its content.
+        full = needed is not None and lines + needed > ROOM and not is_bare
         opens, below = _opens(piece, by_hand=by_hand, full=full)
         if opens or not slides:
             slides.append(_opened(piece, slides, below=below and bool(slides)))
@@ -169,6 +172,36 @@ def _gathered(pieces: Sequence[Piece], *, by_hand: bool) -> list[Slide]:
     if slides:
         slides[0].notes[:0] = notes
     return slides
+
+
+def _lines_needed(pieces: Sequence[Piece]) -> list[float | None]:
+    """Return the height of each piece together with what it introduces; None for a piece that
+    stays with the one before it.
+    """
+    needed: list[float | None] = [piece.lines for piece in pieces]
+    visible = [index for index, piece in enumerate(pieces) if piece.blocks or piece.heading]
+    for after, index in pairwise(reversed(visible)):
+        if _is_style_sheet(pieces[after]):
+            needed[after] = None  # its own slide would be empty
+        elif _introduces(pieces[index], pieces[after]):
+            needed[index] = pieces[index].lines + (needed[after] or 0)
+            needed[after] = None
+    return needed
+
+
+def _is_style_sheet(piece: Piece) -> bool:
+    return not piece.lines and any("<style" in block.html for block in piece.blocks)
+
+
+def _introduces(piece: Piece, after: Piece) -> bool:
+    """Return whether a minor heading, or a text that ends in a colon, leads to the next piece."""
+    if piece.cell.kind != "markdown" or after.heading:
+        return False
+    if not piece.blocks:
+        return piece.level > 3
+    if piece.lines > ABOVE_FILM / 2 and any(block.kind == "film" for block in after.blocks):
+        return False  # the film would be too small
+    return bool(FINAL_COLON.search(piece.blocks[-1].html))
 
 
 def _opens(piece: Piece, *, by_hand: bool, full: bool) -> tuple[bool, bool]:
@@ -320,6 +353,7 @@ def plain_paragraph(html: str) -> str:
 
 def _text_height(html: str) -> float:
     """Return the estimated height of prose, in lines of a slide."""
+    html = re.sub(r"(?s)<(script|style)\b.*?</\1>", "", html)
     rows = [plain(row) for row in re.split(r"</(?:p|li|tr|h\d|pre)>", html)]
     lines = sum(math.ceil(text_width(row, 1.0) / LINE_EM) + 0.3 for row in rows if row)
     code = sum(block.count("\n") for block in re.findall(r"(?s)<pre.*?</pre>", html))
@@ -335,5 +369,5 @@ def _height(one: Shown) -> float:
     if one.kind == "table":
         return 0.9 * one.html.count("<tr")
     if one.kind in {"prose", "formula", "html", "missing"}:
-        return _text_height(re.sub(r"(?s)<(script|style)\b.*?</\1>", "", one.html))
+        return _text_height(one.html)
     return 0.7 * (one.html.count("\n") + 1) + 0.6

@@ -61,7 +61,10 @@ def full_cells() -> tuple[Cell, ...]:
         prose("later", words("F", 9, "{}\n\n"), "fragment"),
         prose("title", "# Title\n" + words("P", 450, "{} ")),
         output("table", "text/html", table.to_html()),
-        output("wide", "text/html", f"<table><tr>{words('W', 30, '<td>{}</td>')}</tr></table>"),
+        output(
+            "wide", "text/html", f"<table><tr><th>n1</th>{words('W', 50, '<td>{}</td>')}</table>"
+        ),
+        output("line", "text/plain", "1", "x = " + "1 + " * 19 + "1"),
         output("pods", "text/plain", pods),
         output("code", "image/svg+xml", chart, words("C", 34, "    {} = 1\n")),
         prose("columns", "## Columns\n" + words("A", 30, "- {}\n")),
@@ -104,6 +107,9 @@ def test_the_parts_continue_each_other(
     start = page.locator("#list-part-2 ol").get_attribute("start")
     assert int(start) == page.locator("#list li").count() + 1
     assert {"pod", "rack"} <= set(page.locator("#table-part-2 th").all_text_contents())
+    assert page.locator("#wide th").all_text_contents()[:2] == ["n1", "n1"]
+    code, result = (pre.bounding_box()["height"] for pre in page.locator("#line pre").all())
+    assert code == pytest.approx(result, abs=2), "a larger font must not wrap the code"
     assert page.locator("#code-part-2 pre").text_content().startswith("    wC")
     assert page.locator("#question .heading").text_content() == "Who?"
     assert page.locator("#question-part-2 .found").text_content() == "n5"

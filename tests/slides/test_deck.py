@@ -99,3 +99,11 @@ def test_the_language_of_the_folder_is_the_decks() -> None:
 def test_what_an_author_names_is_safe_inside_the_page() -> None:
     """HTML characters in a title are escaped."""
     assert "<title>a &lt;b&gt; c</title>" in html_of(Deck("a <b> c", "en", ()))
+
+
+def test_only_a_short_text_makes_a_later_title_slide() -> None:
+    """Lists, code and long texts below a top-level heading have the ordinary layout."""
+    texts = ("- Ada", "Week 2", "- item", "```\ncode\n```", "word " * 60)
+    cells = (Cell(f"c{number}", "markdown", f"# T\n{text}") for number, text in enumerate(texts))
+    layouts = re.findall(r'<div class="sheet (\w+)"', html_of(deck(*cells)))
+    assert layouts == ["title", "title", "plain", "plain", "plain"]

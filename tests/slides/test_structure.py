@@ -254,3 +254,18 @@ def test_an_open_tag_ends_with_its_slide() -> None:
     first, second = deck(prose("a", "## One\n<b>bold\n\n## Two\ntext")).slides
     assert first.blocks[0].html.endswith("</b>")
     assert second.blocks[0].html.strip() == "<p>text</p>"
+
+
+@pytest.mark.parametrize("introduction", ["Try this:", "**例如：**", "#### Example"])
+@pytest.mark.parametrize("lines", [12, 40])
+def test_an_introduction_stays_with_its_code(introduction: str, lines: int) -> None:
+    """Both move to the next slide, even with speaker notes between them."""
+    cells = (prose("b", introduction), prose("n", "say", "notes"), code("c", "x = 1\n" * lines))
+    assert outline(deck(prose("a", "## One\n" + "word " * 120), *cells)) == [["a"], ["b", "c"]]
+
+
+@pytest.mark.parametrize("end", ["</style>", ""])
+def test_a_style_sheet_gets_no_slide(end: str) -> None:
+    """It is not text, even if its end tag is missing."""
+    (slide,) = deck(prose("a", "word " * 400), prose("b", "<style>\nh1 {color: red}" + end)).slides
+    assert slide.blocks[1].html.startswith("<style>")
