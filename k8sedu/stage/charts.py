@@ -60,6 +60,11 @@ def enlarge_letters() -> None:
     mpl.rcParams.update(settings())
 
 
+def is_for_slides() -> bool:
+    """Return whether `enlarge_letters` has been called."""
+    return _shares == ON_SLIDES
+
+
 def inches(width: float) -> float:
     """Return the width of a figure, given its width in a notebook. On a slide, it is smaller."""
     return width * _shares[0]
@@ -162,7 +167,7 @@ def axes(
 
 def _fitted(title: str, width: float) -> str:
     """Wrap the title of a chart on a slide, where figures are narrower."""
-    return "\n".join(wrap(title, width * 72 - 50, 12)) if title and _shares[0] < 1 else title
+    return "\n".join(wrap(title, width * 72 - 50, 12)) if title and is_for_slides() else title
 
 
 @cache
@@ -262,8 +267,12 @@ def svg(ax: Axes | Figure) -> str:
     """
     figure = ax if isinstance(ax, Figure) else _root(ax)
     stream = io.StringIO()
+    # The narrower figure of a slide grows to hold a title or a legend that sticks out.
+    box = "tight" if is_for_slides() else None
     with mpl.rc_context({"svg.hashsalt": "k8sedu", "svg.fonttype": "path"}):
-        figure.savefig(stream, format="svg", metadata={"Date": None, "Creator": "k8sedu"})
+        figure.savefig(
+            stream, format="svg", bbox_inches=box, metadata={"Date": None, "Creator": "k8sedu"}
+        )
     return "\n".join(line.rstrip() for line in stream.getvalue().splitlines()) + "\n"
 
 

@@ -148,6 +148,12 @@ def _change_titles(film: Document, change: Callable[[str | Words], str | Words])
     )
 
 
+def find_slide(lecture: Document, time_us: int) -> int:
+    """Return the step of a short version at a time, or else the next, which shows the result."""
+    step = max(lecture.step_at(time_us), lecture.steps_before(time_us))
+    return min(step, len(lecture.frames) - 1)
+
+
 def frame_for(film: Document, moment: Step | int) -> Frame:
     """Return the picture of a step of the run, or of a time in microseconds. The frame has the time
     for which to draw it, because timers and messages move between two frames.

@@ -30,3 +30,17 @@ def test_lease_slides_give_reasons():
     text = str(run.play("leases").short().captions())
     for reason in ("keep renewing", "put without a lease", "c1 is cut off", "every 500 ms"):
         assert reason in text
+
+
+def test_a_background_write_is_not_the_ending():
+    """The last slide is about the change of leader, even if a client's own write was lost in it."""
+    writer = etcd.Clients(
+        writers=1,
+        think_ms_min=1_200,
+        think_ms_max=1_200,
+        reads_ratio=0,
+        deletes_ratio=0,
+        txns_ratio=0,
+    )
+    run = etcd.simulate("at 6s crash n1", seed=7, duration="12.6s", clients=writer)
+    assert "the revision never falls" in run.play("terms").short().film.frames[-1].scene.caption.en

@@ -80,10 +80,21 @@ def summarize(markdown: str, room: int) -> str:
 
 def opening_sentences(markdown: str, room: int) -> list[str]:
     """Return how a text without key sentences begins, or how each item of its list begins."""
-    paragraphs = split_blocks(markdown)[0]
+    paragraphs, exhibits = split_blocks(markdown)
     if ITEM.search(re.sub(r"(?s)```.*?```", "", markdown)):
         return [first for each in paragraphs for first in spoken_sentences(each)[:1]]
-    return take_first(spoken_sentences(markdown), room)
+    # What follows an exhibit would come between the exhibit and the words that announce it.
+    introduction = markdown.partition(exhibits[0])[0] if exhibits else markdown
+    return take_first(spoken_sentences(introduction) or spoken_sentences(markdown), room)
+
+
+def close_colons(words: str) -> str:
+    """End with a period each paragraph that announces something which no longer follows it.
+
+    >>> close_colons("Two fields: `a` and `b`. It has one extra line:")
+    'Two fields: `a` and `b`. It has one extra line.'
+    """
+    return re.sub(r"(?m)：$", "。", re.sub(r"(?m):$", ".", words))
 
 
 def width_of(markdown: str) -> int:

@@ -15,6 +15,8 @@ from html import unescape
 from io import StringIO
 from typing import Any
 
+import pandas as pd
+
 from k8sedu.course.lessons import _Current
 from k8sedu.course.steps.forms import with_values
 from k8sedu.course.steps.markup import parts
@@ -23,7 +25,7 @@ from k8sedu.course.steps.questions import Question
 from k8sedu.course.steps.tasks import Task
 from k8sedu.errors import K8sEduError
 from k8sedu.language import in_language
-from k8sedu.slides.lessons.pictures import show_film, show_player
+from k8sedu.slides.lessons.pictures import show_film, show_player, write_table
 from k8sedu.stage.document import Choice, Prompt, Slider
 from k8sedu.stage.explore import TOLD, Explorer
 from k8sedu.stage.player import Player
@@ -36,8 +38,10 @@ class Lecturer:
     """Follows the lesson that runs in a shell."""
 
     def __init__(self, shell: Any) -> None:
-        """Make the shell show every animation in its form for slides."""
+        """Make the shell show every animation and table in its form for slides."""
         shell.display_formatter.ipython_display_formatter.for_type(Player, show_player)
+        html = shell.display_formatter.formatters["text/html"]
+        html.for_type(pd.DataFrame, write_table)
         self._posed: set[str] = set()
         self._answered: set[str] = set()
 

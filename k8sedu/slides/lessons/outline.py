@@ -173,7 +173,9 @@ class _Outline:
         if situation and situation.marks.get("steps", 1) <= 2 and situation is self.lead[-1]:
             self.lead.pop()
         self.lead = [each for each in self.lead if not each.marks.get("is_lab")]
-        if part.kind == "question" and not (situation or self.lead or exhibits):
+        if part.kind == "question" and part.picture:
+            situation = self.pictures.get(part.picture, situation)
+        elif part.kind == "question" and not (situation or self.lead or exhibits):
             situation = self.backdrop  # the question continues from the last slide
         has_picture = situation is not None and situation.kind == "picture"
         room = LINE * (3 if has_picture else 5) - prose.width_of(prose.join(facts))
@@ -212,9 +214,12 @@ class _Outline:
         while not fits and "**" in "".join(paragraphs) and (paragraphs[1:] or not has_room):
             paragraphs.pop(0)
         facts = prose.take_first(paragraphs[::-1], room)[::-1]
+        has_exhibit = bool(exhibits)
         exhibit = exhibits.pop() if exhibits and has_room else ""
         if not (exhibits or text.cues) and prose.join(facts) == prose.join(sentences):
             self.lead[-1] = replace(text, kind="facts")
+        if has_exhibit:  # it moves from between the paragraphs to below them
+            facts[:-1] = map(prose.close_colons, facts[:-1])
         return facts, exhibit
 
     def _answer(self, part: Part, results: Sequence[Part]) -> None:
@@ -231,8 +236,8 @@ class _Outline:
         if exhibits or (marked.answer and not results):
             self._add_slide(part, heading, words, exhibit="\n\n".join(exhibits))
             words = prose.summarize(later.pop(0), room) if later and results else ""
-        for result in results:
-            self._add_slide(part, heading, words, result)
+        for result in results:  # the words sum up all results, and may be untrue of a single one
+            self._add_slide(part, heading, words if result is results[-1] else "", result)
         self._add_notes(part)
         for paragraph in (each for each in later if "**" in each):
             still = results[-1].still if results else None
@@ -283,7 +288,7 @@ class _Outline:
         self._add_cell(part.cell, f"## {title}", "slide")
         if is_beside:
             self._add_cell(part.cell, exhibit)
-            self._add_cell(part.cell, wrap("cue", words), "column")
+            self._add_cell(part.cell, wrap("cue", prose.close_colons(words)), "column")
             self.lines = 4 * prose.width_of(words) // LINE
         else:
             self._add_cell(part.cell, wrap("cue", words))

@@ -63,16 +63,20 @@ def read_parts(
     for cell in notebook.cells:
         blank = Part(kind="text", cell=cell.id)
         is_skipped = cell.says("skip", *LEFT_OUT, *HIDDEN_OUTPUT)
+        is_notes = cell.says("notes")
         if section := sections.get(cell.id):
             blank = replace(blank, cues=section.cues.get(language, ()), picture=section.picture)
             blank = replace(blank, plays=f"animation={section.picture}" in section.options)
+            # A lecturer's copy of the notebook may be older than these options.
+            is_notes |= "notes" in section.options
             if "task" in section.calls:  # its cell is always marked `skip`, for other programs
-                is_skipped = "skip" in section.options
+                is_skipped = False
+            is_skipped |= "skip" in section.options
             is_skipped |= bool(section.calls & {"finish", "overview"})
         if is_skipped:
             continue
         if cell.kind == "markdown":
-            kind = "notes" if cell.says("notes") else "text"
+            kind = "notes" if is_notes else "text"
             parts.append(replace(blank, kind=kind, text=cell.source))
         elif cell.id in unsolved:  # an animation shows the problem, such as a counterexample
             parts += [

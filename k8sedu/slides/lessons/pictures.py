@@ -1,15 +1,17 @@
-"""Show animations and labs in their form for slides, each with a still for the slides around it."""
+"""Show tables, animations and labs in their form for slides. An animation comes with a still."""
 
 from __future__ import annotations
 
 from dataclasses import replace
 from functools import partial
 
+import pandas as pd
+
 from k8sedu.course.steps.predictions import display
 from k8sedu.language import in_language
 from k8sedu.stage.dark_theme import on_both_papers
 from k8sedu.stage.document import Document, Frame
-from k8sedu.stage.excerpts import with_steps
+from k8sedu.stage.excerpts import find_slide, with_steps
 from k8sedu.stage.explore import Explorer
 from k8sedu.stage.forms import SLIDE
 from k8sedu.stage.lecture import WIDTH, lecture
@@ -38,6 +40,13 @@ def show_film(film: Document, *, is_lab: bool = False) -> None:
     display({"text/html": page_part(short)}, raw=True, metadata=marks)
 
 
+def write_table(table: pd.DataFrame) -> str:
+    """Return a table with one row of headings; pandas gives the index's name a row of its own."""
+    if table.index.nlevels == table.columns.nlevels == 1 and table.index.name:
+        table = table.rename_axis(index=None, columns=table.index.name)
+    return str(table.to_html(notebook=True, max_rows=pd.get_option("display.max_rows")))
+
+
 def _draw_still(frame: Frame, film: Document) -> str:
     label = in_language(frame.scene.caption or film.title, None).replace("**", "")
     draw = partial(bare_still, frame.scene, frame.time_us, label=label)
@@ -48,10 +57,7 @@ def _end_at_answer(film: Document) -> Document:
     """A lesson opens an animation at the step that shows the answer, so its slides end there."""
     if film.lecture is None or not film.start or film.start == len(film.frames) - 1:
         return film
-    answer_us = film.frames[film.start].time_us
-    # If that step has no slide, the next slide shows its result.
-    last = max(film.lecture.step_at(answer_us), film.lecture.steps_before(answer_us))
-    last = min(last, len(film.lecture.frames) - 1)
+    last = find_slide(film.lecture, film.frames[film.start].time_us)
     # An animation that opens near its beginning is meant to play on.
     return with_steps(film.lecture, range(last + 1)) if last > 1 else film
 

@@ -36,7 +36,7 @@ def test_a_lesson_becomes_a_lecture(name: str, language: str) -> None:
     lesson = source.of(name)
     sections = [each for each in lesson.sections if "skip" not in each.options]
     written = [
-        Cell(each.id, "markdown", lesson.text(each, language), {"tags": each.options})
+        Cell(each.id, "markdown", lesson.text(each, language))
         if each.kind == "text"
         else Cell(each.id, "code", each.code if each.kind == "cell" else "")
         for each in sections
@@ -58,6 +58,7 @@ def test_a_lesson_becomes_a_lecture(name: str, language: str) -> None:
         marked = parts(text)
         if section.kind == "text":
             assert heading_of(text)[2] in notes, section.id
+            assert not (own and "notes" in section.options), section.id
         elif "task" in section.calls:
             assert 'class="cue finding"' in own, section.id
             assert marked.text("done") in notes, section.id
@@ -68,3 +69,15 @@ def test_a_lesson_becomes_a_lecture(name: str, language: str) -> None:
                 card = own.partition(f"&ensp;{item.text}\n")[2].partition("</div>")[0]
                 assert card, section.id
                 assert ("✓" in card) == (item.mark == "(x)"), section.id
+
+
+def test_a_question_shows_the_picture_that_it_names() -> None:
+    """`picture=ID` replaces the picture just before the question."""
+    lesson = source.of("pod")
+    question = lesson.step("shared")
+    written = (Cell(question.picture, "code", ""), Cell(question.id, "code", ""))
+    chosen = {**PICTURE, "data": {"image/png": "AQ=="}}
+    outputs = {question.picture: [chosen], question.id: outputs_of(lesson, question, "en")}
+    cells = lecture_of(Notebook(lesson.path, written), outputs, lesson, "en").cells
+    place = next(place for place, cell in enumerate(cells) if 'class="choices"' in cell.source)
+    assert cells[place - 1].outputs == (chosen,)

@@ -1,9 +1,11 @@
 from __future__ import annotations
 
+import pandas as pd
+
 from k8sedu import etcd
 from k8sedu.course import sketch
 from k8sedu.language import in_language
-from k8sedu.slides.lessons.pictures import _end_at_answer
+from k8sedu.slides.lessons.pictures import _end_at_answer, write_table
 
 
 def test_the_last_slide_shows_the_answer() -> None:
@@ -12,3 +14,21 @@ def test_the_last_slide_shows_the_answer() -> None:
     run = etcd.run_commands(f"{puts}; compaction 8; put z 1")
     player = sketch.open_at(run.play("trees"), run.where("pages_compact")[0].time_us)
     assert "compact" in in_language(_end_at_answer(player.film).frames[-1].scene.caption, "en")
+
+
+def test_a_lesson_captions_its_last_slide() -> None:
+    """The caption is on the slide that ends the animation, and the page keeps its own."""
+    run = etcd.run_commands("put a 1; put b 1; put c 1; put d 1")
+    for time_us in (None, run.where("pages_append")[2].time_us):
+        film = sketch.open_at(run.play("trees"), time_us, slide="Mine").film
+        short = _end_at_answer(film)
+        assert (short.lecture or short).frames[-1].scene.caption == "**Mine**"
+        assert all("Mine" not in str(frame.scene.caption) for frame in film.frames)
+
+
+def test_a_table_has_one_row_of_headings() -> None:
+    """The name of the index stands above the index."""
+    table = pd.DataFrame({"run": ["kill"], "lost": [9]}).set_index("run")
+    head = write_table(table).partition("</thead>")[0]
+    assert head.count("<tr") == 1
+    assert head.index("<th>run") < head.index("<th>lost")

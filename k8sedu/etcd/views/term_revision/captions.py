@@ -97,7 +97,7 @@ def _head_count(moment: Moment) -> Words:
 
 def chart_title(ending: Beat) -> Words:
     """Return the title of a whole run's chart, which is about its terms, not a single write."""
-    return said(ending._replace(moment=ending.moment._replace(ended=()))).headline
+    return said(ending._replace(scripted=())).headline
 
 
 def _summary(beat: Beat) -> Said:
@@ -117,7 +117,7 @@ def _summary(beat: Beat) -> Said:
     elif beat.moment.members and beat.moment.has_quorum is False:
         en = f"Without a quorum, the revision stays at {revision}"
         zh = f"凑不齐法定人数，版本号停在 {revision}"
-    elif lost := [each for each in beat.moment.ended if _is_missing(each)]:
+    elif lost := [each for each in beat.scripted if _is_missing(each)]:
         what = _spell_write(lost[-1], beat.labels)
         en = f"Revision {revision} does not include “{what}”"
         zh = f"版本号 {revision} 不包含“{what}”"

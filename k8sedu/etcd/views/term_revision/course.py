@@ -11,7 +11,7 @@ from typing import NamedTuple
 from k8sedu.etcd.views.key_labels import key_of, label_keys
 from k8sedu.etcd.views.leadership import KINDS, UNNAMED, Incident, Leadership, Reign
 from k8sedu.etcd.views.script_results import Result
-from k8sedu.etcd.views.term_revision.moments import Entry, Moment, Standing, moments_after
+from k8sedu.etcd.views.term_revision.moments import Entry, Moment, Standing, Write, moments_after
 from k8sedu.language import Words
 from k8sedu.stage.labels import NO_LABELS, Labels
 from k8sedu.trace import Trace
@@ -50,6 +50,8 @@ class Beat(NamedTuple):
     labels: Labels = NO_LABELS
     result: Result | None = None
     """The line of the script that this step answers."""
+    scripted: tuple[Write, ...] = ()
+    """At the end, the ended writes of the script. Those of background clients are only details."""
 
     @property
     def term(self) -> int:
@@ -167,7 +169,9 @@ class Course(NamedTuple):
         last, first = self.leaders.at(end_us), self.leaders.at(start_us)
         if not first.term and last.term:
             first = reigns[1]
-        return Beat(end_us, moment.step, "end", "", moment, last, former=first)
+        steps = {step for result in self.results for step in result.steps}
+        scripted = tuple(each for each in moment.ended if not each.client or each.step in steps)
+        return Beat(end_us, moment.step, "end", "", moment, last, former=first, scripted=scripted)
 
     def _beats(self, start_us: int, end_us: int) -> Iterator[Beat]:
         for _, same in groupby(self.incidents(start_us, end_us), key=attrgetter("step", "kind")):

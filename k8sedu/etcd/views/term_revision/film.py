@@ -119,11 +119,11 @@ def term_film(
     )
 
 
-def overview(course: Course, *, caption: str | Words = "") -> Scene:
+def overview(course: Course, *, caption: str | Words = "", form: Form = PAGE) -> Scene:
     """Return the whole run as one picture, for a figure."""
     start_us, end_us = min(course.leaders.reigns[0].start_us, 0), course.leaders.end_us
     beat = course.ending(start_us, end_us)
-    drawing = Drawing(course, PAGE, (start_us, max(end_us, start_us + 1)))
+    drawing = Drawing(course, form, (start_us, max(end_us, start_us + 1)))
     scene = drawing.scene(beat, title=chart_title(beat), caption=caption or said(beat).sentence)
     # A still has no playhead, so everything is visible whichever time it is drawn for.
     return replace(scene, shapes=tuple(_at_rest(scene.shapes, drawing.axis.end_us)))

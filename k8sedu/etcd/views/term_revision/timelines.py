@@ -18,10 +18,11 @@ from k8sedu.etcd.views.leadership import Leadership
 from k8sedu.etcd.views.term_revision.captions import chart_title
 from k8sedu.etcd.views.term_revision.chart import Terms
 from k8sedu.etcd.views.term_revision.course import Course
-from k8sedu.etcd.views.term_revision.film import overview
+from k8sedu.etcd.views.term_revision.film import SLIDE_LANES, overview
 from k8sedu.language import Words, plural
 from k8sedu.stage import charts
 from k8sedu.stage.figure import figure
+from k8sedu.stage.forms import PAGE, SLIDE
 from k8sedu.stage.incidents import Incident, mark
 from k8sedu.stage.theme import Theme, colour
 from k8sedu.stage.time_chart import time_chart
@@ -82,7 +83,9 @@ def term_revision_timeline(
     """
     course = course_of(source)
     if ax is None:
-        return figure(overview(course), language=language, theme=theme)
+        # The form for slides has no room for the lanes of a large cluster.
+        form = SLIDE if charts.is_for_slides() and len(course.names) <= SLIDE_LANES else PAGE
+        return figure(overview(course, form=form), language=language, theme=theme)
     terms = Terms(course)
     title = chart_title(course.ending(*terms.extent))
     return time_chart(

@@ -195,7 +195,7 @@ def _legend(ax: Axes) -> None:
         loc="upper left",
         bbox_to_anchor=(0, 0),
         bbox_transform=below,
-        ncols=4,
+        ncols=2 if charts.is_for_slides() else 4,
         fontsize=9,
         columnspacing=1.0,
         handlelength=1.2,
