@@ -211,7 +211,7 @@ def _columns(shown: Sequence[Row], layout: Layout, key: str | Words) -> Iterator
         name, most = name_of(bar.resource), amount(bar.resource, max(sizes))
         wordings = [separated((name, most), Words(": ", "：")), most, name]
         if len(sizes) > 1:
-            long = Words(f"{name.en}: up to {most.en}", f"{name.zh}：最多 {most.zh}")
+            long = Words(f"{name.en}: up to {most.en}", f"{name.zh} ≤ {most.zh}")
             wordings = [
                 long,
                 separated((name, most), both(" ≤ ")),
