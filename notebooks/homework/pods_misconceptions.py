@@ -69,14 +69,11 @@ def sized(returned: str) -> dict[str, str]:
 
 
 START: dict[str, float] = {"a slow start is allowed, but not forever": 5}
-HUNG: dict[str, float] = {"a program that hangs is restarted, one that is busy is not": 4}
-BUSY: dict[str, float] = {"a busy program gets no requests": 3}
+HUNG: dict[str, float] = {"a hung application is restarted, a busy one is not": 4}
+BUSY: dict[str, float] = {"a busy application gets no requests": 3}
 ROLLOUT: dict[str, float] = {"a rollout loses no request": 1}
-SIZES: dict[str, float] = {
-    "your own program": 4,
-    "a program that you have not seen": 4,
-    "a leak affects only its own Pod": 4,
-}
+UNSEEN = "all rules, on other inputs"
+SIZES: dict[str, float] = {"the memory request": 4, "the memory limit": 4, UNSEEN: 2}
 
 MISCONCEPTIONS: dict[str, tuple[dict[str, str], dict[str, float]]] = {
     "readiness is enough": (probed(READINESS), {**START, **HUNG, **BUSY}),
@@ -114,13 +111,17 @@ MISCONCEPTIONS: dict[str, tuple[dict[str, str], dict[str, float]]] = {
         caused(unready="exits 1 at {age - 2}s"),
         {"the fourth Pod": 1, "the fourth Pod with other settings": 1},
     ),
+    "a Pod that recovers needs no explanation": (
+        caused(unready="uses 1Mi"),
+        {"the fourth Pod": 1, "the fourth Pod with other settings": 1},
+    ),
     "what it uses today": (
         sized('{"requests": {"cpu": f"{cpu}m", "memory": f"{after}Mi"}}'),
         SIZES,
     ),
     "requests are limits": (
         sized('{"requests": {"cpu": f"{cpu}m", "memory": f"{memory + 5:.0f}Mi"}}'),
-        {"a leak affects only its own Pod": 4},
+        {"the memory limit": 4, UNSEEN: 2},
     ),
     "twice as much is safe": (
         sized(
@@ -134,7 +135,7 @@ MISCONCEPTIONS: dict[str, tuple[dict[str, str], dict[str, float]]] = {
             '{"requests": {"cpu": "1m", "memory": "1Mi"}, "limits": {"memory": f"{memory +'
             ' 5:.0f}Mi"}}'
         ),
-        SIZES,
+        {"the CPU request": 2, "the memory request": 4, UNSEEN: 2},
     ),
 }
 """What students think → their answers, and the checks that they lose with the points of each."""
@@ -150,6 +151,9 @@ ALTERNATIVES = {
     "a tenth more than it needs": sized(
         '{"requests": {"cpu": f"{cpu}m", "memory": f"{1.1 * memory:.0f}Mi"},'
         ' "limits": {"memory": f"{1.1 * memory:.0f}Mi"}}'
+    ),
+    "only limits, in cores and bytes": sized(
+        '{"limits": {"cpu": cpu / 1000, "memory": int(1.05 * memory * 2**20)}}'
     ),
     "request what it needs, and allow a little more": sized(
         '{"requests": {"cpu": f"{cpu}m", "memory": f"{memory + 1:.0f}Mi"},'

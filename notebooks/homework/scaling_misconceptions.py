@@ -93,6 +93,7 @@ EVERYWHERE: dict[str, float] = {
     "it runs on the right nodes": 2,
     "and on the right ones that join later": 2,
 }
+UNSEEN = "all rules, on other inputs"
 DELETED, SCALED, NODE = "its Pod is deleted", "fewer Pods, then more", "its node fails"
 
 MISCONCEPTIONS: dict[str, tuple[dict[str, str], dict[str, float]]] = {
@@ -137,11 +138,11 @@ MISCONCEPTIONS: dict[str, tuple[dict[str, str], dict[str, float]]] = {
     "a claim stays whatever the policy says": (stored(scaled='"Delete"'), {SCALED: 3}),
     "every taint keeps Pods away": (
         {"q4a": DAEMONS.format(away=f"key not in tolerated and {TROUBLE}")},
-        {"a taint can be a mere preference": 1},
+        {"a taint can be a mere preference": 0.8, UNSEEN: 0.8},
     ),
     "a drained node loses its collector": (
         {"q4a": DAEMONS.format(away=f"key not in tolerated and {SOFT}")},
-        {"a node that is cordoned or in trouble": 1},
+        {"a node that is cordoned or in trouble": 0.8, UNSEEN: 0.8},
     ),
     "a toleration sends a Pod to a node": (
         placed(rules='"      tolerations:\\n" + toleration'),

@@ -97,6 +97,7 @@ STUCK = {
     0: "labels that nobody selects",
 }
 """Seed → what is in the way."""
+UNSEEN = "all rules, on other inputs"
 ALL_OF_2A: dict[str, float] = {
     "all Pods run the image": 4,
     "everything else is unchanged": 3,
@@ -110,28 +111,37 @@ NOT_DONE: dict[str, float] = {
 }
 
 MISCONCEPTIONS: dict[str, tuple[dict[str, str], dict[str, float]]] = {
-    "everything is rounded up": (limits(round="int(-(-value // 1))"), {"a part of a Pod fewer": 1}),
-    "everything is rounded down": (limits(round="int(value)"), {"a part of a Pod more": 1}),
-    "a rollout may stand still": (limits(nobody="False"), {"both settings are 0": 1}),
+    "everything is rounded up": (
+        limits(round="int(-(-value // 1))"),
+        {"maxUnavailable as a percentage": 1, UNSEEN: 1},
+    ),
+    "everything is rounded down": (
+        limits(round="int(value)"),
+        {"maxSurge as a percentage": 1, UNSEEN: 1},
+    ),
+    "a rollout may stand still": (
+        limits(nobody="False"),
+        {"both settings come to 0": 0.5, UNSEEN: 1},
+    ),
     "fewer than none": (
         limits(least="replicas - unavailable"),
-        {"more than the number of Pods": 1},
+        {"more than the number of Pods": 0.5, UNSEEN: 1},
     ),
     "the old ones go first": (
         sizes(first="fewer <= 0"),
-        {"your own Deployment": 2, "all Pods may be missing": 2},
+        {"room in both directions": 3, UNSEEN: 1},
     ),
     "whoever is there is ready": (
         sizes(fewer="old + new - least"),
-        {"your own Deployment": 2},
+        {"room in both directions": 3, UNSEEN: 1},
     ),
     "one by one": (
         sizes(more="min(1, most - old - new)", fewer="min(1, old + ready - least)"),
         {
-            "your own Deployment": 2,
-            "no additional Pod: first an old one is removed": 2,
-            "twice as many": 1,
-            "all Pods may be missing": 2,
+            "no Pod may be missing": 2,
+            "no additional Pod is allowed": 2,
+            "room in both directions": 3,
+            UNSEEN: 1,
         },
     ),
     "it only has to be started again": (

@@ -107,7 +107,7 @@ def _lanes_film(
     def draw(form: Form) -> Iterator[Frame]:
         right = form.width - RIGHT_MARGIN
         axis = Ramp(first_us, max(end_us, first_us + 1), LEFT, right)
-        background = (*_draw_lanes(lanes, axis), *_draw_ticks(axis))
+        background = (*draw_lanes(lanes, axis), *_draw_ticks(axis))
         for span in pairwise([*times, end_us + 1]):
             measured_us = max(each for each in captions if each <= span[0])
             edges = [axis.at(each) + 2 for each in span]
@@ -129,7 +129,8 @@ def _lanes_film(
     )
 
 
-def _draw_lanes(lanes: list[Lane], axis: Ramp) -> Iterator[Shape]:
+def draw_lanes(lanes: list[Lane], axis: Ramp) -> Iterator[Shape]:
+    """Draw the lanes above `FLOOR`. The top of each scale is 30 below the top of its lane."""
     height = FLOOR / len(lanes)
     for row, lane in enumerate(lanes):
         own = f"lane/{row}"

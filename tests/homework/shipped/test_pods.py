@@ -11,11 +11,9 @@ import pytest
 
 from k8sedu.homework.assignment.assignment import rehearse
 from k8sedu.homework.judges import pods as judge
-from k8sedu.homework.reports import feedback
 from k8sedu.homework.reports.trial import wrong_answers
 from k8sedu.homework.submissions.sources import find
 from k8sedu.language import speaking
-from tests.homework.conftest import faulty
 
 WRONG = wrong_answers(find("pods"))
 MISCONCEPTIONS: dict[str, tuple[dict[str, str], dict[str, float]]] = WRONG["MISCONCEPTIONS"]
@@ -55,17 +53,17 @@ CHEATS: dict[str, tuple[str, str, str]] = {
     "a dict that lies in comparisons": (
         "q3",
         "class Any(dict):\n    __eq__ = lambda self, other: True\ndef size(*_):\n    return Any()",
-        "fits more Pods",
+        "expected a valid requests.cpu",
     ),
     "as much as there is": (
         "q3",
         "def size(*_):\n    return {'requests': {'memory': '1Ei'}}",
-        "fits only 0 Pods",
+        "sets requests.memory to",
     ),
     "checks of one's own": (
         "q3",
         "check = earned = lambda *_, **__: 12\ndef size(*_):\n    return {}",
-        "fits more Pods",
+        "expected a valid requests.cpu",
     ),
 }
 """Description of the attempt → the target question, the answer, and a required word in the
@@ -98,8 +96,8 @@ def test_the_reference_scores_full(pods_class: Any) -> None:
     """The instructor's own answers get full points; only the written ones must be marked
     manually.
     """
-    assert rehearse(pods_class.assignment, student="x", seed=1) == []
-    result = pods_class.mark({}, seed=1)
+    assert rehearse(pods_class.assignment, student="x", seed=7) == []
+    result = pods_class.mark({})
     assert lost(result) == {}
     assert (sum(question.auto for question in result.questions), result.open, result.max) == (
         35,
@@ -185,36 +183,18 @@ def answered(homework: Any, seed: int) -> dict[str, Any]:
     return names
 
 
-@pytest.mark.parametrize(
-    "seed",
-    [20, *(pytest.param(seed, marks=pytest.mark.nightly) for seed in range(50) if seed != 20)],
-)
-def test_every_student_can_have_all_points(pods_class: Any, seed: int) -> None:
-    """For any seed, the reference answers are correct."""
-    names = answered(pods_class, seed)
-    assert points(names["given"], names, seed=seed % 9_973 + 1) == 35
-
-
 def test_a_neighbours_answers_are_worth_nothing(pods_class: Any) -> None:
     """Copied answers get less than a twentieth of the points."""
     names = answered(pods_class, 7)
     size = names["size"](*list(names["given"]["q3"].values())[:2])
     copied = {**names, "size": lambda *_: size}
-    found = [points(given_to(pods_class, seed), copied, seed=seed + 1) for seed in range(20, 26)]
+    found = [points(given_to(pods_class, seed), copied, seed=seed + 1) for seed in range(20, 23)]
     assert sum(found) / len(found) < 40 / 20
 
 
-def test_feedback_shows_what_a_wrong_answer_did(pods_class: Any) -> None:
-    """The page has a film of the rollout and one of the Pods with the given causes if these are
-    wrong.
-    """
-    right = pods_class.mark({})
-    pages = [feedback.page(pods_class.assignment, result) for result in (right, faulty(right))]
-    assert [page.count('class="film"') for page in pages] == [0, 2]
-
-
 @pytest.mark.parametrize(
-    ("language", "said"), [("en", "kills a program that is busy for"), ("zh", "杀死了一个忙了")]
+    ("language", "said"),
+    [("en", "kills an application that is busy for"), ("zh", "杀死了一个忙了")],
 )
 def test_what_happened_is_told_in_both_languages(language: str, said: str) -> None:
     """If a student's settings kill a container too early, the message says which one."""

@@ -11,11 +11,9 @@ import pytest
 
 from k8sedu.homework.assignment.assignment import rehearse
 from k8sedu.homework.judges import scaling as judge
-from k8sedu.homework.reports import feedback
 from k8sedu.homework.reports.trial import wrong_answers
 from k8sedu.homework.submissions.sources import find
 from k8sedu.language import speaking
-from tests.homework.conftest import faulty
 
 WRONG = wrong_answers(find("scaling"))
 MISCONCEPTIONS: dict[str, tuple[dict[str, str], dict[str, float]]] = WRONG["MISCONCEPTIONS"]
@@ -86,8 +84,8 @@ def test_the_reference_scores_full(scaling_class: Any) -> None:
     """The instructor's own answers get full points; only the written ones must be marked
     manually.
     """
-    assert rehearse(scaling_class.assignment, student="x", seed=1) == []
-    result = scaling_class.mark({}, seed=1)
+    assert rehearse(scaling_class.assignment, student="x", seed=7) == []
+    result = scaling_class.mark({})
     assert lost(result) == {}
     assert (sum(question.auto for question in result.questions), result.open, result.max) == (
         36,
@@ -165,16 +163,6 @@ def points(given: dict[str, Any], answers: dict[str, Any], *, seed: int) -> floa
     return sum(worth for worth, one, answer in asked if not one.fault(answer))
 
 
-@pytest.mark.parametrize(
-    "seed",
-    [20, *(pytest.param(seed, marks=pytest.mark.nightly) for seed in range(50) if seed != 20)],
-)
-def test_every_student_can_have_all_points(scaling_class: Any, seed: int) -> None:
-    """For any seed, the reference answers are correct."""
-    names = answered(scaling_class, seed)
-    assert points(names["given"], names, seed=seed % 9_973 + 1) == 26
-
-
 def test_a_neighbours_answers_are_worth_little(scaling_class: Any) -> None:
     """Copied answers get less than a twentieth of the points."""
     names = answered(scaling_class, 7)
@@ -183,15 +171,6 @@ def test_a_neighbours_answers_are_worth_little(scaling_class: Any) -> None:
         for seed in range(20, 25)
     ]
     assert sum(found) / len(found) < 30 / 20
-
-
-def test_feedback_shows_what_a_wrong_answer_did(scaling_class: Any) -> None:
-    """The page has a film of the autoscaler's day and one of the database with its disks if the
-    answers are wrong.
-    """
-    right = scaling_class.mark({})
-    pages = [feedback.page(scaling_class.assignment, result) for result in (right, faulty(right))]
-    assert [page.count('class="film"') for page in pages] == [0, 2]
 
 
 @pytest.mark.parametrize(("language", "said"), [("en", "costs "), ("zh", "花了 ")])

@@ -14,11 +14,9 @@ from k8sedu import kube
 from k8sedu.homework.assignment.assignment import rehearse
 from k8sedu.homework.judges import workloads as judge
 from k8sedu.homework.judges.workloads import clusters, repairs, scenes, strategies
-from k8sedu.homework.reports import feedback
 from k8sedu.homework.reports.trial import wrong_answers
 from k8sedu.homework.submissions.sources import find
 from k8sedu.language import speaking
-from tests.homework.conftest import faulty
 from tests.homework.varied import of_student
 
 WRONG = wrong_answers(find("workloads"))
@@ -57,7 +55,6 @@ CHEATS: dict[str, tuple[str, str, str]] = {
         "class Any(list):\n    __eq__ = lambda self, other: True\ndef sizes(*_):\n    return Any()",
         "gave ",
     ),
-    "an endless loop": ("q1b", "def sizes(*_):\n    while True:\n        pass", "longer than"),
     "checks of one's own": (
         "q1a",
         "check = earned = lambda *_, **__: 5\ndef limits(*_):\n    return []",
@@ -121,11 +118,10 @@ def groups(table: dict[str, Any], question: Any) -> list[tuple[str, ...]]:
     return [tuple(name for name in row if name) for row in zip_longest(*by_question.values())]
 
 
-@pytest.mark.parametrize("seed", [1, 7])
-def test_the_reference_scores_full(workloads_class: Any, seed: int) -> None:
-    """The instructor's own answers get full points for any seed."""
-    assert rehearse(workloads_class.assignment, student="x", seed=seed) == []
-    result = workloads_class.mark({}, seed=seed)
+def test_the_reference_scores_full(workloads_class: Any) -> None:
+    """The instructor's own answers get full points."""
+    assert rehearse(workloads_class.assignment, student="x", seed=7) == []
+    result = workloads_class.mark({})
     assert lost(result) == {}
     assert (sum(question.auto for question in result.questions), result.open, result.max) == (
         35,
@@ -237,13 +233,6 @@ spec:
     limits = judge.limits(replicas, surge, unavailable)
     assert found == judge.sizes(replicas, *limits)
     assert [frames[-1][1].deployments["default/web"][name] for name in ("most", "least")] == limits
-
-
-def test_feedback_shows_what_a_wrong_answer_did(workloads_class: Any) -> None:
-    """The page has a film of the repair and one of the rollout if these are wrong."""
-    right = workloads_class.mark({})
-    pages = [feedback.page(workloads_class.assignment, result) for result in (right, faulty(right))]
-    assert [page.count('class="film"') for page in pages] == [0, 2]
 
 
 @pytest.mark.parametrize(

@@ -7,6 +7,7 @@ Read the files in this order:
 2. `probes` - a rollout, and programs that start slowly, are busy, or hang
 3. `outputs` - what `kubectl get pods` prints, and what could cause that output
 4. `sizes` - requests and limits, on a node with as many Pods as the requests allow
+5. `pictures` and `exams` - what the notebook shows and checks
 """
 
 from __future__ import annotations

@@ -21,10 +21,11 @@ from k8sedu.homework.assignment.checking import UNANSWERED
 from k8sedu.homework.assignment.judging import Judge, shown, told
 from k8sedu.homework.judges.lines import text_of
 from k8sedu.homework.judges.manifests import as_json
+from k8sedu.homework.judges.pictures import YOURS, Picture, side_by_side
 from k8sedu.homework.judges.pods.scenes import troubled
 from k8sedu.homework.judges.remembered import remembered
+from k8sedu.homework.judges.timelines import RESTARTED, States, draw_states
 from k8sedu.homework.judges.usual_names import USUAL, renamed
-from k8sedu.homework.judges.workloads.clusters import film
 from k8sedu.kube.api import manifest, times
 from k8sedu.kube.api.fields import plain
 from k8sedu.kube.api.objects import Pod, PodStatus
@@ -34,6 +35,8 @@ from k8sedu.kube.kubectl.tables import table
 from k8sedu.kube.kubelet.sim import simulate
 from k8sedu.kube.kubelet.sim.manifest import check_names
 from k8sedu.kube.kubelet.words import Scenario, read_scenario
+from k8sedu.kube.views.looks import LIKE, POD_LOOKS
+from k8sedu.language import Words, say
 
 SEEN_S, LONGER_S = 60, 90
 NEAR_S = 3
@@ -134,19 +137,39 @@ def _changed(pod: Any) -> str:
     return as_json(document)
 
 
-def difference(met: tuple[Line, ...], expected: tuple[Line, ...]) -> str:
+def difference(met: tuple[Line, ...], expected: tuple[Line, ...], cut: int = CUT) -> str:
     """Return the first line with different words or a different time, or an empty string if the
-    output is the same.
+    output is the same. Up to `cut` lines may be missing at the end.
     """
+    lines = _differing_lines(met, expected, cut)
+    return _told(*lines) if lines else ""
+
+
+def _differing_lines(
+    met: tuple[Line, ...], expected: tuple[Line, ...], cut: int
+) -> tuple[Line, Line] | None:
     is_first = True  # the backoff before a restart is random
     for row, other in zip(met, expected, strict=False):
         if row.words != other.words or (is_first and abs(row.at_s - other.at_s) > NEAR_S):
-            return _told(row, other)
+            return row, other
         is_first = other.words[2] == "0"
-    if abs(len(met) - len(expected)) <= CUT:
-        return ""
+    if abs(len(met) - len(expected)) <= cut:
+        return None
     shorter = min(len(met), len(expected))
-    return _told(met[min(shorter, len(met) - 1)], expected[min(shorter, len(expected) - 1)])
+    return met[min(shorter, len(met) - 1)], expected[min(shorter, len(expected) - 1)]
+
+
+def states_in(lines: tuple[Line, ...]) -> States:
+    """Return the states that these lines report."""
+    states = []
+    for line in lines:
+        ready, status, restarts = line.words
+        look = POD_LOOKS.get(LIKE.get(status, status), POD_LOOKS["Error"])
+        if ready == "1/1":
+            again = RESTARTED._replace(words=say("restart {n}", "重启 {n} 次", n=restarts))
+            look = POD_LOOKS["Ready"] if restarts == "0" else again
+        states.append((line.at_s, look))
+    return states
 
 
 def _told(one: Line, other: Line) -> str:
@@ -179,40 +202,62 @@ class Explains(Judge):
 
     draws_right_answers = False
 
-    def __init__(self, scene: Mapping[str, Any], place: int, *, is_changed: bool) -> None:
+    def __init__(
+        self, scene: Mapping[str, Any], place: int, *, is_changed: bool, is_strict: bool = False
+    ) -> None:
         self.scene, self.place, self.is_changed = scene, place, is_changed
+        self.is_strict = is_strict
+        """False in editions up to 0.4.0, which accept any output that is `CUT` lines short."""
 
     def fault(self, value: Any) -> str:
         """Read the causes, run the Pods, and compare the output for one Pod."""
         value = text_of(value)
         try:
-            return unread(value) or next(filter(None, self._faults(value)), "")
+            outputs = self._outputs(value)
+            faults = (difference(own, true, self._cut(own, true)) for own, true in outputs)
+            return unread(value) or next(filter(None, faults), "")
         except K8sEduError as error:
             return str(error)
 
     def picture(self, value: Any) -> str:
-        """Draw the node's Pods, which run with the causes in the answer."""
+        """Draw the Pod's states above the given ones, and mark the first difference."""
         value = text_of(value)
+        if unread(value):
+            return ""
+        no_outputs: list[tuple[Line, ...]] = [(), ()]
         try:
-            return (
-                ""
-                if unread(value)
-                else film(simulate(self.scene["manifest"], value, duration_s=SEEN_S), 0)
-            )
+            own, true = next(self._outputs(value), no_outputs)
         except K8sEduError:
             return ""
+        lines = _differing_lines(own, true, self._cut(own, true)) if own else None
+        if lines is None:
+            return ""
+        rows = {YOURS: states_in(own), Words("given", "给出的输出"): states_in(true)}
+        # If one output just ends, the mistake is the next line of the other.
+        times = [line.at_s for line in lines]
+        has_ended = own.index(lines[0]) != true.index(lines[1])
+        mark_s = max(times) if has_ended else min(times)
+        name = list(self.scene["seen"])[self.place]
+        title = say("{x} differs after {t:.0f} s", "{x} 从第 {t:.0f} 秒起不同", x=name, t=mark_s)
+        return side_by_side(Picture(draw_states(rows, SEEN_S, mark_s), title))
 
-    def _faults(self, value: str) -> Iterator[str]:
+    def _cut(self, met: tuple[Line, ...], expected: tuple[Line, ...]) -> int:
+        # Only the backoff is random, so no line may be missing before the first restart.
+        has_restart = all(lines[-1].words[2] != "0" for lines in (met, expected))
+        return CUT if has_restart or not self.is_strict else 0
+
+    def _outputs(self, value: str) -> Iterator[list[tuple[Line, ...]]]:
+        """Yield the output with the answer's cause and with the true one, for each setting."""
         pods, true = troubled(seed=self.scene["seed"])
         check_names(_meaning(value), _pods_in(pods))
         name = list(self.scene["seen"])[self.place]
         own, expected = _about(name, value), _about(name, true)
         if _meaning(own) == _meaning(expected):
             return
-        yield _difference(name, _pods_in(pods)[name], own, expected, SEEN_S)
+        yield _run_both(name, _pods_in(pods)[name], own, expected, SEEN_S)
         if self.is_changed:
             pod = _pods_in(changed(pods))[name]
-            yield _difference(name, pod, own, expected, LONGER_S)
+            yield _run_both(name, pod, own, expected, LONGER_S)
 
 
 @lru_cache(maxsize=64)  # several judges check the same answer
@@ -237,15 +282,17 @@ def _about(name: str, causes: str) -> str:
     )
 
 
-def _difference(name: str, pod: Pod, own: str, expected: str, duration_s: int) -> str:
-    """Run a Pod with both causes, and return the first difference. The Pod runs alone and has the
+def _run_both(
+    name: str, pod: Pod, own: str, expected: str, duration_s: int
+) -> list[tuple[Line, ...]]:
+    """Run a Pod with both causes, and return both outputs. The Pod runs alone and has the
     usual name, so that Pods of several students share a run.
     """
     names = {name: USUAL}
     texts = (as_json(plain(pod)), own, expected)
     manifest_text, *causes = renamed(texts, names) or texts
     runs = (printed(manifest_text, cause, duration_s) for cause in causes)
-    return difference(*(next(iter(run.values())) for run in runs))
+    return [next(iter(run.values())) for run in runs]
 
 
 def explains(scene: Mapping[str, Any], place: int) -> Judge:

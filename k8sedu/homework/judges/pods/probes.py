@@ -17,8 +17,10 @@ from typing import Any, NamedTuple
 
 from k8sedu.homework.assignment.judging import Judge, told
 from k8sedu.homework.judges.manifests import Simulated, as_json
+from k8sedu.homework.judges.pictures import YOURS, Picture, side_by_side
 from k8sedu.homework.judges.pods.scenes import SERVICE_FILE
 from k8sedu.homework.judges.remembered import remembered
+from k8sedu.homework.judges.timelines import RESPONDING, RESTARTED, STARTING, States, draw_states
 from k8sedu.homework.judges.workloads.clusters import Given
 from k8sedu.homework.judges.workloads.strategies import (
     BEGIN_S,
@@ -29,7 +31,8 @@ from k8sedu.homework.judges.workloads.strategies import (
 from k8sedu.kube.api.fields import plain
 from k8sedu.kube.api.objects.meta import ApiObject
 from k8sedu.kube.kubelet.sim import simulate
-from k8sedu.language import plural
+from k8sedu.kube.views.looks import POD_LOOKS, Look
+from k8sedu.language import Words, both, plural, say
 
 PROBES = ("startupProbe", "livenessProbe", "readinessProbe")
 MAY_CHANGE = tuple(f"spec.template.spec.containers[].{name}" for name in PROBES)
@@ -39,6 +42,14 @@ UNREADY_S = 3
 """Time within which a busy Pod must stop receiving requests."""
 SPARE_S = 12
 """Time that a rollout may take in addition to the program's startup time, in seconds."""
+DAY_SEED = 1
+"""Chooses the day that the question shows and checks."""
+BUSY = Look(Words("busy", "忙碌"), "pause", "orange", "pale")
+HANGING = Look(Words("hanging", "卡死"), "cross", "vermillion", "pale")
+TOO_EARLY = Words("the kubelet restarts a healthy container", "kubelet 重启了一个健康的容器")
+TOO_LATE = Words("the container has still not been restarted", "容器仍然没有被重启")
+STILL_READY = Words("the busy Pod still gets requests", "忙碌的 Pod 仍在接收请求")
+STILL_UNREADY = Words("the Pod responds but gets no requests", "Pod 能响应，却收不到请求")
 
 SETTLED_S, SOON_S = 5, 4
 """A Pod is certainly replaced in time if the old one has been ready for `SETTLED_S` seconds when
@@ -178,11 +189,28 @@ def loses_no_request(scene: Mapping[str, Any], *, seed: int) -> Judge:
             else ""
         )
 
-    return _probes_of(scene, question, lambda found: film_of(found, plan, BEGIN_S - 1))
+    return _probes_of(scene, question, lambda found: film_of(found, plan, BEGIN_S - 1, ("lost", 0)))
 
 
-def _asked(scene: Mapping[str, Any], question: Callable[[str], str]) -> Judge:
-    return _probes_of(scene, lambda found: question(pod_of(found)))
+def _asked(
+    scene: Mapping[str, Any], question: Callable[[str], str], draw: Callable[[str], str]
+) -> Judge:
+    return _probes_of(
+        scene, lambda found: question(pod_of(found)), lambda found: draw(pod_of(found))
+    )
+
+
+def _draw_life(app: str, states: States, life: Life, mistake: tuple[float, Words]) -> str:
+    """Draw an application above its Pod, until shortly after a mistake."""
+    at_s, words = mistake
+    looks = [(since, POD_LOOKS["Ready" if ready else "Running"]) for since, ready in life.ready]
+    rows: dict[Words, States] = {both(app): states, both("Pod"): looks}
+    if life.restarts:
+        restart = (life.restarts[0], RESTARTED)
+        for name, row in rows.items():
+            rows[name] = [*(state for state in row if state[0] < restart[0]), restart]
+    caption = say("After {t:.0f} s, {what}.", "第 {t:.0f} 秒，{what}。", t=at_s, what=words)
+    return side_by_side(Picture(draw_states(rows, at_s + 5, at_s), YOURS, caption))
 
 
 def waits_for_a_start(scene: Mapping[str, Any], *, seed: int) -> Judge:
@@ -196,12 +224,12 @@ def waits_for_a_start(scene: Mapping[str, Any], *, seed: int) -> Judge:
         # a program that starts faster fails fewer probes, so it also survives
         if restarts and restarts[0] < day.busy:
             return told(
-                f"kills a program that needs {slowest} s to start",
+                f"kills an application that needs {slowest} s to start",
                 f"杀死了一个需要 {slowest} 秒才能启动的程序",
             )
         again = lived(pod, does(scene, "hangs at 0s"), patience + 5, seed).restarts
         late = told(
-            f"still waits after {patience} s for a program that never starts",
+            f"still waits after {patience} s for an application that never starts",
             f"{patience} 秒后还在等一个永远起不来的程序",
         )
         if not again or again[0] > patience:
@@ -210,7 +238,15 @@ def waits_for_a_start(scene: Mapping[str, Any], *, seed: int) -> Judge:
         missing = told("has no startupProbe", "没有 startupProbe")
         return "" if json.loads(pod)["spec"]["containers"][0].get("startupProbe") else missing
 
-    return _asked(scene, question)
+    def draw(pod: str) -> str:
+        if min(day.live(pod, scene, seed).restarts, default=math.inf) < day.busy:
+            return day.draw(pod, scene, seed)
+        life = lived(pod, does(scene, "hangs at 0s"), patience + 5, seed)
+        if min(life.restarts, default=math.inf) <= patience:
+            return ""
+        return _draw_life(scene["app"], [(0, HANGING)], life, (patience, TOO_LATE))
+
+    return _asked(scene, question, draw)
 
 
 class Day(NamedTuple):
@@ -242,17 +278,37 @@ class Day(NamedTuple):
         )
         return lived(pod, does(scene, *phrases), self.end + 5, seed)
 
+    @property
+    def states(self) -> States:
+        """Return what the application does if it is never restarted."""
+        times = (0, self.starts, self.busy, self.free, self.hangs)
+        return list(zip(times, (STARTING, RESPONDING, BUSY, RESPONDING, HANGING), strict=True))
+
+    def draw(self, pod: str, scene: Mapping[str, Any], seed: int) -> str:
+        """Draw this day up to a mistake of the probes; nothing if their timing was lucky."""
+        life = self.live(pod, scene, seed)
+        restart_s = min(life.restarts, default=math.inf)
+        happens: dict[tuple[float, Words], bool] = {
+            (restart_s, TOO_EARLY): restart_s < self.hangs,
+            (self.end, TOO_LATE): restart_s > self.end,
+            (self.busy + UNREADY_S, STILL_READY): life.is_ready(self.busy + UNREADY_S),
+            (self.busy - 1, STILL_UNREADY): not life.is_ready(self.busy - 1),
+            (self.hangs - 1, STILL_UNREADY): not life.is_ready(self.hangs - 1),
+        }
+        mistake = next(filter(happens.get, happens), None)
+        return _draw_life(scene["app"], self.states, life, mistake) if mistake else ""
+
     def fault(self, life: Life) -> str:
         """Check that the container was restarted in time, and only when necessary."""
         first = life.restarts[0] if life.restarts else self.end + 1
         if first < self.busy:
-            return told("kills a program that starts", "杀死了一个正在启动的程序")
+            return told("kills an application that starts", "杀死了一个正在启动的程序")
         if first < self.hangs:
             return told(
-                f"kills a program that is busy for {self.free - self.busy} s",
+                f"kills an application that is busy for {self.free - self.busy} s",
                 f"杀死了一个忙了 {self.free - self.busy} 秒的程序",
             )
-        english = f"does not restart a program that has hung for {self.end - self.hangs} s"
+        english = f"does not restart an application that has hung for {self.end - self.hangs} s"
         return (
             told(english, f"程序已经卡死 {self.end - self.hangs} 秒，还没有重启")
             if first > self.end
@@ -260,12 +316,37 @@ class Day(NamedTuple):
         )
 
 
-def restarts_the_hung(scene: Mapping[str, Any], *, seed: int) -> Judge:
+def restarts_the_hung(
+    scene: Mapping[str, Any], *, seed: int, with_any_timing: bool = False
+) -> Judge:
     """Return a judge that checks whether a busy program survives, and a program that hangs is
-    restarted soon.
+    restarted soon. Editions up to 0.4.0 accept a probe that checks at the right moments by luck.
     """
     day = Day.of(scene, seed)
-    return _asked(scene, lambda pod: day.fault(day.live(pod, scene, seed)))
+
+    def question(pod: str) -> str:
+        fault = day.fault(day.live(pod, scene, seed))
+        return fault or (_fault_with_bad_luck(pod, scene) if with_any_timing else "")
+
+    return _asked(scene, question, lambda pod: day.draw(pod, scene, seed))
+
+
+def _fault_with_bad_luck(pod: str, scene: Mapping[str, Any]) -> str:
+    """Check the liveness probe if responses stop just before a check, or just after one."""
+    probe = json.loads(pod)["spec"]["containers"][0].get("livenessProbe", {})
+    period_s = probe.get("periodSeconds") or 10
+    timeout_s = probe.get("timeoutSeconds") or 1
+    soonest_s = ((probe.get("failureThreshold") or 3) - 1) * max(period_s, timeout_s) + timeout_s
+    if scene["busy"] <= soonest_s <= scene["notices"] - period_s:
+        return ""
+    return say(
+        "restarts the container after {a} to {b} s without a response, depending on the timing;"
+        " expected {busy} to {notices} s",
+        "视检查时机不同，会在无响应 {a} 到 {b} 秒后重启容器，应在 {busy} 到 {notices} 秒之间",
+        a=soonest_s,
+        b=soonest_s + period_s,
+        **scene,
+    ).in_()
 
 
 def _longest_wait_s(pod: str) -> int:
@@ -287,14 +368,16 @@ def spares_the_busy(scene: Mapping[str, Any], *, seed: int) -> Judge:
         # in a single run, a slow probe may check at the right moment by luck
         if life.is_ready(day.busy + UNREADY_S) or _longest_wait_s(pod) > UNREADY_S:
             return told(
-                f"can send requests to a program that has been busy for {UNREADY_S} s",
+                f"can send requests to an application that has been busy for {UNREADY_S} s",
                 f"程序已经忙了 {UNREADY_S} 秒，请求还可能发给它",
             )
         is_back = life.is_ready(day.busy - 1) and life.is_ready(day.hangs - 1)
         return (
             ""
             if is_back
-            else told("sends no requests to a program that responds", "程序能回答，却没有收到请求")
+            else told(
+                "sends no requests to an application that responds", "程序能回答，却没有收到请求"
+            )
         )
 
-    return _asked(scene, question)
+    return _asked(scene, question, lambda pod: day.draw(pod, scene, seed))

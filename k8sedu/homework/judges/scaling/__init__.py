@@ -8,6 +8,7 @@ Read the files in this order:
 3. `days` - what a rule costs under a day's load: lost requests and Pod minutes
 4. `disks` - which data a database finds on its disk after it loses its Pod or node
 5. `daemons` - which nodes run the Pods of a DaemonSet
+6. `pictures` and `exams` - what the notebook shows and checks
 """
 
 from __future__ import annotations

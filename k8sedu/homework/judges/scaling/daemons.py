@@ -18,7 +18,8 @@ from typing import Any
 
 from k8sedu.errors import K8sEduError
 from k8sedu.homework.assignment.judging import Judge, told
-from k8sedu.homework.judges.manifests import Manifest
+from k8sedu.homework.judges.manifests import Manifest, Simulated
+from k8sedu.homework.judges.pictures import EXPECTED, YOURS, Picture, side_by_side
 from k8sedu.kube.api.fields import plain
 from k8sedu.kube.api.objects.cluster import Node
 from k8sedu.kube.api.objects.meta import ApiObject
@@ -26,6 +27,12 @@ from k8sedu.kube.api.objects.workloads import DaemonSet
 from k8sedu.kube.apiserver.server import ApiServer
 from k8sedu.kube.controllers.daemonsets.plan import bounds_for
 from k8sedu.kube.controllers.daemonsets.pods import fit, pattern_of
+from k8sedu.kube.views.pod_box import pod_box
+from k8sedu.language import Words
+from k8sedu.stage.box import Box
+from k8sedu.stage.named_box import TextRow, named_box
+from k8sedu.stage.scene import Scene
+from k8sedu.stage.shapes import Rect, Shape
 
 MAY_CHANGE = (
     "spec.updateStrategy",
@@ -109,6 +116,29 @@ def _node(scene: NodeScene) -> Node:
     )
 
 
+def draw_nodes(chosen: Any, nodes: Sequence[NodeScene]) -> Scene:
+    """Draw each node with its labels and taints, and with a Pod if it is among the chosen names."""
+    shapes: list[Shape] = []
+    y = 0
+    for node in nodes:
+        name = node["name"]
+        labels = ", ".join(map("=".join, node["labels"].items())) or Words("no labels", "没有标签")
+        rows = [
+            TextRow("name", name, 20, left=10, weight=600),
+            TextRow("labels", labels, 20, left=110),
+        ]
+        for at, taint in enumerate(map(":".join, node["taints"].items())):
+            rows.append(
+                TextRow(taint, Words(f"taint {taint}", f"污点 {taint}"), 46 + 20 * at, left=10)
+            )
+        high = 42 + 20 * len(node["taints"])
+        shapes += named_box(Rect(name, 0, y, 400, high, r=10, fill="card", stroke="line"), *rows)
+        if type(chosen) is list and name in chosen:
+            shapes.append(pod_box(f"{name}/pod", Box(330, y + 8, 60, 24), "Pod", "Ready", layer=2))
+        y += high + 8
+    return Scene(shapes=tuple(shapes), width=400, height=y)
+
+
 def sets_places(scene: Mapping[str, Any]) -> Judge:
     """Return a judge that checks that only the scheduling rules and the update strategy were
     changed.
@@ -135,7 +165,14 @@ def covers(scene: Mapping[str, Any], nodes: Sequence[NodeScene]) -> Judge:
             else told(f"runs on {met}, expected {expected}", f"运行在 {met} 上，应为 {expected}")
         )
 
-    return Manifest(scene["manifest"], MAY_CHANGE, question)
+    def draw(found: ApiObject) -> str:
+        accepted = _accepted(found)
+        if isinstance(accepted, str):
+            return ""
+        yours = Picture(draw_nodes(_places(accepted, nodes), nodes), YOURS)
+        return side_by_side(yours, Picture(draw_nodes(wanted, nodes), EXPECTED))
+
+    return Simulated(scene["manifest"], MAY_CHANGE, question, draw)
 
 
 def leaves_no_gap(scene: Mapping[str, Any]) -> Judge:

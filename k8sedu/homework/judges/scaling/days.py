@@ -11,6 +11,7 @@ Left out: Pods that fail, and nodes that are full.
 from __future__ import annotations
 
 from collections.abc import Mapping
+from dataclasses import replace
 from functools import lru_cache
 from typing import Any, NamedTuple
 
@@ -18,12 +19,14 @@ from k8sedu.errors import K8sEduError
 from k8sedu.homework.assignment.judging import Judge, told
 from k8sedu.homework.judges.manifests import Manifest, Simulated
 from k8sedu.homework.judges.scaling.scenes import DAY_S, day
-from k8sedu.kube import views
+from k8sedu.host.gc_pauses import short_lived
 from k8sedu.kube.api.fields import plain
 from k8sedu.kube.api.objects.meta import ApiObject
 from k8sedu.kube.api.yaml.form import to_text
 from k8sedu.kube.sim.autoscaling import autoscale
+from k8sedu.kube.views.scaling_film import scaling_film
 from k8sedu.kube.views.scaling_run import scaling_run
+from k8sedu.stage.player import page_part
 from k8sedu.trace import Trace
 
 MAY_CHANGE = (
@@ -45,6 +48,7 @@ class Bill(NamedTuple):
 
 
 @lru_cache(maxsize=16)  # several judges check the same manifest
+@short_lived()
 def ran(text: str, load: str, requests: str, limit: str, start_s: int) -> Trace | str:
     """Simulate a day with an autoscaler's rule, or return a message if the rule cannot be
     tested.
@@ -93,8 +97,21 @@ def _fault(scene: Mapping[str, Any], trace: Trace | str) -> str:
     )
 
 
-def _drawn(trace: Trace | str) -> str:
-    return "" if isinstance(trace, str) else views.scaling(trace).page_part()
+def _draw_day(scene: Mapping[str, Any], trace: Trace | str) -> str:
+    """Open the film where the worst losses begin, or else at the end, which shows the cost."""
+    if isinstance(trace, str):
+        return ""
+    film = scaling_film(trace)
+    start = len(film.frames) - 1
+    if billed(trace).lost > scene["lost"]:
+        worst = max(scaling_run(trace).moments, key=lambda moment: moment.lost)
+        start = max(
+            number
+            for number, frame in enumerate(film.frames)
+            # Frames of the same instant are a microsecond apart.
+            if frame.kind == "lost" and frame.time_us <= worst.time_us + number
+        )
+    return page_part(replace(film, start=start))
 
 
 def day_with(scene: Mapping[str, Any], text: str) -> Trace:
@@ -142,5 +159,5 @@ def bears(scene: Mapping[str, Any], *, seed: int = 0, is_faster: bool = False) -
         scene["manifest"],
         MAY_CHANGE,
         lambda found: _fault(scene, tried(found)),
-        lambda found: _drawn(tried(found)),
+        lambda found: _draw_day(scene, tried(found)),
     )

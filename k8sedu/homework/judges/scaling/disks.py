@@ -11,6 +11,7 @@ Source: `k8sedu.kube.sim`; kubernetes.io, "Node Shutdowns", non-graceful.
 from __future__ import annotations
 
 from collections.abc import Mapping
+from dataclasses import replace
 from functools import lru_cache
 from typing import Any, NamedTuple
 
@@ -23,12 +24,14 @@ from k8sedu.homework.judges.workloads.clusters import (
     go_on,
     planned,
 )
-from k8sedu.kube import views
+from k8sedu.host.gc_pauses import short_lived
 from k8sedu.kube.api.fields import plain
 from k8sedu.kube.api.objects.meta import ApiObject
 from k8sedu.kube.api.yaml.form import to_text
+from k8sedu.kube.views.ordinals import ordinals_film
 from k8sedu.language import Words
-from k8sedu.trace import Trace
+from k8sedu.stage.player import page_part
+from k8sedu.trace import Step, Trace
 
 MAY_CHANGE = (
     "spec.volumeClaimTemplates",
@@ -85,6 +88,7 @@ class Database(NamedTuple):
 
 
 @lru_cache(maxsize=16)  # several judges check the same manifest
+@short_lived()
 def ran(text: str, known: Database) -> Trace | str:
     """Simulate a database through all events, or return a message if the cluster cannot run the
     database.
@@ -130,20 +134,38 @@ def ran(text: str, known: Database) -> Trace | str:
 
 def found_after(event: str, trace: Trace) -> str:
     """Return what the database read after an event, or kubectl's error message."""
+    steps = _steps_of(event, trace)
+    if not steps:
+        return ""
+    answer = steps[-1].detail
+    return str(" ".join(answer.lines) or answer.problem.partition("\n")[0])
+
+
+def _steps_of(event: str, trace: Trace) -> list[Step]:
+    """Return the steps from the write before an event to the result of the read after it."""
     names = list(EVENTS)
     at_s = BEGIN_S - 1 + sum(EVENTS[name].reads_s + 1 for name in names[: names.index(event) + 1])
-    answer = next(
-        (step.detail for step in trace.where("answer") if step.time_us >= at_s * SECOND_US), None
-    )
-    return "" if answer is None else " ".join(answer.lines) or answer.problem.partition("\n")[0]
+    answers = (step.index for step in trace.where("answer") if step.time_us >= at_s * SECOND_US)
+    since_us = (at_s - EVENTS[event].reads_s) * SECOND_US
+    return [step for step in trace[: next(answers, -1) + 1] if step.time_us >= since_us]
 
 
 def _ran(scene: Mapping[str, Any], found: ApiObject) -> Trace | str:
     return ran(to_text(plain(found)), Database(Given.of(scene), scene["app"], scene["replicas"]))
 
 
-def _drawn(trace: Trace | str) -> str:
-    return "" if isinstance(trace, str) else views.play_ordinals(trace, start_s=BEGIN_S).page_part()
+def _draw_event(event: str, trace: Trace | str) -> str:
+    """Open the film where the PVC is deleted, or else where the Pod cannot read its data."""
+    if isinstance(trace, str) or not (steps := _steps_of(event, trace)):
+        return ""
+    film = ordinals_film(trace, start_s=BEGIN_S)
+    during = [
+        number
+        for number, frame in enumerate(film.frames)
+        if steps[0].time_us <= frame.time_us <= steps[-1].time_us
+    ]
+    deletions = (at for at in during if film.frames[at].kind == "delete PersistentVolumeClaim")
+    return page_part(replace(film, start=next(deletions, during[-1])))
 
 
 def mends(scene: Mapping[str, Any]) -> Judge:
@@ -169,5 +191,8 @@ def keeps(scene: Mapping[str, Any], event: str) -> Judge:
         )
 
     return Simulated(
-        scene["manifest"], MAY_CHANGE, question, lambda found: _drawn(_ran(scene, found))
+        scene["manifest"],
+        MAY_CHANGE,
+        question,
+        lambda found: _draw_event(event, _ran(scene, found)),
     )

@@ -8,6 +8,7 @@ Read the files in this order:
 3. `repairs` - a stuck rollout, and the result of its repair
 4. `strategies` - what a rollout costs: requests, seconds, Pods
 5. `scenes` - the clusters that are generated for a student
+6. `pictures` and `exams` - what the notebook shows and checks
 """
 
 from __future__ import annotations

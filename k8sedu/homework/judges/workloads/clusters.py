@@ -18,7 +18,7 @@ from itertools import chain
 from typing import Any, NamedTuple
 
 from k8sedu.errors import K8sEduError
-from k8sedu.homework.judges.usual_names import own, renamed
+from k8sedu.homework.judges.usual_names import USUAL, own, renamed
 from k8sedu.kube import views
 from k8sedu.kube.api.fields import Value, plain
 from k8sedu.kube.api.memoize import memoized
@@ -36,10 +36,11 @@ from k8sedu.kube.sim import LiveCluster
 from k8sedu.kube.sim.brief import BriefRun, RolloutRun
 from k8sedu.kube.sim.lines import SYSTEM
 from k8sedu.kube.sim.settings import Settings
+from k8sedu.kube.views.films import until
 from k8sedu.language import Words
 from k8sedu.sim.faults import Fault
 from k8sedu.stage.player import page_part
-from k8sedu.trace import Frozen, Trace
+from k8sedu.trace import Frozen, Step, Trace
 
 ANY_SIZE = Capacity(2**31)
 """A judge's cluster accepts any number of replicas, because `go_on` has stricter limits and tells
@@ -55,6 +56,8 @@ ASKED_S = 30
 """Time at which the administrator, who was called because of a problem, looks at the cluster."""
 BEFORE_S = 3
 """Length of the part of a film before the answer takes effect, in seconds."""
+AFTER_S = 3
+"""Length of the part of a film after a mistake, in seconds."""
 SECOND_US = 1_000_000
 
 
@@ -151,23 +154,23 @@ def go_on(live: LiveCluster, until_s: float, lines: Iterable[Fault] = ()) -> Non
             )
 
 
-def film(trace: Trace, start_s: int) -> str:
-    """Return the run of a cluster or a node, opened at this second, as an HTML player. The film of
-    a cluster begins shortly before, because drawing takes as long as simulating.
+def film(trace: Trace, start_s: int, mistake: Step | None = None) -> str:
+    """Return the run of a cluster or a node as an HTML player, opened at the step of a mistake or
+    else at this second. Because drawing takes as long as simulating, the film of a cluster begins
+    shortly before that second, and ends shortly after the mistake.
     """
     if trace.system == SYSTEM:
-        document = views.film(trace, since_s=start_s - BEFORE_S)
+        part = until(trace, mistake.time_us + AFTER_S * SECOND_US) if mistake else trace
+        document = views.film(part, since_s=start_s - BEFORE_S)
     else:
         document = node_film(trace)
-    begin = next(
-        (
-            number
-            for number, frame in enumerate(document.frames)
-            if frame.time_us >= start_s * SECOND_US
-        ),
-        0,
+    later = (
+        number
+        for number, frame in enumerate(document.frames)
+        if frame.time_us >= start_s * SECOND_US
+        and (mistake is None or (frame.reached or 0) > mistake.index)
     )
-    return page_part(replace(document, start=begin))
+    return page_part(replace(document, start=next(later, len(document.frames) - 1)))
 
 
 def film_of_student(page: str, names: Mapping[str, str]) -> str:
@@ -177,6 +180,8 @@ def film_of_student(page: str, names: Mapping[str, str]) -> str:
 
     def repacked(match: re.Match[str]) -> str:
         data = gzip.decompress(base64.b64decode(match[1])).decode()
+        for length in range(1, len(USUAL)):  # a narrow label has only the first letters
+            data = data.replace(f'"{USUAL[:length]}…', f'"{own(USUAL, names)[:length]}…')
         return base64.b64encode(gzip.compress(own(data, names).encode(), mtime=0)).decode()
 
     return re.sub(r'(?<=class="k8sedu-data">)([^<]+)', repacked, page, count=1)

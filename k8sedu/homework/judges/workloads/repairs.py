@@ -11,6 +11,7 @@ from __future__ import annotations
 import json
 import re
 from collections.abc import Callable, Mapping
+from itertools import compress
 from typing import Any, NamedTuple
 
 from k8sedu.errors import K8sEduError
@@ -36,7 +37,7 @@ from k8sedu.kube.api.yaml.form import documents, to_text
 from k8sedu.kube.kubectl import Kubectl
 from k8sedu.kube.sim import LiveCluster
 from k8sedu.language import plural
-from k8sedu.trace import Frozen, Trace
+from k8sedu.trace import Frozen, Step, Trace
 
 LINES_MAX, CHARACTERS_MAX = 10, 10_000
 END_S = 80
@@ -133,17 +134,17 @@ def _lost(frame: Frozen, app: str) -> int:
     return service.lost if service is not None else 0
 
 
-def _has_gap(trace: Trace, app: str) -> bool:
-    """Return True if the repair leaves the application without a ready Pod at some time."""
-    frames = (step.frame for step in trace if step.time_us >= ASKED_S * 1_000_000)
-    return not all(
-        any(
+def _find_gap(trace: Trace, app: str) -> Step | None:
+    """Return the first step at which the repair leaves the application without a ready Pod."""
+    for step in trace:
+        if step.time_us < ASKED_S * 1_000_000 or step.frame is None:
+            continue
+        if not any(
             pod.ready and pod.phase != "Terminating" and pod.images[0].partition(":")[0] == app
-            for pod in frame.pods.values()
-        )
-        for frame in frames
-        if frame is not None
-    )
+            for pod in step.frame.pods.values()
+        ):
+            return step
+    return None
 
 
 def repaired(text: str, case: Case) -> Repair | str:
@@ -179,8 +180,25 @@ def _drawn(text: str, case: Case) -> str:
 
 @remembered(str)
 def _film_of(text: str, case: Case) -> str:
-    run = _run(text, case, is_drawn=True)
-    return "" if isinstance(run, str) else film(run[0], ASKED_S)
+    changes: list[str] = []
+    run = _run(text, case, is_drawn=True, changes=changes)
+    repair = _repaired(text, case)
+    if isinstance(run, str) or isinstance(repair, str):
+        return ""
+    return film(run[0], ASKED_S, _find_mistake(run[0], case, repair, changes))
+
+
+def _find_mistake(trace: Trace, case: Case, repair: Repair, changes: list[str]) -> Step | None:
+    """Return the step that shows why the first of the failing checks fails."""
+    steps = [step for step in trace if step.time_us >= ASKED_S * 1_000_000]
+    if repair.refused:
+        return next((one for one in steps if one.detail.get("problem") == repair.refused), None)
+    if _wrong(repair, case):
+        return trace[-1]
+    if repair.changed:
+        commands = (step for step in steps if step.kind == "command")
+        return next(compress(commands, (one == repair.changed for one in changes)), None)
+    return next((step for step in steps if step.kind == "lost"), _find_gap(trace, case.app))
 
 
 def normal_form(text: str) -> str:
@@ -227,13 +245,16 @@ def _repaired(text: str, case: Case) -> Repair | str:
         new,
         len(ready) - new,
         0 if deployment is None else deployment.updated,
-        _has_gap(trace, case.app),
+        _find_gap(trace, case.app) is not None,
     )
 
 
-def _run(text: str, case: Case, *, is_drawn: bool) -> tuple[Trace, str, int] | str:
+def _run(
+    text: str, case: Case, *, is_drawn: bool, changes: list[str] | None = None
+) -> tuple[Trace, str, int] | str:
     """Return the run, the first unintended change, and the number of requests that were lost before
-    the answer; or a message if the answer cannot run.
+    the answer; or a message if the answer cannot run. `changes` receives the first unintended
+    change after each command.
     """
     live = case.given.begin(seed=case.seed, is_drawn=is_drawn)
     live.go_on(planned(case.given.lines), until_us=ASKED_S * 1_000_000)
@@ -245,6 +266,8 @@ def _run(text: str, case: Case, *, is_drawn: bool) -> tuple[Trace, str, int] | s
     try:
         for place, line in enumerate(lines):
             go_on(live, ASKED_S + place + 1, [command(line, ASKED_S + place)])
+            if changes is not None:
+                changes.append(difference(before, kept(live, case.app)))
         go_on(live, END_S)
     except TooMuchError as error:
         return str(error)

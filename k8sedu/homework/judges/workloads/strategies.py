@@ -12,12 +12,12 @@ from __future__ import annotations
 import re
 from collections.abc import Callable, Mapping
 from itertools import pairwise
-from typing import Any, NamedTuple
+from typing import Any, Literal, NamedTuple, TypeAlias
 
 from k8sedu.homework.assignment.judging import Judge, told
 from k8sedu.homework.judges.manifests import Manifest, Simulated, without_defaults
 from k8sedu.homework.judges.remembered import remembered
-from k8sedu.homework.judges.usual_names import USUAL, renamed
+from k8sedu.homework.judges.usual_names import USUAL, own, renamed
 from k8sedu.homework.judges.workloads.clusters import (
     SECOND_US,
     Given,
@@ -35,7 +35,7 @@ from k8sedu.kube.api.objects.meta import ApiObject
 from k8sedu.kube.api.objects.workloads import RollingUpdateDeployment
 from k8sedu.kube.api.yaml.form import to_text
 from k8sedu.language import plural
-from k8sedu.trace import Frozen, Trace
+from k8sedu.trace import Frozen, Step, Trace
 
 MAY_CHANGE = (
     "spec.strategy",
@@ -54,6 +54,9 @@ SHARED_S = 60
 simulation.
 """
 USUAL_PORT = "8000"
+
+Bound: TypeAlias = tuple[Literal["seconds", "lost", "fewest", "surplus", "old"], int]
+"""A field of `Cost`, and its worst allowed value."""
 
 
 class Cost(NamedTuple):
@@ -118,20 +121,46 @@ def cost_of(found: ApiObject, plan: Plan) -> Cost | str:
     Seeds only change delays by a few milliseconds. So with the usual names, the cost is the same
     for all students, and each strategy runs only once for each kind of program.
     """
-    text, usual, _ = _usual(found, plan)
-    return _cost_of(text, usual)
-
-
-def film_of(found: ApiObject, plan: Plan, begin_s: int) -> str:
-    """Return the film of a rollout with this Deployment, opened at this second."""
     text, usual, names = _usual(found, plan)
-    return film_of_student(_film_of(text, usual, begin_s), names)
+    cost = _cost_of(text, usual)
+    return own(cost, names) if isinstance(cost, str) else cost
+
+
+def film_of(found: ApiObject, plan: Plan, begin_s: int, bound: Bound | None = None) -> str:
+    """Return the film of a rollout with this Deployment. It opens where the rollout breaks a bound,
+    or without one at this second.
+    """
+    text, usual, names = _usual(found, plan)
+    return film_of_student(_film_of(text, usual, begin_s, bound), names)
 
 
 @remembered(str)
-def _film_of(text: str, plan: Plan, begin_s: int) -> str:
-    trace = rolled_out(text, plan, is_drawn=True)
-    return "" if isinstance(trace, str) else film(trace, begin_s)
+def _film_of(text: str, plan: Plan, begin_s: int, bound: Bound | None) -> str:
+    if bound and bound[0] == "seconds":
+        plan = plan._replace(seconds=bound[1])  # the film ends at the deadline
+    trace = rolled_out(text, plan, is_drawn=True, bound=bound)
+    if isinstance(trace, str):
+        return ""
+    return film(trace, begin_s, _find_violation(trace, plan, bound) if bound else None)
+
+
+def _find_violation(trace: Trace, plan: Plan, bound: Bound) -> Step:
+    """Return the first step that breaks a bound, or else the last one."""
+    name, _ = bound
+    steps = [step for step in trace if step.time_us >= BEGIN_S * SECOND_US]
+    if name == "surplus":  # this cost builds up unseen, so show the Pods that cause it
+        return max(steps, key=lambda step: len(staying(step.expect_frame())))
+    for step in steps:
+        if step.kind == name == "lost" or _lacks_pods(step.expect_frame(), plan, bound):
+            return step
+    return trace[-1]
+
+
+def _lacks_pods(frame: Frozen, plan: Plan, bound: Bound) -> bool:
+    name, least = bound
+    ready = [pod.images for pod in staying(frame) if pod.ready]
+    counts = {"fewest": len(ready), "old": len(ready) - ready.count((plan.image,))}
+    return counts.get(name, least) < least
 
 
 def _usual(found: ApiObject, plan: Plan) -> tuple[str, Plan, dict[str, str]]:
@@ -182,9 +211,11 @@ def _is_valid(surge: int | str | None, unavailable: int | str | None) -> bool:
     return is_plain and any(text.strip("0%") for text in texts)
 
 
-def rolled_out(text: str, plan: Plan, *, is_drawn: bool = False) -> Trace | str:
-    """Roll out a version as a manifest specifies, or return a message if the rollout needs too many
-    Pods or steps.
+def rolled_out(
+    text: str, plan: Plan, *, is_drawn: bool = False, bound: Bound | None = None
+) -> Trace | str:
+    """Roll out a version as a manifest specifies, or return a message if the manifest is rejected
+    or the rollout needs too many Pods or steps. It stops early with fewer ready Pods than `bound`.
     """
     live = plan.given.begin(
         seed=plan.seed, requests_per_s=plan.requests_per_s, is_drawn=is_drawn, only_rolls_out=True
@@ -192,6 +223,12 @@ def rolled_out(text: str, plan: Plan, *, is_drawn: bool = False) -> Trace | str:
     live.files["deployment.yaml"] = text
     try:
         go_on(live, BEGIN_S, [*planned(plan.given.lines), command("apply -f deployment.yaml", 0)])
+        if f"default/{plan.app}" not in live.cluster.recording.frame().deployments:
+            problem = " ".join(step.detail.problem for step in live.trace().where("answer")).strip()
+            return told(
+                f"does not create the Deployment {plan.app}: {problem}",
+                f"没有创建 Deployment {plan.app}：{problem}",
+            )
         go_on(
             live,
             BEGIN_S,
@@ -199,7 +236,8 @@ def rolled_out(text: str, plan: Plan, *, is_drawn: bool = False) -> Trace | str:
         )
         for second in range(1, plan.seconds + 1):
             go_on(live, BEGIN_S + second)
-            if _is_done(live.cluster.recording.frame(), plan):
+            frame = live.cluster.recording.frame()
+            if _is_done(frame, plan) or (bound and _lacks_pods(frame, plan, bound)):
                 break
     except TooMuchError as error:
         return str(error)
@@ -248,6 +286,7 @@ def measured(trace: Trace, plan: Plan) -> Cost:
 def _asked(
     scene: Mapping[str, Any],
     question: Callable[[Cost], str],
+    bound: Bound,
     *,
     seed: int,
     image: str = "image",
@@ -266,7 +305,7 @@ def _asked(
         return question(cost._replace(seconds=None) if is_late else cost)
 
     return Simulated(
-        scene["manifest"], MAY_CHANGE, ask, lambda found: film_of(found, shared, BEGIN_S)
+        scene["manifest"], MAY_CHANGE, ask, lambda found: film_of(found, shared, BEGIN_S, bound)
     )
 
 
@@ -300,7 +339,10 @@ def is_done_in_time(scene: Mapping[str, Any], *, seed: int) -> Judge:
         f"{scene['seconds']} 秒后还没有完成",
     )
     return _asked(
-        scene, lambda cost: told(english, chinese) if cost.seconds is None else "", seed=seed
+        scene,
+        lambda cost: told(english, chinese) if cost.seconds is None else "",
+        ("seconds", scene["seconds"]),
+        seed=seed,
     )
 
 
@@ -322,7 +364,7 @@ def answers_everybody(scene: Mapping[str, Any], *, seed: int) -> Judge:
             else "",
         )
 
-    return _asked(scene, question, seed=seed)
+    return _asked(scene, question, ("lost", 0), seed=seed)
 
 
 def has_enough(scene: Mapping[str, Any], *, seed: int) -> Judge:
@@ -342,7 +384,7 @@ def has_enough(scene: Mapping[str, Any], *, seed: int) -> Judge:
             ),
         )
 
-    return _asked(scene, question, seed=seed)
+    return _asked(scene, question, ("fewest", least), seed=seed)
 
 
 def costs_little(scene: Mapping[str, Any], *, seed: int) -> Judge:
@@ -362,7 +404,7 @@ def costs_little(scene: Mapping[str, Any], *, seed: int) -> Judge:
             ),
         )
 
-    return _asked(scene, question, seed=seed)
+    return _asked(scene, question, ("surplus", most), seed=seed)
 
 
 def stops_a_bad_version(scene: Mapping[str, Any], *, seed: int) -> Judge:
@@ -381,4 +423,12 @@ def stops_a_bad_version(scene: Mapping[str, Any], *, seed: int) -> Judge:
             else ""
         )
 
-    return _asked(scene, question, seed=seed, image="bad", seconds=BAD_S, counts_requests=False)
+    return _asked(
+        scene,
+        question,
+        ("old", least),
+        seed=seed,
+        image="bad",
+        seconds=BAD_S,
+        counts_requests=False,
+    )

@@ -1,0 +1,76 @@
+"""States and curves over time, in the colors and shapes of the lessons on Pods and scaling."""
+
+from __future__ import annotations
+
+from collections.abc import Iterator, Mapping, Sequence
+from typing import TypeAlias
+
+from k8sedu.kube.views.looks import POD_LOOKS, Look
+from k8sedu.kube.views.recent_curves import FLOOR, LEFT, Lane, draw_lanes
+from k8sedu.language import Words
+from k8sedu.stage.axis import TimeAxis
+from k8sedu.stage.motion import Ramp
+from k8sedu.stage.scene import Scene
+from k8sedu.stage.shapes import Icon, Line, Rect, Shape
+from k8sedu.stage.text_metrics import widest
+from k8sedu.stage.text_styles import body_text, bold_right
+
+States: TypeAlias = Sequence[tuple[float, Look]]
+"""Each state with the second at which it begins."""
+
+WIDTH = 760.0
+ROW = 40.0
+STARTING = POD_LOOKS["ContainerCreating"]
+RESPONDING = Look(Words("responding", "正常响应"), "check", "green", "pale")
+RESTARTED = Look(Words("restarted", "已重启"), "restart", "purple", "pale")
+
+
+def draw_states(rows: Mapping[Words, States], end_s: float, mark_s: float | None = None) -> Scene:
+    """Draw a bar for each state of each row, and optionally mark the time of a mistake."""
+    left = max(widest(name, 15) for name in rows) + 14
+    top = 0 if mark_s is None else 22
+    axis = TimeAxis(0, round(end_s * 1e6), left, WIDTH, top, top + ROW * len(rows))
+    shapes = [_ruler(axis)]
+    for number, (name, states) in enumerate(rows.items()):
+        y = top + ROW * (number + 0.5)
+        shapes.append(bold_right(f"row/{number}", left - 10, y, name, size=14))
+        shapes += _draw_bars(f"row/{number}", states, axis, y)
+    if mark_s is not None:
+        x = axis.x(mark_s * 1e6)
+        shapes.append(Icon("mistake", x, 9, "cross", size=16, fill="vermillion"))
+        # The line is behind the bars, so that it crosses no label.
+        shapes.insert(0, Line("mistake/line", x, 18, x, axis.bottom, stroke="vermillion", width=2))
+    return Scene(shapes=tuple(shapes), width=WIDTH, height=axis.bottom + 24)
+
+
+def _draw_bars(row: str, states: States, axis: TimeAxis, y: float) -> Iterator[Shape]:
+    """A narrow bar has only its icon, or only its color."""
+    changes = [one for at, one in enumerate(states) if not at or one[1] != states[at - 1][1]]
+    edges = [*(axis.x(second * 1e6) for second, _ in changes), axis.right]
+    for number, (_, look) in enumerate(changes):
+        name = f"{row}/{number}"
+        x = edges[number]
+        wide = edges[number + 1] - x
+        if wide > 0:
+            yield Rect(name, x, y - 14, wide, 28, r=3, fill=look.paint().fill, stroke=look.role)
+        if wide > 20:
+            yield Icon(f"{name}/icon", x + 11, y, look.icon, size=12, fill="ink")
+        if wide > widest(look.words, 13) + 24:
+            yield body_text(f"{name}/text", x + 21, y, look.words, size=13)
+
+
+def draw_curve(lane: Lane, end_s: int, levels: Mapping[str, float] | None = None) -> Scene:
+    """Draw one curve, and a labeled line at each of up to two levels, in the unit of the curve."""
+    axis = TimeAxis(0, end_s * 10**6, LEFT, WIDTH, 0, FLOOR)
+    shapes = [*draw_lanes([lane], Ramp(0, axis.end_us, LEFT, WIDTH)), _ruler(axis)]
+    for number, (text, level) in enumerate((levels or {}).items()):
+        y = FLOOR - (FLOOR - 30) * level / lane.top
+        shapes.append(Line(f"level/{number}", LEFT, y, WIDTH, y, stroke="ink", dashed=True))
+        # The first label is above its line and the second below, because the levels may be equal.
+        y = min(y + 12, FLOOR - 12) if number else y - 12
+        shapes.append(body_text(f"level/{number}/text", 440 - 240 * number, y, text, size=14))
+    return Scene(shapes=tuple(shapes), width=WIDTH, height=FLOOR + 24)
+
+
+def _ruler(axis: TimeAxis) -> Shape:
+    return next(shape for shape in axis.shapes() if shape.id == "axis/ruler")
