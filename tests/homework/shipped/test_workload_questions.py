@@ -132,8 +132,9 @@ def test_a_right_limit_is_drawn_where_the_curve_ends() -> None:
     case = judge.cases[0]
     resources = {"limits": {"memory": f"{case.expected.usage['memory']}Mi"}}
     svg = decode_images(judge.picture([repr(case.arguments), resources]))
-    [line, *_] = re.findall("<line[^>]*dash[^>]*>", svg)
-    assert float(re.findall('y1="([^"]+)', line)[0]) == pytest.approx(300 - 270 / 1.1, abs=1)
+    [line, *_] = re.findall("<path[^>]*dash[^>]*>", svg)
+    y = float(re.findall(r' d="M[\d.]+[ ,]([\d.]+)', line)[0])
+    assert y == pytest.approx(300 - 270 / 1.1, abs=1)
 
 
 def test_a_liveness_probe_cannot_pass_by_luck() -> None:
@@ -155,8 +156,8 @@ def test_a_shared_film_has_the_student_s_names() -> None:
     scene = workloads.hurry(seed=3)
     page = workloads.has_enough(scene, seed=0).picture(scene["manifest"].replace("25%", "3"))
     data = gzip.decompress(b64decode(re.findall('k8sedu-data">([^<]+)', page)[0])).decode()
-    assert f'"{scene["app"]}…' in data
-    assert re.findall(r"xapp|\bxap?…", data) == []
+    assert f"{scene['app']}…" in data
+    assert re.findall("xap|xa…", data) == []
 
 
 def test_a_rejected_strategy_gets_the_server_s_reason() -> None:

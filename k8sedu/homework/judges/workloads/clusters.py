@@ -14,7 +14,7 @@ import gzip
 import re
 from collections.abc import Iterable, Iterator, Mapping
 from dataclasses import replace
-from itertools import chain
+from itertools import accumulate, chain
 from typing import Any, NamedTuple
 
 from k8sedu.errors import K8sEduError
@@ -59,6 +59,8 @@ BEFORE_S = 3
 AFTER_S = 3
 """Length of the part of a film after a mistake, in seconds."""
 SECOND_US = 1_000_000
+SHORTENED = re.compile(rf"\b(?:{'|'.join(accumulate(USUAL))})(?=…)")
+"""Matches the first letters of the usual name in a narrow label."""
 
 
 class TooMuchError(K8sEduError):
@@ -180,8 +182,7 @@ def film_of_student(page: str, names: Mapping[str, str]) -> str:
 
     def repacked(match: re.Match[str]) -> str:
         data = gzip.decompress(base64.b64decode(match[1])).decode()
-        for length in range(1, len(USUAL)):  # a narrow label has only the first letters
-            data = data.replace(f'"{USUAL[:length]}…', f'"{own(USUAL, names)[:length]}…')
+        data = SHORTENED.sub(lambda start: own(USUAL, names)[: len(start[0])], data)
         return base64.b64encode(gzip.compress(own(data, names).encode(), mtime=0)).decode()
 
     return re.sub(r'(?<=class="k8sedu-data">)([^<]+)', repacked, page, count=1)
