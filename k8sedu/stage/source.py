@@ -29,7 +29,7 @@ FOLDER = files("k8sedu.stage") / "js"
 LAST_COMMENT = re.compile(r"(?<=[;{,]) // .*")
 NEEDLESS_BREAK = re.compile(r"(?<=\{)\n|(?<=;)\n(?=\}|const |return )")
 """A line break at either end of a block, or between common statements."""
-SPACED_OPERATOR = re.compile(r" (=>|===|!==|&&|\|\||\?\?) ")
+SPACED_OPERATOR = re.compile(r" (=>|===|!==|&&|\|\||\?\?|=(?= [\w(\[])) ")
 
 
 @cache

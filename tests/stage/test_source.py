@@ -1,18 +1,18 @@
 from __future__ import annotations
 
+import re
 import subprocess
 from pathlib import Path
 
 import pytest
 from support.needs import path_of
 
+from k8sedu.stage import source
 from k8sedu.stage.source import MODULES, live_script, module, page_script, style
 
 
 def test_every_variable_of_the_style_is_defined() -> None:
     """Every role in the style sheet has a colour."""
-    import re
-
     used = set(re.findall(r"var\((--[\w-]+)", style())) - {
         "--jp-layout-color1",
         "--vscode-editor-background",
@@ -45,3 +45,25 @@ def test_the_joined_module_is_javascript(tmp_path: Path) -> None:
 def test_a_page_can_hold_the_script() -> None:
     """The script contains nothing that would end its HTML element."""
     assert "</script" not in (page_script() + live_script()).lower()
+
+
+@pytest.mark.needs("node", "js-tools")
+def test_removing_spaces_changes_no_token(monkeypatch: pytest.MonkeyPatch) -> None:
+    """The patterns do not parse JavaScript, so they could also match inside a string."""
+    program = """
+        const text = require("fs").readFileSync(0, "utf8");
+        const tokens = require("espree").tokenize(text, { ecmaVersion: "latest" });
+        console.log(tokens.map((token) => token.value).join("\\n"));
+    """
+
+    def tokenize(script: str) -> list[bytes]:
+        command = [path_of("node"), "-e", program]
+        folder = path_of("js-tools")
+        return subprocess.check_output(command, input=script.encode(), cwd=folder).splitlines()
+
+    short = page_script()
+    for name in ("NEEDLESS_BREAK", "SPACED_OPERATOR"):
+        monkeypatch.setattr(source, name, re.compile("((?!))"))
+    long = page_script.__wrapped__()
+    assert len(short) < len(long)
+    assert tokenize(short) == tokenize(long)
