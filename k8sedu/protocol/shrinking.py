@@ -23,11 +23,18 @@ FAIR_SEEDS = (0, 2, 4, 6, 8, 10)
 STORM_STEPS = 20_000
 STORM_EVENTS = 2_000
 """While a storm is shrunk, a calm phase with this many events counts as one."""
+SCRIPT_WORK = 250_000
+"""The steps for shrinking a scripted run, times its events: each step of a long run is slow."""
 
 
 def shrink(found: Counterexample, *, steps: int = STEPS) -> Counterexample:
     """Return a shorter run that violates the same rule, using at most about this many steps."""
     return guarded(lambda guard: _shrunk(found, guard, steps), guard_for(found.violation))
+
+
+def shrink_scripted(found: Counterexample) -> Counterexample:
+    """Shrink the run of a script, which may be much longer than a random one."""
+    return shrink(found, steps=SCRIPT_WORK // max(len(found.events), 1))
 
 
 def _shrunk(found: Counterexample, guard: Guard, steps: int) -> Counterexample:

@@ -22,19 +22,24 @@ from collections.abc import Callable, Hashable, Iterator, Mapping, Sequence
 from dataclasses import dataclass, field
 from enum import Enum
 from functools import partial
-from typing import Any, ClassVar, NamedTuple
+from typing import Any, ClassVar, NamedTuple, TypeAlias
 
 from k8sedu.language import Words
 from k8sedu.protocol.counterexample import Counterexample, Result
 from k8sedu.protocol.data import frozen, pack, unpack
 from k8sedu.protocol.errors import CodeError, refusal
-from k8sedu.protocol.guard import Guard
+from k8sedu.protocol.guard import Guard, guarded
 from k8sedu.protocol.handlers import handle
 from k8sedu.protocol.node import Effects, Node
 from k8sedu.protocol.notation import text_of
 from k8sedu.protocol.random_search import find_violation, search
 from k8sedu.protocol.refusals import unrepeatable
+from k8sedu.protocol.run import Run
+from k8sedu.protocol.shrinking import shrink_scripted
 from k8sedu.protocol.system import System
+
+Scripts: TypeAlias = Mapping[System, Callable[[System, Guard], Run]]
+"""A system → the function that plays one chosen run of it."""
 
 UNPACKED_MAX = 50_000_000
 """The bytes that a compressed text may expand to."""
@@ -58,10 +63,24 @@ class Task:
     """Name of a rule → why its violation matters."""
     classes: int = 1
     """The number of classes that the student writes."""
+    scripts: Callable[..., Scripts] = lambda *_: {}
+    """Builds the scripts from the same classes. They are played after the random runs."""
 
     def search(self, *classes: type[Node]) -> Result:
         """Search the student's own nodes, and shrink what is found."""
-        return search(*self.systems(*classes), steps=self.steps, seed=self.seed, unkind=False)
+        result = search(*self.systems(*classes), steps=self.steps, seed=self.seed, unkind=False)
+        if result.ok and (found := _play_scripts(self.scripts(*classes))):
+            return Result(found.system, shrink_scripted(found), self.steps)
+        return result
+
+
+def _play_scripts(scripts: Scripts) -> Counterexample | None:
+    """Return the first scripted run that violates a rule."""
+    for system, play in scripts.items():
+        run = guarded(partial(play, system))
+        if run.violation is not None:
+            return Counterexample(system, tuple(run.events), run.violation)
+    return None
 
 
 def record(task: Task, *classes: type[Node]) -> str | Counterexample:
@@ -80,7 +99,7 @@ def record(task: Task, *classes: type[Node]) -> str | Counterexample:
     real = task.systems(*classes)
     steps = min(task.steps, TRIAL_STEPS)
     if find_violation(*real, steps=steps, seed=task.seed, unkind=False) is None:
-        recorder = _Recorder(task, real)
+        recorder = _Recorder(task, [*real, *task.scripts(*classes)])
         if recorder.search() is None:
             return compressed(json.dumps([list(recorder.parts), recorder.rows]))
     found = task.search(*classes).counterexample
@@ -194,13 +213,17 @@ class _Table:
         self._pasts = 0
         self._steps: dict[Hashable, _Step] = {}
         stand_in = type("StandIn", (_StandIn,), {"table": self})
-        self.systems = task.systems(*[stand_in] * task.classes)
+        self._random_systems = task.systems(*[stand_in] * task.classes)
+        self._scripts = task.scripts(*[stand_in] * task.classes)
+        self.systems = [*self._random_systems, *self._scripts]
         nodes = [system.node(name) for system in self.systems for name in system.names]
         self.names = {node.name for node in nodes if isinstance(node, _StandIn)}
 
     def search(self) -> Counterexample | None:
         task = self.task
-        return find_violation(*self.systems, steps=task.steps, seed=task.seed, unkind=False)
+        systems = self._random_systems
+        found = find_violation(*systems, steps=task.steps, seed=task.seed, unkind=False)
+        return found or _play_scripts(self._scripts)
 
     def new_past(self) -> int:
         self._pasts += 1

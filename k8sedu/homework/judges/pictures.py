@@ -17,6 +17,7 @@ from k8sedu.homework.assignment.judging import Judge, judge_of, shown
 from k8sedu.language import Words, language
 
 if TYPE_CHECKING:
+    from k8sedu.stage.document import Document
     from k8sedu.stage.scene import Scene
 
 YOURS = Words("Your answer", "你的回答")
@@ -90,6 +91,19 @@ class Illustrated(Judge):
 def side_by_side(*pictures: Picture) -> str:
     """Return pictures in a row, as HTML. The row wraps, so that the letters keep their size."""
     return f"<div>{' '.join(picture.html() for picture in pictures)}</div>"
+
+
+def open_at_end(film: Document, caption: str = "") -> str:
+    """Return an HTML player that opens at the last step, where a run's mistake shows. A
+    `caption` replaces that of this step.
+    """
+    from k8sedu.stage.player import page_part
+
+    if caption:
+        *earlier, last = film.frames
+        last = last._replace(scene=replace(last.scene, caption=caption))
+        film = replace(film, frames=(*earlier, last))
+    return page_part(replace(film, start=len(film.frames) - 1))
 
 
 def draw_beside(model: Callable[..., Any], draw: Callable[..., Scene]) -> Callable[..., str]:

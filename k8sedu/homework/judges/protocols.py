@@ -21,6 +21,7 @@ from typing import Any
 
 from k8sedu.homework.assignment.check_data import Data, Table
 from k8sedu.homework.assignment.judging import Judge, gave, told
+from k8sedu.homework.judges.pictures import open_at_end
 from k8sedu.host.endless_loops import at_most
 from k8sedu.language import Words, say
 from k8sedu.protocol import views
@@ -74,9 +75,9 @@ class Passes(Judge):
         return (Table((told("the run", "这次运行"),), rows),) if rows else ()
 
     def picture(self, value: Any) -> str:
-        """Return the animation of the counterexample."""
+        """Return the animation of the counterexample, opened at the violation."""
         text = _part(value, "trace")
-        return views.play(trace_in(text)).page_part() if text else ""
+        return open_at_end(views.film(trace_in(text))) if text else ""
 
     def _fault_of(self, transcript: str) -> str:
         try:

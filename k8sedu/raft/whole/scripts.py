@@ -108,6 +108,11 @@ def replicate_old_entry(director: Director) -> None:
     director.deliver(replies, "n1")
 
 
+def play_script(script: Callable[[Director], None], system: System, guard: Guard) -> Run:
+    """Return the run of a script."""
+    return Director(script, system, guard).run
+
+
 def repair_long_log(director: Director, batch: int) -> None:
     """A former leader has a wrong entry after a whole batch of right ones. The message with that
     batch carries a commit index beyond its own entries.

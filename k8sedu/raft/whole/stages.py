@@ -8,16 +8,18 @@ from __future__ import annotations
 
 import inspect
 from collections.abc import Iterable, Mapping, Sequence
+from functools import partial
 from typing import Any, NamedTuple
 
 from k8sedu.protocol.errors import refusal
 from k8sedu.protocol.node import Node
 from k8sedu.protocol.rules import Rule
 from k8sedu.protocol.system import System, check_count
-from k8sedu.protocol.transcript import Task
+from k8sedu.protocol.transcript import Scripts, Task
 from k8sedu.raft.whole import rules
 from k8sedu.raft.whole.client import Client, Request
 from k8sedu.raft.whole.reasons import REASONS
+from k8sedu.raft.whole.scripts import SCRIPTS, play_script
 from k8sedu.raft.whole.state import layout_of
 
 SIZES = (3, 3, 3, 3, 4, 5)
@@ -134,11 +136,16 @@ def task(
     seed: int = 0,
     eventually: Iterable[Rule] = (),
     requests: Mapping[str, Sequence[Request]] | None = None,
+    strict: bool = False,
 ) -> Task:
     """Return a stage as a homework task, optionally with more progress conditions or with other
-    requests.
+    requests. A `strict` task also plays the scripted leader changes of its sizes, and its store
+    must commit a write before it answers. The homework of 0.4.0 checks neither.
     """
     usual = stage_named(stage)
+    if stage == "store" and not strict:
+        always = (rule for rule in usual.always if rule is not rules.answers_are_committed)
+        usual = usual._replace(always=tuple(always))
     own = usual._replace(
         eventually=(*usual.eventually, *eventually), requests=requests or usual.requests
     )
@@ -146,7 +153,16 @@ def task(
     def observe(server: Node, first: Node) -> dict[str, Any]:
         return layout_of(first, has_log=bool(own.requests)).read(server)._asdict()
 
-    return Task(lambda server: groups(server, own, sizes), observe, steps, seed, REASONS)
+    def scripts_of(server: type[Node]) -> Scripts:
+        # A script needs the two clients of "replication", whatever the task's own requests are.
+        return {
+            group(server, "replication", size=size): partial(play_script, script)
+            for size, script in SCRIPTS
+            if strict and own.requests and size in sizes
+        }
+
+    systems = partial(groups, stage=own, sizes=sizes)
+    return Task(systems, observe, steps, seed, REASONS, scripts=scripts_of)
 
 
 def _check_class(server: object) -> None:

@@ -20,7 +20,7 @@ from k8sedu.protocol.guard import guarded
 from k8sedu.protocol.node import Node
 from k8sedu.protocol.random_search import find_violation
 from k8sedu.protocol.run import replay
-from k8sedu.protocol.shrinking import shrink
+from k8sedu.protocol.shrinking import shrink, shrink_scripted
 from k8sedu.protocol.system import System, check_count
 from k8sedu.raft import whole
 from k8sedu.raft.whole import rules
@@ -38,8 +38,6 @@ CALM_EVENTS = 200
 """The number of events of a calm phase that are searched for a needless restart of a timer."""
 EARLIER_SHARE = 0.05
 """The share of its budget that an earlier stage gets. Later stages check its rules again."""
-SCRIPT_SHRINKING_WORK = 250_000
-"""The steps for shrinking a scripted run, times its events: long logs make each step slow."""
 
 _HINT = Words(
     "Hint: if the same server always times out first, this server may elect no leader. That is"
@@ -170,7 +168,7 @@ def _play_scripts(server: type[Node], verdict: Verdict) -> Verdict:
         run = director.run
         if run.violation is not None:
             found = Counterexample(run.system, tuple(run.events), run.violation, verdict.steps)
-            found = shrink(found, steps=SCRIPT_SHRINKING_WORK // len(run.events))
+            found = shrink_scripted(found)
             return replace(verdict, system=run.system, counterexample=found, hint=None)
         is_on_script &= director.is_on_script
         servers = rules.states(run)

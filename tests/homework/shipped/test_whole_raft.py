@@ -1,4 +1,5 @@
 import json
+from dataclasses import replace
 from typing import Any
 
 import pytest
@@ -25,6 +26,55 @@ class SameTimeout(Server):
     def reset_election_timer(self) -> None:
         """Wait as long as every other server."""
         self.set_timer("election_timeout", 200)
+
+
+def fault_of(edition: str, stage: str, group: str, edits: dict[str, str]) -> str:
+    """Judge the edited reference solution by a notebook's own task, with few random runs."""
+    homework = Classroom(edition)
+    names = homework.assignment.namespace(student="ada", seed=0)
+    source = "\n".join(homework.reference[f"q{number}"] for number in range(1, 5))
+    for old, new in edits.items():
+        assert old in source
+        source = source.replace(old, new)
+    exec(source, names)
+    task = replace(names["task"](stage, group), steps=300)
+    return protocols.passes(task).fault(report(task, names[stage.capitalize()]))
+
+
+BEYOND_A_BATCH = {
+    "self.log[prev + 1 :]": "self.log[prev + 1 :][:4]",
+    "min(leader_commit, prev + len(entries))": "min(leader_commit, len(self.log) - 1)",
+    "self.next_index[follower] -= 1": "self.next_index[follower] = 1",
+}
+OLD_REPLIES = {'"leader" or term != self.current_term:': '"leader":', "match_index": "acked"}
+
+
+@pytest.mark.parametrize(("group", "edits"), [("small", BEYOND_A_BATCH), ("large", OLD_REPLIES)])
+def test_scripts_find_unsafe_servers(group: str, edits: dict[str, str]) -> None:
+    """The edition of 0.4.0 plays no scripts."""
+    assert "committed" in fault_of("whole_raft", "replication", group, edits)
+    assert fault_of("earlier/0.4.0/whole_raft", "replication", group, edits) == ""
+
+
+@pytest.mark.parametrize(
+    ("stage", "group"), [("replication", "small"), ("persistence", "large"), ("store", "large")]
+)
+def test_the_reference_passes_the_scripts(stage: str, group: str) -> None:
+    """The judge repeats them on the transcript."""
+    assert fault_of("whole_raft", stage, group, {}) == ""
+
+
+def test_a_transcript_without_the_scripts_earns_nothing() -> None:
+    """A student's code could leave them out in the sandbox."""
+    judge = protocols.passes(stages.task("replication", steps=1, strict=True))
+    assert judge.fault(report(stages.task("replication", steps=1), Server))
+
+
+def test_the_store_of_0_4_0_may_encode_its_keys() -> None:
+    """That edition does not look for the key of an answered request in the log."""
+    edits = {"(client, *request)))": "(client, request[0], ord(request[1][0]), *request[2:])))"}
+    assert fault_of("earlier/0.4.0/whole_raft", "store", "small", edits) == ""
+    assert "contains its key" in fault_of("whole_raft", "store", "small", edits)
 
 
 def test_the_trial_needs_only_one_seed() -> None:
