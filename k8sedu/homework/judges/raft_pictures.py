@@ -24,6 +24,7 @@ from k8sedu.homework.judges.pictures import (
 from k8sedu.homework.judges.raft import Table
 from k8sedu.language import Words, joined, say
 from k8sedu.raft.counterexamples.schedule_trace import retell
+from k8sedu.raft.written.server import Decision, Request, State, VoteRequest
 
 if TYPE_CHECKING:
     from k8sedu.stage.document import Frame
@@ -163,6 +164,27 @@ def draw_votes(
     """Draw the votes of both groups, above both verdicts."""
     title = Words("Do these votes (✓) elect a leader?", "这些选票（✓）能选出领导者吗？")
     return Picture(with_answers(_groups(votes, old, new), [yours], [right], "Raft"), title).html()
+
+
+def draw_call(state: State, request: Request, decision: Decision | None = None) -> Scene:
+    """Draw a server's log and variables, before or after its decision, and the request."""
+    server = decision or state
+    scene = _logs({state.name: [entry.term for entry in server.log]})
+    variables = [f"current_term={state.current_term}"]
+    if isinstance(request, VoteRequest):
+        variables.append(f"voted_for={server.voted_for}")
+    else:
+        variables.append(f"commit_index={server.commit_index}")
+    fields = request._asdict()
+    entries = [f"{entry.index}:{entry.term}" for entry in fields.pop("entries", ())]
+    rows = {Words("server", "server"): [(text, "grey") for text in variables]}
+    if decision:
+        rows[Words("reply", "返回值")] = [(str(decision.accepts), "blue")]
+    else:
+        rows[Words("request", "request")] = [(f"{key}={fields[key]}", "blue") for key in fields]
+        if not isinstance(request, VoteRequest):
+            rows[Words("entries", "entries")] = [(text, "blue") for text in entries]
+    return box_rows(rows, below=scene)
 
 
 def _groups(votes: Sequence[str], old: Sequence[str], new: Sequence[str]) -> Scene:

@@ -19,13 +19,15 @@ from typing import Any
 from k8sedu import raft
 from k8sedu.homework.assignment import check_data
 from k8sedu.homework.assignment.judging import Judge, JudgeError, told
+from k8sedu.homework.judges.pictures import EXPECTED, YOURS, Picture, side_by_side
 from k8sedu.homework.judges.raft import film
+from k8sedu.homework.judges.raft_pictures import draw_call
 from k8sedu.language import Words
 from k8sedu.raft.written.answer_table import NO_TABLE, read
 from k8sedu.raft.written.calling import CodeError, decision_of
 from k8sedu.raft.written.examination import Examination, first_mistake, play
 from k8sedu.raft.written.failed_call import FailedCall
-from k8sedu.raft.written.figure_2 import RULES
+from k8sedu.raft.written.figure_2 import RULES, decide
 from k8sedu.raft.written.older_form import as_dicts, as_server
 from k8sedu.raft.written.server import NAMES, AppendRequest, Decision, Situation, VoteRequest
 from k8sedu.raft.written.situations import FLAVOURS, SCHEDULES, SEED, Table, situations
@@ -34,6 +36,11 @@ REQUESTS = {name: kind for kind, name in NAMES.items()}
 """The name of a student's function → the type of request to which it responds."""
 PROMISES = ("election_safety", "log_matching", "leader_completeness", "state_machine_safety")
 ARGUMENT = Words("argument", "参数")
+BEFORE = Words("Before the call", "调用之前")
+LEGEND = Words(
+    "The log shows each entry's term. Entries in a request are written as index:term.",
+    "日志的方框内是条目的任期。请求中的条目写作“索引:任期”。",
+)
 
 
 def follows(function: str, *rules: str) -> Judge:
@@ -89,14 +96,20 @@ class Follows(Judge):
         )
 
     def picture(self, value: Any) -> str:
-        """Return a run in which the answers violate an invariant, if the search finds one."""
-        try:
-            table = Table(dict(self._answers(value)))
-        except CodeError:
+        """Draw the wrong call, and a run that violates an invariant, if the search finds one."""
+        mistake = self._found(value)
+        if mistake is None or mistake.call is None or mistake.call.yours is None:
             return ""
+        state, request, yours = mistake.call
+        before = Picture(draw_call(state, request), BEFORE, LEGEND).html()
+        after = side_by_side(
+            Picture(draw_call(state, request, yours), YOURS),
+            Picture(draw_call(state, request, decide(state, request)), EXPECTED),
+        )
+        table = Table(dict(self._answers(value)))
         flavours = FLAVOURS[self.kind]
         found = play(table, PROMISES, schedules=SCHEDULES, seed=SEED, flavours=flavours, further=0)
-        return "" if found.trace is None else film(found.trace)
+        return before + after + ("" if found.trace is None else film(found.trace))
 
     def _answers(self, value: Any) -> list[tuple[Situation, Decision]]:
         return read(value, self.kind)

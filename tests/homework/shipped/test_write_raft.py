@@ -7,6 +7,7 @@ import runpy
 
 import pytest
 from raft.written.handlers import APPEND, CONFLICTS, changed, defined
+from support.answer_mutants import surviving_mutants
 
 from k8sedu.homework.judges.written import follows
 from k8sedu.homework.marking.marking import VALUE_MAX
@@ -46,7 +47,9 @@ def test_feedback_has_the_call_and_a_run() -> None:
     assert "prev_log_index=0" in arguments.text()
     assert answers.columns[1:] == ("yours", "Figure 2’s")
     assert len(json.dumps(table)) <= VALUE_MAX
-    assert "k8sedu-film" in judge.picture(table)
+    picture = judge.picture(table)
+    assert picture.count("<picture") == 3
+    assert "k8sedu-film" in picture
 
 
 def test_refusing_everything_earns_nothing() -> None:
@@ -66,3 +69,9 @@ def test_the_judge_names_what_the_lesson_names() -> None:
     handler = defined(changed(APPEND, "del log[place:]", "log[place] = entry"))
     fault = follows("on_append_entries").fault(append_answers(**handler))
     assert "keeps its entry at index 2, although it follows a conflicting entry" in fault
+
+
+@pytest.mark.nightly
+def test_only_equivalent_mutants_earn_full_points() -> None:
+    """Every change to what a function does costs points."""
+    assert surviving_mutants(Classroom("write_raft").assignment) == set()
