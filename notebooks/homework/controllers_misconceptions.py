@@ -15,8 +15,8 @@ def reconcile_pods(shop, api):
             api.delete("Pod", name)
 
 
-def pod_calls(*names):
-    return every_call(reconcile_pods, shops(*names))
+def pod_calls(names):
+    return every_call(reconcile_pods, shops(names))
 """
 DATA = """
 def reconcile_data(shop, api):
@@ -41,8 +41,8 @@ def reconcile_data(shop, api):
     return 10
 
 
-def data_calls(*names):
-    return every_call(reconcile_data, shops(*names))
+def data_calls(names):
+    return every_call(reconcile_data, shops(names) + shops(names[:1], finalizers=["example.com/audit"]))
 """
 ADD = "if finalizer not in finalizers:\n            write([*finalizers, finalizer])"
 REMOVE = "write([name for name in finalizers if name != finalizer])"
@@ -55,6 +55,7 @@ IF_KNOWN = """if api.get("Bucket", metadata["name"]) is not None:
 
 RESIZED, SHOPS = "a shop can change its size", "two shops leave each other alone"
 DELETED, EARLY = "a deleted shop goes away with its bucket", "a shop can be deleted at any moment"
+SHARED = "a shop can have other finalizers"
 SEARCH = "the search finds no mistake"
 
 
@@ -84,18 +85,22 @@ MISCONCEPTIONS = {
     "all Pods are mine": (_pods(whose=""), {SHOPS: 3, SEARCH: 4}),
     "the data comes first, and then its finalizer": (
         _data(begin=f"create()\n        {ADD}"),
-        {EARLY: 3, SEARCH: 4},
+        {EARLY: 2, SEARCH: 4},
     ),
     "the finalizer goes first, and then the data": (
         _data(end=f"{REMOVE}\n        delete()"),
         {SEARCH: 4},
     ),
-    "the cache knows what exists": (_data(delete=IF_KNOWN), {EARLY: 3, SEARCH: 4}),
+    "all finalizers are mine": (_data(end="delete()\n        write([])"), {SHARED: 2}),
+    "the cache knows what exists": (_data(delete=IF_KNOWN), {EARLY: 2, SEARCH: 4}),
     "Kubernetes deletes the data": (
         _data(begin="create()"),
-        {DELETED: 3, EARLY: 3, SEARCH: 4},
+        {DELETED: 2, SHARED: 2, EARLY: 2, SEARCH: 4},
     ),
-    "a finalizer removes itself": (_data(end="delete()"), {DELETED: 3, EARLY: 3, SEARCH: 4}),
+    "a finalizer removes itself": (
+        _data(end="delete()"),
+        {DELETED: 2, SHARED: 2, EARLY: 2, SEARCH: 4},
+    ),
 }
 
 ALTERNATIVES = {

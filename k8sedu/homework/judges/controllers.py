@@ -21,6 +21,7 @@ from typing import Any, NamedTuple
 
 from k8sedu.errors import K8sEduError
 from k8sedu.homework.assignment.judging import Judge, shown, told
+from k8sedu.homework.judges.pictures import open_at_end
 from k8sedu.homework.judges.remembered import remembered
 from k8sedu.kube import views
 from k8sedu.kube.api.yaml.form import to_text
@@ -173,6 +174,8 @@ class Case(NamedTuple):
     """The manifests of two shops."""
     finalizer: str = ""
     """The finalizer that each shop should have; "" if finalizers do not matter."""
+    foreign: tuple[str, ...] = ()
+    """The finalizers that the first shop already has. They belong to other controllers."""
 
     def controller(self, reconcile: Reconcile) -> Controller:
         """Return a controller that calls this function to reconcile each shop."""
@@ -190,7 +193,8 @@ class Case(NamedTuple):
 
 def _case(kind: str, given: Sequence[Document], names: str, finalizer: str = "") -> Case:
     files = tuple((f"{shop['metadata']['name']}.yaml", to_text(shop)) for shop in given[:2])
-    return Case(kind, names or NAMES[kind], files, finalizer)
+    foreign = tuple(given[0]["metadata"].get("finalizers", ()))
+    return Case(kind, names or NAMES[kind], files, finalizer, foreign)
 
 
 # -- stories ---------------------------------------------------------------------------------------
@@ -254,8 +258,10 @@ class Story(Judge):
     def picture(self, value: Any) -> str:
         """Return the run that `fault` describes as a film."""
         table = table_in(value)
-        number = -1 if table is None else _first_mistake(table, self.case, self.runs)[1]
-        return "" if table is None or number < 0 else _filmed(table, self.case, self.runs[number])
+        if table is None:
+            return ""
+        fault, number = _first_mistake(table, self.case, self.runs)
+        return fault and _filmed(table, self.case, self.runs[number], fault)
 
 
 def table_in(value: Any) -> str | None:
@@ -287,6 +293,11 @@ def _mistake_in(outcome: Outcome, case: Case) -> str:
     """Return a message about objects that are missing or left over at the end of a run."""
     when = _last_event(outcome)
     own = [found.document() for found in outcome.objects if found.KIND == "Shop"]
+    for finalizer in case.foreign:
+        if not any(finalizer in shop["metadata"].get("finalizers", ()) for shop in own):
+            english = f"removes another controller's finalizer {finalizer} {when.en}"
+            return told(english, f"{when.zh}，移除了另一个控制器的终结器 {finalizer}")
+    own = [shop for shop in own if not _waits_for_others(shop["metadata"], case)]
     for shop in own:
         name, metadata = shop["metadata"]["name"], shop["metadata"]
         if metadata.get("deletionTimestamp"):
@@ -304,6 +315,12 @@ def _mistake_in(outcome: Outcome, case: Case) -> str:
         f"ends with {has.en} {when.en}, expected {wanted.en}",
         f"{when.zh}，最后{has.zh}，应为{wanted.zh}",
     )
+
+
+def _waits_for_others(metadata: Document, case: Case) -> bool:
+    """Return whether a deleted shop remains only because of other controllers' finalizers."""
+    is_deleted = bool(metadata.get("deletionTimestamp"))
+    return is_deleted and metadata.get("finalizers") == list(case.foreign)
 
 
 def _listed(kind: str, names: Sequence[str]) -> Words:
@@ -332,19 +349,26 @@ def _last_event(outcome: Outcome) -> Words:
 
 
 @remembered(str)
-def _filmed(table: str, case: Case, lines: tuple[str, ...]) -> str:
+def _filmed(table: str, case: Case, lines: tuple[str, ...], fault: str) -> str:
     """Repeat a run in a complete simulated cluster, and return it as a film."""
-    controllers = [case.controller(KnownCalls(json.loads(table)))]
+    trace = simulate_story(KnownCalls(json.loads(table)), case, lines)
+    caption = told(f"Your controller {fault}.", f"你的控制器：{fault}。")
+    return open_at_end(views.film(trace), caption.replace("`", ""))
+
+
+def simulate_story(reconcile: Reconcile, case: Case, lines: Sequence[str]) -> Trace:
+    """Run a controller in a cluster with nodes, which an animation needs."""
+    controllers = [case.controller(reconcile)]
     settings = Settings(requests_per_s=0)
     live = LiveCluster(settings, seed=0, files=dict(case.files), controllers=controllers)
     planned = [parsed(line) for line in lines]
     live.go_on(planned, until_us=planned[-1].at_us + FILM_S * 1_000_000)
-    return film(live.trace())
+    return live.trace()
 
 
 def film(trace: Trace) -> str:
-    """Return a run as an HTML player."""
-    return views.play(trace).page_part()
+    """Return a run as an HTML player that opens at its wrong result."""
+    return open_at_end(views.film(trace))
 
 
 # -- the search ------------------------------------------------------------------------------------

@@ -2,8 +2,14 @@
 
 from __future__ import annotations
 
+import json
 import runpy
 
+import pytest
+
+from k8sedu.homework.judges.controller_questions import data_checks
+from k8sedu.homework.marking.marking import VALUE_MAX
+from k8sedu.stage import player
 from tests.homework.conftest import HOMEWORK, Classroom
 
 BELIEFS = runpy.run_path(str(HOMEWORK / "controllers_misconceptions.py"))["MISCONCEPTIONS"]
@@ -27,3 +33,19 @@ def test_misconceptions_lose_exactly_their_points() -> None:
         for question, belief in (("q1", pods), ("q2", data))
         for label, points in belief[1].items()
     }
+
+
+@pytest.mark.parametrize(
+    ("old", "new"), [("[*finalizers, finalizer]", "[finalizer]"), ("name != finalizer", "False")]
+)
+def test_other_finalizers_must_stay(old: str, new: str, monkeypatch: pytest.MonkeyPatch) -> None:
+    """The mistake costs one check, whose animation opens at the result."""
+    homework = Classroom("controllers")
+    names = homework.assignment.namespace(student="ada", seed=1)
+    exec(homework.reference["q2"].replace(old, new), names)
+    table = names["data_calls"](names["given"]["shops"])
+    assert len(json.dumps(table)) <= VALUE_MAX
+    [judge] = (one.expected for one in data_checks(names["given"]) if one.expected.fault(table))
+    assert "another controller's finalizer" in judge.fault(table)
+    monkeypatch.setattr(player, "page_part", lambda film: film.frames[film.start].scene.caption)
+    assert judge.picture(table).startswith("Your controller removes another")
