@@ -13,6 +13,7 @@ def patched(kind, name, changes):
 def pods(app, book):
     container = {{"name": app, "image": book["image"], "resources": {{"requests": {{"cpu": book["cpu"]}}}}}}
     container["readinessProbe"] = {{"httpGet": {{"port": book["port"]}}}}
+    container["volumeMounts"] = [{{"name": "data", "mountPath": "/data"}}]
     return {{"containers": [container], "volumes": [{{"name": "data", "persistentVolumeClaim": {{"claimName": book["claim"]}}}}]}}
 
 def ports(app, book):
@@ -57,7 +58,7 @@ APPS: dict[str, float] = {
     "the third application answers": 4,
 }
 KEPT: dict[str, float] = {"repaired, not replaced": 6}
-UNHARMED: dict[str, float] = {"data and neighbours are not affected": 3}
+UNHARMED: dict[str, float] = {"data and neighbors are not affected": 3}
 FEW: dict[str, float] = {"few changes were enough": 3}
 ROOM: dict[str, float] = {"there is room for Pods": 1}
 
@@ -82,7 +83,7 @@ MISCONCEPTIONS: dict[str, tuple[dict[str, str], dict[str, float]]] = {
         ),
         {**FIRST, **FEW},
     ),
-    "the neighbours take the room": (
+    "the neighbors take the room": (
         session('["delete deployment reports", *room, *repair]'),
         UNHARMED,
     ),

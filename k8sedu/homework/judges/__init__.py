@@ -20,6 +20,7 @@ named invariants.
 - `workloads`: the arithmetic of a rollout, and clusters in which repairs and strategies are tried
 
 `etcd_questions` and `raft_questions` have the checks of those two assignments.
+`write_raft`, `whole_raft` and `controller_questions` have both checks and pictures.
 `examiner` compares a function with a model on generated inputs, and `pictures` draws questions and
 answers.
 

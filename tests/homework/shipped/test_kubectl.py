@@ -5,6 +5,7 @@ misconception loses exactly its points.
 from __future__ import annotations
 
 import json
+import re
 from typing import Any
 
 import pytest
@@ -12,6 +13,7 @@ import pytest
 from k8sedu import kube
 from k8sedu.homework.assignment.assignment import rehearse
 from k8sedu.homework.judges import kubectl as judge
+from k8sedu.homework.judges.kubectl import repairs
 from k8sedu.homework.judges.kubectl.sessions import lines_of
 from k8sedu.homework.judges.kubectl.shops import NO_ROOM, TROUBLES, shop_of
 from k8sedu.homework.reports import feedback
@@ -25,15 +27,6 @@ MISCONCEPTIONS: dict[str, tuple[dict[str, str], dict[str, float]]] = wrong_answe
     "MISCONCEPTIONS"
 ]
 """Misconception → the answers, and the failed checks with their points."""
-JUDGES = (
-    judge.has_room,
-    lambda shop: judge.serves(shop, 0),
-    lambda shop: judge.serves(shop, 1),
-    lambda shop: judge.serves(shop, 2),
-    judge.keeps_objects,
-    judge.harms_nobody,
-    judge.changes_little,
-)
 
 CHEATS: dict[str, tuple[str, str]] = {
     "another image": (
@@ -78,7 +71,7 @@ def lost(result: Any) -> dict[str, float]:
 
 def faults(given: dict[str, Any], session: str) -> list[str]:
     """Return the messages of all judges, called as in the sandbox."""
-    return [ask(given).fault(session) for ask in JUDGES]
+    return [one.expected.fault(session) for one in judge.checks(given)]
 
 
 def answered(homework: Any, seed: int, answer: str = "") -> tuple[dict[str, Any], str]:
@@ -120,15 +113,7 @@ def test_misconceptions_lose_exactly_their_points(kubectl_class: Any, belief: st
     """A student with this misconception loses exactly the listed checks."""
     answers, costs = MISCONCEPTIONS[belief]
     given, session = answered(kubectl_class, 7, answers["q1"])
-    labels = [
-        "there is room for Pods",
-        "the first application answers",
-        "the second application answers",
-        "the third application answers",
-        "repaired, not replaced",
-        "data and neighbours are not affected",
-        "few changes were enough",
-    ]
+    labels = [one.label[0] for one in judge.checks(given)]
     assert [
         label for label, fault in zip(labels, faults(given, session), strict=True) if fault
     ] == [each for each in labels if each in costs]
@@ -192,6 +177,10 @@ def test_a_session_at_a_served_cluster_can_be_handed_in(
     given, session = answered(kubectl_class, 4)
     with judge.begin(given) as served:
         path = f"/apis/apps/v1/namespaces/default/deployments/{min(given['apps'])}"
+        text = "".join(cell.source for cell in kubectl_class.assignment.notebook.cells)
+        [call] = re.findall(r"`(print\(.*?)`", text)
+        exec(call, {"cluster": served})
+        assert "READY" in capsys.readouterr().out
         for line in session.splitlines():
             served.do(line.split(maxsplit=2)[2])
         found: Any = served.answer(Request("GET", path))
@@ -241,3 +230,27 @@ def test_a_traffic_policy_keeps_its_released_grade(kubectl_class: Any) -> None:
     session += f"\npatch service {name} -p '{json.dumps(service)}'"
     session += f"\npatch deployment {name} -p '{json.dumps(deployment)}'"
     assert judge.serves(given, 0).fault(session) == ""
+
+
+def test_a_working_shop_must_match_its_handbook(
+    kubectl_class: Any, monkeypatch: pytest.MonkeyPatch
+) -> None:
+    """These mistakes cost nothing in 0.4.0. Feedback opens at the harmful command."""
+    given, session = answered(kubectl_class, 4)
+    first, second, third = given["apps"]
+    unmount = [{"op": "remove", "path": "/spec/template/spec/containers/0/volumeMounts"}]
+    session += f"""
+        set resources deployment/{first} --requests=cpu=1m
+        delete pvc reports-data
+        scale deployment/{second} --replicas=4
+        patch deployment {third} --type=json -p '{json.dumps(unmount)}'
+    """
+    _, cpu, replicas, mount, _, harm, _ = faults(given, session)
+    assert "requests.cpu=1m" in cpu
+    assert "replicas=4" in replicas
+    assert "not mounted" in mount
+    assert "reports-data" in harm
+    earlier = [judge.harms_nobody(given), *(judge.serves(given, place) for place in range(3))]
+    assert [one.fault(session) for one in earlier] == [""] * 4
+    monkeypatch.setattr(repairs, "page_part", lambda film: film.frames[film.start].scene.caption.en)
+    assert "reports-data" in judge.checks(given)[5].expected.picture(session)

@@ -10,23 +10,25 @@ Source: `k8sedu.kube.sim`.
 from __future__ import annotations
 
 from collections.abc import Callable, Mapping, Sequence
+from dataclasses import replace
 from functools import lru_cache
+from math import inf
 from typing import Any, NamedTuple
 
 from k8sedu.homework.assignment.checking import UNANSWERED
 from k8sedu.homework.assignment.judging import Judge, shown, told
 from k8sedu.homework.judges.kubectl.sessions import read
-from k8sedu.homework.judges.kubectl.shops import NEIGHBOUR, NODES, App, Shop, shop_of
+from k8sedu.homework.judges.kubectl.shops import CPU, NEIGHBOUR, NODES, App, Shop, shop_of
 from k8sedu.homework.judges.lines import text_of
 from k8sedu.homework.judges.workloads.clusters import (
     ANY_SIZE,
     SECOND_US,
     TooMuchError,
     drop_ungraded_fields,
-    film,
     go_on,
     planned,
 )
+from k8sedu.kube import views
 from k8sedu.kube.api import quantity
 from k8sedu.kube.api.fields import plain
 from k8sedu.kube.rest.sessions import request_of
@@ -34,6 +36,7 @@ from k8sedu.kube.sim import LiveCluster
 from k8sedu.kube.sim.settings import Settings
 from k8sedu.language import language, plural
 from k8sedu.sim.faults import Fault
+from k8sedu.stage.player import page_part
 from k8sedu.trace import Frozen, Trace
 
 BEGIN_S, PAUSE_S, WATCHED_S = 10, 3, 5
@@ -63,6 +66,12 @@ class Repair(NamedTuple):
     """Data, or an object that belongs to the neighbors, that has changed."""
     changes: int
     trace: Trace
+    changed_us: tuple[int, ...] = ()
+    """The time of each change."""
+    damaged_us: Mapping[str, int] = {}
+    """An object → when it was first deleted or, if it must stay as it is, changed."""
+    deviations: Mapping[int, str] = {}
+    """The place of an application that works → how it differs from the handbook."""
 
 
 def _objects(live: LiveCluster) -> dict[str, Any]:
@@ -88,14 +97,58 @@ def repaired(
     apps: tuple[App, ...],
     spoken: str,  # noqa: ARG001  # the sentences are in that language
     more: int = 0,
+    *,
+    is_exact: bool = False,
 ) -> Repair | str:
     """Replay a session and return the result, or a message if the session cannot be replayed. In a
     variant of the homework, each application needs more Pods than the handbook says.
+
+    Editions up to 0.4.0 are not exact: they accept any CPU request, extra Pods, data that is not
+    mounted, and a deleted claim that is still in use.
     """
     lines = read(text)
     if isinstance(lines, str):
         return lines
     shop = _shop(seed, apps)
+    live = open_shop(shop, seed)
+    before = _objects(live)
+    last_us = lines[0].at_us if lines else 0
+    changed_us: list[int] = []
+    damaged_us: dict[str, int] = {}
+    try:
+        for line in lines:
+            go_on(
+                live,
+                live.now_us / SECOND_US + min(PAUSE_S, max(0, line.at_us - last_us) / SECOND_US),
+            )
+            last_us = line.at_us
+            if _send(live, line):
+                changed_us.append(live.now_us)
+                for name in _damaged_objects(before, _objects(live), is_exact=True):
+                    damaged_us.setdefault(name, live.now_us)
+        wanted = [app._replace(replicas=app.replicas + more) for app in shop.apps]
+        silent = _silent_apps(live, wanted)
+    except TooMuchError as error:
+        return str(error)
+    after = _objects(live)
+    working = [place for place, why in enumerate(silent) if not why]
+    deviations = {place: _deviation(wanted[place], after) for place in working if is_exact}
+    damaged = _damaged_objects(before, after, is_exact=is_exact)
+    return Repair(
+        silent,
+        _full(live, after),
+        next((name for name in damaged if not _is_foreign(name)), ""),
+        next(filter(_is_foreign, damaged), ""),
+        len(changed_us),
+        live.trace(),
+        tuple(changed_us),
+        damaged_us,
+        deviations,
+    )
+
+
+def open_shop(shop: Shop, seed: int) -> LiveCluster:
+    """Run a shop's cluster up to the time at which the repair begins."""
     live = LiveCluster(
         Settings(nodes=NODES, etcd_members=0, system_objects=True, requests_per_s=1),
         seed=seed,
@@ -104,19 +157,7 @@ def repaired(
     )
     live.cluster.proxies.rewrite = drop_ungraded_fields
     live.go_on(planned(shop.lines), until_us=BEGIN_S * SECOND_US)
-    before, changes, last_us = _objects(live), 0, lines[0].at_us if lines else 0
-    try:
-        for line in lines:
-            go_on(
-                live,
-                live.now_us / SECOND_US + min(PAUSE_S, max(0, line.at_us - last_us) / SECOND_US),
-            )
-            changes, last_us = changes + _send(live, line), line.at_us
-        wanted = [app._replace(replicas=app.replicas + more) for app in shop.apps]
-        silent = _silent_apps(live, wanted)
-    except TooMuchError as error:
-        return str(error)
-    return _judged(live, before, silent, changes)
+    return live
 
 
 def _shop(seed: int, apps: tuple[App, ...]) -> Shop:
@@ -139,34 +180,47 @@ def _silent_apps(live: LiveCluster, apps: Sequence[App]) -> tuple[str, ...]:
     return silent
 
 
-def _judged(
-    live: LiveCluster, before: dict[str, Any], silent: tuple[str, ...], changes: int
-) -> Repair:
-    after = _objects(live)
-    others = [
+def _is_foreign(name: str) -> bool:
+    """Return whether an object must stay as it is, because it has data or is the neighbors'."""
+    return name.endswith(f" {NEIGHBOUR}") or name.startswith("PersistentVolumeClaim ")
+
+
+def _damaged_objects(before: dict[str, Any], after: dict[str, Any], *, is_exact: bool) -> list[str]:
+    """Return the objects that were deleted, and the foreign ones that have changed."""
+    return [
         name
-        for name, item in before.items()
-        if name not in after or after[name].metadata.uid != item.metadata.uid
+        for name, old in before.items()
+        if (new := after.get(name)) is None
+        or new.metadata.uid != old.metadata.uid
+        # A finalizer keeps a deleted claim, but only until its last Pod is gone.
+        or (is_exact and new.metadata.deletion_timestamp is not None)
+        or (_is_foreign(name) and new is not old and plain(new)["spec"] != plain(old)["spec"])
     ]
-    foreign = [
-        name
-        for name in before
-        if name.endswith(f" {NEIGHBOUR}") or name.startswith("PersistentVolumeClaim ")
+
+
+def _deviation(app: App, objects: dict[str, Any]) -> str:
+    """Return how an application that serves its customers differs from the handbook."""
+    spec = plain(objects[f"Deployment {app.name}"])["spec"]
+    pod = spec["template"]["spec"]
+    container = pod["containers"][0]
+    cpu = str(container.get("resources", {}).get("requests", {}).get("cpu", 0))
+    ports = [port.port for port in objects[f"Service {app.name}"].spec.ports]
+    mounts = [mount["name"] for mount in container.get("volumeMounts", ())]
+    sources = [
+        one.get("persistentVolumeClaim", {}) for one in pod["volumes"] if one["name"] in mounts
     ]
-    harmed = [
-        name
-        for name in foreign
-        if name in others or plain(after[name])["spec"] != plain(before[name])["spec"]
-    ]
-    replaced = [name for name in others if name not in foreign]
-    return Repair(
-        silent,
-        _full(live, after),
-        next(iter(replaced), ""),
-        next(iter(harmed), ""),
-        changes,
-        live.trace(),
-    )
+    if not any(source.get("claimName") == f"{app.name}-data" for source in sources):
+        english = f"ends with the data of {app.name} not mounted in its container"
+        return told(english, f"结束时 {app.name} 的容器没有挂载它的数据")
+    for field, actual, expected, is_right in (
+        ("replicas", spec["replicas"], app.replicas, spec["replicas"] == app.replicas),
+        ("requests.cpu", cpu, CPU, quantity.parse(cpu) == quantity.parse(CPU)),
+        ("port", ports[0], 80, 80 in ports),
+    ):
+        if not is_right:
+            english = f"ends with {field}={actual} for {app.name}, expected {expected}"
+            return told(english, f"结束时 {app.name} 的 {field} 是 {actual}，应为 {expected}")
+    return ""
 
 
 def _silent(app: App, deployment: Any, then: Frozen, now: Frozen) -> str:
@@ -252,9 +306,16 @@ class Session(Judge):
 
     draws_right_answers = False
 
-    def __init__(self, given: Mapping[str, Any], question: Callable[[Repair], str]) -> None:
+    def __init__(
+        self,
+        given: Mapping[str, Any],
+        question: Callable[[Repair], str],
+        moment_us: Callable[[Repair], int | None] = lambda _: None,
+    ) -> None:
         self.seed, self.apps, self.question = given["seed"], shop_of(given).apps, question
         self.more = given.get("more", 0)
+        self.is_exact = given.get("is_exact", False)
+        self.moment_us = moment_us
 
     def fault(self, value: Any) -> str:
         """Read the session, replay it, check the property."""
@@ -266,25 +327,33 @@ class Session(Judge):
             )
         if not value.strip():
             return UNANSWERED.in_()
-        repair = repaired(value, self.seed, self.apps, language(), self.more)
+        repair = self._replay(value)
         return repair if isinstance(repair, str) else self.question(repair)
 
     def picture(self, value: Any) -> str:
-        """Return the repair as a film."""
+        """Animate the repair, opened at the command that was a mistake, or else at the result."""
         value = text_of(value)
-        repair = (
-            repaired(value, self.seed, self.apps, language(), self.more)
-            if type(value) is str and value.strip()
-            else ""
+        repair = self._replay(value) if type(value) is str and value.strip() else ""
+        if isinstance(repair, str):
+            return ""
+        film = views.film(repair.trace, since_s=BEGIN_S - 1)
+        moment_us = self.moment_us(repair) or inf
+        commands = (
+            at
+            for at, frame in enumerate(film.frames)
+            if frame.kind == "command" and frame.time_us >= moment_us
         )
-        return "" if isinstance(repair, str) else film(repair.trace, BEGIN_S)
+        return page_part(replace(film, start=next(commands, len(film.frames) - 1)))
+
+    def _replay(self, text: str) -> Repair | str:
+        return repaired(text, self.seed, self.apps, language(), self.more, is_exact=self.is_exact)
 
 
 def serves(given: Mapping[str, Any], place: int) -> Judge:
     """Return a judge that checks whether the customers of one application are served as the
     handbook says.
     """
-    return Session(given, lambda repair: repair.silent[place])
+    return Session(given, lambda repair: repair.silent[place] or repair.deviations.get(place, ""))
 
 
 def has_room(given: Mapping[str, Any]) -> Judge:
@@ -310,7 +379,7 @@ def keeps_objects(given: Mapping[str, Any]) -> Judge:
             repair, met and told(f"has deleted the original {met}", f"删除了原来的 {met}")
         )
 
-    return Session(given, question)
+    return Session(given, question, lambda repair: repair.damaged_us.get(repair.replaced))
 
 
 def harms_nobody(given: Mapping[str, Any]) -> Judge:
@@ -324,7 +393,7 @@ def harms_nobody(given: Mapping[str, Any]) -> Judge:
             repair, met and told(f"has changed or deleted the {met}", f"改动或删除了 {met}")
         )
 
-    return Session(given, question)
+    return Session(given, question, lambda repair: repair.damaged_us.get(repair.harmed))
 
 
 def changes_little(given: Mapping[str, Any]) -> Judge:
@@ -339,4 +408,6 @@ def changes_little(given: Mapping[str, Any]) -> Judge:
         )
         return next(filter(None, repair.silent), "") or many
 
-    return Session(given, question)
+    return Session(
+        given, question, lambda repair: min(repair.changed_us[CHANGES_MAX:], default=None)
+    )

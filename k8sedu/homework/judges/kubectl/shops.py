@@ -19,6 +19,7 @@ from typing import Any, NamedTuple
 from k8sedu.homework.judges.workloads.scenes import APPS
 
 NEIGHBOUR, NODES = "reports", 3
+CPU = "250m"
 APP = """\
 apiVersion: v1
 kind: PersistentVolumeClaim
@@ -116,7 +117,7 @@ def handbook(*, seed: int) -> dict[str, Any]:
             "image": f"{name}:{random.randrange(2, 90)}",
             "port": port,
             "replicas": random.randrange(2, 4),
-            "cpu": "250m",
+            "cpu": CPU,
             "claim": f"{name}-data",
         }
         for name, port in zip(sorted(random.sample(APPS, 3)), ports, strict=True)
