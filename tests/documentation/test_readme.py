@@ -166,11 +166,12 @@ def test_each_assignment_follows_its_lesson() -> None:
 
 
 def test_the_citation_agrees_with_the_package() -> None:
-    """CITATION.cff has the authors, the license and the keywords of pyproject.toml."""
+    """CITATION.cff has the package's version, authors, license and keywords."""
     citation = yaml.safe_load((ROOT / "CITATION.cff").read_text(encoding="utf-8"))
     project = tomllib.loads((ROOT / "pyproject.toml").read_text(encoding="utf-8"))["project"]
     for key in ("authors", "license", "keywords"):
         assert citation[key] == project[key]
+    assert citation["version"] == __version__
 
 
 @pytest.mark.parametrize("row", STARTERS, ids=lambda row: row.split("|")[1].strip())
