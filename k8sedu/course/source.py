@@ -138,7 +138,7 @@ class Source:
         """Return the pictures, and the files in the lesson's folder that a link or a string in its
         code names, each by its path in a student's folder.
         """
-        files = {}
+        files: dict[str, Path] = {}
         for section, language in product(self.sections, self.languages):
             text = section.texts.get(language, "")
             pictures = find_pictures(text, self.path, language).items()

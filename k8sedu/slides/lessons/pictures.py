@@ -42,8 +42,8 @@ def show_film(film: Document, *, is_lab: bool = False) -> None:
 
 def write_table(table: pd.DataFrame) -> str:
     """Return a table with one row of headings; pandas gives the index's name a row of its own."""
-    if table.index.nlevels == table.columns.nlevels == 1 and table.index.name:
-        table = table.rename_axis(index=None, columns=table.index.name)
+    if table.index.nlevels == table.columns.nlevels == 1 and table.index.name is not None:
+        table = table.rename_axis(index=None, columns=str(table.index.name))
     return str(table.to_html(notebook=True, max_rows=pd.get_option("display.max_rows")))
 
 

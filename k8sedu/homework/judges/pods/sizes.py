@@ -22,7 +22,7 @@ from k8sedu.homework.judges.remembered import remembered
 from k8sedu.kube.kubelet.admission import asked_by, insufficient_resource
 from k8sedu.kube.kubelet.sim import simulate
 from k8sedu.kube.kubelet.sim.manifest import read_pods
-from k8sedu.language import plural
+from k8sedu.language import inflected, plural
 
 SPARE = 1.15
 """Size of a node relative to the needs of its Pods. The spare room is not enough for another
@@ -182,7 +182,7 @@ def _wrong(outcome: Outcome, known: Program) -> str:
                 ("more", "放了更多") if met > known.copies else (f"only {met}", f"只放了 {met} 个")
             )
             english_fault = (
-                f"fits {plural(number[0], 'Pod')} on a node with enough {english} for"
+                f"fits {number[0]} {inflected(met, 'Pod')} on a node with enough {english} for"
                 f" {known.copies}"
             )
             return told(english_fault, f"在{chinese}够 {known.copies} 个 Pod 用的节点上{number[1]}")

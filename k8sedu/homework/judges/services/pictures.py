@@ -233,7 +233,8 @@ def _draw_routing(
 
     ruled = tuple(pod.endpoint for pod in pods if pod.endpoint in endpoints)
     # The slice also lists selected Pods that are not ready, although no rule leads to them.
-    listed = {pod.endpoint: pod.state for pod in pods if pod.state != "ready" and not pod.problem}
+    unready = [pod for pod in pods if pod.state != "ready" and not pod.problem]
+    listed = {pod.endpoint: pod.state for pod in unready}
     for endpoint in ruled:
         listed[endpoint] = "ready"
     routing = Routing(service, tuple(pods), listed, Rules(inside=ruled), "node-1", "")

@@ -19,7 +19,7 @@ from k8sedu.kube.proxy.views.rule_words import done, short_chain
 from k8sedu.kube.proxy.views.walk import STEP_US, WalkError
 from k8sedu.kube.proxy.views.walk_words import ENDS
 from k8sedu.kube.views.message import message
-from k8sedu.language import Words, plural
+from k8sedu.language import Words, inflected, plural
 from k8sedu.stage.box import Box
 from k8sedu.stage.document import Document, Frame, Jump, Legend
 from k8sedu.stage.named_box import TextRow, named_box
@@ -184,7 +184,7 @@ def modes_scene(
 
 def _rules(count: int) -> Words:
     shown = f"{count:,}".replace(",", "\u202f")
-    return Words(plural(shown, "rule"), f"{shown} 条规则")
+    return Words(f"{shown} {inflected(count, 'rule')}", f"{shown} 条规则")
 
 
 def _caption(columns: Sequence[tuple[Walk, tuple[Hop, ...]]], at: int) -> Words:

@@ -21,7 +21,7 @@ from k8sedu.kube.proxy.views.walk_line import Station, stations, whole_way
 from k8sedu.kube.proxy.views.walk_panels import panels
 from k8sedu.kube.proxy.views.walk_words import backends_of
 from k8sedu.kube.views.message import message
-from k8sedu.language import Words, plural
+from k8sedu.language import Words, inflected
 from k8sedu.stage.box import Box
 from k8sedu.stage.named_box import TextRow, named_box
 from k8sedu.stage.scene import Scene
@@ -153,7 +153,8 @@ def _node(moment: Moment, drawn: Drawn) -> Iterator[Shape]:
     if drawn.rules:
         rules = f"{drawn.rules:,}".replace(",", "\u202f")
         summary = Words(
-            f"{drawn.walk.mode}, {plural(rules, 'rule')}", f"{drawn.walk.mode}，{rules} 条规则"
+            f"{drawn.walk.mode}, {rules} {inflected(drawn.rules, 'rule')}",
+            f"{drawn.walk.mode}，{rules} 条规则",
         )
         rows.append(TextRow("rules", summary, 21, right=16, fill="muted"))
     return named_box(Rect("node", *NODE, r=10, fill="card", stroke="line"), *rows, size=LETTERS)
