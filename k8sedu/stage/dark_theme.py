@@ -108,3 +108,17 @@ def on_both_papers(light: str, dark: str) -> str:
         f'{SWITCH}<div class="k8sedu-on-light">{light}</div><div class="k8sedu-on-dark"'
         f' style="display:none">{dark}</div>'
     )
+
+
+def in_both_themes(light: str, dark: str) -> str:
+    """Return one SVG that follows the color scheme of the page around its `<img>`.
+
+    Unlike `on_both_papers`, this works in an untrusted notebook, where Jupyter removes `<style>`.
+    """
+    opening_tag = light[: light.index(">") + 1]
+    dark = NAMED.sub(r"\1\2-dark", dark)
+    rule = "@media (prefers-color-scheme: dark) { .light {display: none} .dark {display: inline} }"
+    return (
+        f'{opening_tag}<style>{rule}</style><g class="light">{light}</g>'
+        f'<g class="dark" display="none">{dark}</g></svg>'
+    )

@@ -57,14 +57,16 @@ class Picture:
         return still(self.scene, self.time_us, theme=theme, language=self.language)
 
     def html(self) -> str:
-        """Return the picture for a page that follows the reader's light or dark theme."""
-        dark = f'<source media="(prefers-color-scheme: dark)" srcset="{_url(self.svg("dark"))}">'
+        """Return the picture as a part of a page."""
         # On a phone, a wide picture scrolls instead of shrinking below this width.
         style = f"--legible:{self.scene.width * 0.9:.0f}px"
-        return f'<picture style="{style}">{dark}{self._repr_html_()}</picture>'
+        return f'<picture style="{style}">{self._repr_html_()}</picture>'
 
     def _repr_html_(self) -> str:
-        return f'<img alt="{escape(self.title)}" style="max-width:100%" src="{_url(self.svg())}">'
+        from k8sedu.stage.dark_theme import in_both_themes
+
+        url = _url(in_both_themes(self.svg(), self.svg("dark")))
+        return f'<img alt="{escape(self.title)}" style="max-width:100%" src="{url}">'
 
     def __repr__(self) -> str:
         return self.title

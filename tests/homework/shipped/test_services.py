@@ -204,5 +204,5 @@ def test_feedback_shows_who_answers(services_class: Any, language: str) -> None:
     )
     [svg] = (b64decode(code).decode() for code in re.findall(r'src="data:[^,]*,([^"]*)', page))
     assert {"en": "selects 4 Pods", "zh": "选中 4 个 Pod"}[language] in svg
-    assert svg.count(">1/4<") == 4
+    assert svg.count(">1/4<") == 2 * 4  # in both themes
     assert "did not finish" not in page
