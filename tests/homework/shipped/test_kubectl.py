@@ -178,11 +178,14 @@ def test_a_session_at_a_served_cluster_can_be_handed_in(
     with judge.begin(given) as served:
         path = f"/apis/apps/v1/namespaces/default/deployments/{min(given['apps'])}"
         text = "".join(cell.source for cell in kubectl_class.assignment.notebook.cells)
-        [call] = re.findall(r"`(print\(.*?)`", text)
-        exec(call, {"cluster": served})
+        [call] = re.findall(r"`(judge\.kubectl\(.*?)`", text)
+        exec(call, {"cluster": served, "judge": judge})
         assert "READY" in capsys.readouterr().out
+        judge.kubectl(served, "get pod missing")
+        assert "not found" in capsys.readouterr().out
         for line in session.splitlines():
-            served.do(line.split(maxsplit=2)[2])
+            judge.kubectl(served, line.split(maxsplit=2)[2])
+            assert capsys.readouterr().out.strip(), "a change has an output, too"
         found: Any = served.answer(Request("GET", path))
         document = json.loads(found.body)
         document["metadata"]["labels"] = {"seen": "yes"}

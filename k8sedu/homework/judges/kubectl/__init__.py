@@ -19,7 +19,7 @@ from k8sedu.homework.judges.kubectl.repairs import (
     keeps_objects,
     serves,
 )
-from k8sedu.homework.judges.kubectl.sessions import begin, hand_in
+from k8sedu.homework.judges.kubectl.sessions import begin, hand_in, kubectl
 from k8sedu.homework.judges.kubectl.shops import handbook
 
 __all__ = [
@@ -31,6 +31,7 @@ __all__ = [
     "harms_nobody",
     "has_room",
     "keeps_objects",
+    "kubectl",
     "picture",
     "serves",
 ]

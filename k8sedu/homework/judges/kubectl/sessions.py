@@ -47,6 +47,19 @@ def begin(given: Mapping[str, Any]) -> ServedCluster:
     return served
 
 
+def kubectl(served: ServedCluster, command: str) -> None:
+    """Run a command without the real kubectl, and print its output or its error."""
+    with served.changed:
+        served.catch_up()
+        start = served.steps
+        result = served.do(command)
+        # The output of a command that changes something is a step of the run.
+        steps = served.recent().steps[start - served.steps :] if served.steps > start else ()
+    results = [step.detail for step in steps if (step.kind, step.actor) == ("answer", "kubectl")]
+    for output in results if result is None else [result]:
+        print("\n".join([*output.lines, output.problem]).rstrip())  # noqa: T201  # as in `hand_in`
+
+
 def lines_of(served: ServedCluster, given: Mapping[str, Any]) -> str:
     """Return the commands and requests that a student sent to the shop, one per line."""
     lines, _, _ = served.session()
