@@ -53,13 +53,12 @@ def picture(given: Mapping[str, Any], question: str) -> Picture:
             "Which records does compact {r} keep?", "compact {r} 会保留哪些记录？", r=own["compact"]
         )
     else:
-        puts = (f"put /pods/{'abc'[number % 3]} {number}" for number in range(1, own["listed_at"]))
         title = say(
             "The controller lists all Pods at revision {r}",
             "控制器在版本号 {r} 列出所有 Pod",
             r=own["listed_at"],
         )
-        return Picture(_trees(*puts, "get /pods/ prefix"), title)
+        return Picture(_pods_at(own["listed_at"]), title)
     return Picture(_trees(*lines), title, "; ".join(lines))
 
 
@@ -90,6 +89,33 @@ def draw_compaction(yours: Any, changes: Sequence[Sequence[Any]], compacted: int
     return Picture(
         with_answers(before, yours, model.revisions_after(lines, "a"), "etcd"), title
     ).html()
+
+
+def draw_watch(yours: Any, right: int) -> str:
+    """Draw the store a little after a list, above the revisions that each watch reports."""
+    if type(yours) is not int or yours < 0:
+        return ""
+    current = right + 2
+    # Revision 0 means "from now on", and revision 1 is the empty store.
+    events = list(range(max(yours, 2), current + 1)) if yours else []
+    store = _pods_at(current, f"get /pods/ prefix at {right - 1}")
+    scene = with_answers(store, events, list(range(right, current + 1)), "etcd")
+    title = say(
+        "A watch from revision {r} misses changes", "从版本号 {r} 开始监视会漏掉修改", r=yours
+    )
+    if 0 < yours < right:
+        title = say(
+            "A watch from revision {r} repeats changes",
+            "从版本号 {r} 开始监视会重复收到修改",
+            r=yours,
+        )
+    caption = say(
+        "The list includes revision {r}, and three Pods change before the watch starts. The last"
+        " two rows show the revisions that your watch and the correct one report.",
+        "列表已包含版本号 {r}，监视开始前又有三个 Pod 被修改。最后两行是你的监视和正确的监视报告的版本号。",
+        r=right - 1,
+    )
+    return Picture(scene, title, caption).html()
 
 
 def draw_transaction(lines: Sequence[str]) -> str:
@@ -128,6 +154,11 @@ def _lease_picture(lines: Sequence[str], title: Words) -> Picture:
     run = simulate_leases(lines)
     caption = LEASE_START.in_().format("; ".join(lines))
     return Picture(whole_scene(run), title, caption, time_us=run.duration_us)
+
+
+def _pods_at(revision: int, read: str = "get /pods/ prefix") -> Scene:
+    puts = (f"put /pods/{'abc'[number % 3]} {number}" for number in range(1, revision))
+    return _trees(*puts, read)
 
 
 @lru_cache(maxsize=256)  # many students share a situation

@@ -20,6 +20,7 @@ from k8sedu.homework.judges.etcd import carry_out, compaction_commands, read_com
 from k8sedu.homework.judges.etcd_pictures import picture
 from k8sedu.homework.judges.examiner import Arguments, Exam, Rule
 from k8sedu.homework.judges.lines import text_of
+from k8sedu.homework.judges.pictures import Illustrated
 
 __all__ = [
     "ALIVE",
@@ -372,6 +373,14 @@ LEFT = Exam(
     },
     etcd_pictures.draw_compaction,
 )
+
+
+# -- watches ---------------------------------------------------------------------------------------
+
+
+def watch_judge(right: int) -> Judge:
+    """Return a judge of the revision at which a watch starts, which draws the events."""
+    return Illustrated(right, lambda yours: etcd_pictures.draw_watch(yours, right))
 
 
 # -- the rules of `homework vary` (etcd's pictures would contradict some) --------------------------

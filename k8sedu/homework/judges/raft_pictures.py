@@ -23,8 +23,10 @@ from k8sedu.homework.judges.pictures import (
 )
 from k8sedu.homework.judges.raft import Table
 from k8sedu.language import Words, joined, say
+from k8sedu.raft.algorithm.messages import Entry
 from k8sedu.raft.counterexamples.schedule_trace import retell
-from k8sedu.raft.written.server import Decision, Request, State, VoteRequest
+from k8sedu.raft.written.figure_2 import decide
+from k8sedu.raft.written.server import AppendRequest, Decision, Request, State, VoteRequest
 
 if TYPE_CHECKING:
     from k8sedu.stage.document import Frame
@@ -156,6 +158,36 @@ def draw_safe(yours: Any, right: int, logs: Logs) -> str:
         Picture(_logs(logs, safe=yours if type(yours) is int else 0), title, dashed),
         Picture(_logs(logs, safe=right), say("Raft: {i}", "Raft：{i}", i=right), winners),
     )
+
+
+def draw_next_index(yours: Any, right: str, given: Mapping[str, Any], next_index: int) -> str:
+    """Draw the logs of question 4 before and after the leader's next AppendEntries."""
+    a, b, c = range(given["term"], given["term"] + 3)
+    log = tuple(Entry(term, at, "no_op", "") for at, term in enumerate((a, a, b, b, c, c), 1))
+    follower = State("n2", c, None, log[:3], 0)
+    previous = log[next_index - 2]
+    request = AppendRequest(c, "n1", previous.index, previous.term, log[previous.index :], 0)
+    decision = decide(follower, request)
+    rows = {
+        told("leader", "领导者"): log,
+        told("follower", "跟随者"): follower.log,
+        told("afterward", "收到之后"): decision.log,
+    }
+    scene = _logs({name: [entry.term for entry in entries] for name, entries in rows.items()})
+    title = say(
+        "The leader sends entries from index {i}", "领导者从索引 {i} 开始发送条目", i=next_index
+    )
+    caption = say(
+        "The follower has no entry {i}, so it refuses. The leader then lowers next_index.",
+        "跟随者没有条目 {i}，所以拒绝。领导者随后减小 next_index。",
+        i=previous.index,
+    )
+    if decision.accepts:
+        caption = Words(
+            "The follower keeps the entries that it already has, and appends the rest.",
+            "跟随者保留已有的条目，并追加其余的条目。",
+        )
+    return Picture(with_answers(scene, [yours], [right], "Raft"), title, caption).html()
 
 
 def draw_votes(

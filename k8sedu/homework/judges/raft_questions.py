@@ -20,6 +20,7 @@ from k8sedu.homework.assignment.checking import Criterion, Text
 from k8sedu.homework.assignment.judging import JudgeError, all_of, letter
 from k8sedu.homework.judges import raft, raft_pictures
 from k8sedu.homework.judges.examiner import Arguments, Exam, Rule, without_one_item
+from k8sedu.homework.judges.pictures import Illustrated
 from k8sedu.homework.judges.raft_pictures import Logs, picture, watch
 from k8sedu.raft.algorithm.quorum import VoteResult, joint_vote_result, majority
 from k8sedu.raft.situations.given import (
@@ -319,7 +320,7 @@ WINS = Exam(
     },
     lambda yours, *groups: raft_pictures.draw_votes(yours, _wins(*groups), *groups),
     lambda votes, *groups: ((*fewer, *groups) for fewer in without_one_item(votes)),
-    count=10,
+    count=20,
 )
 
 
@@ -332,6 +333,13 @@ OWN_COMMAND = ("a leader receives your own command", "领导者收到你自己�
 def letter_checks(name: str) -> list[Criterion]:
     """Return a check of the form of a multiple-choice answer."""
     return [Criterion((f"{name} is a letter", f"{name} 是一个字母"), letter("ABCD"), weight=0)]
+
+
+def next_index_judge(given: Mapping[str, Any], right: str, next_index: int) -> Illustrated:
+    """Return a judge of a letter, which draws what happens with this `next_index`."""
+    return Illustrated(
+        right, lambda yours: raft_pictures.draw_next_index(yours, right, given, next_index)
+    )
 
 
 def astray_checks(given: Mapping[str, Any]) -> list[Criterion]:

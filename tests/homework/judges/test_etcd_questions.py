@@ -3,6 +3,7 @@
 from __future__ import annotations
 
 import re
+from base64 import b64decode
 from typing import Any
 
 import pytest
@@ -111,3 +112,13 @@ def test_the_suggested_call_runs(etcd_class: Any) -> None:
     calls = re.findall(r"`(from .*?|etcd\..*?)`", etcd_class.assignment.notebook.cells[0].source)
     assert len(calls) == 2
     exec("\n".join(calls), {})
+
+
+@pytest.mark.parametrize(
+    ("start", "marks"), [(20, {"✗ 20"}), (22, {"✓ 21"}), (0, {"✓ 21", "✓ 22", "✓ 23"})]
+)
+def test_a_wrong_watch_shows_its_repeated_or_missing_events(start: int, marks: set[str]) -> None:
+    """A watch from revision 0 reports only later changes."""
+    picture = etcd_questions.watch_judge(21).picture(start)
+    svg = b64decode(re.findall('base64,([^"]+)', picture)[0]).decode()
+    assert set(re.findall(r"[✗✓] \d+", svg)) == marks

@@ -3,6 +3,7 @@
 from __future__ import annotations
 
 import re
+from base64 import b64decode
 from typing import Any
 
 import pytest
@@ -118,3 +119,11 @@ def test_a_command_counts_only_if_a_leader_gets_it(server: str) -> None:
     assert bool(fault) == (server == "n2")
     assert raft.accepts("x=1", size=3).fault(text)
     assert not raft.writes("x=1", size=3).fault(text)
+
+
+@pytest.mark.parametrize(("next_index", "words"), [(2, "keeps the entries"), (6, "has no entry 5")])
+def test_a_wrong_letter_shows_what_the_follower_does(next_index: int, words: str) -> None:
+    """The model answers the request."""
+    picture = raft_questions.next_index_judge({"term": 2}, "A", next_index).picture("B")
+    svg = b64decode(re.findall('base64,([^"]+)', picture)[0]).decode()
+    assert words in " ".join(re.sub("<[^>]*>", " ", svg).split())
