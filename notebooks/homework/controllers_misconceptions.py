@@ -79,7 +79,7 @@ def _data(
 MISCONCEPTIONS = {
     "the number of Pods says which one is missing": (
         _pods(missing="wanted[len(known) :]"),
-        {SEARCH: 4},
+        {RESIZED: 3, SEARCH: 4},
     ),
     "a shop only grows": (_pods(surplus="False"), {RESIZED: 3, SEARCH: 4}),
     "all Pods are mine": (_pods(whose=""), {SHOPS: 3, SEARCH: 4}),

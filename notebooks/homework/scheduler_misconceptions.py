@@ -410,7 +410,13 @@ MISCONCEPTIONS: dict[str, tuple[dict[str, str], dict[str, float]]] = {
     ),
     "only the first taint counts": (
         reasons(hard='taint is node["taints"][0] and taint["effect"] != "PreferNoSchedule"'),
-        {"taints": 1, "tolerations with Equal": 1, "all four filters, in order": 2, **OTHER_INPUTS},
+        {
+            "taints": 1,
+            "tolerations with Equal": 1,
+            "tolerations with Exists": 1,
+            "all four filters, in order": 2,
+            **OTHER_INPUTS,
+        },
     ),
     "the default operator is Exists": (
         reasons(bears=BEARS.replace("Equal", "Exists")),
@@ -422,7 +428,7 @@ MISCONCEPTIONS: dict[str, tuple[dict[str, str], dict[str, float]]] = {
     ),
     "the default effect is NoSchedule": (
         reasons(effect='"NoSchedule"'),
-        {"tolerations with Exists": 1, **OTHER_INPUTS},
+        {"tolerations with Equal": 1, "tolerations with Exists": 1, **OTHER_INPUTS},
     ),
     "labels are checked before taints": (
         reasons(returned='return found[:1] if node["unschedulable"] else found[-1:] or lacking'),

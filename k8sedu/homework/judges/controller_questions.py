@@ -35,7 +35,7 @@ def pod_checks(given: Mapping[str, Any], names: str = "") -> list[Criterion]:
         ),
         Criterion(
             ("a shop can change its size", "商店可以改变大小"),
-            pods(own, "resized", names=names),
+            pods(own, "resized unseen", names=names),
             ("create missing Pods, and delete extra ones", "缺少的要创建，多余的要删除"),
             3,
         ),

@@ -208,16 +208,30 @@ def _lines(*commands: str, fault: str = "") -> tuple[str, ...]:
 def _resized(name: str, given: Sequence[Document]) -> list[str]:
     """Return the commands that change the size of a shop, and then restore the original size."""
     sizes = [shop["spec"]["size"] for shop in given if shop["metadata"]["name"] == name]
-    return [
-        f"patch shop {name} --type=merge -p '{json.dumps({'spec': {'size': size}})}'"
-        for size in reversed(sizes)
-    ]
+    return [_resize_command(name, size) for size in reversed(sizes)]
 
 
+def _resize_command(name: str, size: int) -> str:
+    return f"patch shop {name} --type=merge -p '{json.dumps({'spec': {'size': size}})}'"
+
+
+FIRST_POD = "<first>"
+"""Stands for the name of a shop's first Pod, which variants of the assignment change."""
 STORIES: Mapping[str, Any] = {
     "new": lambda one, _two, _given: [_lines(f"apply {one}.yaml")],
     "resized": lambda one, _two, given: [
         _lines(f"apply {one}.yaml", *_resized(one, given)[:number]) for number in (1, 2)
+    ],
+    "resized unseen": lambda one, two, given: [
+        *STORIES["resized"](one, two, given),
+        # The controller comes back to the right number of Pods, but to the wrong ones.
+        _lines(
+            f"apply {one}.yaml",
+            _resize_command(one, max(SIZES)),
+            f"stop {NAME} until {2 + 4 * GAP_S}s",
+            f"delete pod {FIRST_POD}",
+            _resize_command(one, min(SIZES)),
+        ),
     ],
     "two shops": lambda one, two, _given: [
         _lines(f"apply {one}.yaml", f"apply {two}.yaml", *more)
@@ -248,7 +262,12 @@ class Story(Judge):
 
     def __init__(self, case: Case, given: Sequence[Document], story: str) -> None:
         one, two = (shop["metadata"]["name"] for shop in given[:2])
-        self.case, self.runs = case, tuple(STORIES[story](one, two, given))
+        first = names_of(case.names, given[0])[0]
+        self.case = case
+        self.runs = tuple(
+            tuple(line.replace(FIRST_POD, first) for line in lines)
+            for lines in STORIES[story](one, two, given)
+        )
 
     def fault(self, value: Any) -> str:
         """Name the first run that ends with the wrong objects."""
@@ -342,6 +361,11 @@ def _last_event(outcome: Outcome) -> Words:
         return Words(
             f"if a user deletes the shop just before the controller's write {number[1]}",
             f"如果有人恰好在控制器第 {number[1]} 次写入之前删除商店",
+        )
+    if any(f"stop {NAME}" in line for line in outcome.lines):
+        return Words(
+            "if a user deletes a Pod and shrinks the shop while the controller is down",
+            "如果有人在控制器停止期间删除一个 Pod 并缩小商店",
         )
     commands = [step.detail.text for step in outcome.steps if step.kind == "command"]
     last = f"kubectl {commands[-1]}".replace("apply ", "apply -f ")

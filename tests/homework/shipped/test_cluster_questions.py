@@ -52,6 +52,16 @@ import re
 any_app = "matchExpressions: [{key: app, operator: Exists}]"
 repaired = re.sub("matchLabels:[^:]*: .*-cache", any_app, repaired)
 """
+OWN_APP = """
+import re
+apps = [given["q3c"]["app"], given["q3c"]["cache"]]
+both = f"matchExpressions: [{{key: app, operator: In, values: {apps}}}]"
+repaired = re.sub("matchLabels:[^:]*: .*-cache", both, repaired)
+"""
+NO_VALUE = """
+def reasons(pod, node, exact=reasons):
+    return exact(pod | {"tolerations": [{"value": None} | one for one in pod["tolerations"]]}, node)
+"""
 SUGGESTED = re.compile(r"`((?:\w+,? = |print\(|given\[|\w+\.[a-z][\w.]*\()[^`]*)`")
 
 pytestmark = pytest.mark.slow
@@ -124,10 +134,12 @@ def test_misconceptions_can_be_drawn(name: str) -> None:
     [
         ("q1a", ANY_KEY, "the node selector"),
         ("q3c", ANY_APP, "the rules hold after the cache has moved"),
+        ("q3c", OWN_APP, "the rules hold after the cache has moved"),
+        ("q1a", NO_VALUE, "tolerations with Equal"),
     ],
-    ids=["any key", "any app"],
+    ids=["any key", "any app", "own app", "no value"],
 )
-def test_a_selector_that_matches_too_much_fails(question: str, change: str, label: str) -> None:
+def test_a_rule_that_nearly_matches_fails(question: str, change: str, label: str) -> None:
     """The clusters contain labels and Pods that only resemble the right ones."""
     assignment = load(find("scheduler"))
     [reference] = (one.source for one in assignment.notebook.cells if one.grade_id == question)

@@ -7,7 +7,7 @@ import runpy
 
 import pytest
 
-from k8sedu.homework.judges.controller_questions import data_checks
+from k8sedu.homework.judges.controller_questions import data_checks, pod_checks
 from k8sedu.homework.marking.marking import VALUE_MAX
 from k8sedu.stage import player
 from tests.homework.conftest import HOMEWORK, Classroom
@@ -49,3 +49,16 @@ def test_other_finalizers_must_stay(old: str, new: str, monkeypatch: pytest.Monk
     assert "another controller's finalizer" in judge.fault(table)
     monkeypatch.setattr(player, "page_part", lambda film: film.frames[film.start].scene.caption)
     assert judge.picture(table).startswith("Your controller removes another")
+
+
+@pytest.mark.slow
+def test_counting_pods_is_not_enough() -> None:
+    """A shop can have the right number of Pods, but the wrong ones."""
+    homework = Classroom("controllers")
+    names = homework.assignment.namespace(student="ada", seed=1)
+    head = "def reconcile_pods(shop, api):\n"
+    shortcut = '    if len(api.list("Pod", owner=shop)) == shop["spec"]["size"]: return\n'
+    exec(homework.reference["q1"].replace(head, head + shortcut), names)
+    table = names["pod_calls"](names["given"]["shops"])
+    [fault] = filter(None, (one.expected.fault(table) for one in pod_checks(names["given"])))
+    assert "while the controller is down" in fault

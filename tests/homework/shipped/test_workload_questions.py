@@ -13,9 +13,10 @@ import pytest
 from k8sedu.homework.assignment.assignment import load
 from k8sedu.homework.assignment.checking import Claim, asking
 from k8sedu.homework.assignment.judging import plain
-from k8sedu.homework.judges import pods, workloads
+from k8sedu.homework.judges import pods, scaling, workloads
 from k8sedu.homework.judges.pods import exams, scenes, sizes
 from k8sedu.homework.judges.scaling import days, disks
+from k8sedu.homework.judges.scaling.exams import collector_checks
 from k8sedu.homework.judges.workloads import clusters, repairs, strategies
 from k8sedu.homework.reports.trial import wrong_answers
 from k8sedu.homework.submissions.sources import find, translation
@@ -167,3 +168,31 @@ def test_a_rejected_strategy_gets_the_server_s_reason() -> None:
     fault = workloads.is_done_in_time(scene, seed=0).fault(answer)
     assert "may not be 0" in fault
     assert workloads.trial(scene, answer) == {"fault": fault}
+
+
+def test_causes_may_have_comments() -> None:
+    """A comment changes neither the verdict nor what `tell` prints."""
+    scene = pods.watched(seed=3)
+    causes = "# my notes\n" + scenes.troubled(seed=3)[1].replace("\n", "  # see: RESTARTS\n")
+    assert [check.expected.fault(causes) for check in exams.cause_checks(scene)] == [""] * 5
+    assert pods.tell(scene, causes) == pods.tell(scene)
+
+
+@pytest.mark.parametrize(
+    ("toleration", "words"),
+    [
+        ("key: node.kubernetes.io/not-ready", ""),
+        ("key: node-role.kubernetes.io/control-plane", "also runs on nodes with the taint node-"),
+        ("key: gpu, effect: NoExecute, tolerationSeconds: 60", "is evicted after 60 s"),
+    ],
+)
+def test_a_collector_tolerates_only_its_taint_and_forever(toleration: str, words: str) -> None:
+    """Each of these manifests starts Pods on the right nodes of the check."""
+    scene = scaling.collector(seed=3) | {"label": ["rack", "blue"], "taint": "gpu"}
+    answer = scene["manifest"] + (
+        "      nodeSelector: {rack: blue}\n"
+        f"      tolerations: [{{{toleration}, operator: Exists}}, {{key: gpu, operator: Exists}}]\n"
+    )
+    fault = collector_checks(scene)[2].expected.fault(answer)
+    assert words in fault
+    assert bool(fault) == bool(words)

@@ -46,6 +46,7 @@ CUT = 2
 slightly later does not get as far.
 """
 CHARACTERS_MAX, LINES_MAX = 2_000, 20
+COMMENT = re.compile(r"^\s*#.*\n?|#.*", re.MULTILINE)
 COLUMNS_SHOWN = [column for column in COLUMNS["Pod"] if not column.is_wide]
 
 
@@ -97,6 +98,7 @@ def tell(scene: Mapping[str, Any], causes: str = "") -> str:
     described.
     """
     pods = scene["manifest"]
+    causes = COMMENT.sub("", text_of(causes))
     return "\n\n".join(
         _tables(printed(pods, causes, SEEN_S)).values() if causes else scene["seen"].values()
     )
@@ -207,21 +209,23 @@ class Explains(Judge):
     ) -> None:
         self.scene, self.place, self.is_changed = scene, place, is_changed
         self.is_strict = is_strict
-        """False in editions up to 0.4.0, which accept any output that is `CUT` lines short."""
+        """False in editions up to 0.4.0, which accept any output that is `CUT` lines short, but no
+        comments.
+        """
 
     def fault(self, value: Any) -> str:
         """Read the causes, run the Pods, and compare the output for one Pod."""
-        value = text_of(value)
+        value = self._causes_in(value)
         try:
             outputs = self._outputs(value)
             faults = (difference(own, true, self._cut(own, true)) for own, true in outputs)
             return unread(value) or next(filter(None, faults), "")
         except K8sEduError as error:
-            return str(error)
+            return told(f"cannot be used: {error}", f"无法使用：{error}")
 
     def picture(self, value: Any) -> str:
         """Draw the Pod's states above the given ones, and mark the first difference."""
-        value = text_of(value)
+        value = self._causes_in(value)
         if unread(value):
             return ""
         no_outputs: list[tuple[Line, ...]] = [(), ()]
@@ -240,6 +244,10 @@ class Explains(Judge):
         name = list(self.scene["seen"])[self.place]
         title = say("{x} differs after {t:.0f} s", "{x} 从第 {t:.0f} 秒起不同", x=name, t=mark_s)
         return side_by_side(Picture(draw_states(rows, SEEN_S, mark_s), title))
+
+    def _causes_in(self, value: Any) -> Any:
+        text = text_of(value)
+        return COMMENT.sub("", text) if self.is_strict and type(text) is str else text
 
     def _cut(self, met: tuple[Line, ...], expected: tuple[Line, ...]) -> int:
         # Only the backoff is random, so no line may be missing before the first restart.

@@ -26,7 +26,7 @@ from k8sedu.kube.api.objects.meta import ApiObject
 from k8sedu.kube.api.objects.workloads import DaemonSet
 from k8sedu.kube.apiserver.server import ApiServer
 from k8sedu.kube.controllers.daemonsets.plan import bounds_for
-from k8sedu.kube.controllers.daemonsets.pods import fit, pattern_of
+from k8sedu.kube.controllers.daemonsets.pods import ADDED, fit, pattern_of
 from k8sedu.kube.views.pod_box import pod_box
 from k8sedu.language import Words
 from k8sedu.stage.box import Box
@@ -146,9 +146,11 @@ def sets_places(scene: Mapping[str, Any]) -> Judge:
     return Manifest(scene["manifest"], MAY_CHANGE)
 
 
-def covers(scene: Mapping[str, Any], nodes: Sequence[NodeScene]) -> Judge:
+def covers(
+    scene: Mapping[str, Any], nodes: Sequence[NodeScene], *, is_strict: bool = False
+) -> Judge:
     """Return a judge that checks whether the DaemonSet runs on exactly the nodes described in the
-    task.
+    task. With `is_strict`, its tolerations must be right for any other node, too.
     """
     key, value = scene["label"]
     wanted = daemons({key: value}, [scene["taint"]], nodes)
@@ -158,21 +160,39 @@ def covers(scene: Mapping[str, Any], nodes: Sequence[NodeScene]) -> Judge:
         if isinstance(accepted, str):
             return accepted
         places = _places(accepted, nodes)
+        if places == wanted:
+            return _toleration_fault(accepted, scene["taint"]) if is_strict else ""
         met, expected = (", ".join(names) or "–" for names in (places, wanted))
-        return (
-            ""
-            if places == wanted
-            else told(f"runs on {met}, expected {expected}", f"运行在 {met} 上，应为 {expected}")
-        )
+        return told(f"runs on {met}, expected {expected}", f"运行在 {met} 上，应为 {expected}")
 
     def draw(found: ApiObject) -> str:
         accepted = _accepted(found)
-        if isinstance(accepted, str):
+        if isinstance(accepted, str) or _places(accepted, nodes) == wanted:
             return ""
         yours = Picture(draw_nodes(_places(accepted, nodes), nodes), YOURS)
         return side_by_side(yours, Picture(draw_nodes(wanted, nodes), EXPECTED))
 
     return Simulated(scene["manifest"], MAY_CHANGE, question, draw)
+
+
+def _toleration_fault(daemon_set: DaemonSet, taint: str) -> str:
+    """Name a toleration for another taint, or one that expires."""
+    allowed = {taint, *(toleration.key for toleration in ADDED)}
+    for toleration in daemon_set.spec.template.spec.tolerations:
+        key = toleration.key
+        seconds = toleration.toleration_seconds
+        # PreferNoSchedule keeps no Pod away, so it makes no difference to tolerate it.
+        if key not in allowed and toleration.effect != "PreferNoSchedule":
+            name = key or toleration.effect
+            return told(
+                f"also runs on nodes with the taint {name}", f"也会在有污点 {name} 的节点上运行"
+            )
+        if key == taint and seconds is not None:
+            return told(
+                f"is evicted after {seconds} s from nodes with the taint {key}:NoExecute",
+                f"在有污点 {key}:NoExecute 的节点上，{seconds} 秒后会被驱逐",
+            )
+    return ""
 
 
 def leaves_no_gap(scene: Mapping[str, Any]) -> Judge:

@@ -24,7 +24,8 @@ from k8sedu.homework.judges.scaling.disks import keeps, mends
 from k8sedu.kube.controllers.daemonsets.pods import ADDED
 
 UNCHANGED = ("nothing else is changed", "没有改别的")
-LABELS = {"disk": ("ssd", "ssd", "hdd"), "zone": ("east", "east", "west")}
+LABELS = dict.fromkeys(("ssd", "edge"), ("true", "true", "false"))
+"""The keys share their values, because the right value under another key is not a match."""
 KEYS = ("gpu", "gpu-test", "node-role.kubernetes.io/infra")
 HARD = [(key, effect) for key in KEYS for effect in ("NoSchedule", "NoExecute")]
 SOFT = [(key, "PreferNoSchedule") for key in KEYS]
@@ -77,10 +78,14 @@ def disk_checks(scene: Mapping[str, Any]) -> list[Criterion]:
 
 
 def _generate_cluster(taints: list[tuple[str, str]], random: Random) -> Arguments:
-    """The names are unsorted, and a node may lack a label or have two taints."""
+    """A node may lack a label or have two taints. With taints, the names are sorted and there is
+    only one label, so that a mistake about either does not fail the rules on taints.
+    """
+    known = list(LABELS)[:1] if taints else list(LABELS)
+    numbers = [1, 2, 3] if taints else random.sample(range(1, 5), 3)
 
     def choose_labels(*counts: int) -> dict[str, str]:
-        keys = random.sample(list(LABELS), random.choice(counts))
+        keys = random.sample(known, min(random.choice(counts), len(known)))
         return {key: random.choice(LABELS[key]) for key in keys}
 
     nodes = [
@@ -89,7 +94,7 @@ def _generate_cluster(taints: list[tuple[str, str]], random: Random) -> Argument
             "labels": choose_labels(1, 2, 2),
             "taints": dict(random.sample(taints, random.choice((0, 1, 2, 2)))) if taints else {},
         }
-        for number in random.sample(range(1, 5), 3)
+        for number in numbers
     ]
     if taints:
         return choose_labels(0, 0, 1), random.sample(KEYS, random.randrange(3)), nodes
@@ -124,7 +129,7 @@ DAEMONS = Exam(
         ),
     },
     draw=draw_beside(daemons, lambda names, _, __, nodes: draw_nodes(names, nodes)),
-    count=10,
+    count=16,
 )
 
 
@@ -152,10 +157,10 @@ def collector_checks(scene: Mapping[str, Any], *, in_halves: bool = False) -> li
         ),
         Criterion(
             ("and on the right ones that join later", "以后加入的节点也一样"),
-            covers(scene, _later_nodes(scene)),
+            covers(scene, _later_nodes(scene), is_strict=True),
             (
-                "require the label, and tolerate only one key, with any effect",
-                "要求节点有这个标签，并且只容忍一个键，不限效果",
+                "require the label, and tolerate only one key, with any effect and no time limit",
+                "要求节点有这个标签，并且只容忍一个键，不限效果和时间",
             ),
         ),
         update,

@@ -46,9 +46,12 @@ def _pod_and_node(random: Random, topics: str) -> Arguments:
             if key not in node["labels"]:  # the right value under another key is not a match
                 node["labels"][f"old-{key}"] = value
     if "taints" in topics:
-        for key in random.sample(("gpu", "team"), random.randint(1, 2)):
+        # A second untolerated taint would hide a mistake about the first one's fields.
+        counts = (1, 1, 1, 2) if "fields" in topics else (1, 2)
+        for key in random.sample(("gpu", "team"), random.choice(counts)):
             effect = random.choice(EFFECTS if "soft" in topics else EFFECTS[:2])
-            node["taints"].append({"key": key, "value": "a", "effect": effect})
+            value = random.choice(("a", "a", "")) if "fields" in topics else "a"
+            node["taints"].append({"key": key, "value": value, "effect": effect})
             pod["tolerations"] += _tolerations(random, node["taints"][-1], topics)
         random.shuffle(pod["tolerations"])
     return pod, node
@@ -117,6 +120,7 @@ REASONS = Exam(
         )
     },
     draw_beside(reasons, pictures.draw_reasons),
+    count=32,
 )
 
 
@@ -410,7 +414,9 @@ def cache_checks(scene: Mapping[str, Any]) -> list[Criterion]:
     away = [node["name"] for node in nodes if node["labels"][ZONE] not in home]
     # The cache moves to a full node, and new names defeat a manifest that lists nodes.
     moved = [node | {"name": f"new-{at}", "running": []} for at, node in enumerate(nodes, 1)]
-    moved[0]["running"] = [{"app": "other"}]  # attracts Pods whose selector is too broad
+    # The Pods that stay behind attract new ones whose selector is too broad.
+    moved[0]["running"] = [{"app": "other"}]
+    moved[1]["running"] = [{"app": scene["app"]}]
     moved[-1]["running"] = [{"app": scene["cache"]}]
     new_spot = [node["name"] for node in moved if node["labels"]["lifecycle"] == "spot"]
     return [
