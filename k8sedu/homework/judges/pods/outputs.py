@@ -46,7 +46,7 @@ CUT = 2
 slightly later does not get as far.
 """
 CHARACTERS_MAX, LINES_MAX = 2_000, 20
-COMMENT = re.compile(r"^\s*#.*\n?|#.*", re.MULTILINE)
+COMMENT = re.compile(r"^[ \t]*#.*\n?|#.*", re.MULTILINE)
 COLUMNS_SHOWN = [column for column in COLUMNS["Pod"] if not column.is_wide]
 
 
