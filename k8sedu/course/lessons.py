@@ -3,7 +3,7 @@
 from __future__ import annotations
 
 import sys
-from collections.abc import Mapping, Sequence
+from collections.abc import Callable, Mapping, Sequence
 from pathlib import Path
 from typing import TYPE_CHECKING, Any, ClassVar
 
@@ -131,7 +131,14 @@ def ask(
     return question
 
 
-def task(text: str, check: Check, *, on: Any, controls: Sequence[str] | None = None) -> Task:
+def task(
+    text: str,
+    check: Check,
+    *,
+    on: Any,
+    controls: Sequence[str] | None = None,
+    slide: Callable[[Any], object] | None = None,
+) -> Task:
     """Set a task that checks itself.
 
     Args:
@@ -143,6 +150,7 @@ def task(text: str, check: Check, *, on: Any, controls: Sequence[str] | None = N
             each attempt.
         controls: the ids of the lab's controls that the task needs; by default, all. Entries such
             as "menu:stop" limit the menus in the picture to these actions.
+        slide: returns the picture or animation that a deck shows for the solved variable.
 
     Raises:
         StepError: the text has no solution, or the lab lacks one of the controls.
@@ -162,6 +170,7 @@ def task(text: str, check: Check, *, on: Any, controls: Sequence[str] | None = N
     )
     given = next(same, None) or Task(text, check, on, _Current.progress())
     given.attach(check, on, controls, code)
+    given.slide = slide
     # A notebook of an earlier edition has no cell for the instruction, so its card keeps the text.
     if given.id in _Current.headings:
         given.card.card = given.card.card | {"heading": _Current.headings[given.id], "text": ""}

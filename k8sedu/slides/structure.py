@@ -20,6 +20,7 @@ from collections.abc import Iterator, Sequence
 from dataclasses import dataclass, field, replace
 from itertools import pairwise
 
+from k8sedu.language import plural
 from k8sedu.stage.text_metrics import text_width
 from k8sedu.stage.theme import Theme
 from k8sedu.web.contents.branding import Branding, branding_of
@@ -137,10 +138,25 @@ def deck_of(
         for piece in _pieces(content, notebook.code_language, by_hand=by_hand)
     ]
     slides = _gathered(pieces, by_hand=by_hand)
-    remarks = [remark for content in contents for remark in content.remarks]
+    remarks = _collect_remarks(contents)
     remarks += [f"cell {slide.cell!r}: {WHOLE}" for slide in slides if _may_ask(slide)]
     logo, footer = branding or branding_of(notebook)
     return Deck(notebook.title, language, tuple(slides), tuple(remarks), logo, footer)
+
+
+def _collect_remarks(contents: Sequence[Content]) -> list[str]:
+    """Return the remarks of all cells. Those on alternative text become one, since they would bury
+    the others.
+    """
+    remarks = [remark for content in contents for remark in content.remarks]
+    unnamed = {remark for remark in remarks if remark.endswith(" alternative text")}
+    if len(unnamed) < 2:
+        return remarks
+    cells = [repr(each.cell.id) for each in contents if unnamed.intersection(each.remarks)]
+    summary = (
+        f"pictures without alternative text in {plural(len(cells), 'cell')}: {', '.join(cells)}"
+    )
+    return [summary, *(remark for remark in remarks if remark not in unnamed)]
 
 
 def _gathered(pieces: Sequence[Piece], *, by_hand: bool) -> list[Slide]:

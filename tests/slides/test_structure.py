@@ -146,7 +146,7 @@ def test_missing_words_are_reported() -> None:
         code("b", "1", shows=picture, alt="a chart"),
         prose("c", "![](data:image/png;base64,QUJD)"),
     )
-    assert [remark.split(":")[0] for remark in found.remarks] == ["cell 'a'", "cell 'c'"]
+    assert found.remarks == ("pictures without alternative text in 2 cells: 'a', 'c'",)
 
 
 def test_code_is_shown_without_jupyters_semicolon() -> None:

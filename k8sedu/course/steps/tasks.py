@@ -89,6 +89,8 @@ class Task:
         self.card = Card("task", content, plain=plain, state={"done": progress.is_solved(self.id)})
         self.listeners: list[Callable[[], None]] = []
         """Functions that are called when the task is solved for the first time."""
+        self.slide: Callable[[Any], object] | None = None
+        """Draws the value of the solved variable for a deck."""
         self.names = _namespace()
         """The variables of the reader's code."""
         self.attach(check, on, controls)

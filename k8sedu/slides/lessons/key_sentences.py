@@ -7,10 +7,14 @@ from __future__ import annotations
 
 import re
 from collections.abc import Sequence
+from itertools import pairwise
 from unicodedata import east_asian_width
 
 BLOCK = re.compile(r"^```.*?^```|^\$\$.*?\$\$|^ *\S.*?(?=\n\n|\n```|\Z)", re.DOTALL | re.MULTILINE)
 EXHIBIT = re.compile(r"\A(?:```| {4}|\||<(?:div|table|svg|video)|\\begin|\\\[)|\$\$|!\[|<img")
+IMAGE = re.compile(r"!\[|<img")
+FIGURE = re.compile(rf"\$\$|\\begin|\\\[|{IMAGE.pattern}")
+"""Matches the start of a formula or a picture."""
 ITEM = re.compile(r"^(?:[-*]|\d+\.) +", re.MULTILINE)
 SENTENCE_END = re.compile(
     r"`[^`]*`|\$[^$]*\$|\[[^\]]*\]\([^)]*\)|\([^()]*\)|（[^（）]*）|\b(?:e\.g|i\.e|vs|Fig)\."
@@ -32,6 +36,28 @@ def split_blocks(markdown: str) -> tuple[list[str], list[str]]:
     prose = [block for block in blocks if not EXHIBIT.search(block)]
     paragraphs = [item.strip() for block in prose for item in ITEM.split(block) if item.strip()]
     return paragraphs, [block for block in blocks if block not in prose]
+
+
+def group_exhibits(markdown: str) -> list[tuple[str, str]]:
+    r"""Return each exhibit after the sentence that introduces it, if there is one. A picture and a
+    formula share a slide if no words are between them.
+
+    >>> group_exhibits("Sets overlap. They meet if:\n\n$$R > 1$$\n\n![Sets](a.svg)")
+    [('They meet if:', '$$R > 1$$\n\n![Sets](a.svg)')]
+    """
+    groups: list[tuple[str, str]] = []
+    for before, block in pairwise(["", *BLOCK.findall(markdown)]):
+        if not EXHIBIT.search(block):
+            continue
+        are_figures = FIGURE.match(before) and FIGURE.match(block)
+        if are_figures and len(IMAGE.findall(groups[-1][1] + block)) <= 1:
+            sentence, earlier = groups.pop()
+            groups.append((sentence, f"{earlier}\n\n{block}"))
+        else:
+            sentence = "".join(spoken_sentences(before)[-1:])
+            introduces = FIGURE.match(block) or sentence.endswith((":", "："))
+            groups.append((sentence if introduces else "", block))
+    return groups
 
 
 def split_sentences(paragraph: str) -> list[str]:

@@ -23,13 +23,12 @@ from k8sedu.course.steps.markup import parts
 from k8sedu.course.steps.predictions import display
 from k8sedu.course.steps.questions import Question
 from k8sedu.course.steps.tasks import Task
-from k8sedu.errors import K8sEduError
 from k8sedu.language import in_language
 from k8sedu.slides.lessons.pictures import show_film, show_player, write_table
+from k8sedu.slides.lessons.results import show_result, show_run
 from k8sedu.stage.document import Choice, Prompt, Slider
 from k8sedu.stage.explore import TOLD, Explorer
 from k8sedu.stage.player import Player
-from k8sedu.trace import Trace
 from k8sedu.web.contents import formulas
 from k8sedu.web.live.needed import assigned_names
 
@@ -80,12 +79,15 @@ def _demonstrate(task: Task) -> None:
         terminal = _solve_in_lab(task, subject)
     else:
         start = "\n\n".join(each for each in task.own_code if subject in assigned_names(each))
-        has_picture = _show_run(task, is_lab=True)
+        has_picture = show_run(task, task.names.get(str(subject)), is_lab=True)
         _publish("task", text, code="" if has_picture else start)
         _solve(task)
         lines = parts(text).text("solution").splitlines()
-        if _show_run(task, is_lab=False):  # the unchanged lines only set up the run
+        if task.slide is None and show_run(task, task.names.get(str(subject))):
+            # The unchanged lines only set up the run.
             lines = [line for line in lines if line not in start.splitlines()]
+        elif str(subject) in task.names and (printed := show_result(task, "\n".join(lines))):
+            terminal = [("", printed)]
         code = "\n".join(lines)
     verdict = task.judge()
     if not verdict.is_done:
@@ -131,19 +133,6 @@ def _solve_in_lab(task: Task, lab: Explorer) -> list[tuple[str, str]]:
         show_film(lab.draw_slides(*period))
         lab.stand_at(end_us)
     return terminal
-
-
-def _show_run(task: Task, *, is_lab: bool) -> bool:
-    """If the variable of a task is a run, play the view that its cell names, and return True."""
-    run = task.names.get(str(task.subject))
-    view = re.search(r'\.(?:play|plot)\("(\w+)"', "\n".join(task.own_code))
-    if not isinstance(run, Trace):
-        return False
-    try:
-        show_film(run.play(view[1] if view else None).film, is_lab=is_lab)
-    except K8sEduError:  # the view is only a chart, or the run has no frames
-        return False
-    return True
 
 
 def _fill_in(markdown: str, values: Mapping[str, object]) -> str:

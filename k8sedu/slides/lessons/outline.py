@@ -126,7 +126,7 @@ class _Outline:
 
     def _explain(self, part: Part, picture: Part | None, *, is_own: bool) -> None:
         _, heading, body = heading_of(part.text)
-        exhibits = prose.split_blocks(body)[1]
+        exhibits = prose.group_exhibits(body)
         _, own_heading, cues = heading_of("\n".join(part.cues))
         self.heading = own_heading or self.heading
         keys = cues.splitlines() or prose.key_sentences(body)
@@ -155,7 +155,10 @@ class _Outline:
             keys = keys[len(first) :]
             words = "\n\n".join(first)
             if exhibits:
-                self._add_slide(part, self.heading, words, exhibit=exhibits.pop(0))
+                introduction, exhibit = exhibits.pop(0)
+                if not cues and introduction not in "".join([*first, *keys]):
+                    words = f"{words}\n\n{introduction}".strip()
+                self._add_slide(part, self.heading, words, exhibit=exhibit)
             else:
                 self._add_slide(part, self.heading, words, picture)
                 picture = picture and picture.still
@@ -205,6 +208,8 @@ class _Outline:
         text = self.lead[-1]
         body = heading_of(text.text)[2]
         exhibits = prose.split_blocks(body)[1]
+        if any(map(prose.FIGURE.match, exhibits[:-1] if has_room else exhibits)):
+            return [], ""  # the words belong to a formula or a picture on their own slide
         sentences = prose.spoken_sentences(body)
         paragraphs = [
             prose.join(prose.spoken_sentences(each)) for each in prose.split_blocks(body)[0]
@@ -228,7 +233,8 @@ class _Outline:
         self.notes += [marked.answer, "\n".join(replies)]
         paragraphs, exhibits = prose.split_blocks(marked.answer)
         finding = next((each for each in paragraphs if "**" in each), "")
-        heading = next(filter(_is_headline, prose.spoken_sentences(finding)), self.heading)
+        topic = self.heading if paragraphs else _split_prompt(part)[0] or self.heading
+        heading = next(filter(_is_headline, prose.spoken_sentences(finding)), topic)
         rest = (each.replace(heading, "") if "**" in heading else each for each in paragraphs)
         first, *later = [each for each in rest if each.strip()] or [""]
         room = LINE * (2 if results else 4) - LINE * (prose.width_of(heading) > HEADING_LINE)
@@ -253,24 +259,32 @@ class _Outline:
         commands = dict.fromkeys(command for command, _ in part.terminal if command)
         words = " · ".join(f"`` {command} ``" for command in commands if "\n" not in command)
         solution = "\n\n".join(listings)
-        if results and solution.count("\n") > 3:  # it would leave too little room for the picture
-            self._add_slide(part, heading, "", exhibit=solution)
+        if not results:
+            transcript = _write_transcript(part.terminal) if part.terminal else ""
+            self._add_solution(part, heading, solution, transcript, finding)
+            return
+        if solution.count("\n") > 3:  # it would leave too little room for the picture
+            self._add_solution(part, heading, solution)
             solution = ""
         for result in results:
             self._add_slide(part, heading, words, result, solution)
-        if results:
-            self._add_cell(part.cell, wrap("cue finding", finding), "fragment")
-            return
-        if part.terminal:
-            solution = _write_transcript(part.terminal)
-        if part.code and self.lines + solution.count("\n") <= MOST_LINES - 4:
-            self._add_cell(part.cell, wrap("cue finding", f"{solution}\n\n{finding}"), "fragment")
+        self._add_cell(part.cell, wrap("cue finding", finding), "fragment")
+
+    def _add_solution(
+        self, part: Part, heading: str, code: str, output: str = "", finding: str = ""
+    ) -> None:
+        """Add code and its output to the slide of their task if they fit, or else to new slides."""
+        whole = f"{code}\n\n{output}".strip()
+        if part.code and self.lines + whole.count("\n") <= MOST_LINES - 4:
+            self._add_cell(part.cell, wrap("cue finding", f"{whole}\n\n{finding}"), "fragment")
             self._add_notes(part)
-        else:
-            *earlier, last = _split_listing(solution)
-            for listing in earlier:
-                self._add_slide(part, heading, "", exhibit=listing)
-            self._add_slide(part, heading, finding, exhibit=last)
+            return
+        listings = _split_listing(whole)
+        if code and output and whole.count("\n") > MOST_LINES:
+            listings = [*_split_listing(code), output]
+        for listing in listings[:-1]:
+            self._add_slide(part, heading, "", exhibit=listing)
+        self._add_slide(part, heading, finding, exhibit=listings[-1])
 
     def _add_slide(
         self,
@@ -286,7 +300,7 @@ class _Outline:
         lines = exhibit.splitlines()
         is_beside = len(lines) > SHORT_LISTING + 2 and max(map(prose.width_of, lines)) <= COLUMN
         self._add_cell(part.cell, f"## {title}", "slide")
-        if is_beside:
+        if is_beside and (words or figure or part.kind != "solution"):
             self._add_cell(part.cell, exhibit)
             self._add_cell(part.cell, wrap("cue", prose.close_colons(words)), "column")
             self.lines = 4 * prose.width_of(words) // LINE

@@ -7,8 +7,9 @@ from functools import partial
 
 import pandas as pd
 
+from k8sedu.course.glossary import terms
 from k8sedu.course.steps.predictions import display
-from k8sedu.language import in_language
+from k8sedu.language import Words, in_language
 from k8sedu.stage.dark_theme import on_both_papers
 from k8sedu.stage.document import Document, Frame
 from k8sedu.stage.excerpts import find_slide, with_steps
@@ -17,6 +18,21 @@ from k8sedu.stage.forms import SLIDE
 from k8sedu.stage.lecture import WIDTH, lecture
 from k8sedu.stage.player import Player, page_part
 from k8sedu.stage.svg import bare_still
+
+HEADINGS = (
+    Words("answered", "已响应"),
+    Words("keys", "键数"),
+    Words("lost", "丢失"),
+    Words("max", "最大值"),
+    Words("mean", "平均值"),
+    Words("min", "最小值"),
+    Words("pages", "页数"),
+    Words("priority", "优先级"),
+    Words("records", "记录数"),
+    Words("run", "运行"),
+    Words("total", "总计"),
+)
+"""Common headings of tables, in addition to the terms of the glossary."""
 
 
 def show_player(player: Player) -> None:
@@ -41,7 +57,12 @@ def show_film(film: Document, *, is_lab: bool = False) -> None:
 
 
 def write_table(table: pd.DataFrame) -> str:
-    """Return a table with one row of headings; pandas gives the index's name a row of its own."""
+    """Return a table with one row of headings, in the deck's language."""
+    headings = {each.en: each.in_() for each in (*(term.name for term in terms()), *HEADINGS)}
+    # The other labels of rows are data, such as the names of nodes.
+    table = table.rename(columns=headings, index={"total": headings["total"]})
+    table = table.rename_axis(index=headings, columns=headings)
+    # pandas gives the index's name a row of its own.
     if table.index.nlevels == table.columns.nlevels == 1 and table.index.name is not None:
         table = table.rename_axis(index=None, columns=str(table.index.name))
     return str(table.to_html(notebook=True, max_rows=pd.get_option("display.max_rows")))

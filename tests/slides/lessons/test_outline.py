@@ -71,6 +71,19 @@ def test_a_lesson_becomes_a_lecture(name: str, language: str) -> None:
                 assert ("✓" in card) == (item.mark == "(x)"), section.id
 
 
+def test_a_formula_keeps_its_introduction_and_its_picture() -> None:
+    """All three share a slide, and the next question repeats none of them."""
+    lesson = source.of("pod")
+    text = "## Sets\n\nA **quorum** is a set.\n\nTwo meet if:\n\n$$R + W > N$$\n\n![Sets](a.svg)"
+    question = {"metadata": {"part": {"kind": "question", "text": "**How many?**\n\n= 3"}}}
+    written = (Cell("a", "markdown", "# A"), Cell("b", "markdown", text), Cell("c", "code", ""))
+    cells = lecture_of(Notebook(lesson.path, written), {"c": [question]}, lesson, "en").cells
+    _, first, second = "".join(cell.source for cell in cells if not cell.says("notes")).split("## ")
+    for piece in ("Two meet if:", "$$R", "![Sets]"):
+        assert piece in first
+        assert piece not in second
+
+
 def test_a_question_shows_the_picture_that_it_names() -> None:
     """`picture=ID` replaces the picture just before the question."""
     lesson = source.of("pod")

@@ -4,7 +4,7 @@ import pandas as pd
 
 from k8sedu import etcd
 from k8sedu.course import sketch
-from k8sedu.language import in_language
+from k8sedu.language import in_language, speaking
 from k8sedu.slides.lessons.pictures import _end_at_answer, write_table
 
 
@@ -32,3 +32,11 @@ def test_a_table_has_one_row_of_headings() -> None:
     head = write_table(table).partition("</thead>")[0]
     assert head.count("<tr") == 1
     assert head.index("<th>run") < head.index("<th>lost")
+
+
+def test_a_table_has_headings_in_the_language_of_its_deck() -> None:
+    """Known headings are translated, and the data is not."""
+    table = pd.DataFrame({"run": ["leader"], "term": [7], "n1": [2]}).set_index("run")
+    with speaking("zh"):
+        html = write_table(table)
+    assert all(f"<th>{label}<" in html for label in ("运行", "任期", "n1", "leader"))

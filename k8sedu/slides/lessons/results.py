@@ -1,0 +1,96 @@
+"""Show what the solution of a code task produces."""
+
+from __future__ import annotations
+
+import ast
+import re
+import sys
+from collections.abc import Callable
+from contextlib import ExitStack, redirect_stdout
+from functools import partial
+from io import StringIO
+from textwrap import dedent
+from unittest.mock import patch
+
+from k8sedu.course.steps.predictions import display
+from k8sedu.course.steps.tasks import CODE, Task
+from k8sedu.errors import K8sEduError
+from k8sedu.slides.lessons.pictures import show_film
+from k8sedu.trace import Trace
+from k8sedu.web.live.needed import assigned_names
+
+
+def show_result(task: Task, solution: str) -> str:
+    """Show the result of a solved task, and return the part of it that is plain text.
+
+    It is the author's picture, else the output of the task's cell, else the run of its check.
+    """
+    if task.slide is not None:
+        display(task.slide(task.names[task.subject]))
+        return ""
+    with redirect_stdout(StringIO()) as printed:
+        value = _finish_cell(task, solution)
+    if isinstance(value, str | int | float | list | tuple | dict):
+        return f"{printed.getvalue()}{value}"
+    if value is not None:
+        display(value)
+    elif not printed.getvalue():
+        show_run(task, _find_checked_run(task))
+    return printed.getvalue().rstrip()
+
+
+def show_run(task: Task, run: object, *, is_lab: bool = False) -> bool:
+    """If a value is a run, play the view that the task's cell names, and return True."""
+    view = re.search(r'\.(?:play|plot)\("(\w+)"', "\n".join(task.own_code))
+    if not isinstance(run, Trace):
+        return False
+    try:
+        show_film(run.play(view[1] if view else None).film, is_lab=is_lab)
+    except K8sEduError:  # the view is only a chart, or the run has no frames
+        return False
+    return True
+
+
+def _finish_cell(task: Task, solution: str) -> object:
+    """Run the task's code that follows what the solution replaces, and return its last value."""
+    solved = {task.subject}.union(
+        *(assigned_names(dedent(each["code"])) for each in CODE.finditer(solution))
+    )
+    try:
+        statements = ast.parse("\n".join(task.own_code)).body
+    except SyntaxError:  # IPython's own syntax, such as %time
+        return None
+    rest: list[ast.stmt] = []
+    for statement in reversed(statements):
+        code = ast.unparse(statement)
+        if solved & assigned_names(code) and not re.match(r"\w+\.(?:play|plot)\(", code):
+            break
+        rest.insert(0, statement)
+    if not rest or not isinstance(rest[-1], ast.Expr):
+        return None
+    *steps, last = map(ast.unparse, rest)
+    exec("\n".join(steps), task.names)  # the lesson's own code
+    value = eval(last, task.names)
+    return None if task.own_code[-1].endswith(";") else value
+
+
+def _find_checked_run(task: Task) -> object:
+    """Return the first run that the check simulates. Later ones try special cases."""
+    runs: list[object] = []
+
+    def record(simulate: Callable[..., object], /, *args: object, **options: object) -> object:
+        if "frames" in options and not runs:  # a check may omit them to save time
+            options["frames"] = True
+        runs.append(simulate(*args, **options))
+        return runs[-1]
+
+    with ExitStack() as patches, redirect_stdout(StringIO()):
+        for name, module in list(sys.modules.items()):
+            if name.startswith("k8sedu.") and {"__path__", "simulate"} <= {
+                *dir(module),
+                *vars(module),
+            }:
+                recorder = partial(record, module.simulate)
+                patches.enter_context(patch.object(module, "simulate", recorder))
+        task.judge()
+    return next(iter(runs), None)
