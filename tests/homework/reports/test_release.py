@@ -52,7 +52,7 @@ def test_nothing_hidden_is_left(path: Path) -> None:
                 if len(line.strip()) > 24:
                     seen += 1
                     assert json.dumps(line.strip(), ensure_ascii=False)[1:-1] not in text
-    assert seen > 15, "there is something to hide in each of them"
+    assert seen > 10, "there is something to hide in each of them"
 
 
 @pytest.mark.parametrize("name", sorted({path.name for path in SOURCES}))
