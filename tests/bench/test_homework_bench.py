@@ -35,7 +35,7 @@ from tests.homework.varied import of_student
 STUDENTS = 300
 SMALL_CLASS = 20
 SECRET = b"a secret for the bench"
-BOUNDS = {"raft": (60, 36), "pods": (100, 36), "workloads": (195, 88)}
+BOUNDS = {"raft": (36, 18), "pods": (62, 7), "workloads": (155, 120)}
 """Homework → the highest cost of grading a class and of its feedback, in millions of timeouts."""
 SAMPLE_S = 0.1
 KERNEL = """import sys, nbformat
