@@ -165,7 +165,7 @@ class Reveal:
                 f"{question.name!r}: the marked answer is not what happened in this run"
             )
         self.question, self.after = question, after
-        self.shown = [one if callable(one) else _value(one) for one in shown]
+        self.shown = [one if callable(one) else displayable(one) for one in shown]
         answer = html(question._answer) if holds else _after_edit(question)
         form = question.form if holds else {**question.form, "type": "words"}
         content = with_values(
@@ -228,7 +228,7 @@ class Reveal:
         self.card.show()
 
     def _pictures(self) -> list[Any]:
-        return [_value(shown) for shown in self.shown]
+        return [displayable(shown) for shown in self.shown]
 
     def _follow(self) -> None:
         """Pass the answer on to the card, and fill the reserved space as soon as the reader has
@@ -273,7 +273,7 @@ def _needs_play(picture: object) -> bool:
     return not (picture.step if Progress.is_on else picture.film.start)
 
 
-def _value(shown: object) -> Any:
+def displayable(shown: object) -> Any:
     """Return the object to display. For a chart, this is its figure, which is closed so that
     Jupyter does not show it again at the end of the cell.
     """

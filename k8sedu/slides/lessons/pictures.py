@@ -58,7 +58,8 @@ def show_film(film: Document, *, is_lab: bool = False) -> None:
 
 def write_table(table: pd.DataFrame) -> str:
     """Return a table with one row of headings, in the deck's language."""
-    headings = {each.en: each.in_() for each in (*(term.name for term in terms()), *HEADINGS)}
+    known = (*(term.name for term in terms()), *HEADINGS)
+    headings: dict[str | int, str] = {each.en: each.in_() for each in known}
     # The other labels of rows are data, such as the names of nodes.
     table = table.rename(columns=headings, index={"total": headings["total"]})
     table = table.rename_axis(index=headings, columns=headings)

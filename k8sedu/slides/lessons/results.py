@@ -13,6 +13,7 @@ from textwrap import dedent
 from unittest.mock import patch
 
 from k8sedu.course.steps.predictions import display
+from k8sedu.course.steps.questions import displayable
 from k8sedu.course.steps.tasks import CODE, Task
 from k8sedu.errors import K8sEduError
 from k8sedu.slides.lessons.pictures import show_film
@@ -26,7 +27,7 @@ def show_result(task: Task, solution: str) -> str:
     It is the author's picture, else the output of the task's cell, else the run of its check.
     """
     if task.slide is not None:
-        display(task.slide(task.names[task.subject]))
+        display(displayable(partial(task.slide, task.names[task.subject])))
         return ""
     with redirect_stdout(StringIO()) as printed:
         value = _finish_cell(task, solution)
