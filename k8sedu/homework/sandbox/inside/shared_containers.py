@@ -22,7 +22,7 @@ from sys import getrefcount
 from typing import Any
 
 # A student's code, or a test's mock, may replace builtins such as `len`.
-__builtins__ = dict(vars(builtins))  # type: ignore[assignment]
+__builtins__ = dict(vars(builtins))  # type: ignore[assignment]  # mypy expects a module
 
 MAPPINGS = frozenset({dict, defaultdict, Counter, OrderedDict})
 NESTING = MAPPINGS | {list, set, deque, tuple}
