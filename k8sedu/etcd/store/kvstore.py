@@ -186,7 +186,7 @@ class KVStore:
             return RangeResponse(header, count=count)
         if limit := fetch_limit(request):
             revisions = revisions[:limit]
-        kvs, more = arrange([self._fetch_record(revision) for revision in revisions], request)
+        kvs, more = arrange(list(map(self._fetch_record, revisions)), request)
         return RangeResponse(header, kvs, more, count)
 
     # -- writing -----------------------------------------------------------------------------------
