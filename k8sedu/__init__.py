@@ -62,7 +62,7 @@ if TYPE_CHECKING:
 
     service = _proxy
 
-__version__ = "0.5.0"
+__version__ = "0.6.0"
 
 install()
 attach(__name__, "__version__")

@@ -38,6 +38,7 @@ pytestmark = pytest.mark.filterwarnings(
 MARKS = {
     "0.4.0/programs/03_quiz_sheets.py": pytest.mark.slow,
     "0.4.0/programs/06_python_tests.py": pytest.mark.needs("sandbox"),
+    "0.5.0/programs/06_classes.py": pytest.mark.needs("sandbox"),
 }
 """A stored file → what its tests need."""
 
