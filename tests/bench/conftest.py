@@ -1,8 +1,9 @@
 """Shared rules for all benchmarks: `make bench` measures them, and `make test` runs a small version
 of each.
 
-A speed goal is a ratio to a baseline that is measured in the same turn, never a time. Give it to
-the fixture `expect`. Set a new bound a third to a half above the usual ratio: that is outside the
+A speed is a ratio to a baseline that is measured in the same turn, never a time. Give it to the
+fixture `expect`, with `Target(goal=…, bound=…)`, or with a bare bound if it has no goal. Never
+move a goal. Set a new regression bound a third to a half above the usual ratio: that is outside the
 noise, and a change that doubles the cost still fails.
 
 A benchmark names in `IN_SMALL` the sizes that are smaller in this version; None leaves it to `make
@@ -14,7 +15,7 @@ from __future__ import annotations
 
 import gc
 import sys
-from collections.abc import Iterator, Mapping
+from collections.abc import Iterator
 from contextlib import suppress
 from importlib.machinery import SourceFileLoader
 from importlib.util import module_from_spec, spec_from_loader
@@ -23,7 +24,7 @@ from types import CodeType, ModuleType
 from typing import Any
 
 import pytest
-from timing.goals import HEADING, Expect, Measure, Result, judge
+from timing.goals import HEADING, Expect, Measure, Result, Targets, format_table, judge
 
 RESULTS = pytest.StashKey[list[Result]]()
 MISSING = (
@@ -80,28 +81,28 @@ def pytest_pycollect_makemodule(module_path: Path, parent: Any) -> None:
 
 
 def pytest_terminal_summary(terminalreporter: Any, config: pytest.Config) -> None:
-    """Print every ratio beside its bound, so that a slowdown shows before it fails."""
+    """Print every ratio beside its goal and its bound, so that a slowdown shows before it fails."""
     results = config.stash.get(RESULTS, [])
     if results:
         terminalreporter.section("ratios")
-        for line in (HEADING, *results):
-            terminalreporter.line(str(line))
+        for line in format_table(results):
+            terminalreporter.line(line)
 
 
 @pytest.fixture
 def expect(pytestconfig: pytest.Config) -> Expect:
     """Return the function that holds a benchmark to its bounds. In small, it only runs one turn."""
 
-    def hold(measure: Measure, bounds: Mapping[str, float], *, turns: int = 1) -> None:
+    def hold(measure: Measure, targets: Targets, *, turns: int = 1) -> None:
         if not is_measured(pytestconfig):
             with suppress(ZeroDivisionError):  # a tiny baseline can end before the clock ticks
                 measure()
             return
-        results = judge(measure, bounds, turns=turns)
+        results = judge(measure, targets, turns=turns)
         pytestconfig.stash.setdefault(RESULTS, []).extend(results)
-        missed = [str(result) for result in results if not result.is_met]
-        if missed:
-            pytest.fail("\n".join([HEADING, *missed]), pytrace=False)
+        regressions = [str(result) for result in results if result.is_regression]
+        if regressions:
+            pytest.fail("\n".join([HEADING, *regressions]), pytrace=False)
 
     return hold
 

@@ -12,7 +12,7 @@ from typing import Any
 
 import pytest
 from timing.clocks import in_units
-from timing.goals import Expect
+from timing.goals import Expect, Target
 
 from k8sedu import etcd, raft
 from k8sedu.stage import Player
@@ -40,7 +40,11 @@ def test_a_raft_animation_costs_a_few_simulations(expect: Expect, clients: int) 
     trace = run()
     built(raft.views.play, trace)  # loads the modules
     what = f"building a Raft animation with {clients} clients / simulating it"
-    expect(lambda: built(raft.views.play, trace) / in_units(run), {what: 10}, turns=5)
+    expect(
+        lambda: built(raft.views.play, trace) / in_units(run),
+        {what: Target(goal=10, bound=10)},
+        turns=5,
+    )
 
 
 def test_ten_times_the_servers(expect: Expect) -> None:
@@ -52,7 +56,7 @@ def test_ten_times_the_servers(expect: Expect) -> None:
     built(raft.views.play, small)
     expect(
         lambda: built(raft.views.play, large) / built(raft.views.play, small),
-        {f"a Raft animation of {10 * SERVERS} servers / of {SERVERS}": 15},
+        {f"a Raft animation of {10 * SERVERS} servers / of {SERVERS}": Target(goal=15, bound=15)},
         turns=3,
     )
 
@@ -66,6 +70,6 @@ def test_ten_times_the_keys(expect: Expect) -> None:
     built(etcd.views.play, small)
     expect(
         lambda: built(etcd.views.play, large) / built(etcd.views.play, small),
-        {f"an etcd animation of {10 * KEYS} keys / of {KEYS}": 15},
+        {f"an etcd animation of {10 * KEYS} keys / of {KEYS}": Target(goal=15, bound=15)},
         turns=3,
     )

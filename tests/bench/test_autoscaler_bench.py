@@ -8,7 +8,7 @@ from typing import Any
 
 import pytest
 from timing.clocks import in_units
-from timing.goals import Expect
+from timing.goals import Expect, Target
 
 from k8sedu.kube.sim.autoscaling import autoscale
 
@@ -31,4 +31,7 @@ def day() -> None:
 
 def test_a_day(expect: Expect) -> None:
     """An autoscaler's day takes as long as a few million timeouts."""
-    expect(lambda: in_units(day) / 1e6, {"an autoscaler's day / 1M SimPy timeouts": 4})
+    expect(
+        lambda: in_units(day) / 1e6,
+        {"an autoscaler's day / 1M SimPy timeouts": Target(goal=5, bound=4)},
+    )

@@ -17,7 +17,7 @@ import numpy as np
 import psutil
 import pytest
 from timing.clocks import in_units
-from timing.goals import Expect
+from timing.goals import Expect, Target
 
 from k8sedu.borg.cluster_state.cell import BY_LIMIT, Cell
 from k8sedu.borg.cluster_state.jobs import BorgJob, tasks_of
@@ -108,12 +108,14 @@ def test_the_three_ideas_save_99_of_100_examinations(made: SyntheticCell, expect
             assert mine >= 0.98 * theirs
         return on.passes / LARGE.tasks, on.passes / off.passes, on.examinations / off.examinations
 
-    bounds = {
-        "a Borg task among 10,000 machines / NumPy pass": 1,
-        "Borg's time with its three optimizations / without": 0.2,
-        "Borg's feasibility checks with its three optimizations / without": 0.01,
+    targets = {
+        "a Borg task among 10,000 machines / NumPy pass": Target(goal=1, bound=1),
+        "Borg's time with its three optimizations / without": Target(goal=1, bound=0.2),
+        "Borg's feasibility checks with its three optimizations / without": Target(
+            goal=0.01, bound=0.01
+        ),
     }
-    expect(measure, bounds)
+    expect(measure, targets)
 
 
 @pytest.mark.bench
@@ -150,7 +152,11 @@ def test_best_fit_places_a_thousand_pods_in_the_time_of_eight_thousand_passes(
         assert len(placed) == PODS
         return passes / PODS
 
-    expect(measure, {"a Pod in Borg's best fit, without caches / NumPy pass": 8}, turns=5)
+    expect(
+        measure,
+        {"a Pod in Borg's best fit, without caches / NumPy pass": Target(goal=8, bound=8)},
+        turns=5,
+    )
 
 
 @pytest.mark.bench

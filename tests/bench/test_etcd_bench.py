@@ -15,7 +15,7 @@ from typing import Any
 
 import pytest
 from sortedcontainers import SortedDict
-from timing.goals import Expect
+from timing.goals import Expect, Target
 
 from k8sedu.etcd.api import PutRequest, WatchCreateRequest, prefix_end
 from k8sedu.etcd.etcdserver.server import Server
@@ -73,7 +73,9 @@ def test_put(expect: Expect) -> None:
         assert store.revision == MANY + 1
         return put / insertion
 
-    expect(measure, {"an etcd put / insertion into a SortedDict": 10}, turns=3)
+    expect(
+        measure, {"an etcd put / insertion into a SortedDict": Target(goal=10, bound=10)}, turns=3
+    )
 
 
 @pytest.mark.parametrize(("way", "bound"), [("get", 19), ("range", 38)])
@@ -87,7 +89,7 @@ def test_get(expect: Expect, way: str, bound: float) -> None:
     random.Random(2).shuffle(keys)
     expect(
         lambda: microseconds(read, keys) / microseconds(plain.__getitem__, keys),
-        {f"an etcd {way} / lookup in a SortedDict": bound},
+        {f"an etcd {way} / lookup in a SortedDict": Target(goal=50, bound=bound)},
         turns=3,
     )
 
@@ -105,7 +107,7 @@ def test_ten_times_the_keys(expect: Expect, way: str) -> None:
     few, many = (random.Random(3).sample(keys, ASKED) * 50 for keys in sizes)
     expect(
         lambda: microseconds(large, many) / microseconds(small, few),
-        {f"an etcd {way} among 200,000 keys / among 20,000": 1.6},
+        {f"an etcd {way} among 200,000 keys / among 20,000": Target(goal=1.6, bound=1.6)},
         turns=21,
     )
 
@@ -139,7 +141,7 @@ def test_a_thousand_watches(expect: Expect) -> None:
     seconds = partial(seconds_of_puts, requests)
     expect(
         lambda: seconds(watched=True) / seconds(watched=False),
-        {"an etcd put with 1,000 watches / without": 2.5},
+        {"an etcd put with 1,000 watches / without": Target(goal=2, bound=2.5)},
         turns=5,
     )
 

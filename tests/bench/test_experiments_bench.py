@@ -8,7 +8,7 @@ from typing import Any
 
 import pytest
 from timing.clocks import in_units
-from timing.goals import Expect
+from timing.goals import Expect, Target
 
 from k8sedu.raft.sim.experiments import fig16
 
@@ -26,4 +26,7 @@ def test_the_nine_curves(expect: Expect) -> None:
         curves = fig16(trials=TRIALS, seed=0, workers=1)
         assert len(curves) == 9
 
-    expect(lambda: in_units(draw) / 1e6, {"the curves of Figure 16 / 1M SimPy timeouts": 7})
+    expect(
+        lambda: in_units(draw) / 1e6,
+        {"the curves of Figure 16 / 1M SimPy timeouts": Target(goal=30, bound=7)},
+    )

@@ -1,14 +1,16 @@
-"""Measure what an export costs, compared with the length of the animation and with a still."""
+"""Measure what an export costs, compared with a line chart and with a still."""
 
 from __future__ import annotations
 
 import tracemalloc
 from functools import cache
+from statistics import mean, median
 from typing import Any
 
 import pytest
 from timing.clocks import cpu_s
 from timing.goals import Expect
+from timing.line_chart import draw_line_chart
 
 from k8sedu import raft
 from k8sedu.stage import Player
@@ -21,8 +23,9 @@ pytestmark = pytest.mark.bench
 STEPS = (0, -1)
 WIDTH = None
 REPEATS = 20
+CHARTS = 7
 
-IN_SMALL: dict[str, Any] = {"STEPS": (0, 0), "WIDTH": 100, "REPEATS": 1}
+IN_SMALL: dict[str, Any] = {"STEPS": (0, 0), "WIDTH": 100, "REPEATS": 1, "CHARTS": 1}
 
 
 @cache
@@ -50,15 +53,25 @@ def test_drawing_pixels_costs_a_few_stills(expect: Expect) -> None:
     expect(measure, {"drawing a step with 960 pixels / as an SVG still": 50}, turns=3)
 
 
-@pytest.mark.parametrize(("writer", "bound"), [(gif, 0.3), (mp4, 0.8), (svg, 0.07)])
-def test_writing_is_faster_than_watching(expect: Expect, writer: Any, bound: float) -> None:
-    """The file is small, too."""
-    paper, name = pages(), writer.__name__.rpartition(".")[2].upper()
-    length_s, sizes = Playback(paper).length_ms / 1_000, []
-    expect(
-        lambda: cpu_s(lambda: sizes.append(len(writer.write(paper)))) / length_s,
-        {f"writing the {name} / the time that it plays": bound},
-    )
+def line_chart_s() -> float:
+    """Return the usual CPU time of the baseline right now."""
+    return median(cpu_s(draw_line_chart) for _ in range(CHARTS))
+
+
+@pytest.mark.parametrize(("writer", "bound"), [(gif, 4), (mp4, 12), (svg, 1)])
+def test_a_second_costs_a_few_line_charts(expect: Expect, writer: Any, bound: float) -> None:
+    """The encoder's threads count, too, and the file is small."""
+    paper = pages()
+    name = writer.__name__.rpartition(".")[2].upper()
+    length_s = Playback(paper).length_ms / 1_000
+    sizes = []
+
+    def measure() -> float:
+        before_s = line_chart_s()
+        writing_s = cpu_s(lambda: sizes.append(len(writer.write(paper))))
+        return writing_s / length_s / mean([before_s, line_chart_s()])
+
+    expect(measure, {f"writing one second of the {name} / a line chart": bound})
     if writer is svg:
         expect(lambda: sizes[0] / len(election().to_html()), {"size of the SVG / the page": 3})
     else:

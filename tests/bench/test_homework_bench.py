@@ -22,7 +22,7 @@ import click
 import psutil
 import pytest
 from timing.clocks import timeout_s
-from timing.goals import Expect
+from timing.goals import Expect, Target
 
 import k8sedu
 from k8sedu.homework.assignment import notebook as nb
@@ -35,8 +35,14 @@ from tests.homework.varied import of_student
 STUDENTS = 300
 SMALL_CLASS = 20
 SECRET = b"a secret for the bench"
-BOUNDS = {"raft": (36, 18), "pods": (62, 7), "workloads": (155, 120)}
-"""Homework → the highest cost of grading a class and of its feedback, in millions of timeouts."""
+TARGETS = {
+    "raft": (Target(goal=15, bound=36), Target(goal=60, bound=18)),
+    "pods": (Target(goal=50, bound=62), Target(goal=60, bound=7)),
+    "workloads": (Target(goal=187, bound=155), Target(goal=60, bound=120)),
+}
+"""Homework → the cost of grading a class and of its feedback, in millions of timeouts. The goals
+are seconds on a machine that takes one second for a million.
+"""
 SAMPLE_S = 0.1
 KERNEL = """import sys, nbformat
 from nbclient import NotebookClient
@@ -187,7 +193,7 @@ def cost_of_grading(source: Path, folder: Path) -> float:
     return cost(*words, folder=folder)
 
 
-@pytest.mark.parametrize("name", BOUNDS)
+@pytest.mark.parametrize("name", TARGETS)
 def test_a_class_is_graded_and_gets_feedback(expect: Expect, tmp_path: Path, name: str) -> None:
     """The benchmark grades 300 notebooks in the sandbox, and writes their feedback.
 
@@ -201,12 +207,12 @@ def test_a_class_is_graded_and_gets_feedback(expect: Expect, tmp_path: Path, nam
         feedback = (sys.executable, "-m", "k8sedu", "homework", "feedback", "grades.csv")
         return cost_of_grading(find(name), folder), cost(*feedback, folder=folder)
 
-    grading, feedback = BOUNDS[name]
-    bounds = {
+    grading, feedback = TARGETS[name]
+    targets = {
         f"grading 300 notebooks of {name} / 1M SimPy timeouts": grading,
         f"feedback on 300 notebooks of {name} / 1M SimPy timeouts": feedback,
     }
-    expect(measure, bounds)
+    expect(measure, targets)
 
 
 def test_a_class_of_20_costs_a_fifth_of_nbgrader(expect: Expect, tmp_path: Path) -> None:
@@ -225,7 +231,7 @@ def test_a_class_of_20_costs_a_fifth_of_nbgrader(expect: Expect, tmp_path: Path)
         return ours / theirs(notebooks)
 
     baseline = "nbgrader" if python else "a new kernel for each"
-    expect(measure, {f"grading a class of 20 / {baseline}": 1 / 5})
+    expect(measure, {f"grading a class of 20 / {baseline}": Target(goal=1 / 5, bound=1 / 5)})
 
 
 def cost_of_kernels(notebooks: list[Path]) -> float:

@@ -9,7 +9,7 @@ from typing import Any
 
 import pytest
 from timing.clocks import wall_s
-from timing.goals import Expect
+from timing.goals import Expect, Target
 
 pytestmark = pytest.mark.bench
 
@@ -31,7 +31,7 @@ def test_importing_is_faster_than_importing_simpy(expect: Expect) -> None:
     """`import k8sedu` takes less time than `import simpy`."""
     expect(
         lambda: seconds_to_import("k8sedu") / seconds_to_import("simpy"),
-        {"import k8sedu / import simpy": 0.6},
+        {"import k8sedu / import simpy": Target(goal=2, bound=0.6)},
         turns=9,
     )
 
@@ -41,6 +41,6 @@ def test_help_is_nearly_as_fast_as_the_version(expect: Expect) -> None:
     seconds = partial(wall_s, python, "-m", "k8sedu")
     expect(
         lambda: seconds("--help") / seconds("--version"),
-        {"k8sedu --help / k8sedu --version": 2},
+        {"k8sedu --help / k8sedu --version": Target(goal=2, bound=2)},
         turns=9,
     )

@@ -11,7 +11,7 @@ from random import Random
 from typing import Any, NamedTuple
 
 import pytest
-from timing.goals import Expect
+from timing.goals import Expect, Target
 
 from k8sedu.etcd.store.mvcc import Store
 from k8sedu.kube.api.objects import Pod
@@ -143,7 +143,7 @@ def test_no_quadratic_growth(expect: Expect) -> None:
 
 
 LIFE = {
-    "create": 11,
+    "create": Target(goal=8, bound=11),
     "bind": 10,
     "status": 16,
     "update_status": 12,
@@ -199,5 +199,5 @@ def test_the_price_of_a_life(expect: Expect) -> None:
         put, steps = bare(PUTS), life(PRICED)
         return [steps[name] / put for name in LIFE]
 
-    bounds = {f"API server, {name} / plain put": bound for name, bound in LIFE.items()}
-    expect(measure, bounds, turns=41)
+    targets = {f"API server, {name} / plain put": bound for name, bound in LIFE.items()}
+    expect(measure, targets, turns=41)

@@ -10,7 +10,7 @@ from typing import Any
 
 import pytest
 from timing.clocks import in_units
-from timing.goals import Expect
+from timing.goals import Expect, Target
 
 from k8sedu import kube
 from k8sedu.kube.sim import Cluster, Settings
@@ -88,7 +88,7 @@ def test_a_rollout_with_frames(expect: Expect) -> None:
 
     expect(
         lambda: in_units(roll_out) / 1e6,
-        {"a rollout of 10 Pods / 1M SimPy timeouts": 0.45},
+        {"a rollout of 10 Pods / 1M SimPy timeouts": Target(goal=1, bound=0.45)},
         turns=3,
     )
 
@@ -107,11 +107,11 @@ def test_a_film_of_three_hundred_pods(expect: Expect) -> None:
         assert sum(pod.ready for pod in trace[-1].frame.pods.values()) == REPLICAS
         return run / 1e6, in_units(partial(kube.views.play, trace)) / 1e6
 
-    bounds = {
+    targets = {
         "starting 300 Pods with frames / 1M SimPy timeouts": 3.8,
         "the film of 300 Pods / 1M SimPy timeouts": 3.1,
     }
-    expect(measure, bounds)
+    expect(measure, targets)
 
 
 @pytest.mark.usefixtures("collector_asleep")
@@ -126,8 +126,8 @@ def test_ten_thousand_pods(expect: Expect) -> None:
         large = in_units(partial(come_up, NODES, DEPLOYMENTS))
         return large / 1e6, large / small / 10
 
-    bounds = {
-        "starting 10,000 Pods on 1,000 nodes / 1M SimPy timeouts": 92,
-        "a Pod among 10,000 / among 1,000": 1.8,
+    targets = {
+        "starting 10,000 Pods on 1,000 nodes / 1M SimPy timeouts": Target(goal=60, bound=92),
+        "a Pod among 10,000 / among 1,000": Target(goal=1.5, bound=1.8),
     }
-    expect(measure, bounds)
+    expect(measure, targets)

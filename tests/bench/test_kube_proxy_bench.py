@@ -8,7 +8,7 @@ from typing import Any
 
 import pytest
 from timing.clocks import cpu_s
-from timing.goals import Expect
+from timing.goals import Expect, Target
 
 from k8sedu.kube.proxy.backends import Backend
 from k8sedu.kube.proxy.changes import ChangeTracker, Update
@@ -92,7 +92,11 @@ def test_making_the_table(expect: Expect) -> None:
         assert proxier.rule_counts()["nat"] == RULES
         return made_s / cpu_s(formatted, parts)
 
-    expect(measure, {"iptables rules of 5,000 Services / formatting their lines": 40}, turns=5)
+    expect(
+        measure,
+        {"iptables rules of 5,000 Services / formatting their lines": Target(goal=40, bound=40)},
+        turns=5,
+    )
 
 
 def test_one_change_among_many(expect: Expect) -> None:
@@ -111,7 +115,11 @@ def test_one_change_among_many(expect: Expect) -> None:
             times.append(cpu_s(proxier.sync, tracker, Update(ports={name: None})))
         return median(times) / full_s
 
-    expect(measure, {"an iptables sync of one Service / of 10,000": 0.003}, turns=3)
+    expect(
+        measure,
+        {"an iptables sync of one Service / of 10,000": Target(goal=0.01, bound=0.003)},
+        turns=3,
+    )
 
 
 def test_a_walk_grows_linearly(expect: Expect) -> None:

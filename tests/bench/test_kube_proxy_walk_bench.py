@@ -10,7 +10,7 @@ from random import Random
 from typing import Any
 
 import pytest
-from timing.goals import Expect
+from timing.goals import Expect, Target
 
 from k8sedu.kube.proxy.backends import Backend
 from k8sedu.kube.proxy.changes import ChangeTracker, Update
@@ -75,6 +75,6 @@ def test_walk_costs_the_same(expect: Expect, mode: str) -> None:
     turns = itertools.count()
     expect(
         lambda: walked(*many, rng, next(turns)) / walked(*few, rng, next(turns)),
-        {f"a packet in {mode} mode among 30,000 Services / among 10": 1.5},
+        {f"a packet in {mode} mode among 30,000 Services / among 10": Target(goal=1.5, bound=1.5)},
         turns=13,
     )

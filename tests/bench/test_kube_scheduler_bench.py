@@ -15,7 +15,7 @@ from typing import Any
 import numpy as np
 import pytest
 from timing.clocks import in_units, timeout_s
-from timing.goals import Expect
+from timing.goals import Expect, Target
 
 from k8sedu.kube.api.objects import Node, Pod
 from k8sedu.kube.scheduler import Cluster, Framework, NodeTable, Snapshot
@@ -162,7 +162,7 @@ def test_a_pod_costs_a_few_bare_passes(expect: Expect) -> None:
         cluster = cluster_of(NODES, PODS)
         return cost_per_pod(cluster, 2 * TRIED, unit_s=partial(bare_pass_seconds, cluster.table))
 
-    expect(measure, {"scheduling a Pod among 5,000 nodes / NumPy pass": 9.5})
+    expect(measure, {"scheduling a Pod among 5,000 nodes / NumPy pass": Target(goal=25, bound=9.5)})
 
 
 @pytest.mark.bench
@@ -172,7 +172,10 @@ def test_ten_times_the_nodes_cost_less_than_ten_times_as_much(expect: Expect) ->
     def cost(nodes: int) -> float:
         return cost_per_pod(cluster_of(nodes, 2 * nodes), TRIED, every_node=True)
 
-    expect(lambda: cost(NODES) / cost(NODES // 10), {"scoring 5,000 nodes / 500": 3.3})
+    expect(
+        lambda: cost(NODES) / cost(NODES // 10),
+        {"scoring 5,000 nodes / 500": Target(goal=6, bound=3.3)},
+    )
 
 
 @pytest.mark.bench
@@ -190,7 +193,9 @@ def test_minding_the_neighbours_costs_little_more(
 
     scored = "all nodes" if every_node else "a sample"
     kind = make.__name__.replace("_", " ")
-    expect(measure, {f"scoring {scored} for a Pod {kind} / for a simple Pod": 3})
+    expect(
+        measure, {f"scoring {scored} for a Pod {kind} / for a simple Pod": Target(goal=10, bound=3)}
+    )
 
 
 @pytest.mark.bench
@@ -218,8 +223,8 @@ def test_a_snapshot_costs_what_has_changed(expect: Expect) -> None:
         large_s, copied_s = refresh_seconds(NODES)
         return large_s / small_s, large_s / copied_s
 
-    bounds = {
+    targets = {
         "refreshing a snapshot of 5,000 nodes / of 500": 2,
         "refreshing a snapshot / copying it": 0.015,
     }
-    expect(measure, bounds)
+    expect(measure, targets)

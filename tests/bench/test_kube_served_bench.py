@@ -18,7 +18,7 @@ from typing import Any
 
 import pytest
 from recorded.clients import Shell
-from timing.goals import Expect
+from timing.goals import Expect, Target
 
 from k8sedu.kube.rest.messages import Answer, Request
 from k8sedu.kube.sim.serving.served import ServedCluster
@@ -120,7 +120,11 @@ def test_get_pods(expect: Expect, tmp_path: Path) -> None:
             _seconds(shell, from_address)  # fills the memory
             expect(
                 lambda: _seconds(shell, "kubectl get pods") / _seconds(shell, from_address),
-                {"kubectl get pods, 1,000 Pods / the same bytes from memory": 2},
+                {
+                    "kubectl get pods, 1,000 Pods / the same bytes from memory": Target(
+                        goal=2, bound=2
+                    )
+                },
                 turns=5,
             )
 
@@ -137,7 +141,11 @@ def test_watchers(expect: Expect) -> None:
     """
     expect(
         lambda: _cost_of_watches() / _cost_of_threads(),
-        {"sending a write to 100 watches / 100 threads sending the same bytes": 1},
+        {
+            "sending a write to 100 watches / 100 threads sending the same bytes": Target(
+                goal=1, bound=1
+            )
+        },
     )
 
 

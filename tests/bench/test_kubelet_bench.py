@@ -10,7 +10,7 @@ from typing import Any
 import pytest
 import simpy
 from timing.clocks import cpu_s
-from timing.goals import Expect
+from timing.goals import Expect, Target
 
 from k8sedu.kube.api.objects import Pod
 from k8sedu.kube.kubelet.pod_workers import PodWorkers
@@ -73,6 +73,6 @@ def test_pods_cost_little_while_nothing_happens(expect: Expect) -> None:
     """
     expect(
         lambda: cpu_s(look_after) / cpu_s(wait),
-        {"a kubelet with 100 Pods / SimPy waiting for their probes": 6.3},
+        {"a kubelet with 100 Pods / SimPy waiting for their probes": Target(goal=10, bound=6.3)},
         turns=5,
     )

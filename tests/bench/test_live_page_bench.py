@@ -18,7 +18,7 @@ from threading import Thread
 from typing import Any
 
 import pytest
-from timing.goals import Expect
+from timing.goals import Expect, Target
 
 from k8sedu.course import lessons
 from k8sedu.course.lesson_list import LESSONS
@@ -192,11 +192,11 @@ def test_python_is_ready_about_as_soon_as_a_bare_pyodide(
         alone_s = bare_s(browser, address)
         return picture_s / alone_s, ready_s / alone_s
 
-    bounds = {
+    targets = {
         f"the first picture of {name} / start of a bare Pyodide": 0.2,
-        f"Python for {name} / start of a bare Pyodide": 1.2,
+        f"Python for {name} / start of a bare Pyodide": Target(goal=3, bound=1.2),
     }
-    expect(measure, bounds)
+    expect(measure, targets)
 
 
 @pytest.mark.needs("npm")
@@ -263,11 +263,11 @@ def test_a_slow_phone_shows_the_first_lesson_soon(
             plain_ms = float(page.evaluate("document.documentElement.dataset.took"))
         return text["startTime"] / plain_ms, film_ms / plain_ms
 
-    bounds = {
+    targets = {
         "a lesson's text on a slow phone / a plain page of 400 kB": 0.4,
         "a lesson's first film on a slow phone / a plain page of 400 kB": 1.5,
     }
-    expect(measure, bounds)
+    expect(measure, targets)
 
 
 @pytest.mark.needs("npm")
@@ -289,7 +289,11 @@ def test_an_answer_comes_nearly_as_soon_as_from_a_kernel(
         ratio(undo)
         return stopping
 
-    expect(measure, {"the response to a click in a live page / with a kernel": 1.9}, turns=7)
+    expect(
+        measure,
+        {"the response to a click in a live page / with a kernel": Target(goal=3, bound=1.9)},
+        turns=7,
+    )
     page.close()
 
 

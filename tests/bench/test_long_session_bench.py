@@ -11,7 +11,7 @@ from typing import Any
 
 import pytest
 from timing.clocks import in_units
-from timing.goals import Expect
+from timing.goals import Expect, Target
 
 from k8sedu import etcd, kube, raft
 from k8sedu.stage.explore import Event, Explorer
@@ -111,4 +111,8 @@ def test_a_late_action_costs_little_more_than_the_first(expect: Expect, name: st
         first = in_units(partial(play, opened(new_lab), actions_of(0)))
         return in_units(partial(play, old, actions_of(len(old.events)))) / first
 
-    expect(measure, {f"an action in {name} after {ACTIONS} / one of the first": 2}, turns=3)
+    expect(
+        measure,
+        {f"an action in {name} after {ACTIONS} / one of the first": Target(goal=2, bound=2)},
+        turns=3,
+    )

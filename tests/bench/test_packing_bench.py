@@ -9,7 +9,7 @@ from random import Random
 from typing import Any
 
 import pytest
-from timing.goals import Expect
+from timing.goals import Expect, Target
 
 from k8sedu.workload.jobs import Job, Machine
 from k8sedu.workload.packing.columns import Kinds, Machines, kinds_of
@@ -89,4 +89,6 @@ def test_a_pod_costs_a_few_passes(expect: Expect) -> None:
         assert placed == PODS
         return packing_s / bare_s
 
-    expect(measure, {"packing a Pod with best fit / NumPy pass": 3.8}, turns=7)
+    expect(
+        measure, {"packing a Pod with best fit / NumPy pass": Target(goal=8, bound=3.8)}, turns=7
+    )

@@ -8,7 +8,7 @@ from typing import Any
 
 import pytest
 from timing.clocks import in_units
-from timing.goals import Expect
+from timing.goals import Expect, Target
 
 from k8sedu import protocol
 from k8sedu.protocol.examples import two_phase
@@ -76,4 +76,8 @@ def test_the_exhaustive_search_has_half_the_speed_of_a_bare_one(expect: Expect) 
         general = in_units(lambda: protocol.explore(system, duplicates=True))
         return general / in_units(lambda: bare_search(PARTICIPANTS))
 
-    expect(measure, {"protocol.explore / a bare search for two-phase commit": 2}, turns=5)
+    expect(
+        measure,
+        {"protocol.explore / a bare search for two-phase commit": Target(goal=2, bound=2)},
+        turns=5,
+    )

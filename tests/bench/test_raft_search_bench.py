@@ -10,7 +10,7 @@ import time
 from collections import deque
 
 import pytest
-from timing.goals import Expect
+from timing.goals import Expect, Target
 
 from k8sedu.raft.algorithm.rules import Rules
 from k8sedu.raft.counterexamples.search import Search
@@ -50,6 +50,6 @@ def test_messages_per_action(expect: Expect) -> None:
     """An action of the search costs a few messages."""
     expect(
         lambda: seconds_per_action() / seconds_per_message(),
-        {"an action of the Raft search / message in a bare loop": 4.35},
+        {"an action of the Raft search / message in a bare loop": Target(goal=2, bound=4.35)},
         turns=7,
     )

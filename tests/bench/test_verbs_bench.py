@@ -2,38 +2,25 @@
 
 from __future__ import annotations
 
-import io
 from typing import Any
 
-import matplotlib.pyplot as plt
 import pytest
 from support.subjects import SUBJECTS
 from timing.clocks import cpu_s
-from timing.goals import Expect
+from timing.goals import Expect, Target
+from timing.line_chart import draw_line_chart, render_png
 
 pytestmark = pytest.mark.bench
 
 WARM_UPS = 1
 GOAL = 4
-OVER_THE_GOAL = {"borg": 6.5, "scheduler": 13}
+WIDER_BOUNDS = {"borg": 6.5, "scheduler": 13}
 """Without arguments, these simulate 18 jobs for 30 s, which alone takes the time of the goal or
 more. A smaller default would change the results of existing programs. These bounds only keep the
 two from getting slower.
 """
 
 IN_SMALL: dict[str, Any] = {"WARM_UPS": 0}
-
-
-def render_png() -> None:
-    """Render the current figure, and close it."""
-    plt.gcf().savefig(io.BytesIO(), format="png")
-    plt.close()
-
-
-def draw_line_chart() -> None:
-    """Render a line of 100 points with matplotlib's defaults."""
-    plt.subplots()[1].plot(range(100))
-    render_png()
 
 
 @pytest.mark.parametrize("name", SUBJECTS)
@@ -50,8 +37,5 @@ def test_a_run_and_its_chart_cost_a_few_line_charts(expect: Expect, name: str) -
 
     for _ in range(WARM_UPS):
         measure()
-    expect(
-        measure,
-        {f"simulating and plotting {name} / a line chart": OVER_THE_GOAL.get(name, GOAL)},
-        turns=5,
-    )
+    target = Target(goal=GOAL, bound=WIDER_BOUNDS.get(name, GOAL))
+    expect(measure, {f"simulating and plotting {name} / a line chart": target}, turns=5)
