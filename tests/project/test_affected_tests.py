@@ -67,6 +67,24 @@ def test_every_module_of_the_package_has_tests() -> None:
         assert any(path in tests for path in choose_tests(module, tests)), module
 
 
+@pytest.mark.parametrize(
+    ("file", "is_behind_a_verb"),
+    [
+        ("raft/verbs.py", True),
+        ("raft/views/run_tables.py", True),
+        ("raft/views/election/scene.py", True),
+        ("etcd/views/run_tables.py", True),
+        ("workload/views/placement_data.py", True),
+        ("kube/proxy/sim/runs.py", True),
+        ("raft/algorithm/log.py", False),
+    ],
+)
+def test_a_view_brings_the_tests_of_its_verbs(file: str, is_behind_a_verb: bool) -> None:
+    """The manual lists the columns of each table, and its test reaches them only through verbs."""
+    chosen = touched(Path(__file__).parents[2], [Path("k8sedu", file)])
+    assert (Path("tests/documentation/test_python_page.py") in chosen) == is_behind_a_verb
+
+
 def test_a_much_used_module_brings_the_nearest_tests(root: Path) -> None:
     """The choice stays small, and prefers the module's own system."""
     for folder in ("etcd", "raft"):

@@ -3,7 +3,8 @@
     python tests/support/affected_tests.py [REVISION]
 
 prints one path per line, for the files that differ from a revision, by default the last commit. The
-choice goes by names and direct imports, so it can miss a test; `make test` does not choose.
+choice goes by names, direct imports and the tables of verbs, so it can miss a test; `.ci/run` does
+not choose.
 """
 
 from __future__ import annotations
@@ -16,6 +17,9 @@ from pathlib import Path
 
 IMPORTERS = 12
 """At most this many test files are chosen as importers of a changed file, or as its neighbors."""
+NAMED_MODULE = re.compile(r'"(k8sedu(?:\.\w+)+)')
+"""A table of verbs names its modules in strings, so no test imports them."""
+VERB_USE = re.compile(r"\bverbs_of\b|\.(plot|to_dataframe|to_networkx)\(|run\.(play|lab|fork)\(")
 
 
 def changed(root: Path, revision: str) -> list[Path]:
@@ -32,10 +36,13 @@ def _git(root: Path, *words: str) -> str:
     return done.stdout.decode()
 
 
-def touched(root: Path, files: Iterable[Path]) -> list[Path]:
+def touched(root: Path, files: Collection[Path]) -> list[Path]:
     """Return the test files, and the modules with doctests, that belong to these files."""
     tests = read_tests(root)
     chosen = {path for file in files for path in choose_tests(file, tests)}
+    for table in root.glob("k8sedu/**/verbs.py"):
+        if any(_is_behind(table, root / file, root) for file in files):
+            chosen.update(_verb_tests(table.relative_to(root), tests))
     return sorted(path for path in chosen if (root / path).exists())
 
 
@@ -69,6 +76,23 @@ def choose_tests(file: Path, tests: dict[Path, str]) -> Iterator[Path]:
         yield from _nearest(file, readers)
     elif file.parts[0] in ("k8sedu", "tests"):
         yield from _neighbors(file, tests)
+
+
+def _is_behind(table: Path, file: Path, root: Path) -> bool:
+    """Return whether a file is a table of verbs, or belongs to a module that the table names."""
+    names = NAMED_MODULE.findall(table.read_text(encoding="utf-8"))
+    # A view draws with the other modules of its `views` folder.
+    packages = ["".join(name.partition(".views")[:2]) for name in names if ".verbs" not in name]
+    folders = [root.joinpath(*package.split(".")) for package in packages]
+    return file == table or any(map(file.with_suffix("").is_relative_to, folders))
+
+
+def _verb_tests(table: Path, tests: dict[Path, str]) -> Iterator[Path]:
+    """Yield the tests that use the verbs of a table's system, or go through every system."""
+    system = re.compile(rf"\b({table.parent.name}|SUBJECTS|verbs_of)\b")
+    for test, text in tests.items():
+        if VERB_USE.search(text) and system.search(text):
+            yield test
 
 
 def _mirror(file: Path) -> Path:
