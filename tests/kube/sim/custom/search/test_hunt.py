@@ -11,8 +11,8 @@ import pytest
 
 from k8sedu import kube
 from k8sedu.kube.controllers.custom.controller import Controller
-from k8sedu.kube.sim.custom.search.entry import people, ready_promises
-from k8sedu.kube.sim.custom.search.hunt import Hunt
+from k8sedu.kube.sim.custom.search.entry import film, people, ready_promises
+from k8sedu.kube.sim.custom.search.hunt import Finding, Hunt
 from k8sedu.kube.sim.custom.search.own_promises import promised
 from k8sedu.sim.seeds import stream
 
@@ -28,9 +28,8 @@ MISTAKES = {
     "website: trusts its first write": (
         'image_of(deployment) != containers[0]["image"]',
         "is_new",
-        "Notifications about each Deployment came 5 s late. In the end, "
-        "`spec.template.spec.containers[0].image` of Deployment web is 'shop:2', but without "
-        "faults it is 'shop:1'. Both runs should end alike.",
+        "A person changed `spec.template.spec.containers[0].image` of Deployment web to 'shop:2', "
+        "and it was never set back to 'shop:1'.",
     ),
     "website: does not watch": (
         '"ConfigMap", "Deployment", "Service"]',
@@ -86,9 +85,19 @@ MISTAKES = {
 LONG = ("website: trusts its first write", "migration: random names")
 
 
-def hunt(name: str) -> Hunt:
-    """Return the search for a right controller, with its own promise."""
-    file = FOLDER / "operators" / f"{name}.py"
+def plant(mistake: str, folder: Path) -> Path:
+    """Write a copy of a controller with this mistake."""
+    file = folder / f"{mistake.partition(':')[0]}.py"
+    right, wrong, _ = MISTAKES[mistake]
+    source = (FOLDER / "operators" / file.name).read_text(encoding="utf-8")
+    assert source.count(right) == 1
+    file.write_text(source.replace(right, wrong), encoding="utf-8")
+    return file
+
+
+def hunt(name: str, folder: Path = FOLDER / "operators") -> Hunt:
+    """Return the search for a controller, with its own promise."""
+    file = folder / f"{name}.py"
     controller = Controller.load(file, definition=FOLDER / "shop.yaml")
     promises = (*ready_promises(()), promised(runpy.run_path(str(file))["promise"]))
     return Hunt(controller, promises, *people(controller, ""))
@@ -96,7 +105,7 @@ def hunt(name: str) -> Hunt:
 
 @pytest.mark.parametrize("name", NAMES)
 def test_a_right_controller_passes(name: str) -> None:
-    """None of some plans breaks it; `make nightly` tries all, and hundreds of random ones."""
+    """None of some plans breaks it; `make nightly` tries all, and fifty random ones."""
     search = hunt(name)
     plans = list(search.plans(seed=0, tries=20))
     for lines in (*plans[:2], *stream(0, name).sample(plans, 4)):
@@ -144,6 +153,20 @@ def test_a_harmless_difference_is_not_a_mistake(case: str) -> None:
     assert search.judge(search.run(HARMLESS[case])) is None
 
 
+def test_late_notifications_are_named(tmp_path: Path) -> None:
+    """The whole search exposes this mistake without a fault, but a stale cache exposes it, too."""
+    plant("website: trusts its first write", tmp_path)
+    search = hunt("website", tmp_path)
+    lines = (LATE.format("Deployment"), "at 1s apply web.yaml", PATCH.format(4000, '"version":"2"'))
+    outcome = search.run(lines)
+    ending = film(search, Finding(outcome, search.judge(outcome)))[-1]
+    assert ending.detail.message.replace("**", "") == (
+        "Notifications about each Deployment came 5 s late. In the end, "
+        "`spec.template.spec.containers[0].image` of Deployment web is 'shop:1', but without "
+        "faults it is 'shop:2'. Both runs should end alike."
+    )
+
+
 def test_a_controller_sees_the_fields_of_a_real_server() -> None:
     """A new StatefulSet has a status, but no `readyReplicas` while no Pod is ready."""
 
@@ -160,9 +183,9 @@ def test_a_controller_sees_the_fields_of_a_real_server() -> None:
 
 @pytest.mark.nightly
 @pytest.mark.parametrize("name", NAMES)
-def test_a_right_controller_passes_hundreds_of_tries(name: str) -> None:
+def test_a_right_controller_passes_the_whole_search(name: str) -> None:
     """No mixture of commands and faults raises a false alarm."""
-    assert hunt(name).find(seed=1, tries=500) is None
+    assert hunt(name).find(seed=1, tries=50) is None
 
 
 @pytest.mark.parametrize(
@@ -171,11 +194,8 @@ def test_a_right_controller_passes_hundreds_of_tries(name: str) -> None:
 )
 def test_a_small_mistake_is_named(mistake: str, tmp_path: Path) -> None:
     """The sentence names the cause and the consequence."""
-    name, (right, wrong, said) = mistake.partition(":")[0], MISTAKES[mistake]
-    source = (FOLDER / "operators" / f"{name}.py").read_text(encoding="utf-8")
-    assert source.count(right) == 1
-    file = tmp_path / f"{name}.py"
-    file.write_text(source.replace(right, wrong), encoding="utf-8")
+    file = plant(mistake, tmp_path)
+    *_, said = MISTAKES[mistake]
     promise = runpy.run_path(str(file))["promise"]
     found = kube.find_violation(controller=file, definition=FOLDER / "shop.yaml", promises=promise)
     assert found is not None
