@@ -9,12 +9,14 @@ from __future__ import annotations
 
 import json
 import re
+from functools import lru_cache
 from pathlib import Path
 from typing import Any
 
 import pytest
 from support import student
 from support.lesson_cells import LAWS, Cells, columns, is_answer, texts, written
+from support.needs import DRAWN_LANGUAGES
 
 from k8sedu.course import generate, previews, source
 from k8sedu.course.lesson_list import LESSONS, named
@@ -23,7 +25,7 @@ from k8sedu.course.syllabus import CORE_SUBJECTS
 from k8sedu.slides.build import Order, inspect
 from k8sedu.slides.deck import html_of
 from k8sedu.slides.lessons.running import run_for_deck
-from k8sedu.slides.structure import deck_of
+from k8sedu.slides.structure import Deck, deck_of
 from k8sedu.stage.fonts import CJK_FONTS, installed_cjk_font
 from k8sedu.web.pages.notebook import Notebook, read
 
@@ -31,6 +33,7 @@ ROOT = Path(__file__).parents[2]
 NOTEBOOKS = ROOT / "notebooks"
 NAMES = source.names()
 EDITIONS = [(name, language) for name in NAMES for language in source.LANGUAGES]
+CORE_PATH = {"map", *CORE_SUBJECTS}
 EVERY_FILE = sorted(
     path for path in NOTEBOOKS.rglob("*.ipynb") if ".ipynb_checkpoints" not in path.parts
 )
@@ -99,14 +102,19 @@ def case_of(name: str, language: str, *, is_nightly: bool) -> Any:
 
 
 def in_turn() -> list[Any]:
-    """Both languages have the same code, so the lessons run in alternating languages;
-    `make nightly` runs all.
+    """Both languages have the same code, so the electives run in alternating languages;
+    `make nightly` runs the others.
     """
 
     def is_chosen(name: str, language: str) -> bool:
-        return (language == "zh") == bool(named(name).number % 2)
+        return name in CORE_PATH or (language == "zh") == bool(named(name).number % 2)
 
     return [case_of(*edition, is_nightly=not is_chosen(*edition)) for edition in EDITIONS]
+
+
+ELECTIVES_AT_NIGHT = [
+    case_of(name, language, is_nightly=name not in CORE_PATH) for name, language in EDITIONS
+]
 
 
 @pytest.fixture(scope="module")
@@ -130,11 +138,7 @@ def test_the_lesson_runs(ran: Notebook, name: str, language: str) -> None:
     assert [len(stored[cell]) for cell in drawn] == list(map(len, drawn.values())), STALE
 
 
-@pytest.mark.parametrize(
-    ("name", "language"),
-    [case_of(*edition, is_nightly=True) for edition in EDITIONS],
-    scope="module",
-)
+@pytest.mark.parametrize(("name", "language"), ELECTIVES_AT_NIGHT, scope="module")
 def test_the_stills_are_those_of_today(ran: Notebook, name: str, language: str) -> None:
     """A new run gives the same notebook, byte for byte."""
     lesson = source.of(name)
@@ -150,27 +154,29 @@ def test_the_stills_are_those_of_today(ran: Notebook, name: str, language: str) 
     assert is_same, STALE
 
 
-@pytest.mark.needs("chromium")
-@pytest.mark.parametrize(
-    ("name", "language"),
-    [case_of(*edition, is_nightly=edition != ("lease", "en")) for edition in EDITIONS],
-)
+@lru_cache(maxsize=len(CORE_PATH) * len(source.LANGUAGES))
+def build_deck(name: str, language: str) -> Deck:
+    """Return a lesson's lecture. Two tests look at those of the core path."""
+    return deck_of(run_for_deck(generate.notebook_path(source.of(name), language)))
+
+
+@pytest.mark.usefixtures("quick_kernels")
+@pytest.mark.parametrize(("name", "language"), ELECTIVES_AT_NIGHT)
 def test_the_lesson_fits_on_slides(name: str, language: str, browser: Any, tmp_path: Path) -> None:
     """The lesson's lecture passes the strict check, solves every task and poses every question."""
     lesson = source.of(name)
-    deck = deck_of(run_for_deck(generate.notebook_path(lesson, language)))
+    deck = build_deck(name, language)
     posed = {slide.cell.rpartition("-")[0] for slide in deck.slides}
     assert posed >= {*lesson.questions, *lesson.tasks}
     inspect(deck, html_of(deck), Order(html=tmp_path / "deck.html", strict=True), browser)
     assert deck.remarks == ()
 
 
-@pytest.mark.nightly
-@pytest.mark.parametrize("language", source.LANGUAGES)
+@pytest.mark.usefixtures("quick_kernels")
+@pytest.mark.parametrize("language", DRAWN_LANGUAGES)
 def test_the_core_path_is_mostly_pictures(language: str) -> None:
     """At least three of four slides have an animation or a picture; a table does not count."""
-    paths = [generate.notebook_path(source.of(name), language) for name in CORE_SUBJECTS]
-    slides = [slide for path in paths for slide in deck_of(run_for_deck(path)).slides]
+    slides = [slide for name in CORE_SUBJECTS for slide in build_deck(name, language).slides]
     kinds = [{block.kind for block in slide.blocks} for slide in slides]
     assert sum(bool(each & {"film", "picture"}) for each in kinds) >= 0.75 * len(slides)
 
