@@ -17,6 +17,9 @@ VERSIONS ?= locked
 SINCE ?= HEAD
 
 PYTEST := $(BIN)/python -m pytest -n logical --dist worksteal
+# Browsers and real clients wait a lot, so one more worker keeps the processors busy.
+ONE_MORE = -n $$(($$(getconf _NPROCESSORS_ONLN) + 1))
+TIMED = --times=build/times/$@.json
 USUAL := not nightly and not bench
 NO_TEST_RAN := 5
 
@@ -24,12 +27,12 @@ NO_TEST_RAN := 5
 unexport PYTHONPATH PYTHONHOME PYTHONDONTWRITEBYTECODE
 
 .DEFAULT_GOAL := help
-.PHONY: help lab quick test slow newest bench nightly mutants docs reference figures notebooks lesson format lock clean
+.PHONY: help lab quick test slow slow-list newest bench nightly mutants docs reference figures notebooks lesson format lock clean
 
 help: ## This list
 	@echo 'k8sedu: see how Kubernetes works, in Jupyter.'
 	@echo
-	@awk -F ':.*## ' '/^[a-z]+:.*## / { printf "  make %-10s%s\n", $$1, $$2 }' $(MAKEFILE_LIST)
+	@awk -F ':.*## ' '/^[a-z-]+:.*## / { printf "  make %-10s%s\n", $$1, $$2 }' $(MAKEFILE_LIST)
 
 lab: $(VENV)/.lab ## Open the lessons in JupyterLab (LAB_FLAGS=--no-browser prints the address only)
 	@$(BIN)/k8sedu lab $(LAB_FLAGS)
@@ -39,31 +42,34 @@ quick: $(VENV)/.test ## ruff, and the tests that your uncommitted change touches
 	$(BIN)/ruff check
 	@chosen=$$($(BIN)/python tests/support/affected_tests.py $(SINCE)) || exit; \
 	test -n "$$chosen" || { echo 'No test belongs to a changed file.'; exit; }; \
-	$(PYTEST) -q -m 'not slow and $(USUAL)' $(PYTEST_FLAGS) $$chosen; tests=$$?; \
+	$(PYTEST) -q -m 'not needs and $(USUAL)' $(PYTEST_FLAGS) $$chosen; tests=$$?; \
 	test $$tests = $(NO_TEST_RAN) || exit $$tests; \
-	echo 'None of these tests is fast, so the slow ones run.'; \
+	echo 'All of these tests need other programs, so they run with those.'; \
 	$(PYTEST) -q -m '$(USUAL)' $(PYTEST_FLAGS) $$chosen
 
-test: $(VENV)/.test ## ruff, mypy, and the fast tests that need no other program (ten minutes on two cores)
+test: $(VENV)/.test ## ruff, mypy, and the fast tests that need no other program (three minutes on two cores)
 	$(BIN)/ruff format --check --quiet || { echo 'make format writes these files as ruff formats them'; $(BIN)/ruff format --check; exit 1; }
 	$(BIN)/ruff check
 	@$(BIN)/mypy > $(VENV)/types 2>&1 & types=$$!; \
-	HYPOTHESIS_PROFILE=$${HYPOTHESIS_PROFILE:-ci} $(PYTEST) -rfE -m 'not slow and not needs and $(USUAL)' $(PYTEST_FLAGS); tests=$$?; \
+	HYPOTHESIS_PROFILE=$${HYPOTHESIS_PROFILE:-ci} $(PYTEST) $(TIMED) -rfE -m 'not slow and not needs and $(USUAL)' $(PYTEST_FLAGS); tests=$$?; \
 	wait $$types; types=$$?; cat $(VENV)/types; \
 	$(BIN)/python tests/support/needs.py; exit $$((tests ? tests : types))
 
 slow: $(VENV)/.test ## The remaining tests: slow ones, and those that need a browser, a sandbox, a font or another program
-	$(PYTEST) -m '(slow or needs) and $(USUAL)' $(PYTEST_FLAGS)
+	$(PYTEST) $(ONE_MORE) $(TIMED) -m '(slow or needs) and $(USUAL)' $(PYTEST_FLAGS)
 
-newest: ## Both with the newest versions of all packages, in an environment of its own
+slow-list: $(VENV)/.test ## Generate tests/slow.txt from the times of the last run of these two
+	@PYTHONPATH=tests $(BIN)/python -m timing.slow_list
+
+newest: ## The fast and the slow tests with the newest versions of all packages, in an environment of its own
 	rm -f $(VENV)/newest/.test
 	$(MAKE) test slow VENV=$(VENV)/newest VERSIONS=newest
 
-bench: $(VENV)/.test ## The ratios of speed, alone on the machine
-	$(BIN)/python -m pytest -m bench -s tests/bench $(PYTEST_FLAGS)
+bench: $(VENV)/.test ## The ratios of speed with their goals and regression bounds; run it alone
+	$(BIN)/python -m pytest $(TIMED) -m bench -s -o testpaths=tests/bench $(PYTEST_FLAGS)
 
-nightly: $(VENV)/.test ## The long searches (an hour or more)
-	HYPOTHESIS_PROFILE=nightly $(PYTEST) -m 'not bench' --timeout 7200 $(PYTEST_FLAGS)
+nightly: $(VENV)/.test ## Long searches, the remaining seeds and lessons, and all properties with new examples
+	HYPOTHESIS_PROFILE=nightly $(PYTEST) $(ONE_MORE) $(TIMED) -m '(nightly or hypothesis) and not bench' --timeout 3600 $(PYTEST_FLAGS)
 
 mutants: $(VENV)/.mutants ## Plant small bugs in a copy, and list those that no test notices (MUTANTS_FLAGS=--help)
 	@PYTHONPATH=tests $(BIN)/python -m mutants $(MUTANTS_FLAGS)

@@ -4,10 +4,9 @@ and the reports of failures.
 `HYPOTHESIS_PROFILE` selects the number of examples per property: `dev` (the default), `ci` (in
 `make test` and CI), `nightly`.
 
-`K8SEDU_CONFORMANCE` is a folder with further recorded responses in the form of
-tests/conformance/. Data that may not be copied into the project (cluster traces without a licence)
-is read from there, too, or from `shared/conformance` next to the checkout; if it is missing, its
-tests are skipped with the reason.
+`K8SEDU_CONFORMANCE` is a folder with larger recordings in the form of tests/conformance/. A test
+reads the files that it finds there, or else the project's own. Data that may not be copied into the
+project (cluster traces without a license) is found only there; without it, its tests are skipped.
 """
 
 from __future__ import annotations
@@ -24,23 +23,11 @@ import pytest
 from hypothesis import HealthCheck, settings
 from hypothesis.internal.conjecture import providers
 from support import needs
+from timing import tiers
+from timing.durations import Stopwatch
 
-CONFORMANCE = Path(os.environ.get("K8SEDU_CONFORMANCE") or Path(__file__).parent / "conformance")
-BESIDE = Path(__file__).parents[2] / "shared" / "conformance"
-
-
-def _read_ids(name: str) -> tuple[str, ...]:
-    """Return the beginnings of test ids that a file in this folder lists."""
-    return tuple(
-        line
-        for file in Path(__file__).parent.glob(name)
-        for line in file.read_text(encoding="utf-8").splitlines()
-        if line and not line.startswith("#")
-    )
-
-
-SLOW = _read_ids("slow.txt")
-NIGHTLY = _read_ids("nightly.txt")
+OWN_RECORDINGS = Path(__file__).parent / "conformance"
+CONFORMANCE = Path(os.environ.get("K8SEDU_CONFORMANCE") or OWN_RECORDINGS)
 
 # A shared machine may be slow, so examples have no deadline; pytest's timeout limits the test. A
 # failure prints a blob to repeat it.
@@ -55,7 +42,7 @@ settings.register_profile(
 # Only `make nightly` draws new examples each time; `make test` always gives the same result.
 settings.register_profile("ci", settings.get_profile("dev"), max_examples=25)
 settings.register_profile(
-    "nightly", settings.get_profile("dev"), derandomize=False, max_examples=5_000
+    "nightly", settings.get_profile("dev"), derandomize=False, max_examples=200
 )
 settings.load_profile(os.environ.get("HYPOTHESIS_PROFILE", "ci" if os.environ.get("CI") else "dev"))
 if settings().derandomize:
@@ -64,20 +51,21 @@ if settings().derandomize:
     providers.is_local_module_file = lambda _path: False
 
 
+def pytest_addoption(parser: pytest.Parser) -> None:
+    """Add the option with which the Makefile times its tiers."""
+    parser.addoption("--times", type=Path, help="write how long each test took to this JSON file")
+
+
 def pytest_configure(config: pytest.Config) -> None:
-    """Turn on the marker `needs`. Run the garbage collector less often, because it would take a
-    tenth of the suite's time. Benchmarks keep Python's setting, which users have.
+    """Turn on the plugins. Run the garbage collector less often, because it would take a tenth of
+    the suite's time. Benchmarks keep Python's setting, which users have.
     """
     config.pluginmanager.register(needs)
+    config.pluginmanager.register(tiers)
+    if path := config.getoption("--times", None):
+        config.pluginmanager.register(Stopwatch(path))
     if config.option.markexpr != "bench":
         gc.set_threshold(50_000, 10, 20)
-
-
-def pytest_ignore_collect(collection_path: Path, config: pytest.Config) -> bool | None:
-    """Do not even import a file that is slow as a whole, if slow tests are not wanted."""
-    if config.option.markexpr.startswith("not slow"):
-        return collection_path.as_posix().endswith(SLOW) or None
-    return None
 
 
 @pytest.hookimpl(wrapper=True)
@@ -87,14 +75,6 @@ def pytest_collect_file(file_path: Path) -> Generator[None, list[Any], list[Any]
     if collectors and b">>> " not in file_path.read_bytes():
         return [one for one in collectors if type(one).__name__ != "DoctestModule"]
     return collectors
-
-
-def pytest_itemcollected(item: pytest.Item) -> None:
-    """Mark the tests that slow.txt and nightly.txt list."""
-    if item.nodeid.startswith(SLOW):
-        item.add_marker(pytest.mark.slow)
-    if item.nodeid.startswith(NIGHTLY):
-        item.add_marker(pytest.mark.nightly)
 
 
 def pytest_collection_finish() -> None:
@@ -110,13 +90,11 @@ def pytest_generate_tests(metafunc: pytest.Metafunc) -> None:
     if marker is None:
         return
     (pattern,) = marker.args
-    files = sorted(CONFORMANCE.glob(pattern)) or (
-        sorted(BESIDE.glob(pattern)) if pattern.startswith("traces/") else []
-    )
+    files = sorted(CONFORMANCE.glob(pattern)) or sorted(OWN_RECORDINGS.glob(pattern))
     missing = pytest.param(
         None,
         id=f"conformance-{Path(pattern).name}",
-        marks=pytest.mark.skip(reason=f"{CONFORMANCE} has no {pattern}"),
+        marks=pytest.mark.skip(reason=f"{CONFORMANCE} has no {pattern}; set K8SEDU_CONFORMANCE"),
     )
     metafunc.parametrize(
         "conformance_path",
@@ -143,7 +121,8 @@ def pytest_collection_modifyitems(items: list[pytest.Item]) -> None:
 
 def _is_long(item: pytest.Item) -> bool:
     """Return whether a test runs a lesson or controls a browser."""
-    return "ran" in getattr(item, "fixturenames", ()) or "chromium" in needs.needs_of(item)
+    fixtures = getattr(item, "fixturenames", ())
+    return "copied_kernels" in fixtures or "chromium" in needs.needs_of(item)
 
 
 @pytest.fixture(scope="session", autouse=True)

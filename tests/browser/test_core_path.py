@@ -33,9 +33,11 @@ from k8sedu.web.pages.page import Surroundings, page_of
 
 pytestmark = pytest.mark.needs("chromium")
 
-IN_JUPYTERLAB = {(7, "en"), (8, "zh"), (10, "en"), (35, "zh")}
-ON_A_PAGE = {(1, "en"), (16, "zh"), (38, "en")}
-"""`make slow` takes each lesson in one place and language; `make nightly` takes the others."""
+IN_JUPYTERLAB = {(8, "zh"), (10, "en")}
+ON_A_PAGE = {(1, "en")}
+"""`make nightly` takes the others. `make slow` gives all of them the same answers without a
+browser, in `test_the_lesson_runs`.
+"""
 
 
 def editions(usual: set[tuple[int, str]]) -> list[Any]:

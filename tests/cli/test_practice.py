@@ -10,7 +10,6 @@ from click.testing import CliRunner
 from k8sedu.cli import main, practice
 
 
-@pytest.mark.slow
 def test_an_exam_without_work_earns_nothing(
     tmp_path: Path, monkeypatch: pytest.MonkeyPatch
 ) -> None:

@@ -115,7 +115,6 @@ def test_only_the_owner_can_read_answers() -> None:
     assert readable <= {"rollouts.pdf"}
 
 
-@pytest.mark.slow
 def test_a_folder_remembers_the_generator_of_its_seed() -> None:
     """A seed that was typed into 0.4.0 keeps its quiz, and so does the same seed typed today."""
 

@@ -36,7 +36,6 @@ pytestmark = pytest.mark.filterwarnings(
 )  # deprecated features still work
 
 MARKS = {
-    "0.4.0/programs/03_quiz_sheets.py": pytest.mark.slow,
     "0.4.0/programs/06_python_tests.py": pytest.mark.needs("sandbox"),
     "0.5.0/programs/06_classes.py": pytest.mark.needs("sandbox"),
 }

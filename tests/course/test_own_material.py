@@ -107,7 +107,6 @@ def test_a_lesson_cannot_replace_a_page_of_the_site(tmp_path: Path) -> None:
         site.selected([str(path.rename(path.with_stem("Index")))])
 
 
-@pytest.mark.slow
 def test_a_lesson_joins_the_site(tmp_path: Path) -> None:
     """It needs no notebook and no translation, and a changed picture outdates its page."""
     path = write_lesson(tmp_path / "week/week 1.md").path

@@ -13,8 +13,6 @@ from matplotlib import pyplot as plt
 from k8sedu import etcd
 from k8sedu.course import real_etcd
 
-pytestmark = pytest.mark.slow
-
 
 def test_failovers_take_as_long_as_real_ones():
     """Neither the means nor the distributions (Kolmogorov-Smirnov) differ at the 5 % level."""

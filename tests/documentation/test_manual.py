@@ -119,7 +119,6 @@ def test_every_figure_is_linked() -> None:
     assert [name for name in figures if f"figures/{name}" not in text] == []
 
 
-@pytest.mark.slow
 def test_the_stored_reference_is_current() -> None:
     """A checkout lists today's commands, faults, formats and steps without a build."""
     for page in sorted(reference.FOLDER.glob("*.md")):

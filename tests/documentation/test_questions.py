@@ -16,8 +16,6 @@ import pytest
 
 from k8sedu import borg, compare, etcd, raft, scheduler, service
 
-pytestmark = pytest.mark.slow
-
 NODE = """
 ---
 apiVersion: v1

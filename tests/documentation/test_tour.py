@@ -28,7 +28,6 @@ def test_students_get_the_same_visible_code_in_both_languages() -> None:
     assert codes[0] == codes[1].replace("language, ", "").replace('language("zh")\n', "")
 
 
-@pytest.mark.slow
 @pytest.mark.parametrize(
     "name", [ENGLISH, pytest.param(CHINESE, marks=pytest.mark.needs("chinese-font"))]
 )

@@ -151,7 +151,7 @@ LINUX = (case_needing("bubblewrap"), case_needing("landlock"))
     scope="module",
     params=[
         *LINUX,
-        pytest.param("webassembly", marks=[pytest.mark.slow, pytest.mark.needs("webassembly")]),
+        pytest.param("webassembly", marks=pytest.mark.needs("webassembly")),
     ],
 )
 def each_sandbox(request: pytest.FixtureRequest) -> Iterator[str]:

@@ -4,8 +4,6 @@ from __future__ import annotations
 
 import pytest
 
-pytestmark = pytest.mark.slow
-
 COMMIT = "self.commit(stored)"
 EXECUTES = """        if verb == "+=":
             self.store[key] = self.store.get(key, 0) + value

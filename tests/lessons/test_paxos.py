@@ -28,7 +28,6 @@ def test_a_value_of_a_minority_can_lose(attempt, moves, is_done, case):
     assert (outcome.is_done, outcome.case) == (is_done, case)
 
 
-@pytest.mark.slow
 @pytest.mark.parametrize(
     ("condition", "clients", "is_done", "words"),
     [

@@ -96,7 +96,6 @@ def test_a_node_port_service_with_two_ports_works_too(attempt):
     assert attempt("write-task", service(f"type: NodePort, {API}, {ports}")).is_done
 
 
-@pytest.mark.slow
 @pytest.mark.parametrize(
     ("old", "new", "last_stage"),
     [

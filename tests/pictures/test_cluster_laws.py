@@ -24,8 +24,6 @@ from k8sedu.kube.kubelet import faults as node_faults
 from k8sedu.kube.sim import faults
 from k8sedu.sim.kinds import Kinds
 
-pytestmark = pytest.mark.slow
-
 SHOP = [
     "at 0s create deployment checkout --image=shop:1 --replicas=3",
     "at 0s expose deployment checkout --port=80",

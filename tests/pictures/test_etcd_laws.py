@@ -62,7 +62,6 @@ def check_entries(run, film) -> None:
             assert not leaders.at(frame.scene.axis.time_at(chip.x)).is_gap, chip.id
 
 
-@pytest.mark.slow
 @pytest.mark.parametrize("share", range(SHARES))
 @user_scripts.examples(1)
 @given(data=st.data())
@@ -90,7 +89,6 @@ def test_every_form_shows_a_cluster_truly(share, data) -> None:
     assert len(names) == len(dict(names)) == len({text for _, text in names}) == 2
 
 
-@pytest.mark.slow
 @user_scripts.examples(2)
 @given(commands=st.permutations(COMMANDS))
 def test_every_form_shows_a_store_truly(commands) -> None:

@@ -6,7 +6,6 @@
 from __future__ import annotations
 
 import json
-import os
 from collections.abc import Iterator
 from functools import cache
 from typing import Any
@@ -18,7 +17,6 @@ from k8sedu.stage.document import Button, Choice, Slider, TextBox, Toggle
 from k8sedu.stage.explore import Event, Explorer
 from k8sedu.web.live.laboratories import LABORATORIES, follow
 
-IS_NIGHTLY = os.environ.get("HYPOTHESIS_PROFILE") == "nightly"
 Act = dict[str, Any]
 """The fields of an event, without its time."""
 
@@ -192,7 +190,8 @@ def test_every_action_has_its_reverse_in_the_same_menu(name: str) -> None:
 
 
 @pytest.mark.parametrize("name", LABORATORIES)
-def test_no_action_drops_a_later_one_silently(name: str) -> None:
+@pytest.mark.parametrize("actions", ["few", pytest.param("all", marks=pytest.mark.nightly)])
+def test_no_action_drops_a_later_one_silently(name: str, actions: str) -> None:
     """The reader acts, steps back and does something else. If the run is then the same as without
     the first action, the lab says so, and undo brings it back.
     """
@@ -201,7 +200,7 @@ def test_no_action_drops_a_later_one_silently(name: str) -> None:
     early = lab.step = max(lab.film.steps_before(lab.film.frames[-1].time_us) - 1, 0)
     silent = []
     acts = [act for act in (*clicks(lab), *presses(lab)) if act.get("control") != later["control"]]
-    if not IS_NIGHTLY:
+    if actions == "few":
         acts = [acts[0], *(act for act in acts[1:] if act.get("control") in {"scene", "manifest"})]
     for act in acts:
         do(opened(name), act, early)

@@ -1,10 +1,6 @@
 """The slides of Raft and etcd name the true cause of what they show."""
 
-import pytest
-
 from k8sedu import etcd, raft
-
-pytestmark = pytest.mark.slow
 
 
 def test_lost_messages_are_no_split_vote():

@@ -6,19 +6,19 @@
 from __future__ import annotations
 
 import json
-import os
 import re
 
 import matplotlib.pyplot as plt
 import pytest
 from support import runs
 from support.picture_laws import broken, illegible_in_chart, said
+from support.seeds import seeds
 
 from k8sedu import borg, docker, etcd, kube, mesos, raft, swarm, workload
 from k8sedu.kube import apiserver, kubelet, proxy
 from k8sedu.stage.motion import text_at
 
-SEEDS = range(12 if os.environ.get("HYPOTHESIS_PROFILE") == "nightly" else 2)
+SEEDS = seeds(10, daily=2)
 
 
 def manager(name):

@@ -14,8 +14,6 @@ from k8sedu.course.failover import leaders
 from k8sedu.protocol.examples import bully, two_phase
 from k8sedu.protocol.faults import FAULTS
 
-pytestmark = pytest.mark.slow
-
 
 @pytest.mark.parametrize("family", range(len(SERVERS)))
 @examples(1)

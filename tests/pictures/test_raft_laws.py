@@ -113,7 +113,6 @@ def check_run(run) -> None:
         plt.close("all")
 
 
-@pytest.mark.slow
 @pytest.mark.parametrize("family", range(len(user_scripts.SERVERS)))
 @user_scripts.examples(2)
 @given(data=st.data())

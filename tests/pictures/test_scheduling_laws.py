@@ -50,7 +50,6 @@ def draw_run(data, manager: str):
     return system.simulate(Workload.of(machines, jobs), faults=lines, duration_ms=9000), lines
 
 
-@pytest.mark.slow
 @pytest.mark.parametrize("manager", MANAGERS)
 @user_scripts.examples(2)
 @given(data=st.data())
@@ -68,7 +67,6 @@ def test_every_form_shows_the_run_truly(manager, data) -> None:
     assert broken(film, most=3, lines=2) == []
 
 
-@pytest.mark.slow
 @user_scripts.examples(2)
 @given(data=st.data())
 def test_borgs_architecture_shows_every_line(data) -> None:

@@ -20,8 +20,6 @@ from k8sedu.kube.proxy.views.run import addresses
 from k8sedu.sim.faults import read_faults
 from k8sedu.trace import Trace
 
-pytestmark = pytest.mark.slow
-
 
 def simulate_names(script: list[str], pods: list[str], nodes: list[str], policy: str) -> Trace:
     """Run a script on these Pods and nodes, without its lines about Pods that are gone by then."""

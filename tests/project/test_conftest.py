@@ -27,6 +27,10 @@ def test_that_records(record_property):
 def test_quorum(conformance_path):
     assert json.loads(conformance_path.read_text()) == [1]
 
+@pytest.mark.conformance("drf.json")
+def test_drf(conformance_path):
+    assert json.loads(conformance_path.read_text()) == [2]
+
 @pytest.mark.conformance("etcd/transcripts/*.jsonl")
 def test_transcripts(conformance_path):
     assert False
@@ -36,12 +40,15 @@ def test_transcripts(conformance_path):
 @pytest.fixture(scope="module")
 def outcome(tmp_path_factory: pytest.TempPathFactory) -> str:
     """Return pytest's output for a small test suite with this project's conftest and a folder that
-    contains two of three recorded files.
+    contains some of the recorded files.
     """
     tmp_path = tmp_path_factory.mktemp("suite")
     (tmp_path / "data" / "raft").mkdir(parents=True)
     for name in ("quorum.json", "quorum-more.json"):
         (tmp_path / "data" / "raft" / name).write_text("[1]")
+    (tmp_path / "conformance" / "raft").mkdir(parents=True)
+    for name in ("raft/quorum.json", "drf.json"):
+        (tmp_path / "conformance" / name).write_text("[2]")
     (tmp_path / "conftest.py").write_text((Path(__file__).parents[1] / "conftest.py").read_text())
     (tmp_path / "test_suite.py").write_text(SUITE)
     (tmp_path / "pytest.ini").write_text("[pytest]\nmarkers = conformance\n")
@@ -73,9 +80,8 @@ def test_conformance_runs_once_per_file(outcome: str) -> None:
     assert "test_quorum[conformance-quorum-more.json] PASSED" in outcome
 
 
-def test_conformance_that_the_folder_lacks_is_skipped(outcome: str) -> None:
-    """The folder may contain only some of the files; tests for the others are skipped with the
-    reason.
-    """
+def test_the_folder_may_lack_recordings(outcome: str) -> None:
+    """Their tests read the project's own, and are skipped with the reason if there are none."""
+    assert "test_drf[conformance-drf.json] PASSED" in outcome
     assert "test_transcripts[conformance-*.jsonl] SKIPPED" in outcome
     assert "has no etcd/transcripts/*.jsonl" in outcome

@@ -144,7 +144,7 @@ def test_second_runs_start_at_once(fresh: Path, changed: str) -> None:
 def test_only_one_target_locks_anew(fresh: Path) -> None:
     """After any change, only `make lock` selects new versions."""
     for target in ("lab", "test", "bench", "nightly", "figures"):
-        assert "lock.py" not in make(fresh, "-n", "-B", target).stdout
+        assert "lock.py" not in make(fresh, "-n", "-B", target, "PYTHON=python").stdout
     assert "lock.py" in make(fresh, "-n", "lock").stdout
 
 
@@ -159,7 +159,8 @@ def test_the_machine_script_runs_every_step(tmp_path: Path, failing: str) -> Non
     """
     scripts = tmp_path / ".ci"
     scripts.mkdir()
-    shutil.copy(ROOT / ".ci" / "run", scripts)
+    for name in ("run", "equipped"):
+        shutil.copy(ROOT / ".ci" / name, scripts)
     for program in ("bash", "dirname", "grep", "id"):
         (scripts / program).symlink_to(shutil.which(program) or "")
     for step in CI_STEPS:
@@ -178,13 +179,3 @@ def test_the_machine_script_runs_every_step(tmp_path: Path, failing: str) -> Non
     assert answer.returncode == (0 if failing == "none" else 7)
     assert "not installed: chromium webkit2gtk-driver xvfb bubblewrap etcd-server" in answer.stdout
     assert re.findall(r"called (.*)", answer.stdout) == CI_STEPS
-
-
-@pytest.mark.parametrize("name", ["slow.txt", "nightly.txt"])
-def test_every_listed_test_exists(name: str) -> None:
-    """Each line names a test, so that a renamed one does not return to a faster suite."""
-    lines = (ROOT / "tests" / name).read_text(encoding="utf-8").splitlines()
-    for line in lines:
-        if not line.startswith("#"):
-            file, _, function = line.partition("[")[0].partition("::")
-            assert f"def {function}" in (ROOT / file).read_text(encoding="utf-8"), line

@@ -110,7 +110,6 @@ def run_alone(extra: str, program: str, folder: Path) -> subprocess.CompletedPro
 
 
 # `make test` does not install nbgrader, and `test` has no feature of its own.
-@pytest.mark.slow
 @pytest.mark.parametrize("extra", sorted(EXTRAS.keys() - {"nbgrader", "test"}))
 def test_an_extra_needs_no_other(extra: str, tmp_path: Path) -> None:
     """The feature of an extra works with only the packages that the extra brings."""
@@ -118,7 +117,6 @@ def test_an_extra_needs_no_other(extra: str, tmp_path: Path) -> None:
     assert result.returncode == 0, result.stderr
 
 
-@pytest.mark.slow
 def test_other_extras_are_hidden(tmp_path: Path) -> None:
     """With the wrong extra, a feature fails and says what to install."""
     assert "openpyxl>=" in run_alone("video", USES["homework"], tmp_path).stderr

@@ -20,7 +20,6 @@ def package_files() -> set[str]:
     }
 
 
-@pytest.mark.slow
 def test_the_wheel_has_every_file_of_the_package(tmp_path: Path) -> None:
     """Hatchling leaves out what `.gitignore` matches, so a new pattern could drop a data file."""
     wheel = pytest.importorskip("hatchling.builders.wheel", reason="hatchling is not installed")

@@ -85,7 +85,6 @@ def test_a_transcript_fits_only_its_own_search(transcript: str) -> None:
             verify(TASK, text)
 
 
-@pytest.mark.slow
 def test_the_hash_seed_does_not_matter(transcript: str) -> None:
     """The sandbox and the grader order their sets differently."""
     program = (

@@ -71,7 +71,6 @@ def test_what_cannot_be_saved_is_refused(tmp_path: Path) -> None:
     assert not list(tmp_path.iterdir())
 
 
-@pytest.mark.slow
 def test_an_exam_combines_topics(tmp_path: Path) -> None:
     """In Moodle and Canvas, each question comes with the figure of its own topic and variant."""
     names = ["rollouts", "transactions"]

@@ -56,7 +56,6 @@ CASES = {
 }
 
 
-@pytest.mark.slow
 @pytest.mark.parametrize("name", CASES)
 def test_one_declaration_is_enough(name: str) -> None:
     """Scripts, runs, `where`, animations, slides and the manual all know the new fault."""
@@ -150,8 +149,9 @@ def check_pictures(case: Case, trace: Any) -> None:
 def check_manual(case: Case) -> None:
     """Check that the reference has the fault's line, and its step with a caption."""
     sys.path.insert(0, str(DOCS))
-    from generator import reference, steps
+    from generator import api, reference, steps
 
+    api.address = lambda *_: "api.md"  # a real link would import the whole package
     page = reference.current_text(reference.FOLDER / "faults.md")
     assert "| `at TIME unplug " in page
     assert "Pull the plug." in page

@@ -9,6 +9,7 @@ below.
 from __future__ import annotations
 
 from collections.abc import Iterator
+from functools import cache
 from typing import NamedTuple
 
 from k8sedu.stage import Scene
@@ -18,6 +19,9 @@ from k8sedu.stage.motion import Number, Ramp, number_at, text_at
 from k8sedu.stage.shapes import Circle, Group, Label, Rect, Shape, Token
 from k8sedu.stage.text_metrics import text_width
 from k8sedu.stage.theme import Theme, colour, contrast, mix, readable_on
+
+blend = cache(mix)
+"""Every line of every frame blends the same few colors."""
 
 SMALLEST = 0.03
 """The smallest letters, as a share of the picture's height; `LETTER` on a narrow paper."""
@@ -184,8 +188,8 @@ def _look(
     for shape, share, box in known[id(shapes)]:
         if shape is line.shape:
             ink, rim = _paint(line.shape, eye.theme)
-            ground = mix(rim, seen.ground, share) if rim else seen.ground
-            return Seen(ground, seen.room, mix(ink or readable_on(ground), seen.ground, share))
+            ground = blend(rim, seen.ground, share) if rim else seen.ground
+            return Seen(ground, seen.room, blend(ink or readable_on(ground), seen.ground, share))
         if isinstance(shape, Group):
             inner = _look(
                 shape.shapes,
@@ -198,12 +202,12 @@ def _look(
                     at[1] + number_at(shape.y, eye.time_us),
                 ),
             )
-            ink = mix(inner.ink, seen.ground, share) if inner.ink else ""
-            seen = Seen(mix(inner.ground, seen.ground, share), inner.room, ink)
+            ink = blend(inner.ink, seen.ground, share) if inner.ink else ""
+            seen = Seen(blend(inner.ground, seen.ground, share), inner.room, ink)
             if ink:
                 return seen
         elif box is not None and box.holds(x, y):
-            ground = mix(colour(shape.fill, eye.theme), seen.ground, share)
+            ground = blend(colour(shape.fill, eye.theme), seen.ground, share)
             seen = Seen(ground, box.moved(*at))
     return seen
 

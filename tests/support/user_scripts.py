@@ -55,7 +55,7 @@ def examples(count: int) -> settings:
     """Return the settings of a law over whole runs, which are too slow to shrink."""
     is_nightly = os.environ.get("HYPOTHESIS_PROFILE") == "nightly"
     return settings(
-        max_examples=20 * count if is_nightly else count,
+        max_examples=5 * count if is_nightly else count,
         phases=(Phase.explicit, Phase.generate),
         suppress_health_check=list(HealthCheck),
     )

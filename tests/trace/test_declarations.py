@@ -137,7 +137,6 @@ def test_meanings_come_from_the_declaration() -> None:
     assert "term" not in own
 
 
-@pytest.mark.slow
 def test_mypy_finds_a_misspelled_field_in_the_views_of_each_system(tmp_path: Path) -> None:
     """Each misspelling is an error. To save minutes, mypy reads only these views and the types."""
     planted = {

@@ -128,7 +128,6 @@ def test_a_view_works_without_frames_or_asks_for_them(name: str) -> None:
     assert "frames" in errors["play", SUBJECTS[name].view]
 
 
-@pytest.mark.slow
 @pytest.mark.parametrize("path", sorted(STORED.glob("*/traces/*")), ids=lambda path: path.name)
 def test_runs_of_earlier_releases_have_the_verbs(path: Path) -> None:
     """Each one plays. Every other call works, or says in a sentence why it cannot."""

@@ -12,8 +12,6 @@ from k8sedu.course.practice.task_cluster import TaskCluster
 from k8sedu.kube.practice.catalog import find
 from k8sedu.kube.practice.judge import draw
 
-pytestmark = pytest.mark.slow
-
 
 @pytest.fixture
 def cluster(tmp_path: Path) -> Iterator[TaskCluster]:

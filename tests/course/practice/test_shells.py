@@ -88,7 +88,6 @@ def read_until(terminal: int, *texts: str) -> None:
         seen += read_some(terminal, wait_s=1)
 
 
-@pytest.mark.slow
 @pytest.mark.parametrize("shell", [case_needing(shell) for shell in SETTINGS])
 def test_a_shell_in_a_terminal(shell: str, home: Path) -> None:
     """The student's startup file is read and stays as it is, but it cannot redirect a client."""
@@ -128,7 +127,6 @@ def test_a_shell_in_a_terminal(shell: str, home: Path) -> None:
 
 
 @pytest.mark.needs("bash")
-@pytest.mark.slow
 def test_piped_lines_share_one_shell(home: Path) -> None:
     """Variables, here-documents and pipes work, so a dry run creates nothing."""
     session = """\

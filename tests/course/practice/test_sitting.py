@@ -17,8 +17,6 @@ from k8sedu.kube.practice.served import Work
 from k8sedu.kube.practice.tasks.backup_first import ETCDCTL
 from k8sedu.language import speaking
 
-pytestmark = pytest.mark.slow
-
 
 def test_an_exam_from_start_to_report(
     home: Path, monkeypatch: pytest.MonkeyPatch, typing: Callable[..., Callable[[str], str]]

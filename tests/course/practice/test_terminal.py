@@ -59,7 +59,6 @@ def test_a_task_in_a_terminal(home: Path) -> None:
 
 
 @pytest.mark.needs("etcdctl")
-@pytest.mark.slow
 def test_again_says_that_etcd_has_moved(tmp_path: Path, monkeypatch: pytest.MonkeyPatch) -> None:
     """At the old port, etcdctl would wait forever."""
     said: list[str] = []
@@ -87,7 +86,6 @@ def test_again_keeps_the_kubeconfig_and_the_students_files() -> None:
     assert terminal.has_quit
 
 
-@pytest.mark.slow
 def test_next_submits_a_single_exam_task() -> None:
     """An exam task refuses hints, and is judged when the student leaves it."""
     said: list[str] = []

@@ -13,6 +13,7 @@ from support.needs import has_sandbox
 from k8sedu.homework.answers.own_code import own_code
 from k8sedu.homework.assignment import notebook as nb
 from k8sedu.homework.assignment.checking import Finding, Report
+from k8sedu.homework.marking import evidence
 from k8sedu.homework.marking.at_home import DIFFERS
 from k8sedu.homework.marking.marking import mark
 from k8sedu.homework.marking.results import Result
@@ -296,8 +297,9 @@ def test_a_cell_that_ran_at_home_continues_after_any_error(
     assert points(etcd_class, {"q4a": lines + ANSWER}, save) == expected
 
 
-def test_an_experiment_costs_nothing(etcd_class: Any) -> None:
+def test_an_experiment_costs_nothing(etcd_class: Any, monkeypatch: pytest.MonkeyPatch) -> None:
     """A cell that never ends, or that changes what was given, affects no answer."""
+    monkeypatch.setattr(evidence, "LIMITS", evidence.LIMITS._replace(cell_s=3))
 
     def add(cells: Cells) -> None:
         cells[3:3] = [own("given.clear()"), own("given = {}"), own("while True:\n    pass")]

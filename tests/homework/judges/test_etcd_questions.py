@@ -13,8 +13,6 @@ from k8sedu.homework.judges import etcd_pictures, etcd_questions
 from k8sedu.homework.judges.etcd import keys_after
 from k8sedu.homework.judges.examiner import UNSEEN
 
-pytestmark = pytest.mark.slow
-
 DEADLINE = "ends[words[0]] = now + ttl[words[0]]"
 CONDITION = 'create {given["q2"]["lock"]} = 0'
 WRONG = [

@@ -67,7 +67,6 @@ def grade(assignment: Assignment, answer: str) -> Result:
     return mark(assignment, submitted, student="ada", seed=7, unsandboxed=not has_sandbox())
 
 
-@pytest.mark.slow
 @pytest.mark.parametrize("more", ["", "assert callable(highest)"])
 def test_the_smallest_difference_is_reported_and_drawn(more: str) -> None:
     """A function that is right for one rule keeps that rule's points, and sees two terms."""
@@ -122,7 +121,6 @@ def test_a_released_notebook_already_shows_its_pictures(tmp_path: Path) -> None:
     assert output["data"]["text/html"] == "<b>{'size': 5}</b>"
 
 
-@pytest.mark.slow
 def test_no_mutant_of_the_solution_survives() -> None:
     """Shrinking reaches the boundaries, which the generators never produce."""
     assert surviving_mutants(create_assignment()) == set()

@@ -13,8 +13,6 @@ from k8sedu.homework.judges import raft, raft_questions
 from k8sedu.homework.judges.examiner import UNSEEN
 from k8sedu.stage import player
 
-pytestmark = pytest.mark.slow
-
 INDEXES = "indexes == list(range(1, len(log) + 1))"
 SHARED = "not set(leader[same:]) & set(follower[same:])"
 WRONG = [

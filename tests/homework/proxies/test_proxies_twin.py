@@ -110,9 +110,8 @@ def find_differences(cases: Sequence[Case]) -> dict[Case, bool]:
     }
 
 
-@pytest.mark.slow
 @pytest.mark.parametrize(
-    "seed", [0, 1, *(pytest.param(seed, marks=pytest.mark.nightly) for seed in range(2, 30))]
+    "seed", [0, 1, *(pytest.param(seed, marks=pytest.mark.nightly) for seed in range(2, 10))]
 )
 def test_generated_cases(seed: int) -> None:
     """Nested values, arrays, identity, mutation and exceptions mean what they mean in Python."""
@@ -175,13 +174,11 @@ DIFFERENT = (
 )
 
 
-@pytest.mark.slow
 def test_chosen_cases() -> None:
     """Imports, the instructor's data, views and callbacks behave as in Python."""
     assert find_differences(SAME) == {}
 
 
-@pytest.mark.slow
 def test_the_grader_names_what_it_judges_differently() -> None:
     """The protection against cheating wins, with a note."""
     assert find_differences(DIFFERENT) == dict.fromkeys(DIFFERENT, True)

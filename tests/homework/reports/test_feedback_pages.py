@@ -223,7 +223,6 @@ def test_feedback_says_what_was_asked_done_and_earned(raft_class: Any, ada: Resu
     ]  # no address outside the page
 
 
-@pytest.mark.slow
 def test_feedback_points_to_the_cause(raft_class: Any) -> None:
     """A schedule without a command gets a film, but no hint on logs. A wrong letter is explained
     only with `reveal`, and both the student and the instructor learn that.
@@ -268,7 +267,6 @@ def test_hidden_checks_without_points_show_no_score(raft_class: Any, ada: Result
     assert any(check.hidden for check in checks)
 
 
-@pytest.mark.slow
 @pytest.mark.needs("chromium")
 def test_on_a_phone_a_result_has_the_whole_width(
     raft_class: Any, ada: Result, browser: Any
@@ -339,7 +337,6 @@ def test_a_transaction_is_shown_and_a_hidden_check_is_not(earlier_etcd: Any) -> 
     )
 
 
-@pytest.mark.slow
 def test_films_speak_the_pages_language(raft_class: Any) -> None:
     """On a Chinese page, the films start in Chinese, and the language setting is restored
     afterwards.
@@ -557,7 +554,6 @@ def test_a_long_fault_is_not_repeated(raft_class: Any, ada: Result) -> None:
     assert page.count("for the same reason") == 2
 
 
-@pytest.mark.slow
 def test_a_picture_gets_the_item_that_was_checked(
     managers_class: Any, monkeypatch: pytest.MonkeyPatch
 ) -> None:

@@ -66,7 +66,6 @@ def test_an_otter_import_keeps_files_and_messages() -> None:
         exec(own.cells[-1].source, {"size": 3})
 
 
-@pytest.mark.slow
 @pytest.mark.parametrize(
     ("command", "solution", "test", "says"),
     [

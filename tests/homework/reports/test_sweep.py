@@ -100,8 +100,6 @@ def test_many_seeds_are_counted() -> None:
 
 HEAVY = ("controllers", "kubectl", "scaling", "whole_raft", "workloads", "write_raft")
 """In these assignments, grading one notebook takes seconds."""
-SEARCHING = ("controllers", "whole_raft", "write_raft")
-"""In these assignments, even a single question takes seconds."""
 
 
 def beliefs_of(name: str) -> dict[str, trial.Belief]:
@@ -114,10 +112,7 @@ def tried(name: str, hand_in: Sequence[trial.Student]) -> list[trial.Tried]:
     return list(trial.faults(load(find(name)), beliefs_of(name), hand_in, workers=1))
 
 
-@pytest.mark.parametrize(
-    "name",
-    [pytest.param(name, marks=[pytest.mark.slow] * (name in SEARCHING)) for name in own()],
-)
+@pytest.mark.parametrize("name", own())
 def test_a_sample_of_answers_gets_the_same_verdicts(name: str) -> None:
     """Two students with the same misconceptions lose points in the same questions."""
     first = next(one.beliefs for one in trial.students(beliefs_of(name), [1]) if one.beliefs)
@@ -125,9 +120,7 @@ def test_a_sample_of_answers_gets_the_same_verdicts(name: str) -> None:
     assert trial.told_once(tried(name, hand_in)) == []
 
 
-@pytest.mark.parametrize(
-    "name", [pytest.param(name, marks=[pytest.mark.slow] * (name in HEAVY)) for name in own()]
-)
+@pytest.mark.parametrize("name", own())
 def test_the_alternatives_earn_all_points(name: str) -> None:
     """The answers that an assignment lists as right are right."""
     right = {key: belief for key, belief in beliefs_of(name).items() if not belief[1]}
@@ -152,11 +145,10 @@ def test_no_numbers_are_easier_than_others(name: str, belief: str, seeds: tuple[
 
 
 @pytest.mark.nightly
-@pytest.mark.parametrize("first", range(0, 300, 25))
 @pytest.mark.parametrize("name", [name for name in own() if name != "whole_raft"])
-def test_every_answer_gets_the_same_verdict_with_300_seeds(name: str, first: int) -> None:
+def test_every_answer_gets_the_same_verdict_with_each_seed(name: str) -> None:
     """The reference solutions and the alternatives are always right, and the misconceptions are
-    always wrong.
+    always wrong. After a change of an assignment, `release --check --seeds 300` tries more.
     """
-    everybody = trial.students(beliefs_of(name), range(first, first + 25))
+    everybody = trial.students(beliefs_of(name), range(3 if name in HEAVY else 10))
     assert trial.told_once(tried(name, [one for one in everybody if not one.copies])) == []

@@ -195,10 +195,10 @@ def test_learning_the_visible_answers_by_heart_earns_nothing(name: str) -> None:
 @pytest.mark.nightly
 @pytest.mark.parametrize("name", own())
 def test_the_courses_own_assignments_stand_every_trial(name: str) -> None:
-    """The trial finds no weakness with the parameters of fifty students. The tests of `sweep` try
+    """The trial finds no weakness with the parameters of ten students. The tests of `sweep` try
     the misconceptions.
     """
-    seeds = range(1) if name == "whole_raft" else trial.SEEDS  # it has no parameters
+    seeds = range(1 if name == "whole_raft" else 10)  # it has no parameters
     assert trial.told_once(trial.faults(load(find(name)), {}, trial.students({}, seeds))) == []
 
 

@@ -15,7 +15,7 @@ from k8sedu.homework.reports import trial
 from k8sedu.homework.reports.release import released
 from k8sedu.homework.sandbox import Call, Cell, Job, Limits, Value, host
 
-pytestmark = [pytest.mark.slow, pytest.mark.needs("webassembly")]
+pytestmark = pytest.mark.needs("webassembly")
 
 HOMEWORK = Path(__file__).parents[3] / "notebooks" / "homework"
 PATIENT = Limits(cpu_s=100, wall_s=400, cell_s=100, call_s=100)

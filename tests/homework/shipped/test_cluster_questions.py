@@ -64,8 +64,6 @@ def reasons(pod, node, exact=reasons):
 """
 SUGGESTED = re.compile(r"`((?:\w+,? = |print\(|given\[|\w+\.[a-z][\w.]*\()[^`]*)`")
 
-pytestmark = pytest.mark.slow
-
 
 @pytest.mark.parametrize("name", NAMES)
 def test_every_suggested_call_runs_as_written(name: str) -> None:

@@ -51,7 +51,6 @@ def test_other_finalizers_must_stay(old: str, new: str, monkeypatch: pytest.Monk
     assert judge.picture(table).startswith("Your controller removes another")
 
 
-@pytest.mark.slow
 def test_counting_pods_is_not_enough() -> None:
     """A shop can have the right number of Pods, but the wrong ones."""
     homework = Classroom("controllers")

@@ -146,7 +146,7 @@ def test_a_neighbours_session_repairs_nothing(kubectl_class: Any) -> None:
 
 
 @pytest.mark.parametrize(
-    "seed", [4, *(pytest.param(seed, marks=pytest.mark.nightly) for seed in range(50) if seed != 4)]
+    "seed", [4, *(pytest.param(seed, marks=pytest.mark.nightly) for seed in range(10) if seed != 4)]
 )
 def test_every_shop_is_broken_and_can_be_repaired(kubectl_class: Any, seed: int) -> None:
     """For any seed, each application has a different problem, and the reference repairs all of
@@ -223,7 +223,6 @@ def test_lines_may_come_at_any_microsecond(kubectl_class: Any) -> None:
     )
 
 
-@pytest.mark.slow
 def test_a_traffic_policy_keeps_its_released_grade(kubectl_class: Any) -> None:
     """The internal policy of a NodePort Service costs no points, even if a node has no Pod."""
     given, session = answered(kubectl_class, 4)

@@ -9,8 +9,6 @@ import pytest
 from k8sedu.language import speaking
 from tests.homework.conftest import Classroom
 
-pytestmark = pytest.mark.slow
-
 
 @pytest.mark.parametrize(
     ("name", "texts"),

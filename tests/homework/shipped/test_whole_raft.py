@@ -118,7 +118,6 @@ def test_a_shorter_search_earns_nothing() -> None:
     assert "does not belong" in judge.fault(report(stages.task("election", steps=100), Server))
 
 
-@pytest.mark.slow
 def test_a_stage_earns_its_points_although_later_ones_fail() -> None:
     """In the sandbox, the reference Raft is out of reach, and a mistake costs its own stage."""
     answers = BELIEFS["the leader may answer before the commit"][0]

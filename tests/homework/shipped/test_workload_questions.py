@@ -51,8 +51,6 @@ SLOWER_MISTAKES = [
     ("workloads", "better safe than sorry", "The run ends"),
 ]
 
-pytestmark = pytest.mark.slow
-
 
 @pytest.mark.parametrize("name", ["pods", "scaling", "workloads"])
 def test_every_suggested_call_runs_as_written(name: str) -> None:

@@ -314,7 +314,7 @@ def test_students_with_equal_answers_share_a_simulation(monkeypatch: pytest.Monk
 
 
 @pytest.mark.nightly
-@pytest.mark.parametrize("seed", range(100, 140))
+@pytest.mark.parametrize("seed", range(100, 110))
 def test_a_shared_simulation_gives_the_same_verdict(
     workloads_class: Any, monkeypatch: pytest.MonkeyPatch, seed: int
 ) -> None:

@@ -120,7 +120,6 @@ def typed(served: ServedCluster, line: str) -> Answer:
 
 
 @pytest.mark.needs("kubectl", "helm")
-@pytest.mark.slow
 @pytest.mark.conformance("k8s/kubectl/release-1.34/*.jsonl")
 def test_the_real_kubectl_and_the_built_in_one_print_the_same(
     conformance_path: Path, tmp_path: Path

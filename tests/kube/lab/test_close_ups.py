@@ -12,8 +12,6 @@ from k8sedu.kube.api.examples import WEB
 from k8sedu.kube.lab.laboratory import SWITCH, TITLE, Laboratory
 from k8sedu.kube.sim import ClusterError
 
-pytestmark = pytest.mark.slow
-
 LOAD = "requests to web: 900/s, each takes 5ms"
 BREAK = """patch service web -p '{"spec": {"selector": {"app": "wbe"}}}'"""
 

@@ -97,7 +97,6 @@ def titles(film: Document) -> list[str]:
     return [in_language(frame.scene.title, "en") for frame in film.frames]
 
 
-@pytest.mark.slow
 @pytest.mark.parametrize(
     ("lines", "settings"),
     [
@@ -135,7 +134,6 @@ def test_observers_agree_with_the_run(lines: list[str], settings: dict[str, Any]
     assert broken(TREES.draw(etcd, oldest), most=2, lines=2) == []
 
 
-@pytest.mark.slow
 def test_follow_shows_the_numbers_of_a_saved_run(tmp_path: Path) -> None:
     """The revision of the binding, the node and the address are in the titles and the pictures."""
     run = healthy_run()
@@ -158,7 +156,6 @@ def test_follow_shows_the_numbers_of_a_saved_run(tmp_path: Path) -> None:
     assert broken(film, most=3, lines=2) == []
 
 
-@pytest.mark.slow
 @pytest.mark.parametrize("cause", CAUSES)
 def test_the_last_step_says_why_a_pod_is_pending(cause: str) -> None:
     """The default is the Pod in trouble, and page and slide both name the field to repair."""
@@ -173,7 +170,6 @@ def test_the_last_step_says_why_a_pod_is_pending(cause: str) -> None:
     assert cause in in_language(film.lecture.frames[-1].scene.caption, "en")
 
 
-@pytest.mark.slow
 def test_preemption_comes_before_the_binding() -> None:
     """Observing a preemption does not change it, and the attempts are joined."""
     urgent = WEB % ("resources: {requests: {cpu: 2}}", "priorityClassName: system-node-critical")
@@ -209,7 +205,6 @@ def test_names() -> None:
         find(["web", "backup"])
 
 
-@pytest.mark.slow
 def test_what_cannot_be_shown_gets_a_sentence() -> None:
     """Each says why, or where to look instead."""
     elsewhere = HEALTHY.replace("{name: web}", "{name: web, namespace: shop}")
@@ -225,7 +220,6 @@ def test_what_cannot_be_shown_gets_a_sentence() -> None:
             run.play(view)
 
 
-@pytest.mark.slow
 def test_observers_of_a_live_cluster() -> None:
     """They return to a checkpoint with the cluster, and give the same pictures as a repetition."""
     etcd = EtcdObserver()
@@ -242,7 +236,6 @@ def test_observers_of_a_live_cluster() -> None:
         assert part.draw(observer, subject).frames == part.film(run, only="web").frames
 
 
-@pytest.mark.slow
 def test_the_command_follows_a_manifest(tmp_path: Path) -> None:
     """Without a name, it finds the Pod in trouble."""
     file = tmp_path / "web.yaml"

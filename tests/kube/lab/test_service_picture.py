@@ -17,7 +17,6 @@ from k8sedu.kube.sim.settings import Settings
 from k8sedu.stage.scene import walk
 from k8sedu.trace import Trace
 
-pytestmark = pytest.mark.slow
 MANIFEST = """
 apiVersion: v1
 kind: Namespace

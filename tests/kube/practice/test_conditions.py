@@ -16,7 +16,6 @@ from k8sedu.kube.practice.manifests import (
     with_disk,
 )
 
-pytestmark = pytest.mark.slow
 SEED = 1
 
 

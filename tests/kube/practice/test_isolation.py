@@ -12,7 +12,6 @@ from k8sedu.kube.practice.attempt import State
 from k8sedu.kube.practice.catalog import find
 from k8sedu.kube.practice.judge import Verdict, draw, prepared
 
-pytestmark = pytest.mark.slow
 SEED = 1
 
 

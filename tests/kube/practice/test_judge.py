@@ -42,7 +42,6 @@ def test_a_student_hands_in_a_manifest() -> None:
     assert kube.solves("one-door", "kubectl apply -f wall.yaml", files=files).holds
 
 
-@pytest.mark.slow
 def test_a_notebook_has_a_box_for_the_manifest() -> None:
     """The box is empty at first, and what the student writes there is judged and stays there."""
     laboratory = kube.practice("one-door")

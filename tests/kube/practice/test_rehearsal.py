@@ -14,8 +14,6 @@ from k8sedu.kube.practice.task import Script, Task, TaskError
 from k8sedu.kube.practice.tasks import backup_first, lost_values, one_base
 from k8sedu.kube.views.cluster_film import film
 
-pytestmark = pytest.mark.slow
-
 Playable = Callable[[str, int], Task]
 SEED = 1
 CHECKOUT = "checkout ./chart -n retail"

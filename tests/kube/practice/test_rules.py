@@ -31,7 +31,6 @@ BREACHES = (
 RULES = [rule.name.en for rule in GROUND_RULES]
 
 
-@pytest.mark.slow
 @pytest.mark.parametrize(("command", "rule"), list(zip(BREACHES, RULES, strict=True)), ids=RULES)
 def test_only_a_broken_rule_is_reported(command: str, rule: str) -> None:
     """A rule that holds gives no tick, so it earns no partial credit."""

@@ -11,8 +11,6 @@ from k8sedu.kube.practice.catalog import find
 from k8sedu.kube.practice.judge import draw
 from k8sedu.kube.practice.sheet import solution_commands
 
-pytestmark = pytest.mark.slow
-
 SEED = 1
 
 

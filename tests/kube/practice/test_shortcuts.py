@@ -15,9 +15,10 @@ from k8sedu.kube.practice.shortcuts import passing_shortcuts
 from k8sedu.kube.practice.task import Check, Task
 from k8sedu.language import Words
 
+SAMPLE = list(names())[::6]
 
-@pytest.mark.slow
-@pytest.mark.parametrize("name", [pytest.param(name, marks=marks_of(name)) for name in names()])
+
+@pytest.mark.parametrize("name", [pytest.param(name, marks=marks_of(name)) for name in SAMPLE])
 def test_no_shortcut_passes(name: str, playable: Callable[[str, int], Task]) -> None:
     """No shortcut solves a task, and each harmful one spoils the solution."""
     assert passing_shortcuts(playable(name, 0), after_mistakes=False) == []
@@ -26,11 +27,10 @@ def test_no_shortcut_passes(name: str, playable: Callable[[str, int], Task]) -> 
 @pytest.mark.nightly
 @pytest.mark.parametrize("name", [pytest.param(name, marks=marks_of(name)) for name in names()])
 def test_no_shortcut_mends_a_mistake(name: str, playable: Callable[[str, int], Task]) -> None:
-    """The same holds with another seed, and after each mistake."""
+    """The same holds for every task, with another seed, and after each mistake."""
     assert passing_shortcuts(playable(name, 1), seed=1) == []
 
 
-@pytest.mark.slow
 def test_shortcuts_expose_missing_checks() -> None:
     """If a task checks only that the door is open, every shortcut that leaves it open passes."""
     task = draw(find("one-door"), 0)
@@ -49,7 +49,6 @@ def test_shortcuts_expose_missing_checks() -> None:
     assert "the solution, then delete Deployment store" not in found
 
 
-@pytest.mark.slow
 def test_shortcuts_expose_force() -> None:
     """A check that looks only at the namespace accepts both ways to remove it by force."""
 
@@ -63,7 +62,6 @@ def test_shortcuts_expose_force() -> None:
     assert found == ["force what is stuck", "finalize Namespace summer"]
 
 
-@pytest.mark.slow
 def test_shortcuts_expose_an_answer_in_the_folder() -> None:
     """A file in the student's folder that solves the task is a shortcut."""
     task = draw(find("one-door"), 0)

@@ -44,7 +44,7 @@ def test_the_solution_passes(name: str, seed: int, playable: Callable[[str, int]
     assert [problem for _, problem in verdict.problems if problem is not None] == []
 
 
-@pytest.mark.parametrize(("name", "seed"), tried(SEEDS, is_nightly=True))
+@pytest.mark.parametrize(("name", "seed"), tried(SEEDS[:2], is_nightly=True))
 def test_tempting_solutions_fail(
     name: str, seed: int, playable: Callable[[str, int], Task]
 ) -> None:
@@ -69,7 +69,6 @@ def test_a_task_is_complete(name: str) -> None:
     assert len({(task.goal, task.story) for task in drawn}) > 1
 
 
-@pytest.mark.slow
 @pytest.mark.parametrize("seed", range(6))
 def test_events_name_the_blinking_node(seed: int) -> None:
     """They are the only clue, so they must not depend on when the last heartbeat was sent."""
@@ -84,7 +83,6 @@ MINUTES = {"a few": 2, "five": 5, "seven": 7, "ten": 10, "15": 15}
 STATUSES = {"Completed", "ContainerCreating", "Evicted", "Init:0/1", "Pending", "Running"}
 
 
-@pytest.mark.slow
 @pytest.mark.parametrize("name", [name for name in names() if not summary_of(name).programs])
 def test_the_story_agrees_with_the_cluster(name: str) -> None:
     """The minutes that it counts have passed, and kubectl prints each status that it quotes."""

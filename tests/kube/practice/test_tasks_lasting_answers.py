@@ -9,8 +9,6 @@ import pytest
 from k8sedu import kube
 from k8sedu.kube.practice.manifests import patch, patch_pods
 
-pytestmark = pytest.mark.slow
-
 
 def backups(database: dict, keep: dict) -> dict:
     """Return the definition for `a-new-kind`, with more rules for its two fields."""

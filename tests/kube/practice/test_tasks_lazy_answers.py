@@ -10,8 +10,6 @@ from k8sedu.kube.practice.catalog import find
 from k8sedu.kube.practice.judge import Verdict, draw, judge, session_of
 from k8sedu.kube.practice.manifests import patch, patch_container, patch_pods
 
-pytestmark = pytest.mark.slow
-
 SEED = 1
 HARDENED = {
     "readOnlyRootFilesystem": True,

@@ -12,8 +12,6 @@ from k8sedu.kube.practice.gateway_crds import GROUP
 from k8sedu.kube.practice.judge import Verdict, draw, judge, session_of
 from k8sedu.kube.practice.manifests import VERSIONS, patch, patch_container, patch_pods
 
-pytestmark = pytest.mark.slow
-
 SEED = 1
 APPLY = "apply -f mine.yaml"
 

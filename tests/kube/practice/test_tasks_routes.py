@@ -11,7 +11,6 @@ from k8sedu import kube
 from k8sedu.kube.practice.catalog import find
 from k8sedu.kube.practice.judge import draw, prepared
 
-pytestmark = pytest.mark.slow
 SEED = 1
 API = "/rest and the paths below it go to api"
 WEB = "other paths go to web"

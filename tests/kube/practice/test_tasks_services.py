@@ -13,7 +13,6 @@ from k8sedu.kube.practice.catalog import find
 from k8sedu.kube.practice.judge import draw, prepared
 from k8sedu.kube.practice.manifests import patch
 
-pytestmark = pytest.mark.slow
 SEED = 1
 SWITCH = patch(
     "service web",

@@ -12,8 +12,6 @@ from k8sedu.kube.practice.catalog import find
 from k8sedu.kube.practice.judge import draw
 from k8sedu.kube.practice.manifests import manifest, patch, patch_container, patch_pods
 
-pytestmark = pytest.mark.slow
-
 SOLVED = "solved"
 
 

@@ -114,7 +114,6 @@ def results_of(decisions: list[Decision]) -> set[str]:
     }
 
 
-@pytest.mark.slow
 @pytest.mark.parametrize("seed", range(len(SERVICES)))
 def test_the_cluster_agrees_with_kube_route(seed: int, decisions: Any) -> None:
     """Every client gets the same endpoints or the same error at every address of a Service."""

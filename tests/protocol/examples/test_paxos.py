@@ -39,7 +39,6 @@ def test_random_faults_do_not_break_it() -> None:
     assert protocol.search(paxos.system(3), paxos.system(3, servers=5), steps=8_000).ok
 
 
-@pytest.mark.slow
 @pytest.mark.parametrize(("duplicates", "crashes"), [(False, 2), (True, 1)])
 def test_no_crash_breaks_it(duplicates: bool, crashes: int) -> None:
     """The durable variables are enough, in every reachable state."""

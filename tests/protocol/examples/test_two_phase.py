@@ -8,7 +8,7 @@ from k8sedu.protocol.examples import two_phase
 
 @pytest.mark.parametrize(
     ("participants", "published"),
-    [(3, 288), (5, 8_832), pytest.param(6, 50_816, marks=pytest.mark.slow)],
+    [(3, 288), (5, 8_832), (6, 50_816)],
 )
 def test_the_number_of_states_is_the_published_one(participants: int, published: int) -> None:
     """The counts are those of Stateright's `2pc.rs` and of `TwoPhase.tla`."""

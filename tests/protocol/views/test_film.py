@@ -293,7 +293,6 @@ def test_no_label_meets_an_arrow(name):
         assert all(max(arrow.x1, arrow.x2) < x for arrow in arrows for x in starts)
 
 
-@pytest.mark.slow
 def test_seven_servers_are_a_table_without_a_cut_value():
     """The dicts of the leader fit, because neighbors with the same value are joined."""
     system = group(Server, "store", size=7)

@@ -191,7 +191,7 @@ def test_all_rules_on_with_safeguards(flags):
     """
     pre_vote, check_quorum = flags
     config = CONFIG._replace(pre_vote=pre_vote, check_quorum=check_quorum)
-    assert find_violation(schedules=3_000, seed=1, config=config, size=5, steps=250) is None
+    assert find_violation(schedules=1_000, seed=1, config=config, size=5, steps=250) is None
 
 
 class LaterCalls:

@@ -1,6 +1,5 @@
 import re
 import runpy
-from functools import cache
 from pathlib import Path
 from statistics import median
 
@@ -13,8 +12,6 @@ from k8sedu.raft.whole.stages import groups
 TABLE = runpy.run_path(str(Path(__file__).with_name("mistakes.py")))
 STYLES = runpy.run_path(str(Path(__file__).with_name("styles.py")))["STYLES"]
 MISTAKES = TABLE["MISTAKES"]
-check_once = cache(raft.check_server)
-"""Two tests need the longest search."""
 
 
 @pytest.mark.parametrize(
@@ -52,7 +49,6 @@ def test_a_stage_does_not_demand_the_next_one(name: str, stage: str) -> None:
     assert raft.check_server(TABLE["edited"](MISTAKES[name]), stage, steps=2_000)
 
 
-@pytest.mark.slow
 def test_all_mistakes_are_found_soon_and_shrunk() -> None:
     """Half of the mistakes need at most 5,000 steps, and half of the runs at most ten events."""
     verdicts = {name: raft.check_server(TABLE["edited"](edit)) for name, edit in MISTAKES.items()}
@@ -65,22 +61,15 @@ def test_all_mistakes_are_found_soon_and_shrunk() -> None:
 
 
 @pytest.mark.parametrize("server", STYLES, ids=lambda server: server.__name__)
-@pytest.mark.parametrize(
-    "steps",
-    [
-        800,
-        pytest.param(40_000, marks=pytest.mark.slow),
-        pytest.param(None, marks=pytest.mark.nightly),
-    ],
-)
+@pytest.mark.parametrize("steps", [5_000, pytest.param(None, marks=pytest.mark.nightly)])
 def test_a_correct_server_is_not_accused(server: type, steps: int | None) -> None:
     """The rules hold for each style of Raft, in all stages, and none is skipped."""
-    verdict = check_once(server, "store", steps=steps)
+    verdict = raft.check_server(server, "store", steps=steps)
     assert verdict.ok, str(verdict)
     assert verdict.unchecked == ()
 
 
-@pytest.mark.parametrize("seed", [0, *(pytest.param(n, marks=pytest.mark.slow) for n in (1, 2, 3))])
+@pytest.mark.parametrize("seed", range(4))
 def test_a_read_that_old_replies_confirm_is_found_with_any_seed(seed: int) -> None:
     """The replies must wait while another leader commits a write."""
     server = TABLE["edited"](MISTAKES["read-confirmed-by-old-replies"])
@@ -89,18 +78,16 @@ def test_a_read_that_old_replies_confirm_is_found_with_any_seed(seed: int) -> No
     assert found.violation.name == "linearizable"
 
 
-@pytest.mark.slow
 def test_reads_that_skip_the_log_can_be_correct() -> None:
     """The same server passes if it waits for the replies to a later round."""
     verdict = raft.check_server(TABLE["edited"](TABLE["READ_INDEX"]), steps=40_000)
     assert verdict.ok, str(verdict)
 
 
-@pytest.mark.slow
 def test_unlucky_timeouts_are_only_a_hint_for_a_correct_server() -> None:
     """A server that restarts its timer in every new term stalls only if it is always the last."""
     (server,) = (style for style in STYLES if style.__name__ == "Restarting")
-    verdict = check_once(server, "store", steps=40_000)
+    verdict = raft.check_server(server, "store", steps=40_000)
     assert verdict.ok
     assert verdict.hint is not None
     assert verdict.hint.is_unkind

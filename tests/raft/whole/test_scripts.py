@@ -15,8 +15,6 @@ NO_OP = {
 """
 }
 
-pytestmark = pytest.mark.slow
-
 
 def verdict_of_scripts(edits: dict[str, str]) -> Any:
     """Check a server that has no `match_index`, almost without a random search."""

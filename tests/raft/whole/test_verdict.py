@@ -104,7 +104,6 @@ def test_a_verdict_is_played_like_any_result() -> None:
     assert protocol.lab(verdict).violation == verdict.counterexample.violation
 
 
-@pytest.mark.slow
 @pytest.mark.parametrize(
     ("mistake", "stage", "says", "omits"),
     [
@@ -160,7 +159,6 @@ def test_the_first_stage_that_fails_is_reported() -> None:
         assert {*earlier.always[1:], *earlier.eventually} <= {*later.always, *later.eventually}
 
 
-@pytest.mark.slow
 def test_a_pass_names_the_rule_that_it_skipped(monkeypatch: pytest.MonkeyPatch) -> None:
     """The text and the notebook both say how to enable the rule."""
     shown: list[Any] = []
@@ -172,7 +170,6 @@ def test_a_pass_names_the_rule_that_it_skipped(monkeypatch: pytest.MonkeyPatch) 
     assert "match_index" in shown[0]["text/html"]
 
 
-@pytest.mark.slow
 @pytest.mark.parametrize(
     "reply", ['"not_leader"', '"redirect", number, None', '"answer", number, "ErrWrongLeader"']
 )

@@ -2,8 +2,6 @@ from __future__ import annotations
 
 from pathlib import Path
 
-import pytest
-
 from k8sedu.slides.lessons.running import run_for_deck
 from k8sedu.slides.structure import deck_of
 from k8sedu.web.pages.prose import plain
@@ -32,7 +30,6 @@ done: Solved.
 """
 
 
-@pytest.mark.slow
 def test_a_code_task_shows_the_result_of_its_solution(tmp_path: Path) -> None:
     """That is the new output of its cell, the run of its check, or what its author has chosen."""
     tasks = [

@@ -3,8 +3,6 @@ from __future__ import annotations
 import re
 from pathlib import Path
 
-import pytest
-
 from k8sedu.slides.build import Order, build_series
 from k8sedu.web.pages.prose import plain
 
@@ -64,7 +62,6 @@ done: Another server leads.
 """
 
 
-@pytest.mark.slow
 def test_own_sources_make_one_lecture(tmp_path: Path) -> None:
     """The deck has the pictures, formulas and answers of each source, and plays the solution."""
     (tmp_path / "racks.svg").write_text('<svg xmlns="http://www.w3.org/2000/svg"/>', "utf-8")

@@ -31,7 +31,6 @@ def test_each_exercise_expects_something() -> None:
 
 
 @pytest.mark.needs("kubectl", "helm")
-@pytest.mark.slow
 @pytest.mark.parametrize("path", FILES, ids=lambda path: path.stem)
 def test_learners_see_the_expected_lines(path: Path, tmp_path: Path) -> None:
     """Every exercise of the file has the expected output."""

@@ -1,14 +1,13 @@
 """The search for manifests that the API server accepts, but that another part of the cluster cannot
 handle: objects with odd values are created, changed, read and deleted at random.
 
-`make nightly` searches for half an hour.
+`make nightly` tries more and longer sessions.
 """
 
 from __future__ import annotations
 
 import copy
 import json
-import time
 from collections.abc import Iterator
 from pathlib import Path
 from random import Random
@@ -112,10 +111,7 @@ def test_odd_manifests_raise_no_error(seed: int) -> None:
 
 
 @pytest.mark.nightly
-@pytest.mark.timeout(7_200)
-def test_half_an_hour_of_odd_manifests_raises_no_error() -> None:
-    """The same with new seeds, as long as there is time."""
-    start_s, seed = time.monotonic(), 1_000
-    while time.monotonic() - start_s < 1_800:
-        assert search(seed, requests=60) == [], seed
-        seed += 1
+@pytest.mark.parametrize("seed", range(1_000, 1_020))
+def test_many_odd_manifests_raise_no_error(seed: int) -> None:
+    """The same holds for longer sessions."""
+    assert search(seed, requests=60) == []

@@ -1,7 +1,6 @@
 from __future__ import annotations
 
 import json
-import os
 from pathlib import Path
 from typing import Any
 
@@ -13,10 +12,7 @@ from k8sedu.raft.sim.experiments.runner import Block
 from k8sedu.raft.sim.experiments.wan_simulation import DELAY_US, WAN_CONFIG, run_block, wan
 
 TOLERANCE = 0.02
-THOROUGH = "K8SEDU_CONFORMANCE" in os.environ or os.environ.get("HYPOTHESIS_PROFILE") == "nightly"
-"""The full number of trials takes a minute or more, so it is only used in `make nightly`, or for
-external figures.
-"""
+THESIS_TRIALS = 10_000
 
 
 @pytest.mark.parametrize("seed", [1, 2])
@@ -30,7 +26,10 @@ def test_few_trials_are_as_near_to_the_thesis_as_luck_allows(seed: int) -> None:
 
 
 @pytest.mark.conformance("raft/election_curves.json")
-def test_averages_are_those_of_the_thesis(conformance_path: Path, record_property: Any) -> None:
+@pytest.mark.parametrize("trials", [2_000, pytest.param(THESIS_TRIALS, marks=pytest.mark.nightly)])
+def test_averages_are_those_of_the_thesis(
+    conformance_path: Path, trials: int, record_property: Any
+) -> None:
     """Every marked average in the file is within 2 % with 10,000 trials; with fewer, a random error
     is added.
     """
@@ -40,12 +39,12 @@ def test_averages_are_those_of_the_thesis(conformance_path: Path, record_propert
         for logs in ("same", "diff")
         for failed, mean_ms in enumerate(figures.get(f"wan_{logs}_logs", {}).get("mean_ms", ()))
     }
-    curves = wan(trials=10_000 if THOROUGH else 2_000, seed=0) if expected else {}
+    curves = wan(trials=trials, seed=0) if expected else {}
     deviations = {
         name: round(curves[name].mean_ms / mean_ms - 1, 4) for name, mean_ms in expected.items()
     }
     luck = {
-        name: 0.0 if THOROUGH else 2 * curves[name].standard_error_ms / mean_ms
+        name: 0.0 if trials == THESIS_TRIALS else 2 * curves[name].standard_error_ms / mean_ms
         for name, mean_ms in expected.items()
     }
     record_property("deviations with seed 0", deviations)

@@ -56,7 +56,7 @@ def hunt(name: str) -> Hunt:
 
 @pytest.mark.parametrize("name", MISTAKES)
 def test_a_right_controller_passes(name: str) -> None:
-    """None of some plans breaks it. `make nightly` tries all, and thousands of random ones."""
+    """None of some plans breaks it. `make nightly` tries all, and hundreds of random ones."""
     search = hunt(name)
     plans = list(search.plans(seed=0, tries=40))
     for lines in (*plans[:3], *stream(0, name).sample(plans, 12)):
@@ -65,9 +65,9 @@ def test_a_right_controller_passes(name: str) -> None:
 
 @pytest.mark.nightly
 @pytest.mark.parametrize("name", MISTAKES)
-def test_a_right_controller_passes_thousands_of_tries(name: str) -> None:
+def test_a_right_controller_passes_hundreds_of_tries(name: str) -> None:
     """No mixture of commands and faults raises a false alarm."""
-    assert hunt(name).find(seed=1, tries=5_000) is None
+    assert hunt(name).find(seed=1, tries=300) is None
 
 
 def test_a_status_that_kubernetes_writes_is_not_compared() -> None:

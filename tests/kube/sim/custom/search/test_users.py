@@ -218,7 +218,6 @@ def test_a_mistake_is_blamed_for_its_cause(name: str, tmp_path: Path) -> None:
     assert (len(lines), len(faults_in(lines))) == (mistake.lines, mistake.faults)
 
 
-@pytest.mark.slow
 @pytest.mark.parametrize("name", NAMES)
 def test_a_correct_controller_passes_without_faults(name: str) -> None:
     """Nothing that users do raises a false alarm."""
@@ -281,7 +280,6 @@ def test_a_schema_can_limit_the_name(tmp_path: Path) -> None:
     assert "metadata.name: Too long: may not be more than 40" in answer.detail.problem
 
 
-@pytest.mark.slow
 @pytest.mark.parametrize(
     "name", ["config: needs an optional field", "job: runs again after an hour"]
 )

@@ -1,0 +1,33 @@
+# Every night on Linux: the tests that .ci/run leaves out, and the properties with new examples.
+name: nightly
+
+on:
+  schedule:
+    - cron: "23 2 * * *"
+  workflow_dispatch:
+
+permissions:
+  contents: read
+
+jobs:
+  nightly:
+    runs-on: ubuntu-latest
+    timeout-minutes: 150
+    container:
+      # Debian as root, which .ci/equipped needs. The lowest versions are locked for Python 3.11.
+      image: python:3.11-bookworm
+      # bubblewrap creates namespaces and mounts, and the sandboxes' tests leave orphans to reap.
+      options: --privileged --init
+    steps:
+      - uses: actions/checkout@v5
+        with:
+          persist-credentials: false
+      - uses: actions/setup-node@v5
+        with:
+          node-version: 22
+      - uses: mamba-org/setup-micromamba@v2
+        with:
+          init-shell: none
+      - name: Let root use the checkout
+        run: git config --global --add safe.directory "$GITHUB_WORKSPACE"
+      - run: .ci/equipped make nightly

@@ -1,0 +1,40 @@
+"""A pytest plugin that marks the tests that slow.txt and nightly.txt list.
+
+The hooks of tests/conftest.py would not see the doctests of the package.
+"""
+
+from __future__ import annotations
+
+from pathlib import Path
+
+import pytest
+
+TESTS = Path(__file__).parents[1]
+
+
+def _read_ids(name: str) -> list[str]:
+    lines = (TESTS / name).read_text(encoding="utf-8").splitlines()
+    return [line for line in lines if line and not line.startswith("#")]
+
+
+SLOW = frozenset(_read_ids("slow.txt"))
+SLOW_FILES = frozenset(TESTS.parent / line for line in SLOW if "::" not in line)
+NIGHTLY = tuple(_read_ids("nightly.txt"))
+
+
+def pytest_ignore_collect(collection_path: Path, config: pytest.Config) -> bool | None:
+    """Do not even import a module without examples, or a slow file if no slow test is wanted."""
+    if config.option.markexpr.startswith("not slow") and collection_path in SLOW_FILES:
+        return True
+    if collection_path.suffix == ".py" and not collection_path.name.startswith("test_"):
+        return b">>> " not in collection_path.read_bytes() or None
+    return None
+
+
+def pytest_itemcollected(item: pytest.Item) -> None:
+    """Mark a test that a list names."""
+    function = item.nodeid.partition("[")[0]
+    if function in SLOW or function.partition("::")[0] in SLOW:
+        item.add_marker(pytest.mark.slow)
+    if item.nodeid.startswith(NIGHTLY):
+        item.add_marker(pytest.mark.nightly)
