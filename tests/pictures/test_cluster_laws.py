@@ -95,6 +95,14 @@ def test_a_node_shows_every_line_and_its_end(script):
     assert broken(film, most=3, lines=2) == []
 
 
+def test_requests_to_a_deleted_pod_are_lost():
+    """The caption names the cause, although the Pod is no longer in the picture."""
+    script = ["at 5s send web 20", "at 14s delete web"]
+    film = kubelet.simulate(POD % "web", faults=script, duration_s=25).play().film
+    captions = {frame.scene.caption.en for frame in film.frames}
+    assert "**Requests to web are lost.** The Pod has been deleted." in captions
+
+
 @pytest.mark.parametrize("first", [1, 2])
 def test_a_version_keeps_its_color_unless_it_fails(first):
     """Version 2 is purple whatever came before it, and a crashing Pod is vermillion."""

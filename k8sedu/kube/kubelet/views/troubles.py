@@ -90,11 +90,10 @@ def missing(context: BeatContext) -> Words:
 def lost(context: BeatContext) -> Words:
     """Describe that requests are lost, and why."""
     pod, after = context.pod, context.after
-    server = next(
-        (name for name, container in after.containers.items() if container.kind == "main"), ""
-    )
     if context.frame.node.is_cut:
         why = Words("The node cannot be reached.", "这个节点无法访问。")
+    elif not after:  # a Pod's last requests are counted after it has left the node
+        why = Words("The Pod has been deleted.", "Pod 已经被删除。")
     elif not after.is_ready:
         why = Words(
             "The Pod is not ready, so Services send it no requests.",
@@ -103,6 +102,9 @@ def lost(context: BeatContext) -> Words:
     elif after.requests.answers:
         why = Words("Clients give up after waiting for ten seconds.", "等待超过十秒，客户端放弃。")
     else:
+        server = next(
+            (name for name, container in after.containers.items() if container.kind == "main"), ""
+        )
         why = Words(
             f"{server} does not answer, and Services have not noticed yet.",
             f"{server} 不回答，Service 还不知道。",
