@@ -2,7 +2,7 @@
 and gives the same marks.
 
 nbgrader needs a third of a gigabyte, so these tests are optional: K8SEDU_NBGRADER is the path of a
-Python with nbgrader and k8sedu.
+Python with nbgrader and the packages that k8sedu needs.
 """
 
 from __future__ import annotations
@@ -53,13 +53,13 @@ WRONG = {
 pytestmark = pytest.mark.needs("nbgrader")
 
 
-def nbgrader(course: Path, *words: str) -> str:
-    """Run nbgrader in a course's folder."""
-    path = f"{Path(path_of('nbgrader')).parent}{os.pathsep}{os.environ['PATH']}"
-    command, environment = (
-        [path_of("nbgrader"), "-m", "nbgrader", *words],
-        {**os.environ, "PATH": path},
-    )
+def run_python(course: Path, *words: str) -> str:
+    """Run nbgrader's Python in a course's folder, with the k8sedu of this checkout."""
+    command = [path_of("nbgrader"), *words]
+    environment = os.environ | {
+        "PATH": f"{Path(command[0]).parent}{os.pathsep}{os.environ['PATH']}",
+        "PYTHONPATH": str(Path(__file__).parents[2]),
+    }
     done = subprocess.run(
         command,
         cwd=course,
@@ -71,6 +71,11 @@ def nbgrader(course: Path, *words: str) -> str:
     )
     assert done.returncode == 0, done.stderr[-3_000:]
     return done.stdout
+
+
+def nbgrader(course: Path, *words: str) -> str:
+    """Run nbgrader in a course's folder."""
+    return run_python(course, "-m", "nbgrader", *words)
 
 
 @pytest.fixture(scope="module")
@@ -145,10 +150,5 @@ def test_the_gradebook_keeps_its_names(tmp_path: Path) -> None:
     """A class list without names deletes none, and missing names are added. Comments arrive without
     points, too.
     """
-    path = f"{Path(path_of('nbgrader')).parent}{os.pathsep}{os.environ['PATH']}"
-    command, environment = (
-        [path_of("nbgrader"), "-W", "ignore", "-c", GRADEBOOK],
-        {**os.environ, "PATH": path},
-    )
-    said = subprocess.check_output(command, cwd=tmp_path, env=environment, text=True)
+    said = run_python(tmp_path, "-W", "ignore", "-c", GRADEBOOK)
     assert said == "Ada Lovelace ada@example.org once more\nBo Ek None once more\n"
