@@ -15,6 +15,7 @@ NOTEBOOK_FLAGS ?=
 MUTANTS_FLAGS ?=
 VERSIONS ?= locked
 SINCE ?= HEAD
+SEED ?= 0
 
 PYTEST := $(BIN)/python -m pytest -n logical --dist worksteal
 # Browsers and real clients wait a lot, so one more worker keeps the processors busy.
@@ -68,8 +69,8 @@ newest: ## The fast and the slow tests with the newest versions of all packages,
 bench: $(VENV)/.test ## The ratios of speed with their goals and regression bounds; run it alone
 	$(BIN)/python -m pytest $(TIMED) -m bench -s -o testpaths=tests/bench $(PYTEST_FLAGS)
 
-nightly: $(VENV)/.test ## Long searches, the remaining seeds and lessons, and all properties with new examples
-	HYPOTHESIS_PROFILE=nightly $(PYTEST) $(ONE_MORE) $(TIMED) -m '(nightly or hypothesis) and not bench' --timeout 3600 $(PYTEST_FLAGS)
+nightly: $(VENV)/.test ## Long searches, the remaining seeds and lessons, and more examples of each property (SEED=7: others)
+	HYPOTHESIS_PROFILE=nightly $(PYTEST) $(ONE_MORE) $(TIMED) -m '(nightly or hypothesis) and not bench' --hypothesis-seed=$(SEED) --timeout 3600 $(PYTEST_FLAGS)
 
 mutants: $(VENV)/.mutants ## Plant small bugs in a copy, and list those that no test notices (MUTANTS_FLAGS=--help)
 	@PYTHONPATH=tests $(BIN)/python -m mutants $(MUTANTS_FLAGS)

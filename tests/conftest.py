@@ -39,16 +39,15 @@ settings.register_profile(
     print_blob=True,
     suppress_health_check=[HealthCheck.too_slow],
 )
-# Only `make nightly` draws new examples each time; `make test` always gives the same result.
 settings.register_profile("ci", settings.get_profile("dev"), max_examples=25)
+# `make nightly` passes its SEED instead, which Hypothesis ignores if it derandomizes.
 settings.register_profile(
-    "nightly", settings.get_profile("dev"), derandomize=False, max_examples=200
+    "nightly", settings.get_profile("dev"), derandomize=False, database=None, max_examples=200
 )
 settings.load_profile(os.environ.get("HYPOTHESIS_PROFILE", "ci" if os.environ.get("CI") else "dev"))
-if settings().derandomize:
-    # Hypothesis parses each loaded module of the project, to use its constants in examples. That
-    # is slow, and the examples would depend on what other tests have imported. It has no setting.
-    providers.is_local_module_file = lambda _path: False
+# Hypothesis parses each loaded module of the project, to use its constants in examples. That is
+# slow, and the examples would depend on what other tests have imported. It has no setting.
+providers.is_local_module_file = lambda _path: False
 
 
 def pytest_addoption(parser: pytest.Parser) -> None:

@@ -1,4 +1,4 @@
-# Every night on Linux: the tests that .ci/run leaves out, and the properties with new examples.
+# Every night on Linux: the tests that .ci/run leaves out, and the properties with more examples.
 name: nightly
 
 on:

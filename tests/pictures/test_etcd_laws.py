@@ -55,11 +55,16 @@ def simulate(script: str, duration_ms: int, **settings):
 
 
 def check_entries(run, film) -> None:
-    """The box of an entry stands where there is a leader."""
+    """The box of an entry stands where there is a leader. Only a forced new cluster writes its
+    membership changes before it has one.
+    """
     leaders = Leadership.of(run)
+    forced = [leaders.at(step.time_us) for step in run.where("force_new_cluster")]
     for frame, _, chip in run_laws.find_shapes(film, r"entry/(\d+)#entry-\d+"):
         if hasattr(chip, "shapes"):
-            assert not leaders.at(frame.scene.axis.time_at(chip.x)).is_gap, chip.id
+            reign = leaders.at(frame.scene.axis.time_at(chip.x))
+            is_forced = reign in forced and "membership change" in chip.label.en
+            assert not reign.is_gap or is_forced, chip.id
 
 
 @pytest.mark.parametrize("share", range(SHARES))
