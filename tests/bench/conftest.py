@@ -1,5 +1,4 @@
-"""Shared rules for all benchmarks: `make bench` measures them, and `make test` runs a small version
-of each.
+"""Shared rules for all benchmarks: `make bench` measures them, and CI runs a small version of each.
 
 A speed is a ratio to a baseline that is measured in the same turn, never a time. Give it to the
 fixture `expect`, with `Target(goal=…, bound=…)`, or with a bare bound if it has no goal. Never

@@ -213,7 +213,7 @@ def test_a_first_click(expect: Expect, browser: Any, folder: Path, address: str,
         return float(click_s) / bare_s(browser, address)
 
     what = f"a first click in {name} / start of a bare Pyodide"
-    expect(measure, {what: CLICK_BOUNDS[name]}, turns=3)
+    expect(measure, {what: CLICK_BOUNDS[name]})
 
 
 def test_each_laboratory_has_a_first_click() -> None:

@@ -1,4 +1,4 @@
-"""Run a small version of every benchmark in `make test`; see tests/bench/conftest.py."""
+"""Run a small version of every benchmark in CI; see tests/bench/conftest.py."""
 
 from __future__ import annotations
 

@@ -1,4 +1,4 @@
-"""Seeds for tests of random runs: a few for `make test`, all of them in `make nightly`."""
+"""Seeds for tests of random runs: a few for CI, all of them in `make nightly`."""
 
 from __future__ import annotations
 
