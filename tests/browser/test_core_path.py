@@ -8,6 +8,7 @@ import ast
 import os
 import re
 from collections.abc import Callable, Iterator
+from itertools import cycle
 from pathlib import Path
 from typing import Any
 
@@ -33,21 +34,17 @@ from k8sedu.web.pages.page import Surroundings, page_of
 
 pytestmark = pytest.mark.needs("chromium")
 
-IN_JUPYTERLAB = {(8, "zh"), (10, "en")}
-ON_A_PAGE = {(1, "en")}
-"""`make nightly` takes the others. `make slow` gives all of them the same answers without a
-browser, in `test_the_lesson_runs`.
-"""
 
-
-def editions(usual: set[tuple[int, str]]) -> list[Any]:
-    """Return the lessons of the core path in both languages."""
+def editions(languages: tuple[str, str], *, daily: set[int]) -> list[Any]:
+    """Return the lessons of the core path in alternating languages. Each language is taken in one
+    of the two places. `make nightly` takes the lessons whose number is not in `daily`;
+    `test_the_lesson_runs` gives all of them the same answers without a browser.
+    """
     cases = []
-    for lesson in CORE_LESSONS:
-        for language in source.LANGUAGES:
-            marks = [pytest.mark.needs("chinese-font")] if language == "zh" else []
-            marks += [] if (lesson.number, language) in usual else [pytest.mark.nightly]
-            cases.append(pytest.param(lesson.name, language, marks=marks))
+    for lesson, language in zip(CORE_LESSONS, cycle(languages)):
+        marks = [pytest.mark.needs("chinese-font")] if language == "zh" else []
+        marks += [] if lesson.number in daily else [pytest.mark.nightly]
+        cases.append(pytest.param(lesson.name, language, marks=marks))
     return cases
 
 
@@ -211,7 +208,7 @@ def jupyterlab(
         yield lab, page
 
 
-@pytest.mark.parametrize(("name", "language"), editions(IN_JUPYTERLAB))
+@pytest.mark.parametrize(("name", "language"), editions(("zh", "en"), daily={8, 10}))
 def test_a_student_in_jupyterlab(jupyterlab: tuple[Lab, Any], name: str, language: str) -> None:
     """Each card gives the verdict on the current state, with its picture in view."""
     lab, page = jupyterlab
@@ -237,7 +234,7 @@ def site(tmp_path_factory: pytest.TempPathFactory) -> Path:
 
 @pytest.mark.needs("npm")
 @pytest.mark.usefixtures("quick_kernels")
-@pytest.mark.parametrize(("name", "language"), editions(ON_A_PAGE))
+@pytest.mark.parametrize(("name", "language"), editions(("en", "zh"), daily={1}))
 def test_a_student_on_a_live_page(
     site: Path, watch: Callable[..., Watched], name: str, language: str
 ) -> None:

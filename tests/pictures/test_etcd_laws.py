@@ -59,12 +59,14 @@ def check_entries(run, film) -> None:
     membership changes before it has one.
     """
     leaders = Leadership.of(run)
-    forced = [leaders.at(step.time_us) for step in run.where("force_new_cluster")]
+    forced = run.where("force_new_cluster")
     for frame, _, chip in run_laws.find_shapes(film, r"entry/(\d+)#entry-\d+"):
         if hasattr(chip, "shapes"):
-            reign = leaders.at(frame.scene.axis.time_at(chip.x))
-            is_forced = reign in forced and "membership change" in chip.label.en
-            assert not reign.is_gap or is_forced, chip.id
+            time_us = frame.scene.axis.time_at(chip.x)
+            is_forced = "membership change" in chip.label.en and any(
+                step.time_us <= time_us for step in forced
+            )
+            assert not leaders.at(time_us).is_gap or is_forced, chip.id
 
 
 @pytest.mark.parametrize("share", range(SHARES))

@@ -39,7 +39,7 @@ def test_nothing_is_guessed(tex: str) -> None:
     assert mathml(tex) is None
 
 
-@settings(derandomize=True, max_examples=200, deadline=None)
+@settings(max_examples=200, deadline=None)
 @given(st.lists(st.sampled_from(PARTS.split()), max_size=8))
 def test_the_result_is_well_formed(parts: list[str]) -> None:
     """No formula raises an error or leaves an element open."""

@@ -300,6 +300,4 @@ class ApiServerMachine(RuleBasedStateMachine):
 
 
 TestApiServer = ApiServerMachine.TestCase
-TestApiServer.settings = settings(
-    settings.get_profile("dev"), max_examples=30, stateful_step_count=30
-)
+TestApiServer.settings = settings(max_examples=30, stateful_step_count=30)

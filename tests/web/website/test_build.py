@@ -179,8 +179,9 @@ def troubles_on_a_telephone(folder: Path) -> list[str]:
 @pytest.mark.nightly
 @pytest.mark.needs("chromium")
 @pytest.mark.timeout(7_200)
+@pytest.mark.usefixtures("quick_kernels")
 def test_the_whole_course_is_a_site(tmp_path: Path) -> None:
-    """All lessons and lectures run, their slides fit, all laboratories work, and the site has at
+    """All lessons and lectures run, the lectures fit, all laboratories work, and the site has at
     most 60 MB with Python. On a telephone, no page is wider than the screen, and no request fails.
     A second build keeps every page.
 

@@ -133,6 +133,4 @@ class QueueMachine(RuleBasedStateMachine):
 
 
 TestWorkQueue = QueueMachine.TestCase
-TestWorkQueue.settings = settings(
-    settings.get_profile("dev"), max_examples=40, stateful_step_count=25
-)
+TestWorkQueue.settings = settings(max_examples=40, stateful_step_count=25)

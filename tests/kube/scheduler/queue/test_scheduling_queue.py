@@ -314,6 +314,4 @@ class Machine(RuleBasedStateMachine):
 
 
 TestMachine = Machine.TestCase
-TestMachine.settings = settings(
-    settings.get_profile("dev"), max_examples=25, stateful_step_count=40
-)
+TestMachine.settings = settings(max_examples=25, stateful_step_count=40)

@@ -168,6 +168,4 @@ class Machine(RuleBasedStateMachine):
 
 
 TestMachine = Machine.TestCase
-TestMachine.settings = settings(
-    settings.get_profile("dev"), max_examples=25, stateful_step_count=25
-)
+TestMachine.settings = settings(max_examples=25, stateful_step_count=25)

@@ -125,6 +125,7 @@ def test_a_crash_and_its_election_fill_the_lanes(seed: int) -> None:
         frame = document.frame_at(won.time_us)
         axis = frame.scene.axis
         assert axis.start_us < beat.time_us < won.time_us < axis.end_us
+        assert "close-up/box" in shown(frame)
         assert axis.x(won.time_us) - axis.x(beat.time_us) + shown(frame)["close-up/box"].w > 450
         assert {"crash", "last heartbeat"} <= set(said(frame).values())
         assert overlaps(frame, "en") == []
