@@ -106,11 +106,11 @@ def test_labels_with_a_halo_are_clear_of_labels_and_arrows(seed: int) -> None:
 
 
 def test_the_arrow_of_a_vote_stops_short_of_the_term_below_a_server() -> None:
-    """Beside the logs, n4's vote for n5 comes from where n5's term stands."""
-    faults = ["at 300 request x=1", "at 400 timeout n5"]
-    frames = film(raft.simulate(seed=3, duration_ms=420, faults=faults)).frames
+    """Among six servers, n4's vote for n1 comes from where n1's term stands."""
+    script = "at 0 crash n2; at 0 crash n6; at 1 timeout n1"
+    frames = film(raft.simulate(script, size=6, seed=3, duration_ms=50)).frames
     won = [frame for frame in frames if frame.kind == "become_leader"][-1]
-    assert {"vote/n5/n4/line", "role/n5"} <= shown(won).keys()
+    assert {"vote/n1/n4/line", "role/n1"} <= shown(won).keys()
     assert overlaps(won, "en") == []
 
 
