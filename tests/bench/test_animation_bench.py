@@ -71,5 +71,4 @@ def test_ten_times_the_keys(expect: Expect) -> None:
     expect(
         lambda: built(etcd.views.play, large) / built(etcd.views.play, small),
         {f"an etcd animation of {10 * KEYS} keys / of {KEYS}": Target(goal=15, bound=15)},
-        turns=3,
     )

@@ -60,6 +60,12 @@ def filled(keys: Iterable[bytes]) -> Store:
     return store
 
 
+@pytest.fixture(scope="module")
+def large_store() -> Store:
+    """Return a store with 200,000 keys. Filling it takes longer than measuring it."""
+    return filled(keys_of(MANY))
+
+
 def test_put(expect: Expect) -> None:
     """A store accepts 200,000 new keys on one core with the cost of a few insertions into a
     SortedDict.
@@ -73,19 +79,17 @@ def test_put(expect: Expect) -> None:
         assert store.revision == MANY + 1
         return put / insertion
 
-    expect(
-        measure, {"an etcd put / insertion into a SortedDict": Target(goal=10, bound=10)}, turns=3
-    )
+    expect(measure, {"an etcd put / insertion into a SortedDict": Target(goal=10, bound=10)})
 
 
 @pytest.mark.parametrize(("way", "bound"), [("get", 19), ("range", 38)])
-def test_get(expect: Expect, way: str, bound: float) -> None:
+def test_get(expect: Expect, large_store: Store, way: str, bound: float) -> None:
     """Among 200,000 keys, reading the current value of one is compared with a lookup in a
     SortedDict, in both ways.
     """
     keys = keys_of(MANY)
-    plain, store = SortedDict((key, VALUE) for key in keys), filled(keys)
-    read = getattr(store, way)
+    plain = SortedDict((key, VALUE) for key in keys)
+    read = getattr(large_store, way)
     random.Random(2).shuffle(keys)
     expect(
         lambda: microseconds(read, keys) / microseconds(plain.__getitem__, keys),
@@ -94,8 +98,8 @@ def test_get(expect: Expect, way: str, bound: float) -> None:
     )
 
 
-@pytest.mark.parametrize("way", ["put", "range", "get"])
-def test_ten_times_the_keys(expect: Expect, way: str) -> None:
+@pytest.mark.parametrize("way", ["range", "get", "put"])  # the puts change the shared store
+def test_ten_times_the_keys(expect: Expect, large_store: Store, way: str) -> None:
     """With ten times as many keys, a put and a read take at most 1.6 times as long.
 
     The test uses a few keys repeatedly. Data for other keys would come from main memory, whose
@@ -103,7 +107,7 @@ def test_ten_times_the_keys(expect: Expect, way: str) -> None:
     as long with ten times as many keys.
     """
     sizes = [keys_of(FEW), keys_of(MANY)]
-    small, large = (getattr(filled(keys), way) for keys in sizes)
+    small, large = (getattr(store, way) for store in (filled(keys_of(FEW)), large_store))
     few, many = (random.Random(3).sample(keys, ASKED) * 50 for keys in sizes)
     expect(
         lambda: microseconds(large, many) / microseconds(small, few),

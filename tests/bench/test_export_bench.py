@@ -58,7 +58,7 @@ def line_chart_s() -> float:
     return median(cpu_s(draw_line_chart) for _ in range(CHARTS))
 
 
-@pytest.mark.parametrize(("writer", "bound"), [(gif, 4), (mp4, 12), (svg, 1)])
+@pytest.mark.parametrize(("writer", "bound"), [(gif, 2), (mp4, 8), (svg, 0.3)])
 def test_a_second_costs_a_few_line_charts(expect: Expect, writer: Any, bound: float) -> None:
     """The encoder's threads count, too, and the file is small."""
     paper = pages()

@@ -103,4 +103,4 @@ def test_a_frame_costs_a_few_bare_frames(expect: Expect, browser: Any, tmp_path:
         page.close()
         return ratio
 
-    expect(measure, {"a frame of the player / moving 30 SVG circles": 26}, turns=3)
+    expect(measure, {"a frame of the player / moving 30 SVG circles": 26})

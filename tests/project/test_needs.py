@@ -25,11 +25,11 @@ OTHER_REASONS = re.compile(
 OTHER_SKIPS = {
     "conftest.py": ("{CONFORMANCE} has no",),
     "test_cheats.py": ("has no target", "has no threads"),
-    "test_kube_memory_bench.py": ("only Linux shows",),
     "test_kube_run.py": ("only the API server of a model",),
     "test_pip_command.py": ("packaged without pip",),
     "test_requirements.py": ("the package index does not answer",),
     "test_sandbox.py": ("ordinary user",),
+    "test_served_memory.py": ("only Linux shows",),
     "test_served_secrets.py": ("one loopback address",),
     "test_served_transcripts.py": ("scenarios in one process",),
 }

@@ -17,13 +17,12 @@ from k8sedu.kube.sim.serving.etcd_persistence import PersistentStore
 from k8sedu.kube.sim.serving.served import ServedCluster
 from k8sedu.kube.sim.settings import Settings
 
-pytestmark = [pytest.mark.bench, pytest.mark.timeout(3_600)]
+pytestmark = [pytest.mark.nightly, pytest.mark.timeout(3_600)]
 
 FIRST, LAST, EVERY = 100, 1_000, 50
 """The rounds after which the memory is read."""
 READINGS = 5
 """The memory rises and falls by a tenth between compactions, so means of several readings count."""
-IN_SMALL: dict[str, Any] = {"FIRST": 1, "LAST": 2, "EVERY": 1}
 SETTINGS = Settings(nodes=1, requests_per_s=0, start_ms=200, list_ms=200, system_objects=True)
 DEPLOYMENTS = "/apis/apps/v1/namespaces/default/deployments"
 STATUS = Path("/proc/self/status")
@@ -82,7 +81,7 @@ def print_megabytes(first: int, last: int, every: int) -> None:
 def test_memory_stays_level() -> None:
     """In rounds 800 to 1,000 of create, update and delete, a server uses at most a fifth more
     memory than in rounds 100 to 300. It runs in a new process, because a leak could hide in the
-    memory that other benchmarks have freed.
+    memory that other tests have freed.
     """
     words = [sys.executable, __file__, str(FIRST), str(LAST), str(EVERY)]
     used = [int(word) for word in subprocess.check_output(words).split()]
