@@ -428,7 +428,8 @@ class Write:
             )
         if new.get("namespace") != old.get("namespace"):
             raise BadRequestError(WRONG_NAMESPACE)
-        if new.get("uid", old["uid"]) != old["uid"]:
+        # The objects with which a search's small cluster starts have no UID.
+        if "uid" in new and new["uid"] != old.get("uid"):
             refuse(self.old(), [invalid("metadata.uid", new["uid"], "field is immutable")])
 
     def _check_types(self, new: Document, patch: Any) -> None:

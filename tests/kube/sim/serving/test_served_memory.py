@@ -74,7 +74,7 @@ def print_megabytes(first: int, last: int, every: int) -> None:
         for number in range(1, last + 1):
             session.round(number)
             if number >= first and number % every == 0:
-                print(megabytes())
+                sys.stdout.write(f"{megabytes()}\n")
 
 
 @pytest.mark.skipif(not STATUS.exists(), reason="only Linux shows the memory of a process there")
@@ -86,7 +86,7 @@ def test_memory_stays_level() -> None:
     words = [sys.executable, __file__, str(FIRST), str(LAST), str(EVERY)]
     used = [int(word) for word in subprocess.check_output(words).split()]
     early, late = mean(used[:READINGS]), mean(used[-READINGS:])
-    print(f"\nmemory in MB: {used}; {early:.0f} at the start, {late:.0f} at the end")
+    sys.stdout.write(f"\nmemory in MB: {used}; {early:.0f} at the start, {late:.0f} at the end\n")
     assert late <= 1.2 * early
 
 
