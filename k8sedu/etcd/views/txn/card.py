@@ -17,7 +17,9 @@ from typing import NamedTuple, cast
 from k8sedu.etcd.txn_trace import Account, Comparison, operations
 from k8sedu.etcd.views.txn.rows import Row, branch_rows, keys_text, met_text, since_text
 from k8sedu.language import Words
+from k8sedu.stage.box import Box
 from k8sedu.stage.named_box import TextRow, named_box
+from k8sedu.stage.panels import LETTERS_ACROSS, Panel, left_out
 from k8sedu.stage.scene import Scene
 from k8sedu.stage.shapes import Icon, Line, Path, Rect, Shape
 from k8sedu.stage.text_metrics import fit, text_width
@@ -35,6 +37,10 @@ BRANCH = 436.0
 """Width of a branch."""
 COLUMNS = {"key": 24.0, "target": 262.0, "wanted": 420.0, "met": 530.0, "since": 690.0}
 INDENT = 18.0
+PHONE_WIDTH = 12 * LETTERS_ACROSS
+PHONE_COLUMNS = {"key": (10, 94), "target": (108, 100), "wanted": (212, 64), "met": (280, 86)}
+"""The left edge and the width of the columns for which a phone has room."""
+PHONE_GAP = 10.0
 
 
 class Progress(NamedTuple):
@@ -104,7 +110,33 @@ def txn_card(
         width=WIDTH,
         height=height or card_height(account),
         card_width=0,
+        panels=tuple(_phone_panels(account)),
     )
+
+
+def _phone_panels(account: Account) -> Iterator[Panel]:
+    """Stack the comparisons, both branches and the revision."""
+    rows = ["if/column", *(f"if/{place}" for place in range(len(account["txn"]["compare"])))]
+    yield left_out("then/way", "then/when", "otherwise/way", "otherwise/when", "if/verdict/text")
+    yield left_out(*(f"{row}/since" for row in rows))
+    height = _compare_height(account)
+    for name, (left, width) in PHONE_COLUMNS.items():
+        cells = tuple(f"{row}/{name}" for row in rows)
+        yield Panel(Box(COLUMNS[name], 0, width, height), Box(left, 0, width, height), cells)
+    heading = Box(0, 0, PHONE_WIDTH - 30, HEAD)  # it ends before the verdict
+    yield Panel(heading._replace(x=14), heading)
+    top = height + FORK
+    then = Box(8, top, BRANCH, _branch_height(account))
+    otherwise = then._replace(x=WIDTH - 8 - BRANCH)
+    y = 0.0
+    for part in (
+        Box(8, 0, WIDTH - 16, height),
+        then,
+        otherwise,
+        Box(8, top + then.h, BRANCH, FOOT),
+    ):
+        yield Panel(part, Box(1, y, PHONE_WIDTH - 2, part.h))
+        y += part.h + PHONE_GAP
 
 
 def summary(account: Account) -> Words:

@@ -25,7 +25,9 @@ from k8sedu.stage.text_styles import muted_text
 
 STEPS = frozenset({"start", "append", "entry", "tear", "torn", "repair"})
 """The kinds of steps that change the entries."""
-MOST = 4
+MOST = 3
+TEXT_WIDTH = 245.0
+"""A phone shows this picture with narrower boxes, and has room for three such texts."""
 LEFT, ROOM = 40.0, 1200.0
 FILE_Y, ANSWER_Y = 180.0, 450.0
 YES, NO = Words("acknowledged", "已确认"), Words("never acknowledged", "从未确认")
@@ -119,7 +121,7 @@ def _record(piece: Piece, look: Look, x: float, wide: float) -> Group:
         else Words("last write", "最后一次写入")
     )
     lines: Sequence[str | Words] = (
-        [look.state] if look.state else wrap(data or f"term {piece.field('Term')}", wide - 30, 28)
+        [look.state] if look.state else wrap(data or f"term {piece.field('Term')}", TEXT_WIDTH, 28)
     )
     role = {"check": "good", "cross": "bad", "clock": "orange"}[look.icon]
     box = Rect(
@@ -136,17 +138,17 @@ def _record(piece: Piece, look: Look, x: float, wide: float) -> Group:
     )
     parts = (
         box,
-        Label(f"{name}/kind", 0, FILE_Y - 46, above, size=36, weight=700, fill=ink),
+        Label(f"{name}/kind", 0, FILE_Y - 54, above, size=36, weight=700, fill=ink),
         *(
             Label(
                 f"{name}/text/{row}",
                 0,
-                FILE_Y + 10 + 38 * row,
+                FILE_Y - 2 + 34 * row,
                 fit(line, wide - 30, 28),
                 size=28,
                 fill=ink,
             )
-            for row, line in enumerate(lines[:2])
+            for row, line in enumerate(lines[:3])
         ),
         Icon(f"{name}/sign", 0, ANSWER_Y - 16, look.icon, size=64, fill=role),
         Label(
