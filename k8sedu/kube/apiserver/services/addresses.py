@@ -293,13 +293,13 @@ def _node_ports(giving: _Giving) -> None:
     for place, port in enumerate(ports):
         if not port.get("nodePort") and not is_wanted:
             continue
-        number = port["port"]
+        number = port.get("port", 0)
         if number not in given:
             wished = next(
                 (
                     port["nodePort"]
                     for port in ports[place:]
-                    if port["port"] == number and port.get("nodePort")
+                    if port.get("port", 0) == number and port.get("nodePort")
                 ),
                 0,
             )
@@ -366,7 +366,7 @@ def keep(spec: Document, before: Mapping[str, Any]) -> None:
         for port in before.get("ports") or ()
     }
     for port in spec.get("ports") or ():
-        old = had.get((port.get("protocol", "TCP"), port["port"]), 0)
+        old = had.get((port.get("protocol", "TCP"), port.get("port")), 0)
         if spec.get("type") in NODE_PORT_TYPES:
             port.update({"nodePort": port.get("nodePort") or old} if old else {})
         elif port.get("nodePort") == old:

@@ -47,6 +47,19 @@ def test_an_address_for_everybody() -> None:
     assert len(api.addresses.ranges["IPv4"].band) == 1
 
 
+@pytest.mark.parametrize("kind", ["ClusterIP", "NodePort"])
+def test_a_port_without_its_number_is_invalid(kind: str) -> None:
+    """The missing number counts as 0, as on a real server, in a new Service and in a change."""
+    api = server()
+    spec = {"type": kind, "ports": [{"targetPort": 80}]}
+    message = r"spec\.ports\[0\]\.port: Invalid value: 0"
+    with pytest.raises(InvalidError, match=message):
+        make(api, **spec)
+    make(api, type=kind)
+    with pytest.raises(InvalidError, match=message):
+        api.update(body(**spec))
+
+
 def test_a_wish() -> None:
     """A requested address is assigned if it is free; otherwise the Service is rejected, and nothing
     stays allocated.
