@@ -7,8 +7,8 @@ import re
 from dataclasses import replace
 from pathlib import Path
 
-import comm
 import pytest
+from ipywidgets import Widget
 from support.sample_film import specimen
 
 from k8sedu import etcd
@@ -80,10 +80,13 @@ def test_a_step_beyond_the_film_is_named() -> None:
 def test_a_lab_is_live_from_its_first_message(monkeypatch: pytest.MonkeyPatch) -> None:
     """A browser that misses the following updates still shows one lab, with its controls."""
     opened = []
-    create = comm.create_comm
-    monkeypatch.setattr(
-        comm, "create_comm", lambda **named: opened.append(named) or create(**named)
-    )
+    open_comm = Widget.open
+
+    def record_state(widget: Widget) -> None:
+        opened.append(widget.get_state())
+        open_comm(widget)
+
+    monkeypatch.setattr(Widget, "open", record_state)
     lab = etcd.lab()
-    state = opened[-1]["data"]["state"]
+    state = opened[-1]
     assert (state["live"], state["key"]) == (True, lab.model_id)

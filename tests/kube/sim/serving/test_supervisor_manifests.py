@@ -30,7 +30,11 @@ ODD: tuple[Any, ...] = (
 PATCHES = ("application/merge-patch+json", "application/strategic-merge-patch+json")
 TABLE = "application/json;as=Table;v=v1;g=meta.k8s.io"
 FIRST_SERVER_ERROR = 500
-NO_KEY = "does not contain declared merge key"
+REAL_ERRORS = (
+    "does not contain declared merge key",
+    "failed to create typed patch object",
+    "failed to convert new object",
+)
 """For such a patch, the real server reports an internal error, too."""
 
 Keys = tuple[str | int, ...]
@@ -49,7 +53,10 @@ def changed(document: dict[str, Any], rng: Random) -> dict[str, Any]:
     document = copy.deepcopy(document)
     for _ in range(rng.choice((0, 1, 1, 1, 2, 3))):
         known = ("apiVersion", "kind", "metadata")
-        path = rng.choice([path for path in places(document) if path and path[0] not in known])
+        paths = [path for path in places(document) if path and path[0] not in known]
+        if not paths:  # an earlier change has removed the whole spec
+            break
+        path = rng.choice(paths)
         part: Any = document
         for key in path[:-1]:
             part = part[key]
@@ -60,7 +67,9 @@ def changed(document: dict[str, Any], rng: Random) -> dict[str, Any]:
             part.append(copy.deepcopy(old))
         elif chance > 0.8 or not isinstance(old, dict | list):
             alike = [value for value in ODD if type(value) is type(old)]
-            part[path[-1]] = copy.deepcopy(rng.choice(alike if rng.random() < 0.85 else ODD))
+            part[path[-1]] = copy.deepcopy(
+                rng.choice(alike if alike and rng.random() < 0.85 else ODD)
+            )
     return document
 
 
@@ -79,7 +88,8 @@ def search(seed: int, *, requests: int) -> list[str]:
         answer = live.send(Request.of(method, path, headers, body))
         if isinstance(answer, Answer) and answer.status >= FIRST_SERVER_ERROR:
             text = answer.body.decode()
-            said.extend([text] if NO_KEY not in text else [])
+            if not any(error in text for error in REAL_ERRORS):
+                said.append(text)
 
     for _ in range(requests):
         document = changed(rng.choice(documents), rng)
