@@ -28,12 +28,15 @@ LEAST = 10_000
 """Minimum length of a part that gets its own file, in characters. An additional request takes as
 long as loading a few kilobytes.
 """
+LEAST_PICTURE = 3_000
+"""A page does not wait for its pictures, and base64 would make each a third larger."""
 
 PLAYER = re.compile(
     r'<script id="k8sedu-player" type="module"(?P<attributes>[^>]*)>\n(?P<player>.*?)</script>\n'
     r"<script>(?P<saving>.*?)</script>",
     re.DOTALL,
 )
+MODULE = re.compile(r'<script type="module">\n(.*?)</script>', re.DOTALL)
 PARTS = (
     (re.compile(r"<script>(.*?)</script>", re.DOTALL), "js", '<script src="{}"></script>'),
     (re.compile(r"<style>(.*?)</style>", re.DOTALL), "css", '<link rel="stylesheet" href="{}">'),
@@ -48,6 +51,8 @@ DIGITS = re.compile(rb"(\.\d\d)\d+")
 """Digits after the second decimal. They move a line by less than 0.01 pt, but take up to a quarter
 of a chart's size.
 """
+COMMAND = re.compile(rb"\s*([MLQCz])\s*")
+INDENT = re.compile(rb"\n +(?=</?(?:g|defs|path|use)\b)")
 
 START = """{{
 const file = document.currentScript, script = (parts) => Object.assign(document.createElement("script"), parts);
@@ -57,6 +62,9 @@ file.after(player, script({{ textContent: {saving} }}));
 }}
 """
 """The script that adds the player to a page, in the same form as in a page that is built alone."""
+START_MODULE = """document.currentScript.after(Object.assign(document.createElement("script"), {}));
+"""
+"""The script that adds any other module, such as the one for cards."""
 
 
 def apart(page: str, site: Path, path: str) -> tuple[str, list[str]]:
@@ -84,23 +92,31 @@ def apart(page: str, site: Path, path: str) -> tuple[str, list[str]]:
         file = written(START.format(**parts).encode(), "js")
         return f'<script defer src="{file}"{found["attributes"]}></script>'
 
-    def part(found: re.Match[str], kind: str, link: str) -> str:
+    def link_module(found: re.Match[str]) -> str:
         if len(found[1]) < LEAST:
             return found[0]
+        start = START_MODULE.format(json.dumps({"type": "module", "textContent": found[1]}))
+        return f'<script defer src="{written(start.encode(), "js")}"></script>'
+
+    def part(found: re.Match[str], kind: str, link: str) -> str:
         is_chart = kind == "svg"
+        if len(found[1]) < (LEAST_PICTURE if is_chart else LEAST):
+            return found[0]
         content = _shortened(base64.b64decode(found[1])) if is_chart else found[1].encode()
         return link.format(written(content, kind))
 
     page = PLAYER.sub(player, page)
     for pattern, kind, link in PARTS:
         page = pattern.sub(partial(part, kind=kind, link=link), page)
+    page = MODULE.sub(link_module, page)
     return page, sorted(set(names))
 
 
 def _shortened(chart: bytes) -> bytes:
-    """Return a chart with two decimals in the coordinates of its lines.
+    """Return a chart with two decimals in the coordinates of its lines, and no needless spaces.
 
     >>> _shortened(b'<path d="M 1.23456 7.5"/><text>1.23456</text>')
-    b'<path d="M 1.23 7.5"/><text>1.23456</text>'
+    b'<path d="M1.23 7.5"/><text>1.23456</text>'
     """
-    return LINES.sub(lambda line: DIGITS.sub(rb"\1", line[0]), chart)
+    chart = INDENT.sub(b"", chart)
+    return LINES.sub(lambda line: COMMAND.sub(rb"\1", DIGITS.sub(rb"\1", line[0])), chart)

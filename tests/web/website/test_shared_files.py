@@ -9,20 +9,21 @@ from k8sedu.web.website.shared_files import LEAST, apart
 
 
 def test_pages_share_large_parts(tmp_path: Path) -> None:
-    """The player, a chart, a script and a style have one file each for all pages, and a damaged
-    file is written again. Small parts stay in the page.
+    """The player, a chart, a script, a module and a style have one file each for all pages, and a
+    damaged file is written again. Small parts stay in the page.
     """
     chart = b"<svg>" + b" " * LEAST + b"</svg>"
     small, large = "<script>1</script>", f"<script>{'2' * LEAST}</script>"
     page = (
         f"<style>{'a' * LEAST}</style>{small}{large}{players('python.js')}"
+        f'<script type="module">\n{"3" * LEAST}</script>'
         f'<img src="data:image/svg+xml;base64,{base64.b64encode(chart).decode()}" alt="">'
     )
     top, paths = apart(page, tmp_path, "a.html")
     (tmp_path / paths[0]).write_text("damaged")
     deep, same = apart(page, tmp_path, "zh/slides/a.html")
     assert paths == same == sorted(f"shared/{path.name}" for path in tmp_path.glob("shared/*"))
-    assert sorted(path.rpartition(".")[2] for path in paths) == ["css", "js", "js", "svg"]
+    assert sorted(path.rpartition(".")[2] for path in paths) == ["css", "js", "js", "js", "svg"]
     assert deep.replace("../../", "") == top
     assert (tmp_path / paths[0]).read_text() != "damaged"
     assert small in top
