@@ -12,9 +12,11 @@ from typing import Any
 
 from k8sedu.homework.assignment.assignment import Assignment
 from k8sedu.homework.assignment.checking import Claim, ask, asking
-from k8sedu.host.endless_loops import at_most
+from k8sedu.host.endless_loops import EndlessLoopError, at_most
 
 PATIENCE_S = 2.0
+MOST_ROUNDS = 100_000
+"""How often the `while` loops of an answer may repeat in one check."""
 SWAPS: dict[type, tuple[type, ...]] = {
     ast.Add: (ast.Sub,),
     ast.Sub: (ast.Add,),
@@ -45,6 +47,27 @@ SWAPS: dict[type, tuple[type, ...]] = {
 OTHER_NAMES = {"min": "max", "max": "min", "any": "all", "all": "any", "sorted": "list"}
 
 
+class _Rounds:
+    """Ends an endless loop. `at_most` rings only once, and an exam then calls the next case."""
+
+    left = MOST_ROUNDS
+
+    def count(self) -> None:
+        """Count one round."""
+        self.left -= 1
+        if self.left < 0:
+            raise EndlessLoopError(MOST_ROUNDS)
+
+
+def _count_rounds(answer: str) -> str:
+    """Return the answer with a call of `_Rounds.count` in each `while` loop."""
+    tree = ast.parse(answer)
+    for node in ast.walk(tree):
+        if isinstance(node, ast.While):
+            node.body[:0] = ast.parse("_rounds.count()").body
+    return ast.unparse(tree)
+
+
 def failed_checks(assignment: Assignment, grade_id: str, answer: str, seed: int = 0) -> list[str]:
     """Return the label of each check with weight that an answer fails, hidden ones included."""
     names: dict[str, Any] = assignment.namespace(student="ada", seed=seed)
@@ -53,16 +76,20 @@ def failed_checks(assignment: Assignment, grade_id: str, answer: str, seed: int 
             break
         if cell.is_answer:  # the answer may call an earlier one
             exec(cell.source, names)
-    with suppress(Exception), at_most(PATIENCE_S):
-        exec(answer, names)
+    rounds = names["_rounds"] = _Rounds()
+    with suppress(Exception, EndlessLoopError), at_most(PATIENCE_S):
+        exec(_count_rounds(answer), names)
     [question] = (one for one in assignment.questions if one.id == cell.question)
     failed: list[str] = []
 
     def run_check(claim: Claim) -> None:
-        if claim.weight:
-            with at_most(PATIENCE_S):
-                if ask(claim.label, claim.call, claim.judge).fault:
-                    failed.append(claim.label)
+        if not claim.weight:
+            return
+        rounds.left = MOST_ROUNDS
+        with suppress(EndlessLoopError), at_most(PATIENCE_S):
+            if not ask(claim.label, claim.call, claim.judge).fault:
+                return
+        failed.append(claim.label)
 
     for test in question.tests:
         with asking(run_check):
