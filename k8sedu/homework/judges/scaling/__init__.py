@@ -13,37 +13,29 @@ Read the files in this order:
 
 from __future__ import annotations
 
-from k8sedu.homework.judges.scaling.daemons import (
-    collector,
-    covers,
-    daemons,
-    leaves_no_gap,
-    sets_places,
-    updates_half,
-)
-from k8sedu.homework.judges.scaling.days import bears, day_with, sets_a_rule, trial
-from k8sedu.homework.judges.scaling.disks import keeps, mends
-from k8sedu.homework.judges.scaling.scenes import database, looks, shop
-from k8sedu.homework.judges.scaling.sums import are_counts, asks_for
-from k8sedu.homework.judges.workloads.clusters import tell
+from typing import TYPE_CHECKING
 
-__all__ = [
-    "are_counts",
-    "asks_for",
-    "bears",
-    "collector",
-    "covers",
-    "daemons",
-    "database",
-    "day_with",
-    "keeps",
-    "leaves_no_gap",
-    "looks",
-    "mends",
-    "sets_a_rule",
-    "sets_places",
-    "shop",
-    "tell",
-    "trial",
-    "updates_half",
-]
+from k8sedu.loading.lazy import attach
+
+if TYPE_CHECKING:
+    from k8sedu.homework.judges.scaling.daemons import collector as collector
+    from k8sedu.homework.judges.scaling.daemons import covers as covers
+    from k8sedu.homework.judges.scaling.daemons import daemons as daemons
+    from k8sedu.homework.judges.scaling.daemons import leaves_no_gap as leaves_no_gap
+    from k8sedu.homework.judges.scaling.daemons import sets_places as sets_places
+    from k8sedu.homework.judges.scaling.daemons import updates_half as updates_half
+    from k8sedu.homework.judges.scaling.days import bears as bears
+    from k8sedu.homework.judges.scaling.days import day_with as day_with
+    from k8sedu.homework.judges.scaling.days import sets_a_rule as sets_a_rule
+    from k8sedu.homework.judges.scaling.days import trial as trial
+    from k8sedu.homework.judges.scaling.disks import keeps as keeps
+    from k8sedu.homework.judges.scaling.disks import mends as mends
+    from k8sedu.homework.judges.scaling.scenes import database as database
+    from k8sedu.homework.judges.scaling.scenes import looks as looks
+    from k8sedu.homework.judges.scaling.scenes import shop as shop
+    from k8sedu.homework.judges.scaling.sums import are_counts as are_counts
+    from k8sedu.homework.judges.scaling.sums import asks_for as asks_for
+    from k8sedu.homework.judges.workloads.clusters import tell as tell
+
+# This also keeps the function `daemons` when a program imports that module by its older path.
+attach(__name__)
