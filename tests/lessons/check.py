@@ -15,7 +15,7 @@ import pytest
 from k8sedu.course import generate
 
 HERE = Path(__file__).parent
-RULES = ("test_notebooks.py", "test_lesson_texts.py")
+RULES = ("test_notebooks.py", "test_lesson_runs.py", "test_lesson_texts.py")
 
 
 class OneLesson:

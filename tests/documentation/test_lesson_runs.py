@@ -1,0 +1,118 @@
+"""The lessons run from top to bottom, give the stored stills, and fit on slides.
+
+An error in a lesson would appear in front of a class. Therefore, each lesson runs here in its own
+kernel and folder.
+"""
+
+from __future__ import annotations
+
+import json
+from functools import lru_cache
+from pathlib import Path
+from typing import Any
+
+import pytest
+from support import student
+from support.needs import DRAWN_LANGUAGES
+
+from k8sedu.course import generate, previews, source
+from k8sedu.course.lesson_list import named
+from k8sedu.course.syllabus import CORE_SUBJECTS
+from k8sedu.slides.build import Order, inspect
+from k8sedu.slides.deck import html_of
+from k8sedu.slides.lessons.running import run_for_deck
+from k8sedu.slides.structure import Deck, deck_of
+from k8sedu.stage.fonts import CJK_FONTS, installed_cjk_font
+from k8sedu.web.pages.notebook import Notebook, read
+
+EDITIONS = [(name, language) for name in source.names() for language in source.LANGUAGES]
+CORE_PATH = {"map", *CORE_SUBJECTS}
+STALE = "the stills are out of date; `make notebooks` draws them"
+
+
+def case_of(name: str, language: str, *, is_nightly: bool) -> Any:
+    """Return the case that runs a lesson. Without a font, Chinese charts would warn."""
+    marks = [pytest.mark.needs("chinese-font")] if language == "zh" else []
+    if is_nightly:
+        marks.append(pytest.mark.nightly)
+    return pytest.param(name, language, marks=marks)
+
+
+def in_turn() -> list[Any]:
+    """Both languages have the same code, so the electives run in alternating languages;
+    `make nightly` runs the others.
+    """
+
+    def is_chosen(name: str, language: str) -> bool:
+        return name in CORE_PATH or (language == "zh") == bool(named(name).number % 2)
+
+    return [case_of(*edition, is_nightly=not is_chosen(*edition)) for edition in EDITIONS]
+
+
+ELECTIVES_AT_NIGHT = [
+    case_of(name, language, is_nightly=name not in CORE_PATH) for name, language in EDITIONS
+]
+
+
+@pytest.fixture(scope="module")
+def ran(name: str, language: str, copied_kernels: Path) -> Notebook:
+    """Return a lesson that has run in a new kernel and an otherwise empty folder."""
+    with pytest.MonkeyPatch.context() as patch:
+        patch.setenv("JUPYTER_PATH", str(copied_kernels))
+        return student.take(name, language)
+
+
+@pytest.mark.parametrize(("name", "language"), in_turn(), scope="module")
+def test_the_lesson_runs(ran: Notebook, name: str, language: str) -> None:
+    """Every cell runs in order without a warning; every question and task goes through wrong,
+    right, wrong again and reopen; and the notebook has a still for each picture that may have one.
+    """
+    lesson = source.of(name)
+    assert generate.remarks(lesson, ran) == ()
+    stored = previews.stored_stills(read(generate.notebook_path(lesson, language)))
+    drawn = previews.stills(lesson, ran)
+    assert any(drawn.values()), "a lesson shows a picture before it runs"
+    assert [len(stored[cell]) for cell in drawn] == list(map(len, drawn.values())), STALE
+
+
+@pytest.mark.parametrize(("name", "language"), ELECTIVES_AT_NIGHT, scope="module")
+def test_the_stills_are_those_of_today(ran: Notebook, name: str, language: str) -> None:
+    """A new run gives the same notebook, byte for byte."""
+    lesson = source.of(name)
+    stills = previews.stills(lesson, ran)
+    charts = [one.id for one in ran.cells if "<?xml" in json.dumps(one.outputs)]
+    if (
+        language == "zh" and installed_cjk_font() != CJK_FONTS[0]
+    ):  # the stored charts have that font
+        stored = previews.stored_stills(read(generate.notebook_path(lesson, language)))
+        stills |= {cell: stored[cell] for cell in charts if cell in stills}
+    text = generate.notebook(lesson, language, stills)
+    is_same = generate.notebook_path(lesson, language).read_bytes() == text.encode()
+    assert is_same, STALE
+
+
+@lru_cache(maxsize=len(CORE_PATH) * len(source.LANGUAGES))
+def build_deck(name: str, language: str) -> Deck:
+    """Return a lesson's lecture. Two tests look at those of the core path."""
+    return deck_of(run_for_deck(generate.notebook_path(source.of(name), language)))
+
+
+@pytest.mark.usefixtures("quick_kernels")
+@pytest.mark.parametrize(("name", "language"), ELECTIVES_AT_NIGHT)
+def test_the_lesson_fits_on_slides(name: str, language: str, browser: Any, tmp_path: Path) -> None:
+    """The lesson's lecture passes the strict check, solves every task and poses every question."""
+    lesson = source.of(name)
+    deck = build_deck(name, language)
+    posed = {slide.cell.rpartition("-")[0] for slide in deck.slides}
+    assert posed >= {*lesson.questions, *lesson.tasks}
+    inspect(deck, html_of(deck), Order(html=tmp_path / "deck.html", strict=True), browser)
+    assert deck.remarks == ()
+
+
+@pytest.mark.usefixtures("quick_kernels")
+@pytest.mark.parametrize("language", DRAWN_LANGUAGES)
+def test_the_core_path_is_mostly_pictures(language: str) -> None:
+    """At least three of four slides have an animation or a picture; a table does not count."""
+    slides = [slide for name in CORE_SUBJECTS for slide in build_deck(name, language).slides]
+    kinds = [{block.kind for block in slide.blocks} for slide in slides]
+    assert sum(bool(each & {"film", "picture"}) for each in kinds) >= 0.75 * len(slides)
