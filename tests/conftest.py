@@ -14,7 +14,9 @@ from __future__ import annotations
 import gc
 import linecache
 import os
+import signal
 import sys
+import threading
 from collections.abc import Generator, Iterator
 from contextlib import suppress
 from pathlib import Path
@@ -139,11 +141,17 @@ def _own_settings(tmp_path_factory: pytest.TempPathFactory) -> Iterator[None]:
 
 
 @pytest.fixture(scope="module", autouse=True)
-def _closed_widgets() -> Iterator[None]:
-    """Close the widgets of a test file. ipywidgets keeps each open one, with its whole film."""
+def _no_leftovers() -> Iterator[None]:
+    """Clean up after a test file. Which file comes next depends on slow.txt and on the workers."""
     yield
-    if "ipywidgets" in sys.modules:
+    if "ipywidgets" in sys.modules:  # it keeps each open widget, with its whole film
         sys.modules["ipywidgets"].Widget.close_all()
+    if "matplotlib.pyplot" in sys.modules:  # it warns from the 21st open figure on
+        sys.modules["matplotlib.pyplot"].close("all")
+    # After a kernel has failed to start, nbclient's event loop still collects signals. A later
+    # test's Ctrl-C would then stop the next notebook.
+    if threading.current_thread() is threading.main_thread():
+        signal.set_wakeup_fd(-1)
 
 
 @pytest.fixture(scope="session")

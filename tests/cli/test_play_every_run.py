@@ -46,8 +46,8 @@ RUNS: dict[Callable[..., Any], Callable[[], Trace]] = {
     swarm.simulate: lambda: swarm.simulate(duration_ms=3_000),
     swarm.simulate_services: lambda: swarm.simulate_services(duration_ms=3_000),
 }
-SAME_RUNS = {"fork", "rerun", "run_scenario"}
-"""Functions that return the same type of run as the system's `simulate`."""
+SAME_RUNS = {"day_with", "fork", "rerun", "run_scenario"}
+"""Functions that return the same type of run as one in the table."""
 
 
 def _makers() -> Iterator[tuple[str, Any]]:

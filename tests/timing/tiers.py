@@ -24,6 +24,9 @@ NIGHTLY = tuple(_read_ids("nightly.txt"))
 
 def pytest_ignore_collect(collection_path: Path, config: pytest.Config) -> bool | None:
     """Do not even import a module without examples, or a slow file if no slow test is wanted."""
+    # Without its package loaded, pytest would run a module twice, and define its classes twice.
+    if collection_path.name == "__init__.py":
+        return None
     if config.option.markexpr.startswith("not slow") and collection_path in SLOW_FILES:
         return True
     if collection_path.suffix == ".py" and not collection_path.name.startswith("test_"):
