@@ -48,7 +48,7 @@ quick: $(VENV)/.test ## ruff, and the tests that your uncommitted change touches
 	echo 'All of these tests need other programs, so they run with those.'; \
 	$(PYTEST) -q -m '$(USUAL)' $(PYTEST_FLAGS) $$chosen
 
-test: $(VENV)/.test ## ruff, mypy, and the fast tests that need no other program (three minutes on two cores)
+test: $(VENV)/.test ## ruff, mypy, and the fast tests that need no other program
 	$(BIN)/ruff format --check --quiet || { echo 'make format writes these files as ruff formats them'; $(BIN)/ruff format --check; exit 1; }
 	$(BIN)/ruff check
 	@$(BIN)/mypy > $(VENV)/types 2>&1 & types=$$!; \

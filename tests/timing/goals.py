@@ -21,7 +21,7 @@ AFTER_A_MISS = 3
 
 
 class Target(NamedTuple):
-    """The highest ratio that meets the goal, and the highest that is no regression."""
+    """The highest ratios that meet the goal and that stay within the regression bound."""
 
     goal: float | None
     bound: float
