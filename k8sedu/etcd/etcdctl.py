@@ -16,9 +16,19 @@ _PROGRAM = r"(?:ETCDCTL_API=3\s+)?etcdctl\b"
 _COMPARE = re.compile(r'(\w+)\(("(?:[^"\\]|\\.)*")\)\s*(!=|[=<>])\s*(.+)')
 _LOOKS_REAL = re.compile(rf"{_PROGRAM}|(?:del|compaction|lease)\b|.*\s--\w")
 _TXN = re.compile(rf"(?:{_PROGRAM}\s+)?txn(?:[ \t]+(?:-i|--interactive))?[ \t]*(?=<<|\n|$)")
+_ONE_LINE_TXN = re.compile(rf"(?:{_PROGRAM}\s+)?txn[ \t]+(?=(?:if|then)\s)")
+_QUOTED_WORD = re.compile(r"""(?:"(?:[^"\\]|\\.)*"|'[^']*'|\S)+""")
+_SHORT_COMPARE = re.compile(r'(\w+)\s+("(?:[^"\\]|\\.)*"|[^\s=!<>]+)\s*(!=|[=<>])\s*(.+)')
 _QUOTED_INPUT = re.compile(r"<<<\s*'(.*)'", re.DOTALL)
 _HERE_DOCUMENT = re.compile(r"<<-?\s*['\"]?(\w+)['\"]?[ \t]*\n(.*?)\s*\1", re.DOTALL)
-_TARGETS = {"c": "create", "m": "mod", "val": "value", "ver": "version"}
+_TARGETS = {
+    "c": "create",
+    "create_revision": "create",
+    "m": "mod",
+    "mod_revision": "mod",
+    "val": "value",
+    "ver": "version",
+}
 _VERBS = {
     "del": "delete",
     "compaction": "compact",
@@ -45,6 +55,11 @@ def short_form(command: str) -> str:
     >>> short_form("etcdctl get /pods/ --prefix --rev=5")
     'get /pods/ prefix at 5'
 
+    A transaction on one line may mix both syntaxes:
+
+    >>> short_form("txn if create_revision /lock == 0 then put /lock me --lease=7")
+    'txn if create /lock = 0 then put /lock me lease 7'
+
     Raises:
         CommandError: the command is for `etcdctl`, but is invalid or has an unsupported option.
     """
@@ -62,9 +77,44 @@ def short_form(command: str) -> str:
 def _translated(text: str) -> str | None:
     if start := _TXN.match(text):
         return _transaction(_input(text[start.end() :]))
+    if start := _ONE_LINE_TXN.match(text):
+        return _one_line_transaction(text[start.end() :])
     if _COMPARE.match(text):
         return _transaction(text)
     return _request(text) if _LOOKS_REAL.match(text) else None
+
+
+def _one_line_transaction(text: str) -> str:
+    """Translate `if … then … else …`, whose conditions and requests are in either syntax."""
+    clauses: list[tuple[str, list[str]]] = []
+    for word in _QUOTED_WORD.findall(text):
+        if word in ("if", "and", "then", "else"):
+            clauses.append((word, []))
+        else:
+            clauses[-1][1].append(word)
+    pieces = ["txn"]
+    is_condition = True
+    for keyword, words in clauses:
+        is_condition &= keyword != "then"
+        translate = _either_condition if is_condition else _either_request
+        pieces += [keyword, translate(" ".join(words))]
+    return " ".join(pieces)
+
+
+def _either_condition(text: str) -> str:
+    """Translate a condition. `==` is what a Python programmer writes for `=`."""
+    line = re.sub(r'^((?:"[^"]*"|[^"=])*)==', r"\1=", text)
+    if _COMPARE.match(line):
+        return _condition(line)
+    short = _SHORT_COMPARE.fullmatch(line)
+    if not short:
+        raise ValueError(f"got {text!r}, expected a condition such as: mod KEY = 2")
+    target, key, sign, operand = short.groups()
+    return f"{_TARGETS.get(target, target)} {key} {sign} {words_of(*shlex.split(operand))}"
+
+
+def _either_request(text: str) -> str:
+    return _request(text) if _LOOKS_REAL.match(text) else text
 
 
 def _input(text: str) -> str:

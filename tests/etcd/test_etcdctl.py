@@ -28,6 +28,13 @@ TXN = 'txn if mod a = 2 and value b != "x y" then put a 1 and delete b else get 
         (f"etcdctl txn <<< '{INPUT}\n'", TXN),
         (f"etcdctl txn <<EOF\n{INPUT}\nEOF", TXN),
         ('c("a") > "0"\n\n\nput a 1', "txn if create a > 0 then else put a 1"),
+        ('txn if mod("a") = "2" and val b != \'x y\' then put a 1 and del b else get a', TXN),
+        (
+            'etcdctl txn if mod_revision a==2 and value b != "x y" then put a 1 and delete b else get a',
+            TXN,
+        ),
+        ("txn then put a 'b and c' --lease 1f", 'txn then put a "b and c" lease 31'),
+        ('txn if value a = "x==y" then del a', 'txn if value a = "x==y" then delete a'),
         ("put a --rev=2", 'put a "--rev=2"'),
     ],
 )
@@ -43,6 +50,8 @@ def test_a_command_line_gives_its_request(real: str, short: str) -> None:
         ("etcdctl put a 'b", "quotation"),
         ("etcdctl put a b --lease=x", "hexadecimal"),
         ("etcdctl txn", "conditions"),
+        ("txn if a then put a 1", "got 'a', expected a condition"),
+        ("txn if mod a = 2 then put a 1 --prev-kv", "--prev-kv of put"),
         ("etcdctl", "unknown command"),
     ],
 )
