@@ -138,6 +138,7 @@ def task(
     *,
     on: Any,
     controls: Sequence[str] | None = None,
+    draw: Callable[[Any], object] | None = None,
     slide: Callable[[Any], object] | None = None,
 ) -> Task:
     """Set a task that checks itself.
@@ -151,7 +152,9 @@ def task(
             each attempt.
         controls: the ids of the lab's controls that the task needs; by default, all. Entries such
             as "menu:stop" limit the menus in the picture to these actions.
-        slide: returns the picture or animation that a deck shows for the solved variable.
+        draw: returns a picture or an animation of the variable's value, right or wrong. It is
+            shown after each attempt, and a deck shows it for the solution.
+        slide: the same only for a deck, for a picture that is true only of the solution.
 
     Raises:
         StepError: the text has no solution, or the lab lacks one of the controls.
@@ -171,7 +174,8 @@ def task(
     )
     given = next(same, None) or Task(text, check, on, _Current.progress())
     given.attach(check, on, controls, code)
-    given.slide = slide
+    given.result.draw = draw
+    given.slide = slide or draw
     # A notebook of an earlier edition has no cell for the instruction, so its card keeps the text.
     if given.id in _Current.headings:
         given.card.card = given.card.card | {"heading": _Current.headings[given.id], "text": ""}
@@ -216,7 +220,7 @@ def freeze(player: Player, title: str, caption: str, time_us: float | None = Non
 
 def finish() -> None:
     """Show the reader's score and the next lesson on their path. The lesson is marked as finished
-    as soon as its questions are answered and its tasks solved.
+    as soon as its questions are answered and its tasks solved. Those below this call are optional.
     """
     from k8sedu.course.steps.score import Score
     from k8sedu.course.steps.way import show_next
@@ -224,8 +228,9 @@ def finish() -> None:
     progress = _Current.progress()
     if progress.is_on:
         written = _Current.written() if _Current.step else None
-        expected = [*written.questions, *written.tasks] if written else []
-        _Current.score = _Current.score or Score(progress, expected)
+        required = written.required if written else ()
+        optional = {*written.questions, *written.tasks}.difference(required) if written else ()
+        _Current.score = _Current.score or Score(progress, required, optional)
         _Current.score.follow(_Current.steps)
         if _Current.steps or not _Current.score.tally.is_whole:
             _Current.score.card.show()

@@ -20,7 +20,7 @@ import re
 from collections.abc import Iterator, Mapping
 from dataclasses import dataclass, field
 from functools import cached_property, lru_cache
-from itertools import product
+from itertools import product, takewhile
 from pathlib import Path
 from typing import Any, NamedTuple
 from urllib.parse import unquote
@@ -133,6 +133,12 @@ class Source:
     def tasks(self) -> tuple[str, ...]:
         """Return the ids of the tasks, in order."""
         return tuple(section.id for section in self.sections if "task" in section.calls)
+
+    @property
+    def required(self) -> tuple[str, ...]:
+        """Return the ids of the questions and tasks above `lessons.finish()`."""
+        above = takewhile(lambda section: "finish" not in section.calls, self.sections)
+        return tuple(section.id for section in above if section.calls & {"ask", "task"})
 
     def files(self) -> dict[str, Path]:
         """Return the pictures, and the files in the lesson's folder that a link or a string in its

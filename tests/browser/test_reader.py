@@ -66,6 +66,62 @@ who.reveal(HTML(f"<p>{size} servers</p>"), needed=size // 2 + 1)
 lessons.finish()
 ```
 """
+LONG = """<!-- text title -->
+# Sizes
+
+{paragraphs}
+
+<!-- step situation -->
+```python
+from k8sedu import raft
+
+raft.simulate(duration="300ms").play()
+```
+
+<!-- step who -->
+```python
+who = lessons.ask(TEXT)
+```
+<!-- en -->
+Who leads?
+
+( ) no server
+(x) one server
+
+<!-- step result -->
+```python
+who.reveal()
+```
+
+<!-- text reading -->
+[A link](https://example.org) that is no action.
+
+<!-- cell size -->
+```python
+size = 1
+```
+
+<!-- step five -->
+```python
+from IPython.display import HTML
+
+lessons.task(TEXT, lambda size: size == 5, on="size", draw=lambda size: HTML(f"drawn: {{size}}"))
+```
+<!-- en -->
+Make it five.
+
+hint: Count.
+solution: Five:
+    ```python
+    size = 5
+    ```
+done: Five it is.
+
+<!-- text end -->
+{paragraphs}
+
+The last line.
+""".format(paragraphs="Words.\n\n" * 40)
 MAP = "00_map.ipynb"
 MARKER = "open('marker', 'w').close()"
 CELL = "jupyterapp.shell.currentWidget.content.widgets.find((cell) => cell.model.id === '{}')"
@@ -111,14 +167,16 @@ class Reader:
 def started(
     tmp_path_factory: pytest.TempPathFactory, copied_kernels: Path, browser: Any
 ) -> Iterator[Reader]:
-    """Start JupyterLab with the extension and one lesson."""
+    """Start JupyterLab with the extension and two lessons."""
     folder, settings, written = (tmp_path_factory.mktemp(name) for name in ("lab", "set", "own"))
-    path = written / "votes.md"
-    path.write_text(SOURCE, encoding="utf-8")
-    notebook = generate.refreshed(source.read(path), "en")
-    (written / "votes.ipynb").write_text(notebook, encoding="utf-8")
+    sources = {written / "votes.md": SOURCE, written / "sizes.md": LONG}
+    for path, text in sources.items():
+        path.write_text(text, encoding="utf-8")
+        notebook = generate.refreshed(source.read(path), "en")
+        path.with_suffix(".ipynb").write_text(notebook, encoding="utf-8")
     shutil.copy(copies.home() / MAP, folder)
-    known = {MAP: launch.known_lessons(copies.home())[MAP], **own_lessons.add([path], folder).known}
+    own = own_lessons.add(list(sources), folder).known
+    known = {MAP: launch.known_lessons(copies.home())[MAP], **own}
     launch.write(settings, known)
     paths = os.pathsep.join(map(str, (copied_kernels, settings)))
     with open_lab(folder, JUPYTER_PATH=paths, JUPYTER_CONFIG_PATH=str(settings)) as lab:
@@ -174,6 +232,46 @@ def test_a_lesson_by_keyboard(reader: Reader) -> None:
     keys.press("Tab")
     keys.press("Enter")
     reader.sees("Correct answers: 1 of 1")
+
+
+def test_a_student_keeps_their_bearings(reader: Reader) -> None:
+    """A question stands beside its picture, the keyboard skips to the next action, an attempt is
+    drawn, and a restart returns to the place.
+    """
+    page = reader.page
+    reader.open("sizes.ipynb")
+    page.get_by_role("radio").last.wait_for()
+    picture, card = (page.locator(each).last for each in ("svg.stage", ".k8sedu-card.question"))
+    picture, card = picture.bounding_box(), card.bounding_box()
+    assert card["x"] > picture["x"] + picture["width"]
+    assert card["y"] < picture["y"]
+
+    page.get_by_role("radio").last.press("Enter")
+    page.wait_for_function("document.activeElement.matches('.k8sedu-card.answer')")
+    reader.sees("Edit the code, then press")
+    page.keyboard.press("Tab")
+    page.keyboard.press("Enter")
+    assert page.evaluate(f"{CELL.format('size')}.editor.hasFocus()")
+    reader.run("size", "size = 3")
+    reader.sees("drawn: 3")
+
+    counts = [f"{CELL.format(cell)}.model.executionCount" for cell in ("five", "size")]
+    page.wait_for_function(" > ".join(counts))
+    reader.sees("Not yet")
+    end = f"{CELL.format('end')}.node"
+    stored = "JSON.parse(sessionStorage['k8sedu-place sizes.ipynb'])"
+    page.evaluate(f"{end}.scrollIntoView({{ block: 'end' }})")
+    page.wait_for_function(f"{stored}.id === 'end'")
+    page.evaluate("jupyterapp.shell.currentWidget.sessionContext.restartKernel()")
+    button = reader.sees("Run it and continue")
+    page.wait_for_function(
+        "(button) => button.getBoundingClientRect().top > 400", arg=button.element_handle()
+    )
+    button.click()
+    reader.sees("drawn: 3")
+    outer = "jupyterapp.shell.currentWidget.content.outerNode"
+    top = f"{end}.getBoundingClientRect().top - {outer}.getBoundingClientRect().top"
+    page.wait_for_function(f"{end}.offsetHeight && Math.abs({top} - {stored}.top) < 2")
 
 
 def test_a_reopened_lesson_is_live(reader: Reader) -> None:

@@ -5,4 +5,5 @@
 - `launch`: the extension and the settings for one run of JupyterLab
 - `own_lessons`: a lecturer's lessons, which run only if the command names them
 - `reader.js`: the extension, which runs a lesson from question to question
+- `place.js`, `onward.js`: its return to the student's place, and its skip links
 """

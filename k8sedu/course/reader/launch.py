@@ -11,6 +11,7 @@ is its convention, not a promised API. If it changes, lessons still work with Ru
 from __future__ import annotations
 
 import json
+import re
 from collections.abc import Iterable, Mapping
 from hashlib import sha256
 from importlib.resources import files
@@ -22,6 +23,8 @@ from k8sedu.course.reader.copies import edition_in
 from k8sedu.host.files import write_whole
 
 NAME = "k8sedu-reader"
+MODULES = ("onward.js", "place.js", "reader.js")
+IMPORT_OR_EXPORT = re.compile(r"^(?:import .*\n|export )", re.MULTILINE)
 HIDING_TAGS = frozenset({"hide-input", "remove-input", "remove-cell"})
 SETTINGS = {
     # Cells that are out of sight must exist, or the lesson could not hold them back.
@@ -67,8 +70,9 @@ def known_lessons(source: Path) -> Known:
 def write(folder: Path, lessons: Known) -> None:
     """Fill a folder that is on both `JUPYTER_PATH` and `JUPYTER_CONFIG_PATH`."""
     here = files("k8sedu.course.reader")
+    modules = "".join((here / name).read_text(encoding="utf-8") for name in MODULES)
     # In a block, the script's names do not become globals of the page.
-    script = f"{{\n{(here / 'reader.js').read_text(encoding='utf-8')}}}\n"
+    script = f"{{\n{IMPORT_OR_EXPORT.sub('', modules)}}}\n"
     # Browsers cache the script by its name.
     load = f"static/remoteEntry.{sha256(script.encode()).hexdigest()[:12]}.js"
     build = {"load": load, "extension": "./extension"}

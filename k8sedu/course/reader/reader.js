@@ -1,6 +1,9 @@
 // A JupyterLab extension that runs a lesson from question to question. launch.py installs it for one run, without a bundler.
 // A cell runs by itself only if the notebook's path, the cell's id and its code are those that launch.py lists.
 
+import { addSkipLink } from "./onward.js";
+import { Place } from "./place.js";
+
 /**
  * JupyterLab's own types are not installed, so its objects are `any`.
  * @typedef {any} Cell
@@ -21,6 +24,7 @@ const WORDS = {
     restore: "Restore the original",
     retry: "Try again",
     pass: "Continue anyway",
+    onward: "Go to the next action",
   },
   zh: {
     asks: "作答或跳过这道题后，课程会继续。",
@@ -31,6 +35,7 @@ const WORDS = {
     restore: "恢复原文",
     retry: "重试",
     pass: "仍然继续",
+    onward: "转到下一个操作",
   },
 };
 const WIDGETS = ".jp-OutputArea-output.lm-Panel";
@@ -127,11 +132,14 @@ class Lesson {
     this.allowed = new Map();
     /** @type {Map<Cell, Marks>} the open questions; a cell that runs again keeps its entry meanwhile */
     this.open = new Map();
+    /** @type {Set<Cell>} the questions that have their own card, open or not */
+    this.questions = new Set();
     /** @type {Cell | null} */
     this.running = null;
     this.isBusy = false;
     this.activeIndex = 0;
     this.saved = new Saved(panel, (cell) => this.isKnown(cell));
+    this.place = new Place(panel);
     panel.addClass("k8sedu-lesson");
     // Each lesson has a kernel, and its progress is in files.
     panel.sessionContext.kernelPreference = { ...panel.sessionContext.kernelPreference, shutdownOnDispose: true };
@@ -236,6 +244,8 @@ class Lesson {
   /** @param {Cell} cell */
   readMarks(cell) {
     const questions = marksOf(cell).filter((marks) => "waits" in marks);
+    if (questions.some((marks) => marks.beside)) this.questions.delete(cell);
+    else if (questions.length) this.questions.add(cell);
     const open = questions.find((marks) => marks.waits);
     if (open) this.open.set(cell, open);
     else if (questions.length || (this.ran.has(cell) && !this.queued.has(cell))) this.open.delete(cell);
@@ -271,6 +281,7 @@ class Lesson {
     const follow = () => {
       for (const cell of this.cells.filter((each) => this.isKnown(each) && !followed.has(each))) {
         followed.add(cell);
+        addSkipLink(cell, panel.content, this.words.onward);
         this.readMarks(cell);
         cell.model.sharedModel.changed.connect(() => this.later(), panel);
         cell.model.outputs.changed.connect(() => {
@@ -333,6 +344,7 @@ class Lesson {
     };
     panel.sessionContext.kernelChanged.connect(forget, panel);
     panel.sessionContext.statusChanged.connect((/** @type {unknown} */ _, /** @type {string} */ status) => {
+      if (status.endsWith("restarting")) this.place.hold();
       if (status === "restarting") this.failed.clear();
       // A cell that kills the kernel would otherwise do so again and again.
       if (status === "autorestarting" && this.running) this.failed.add(this.running);
@@ -352,6 +364,8 @@ class Lesson {
       cell.toggleClass("k8sedu-held", isHeld);
       cell.toggleClass("k8sedu-step", isStep);
       cell.toggleClass("k8sedu-stale", isStale);
+      cell.toggleClass("k8sedu-beside-title", isStep && Boolean(cell.model.getMetadata("tags")?.includes("beside-title")));
+      cell.toggleClass("k8sedu-asking", isStep && !isHeld && this.questions.has(cell));
       // An answer on a saved card would reach no kernel.
       if (cell.outputArea) cell.outputArea.node.inert = isStale && stop !== "failed";
       this.note(cell, isHeld ? "" : stop);

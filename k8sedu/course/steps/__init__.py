@@ -8,6 +8,8 @@ Lessons use it through `k8sedu.course.lessons`.
 - `card`: a question, an answer or a task on the screen, with or without a kernel
 - `questions`: `ask`, and `reveal`, which shows a result only after the reader has answered
 - `tasks`: `task`, whose check runs after each action in a laboratory or each cell
+- `result_picture`: the picture of each attempt at a task on code
+- `outputs`: pictures as outputs, for places that are filled later
 - `beside`: the cards of a lab
 - `attempts`, `instructions`: which cells belong to a task on code, and where its instruction goes
 - `carried`: a stored answer, carried over to reworded or reordered choices

@@ -183,7 +183,7 @@ const drawn = new WeakMap();
 
 function draw(element, view) {
   const hadFocus = element.contains(document.activeElement);
-  element.className = `k8sedu-card ${view.card.kind}${view.card.has_picture && view.state.open ? " with-picture" : ""}`;
+  element.className = `k8sedu-card ${view.card.kind}${(view.card.has_picture && view.state.open) || view.state.is_drawn ? " with-picture" : ""}`;
   element.tabIndex = -1;
   const children = KINDS[view.card.kind](view).filter(Boolean);
   // The kernel's updates arrive at any moment. One that changes nothing here must not take away the focus, or a choice that is half made.

@@ -48,7 +48,7 @@ WORDS = {
     "expected": Words("Right answer", "正确答案"),
     "play": Words(
         "Press Play (▶) below the animation to watch this happen.",
-        "按动画下方的“播放”（▶），看看事情的经过。",
+        "点击动画下方的“播放”（▶），看看事情的经过。",
     ),
     "skipped": Words("You skipped this question.", "你跳过了这道题。"),
     "asleep": Words(

@@ -18,6 +18,7 @@ from k8sedu.course.steps.beside import Beside, Posed
 from k8sedu.course.steps.card import Card
 from k8sedu.course.steps.forms import Form, StepError, form_of, html, is_right, with_values
 from k8sedu.course.steps.markup import parts
+from k8sedu.course.steps.outputs import EMPTY, FORMS_PER_OUTPUT, captured, displayable
 from k8sedu.course.steps.predictions import BLANK, display
 from k8sedu.course.steps.progress import Progress
 from k8sedu.language import Words
@@ -38,8 +39,6 @@ CHANGED = Words(
 ORIGINAL = Words("The answer for the original experiment:", "原来那个实验的答案：")
 SKIPPED = {"skipped": True}
 """The stored answer to a question that the reader has skipped."""
-FORMS_PER_OUTPUT = 2
-"""Number of outputs that a film can have: its HTML and its live widget."""
 
 
 class Question:
@@ -250,9 +249,6 @@ class Reveal:
         self.question.card.change(open=True)
 
 
-EMPTY = {"text/html": "", "text/plain": ""}
-
-
 def _after_edit(question: Question) -> str:
     """Return the answer for an experiment whose result the reader has changed."""
     form, original = question.form, ""
@@ -271,29 +267,6 @@ def _needs_play(picture: object) -> bool:
         return False
     # A page has only the film, without the step that its player was moved to.
     return not (picture.step if Progress.is_on else picture.film.start)
-
-
-def displayable(shown: object) -> Any:
-    """Return the object to display. For a chart, this is its figure, which is closed so that
-    Jupyter does not show it again at the end of the cell.
-    """
-    value: Any = shown() if callable(shown) else shown
-    figure = getattr(value, "figure", None)
-    if figure is not None and hasattr(figure, "savefig"):
-        from matplotlib import pyplot as plt
-
-        plt.close(figure)
-        return figure
-    return value
-
-
-def captured(value: object) -> list[dict[str, Any]]:
-    """Return what `display` would show, as a list of outputs."""
-    from IPython.utils.capture import capture_output
-
-    with capture_output(stdout=False, stderr=False) as capture:
-        display(value)
-    return [dict(output.data) for output in capture.outputs]
 
 
 def _plain(form: Form) -> str:

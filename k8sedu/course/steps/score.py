@@ -1,7 +1,8 @@
 """The score at the end of a lesson, which offers the missed questions again.
 
 A lesson is finished by what the reader does, not by running its last cell: every question is
-answered, correctly or not, and every task is solved. A skipped question is still open.
+answered, correctly or not, and every task is solved. A skipped question is still open. An optional
+question or task counts only once it has earned its point.
 
 Left out: a record of first attempts. A new answer replaces the old one, because the score is for
 the reader, not for grading.
@@ -71,14 +72,18 @@ class Tally(NamedTuple):
 class Score:
     """The card with the score. It follows the answers and tasks above it."""
 
-    def __init__(self, progress: Progress, expected: Collection[str] = ()) -> None:
+    def __init__(
+        self, progress: Progress, expected: Collection[str] = (), optional: Collection[str] = ()
+    ) -> None:
         """Begin without questions and tasks; `follow` adds them.
 
         Args:
             progress: where the lesson is marked as finished.
-            expected: the ids of the questions and tasks in the lesson's source.
+            expected: the ids of the questions and tasks that the lesson requires.
+            optional: the ids of its other questions and tasks.
         """
         self._progress, self._expected = progress, set(expected)
+        self._optional = set(optional)
         self._followed: list[Question | Task] = []
         self._is_kept = False
         self.tally = Tally((), ())
@@ -87,11 +92,6 @@ class Score:
 
     def follow(self, steps: Sequence[Question | Task]) -> None:
         """Count these steps. Call it again when a cell has replaced one of them."""
-        self.tally = Tally(
-            [step for step in steps if isinstance(step, Question)],
-            [step for step in steps if isinstance(step, Task)],
-            is_whole=self._expected <= {step.id for step in steps},
-        )
         for step in steps:
             if step not in self._followed:
                 step.listeners.append(self._count)
@@ -99,6 +99,14 @@ class Score:
         self._count()
 
     def _count(self) -> None:
+        steps = [
+            step for step in self._followed if step.id not in self._optional or _has_point(step)
+        ]
+        self.tally = Tally(
+            [step for step in steps if isinstance(step, Question)],
+            [step for step in steps if isinstance(step, Task)],
+            is_whole=self._expected <= {step.id for step in steps},
+        )
         missing, missed = self.tally.missing, self.tally.missed
         if missing is None and not self._is_kept:
             self._progress.finish()
@@ -128,3 +136,7 @@ class Score:
         for question in self.tally.questions:
             if queue and answer is not None and question.id == queue[0]:
                 question.card.change(answer=answer, skipped=False)
+
+
+def _has_point(step: Question | Task) -> bool:
+    return step.is_done if isinstance(step, Task) else bool(step.is_right)

@@ -25,6 +25,7 @@ from k8sedu.course.steps.card import Card
 from k8sedu.course.steps.forms import StepError, html, items_of, with_values
 from k8sedu.course.steps.markup import Marked, parts
 from k8sedu.course.steps.progress import Progress
+from k8sedu.course.steps.result_picture import ResultPicture
 from k8sedu.course.steps.verdict import Verdict
 from k8sedu.errors import K8sEduError
 from k8sedu.language import Words
@@ -89,6 +90,7 @@ class Task:
         self.card = Card("task", content, plain=plain, state={"done": progress.is_solved(self.id)})
         self.listeners: list[Callable[[], None]] = []
         """Functions that are called when the task is solved for the first time."""
+        self.result = ResultPicture()
         self.slide: Callable[[Any], object] | None = None
         """Draws the value of the solved variable for a deck."""
         self.names = _namespace()
@@ -146,6 +148,7 @@ class Task:
     def show(self) -> None:
         """Display the task, and check it after each action or each cell."""
         if Progress.is_on:  # a page or a deck shows the task before any attempt
+            self.result.show()
             self.follow()
         self.card.show(is_carried=isinstance(self._on, Explorer))
 
@@ -211,7 +214,8 @@ class Task:
 
     def reject(self, reason: str) -> None:
         """Show why an attempt cannot be checked."""
-        self.card.change(verdict="open", reply=html(reason))
+        self.result.clear()
+        self.card.change(verdict="open", reply=html(reason), is_drawn=None)
 
     def _check_when_seen(self) -> None:
         """In a lab that the reader watches, wait until the picture shows the action's result."""
@@ -268,7 +272,10 @@ class Task:
             return
         was_done = self.is_done
         kind = "right" if is_right else "open"
-        self.card.change(done=was_done or is_right, verdict=kind, reply=reply)
+        if isinstance(self._on, str):
+            self.result.redraw(self.names.get(self._on))
+        is_drawn = self.result.is_drawn or None  # a state has no entry for what is absent
+        self.card.change(done=was_done or is_right, verdict=kind, reply=reply, is_drawn=is_drawn)
         if is_right and not was_done:
             self._progress.keep_solved(self.id)
             for listener in self.listeners:

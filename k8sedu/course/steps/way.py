@@ -23,6 +23,10 @@ from k8sedu.stage.widgets.front_end import extension_check
 
 NEXT = Words("Next", "下一课")
 GO_ON = Words("Continue here", "从这里继续")
+TOUR = Words(
+    'To ask your own questions, take the <a href="toolkit.ipynb">tour of the toolkit</a>.',
+    '想研究自己的问题，请看<a href="toolkit.ipynb">工具包导览</a>。',
+)
 END = Words("This was the last lesson on your path.", "这是你这条路线上的最后一课。")
 MAP = LESSONS[0]
 PREVIEW = {"k8sedu": {"preview": True}}
@@ -99,11 +103,10 @@ def _unfinished(path: Path, start: str, done: Mapping[str, Any]) -> Lesson | Non
 
 
 def _share(lesson: Lesson, entry: Mapping[str, Any]) -> float:
-    """Return the share of a lesson's questions and tasks that the reader has done."""
-    written = source.of(lesson.name)
-    answered = sum(name in entry.get("answers", ()) for name in written.questions)
-    solved = sum(name in entry.get("tasks", ()) for name in written.tasks)
-    return (answered + solved) / max(1, len(written.questions) + len(written.tasks))
+    """Return the share of a lesson's required questions and tasks that the reader has done."""
+    required = source.of(lesson.name).required
+    done = {*entry.get("answers", ()), *entry.get("tasks", ())}
+    return len(done.intersection(required)) / max(1, len(required))
 
 
 def _is_finished(lesson: Lesson, done: Mapping[str, Any]) -> bool:
@@ -116,7 +119,7 @@ def show_next(progress: Progress) -> None:
     done = read(progress.folder) if progress.is_on else {}
     path = path_of(done)
     lesson = after(progress.lesson, path)
-    html, text = f"<p>{END.in_()}</p>", END.in_()
+    html, text = f"<p>{END.in_()} {TOUR.in_()}</p>", END.in_()
     if lesson is not None:
         title = lesson.title.in_()
         html = (

@@ -12,8 +12,8 @@ from io import StringIO
 from textwrap import dedent
 from unittest.mock import patch
 
+from k8sedu.course.steps.outputs import displayable
 from k8sedu.course.steps.predictions import display
-from k8sedu.course.steps.questions import displayable
 from k8sedu.course.steps.tasks import CODE, Task
 from k8sedu.errors import K8sEduError
 from k8sedu.markup.needed import assigned_names

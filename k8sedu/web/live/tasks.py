@@ -8,6 +8,7 @@ from __future__ import annotations
 
 import ast
 from collections.abc import Sequence
+from contextlib import suppress
 from pathlib import Path
 from typing import Any, NotRequired, TypedDict, cast
 
@@ -16,7 +17,7 @@ from k8sedu.course.steps.progress import Progress
 from k8sedu.course.steps.tasks import FAILED, Check, Task
 from k8sedu.markup.needed import free_names, lines_for
 from k8sedu.stage.widgets.explore import Explorer
-from k8sedu.web.live.cells import CELL, LESSON, Show, names_for, report, sentence
+from k8sedu.web.live.cells import CELL, LESSON, Show, form, names_for, report, sentence
 from k8sedu.web.live.limits import CellError
 
 FOR_CHARTS = ("matplotlib", "pandas", "networkx")
@@ -37,6 +38,8 @@ class PageTask(TypedDict):
     controls: list[str] | None
     cell: int
     """The position of its step among the lesson's code cells."""
+    draw: NotRequired[str]
+    """The expression that the lesson passes as `draw`."""
     is_done: NotRequired[bool]
 
 
@@ -70,10 +73,7 @@ def attempt(
 ) -> None:
     """Run the reader's code in place of the lesson's cells in `span`, and show its verdicts."""
     start, end = span
-    checks = [
-        lines_for(free_names(ast.parse(each["check"]).body), lesson[end : each["cell"] + 1])
-        for each in tasks
-    ]
+    checks = [lines_for(_names_used_by(each), lesson[end : each["cell"] + 1]) for each in tasks]
     names: dict[str, Any] = {}
 
     def compute() -> object:
@@ -91,9 +91,24 @@ def attempt(
         task.names = names
         if has_run:
             task.look()
+            _show_result(each, names, show)
         else:
             task.reject(FAILED.in_())
         show("verdict", {"key": each["key"], "state": task.card.state})
+
+
+def _names_used_by(task: PageTask) -> set[str]:
+    return free_names(ast.parse(f"{task['check']}\n{task.get('draw', '')}").body)
+
+
+def _show_result(task: PageTask, names: dict[str, Any], show: Show) -> None:
+    """Show the animation of the reader's value. A page cannot show other pictures."""
+    if "draw" not in task:
+        return
+    with suppress(Exception):  # the value can be anything, and the card says what is wrong with it
+        kind, picture = form(eval(task["draw"], names)(names[task["on"]]))
+        if kind == "film":
+            show(kind, picture)
 
 
 def _run_line(line: ast.stmt, names: dict[str, Any], show: Show) -> object:

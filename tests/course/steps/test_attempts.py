@@ -128,3 +128,17 @@ def test_a_result_that_runs_again_is_drawn_once(shell):
         shell.run_cell("question.reveal(draw)", store_history=True)
     shell.user_ns["question"].card.change(answer=0)
     assert drawn == [1]
+
+
+def test_each_attempt_is_drawn_once_right_or_wrong(shell):
+    """Before an attempt, and after one that fails or cannot be drawn, there is no picture."""
+    drawing = SOURCE.replace('on="size")', 'on="size", draw=lambda size: drawn.append(9 // size))')
+    Path("sizes.md").write_text(drawing, encoding="utf-8")
+    drawn = shell.user_ns["drawn"] = []
+    task = run_all(shell)
+    states = [bool(task.card.state.get("is_drawn"))]
+    for code in ("size = 3", "size = (", "size = 8", "size = 0"):
+        shell.run_cell(code, cell_id="mine")
+        shell.run_cell('lessons.step("five")', cell_id="five")
+        states.append(bool(task.card.state.get("is_drawn")))
+    assert (states, drawn) == ([False, True, False, True, False], [3, 1])

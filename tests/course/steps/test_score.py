@@ -89,3 +89,15 @@ def test_a_missed_question_is_offered_again(
     assert score.card.card["counts"][0]["text"] == "Correct answers: 1 of 1"
     assert (score.card.card["missed"], progress.answer(question.id)) == ([], right)
     assert question.id in score.card.card["questions"], "the card still shows the reply"
+
+
+def test_an_optional_step_only_adds_its_point(progress: Progress) -> None:
+    """The lesson is finished without it, and a wrong answer to it costs nothing."""
+    required, optional = (Question(f"No. {number}: {CHOICE}", progress) for number in range(2))
+    score = Score(progress, [required.id], [optional.id])
+    score.follow([required, optional])
+    required.card.change(**RIGHT)
+    assert is_finished(progress)
+    for state, marks in ((WRONG, [True]), (RIGHT, [True, True])):
+        optional.card.change(**state)
+        assert score.card.card["counts"][0]["marks"] == marks

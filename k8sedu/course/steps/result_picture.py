@@ -1,0 +1,54 @@
+"""The picture of the reader's own result, beside the verdict of a task on a variable."""
+
+from __future__ import annotations
+
+from collections.abc import Callable
+from itertools import chain, repeat
+from typing import Any
+
+from k8sedu.course.steps.outputs import EMPTY, FORMS_PER_OUTPUT, captured, displayable
+from k8sedu.course.steps.predictions import display
+
+
+class ResultPicture:
+    """The outputs above a task's card. They are empty until an attempt has been checked."""
+
+    def __init__(self) -> None:
+        """Begin without a picture, and without a place for it."""
+        self.draw: Callable[[Any], object] | None = None
+        """The lesson's function from the value of the variable to its picture."""
+        self._outputs: list[dict[str, Any]] = []
+        self._places: list[Any] = []
+
+    @property
+    def is_drawn(self) -> bool:
+        """Return whether there is a picture to see."""
+        return bool(self._outputs)
+
+    def show(self) -> None:
+        """Reserve the picture's place in the current cell, and put the latest picture there."""
+        if self.draw is not None:
+            self._places = [
+                display(EMPTY, raw=True, display_id=True) for _ in range(FORMS_PER_OUTPUT)
+            ]
+            self._fill_places()
+
+    def redraw(self, value: object) -> None:
+        """Replace the picture with that of a new value."""
+        if self.draw is None or not self._places:
+            return
+        try:
+            self._outputs = captured(displayable(self.draw(value)))
+        except Exception:  # a reader's value can be anything, and the card says what is wrong
+            self._outputs = []
+        self._fill_places()
+
+    def clear(self) -> None:
+        """Remove the picture, which would now show an earlier attempt."""
+        self._outputs = []
+        self._fill_places()
+
+    def _fill_places(self) -> None:
+        outputs = chain(self._outputs, repeat(EMPTY))
+        for place, output in zip(self._places, outputs, strict=False):
+            place.update(output, raw=True)
