@@ -18,7 +18,7 @@ MODEL = Words("model", "模型")
 REAL = Words("real etcd", "真实的 etcd")
 FAILOVERS = Words(
     "Mean failover: {:,.0f} ms in the model, {:,.0f} ms in real etcd",
-    "平均故障切换时间：模型 {:,.0f} ms，真实的 etcd {:,.0f} ms",
+    "平均故障转移时间：模型 {:,.0f} ms，真实的 etcd {:,.0f} ms",
 )
 LEASE = Words("A real lease of {} s lasts {:.1f} s", "真实的 {} 秒租约持续了 {:.1f} 秒")
 SIZE = (6.4, 3.4)
@@ -66,9 +66,9 @@ def plot_lease(run: Trace) -> Axes:
     with charts.style():
         ax.plot(*zip(*model, strict=True), color=colour("blue", "light"), label=MODEL.in_())
         ax.plot(*zip(*answers, strict=True), "o", color=orange, label=REAL.in_())
-        gone = Words("its key is deleted", "它的键被删除")
+        gone = Words("its key is deleted", "键被删除")
         ax.plot(real["deleted_ms"] / 1000, 0, "X", color=orange, markersize=10, label=gone.in_())
-        gap = Words("it has no leader", "它没有领导者")
+        gap = Words("it has no leader", "没有领导者")
         ax.axvspan(*gap_s, color=orange, alpha=0.15, linewidth=0, label=gap.in_())
         ax.legend(loc="upper right")
     return ax

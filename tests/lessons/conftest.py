@@ -7,10 +7,12 @@ runs only the lines of the lesson on which the task and the answer depend.
 from __future__ import annotations
 
 import ast
+import re
 from collections.abc import Iterator, Sequence
 from pathlib import Path
 from textwrap import dedent
 from typing import Any, NamedTuple
+from unittest.mock import Mock
 
 import pytest
 from support.moves import PLACEHOLDER
@@ -33,6 +35,15 @@ class Outcome(NamedTuple):
     """The reply on the card as plain text, with the values of the run."""
     names: dict[str, Any]
     """The notebook's variables afterwards."""
+
+
+class Revealed(NamedTuple):
+    """The answer to a question whose experiment the student has edited."""
+
+    holds: bool
+    values: dict[str, Any]
+    pictures: list[Any]
+    names: dict[str, Any]
 
 
 class Attempt:
@@ -84,6 +95,23 @@ class Attempt:
         (code,) = (section.code for section in self.lesson.sections if section.id == cell)
         assert old in code, f"the cell {cell} does not contain {old!r}"
         return code.replace(old, new)
+
+    def rerun(self, cell: str, old: str, new: str) -> Revealed:
+        """Edit the experiment of a question, and return what its answer then shows."""
+        ids = [section.id for section in self.lesson.sections]
+        step = next(
+            one for one in self.lesson.sections[ids.index(cell) :] if ".reveal(" in one.code
+        )
+        code = f"{self.edited(cell, old, new)}\n{step.code}"
+        (question,) = re.findall(r"(\w+)\.reveal\(", step.code)
+        wanted = free_names(ast.parse(code).body) - {question}
+        lines, _ = lines_for(wanted, self._before(cell, ()))
+        names = {"lessons": lessons, question: Mock()}
+        exec(compile(ast.Module(lines, []), "<lesson>", "exec"), names)
+        exec(code, names)
+        shown, values = names[question].reveal.call_args
+        pictures = [each() if callable(each) else each for each in shown]
+        return Revealed(values.pop("holds", True), values, pictures, names)
 
     def _posed(self, task: str) -> tasks.Task:
         (posed,) = (step for step in lessons._Current.steps if step.id == task)

@@ -48,3 +48,12 @@ def test_train_has_to_tolerate_the_taint(attempt, code, result):
 def test_the_pod_runs_in_zone_c_or_nowhere(attempt, line, result):
     """A preference and a single node both reach c1, but neither is what the task asks for."""
     assert attempt("write", f"manifest += '  {line}'")[:2] == result
+
+
+@pytest.mark.parametrize("indent", [0, 4, 6])
+def test_a_misplaced_selector_is_named(attempt, indent):
+    """Kubernetes has no such field at the top, in a container, or in its resources."""
+    outcome = attempt("write", f"manifest += '{' ' * indent}nodeSelector: {{{ZONE}: c}}'")
+    assert not outcome.is_done
+    assert "nodeSelector" in outcome.reply
+    assert "line 13" in outcome.reply

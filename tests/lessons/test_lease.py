@@ -27,11 +27,14 @@ def test_the_task_silence(attempt, answer, is_done, case):
         ("txn if create /locks/backup = 0 then put /locks/backup c1", False, "forever"),
         ("txn if create /locks/backup > 0 then put /locks/backup c1 lease 7", False, "nobody"),
         ("txn if version /locks/backup = 0 then put /locks/backup c1 lease 7", True, ""),
+        ("txn if create_revision /locks/backup == 0 then put /locks/backup c1 --lease=7", True, ""),
+        ('txn if create("/locks/backup") = "0" then put --lease 7 /locks/backup "c1"', True, ""),
     ],
 )
 def test_the_task_take(attempt, answer, is_done, case):
     """A lock excludes a second client until the holder's lease expires."""
     outcome = attempt("take-task", f"take = {answer!r}")
+    assert outcome.names["play_lock"](answer).film.frames
     assert (outcome.is_done, outcome.case) == (is_done, case)
     assert "The check stopped" not in outcome.reply
 
@@ -51,3 +54,18 @@ def test_the_task_write(attempt, answer, is_done, case):
     outcome = attempt("write-task", f"write = {answer!r}")
     assert (outcome.is_done, outcome.case) == (is_done, case)
     assert "The check stopped" not in outcome.reply
+
+
+@pytest.mark.parametrize(
+    ("cell", "old", "new", "holds"),
+    [
+        ("last-run", "10, [6]", "7, [6]", False),
+        ("last-run", "10, [6]", "12, [4]", False),
+        ("last-run", "[6]", "[3, 6]", True),
+        ("clock-run", "crash leader", "crash follower", False),
+        ("clock-run", "at 4s", "at 9s", False),
+    ],
+)
+def test_the_answer_follows_an_edit(attempt, cell, old, new, holds):
+    """The card keeps its explanation only if the edited run bears it out."""
+    assert attempt.rerun(cell, old, new).holds is holds

@@ -101,3 +101,20 @@ def test_the_answer_opens_on_the_split_vote(attempt):
             exec(section.code, names)
     player = names["film"]
     assert "no candidate has a quorum" in player.film.frames[player.step].scene.caption.en
+
+
+@pytest.mark.parametrize(
+    ("cell", "old", "new", "holds"),
+    [
+        ("crash", "until 1300ms", "until 1100ms", True),
+        ("crash", "n1 n2 | n3 n4", "n1 | n2 n3 n4", False),
+        ("crash", " until 1300ms", "", False),
+        ("split-run", "(150, 150)", "(150, 300)", False),
+        ("split-run", "at 1ms align_timers", "", False),
+        ("sizes-run", "(3, 4, 5)", "(2, 6, 7)", True),
+        ("half-run", "size=4", "size=2", True),
+    ],
+)
+def test_the_answer_follows_an_edit(attempt, cell, old, new, holds):
+    """The card keeps its explanation only if the edited run bears it out."""
+    assert attempt.rerun(cell, old, new).holds is holds

@@ -4,9 +4,6 @@ from __future__ import annotations
 
 import pytest
 
-from k8sedu.course import source
-from k8sedu.web.live import cells
-
 CURL = "exec client -- curl web"
 DELETE = "delete service web"
 EXPOSE = "expose deployment web --port=80"
@@ -96,17 +93,34 @@ def test_a_node_port_service_with_two_ports_works_too(attempt):
     assert attempt("write-task", service(f"type: NodePort, {API}, {ports}")).is_done
 
 
+def test_the_broken_service_does_not_name_its_fault(attempt):
+    """The student has to compare the selector with the labels."""
+    picture = attempt("repair", "broken").names["broken"].still(-1)
+    assert "app=wep" in picture
+    assert not any(words in picture for words in ("matches no Pod", "but the Pods"))
+
+
+CPU = ("cpu: 500,", "cpu: 0.5,")
+SELECTOR = ("app: shop", "app: web")
+
+
 @pytest.mark.parametrize(
-    ("old", "new", "ending"),
+    ("edits", "is_done", "case"),
     [
-        ("name: mine", "name: ada", "Service web leads to it"),
-        ("1Gi", "100Gi", "no room for memory=100Gi"),
-        ("app: web", "app: shop", "No Service selects it"),
+        ([SELECTOR], False, "pending"),
+        ([CPU], False, "unlisted"),
+        ([CPU, SELECTOR, ("targetPort: 8080", "targetPort: 80")], False, ""),
+        ([CPU, SELECTOR, ("port: 80,", "port: 8080,")], False, ""),
+        (
+            [CPU, ("Service\nmetadata: {name: web}", "Service\nmetadata: {name: w}")],
+            False,
+            "missing",
+        ),
+        ([("cpu: 500, ", ""), ("app: web", "app: shop")], True, ""),
     ],
+    ids=["selector", "CPU", "targetPort", "port", "renamed", "no request and new labels"],
 )
-def test_an_edited_pod_is_followed_as_far_as_it_gets(attempt, old, new, ending):
-    """These are the edits that the lesson suggests."""
-    shown = {}
-    setup = source.of("service_and_endpoints").step("setup").code
-    cells.run(attempt.edited("follow-run", old, new), shown.__setitem__, lesson=[setup])
-    assert ending in shown["film"].film.frames[-1].scene.caption.en
+def test_the_shop_must_answer_a_customer(attempt, edits, is_done, case):
+    """Both faults have to be repaired, in any way."""
+    code = "shop = shop" + "".join(f".replace{edit!r}" for edit in edits)
+    assert attempt("shop-task", code)[:2] == (is_done, case)

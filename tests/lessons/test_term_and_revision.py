@@ -10,7 +10,8 @@ import pytest
     [
         ("store.get('a')", False, ""),
         ("for key in 'cdef': store.put(key, '1')", False, "more"),
-        ("store.put('a', '1'); store.put('a', '1'); store.delete_range('b')", True, ""),
+        ("store.put('a', '1'); store.put('a', '1'); store.delete_range('db')", True, ""),
+        ("store.revision = 6", False, "set"),
     ],
 )
 def test_the_task_six(attempt, answer, is_done, case):
@@ -50,3 +51,31 @@ def test_the_task_stall(attempt, answer, is_done, case):
     )
     assert (outcome.is_done, outcome.case) == (is_done, case)
     assert "The check stopped" not in outcome.reply
+
+
+@pytest.mark.parametrize("crash_ms", [4_000, 9_000])
+def test_the_gap_begins_at_the_edited_crash(attempt, crash_ms):
+    """The card counts from the crash of this run."""
+    revealed = attempt.rerun("crash-run", "at 6s", f"at {crash_ms}ms")
+    elected_ms = revealed.names["trace"].to_dataframe("terms").elected_ms.max()
+    assert (revealed.holds, revealed.values["gap"]) == (True, round(elected_ms - crash_ms))
+
+
+@pytest.mark.parametrize(
+    ("cell", "old", "new"),
+    [
+        ("crash-run", "crash n1", "crash n3"),
+        ("crash-run", "crash n1", "crash n1 n2"),
+        ("crash-run", "at 6s crash n1", ""),
+        ("back-run", "until 14s", "until 6.5s"),
+        ("back-run", "n3 | n1 n2", "n1 | n2 n3"),
+        ("counts-run", "del blog", "del db"),
+    ],
+)
+def test_another_outcome_loses_the_answer_and_its_heading(attempt, cell, old, new):
+    """Neither the card nor the picture speaks of an election that did not happen so."""
+    revealed = attempt.rerun(cell, old, new)
+    assert not revealed.holds
+    assert not any(
+        words in str(revealed.pictures[0].film.title) for words in ("new term b", "forces")
+    )

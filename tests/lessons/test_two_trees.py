@@ -25,8 +25,8 @@ def test_the_task_old(attempt, answer, is_done, case):
     ("answer", "is_done", "case"),
     [
         ("get /svc/web at 4", False, ""),
-        ("put /svc/web v1", False, "other"),
-        ("txn if version /svc/web = 0 then put /svc/web v2", True, ""),
+        ("put /svc/web 10.96.0.7", False, "other"),
+        ("txn if version /svc/web = 0 then put /svc/web 10.96.4.21", True, ""),
     ],
 )
 def test_the_task_restore(attempt, answer, is_done, case):
@@ -59,3 +59,25 @@ def test_the_slider_reads_the_key_of_the_task(attempt, task, lab, key):
     """The slider follows the key of the last command, so the lab has to open on the task's key."""
     code = f"{lab}.press('at', value=3)\nassert {lab}.lines[-1] == 'get {key} at 3'"
     assert not attempt(task, code).is_done
+
+
+@pytest.mark.parametrize(
+    ("cell", "old", "new", "holds"),
+    [
+        ("life-run", "/jobs", "/cart", True),
+        ("life-run", "--rev=4", "--rev=2", False),
+        ("compact-run", "compaction 6", "compaction 7", False),
+        ("compact-run", "--rev=5", "--rev=6", False),
+    ],
+)
+def test_the_answer_follows_an_edit(attempt, cell, old, new, holds):
+    """The card keeps its explanation only if the edited run bears it out."""
+    assert attempt.rerun(cell, old, new).holds is holds
+
+
+def test_the_lost_value_appears_only_after_a_read(attempt):
+    """The task is to find it."""
+    lab = attempt("restore", "accident").names["accident"]
+    assert "10.96.4.21" not in lab.still()
+    lab.run("get /svc/web at 4")
+    assert "10.96.4.21" in lab.still(-1)

@@ -13,8 +13,9 @@ from k8sedu.course import lesson_cells, source
 CELL_LINES = 15
 DEFINITION_LINES = 12
 LINES_BEFORE_A_PICTURE = 14
+FINAL_TASK = "shop-task"
 PICTURE = re.compile(
-    r"\b(lab|\w+_lab|play\w*|follow|SVG|Player|overview)\(|views\.(?!\w*table\b)\w+\("
+    r"\b(lab|\w+_lab|play\w*|walkthrough|follow|SVG|Player|overview)\(|views\.(?!\w*table\b)\w+\("
 )
 """Calls that show a picture: a film, a laboratory or a chart, but not a table."""
 
@@ -109,9 +110,11 @@ def unanswered(cells: Cells) -> list[str]:
 
 
 def few_tasks(cells: Cells) -> list[str]:
-    """Return an error unless a lesson has two to four tasks with automatic checks and hints."""
+    """Return an error unless a lesson has two to four tasks with automatic checks and hints. The
+    task that ends the core path comes in addition.
+    """
     code = "\n".join(cell["source"] for cell in cells if cell["cell_type"] == "code")
-    count = code.count("lessons.task(")
+    count = code.count("lessons.task(") - any(cell["id"] == FINAL_TASK for cell in cells)
     return [] if 2 <= count <= 4 else [f"{count} tasks, expected 2 to 4"]
 
 

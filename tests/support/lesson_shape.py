@@ -36,9 +36,11 @@ LUCKY = 0.4
 """The share of the questions that a rule of thumb may get right; a blind guess gets a third."""
 
 PICTURE = re.compile(
-    r"sketch\.\w+\(|(lab|\b[Pp]lay\w*|\.plot|opened_at|DataFrame|to_dataframe|Series"
+    r"sketch\.\w+\(|(lab|walkthrough|\b[Pp]lay\w*|\.plot|opened_at|DataFrame|to_dataframe|Series"
     r"|_table)\(|\btables\.|views\."
 )
+DIRECTION = re.compile(r"(?m)^  (?:at|show|hide|focus): .*\n?")
+"""A line of a walkthrough that chooses the picture of a sentence."""
 REASON = re.compile(r"\b(because|since|so that)\b|因为|由于|以便", re.IGNORECASE)
 
 
@@ -51,7 +53,7 @@ def required_text(section: Section) -> str:
     """Return a section without hints, solutions and the replies to wrong answers."""
     lines = []
     is_right = False
-    for line in without_markup(section.texts.get("en", "")).splitlines():
+    for line in DIRECTION.sub("", without_markup(section.texts.get("en", ""))).splitlines():
         if line.startswith("    "):
             if is_right or line.startswith("    right:"):
                 lines.append(line)

@@ -25,7 +25,7 @@ MARKS = r"(?m)^ *(\((?: |x)\) |\d+\. |= |\w+:|not yet \w+:|\d < \d:|---$|```)|(\
 
 def marks_of(text: str) -> tuple[list[str], set[str]]:
     """Return the marks of a text in order, and its values, whose order depends on the language."""
-    found = re.findall(MARKS, text)
+    found = re.findall(MARKS, lesson_shape.DIRECTION.sub("", text))
     return [mark for mark, _ in found if mark], {value for _, value in found if value}
 
 

@@ -72,6 +72,7 @@ def passages_of(lesson: source.Source, part: str, language: str) -> Iterator[Pas
     for place, section in enumerate(lesson.sections):
         if section.texts and section.id != "sources":
             is_closing |= section.id == "keep" or bool(CLOSING.search(section.texts["en"]))
+            is_closing &= not section.heading("en").startswith("Going further")
             text = NOT_PROSE.sub("", section.texts[language])
             yield Passage(part, " ".join(text.split()), place > 0 and not is_closing)
 
