@@ -4,6 +4,7 @@ from __future__ import annotations
 
 import ast
 import json
+import re
 from collections.abc import Iterator
 from pathlib import Path
 
@@ -13,6 +14,8 @@ from k8sedu.stage import Player
 from k8sedu.stage.animation.document import Frame
 
 LECTURE = Path(__file__).parents[2] / "notebooks" / "lectures" / "scheduler.ipynb"
+ANIMATION = re.compile(r"(views\.\w+|\.play)\(.*\)\Z")
+"""The last line of a cell that shows an animation. That of a chart ends with a semicolon."""
 ANSWERS = {
     "b2, the feasible node": {
         "caption": "web is bound to b2",
@@ -47,7 +50,7 @@ def last_steps() -> Iterator[tuple[str, Frame]]:
         source = "".join(cell["source"])
         if cell["cell_type"] == "markdown":
             heading = source if source.startswith("## ") else heading
-        elif "import scheduler" in source or ("views." in source and not source.endswith(";")):
+        elif "import scheduler" in source or ANIMATION.search(source):
             *steps, last = map(ast.unparse, ast.parse(source).body)
             exec("\n".join([*steps, last if "import" in last else f"shown = {last}"]), names)
             if isinstance(player := names.pop("shown", None), Player):

@@ -15,7 +15,8 @@ DEFINITION_LINES = 12
 LINES_BEFORE_A_PICTURE = 14
 FINAL_TASK = "shop-task"
 PICTURE = re.compile(
-    r"\b(lab|\w+_lab|play\w*|walkthrough|follow|SVG|Player|overview)\(|views\.(?!\w*table\b)\w+\("
+    r"\b(lab|\w+_lab|play\w*|plot|walkthrough|follow|SVG|Player|overview)\("
+    r"|views\.(?!\w*table\b)\w+\("
 )
 """Calls that show a picture: a film, a laboratory or a chart, but not a table."""
 

@@ -40,10 +40,10 @@ def slides() -> dict[str, Document]:
             heading = source.splitlines()[0].rpartition("→ ")[2]
         elif cell["cell_type"] == "code" and "import raft" in source:
             exec(source, names)
-        elif cell["cell_type"] == "code" and "views.play" in source:
+        elif cell["cell_type"] == "code" and ".play(" in source:
             setup, _, last = source.rpartition("\n")
             exec(setup, names)
-            found[heading] = eval(last.replace("views.play", "views.film"), names).lecture
+            found[heading] = eval(last, names).film.lecture
     return found
 
 

@@ -1,0 +1,83 @@
+"""Lessons and lectures use scripts and verbs, as the manual does, and not the older functions."""
+
+from __future__ import annotations
+
+import re
+from pathlib import Path
+
+import pytest
+from support.taught_names import names_in, teaching_texts
+
+from k8sedu.loading.unlisted import unlisted_in
+
+ROOT = Path(__file__).parents[2]
+TEXTS = {
+    path.relative_to(ROOT): text
+    for path, text in teaching_texts(ROOT)
+    if {"sources", "lectures"} & {*path.relative_to(ROOT).parts}
+}
+WITHOUT_A_VERB = {
+    # These draw recorded data or the result of a search, and neither is a run.
+    "a_real_etcd.md": ["etcd.views.play([(file.name"],
+    "term_and_revision.md": ["etcd.views.term_revision_timeline(etcd.specimens.responses())"],
+    "consistency.md": ["protocol.play(inversion)"],
+    "paxos.md": ["protocol.play(forgotten)"],
+    "two_phase_commit.md": ["protocol.play(forgotten)"],
+    # A search that finds nothing returns None, for which the function shows a sentence.
+    "break_controller.md": ["kube.views.play(run)  # says that the search found nothing"],
+    "objects_and_api.md": ["else kube.views.play(wrong)"],
+    # With `end_s`, the last step sums up the run until then. The verb's `end` only cuts.
+    "one_cluster.md": ["kube.views.play(off, start_s=10, end_s=60)"],
+    "scaling.ipynb": [
+        "kube.views.play(updated, start_s=9, end_s=12)",
+        "kube.views.play(calm, end_s=134)",
+        "kube.views.play(calm, start_s=130, end_s=445)",
+    ],
+    "workloads.ipynb": ["kube.views.play(stuck, start_s=5, end_s=29)"],
+    # This is one chart of two runs, whereas `compare` draws a chart for each.
+    "services.ipynb": ["views.failover_timeline({mode: runs[mode]"],
+}
+"""File → the calls whose picture no verb gives."""
+OLDER_KEYWORD = re.compile(
+    r"\b(?:raft|etcd|borg|scheduler|service|proxy)\.simulate\("
+    r"(?:[^()]|\((?:[^()]|\([^()]*\))*\))*?\b(faults|changes|duration_ms)="
+)
+"""A keyword that the script or `duration=` replaces. Keywords of nested calls do not count."""
+
+
+def find_older_forms(text: str) -> list[str]:
+    """Return the functions, fault objects and keywords that a verb or a script replaces."""
+    names = {
+        f"{module}.{name}"
+        for module, name in names_in(text)
+        if name in unlisted_in(module)
+        or module == "k8sedu.sim.faults"
+        or (module, name) == ("k8sedu.protocol", "play")
+    }
+    return sorted(names | {f"simulate({keyword}=)" for keyword in OLDER_KEYWORD.findall(text)})
+
+
+@pytest.mark.parametrize("path", TEXTS, ids=Path.as_posix)
+def test_a_lesson_or_lecture_uses_scripts_and_verbs(path: Path) -> None:
+    """This includes hidden steps and solutions. An exception must still be needed."""
+    text = TEXTS[path]
+    for call in WITHOUT_A_VERB.get(path.name, []):
+        assert call in text, "remove the call from WITHOUT_A_VERB"
+        text = text.replace(call, "")
+    assert find_older_forms(text) == []
+
+
+@pytest.mark.parametrize(
+    ("code", "expected"),
+    [
+        ("from k8sedu import raft\nraft.views.play(run)", ["k8sedu.raft.views.play"]),
+        ("from k8sedu.docker import views\nviews.growth(run)", ["k8sedu.docker.views.growth"]),
+        ("from k8sedu.sim.faults import crash", ["k8sedu.sim.faults.crash"]),
+        ("etcd.simulate(\n    clients=Clients(), faults=lines\n)", ["simulate(faults=)"]),
+        ("from k8sedu import raft\nraft.views.verdict(result)", []),
+        ("borg.simulate(Workload.of(machines, [Job(duration_ms=9)]), duration='1s')", []),
+    ],
+)
+def test_only_older_forms_are_reported(code: str, expected: list[str]) -> None:
+    """A function without a verb is allowed, and so is the duration of a job."""
+    assert find_older_forms(code) == expected
